@@ -7,6 +7,7 @@ from decimal import Decimal
 
 import oracledb
 
+from lab.dbclient.driver_guard import guard_driver
 from lab.dbclient.settings import HisSettings
 
 REACH_TIMEOUT = 0.2  # s; the kernel answers for a busy listener too
@@ -24,6 +25,7 @@ class LogonAttempts:
     """Attempts by these settings."""
 
     def __init__(self, settings: HisSettings) -> None:
+        guard_driver()
         self._settings = settings
         self._address = _address(settings.dsn)
 
