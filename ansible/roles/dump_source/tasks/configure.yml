@@ -41,7 +41,7 @@
     __dump_source_encryption: |-
       ENCRYPTION=ALL
       ENCRYPTION_MODE=PASSWORD
-      ENCRYPTION_PASSWORD={{ dump_source_encryption_password }}
+      ENCRYPTION_PASSWORD="{{ dump_source_encryption_password }}"
   no_log: true
 
 - name: Start the SSH server on demand

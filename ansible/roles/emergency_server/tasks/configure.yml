@@ -33,7 +33,8 @@
 
 - name: Write what the dumps are encrypted with
   ansible.builtin.copy:
-    content: "{{ 'ENCRYPTION_PASSWORD=' ~ emergency_server_encryption_password if emergency_server_encryption_password else '' }}\n"
+    content: |
+      {{ 'ENCRYPTION_PASSWORD="%s"' % emergency_server_encryption_password if emergency_server_encryption_password else '' }}
     dest: /etc/lab-emergency.par
     owner: "{{ emergency_server_database_user }}"
     group: root
