@@ -39,5 +39,7 @@ SELECT CASE WHEN unit IS NULL THEN NULL WHEN unit IN ('DDD', 'DD', 'J') THEN dat
 CREATE OR REPLACE FUNCTION bad_unit(unit text) RETURNS timestamp LANGUAGE plpgsql IMMUTABLE AS $$BEGIN RAISE EXCEPTION USING ERRCODE = 'O1898', MESSAGE = 'too many precision specifiers'; END$$;
 -- whether PostgreSQL's own input can read it: a valid day, but not 29 February, in one of the commonest models
 CREATE OR REPLACE FUNCTION plain_date(given text, model text) RETURNS boolean LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-SELECT $1 ~ (pg_catalog.replace('^[12][0-9]{3}/(?:(?:0[1-9]|1[0-2])/(?:0[1-9]|1[0-9]|2[0-8])|(?:0[13-9]|1[0-2])/(?:29|30)|(?:0[13578]|1[02])/31)', '/', CASE pg_catalog.upper($2) WHEN 'YYYYMMDD' THEN '' ELSE '-' END)
+SELECT pg_catalog.upper($2) = 'YYYY-MM-DD' AND pg_catalog.substr($1, 9) = ANY ('{01,02,03,04,05,06,07,08,09,10,11,12,13,14,15,16,17,18,19,20,21,22,23,24,25,26,27,28}') -- most dates are spared the slow pattern
+  AND pg_catalog.substr($1, 5, 4) = ANY ('{-01-,-02-,-03-,-04-,-05-,-06-,-07-,-08-,-09-,-10-,-11-,-12-}') AND ascii($1) IN (49, 50) AND pg_catalog.rtrim(pg_catalog.left($1, 4), '0123456789') = ''
+  OR $1 ~ (pg_catalog.replace('^[12][0-9]{3}/(?:(?:0[1-9]|1[0-2])/(?:0[1-9]|1[0-9]|2[0-8])|(?:0[13-9]|1[0-2])/(?:29|30)|(?:0[13578]|1[02])/31)', '/', CASE pg_catalog.upper($2) WHEN 'YYYYMMDD' THEN '' ELSE '-' END)
   || CASE pg_catalog.upper($2) WHEN 'YYYY-MM-DD' THEN '$' WHEN 'YYYYMMDD' THEN '$' WHEN 'YYYY-MM-DD HH24:MI:SS' THEN ' (?:[01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]$' END)$$;
