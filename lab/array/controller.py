@@ -121,7 +121,7 @@ class Controller:
         elif self._peer.get("role") == "owner":
             self._waits_since = None
         elif self._peer and (self.settings.preferred or self._peer["cut_off"]):
-            await self.take_over("nobody owns the array")
+            await self.take_over("the array has no owner")
 
     @property
     def _peer_alive(self) -> bool:
@@ -182,7 +182,7 @@ class Controller:
         if session.closed or session.granted.get("epoch") != mirror.state.epoch:
             raise ArrayError(Code.NOT_OWNER, "log in again")
         if session.granted["initiator"] != mirror.state.reserved_by:
-            raise ArrayError(Code.RESERVED, f"reserved by {mirror.state.reserved_by or 'nobody'}")
+            raise ArrayError(Code.RESERVED, f"reserved by {mirror.state.reserved_by or 'no server'}")
         if request.command == Command.READ:
             return await mirror.read(request.offset, request.length)
         if request.command == Command.WRITE:
@@ -207,7 +207,7 @@ class Controller:
         mirror = self._owned()
         who = str(asked.get("initiator", ""))
         if not who or who != mirror.state.reserved_by:
-            raise ArrayError(Code.RESERVED, f"reserved by {mirror.state.reserved_by or 'nobody'}")
+            raise ArrayError(Code.RESERVED, f"reserved by {mirror.state.reserved_by or 'no server'}")
         await self._end_sessions(lambda other: other is not session)
         session.granted = {"initiator": who, "epoch": mirror.state.epoch, "via": asked.get("via", "")}
         self._seen[who] = time.monotonic()
@@ -243,7 +243,7 @@ class Controller:
         if holder != who:
             await mirror.change(reserved_by=who)
             await self._end_sessions(lambda session: session.granted["initiator"] != who)
-            say(f"reserved by {who}, before by {holder or 'nobody'}")
+            say(f"reserved by {who}, before by {holder or 'no server'}")
         self._seen[who] = time.monotonic()
         return {"reserved_by": who, "before": holder}
 

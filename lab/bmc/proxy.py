@@ -37,11 +37,11 @@ class ContainerProxy(socketserver.ThreadingUnixStreamServer):
         self.engine, self.prefix = engine, f"{API}/containers/{quote(folder.name, safe='')}"
         path = folder / SOCKET
         path.unlink(missing_ok=True)  # a proxy that was killed leaves it
-        super().__init__(str(path), _Handler)
+        super().__init__(str(path), _ProxyHandler)
         path.chmod(0o666)  # only this BMC has the folder
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _ProxyHandler(BaseHTTPRequestHandler):
     server: ContainerProxy
 
     def _pass_on(self) -> None:

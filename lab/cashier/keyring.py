@@ -52,7 +52,7 @@ class Keyring:
 
     def key(self, name: str, password: str) -> bytes:
         """The store's key. Raises Refusal for an unknown user or a wrong password, without saying which."""
-        slot = self._slots.get(name) or NOBODY
+        slot = self._slots.get(name) or DECOY
         cipher = AESGCM(_stretched(password, _bytes(slot["salt"]), slot["n"]))
         try:
             return cipher.decrypt(_bytes(slot["nonce"]), _bytes(slot["key"]), name.encode())
@@ -80,4 +80,4 @@ def _bytes(text: str) -> bytes:
     return base64.b64decode(text)
 
 
-NOBODY: dict[str, Any] = {"n": COST, "salt": _text(bytes(16)), "nonce": _text(bytes(12)), "key": _text(bytes(48))}
+DECOY: dict[str, Any] = {"n": COST, "salt": _text(bytes(16)), "nonce": _text(bytes(12)), "key": _text(bytes(48))}

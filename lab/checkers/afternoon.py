@@ -18,7 +18,7 @@ REPAIR, TO_EMERGENCY, TO_PAPER = "3", "3 to 2", "2 to 1"  # what an outage calls
 OF_PEOPLE = ("detect", "decide", "declare", "switch", "announce")
 
 
-class Span(NamedTuple):
+class PhaseSpan(NamedTuple):
     """One phase, in seconds since the run began. end: None while it lasts."""
 
     name: str
@@ -72,7 +72,7 @@ class Afternoon:
                 served = next((one.time - outage.time for one in later if one.detail["department"] == name), None)
                 yield Wait(name, change, served, change == TO_EMERGENCY and name in self.setting["inpatient"])
 
-    def phases(self, change: str) -> list[Span]:
+    def phases(self, change: str) -> list[PhaseSpan]:
         """Those that have begun. If a step was skipped (no desk reported, say), the next one ends its phase too."""
         outage, served = self.first("outage", change), self.first("served", change)
         if change == REPAIR:
@@ -85,7 +85,11 @@ class Afternoon:
             spans = _chain(OF_PEOPLE[:-1], moments)
         if switched is None:
             return spans
-        return [*spans, Span("verify", switched, served), Span("announce", switched, self._all_told(change, switched))]
+        return [
+            *spans,
+            PhaseSpan("verify", switched, served),
+            PhaseSpan("announce", switched, self._all_told(change, switched)),
+        ]
 
     def peoples_share(self, change: str) -> float | None:
         """Seconds to notice, decide, declare, switch and tell; None for the return, and while one of them lasts."""
@@ -117,7 +121,7 @@ class Afternoon:
         return max([since, *(told[name] for name in wanted)]) if wanted <= told.keys() else None
 
 
-def _chain(names: Sequence[str], moments: Sequence[float | None]) -> list[Span]:
+def _chain(names: Sequence[str], moments: Sequence[float | None]) -> list[PhaseSpan]:
     ends = [min((one for one in moments[at:] if one is not None), default=None) for at in range(len(moments))]
     spans = zip(names, pairwise(ends), strict=True)
-    return [Span(name, begin, end) for name, (begin, end) in spans if begin is not None]
+    return [PhaseSpan(name, begin, end) for name, (begin, end) in spans if begin is not None]

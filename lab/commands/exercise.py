@@ -18,7 +18,7 @@ from lab.commands.lab_options import Options, lab_options
 from lab.commands.progress import progress
 from lab.dossier import afternoon
 from lab.dossier.choosing import exercise_before
-from lab.dossier.form import Heading, Table
+from lab.dossier.form import FormTable, Heading
 from lab.dossier.word import LETTERHEAD
 from lab.dossier.words import LINES
 from lab.errors import BadInput
@@ -198,7 +198,7 @@ def _show(options: Options, run: Path) -> int:
         stored = {row["op_key"] for row in (evidence.final or {}).get("operations", ())}
         last = afternoon.afternoon_of(exercise_before(evidence.run))
         for block in afternoon.results(Afternoon(evidence.timeline, setting), last, stored):
-            if isinstance(block, Heading | Table):
+            if isinstance(block, Heading | FormTable):
                 echo(block.text if isinstance(block, Heading) else table(block.head, block.rows) + "\n")
         print_verdicts([verdict])
     further = [text for one in verdict.findings if one.verdict is not Outcome.PASS for text in one.details[1:10]]

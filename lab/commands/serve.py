@@ -10,7 +10,7 @@ import uvicorn
 from lab.commands.bilingual import option
 from lab.commands.lab_options import Options, lab_options
 from lab.console.app import Tokens, make_app
-from lab.console.view import View
+from lab.console.view import LabView
 from lab.errors import MachineNotReady
 from lab.provision import Lab
 from lab.text import Text
@@ -41,7 +41,7 @@ from lab.text import Text
 )
 @lab_options("lang", "json")
 def command(options: Options, port: int, host: str) -> None:
-    view, tokens = View(Lab(options.stored_settings())), Tokens()
+    view, tokens = LabView(Lab(options.stored_settings())), Tokens()
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     with socket.socket(family) as door:
         door.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)

@@ -20,7 +20,7 @@ from lab.text import Text, local
 from lab.verify.change import Change, read_change
 from lab.verify.comparing import PAIRS
 from lab.verify.decision import GO, NO_GO
-from lab.verify.pairs import Programme
+from lab.verify.pairs import ComparisonPlan
 from lab.verify.telling import lines, write_page
 from lab.verify.touched import of_the_other_procedures, scenarios_for
 from lab.verify.verifying import verify, verify_commit
@@ -117,7 +117,7 @@ def command(
     site = read_site(chosen_site())
     wanted = read_change(change, site) if change else Change()
     scenarios = scenarios_for(wanted, procedures, trigger)
-    programme = Programme(scenarios, runs, of_the_other_procedures(scenarios) if everything else [])
+    programme = ComparisonPlan(scenarios, runs, of_the_other_procedures(scenarios) if everything else [])
     settings = site.settings(make_settings(options.stored_settings().name, engine=options.engine, size=options.size))
     times = {} if quick_timeouts else production_variables(options.inventory)
     described = replaced(like_production(settings, options.inventory), engine=options.engine)

@@ -16,7 +16,7 @@ from jinja2.runtime import Context
 from starlette.middleware.trustedhost import TrustedHostMiddleware
 
 from lab.console.classroom import Classroom, InstructorAction
-from lab.console.view import View
+from lab.console.view import LabView
 from lab.console.words import WORDS
 from lab.drills.words import duration
 from lab.errors import LabError
@@ -74,7 +74,7 @@ class Console:
     pages: Environment
 
 
-def make_app(view: View, tokens: Tokens, hosts: list[str]) -> FastAPI:
+def make_app(view: LabView, tokens: Tokens, hosts: list[str]) -> FastAPI:
     """The console of one lab. hosts: the names under which a browser may ask for it."""
     app = FastAPI(docs_url=None, redoc_url=None, openapi_url=None)
     app.add_middleware(TrustedHostMiddleware, allowed_hosts=hosts)

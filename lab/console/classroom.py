@@ -10,7 +10,7 @@ from typing import Any, Literal
 
 from pydantic import BaseModel
 
-from lab.console.view import View
+from lab.console.view import LabView
 from lab.console.words import WORDS
 from lab.drills import words
 from lab.drills.course import drills_of
@@ -47,10 +47,10 @@ class InstructorAction(BaseModel):
 
 
 @dataclass
-class Seat:
+class TraineeSeat:
     """One trainee's lab. said: the last line of the command that the desk ran on it last."""
 
-    view: View
+    view: LabView
     said: str = ""
     _busy: threading.Lock = field(default_factory=threading.Lock)
 
@@ -136,11 +136,11 @@ class Seat:
 class Classroom:
     """The lab that `lab serve` was started for, and the other labs of the same hospital on this machine."""
 
-    def __init__(self, view: View) -> None:
+    def __init__(self, view: LabView) -> None:
         self.own = view.lab.settings
-        self._seats = {self.own.name: Seat(view)}
+        self._seats = {self.own.name: TraineeSeat(view)}
 
-    def seats(self) -> dict[str, Seat]:
+    def seats(self) -> dict[str, TraineeSeat]:
         """By the lab's name. Raises BadInput."""
         for name in sorted({path.parent.name for path in state_root().glob("*/lab.json")} - self._seats.keys()):
             if stored_settings(name).site == self.own.site:
@@ -150,9 +150,9 @@ class Classroom:
     def add(self, name: str) -> None:
         """A seat, whose lab is built with its first drill. Raises BadInput for a name that no lab can have."""
         settings = stored_settings(name)
-        self._seats.setdefault(settings.name, Seat(View(Lab(settings))))
+        self._seats.setdefault(settings.name, TraineeSeat(LabView(Lab(settings))))
 
-    def seat(self, name: str) -> Seat:
+    def seat(self, name: str) -> TraineeSeat:
         """By default the own lab's. Raises BadInput."""
         seats = self.seats()
         require(name or self.own.name, list(seats), Text("lab", "演练环境"))

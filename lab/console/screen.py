@@ -31,7 +31,7 @@ class AreaStatus(NamedTuple):
     series: Sequence[int]
 
 
-class Node(NamedTuple):
+class ScreenNode(NamedTuple):
     """One machine."""
 
     host: str
@@ -44,7 +44,7 @@ class Tier(NamedTuple):
     """One link of the path. broken: the service ends here."""
 
     key: str
-    nodes: Sequence[Node]
+    nodes: Sequence[ScreenNode]
     broken: bool
 
 
@@ -87,9 +87,9 @@ def path_of(
     }
     broken = next((key for key, well in works.items() if not well), "")
 
-    def node(host: Host) -> Node:
+    def node(host: Host) -> ScreenNode:
         tone, word = _off(host, states[host.name]) or _running(host, status, opened, emergency, broken)
-        return Node(host.name, role_of(host), tone, WORDS[word])
+        return ScreenNode(host.name, role_of(host), tone, WORDS[word])
 
     def tier(host: Host) -> str:
         return (

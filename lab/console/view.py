@@ -45,7 +45,7 @@ class Cached(Generic[T]):
             return self._value
 
 
-class View:
+class LabView:
     """Looks at one lab, again and again. look: gives its `Screen`."""
 
     def __init__(self, lab: Lab) -> None:

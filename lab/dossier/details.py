@@ -31,7 +31,7 @@ class Participant(Model):
     group: Group = "execution"
 
 
-class Action(Model):
+class CorrectiveAction(Model):
     """What is done about a finding, by whom, and by when."""
 
     action: str = ""
@@ -47,7 +47,7 @@ class Details(Model):
     place: str = ""
     plan_version: str = ""
     people: list[Participant] = []
-    actions: dict[str, Action] = {}
+    actions: dict[str, CorrectiveAction] = {}
 
 
 def read_details(forms: Path) -> Details:

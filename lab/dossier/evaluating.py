@@ -9,7 +9,7 @@ from typing import Any
 from lab.checkers.afternoon import Afternoon
 from lab.dossier import afternoon
 from lab.dossier.choosing import started
-from lab.dossier.details import Action
+from lab.dossier.details import CorrectiveAction
 from lab.dossier.exercise import Exercise
 from lab.dossier.figures import phases
 from lab.dossier.form import Block, fields, heading, overview, signatures, table
@@ -164,7 +164,7 @@ def _actions(exercise: Exercise, scene: Scene) -> Iterator[Sequence[str]]:
     proof = words("actions.mended", dated(exercise.began(later))) if later else words("actions.open")
     for count, (finding, clauses) in enumerate(scene.findings, 1):
         number = f"{scene.at(0):%Y%m%d-%H%M%S}-{count}"
-        action = exercise.details.actions.get(number, Action())
+        action = exercise.details.actions.get(number, CorrectiveAction())
         yield (
             number.replace("-", "-\n", 1),
             words("scene", scene.number, finding),

@@ -27,7 +27,7 @@ class Heading:
 
 
 @dataclass(frozen=True)
-class Table:
+class FormTable:
     """widths: in per cent. head: repeated on every page; without one, the first column holds the labels."""
 
     widths: Sequence[int]
@@ -62,7 +62,7 @@ class QrCode:
         return stream
 
 
-Block = str | Heading | Table | QrCode
+Block = str | Heading | FormTable | QrCode
 
 
 @dataclass(frozen=True)
@@ -96,16 +96,16 @@ def heading(key: str) -> Heading:
     return Heading(words(key))
 
 
-def fields(key: str, *values: str) -> Table:
+def fields(key: str, *values: str) -> FormTable:
     """A row for each label of an entry of words.yml; labels beyond the values get an empty line."""
     labels = cells(key)
-    return Table((24, 76), [*zip(labels, [*values, *[""] * (len(labels) - len(values))], strict=True)])
+    return FormTable((24, 76), [*zip(labels, [*values, *[""] * (len(labels) - len(values))], strict=True)])
 
 
-def table(key: str, widths: Sequence[int], rows: Iterable[Sequence[object]], blank: int = 0) -> Table:
+def table(key: str, widths: Sequence[int], rows: Iterable[Sequence[object]], blank: int = 0) -> FormTable:
     """Columns named by an entry of words.yml. Short rows end in empty cells. blank: further rows to write in."""
     every = [*rows, *[()] * blank]
-    return Table(widths, [[*map(str, row), *[""] * (len(widths) - len(row))] for row in every], cells(key))
+    return FormTable(widths, [[*map(str, row), *[""] * (len(widths) - len(row))] for row in every], cells(key))
 
 
 def overview(exercise: Exercise) -> list[Block]:
@@ -118,6 +118,6 @@ def overview(exercise: Exercise) -> list[Block]:
     return [heading("overview"), fields("overview.fields", *values)]
 
 
-def signatures(key: str) -> Table:
+def signatures(key: str) -> FormTable:
     """A line to sign for each role of an entry of words.yml."""
     return table("signatures", (24, 24, 30, 22), [(role,) for role in cells(key)])

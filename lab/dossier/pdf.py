@@ -17,7 +17,7 @@ from reportlab.lib.styles import ParagraphStyle
 from reportlab.lib.units import mm
 from reportlab.pdfgen.canvas import Canvas
 
-from lab.dossier.form import QR_MM, Form, Heading, QrCode, Table, printable
+from lab.dossier.form import QR_MM, Form, FormTable, Heading, QrCode, printable
 from lab.dossier.word import write_word
 from lab.typeface import typeface
 
@@ -63,7 +63,7 @@ def _parts(form: Form) -> Iterator[platypus.Flowable]:
     for block in form.blocks:
         if isinstance(block, Heading):
             yield from (platypus.CondPageBreak(50 * mm), _paragraph(block.text, 10.5, spaceBefore=8, spaceAfter=4))
-        elif isinstance(block, Table):
+        elif isinstance(block, FormTable):
             yield platypus.KeepTogether([_table(block)]) if len(block.rows) < 4 else _table(block)
         elif isinstance(block, QrCode):
             yield platypus.Image(block.png(), QR_MM * mm, QR_MM * mm)
@@ -72,7 +72,7 @@ def _parts(form: Form) -> Iterator[platypus.Flowable]:
     yield platypus.PageBreak()
 
 
-def _table(table: Table) -> platypus.Table:
+def _table(table: FormTable) -> platypus.Table:
     rows = [table.head, *table.short_rows] if table.head else [*table.short_rows]
     style = platypus.TableStyle([("BACKGROUND", (0, 0), (-1, 0) if table.head else (0, -1), "#eeeeee")])
     for name, *values in (("GRID", 0.4, "black"), ("VALIGN", "MIDDLE"), ("LEFTPADDING", 3), ("RIGHTPADDING", 3)):

@@ -13,7 +13,7 @@ from lab.dossier.details import Group
 from lab.dossier.due import by_procedure, next_date
 from lab.dossier.exercise import Exercise
 from lab.dossier.figures import phases
-from lab.dossier.form import Block, Form, Heading, Table, fields, heading, overview, signatures, table
+from lab.dossier.form import Block, Form, FormTable, Heading, fields, heading, overview, signatures, table
 from lab.dossier.scene import Scene, fault_text, outcome_of
 from lab.dossier.words import (
     LINES,
@@ -130,7 +130,7 @@ def script(exercise: Exercise) -> Iterator[Block]:
         yield table("script.columns", (14, 8, 13, 22, 31, 12), _script(scene))
 
 
-def evaluators(exercise: Exercise) -> tuple[Heading, Table]:
+def evaluators(exercise: Exercise) -> tuple[Heading, FormTable]:
     """The evaluation team, with room for more."""
     named = [(one.name, one.department) for one in exercise.people if one.group == "evaluation"]
     return heading("evaluators"), table("evaluators.columns", (24, 30, 20, 26), named, blank=max(1, 2 - len(named)))

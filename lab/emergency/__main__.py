@@ -24,7 +24,7 @@ from lab.emergency.merging import CALL_SECONDS, GROUP
 from lab.emergency.merging import merge as merged
 from lab.emergency.nightly import Night
 from lab.emergency.notice import read_notice
-from lab.emergency.opening import Step
+from lab.emergency.opening import OpeningStep
 from lab.emergency.own import carry_over
 from lab.emergency.reconciling import read_lines, reconcile
 from lab.emergency.settings import PATH, WAYS, EmergencySettings, read_settings
@@ -113,17 +113,17 @@ def declare(settings: EmergencySettings, who: str, accept_copy: str, main_is_up:
     _print(opening.as_dict())
 
 
-def _opening_step(step: Step, text: str) -> None:
-    @cli.command(step.value if step is not Step.SEQUENCES else "raise-sequences", help=text)
+def _opening_step(step: OpeningStep, text: str) -> None:
+    @cli.command(step.value if step is not OpeningStep.SEQUENCES else "raise-sequences", help=text)
     @click.pass_obj
     def command(settings: EmergencySettings) -> None:
         with _named(settings):
             _print(asdict(declaring.prepare(settings, step)))
 
 
-_opening_step(Step.EMPTY, "Empty the tables that record the day's business.")
-_opening_step(Step.SEQUENCES, "Raise every sequence by 100,000, each once.")
-_opening_step(Step.OPEN, "Mark new rows, and allow the application to start. Example: lab-emergency open")
+_opening_step(OpeningStep.EMPTY, "Empty the tables that record the day's business.")
+_opening_step(OpeningStep.SEQUENCES, "Raise every sequence by 100,000, each once.")
+_opening_step(OpeningStep.OPEN, "Mark new rows, and allow the application to start. Example: lab-emergency open")
 
 
 @cli.command("invoice-number", epilog="Example: lab-emergency invoice-number --cashier 61 --number 10015003")

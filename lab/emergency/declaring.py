@@ -16,7 +16,7 @@ import oracledb
 
 from lab.emergency.copies import Copies, Copy, read_copies, utc_now, write_durable
 from lab.emergency.facts import connected
-from lab.emergency.opening import Opened, Step, open_emergency
+from lab.emergency.opening import Opened, OpeningStep, open_emergency
 from lab.emergency.own import numbers_to_reach, open_own
 from lab.emergency.settings import EmergencySettings
 from lab.errors import BadInput
@@ -87,7 +87,7 @@ def declare(settings: EmergencySettings, who: str, *, accept_copy: str = "", mai
     return opening
 
 
-def prepare(settings: EmergencySettings, step: Step) -> Opened:
+def prepare(settings: EmergencySettings, step: OpeningStep) -> Opened:
     """One step of the opening; with the last one the application may start. Raises BadInput without a declaration,
     oracledb.Error."""
     opening = _in_use(settings)
@@ -101,7 +101,7 @@ def prepare(settings: EmergencySettings, step: Step) -> Opened:
                 opening = replace(opening, numbers=numbers_to_reach(connection))
                 _write(settings, opening)
             done = open_own(connection, settings.own, opening.numbers, step)
-    if step is Step.OPEN:
+    if step is OpeningStep.OPEN:
         _let_application_start(settings, opening)
         _write(settings, replace(opening, opened=utc_now().isoformat()))
     return done

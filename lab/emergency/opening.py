@@ -40,7 +40,7 @@ class Opened:
     sequences: int
 
 
-class Step(StrEnum):
+class OpeningStep(StrEnum):
     """The steps of an opening, in order; each includes those before it."""
 
     EMPTY = "empty"
@@ -48,7 +48,9 @@ class Step(StrEnum):
     OPEN = "open"
 
 
-def open_emergency(connection: oracledb.Connection, who: str, until: Step = Step.OPEN, used: int = 0) -> Opened:
+def open_emergency(
+    connection: oracledb.Connection, who: str, until: OpeningStep = OpeningStep.OPEN, used: int = 0
+) -> Opened:
     """Make this copy of the main database the emergency system. who: in whose name, for the record. until: the step
     after which to stop. used: how many days it has been that before, all of them merged: since then the main system
     goes on RAISE_BY behind them, so the sequences are raised by twice as much. Raises BadInput where it is open
@@ -59,12 +61,12 @@ def open_emergency(connection: oracledb.Connection, who: str, until: Step = Step
         _refuse_a_second_opening(cursor, used)
         opening = _begin(connection, cursor, who, 2 * RAISE_BY if used else RAISE_BY)
         emptied = _empty(connection, cursor)
-        if until is Step.EMPTY:
+        if until is OpeningStep.EMPTY:
             return Opened(emptied, 0)
         _raise_sequences(connection, cursor, opening)
         cursor.execute(COUNT_RAISED, id=opening)
         (sequences,) = cursor.fetchone() or (0,)
-        if until is Step.SEQUENCES:
+        if until is OpeningStep.SEQUENCES:
             return Opened(emptied, int(sequences))
         for table in business_tables(connection):
             cursor.execute(f"ALTER TABLE {table} MODIFY source DEFAULT '{MARK}'")

@@ -14,7 +14,7 @@ import oracledb
 
 from lab.emergency.conflicts import Unsettled
 from lab.emergency.merging import Merged
-from lab.emergency.opening import RAISE_BY, Opened, Step
+from lab.emergency.opening import RAISE_BY, Opened, OpeningStep
 
 # Those of identity columns cannot be altered. They need not be: the main system gives numbers of its own.
 SEQUENCES = """
@@ -43,7 +43,9 @@ def numbers_to_reach(connection: oracledb.Connection) -> dict[str, int]:
         return {str(name): int(number) for name, number in cursor}
 
 
-def open_own(connection: oracledb.Connection, own: OwnBusiness, numbers: Mapping[str, int], until: Step) -> Opened:
+def open_own(
+    connection: oracledb.Connection, own: OwnBusiness, numbers: Mapping[str, int], until: OpeningStep
+) -> Opened:
     """Make this copy the emergency system, up to a step. numbers: from `numbers_to_reach`, decided once. May be
     repeated as long as it is not in use. Raises oracledb.Error."""
     emptied = {}
@@ -52,7 +54,7 @@ def open_own(connection: oracledb.Connection, own: OwnBusiness, numbers: Mapping
             cursor.execute(statement)
             emptied[" ".join(statement.split()[:3])] = max(cursor.rowcount, 0)
         connection.commit()
-        if until is Step.EMPTY:
+        if until is OpeningStep.EMPTY:
             return Opened(emptied, 0)
         for name, number in numbers.items():
             cursor.execute(f'ALTER SEQUENCE "{name}" RESTART START WITH {number}')

@@ -16,18 +16,18 @@ from lab.exercises.course import Course, Step, System
 from lab.exercises.programme import Seat
 from lab.exercises.relay import Relay, Route
 from lab.exercises.words import cells, words
-from lab.exercises.workplace import Errand, Patient, Values, Workplace
+from lab.exercises.workplace import Errand, Values, WaitingPatient, Workplace
 from lab.workload.areas import Area
 
 RETRY = 3.0  # seconds until the colleagues try again to send a patient on
 
 
 @dataclass
-class Case:
+class DeskCase:
     """A patient at a desk. form: the number of the paper form that is being entered. errand: None on paper, and until
     the colleagues before this desk are done. stuck: they got no answer. keys: of the operations sent for it."""
 
-    patient: Patient
+    patient: WaitingPatient
     system: System
     form: str = ""
     errand: Errand | None = None
@@ -36,7 +36,7 @@ class Case:
 
 
 @dataclass
-class Desk:
+class StaffedDesk:
     """Used in the web server's loop only. lists: see `Workplace.lists`. numbers: of the department's paper forms.
     written: the patient on each form that was used, shared by all desks. line: how many lines of each part of the
     role card were read."""
@@ -47,8 +47,8 @@ class Desk:
     relay: Relay
     lists: Values
     numbers: Sequence[str]
-    written: dict[str, Patient]
-    case: Case | None = None
+    written: dict[str, WaitingPatient]
+    case: DeskCase | None = None
     served: int = 0
     line: dict[str, int] = field(default_factory=dict)
     preparing: asyncio.Task[None] | None = None
@@ -87,11 +87,11 @@ class Desk:
         """Let the next patient come, if it is time. Called at each look at the page, so an empty desk gets none."""
         system, course = self.system, self.course
         if self.case and self.case.system is not system:  # the other system does not know the patient's papers
-            self.case, self._next_at = Case(self.case.patient, system), 0.0
+            self.case, self._next_at = DeskCase(self.case.patient, system), 0.0
         if course.now() < self._next_at or self.waits:
             return
         if not self.case and not self.done:
-            self.case = Case(self._newcomer(), system)
+            self.case = DeskCase(self._newcomer(), system)
         route, idle = self.route, not self.preparing or self.preparing.done()
         if self.case and not self.case.errand and route and idle:
             self.preparing = asyncio.create_task(self._prepare(self.case, route))
@@ -139,7 +139,7 @@ class Desk:
         if (number := self._number(typed)) not in self.written:
             raise BadInput(words("refused.form_blank", number))
         if not self.case or self.case.form != number:
-            self.case, self._next_at = Case(self.written[number], System.MAIN, number), 0.0
+            self.case, self._next_at = DeskCase(self.written[number], System.MAIN, number), 0.0
 
     def _number(self, typed: str) -> str:
         """A form's whole number, also for its last digits."""
@@ -149,12 +149,12 @@ class Desk:
             return found
         raise BadInput(words("refused.form_unknown", *(self.numbers[:1] or "-"), *(self.numbers[-1:] or "-")))
 
-    def _newcomer(self) -> Patient:
+    def _newcomer(self) -> WaitingPatient:
         sex, language = "FM"[self.served % 2], self.course.programme.language
         name, complaint = (random.choice(cells(key)).in_(language) for key in (f"names.{sex}", "complaints"))
-        return Patient(self.served + 1, name, sex, complaint)
+        return WaitingPatient(self.served + 1, name, sex, complaint)
 
-    async def _prepare(self, case: Case, route: Route) -> None:
+    async def _prepare(self, case: DeskCase, route: Route) -> None:
         try:
             carry = partial(self.relay.carry, route, self.seat.name)
             case.errand = await self.workplace.errand(case.patient, self.lists, carry)
@@ -162,7 +162,7 @@ class Desk:
             case.stuck = True
             self._next_at = self.course.now() + RETRY if case is self.case else 0.0
 
-    def _finish(self, case: Case, counting: str, key: str = "") -> None:
+    def _finish(self, case: DeskCase, counting: str, key: str = "") -> None:
         """counting: as it was when the request was sent; an answer from before the fault proves nothing."""
         if case is not self.case:
             return

@@ -18,8 +18,8 @@ from starlette.requests import ClientDisconnect
 
 from lab.console.app import POLICY
 from lab.errors import BadInput, LabError
-from lab.exercises.desk import Desk
-from lab.exercises.hall import Action, Hall
+from lab.exercises.desk import StaffedDesk
+from lab.exercises.hall import ExerciseHall, PostedAction
 from lab.exercises.programme import Role, Seat
 from lab.exercises.views import FOLDER, Views
 from lab.exercises.words import words
@@ -43,7 +43,7 @@ class Forbidden(Exception):
 class Gateway:
     """codes: those of the cards. tokens: the cookies' values, which are new at each opening."""
 
-    hall: Hall
+    hall: ExerciseHall
     codes: Mapping[Seat, str]
     tokens: dict[Seat, str] = field(init=False)
     views: Views = field(init=False)
@@ -86,7 +86,7 @@ class Gateway:
         if http.method != "POST":
             return HTMLResponse(self.views.page(seat), headers=POLICY)
         try:
-            await self.hall.act(seat, Action.model_validate(await _body(http)))
+            await self.hall.act(seat, PostedAction.model_validate(await _body(http)))
         except ValidationError:
             raise BadInput(words("refused.request")) from None
         return Response(status_code=204, headers=POLICY)
@@ -101,7 +101,7 @@ class Gateway:
             raise BadInput(words("refused.request"))
         return self._relayed(desk, path, await desk.send(operation, path, key, await _body(http)))
 
-    def _relayed(self, desk: Desk, path: str, answer: httpx.Response | None) -> Response:
+    def _relayed(self, desk: StaffedDesk, path: str, answer: httpx.Response | None) -> Response:
         if path == desk.workplace.page and not (answer and answer.is_success):
             return HTMLResponse(self.views.silent(), 504, FRAMED | {"Refresh": "5"})
         if answer is None:

@@ -15,11 +15,11 @@ from lab.dossier.form import UNPRINTABLE
 from lab.errors import BadInput
 from lab.exercises import lines
 from lab.exercises.course import Course
-from lab.exercises.desk import Desk
+from lab.exercises.desk import StaffedDesk
 from lab.exercises.programme import Programme, Role, Seat
 from lab.exercises.relay import Relay
 from lab.exercises.words import words
-from lab.exercises.workplace import Patient, Values, Workplace
+from lab.exercises.workplace import Values, WaitingPatient, Workplace
 from lab.paper.forms import Forms, numbers
 
 ANYBODY = ("sign", "feedback")
@@ -33,7 +33,7 @@ ALLOWED = {
 }
 
 
-class Action(BaseModel):
+class PostedAction(BaseModel):
     """What a form of the exercise's own pages sends."""
 
     model_config = ConfigDict(extra="forbid", str_strip_whitespace=True)
@@ -55,7 +55,7 @@ class Action(BaseModel):
 
 
 @dataclass
-class Hall:
+class ExerciseHall:
     """tell: has the desks use the emergency server; it blocks, and raises LabError. close: ends the exercise. last: the
     exercise to compare with. lab: what must follow a command for it to mean this lab."""
 
@@ -66,7 +66,7 @@ class Hall:
     close: Callable[[], object]
     last: Afternoon | None = None
     lab: str = ""
-    desks: dict[Seat, Desk] = field(default_factory=dict)
+    desks: dict[Seat, StaffedDesk] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         self.zero = datetime.now() - timedelta(seconds=self.course.now())
@@ -78,11 +78,11 @@ class Hall:
 
     def furnish(self, workplaces: Mapping[str, Workplace], lists: Values) -> None:
         """Make a desk for each of the programme's."""
-        written: dict[str, Patient] = {}
+        written: dict[str, WaitingPatient] = {}
         for seat in (one for one in self.programme.seats if one.role is Role.DESK):
             name, hours = seat.department, self.programme.departments[seat.department]
             pack = [one for form in self.forms[name][:1] for one in numbers(form, name, hours, forms=self.forms)]
-            self.desks[seat] = Desk(seat, workplaces[name], self.course, self.relay, lists, pack, written)
+            self.desks[seat] = StaffedDesk(seat, workplaces[name], self.course, self.relay, lists, pack, written)
 
     def card(self, department: str) -> dict[str, list[str]]:
         """See `lines.card`."""
@@ -97,7 +97,7 @@ class Hall:
         if not self.course.has("joined", seat):
             self.course.note("joined", seat)
 
-    async def act(self, seat: Seat, action: Action) -> None:
+    async def act(self, seat: Seat, action: PostedAction) -> None:
         """Raises BadInput for what this seat may not do, or not now; LabError."""
         if action.what not in ALLOWED[seat.role]:
             raise BadInput(words("refused.role"))
@@ -114,7 +114,7 @@ class Hall:
             await asyncio.wait(busy, timeout=6)
         await self.relay.close()
 
-    def _actions(self, seat: Seat, asked: Action) -> dict[str, Callable[[], object]]:
+    def _actions(self, seat: Seat, asked: PostedAction) -> dict[str, Callable[[], object]]:
         course = self.course
         return {
             "sign": lambda: course.note("signed", seat, who=asked.text("who")),
@@ -139,25 +139,25 @@ class Hall:
         if change and change == self.course.notice:
             self.course.once("confirmed", seat, change)
 
-    def _declare(self, seat: Seat, asked: Action) -> None:
+    def _declare(self, seat: Seat, asked: PostedAction) -> None:
         if asked.number not in (1, 2, 3):
             raise BadInput(words("refused.role"))
         self.course.declare(seat, asked.number, asked.text("who"), asked.text("said"))
         if self.course.who(seat) != asked.text("who"):
             self.course.note("signed", seat, who=asked.text("who"))
 
-    def _tick(self, seat: Seat, asked: Action) -> None:
+    def _tick(self, seat: Seat, asked: PostedAction) -> None:
         watched = asked.about in self.programme.watched_by(seat)
         if not watched or not any(asked.item in part for part in self.card(asked.about).values()):
             raise BadInput(words("refused.role"))
         self.course.note("tick", seat, asked.item, of=asked.about, kept=asked.kept == "yes")
 
-    def _inject(self, seat: Seat, asked: Action) -> None:
+    def _inject(self, seat: Seat, asked: PostedAction) -> None:
         if not any(one.department == asked.about and "handle" in ALLOWED[one.role] for one in self.programme.seats):
             raise BadInput(words("refused.role"))
         self.course.note("inject", seat, to=asked.about, said=asked.text("said"))
 
-    def _handle(self, seat: Seat, asked: Action) -> None:
+    def _handle(self, seat: Seat, asked: PostedAction) -> None:
         if asked.number in self.injects_for(seat):
             self.course.note("handled", seat, number=asked.number, said=asked.text("said"))
 

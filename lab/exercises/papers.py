@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import count
 from pathlib import Path
 
-from lab.dossier.form import Block, Form, Heading, QrCode, Table, fields, file_name, heading, signatures, table
+from lab.dossier.form import Block, Form, FormTable, Heading, QrCode, fields, file_name, heading, signatures, table
 from lab.dossier.recording import SIGN_IN_LINES
 from lab.dossier.word import write_word
 from lab.dossier.words import LINES, NONE, cited, day, department_of, item_text, listed
@@ -67,8 +67,8 @@ def _files(folder: Folder, forms: Forms) -> dict[str, list[Form]]:
     return files
 
 
-def _table(key: str, widths: Sequence[int], rows: Iterable[Sequence[str]]) -> Table:
-    return Table(widths, [[*row, *[""] * (len(widths) - len(row))] for row in rows], cells(key))
+def _table(key: str, widths: Sequence[int], rows: Iterable[Sequence[str]]) -> FormTable:
+    return FormTable(widths, [[*row, *[""] * (len(widths) - len(row))] for row in rows], cells(key))
 
 
 def _overview(programme: Programme) -> Iterator[Block]:
@@ -117,7 +117,7 @@ def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
 
 
 def _sign_in(programme: Programme) -> Iterator[Block]:
-    yield Table(
+    yield FormTable(
         (24, 76),
         [*zip(cells("sign_in.head"), (words("title.whole"), day(programme.date), programme.place), strict=False)],
     )
@@ -134,7 +134,7 @@ def _card(folder: Folder, seat: Seat, forms: Forms) -> Iterator[Block]:
     programme = folder.programme
     yield QrCode(folder.address(seat))
     how = (words("card.scan"), folder.address(seat), words("card.warning", folder.fingerprint()))
-    yield Table((18, 82), [*zip(cells("card.fields"), (*how, words(f"card.{seat.role}")), strict=True)])
+    yield FormTable((18, 82), [*zip(cells("card.fields"), (*how, words(f"card.{seat.role}")), strict=True)])
     if seat.role is Role.OBSERVER:
         for name in programme.watched_by(seat):
             items = [item for part in lines.card(name, programme.level, forms).values() for item in part]
@@ -145,7 +145,7 @@ def _card(folder: Folder, seat: Seat, forms: Forms) -> Iterator[Block]:
             yield Heading(words(f"part.{part}"))
             if part == lines.PAPER and seat.role is Role.DESK:
                 yield listed(words("card.form", form.title) for form in forms[seat.department][:1]) or words("no_form")
-            yield Table((18, 82), [(_clause(item), _with_commands(item)) for item in items])
+            yield FormTable((18, 82), [(_clause(item), _with_commands(item)) for item in items])
 
 
 def _whose(names: Sequence[str], programme: Programme) -> str:

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 
 from lab.checkers.afternoon import REPAIR
 from lab.exercises.course import Step, System
-from lab.exercises.desk import Desk
-from lab.exercises.hall import Hall
+from lab.exercises.desk import StaffedDesk
+from lab.exercises.hall import ExerciseHall
 from lab.exercises.programme import CENTRE, Role, Seat
 from lab.exercises.words import words
 from lab.text import local
@@ -27,7 +27,7 @@ PATIENCE = 600.0
 class Players:
     """mend: does the information department's work in its shells; it blocks, and raises LabError."""
 
-    hall: Hall
+    hall: ExerciseHall
     mend: Callable[[], None]
 
     async def play(self, over: threading.Event) -> None:
@@ -72,7 +72,7 @@ class Players:
         working = (one for one in self.hall.desks.values() if one.system is not System.NONE)
         return all(course.has("served", one.seat, course.change) for one in working)
 
-    async def _work(self, desk: Desk) -> None:
+    async def _work(self, desk: StaffedDesk) -> None:
         course, forms, key = self.hall.course, list[str](), ""
         self.hall.join(desk.seat)
         while True:
@@ -94,7 +94,7 @@ class Players:
             elif not case and forms and course.step is Step.BACK:
                 desk.enter(forms.pop())
 
-    async def _serve(self, desk: Desk, key: str) -> bool:
+    async def _serve(self, desk: StaffedDesk, key: str) -> bool:
         if not (errand := desk.case and desk.case.errand):
             return False
         if errand.body is None:

@@ -35,7 +35,7 @@ class Route(NamedTuple):
 
 
 @dataclass
-class Operation:
+class RelayedOperation:
     """One key of a desk's page: its last attempt, and the system that was asked first."""
 
     asked: Record
@@ -51,7 +51,7 @@ class Relay:
     run: str
     server_of: Callable[[System, Area], tuple[str, str]]
     _clients: dict[str, httpx.AsyncClient] = field(default_factory=dict)
-    _operations: dict[str, Operation] = field(default_factory=dict)
+    _operations: dict[str, RelayedOperation] = field(default_factory=dict)
     _numbers: count[int] = field(default_factory=count)
 
     def route(self, system: System, area: Area) -> Route:
@@ -74,7 +74,7 @@ class Relay:
         """One attempt of a person's operation; None without an answer. Raises BadInput if the key was used for another
         request, or with another system, which would carry it out a second time."""
         first = Record(0.0, Phase.INVOKE, f"staff {seat}", name, key, 0, route.server, body)
-        known = self._operations.setdefault(key, Operation(first, route.system))
+        known = self._operations.setdefault(key, RelayedOperation(first, route.system))
         if (known.asked.operation, known.asked.request, known.system) != (name, body, route.system):
             raise BadInput(words("refused.key"))
         async with known.busy:  # a page that lost the network sends again while its first attempt is under way

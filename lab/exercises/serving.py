@@ -14,7 +14,7 @@ import uvicorn
 from lab.errors import MachineNotReady
 from lab.exercises.folder import FILE, Folder
 from lab.exercises.gateway import Gateway
-from lab.exercises.hall import Hall
+from lab.exercises.hall import ExerciseHall
 from lab.text import Text
 from lab.waiting import pace_async, wait_until
 
@@ -40,7 +40,7 @@ def door(folder: Folder) -> socket.socket:
 
 
 @contextmanager
-def serving(hall: Hall, folder: Folder) -> Iterator[None]:
+def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
     """The pages are served inside, and the port is closed after it. Raises LabError, OSError."""
     app = Gateway(hall, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
     server = uvicorn.Server(
@@ -69,7 +69,7 @@ def serving(hall: Hall, folder: Folder) -> Iterator[None]:
 
 
 @contextmanager
-def running(hall: Hall, work: Work) -> Iterator[None]:
+def running(hall: ExerciseHall, work: Work) -> Iterator[None]:
     """The work goes on in a loop of its own, and the ledger is complete after it. Raises what ended the work."""
     over = threading.Event()
 

@@ -24,7 +24,7 @@ from lab.drills.starting import zone_of
 from lab.evidence import Mark
 from lab.exercises.course import Course, Step, System
 from lab.exercises.folder import Folder
-from lab.exercises.hall import Hall
+from lab.exercises.hall import ExerciseHall
 from lab.exercises.players import Players
 from lab.exercises.relay import Relay
 from lab.exercises.serving import running, serving
@@ -95,18 +95,18 @@ class ExerciseSession(DrillSession):
                 self._bring_back()
         stage.disturbed = False
 
-    def _hall(self) -> Hall:
+    def _hall(self) -> ExerciseHall:
         stage, site, name = self.stage, self.lab.hospital.site, self.lab.settings.name
         places, run = workplaces(site), stage.record.folder.run
         first, url = next(iter(places.values())), stage.url_of(Target.OUTPATIENT)
         lists = wait_until(lambda: first.lists(url), 60, Text("the desks' lists", "窗口所需的数据"), interval=1)
         relay = Relay(Ledger(str(stage.record.folder.history), stage.record.epoch), stage.further_keys(), self._server)
-        hall = Hall(self.course, relay, site.forms, self._ask_to_tell, self.over.set)
+        hall = ExerciseHall(self.course, relay, site.forms, self._ask_to_tell, self.over.set)
         hall.last, hall.lab = afternoon_of(exercise_before(run)), f" --lab {name}" * (name != DEFAULT_NAME)
         hall.furnish(places, lists)
         return hall
 
-    def _opened(self, hall: Hall) -> AbstractContextManager[None]:
+    def _opened(self, hall: ExerciseHall) -> AbstractContextManager[None]:
         return running(hall, Players(hall, self._mend).play) if self.trial else serving(hall, self.folder)
 
     def _server(self, system: System, area: Area) -> tuple[str, str]:

@@ -13,7 +13,7 @@ from lab.dossier.words import department_of, item_text
 from lab.drills.words import duration
 from lab.exercises import lines
 from lab.exercises.course import Step
-from lab.exercises.hall import ALLOWED, Hall
+from lab.exercises.hall import ALLOWED, ExerciseHall
 from lab.exercises.programme import Role, Seat
 from lab.exercises.words import cells, words
 from lab.plan.catalogue import read_catalogue
@@ -27,7 +27,7 @@ INJECTS = {"angry": "registration", "twice": "cashier", "journalist": Role.COMMA
 class Views:
     """In the programme's language."""
 
-    hall: Hall
+    hall: ExerciseHall
     _pages: Environment = field(init=False)
 
     def __post_init__(self) -> None:

@@ -17,7 +17,7 @@ Carry = Callable[[str, Values], Awaitable[Values]]  # operation, request -> answ
 
 
 @dataclass(frozen=True)
-class Patient:
+class WaitingPatient:
     """A simulated patient. number: counts the patients of one desk."""
 
     number: int
@@ -61,7 +61,7 @@ class Workplace(Protocol):
     def lists(self, url: str) -> Values:
         """Staff, schedules and catalogues, from the application at this URL. Raises httpx.HTTPError."""
 
-    async def errand(self, patient: Patient, lists: Values, carry: Carry) -> Errand:
+    async def errand(self, patient: WaitingPatient, lists: Values, carry: Carry) -> Errand:
         """Take the patient through the desks before this one. Raises StepFailed."""
 
 

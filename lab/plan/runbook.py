@@ -56,7 +56,7 @@ class Runbook:
 
     def _who(self) -> str:
         roles = dict.fromkeys(clause.who for clause in self.procedure.clauses if clause.who != "automatic")
-        return self._say(COMMA.join(self.catalogue.roles[role] for role in roles) or words.NOBODY)
+        return self._say(COMMA.join(self.catalogue.roles[role] for role in roles) or words.UNATTENDED)
 
     def _steps(self) -> str:
         playbook = playbook_command(self.procedure, self.lab.name) if self.on == "replica" else ""

@@ -22,7 +22,7 @@ NO_TRIGGER = Text(
     "The plan names no trigger for this procedure: earlier procedures escalate to it.",
     "预案没有为它单列触发条件：由前面的处置流程升级而来。",
 )
-NOBODY = Text("It runs unattended.", "无需人员：自动完成。")
+UNATTENDED = Text("It runs unattended.", "无需人员：自动完成。")
 WHOLE = Text(
     "To run the whole procedure, type this in the project's directory. It changes nothing until its checks pass, "
     "waits for `done` where a person must act, and says how to continue if it stops half-way.",

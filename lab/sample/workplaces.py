@@ -11,9 +11,9 @@ from typing import Any
 
 import httpx
 
-from lab.exercises.workplace import Carry, Errand, Patient, Values
+from lab.exercises.workplace import Carry, Errand, Values, WaitingPatient
 from lab.his.pages import desks
-from lab.his.pages.form import Desk, Field, Form
+from lab.his.pages.form import Desk, DeskForm, FormField
 from lab.text import Text
 from lab.workload.areas import PATHS, Area
 from lab.workload.patients import Patients
@@ -23,10 +23,10 @@ OPERATIONS = {path: name for name, path in PATHS.items()}
 
 
 @dataclass(frozen=True)
-class Visit:
+class PatientJourney:
     """A patient's way to a desk. Each method gives the values for that desk's form."""
 
-    patient: Patient
+    patient: WaitingPatient
     requests: Patients
     carry: Carry
 
@@ -75,8 +75,8 @@ class SampleWorkplace:
     """name: of its page. form: the one that serves its patients, with the values that `way` gives."""
 
     name: str
-    form: Form
-    way: Callable[[Visit], Awaitable[Values]]
+    form: DeskForm
+    way: Callable[[PatientJourney], Awaitable[Values]]
     task: Text
     area: Area = Area.OUTPATIENT
 
@@ -96,8 +96,8 @@ class SampleWorkplace:
             items = client.get("/api/examination-items").raise_for_status().json()
             return {**client.get("/api/desks").raise_for_status().json(), "items": items}
 
-    async def errand(self, patient: Patient, lists: Values, carry: Carry) -> Errand:
-        values = await self.way(Visit(patient, Patients(lists, Random(), known_share=0), carry))
+    async def errand(self, patient: WaitingPatient, lists: Values, carry: Carry) -> Errand:
+        values = await self.way(PatientJourney(patient, Patients(lists, Random(), known_share=0), carry))
         fields = [(_text(one.label), _shown(one, values)) for one in self.form.fields if one.required]
         step = f"{self._desk.forms.index(self.form) + 1} " + _text(self.form.title)
         return Errand(step, fields, self.form.path.format(**values), None if self.form.reads else values)
@@ -111,7 +111,7 @@ def _text(words: Any) -> Text:
     return Text(words.en, words.zh)
 
 
-def _shown(field: Field, values: Values) -> object:
+def _shown(field: FormField, values: Values) -> object:
     value: Any = values
     for name in field.name.split("."):
         value = value[int(name) if name.isdigit() else name]
@@ -119,22 +119,28 @@ def _shown(field: Field, values: Values) -> object:
 
 
 def _examining(category: str, task: Text) -> SampleWorkplace:
-    return SampleWorkplace("examination", desks.ACCEPT, partial(Visit.examination, category=category), task)
+    return SampleWorkplace("examination", desks.ACCEPT, partial(PatientJourney.examination, category=category), task)
 
 
 WORKPLACES = {
-    "registration": SampleWorkplace("registration", desks.CARD, Visit.registration, Text("has no card", "没有就诊卡")),
-    "records": SampleWorkplace("records", desks.RECORD, Visit.record, Text("needs the record", "需要调取病历")),
-    "cashier": SampleWorkplace("cashier", desks.CHARGE, Visit.charge, Text("wants to pay", "持处方来缴费")),
-    "doctor": SampleWorkplace(
-        "doctor", desks.PRESCRIBE, Visit.prescription, Text("needs a prescription", "需要开处方")
+    "registration": SampleWorkplace(
+        "registration", desks.CARD, PatientJourney.registration, Text("has no card", "没有就诊卡")
     ),
-    "nurse": SampleWorkplace("triage", desks.TRIAGE, Visit.triage, Text("waits for triage", "等候分诊")),
-    "pharmacy": SampleWorkplace("pharmacy", desks.DISPENSE, Visit.dispensing, Text("has paid", "已缴费，来取药")),
+    "records": SampleWorkplace(
+        "records", desks.RECORD, PatientJourney.record, Text("needs the record", "需要调取病历")
+    ),
+    "cashier": SampleWorkplace("cashier", desks.CHARGE, PatientJourney.charge, Text("wants to pay", "持处方来缴费")),
+    "doctor": SampleWorkplace(
+        "doctor", desks.PRESCRIBE, PatientJourney.prescription, Text("needs a prescription", "需要开处方")
+    ),
+    "nurse": SampleWorkplace("triage", desks.TRIAGE, PatientJourney.triage, Text("waits for triage", "等候分诊")),
+    "pharmacy": SampleWorkplace(
+        "pharmacy", desks.DISPENSE, PatientJourney.dispensing, Text("has paid", "已缴费，来取药")
+    ),
     "laboratory": _examining("LAB", Text("has paid for a test", "已缴费，来做检验")),
     "imaging": _examining("IMAGING", Text("has paid for a scan", "已缴费，来做影像检查")),
     "function-examination": _examining("FUNCTION", Text("has paid for an examination", "已缴费，来做功能检查")),
     "inpatient": SampleWorkplace(
-        "ward", desks.ORDER, Visit.order, Text("needs an order", "已入院，需要开医嘱"), Area.INPATIENT
+        "ward", desks.ORDER, PatientJourney.order, Text("needs an order", "已入院，需要开医嘱"), Area.INPATIENT
     ),
 }

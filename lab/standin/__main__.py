@@ -13,7 +13,7 @@ from .config import ConfigError, Settings, read
 from .interface import OraError
 from .logs import configure
 from .loop import calm_collector, run
-from .server import Server, load_factory
+from .server import TnsServer, load_factory
 
 CANNOT_START = 2
 
@@ -44,7 +44,7 @@ async def serve(settings: Settings) -> None:
     except KeyError as error:
         raise ConfigError(f"database.{error.args[0]}: must be set") from error
     try:
-        async with Server(settings, database) as server:
+        async with TnsServer(settings, database) as server:
             calm_collector()
             print(f"standin: listening on {settings.listen}:{server.port}", flush=True)
             await stop.wait()

@@ -17,7 +17,7 @@ class ConfigError(Exception):
 
 
 @dataclass(frozen=True)
-class Limits:
+class ServerLimits:
     """sessions: at once; cursors: open, per session; connect_timeout: seconds until logged on; idle_timeout: seconds
     between two calls (ORA-02396), 0 for as long as the client likes; request_bytes: greatest
     request of a session; lob_bytes: temporary LOBs of a session; fetch_rows: most rows of one reply."""
@@ -46,7 +46,7 @@ class Settings:
     health_socket: str = ""
     log_level: str = "info"
     log_values: bool = False  # texts of unexpected exceptions too: they may hold values of the clients
-    limits: Limits = Limits()
+    limits: ServerLimits = ServerLimits()
     factory: str = DEFAULT_FACTORY
     database: Mapping[str, object] = field(default_factory=dict)
 
@@ -82,7 +82,7 @@ def from_table(table: Mapping[str, Any]) -> Settings:
     for section in ("limits", "database"):
         if not isinstance(rest.get(section, {}), Mapping):
             raise ConfigError(f"{section}: a table [{section}] is wanted")
-    limits = _checked(Limits, rest.pop("limits", {}), "limits.")
+    limits = _checked(ServerLimits, rest.pop("limits", {}), "limits.")
     database = dict(rest.pop("database", {}))
     redirect = _redirect(rest.pop("redirect", {}))
     services = rest.pop("services", [])
@@ -92,7 +92,7 @@ def from_table(table: Mapping[str, Any]) -> Settings:
         **_checked(Settings, rest, ""),
         redirect=redirect,
         services=tuple(name.upper() for name in services),
-        limits=Limits(**limits),
+        limits=ServerLimits(**limits),
         factory=str(database.pop("factory", DEFAULT_FACTORY)),
         database=database,
     )

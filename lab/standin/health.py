@@ -1,4 +1,4 @@
-"""The health socket: whoever connects gets "ok" after a committed write, or one line saying what is wrong."""
+"""The health socket: each client gets "ok" after a committed write, or one line saying what is wrong."""
 
 from __future__ import annotations
 

@@ -145,7 +145,7 @@ class Rows(Protocol):
 
 
 @dataclass(frozen=True)
-class Options:
+class ExecuteOptions:
     """How to execute. batch_errors: go on after a failed row. row_counts: report each row's count."""
 
     commit: bool = False
@@ -163,7 +163,7 @@ class RowError:
 
 
 @dataclass
-class Outcome:
+class ExecuteResult:
     """What executing gave. returning: per executed row, per returning bind, the list of values. out: per executed row
     the values of all binds after a PL/SQL call, and `directions` ("in", "out", "inout") per bind."""
 
@@ -179,7 +179,7 @@ class Outcome:
     compile_warning: bool = False
 
 
-class ArrayError(OraError):
+class ArrayDmlError(OraError):
     """A row of an array DML without batch_errors failed; the rows before it stay done.
 
     row: 0-based; done: how many rows (of the table) were changed before it; counts: by each row before it."""
@@ -204,9 +204,9 @@ class Session(Protocol):
         """The columns of a query, without executing it."""
 
     async def execute(
-        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: Options
-    ) -> Outcome:
-        """Run once per row of bind values (one empty row when there are no binds). Raises OraError, ArrayError."""
+        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: ExecuteOptions
+    ) -> ExecuteResult:
+        """Run once per row of bind values (one empty row when there are no binds). Raises OraError, ArrayDmlError."""
 
     async def object_type(self, oid: bytes) -> ObjectType | None:
         """The type with this OID; None when there is none."""

@@ -13,7 +13,7 @@ from time import perf_counter
 
 MOMENT = 0.000_2  # seconds
 _FIRST, _MOST = 4, 1024  # times that it came at once
-_PROCESSORS = 2  # one for whoever is awaited
+_PROCESSORS = 2  # one for the process that is awaited
 
 
 class Patience:

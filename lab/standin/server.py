@@ -58,7 +58,7 @@ def _want_clients_certificates(context: ssl.SSLContext, authority: str) -> None:
         raise ConfigError(f"tls_client_ca: {error}") from error
 
 
-class Server:
+class TnsServer:
     """A running listener over one database. Use as an async context manager."""
 
     def __init__(self, settings: Settings, database: Database) -> None:
@@ -73,7 +73,7 @@ class Server:
         self.port = 0
         self.tls_port = 0
 
-    async def __aenter__(self) -> Server:
+    async def __aenter__(self) -> TnsServer:
         settings = self._settings
         try:
             self.port = await self._listen(settings.port, None)

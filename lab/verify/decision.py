@@ -18,7 +18,7 @@ from lab.verdict import Outcome
 from lab.verify.answers import longest_wait, slower_answers
 from lab.verify.change import Change
 from lab.verify.comparing import PAIRS, Difference
-from lab.verify.pairs import Compared, Pair, Programme, broke_off, why
+from lab.verify.pairs import Compared, ComparisonPlan, Pair, broke_off, why
 from lab.verify.surroundings import Thing
 
 GO, NO_GO, OPEN = Text("GO", "可以实施"), Text("NO-GO", "不可实施"), Text("CANNOT TELL", "无法判定")
@@ -35,7 +35,7 @@ class Report:
 
     change: Change
     settings: LabSettings
-    programme: Programme
+    programme: ComparisonPlan
     folder: Path
     refused: str = ""
     back_refused: str = ""

@@ -116,7 +116,7 @@ def pairs_of(before: Side, after: Side, scenario: Rehearsal) -> Iterator[Pair]:
 
 
 @dataclass(frozen=True)
-class Programme:
+class ComparisonPlan:
     """What both sides rehearse. scenarios: the first is timed, with at most `most` pairs; the others too, as long as
     they look slower with the change. once: only to see whether they still work."""
 

@@ -23,7 +23,7 @@ from lab.verify.checkouts import two_commits
 from lab.verify.decision import APPLYING, TAKING_BACK, Report
 from lab.verify.exercised import unexercised
 from lab.verify.foreign_keys import unindexed_keys
-from lab.verify.pairs import Pair, Programme, broke_off
+from lab.verify.pairs import ComparisonPlan, Pair, broke_off
 from lab.verify.sides import BuiltSide, in_step, together, two_replicas
 from lab.verify.surroundings import differences, look
 from lab.verify.timeouts import too_long
@@ -34,7 +34,7 @@ EXPECTED = Text(
 )
 
 
-def verify(change: Change, programme: Programme, settings: LabSettings, say: Say, *, keep: bool = False) -> Report:
+def verify(change: Change, programme: ComparisonPlan, settings: LabSettings, say: Say, *, keep: bool = False) -> Report:
     """Compare a replica with the change to one without. settings: of both. Raises LabError if they do not come up."""
     report = Report(change, settings, programme, new_folder())
     if refused := _refused(partial(proofread, change, settings.engine)):
@@ -51,7 +51,9 @@ def verify(change: Change, programme: Programme, settings: LabSettings, say: Say
     return report
 
 
-def verify_commit(commit: str, programme: Programme, settings: LabSettings, say: Say, *, keep: bool = False) -> Report:
+def verify_commit(
+    commit: str, programme: ComparisonPlan, settings: LabSettings, say: Say, *, keep: bool = False
+) -> Report:
     """Compare this checkout with a commit, each rehearsed by its own code. Raises LabError if that is not possible."""
     title = Text("this checkout instead of {}", "以当前代码替换 {}").format(commit)
     report = Report(Change(title), settings, programme, new_folder())

@@ -23,7 +23,7 @@ from lab.emergency.commands import Deadline, Dump, DumpSource
 from lab.emergency.copies import Alarm, Copies, Copy, read_copies, utc_now, write_copies
 from lab.emergency.facts import Facts, differences
 from lab.emergency.nightly import PROGRESS, Night
-from lab.emergency.opening import Step
+from lab.emergency.opening import OpeningStep
 from lab.emergency.settings import EmergencySettings, Source, read_settings
 from lab.errors import BadInput, LabBusy, LabError, StepFailed
 from tests.unit.his.jumping_clock import JumpingLoop
@@ -441,7 +441,7 @@ def test_a_copy_serves_again_but_none_that_is_older_than_the_last_that_served(
 
 
 def test_without_a_declaration_nothing_is_opened_or_merged(settings: EmergencySettings) -> None:
-    for act in (lambda: declaring.prepare(settings, Step.OPEN), lambda: declaring.closed_for_merge(settings)):
+    for act in (lambda: declaring.prepare(settings, OpeningStep.OPEN), lambda: declaring.closed_for_merge(settings)):
         with pytest.raises(LabError):
             act()
 

@@ -13,7 +13,7 @@ from lab.site.reading import read_site
 from lab.suites.session import rehearsals
 from lab.verify.change import read_change
 from lab.verify.decision import NO_GO, OPEN, Report
-from lab.verify.pairs import Programme
+from lab.verify.pairs import ComparisonPlan
 from lab.verify.verifying import verify
 from tests.conftest import say
 
@@ -38,7 +38,7 @@ def verified(folder: Path, there: str, back: str, runs: Path) -> Report:
     (folder / "back.sql").write_text(back)
     site, change = read_site(folder), read_change(folder / "change.yml")
     scenarios = [one.without_steps() for one in rehearsals(folder) if one.matches((), "power-loss", "active")]
-    return verify(change, Programme(scenarios, 1), site.settings(make_settings(NAME, size="tiny")), say)
+    return verify(change, ComparisonPlan(scenarios, 1), site.settings(make_settings(NAME, size="tiny")), say)
 
 
 def test_nothing_speaks_against_a_harmless_migration(folder: Path, runs: Path) -> None:
@@ -69,5 +69,5 @@ def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, ru
     site = read_site(own)
     change = read_change(own / "change.yml", site)
     scenarios = [one for one in rehearsals(own) if one.matches((), "kill-ce00")]
-    report = verify(change, Programme(scenarios, 1), site.settings(make_settings(NAME, size="tiny")), say)
+    report = verify(change, ComparisonPlan(scenarios, 1), site.settings(make_settings(NAME, size="tiny")), say)
     assert report.decision == NO_GO and "posting" in report.against[0], report.against

@@ -14,7 +14,7 @@ from lab.site.production import production_variables
 from lab.verify.change import Change, read_change
 from lab.verify.decision import NO_GO, OPEN, Report
 from lab.verify.exercised import NO_TRACE
-from lab.verify.pairs import Programme
+from lab.verify.pairs import ComparisonPlan
 from lab.verify.touched import scenarios_for
 from lab.verify.verifying import verify
 from tests.conftest import say
@@ -28,7 +28,7 @@ NAME = "planted"
 def verified(change: Change, procedure: str, trigger: str) -> Report:
     """One run a side."""
     settings = replace(make_settings(NAME), variables=production_variables(None))
-    return verify(change, Programme(scenarios_for(change, [procedure], trigger), 1), settings, say)
+    return verify(change, ComparisonPlan(scenarios_for(change, [procedure], trigger), 1), settings, say)
 
 
 def refused(change: Change, procedure: str, trigger: str, why: str) -> None:

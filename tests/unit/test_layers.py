@@ -6,6 +6,8 @@ Imports inside functions and for type checking count like any other.
 from __future__ import annotations
 
 import ast
+import re
+from collections import Counter
 from collections.abc import Iterator
 
 import pytest
@@ -81,3 +83,9 @@ def test_every_part_imports_only_from_the_layers_below_it() -> None:
 )
 def test_an_import_from_above_is_noticed(source: str) -> None:
     assert upward("lab.site.site", source)
+
+
+def test_no_two_classes_have_the_same_name() -> None:
+    sources = (path.read_text(encoding="utf-8") for path in (PROJECT / "lab").rglob("*.py"))
+    names = Counter(name for source in sources for name in re.findall(r"^class (\w+)", source, re.MULTILINE))
+    assert [name for name, times in names.items() if times > 1] == []

@@ -11,7 +11,7 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.standin.config import Limits, Settings
+from lab.standin.config import ServerLimits, Settings
 
 from .fake_database import FakeDatabase
 from .postgres import running_postgres
@@ -67,7 +67,7 @@ def start_server(fake: FakeDatabase) -> Iterator[StartServer]:
 @pytest.fixture
 def server(start_server: StartServer) -> ServerThread:
     """A server over the fake database."""
-    return start_server(limits=Limits(cursors=60))
+    return start_server(limits=ServerLimits(cursors=60))
 
 
 @pytest.fixture

@@ -13,14 +13,14 @@ from dataclasses import dataclass, field
 from lab.standin.auth.verifiers import make_verifier
 from lab.standin.identity import DatabaseNames, News, SessionIdentity
 from lab.standin.interface import (
-    ArrayError,
+    ArrayDmlError,
     BindName,
     BindType,
     Column,
+    ExecuteOptions,
+    ExecuteResult,
     ObjectType,
-    Options,
     OraError,
-    Outcome,
     Parsed,
     RowError,
     StatementKind,
@@ -40,7 +40,7 @@ _KINDS = {
     "create": StatementKind.DDL,
     "alter": StatementKind.CONTROL,
 }
-Script = Callable[["FakeSession", Sequence[Sequence[Value]]], Outcome]
+Script = Callable[["FakeSession", Sequence[Sequence[Value]]], ExecuteResult]
 
 
 class FakeRows:
@@ -158,8 +158,8 @@ class FakeSession:
         return (Column("ECHO", 1, size=10),)
 
     async def execute(
-        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: Options
-    ) -> Outcome:
+        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: ExecuteOptions
+    ) -> ExecuteResult:
         self.types.append(types)
         outcome = await self._outcome(parsed, types, rows, options)
         if options.commit:
@@ -167,8 +167,8 @@ class FakeSession:
         return outcome
 
     async def _outcome(
-        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: Options
-    ) -> Outcome:
+        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: ExecuteOptions
+    ) -> ExecuteResult:
         if script := self.database.scripts.get(parsed.sql):
             return script(self, rows)
         if parsed.sql == "begin wait; end;":
@@ -177,25 +177,25 @@ class FakeSession:
             if any(len(row) != len(types) for row in rows):
                 raise OraError(1008, "not all variables bound")
             columns = [Column(f"C{i}", t.oracle_type, size=t.size, national=t.national) for i, t in enumerate(types)]
-            return Outcome(rows=FakeRows(columns, rows))
+            return ExecuteResult(rows=FakeRows(columns, rows))
         if parsed.sql.startswith("insert"):
             return self._insert(rows, options)
         if parsed.kind in (StatementKind.CONTROL, StatementKind.DDL):
-            return Outcome()
+            return ExecuteResult()
         raise OraError(942, "table or view does not exist", parsed.sql.find("missing"))
 
-    def _insert(self, rows: Sequence[Sequence[Value]], options: Options) -> Outcome:
+    def _insert(self, rows: Sequence[Sequence[Value]], options: ExecuteOptions) -> ExecuteResult:
         errors = []
         for number, row in enumerate(rows):
             if row and row[0] == b"-1":
                 error = OraError(1400, "cannot insert NULL")
                 if not options.batch_errors:
-                    raise ArrayError(error, number, number)
+                    raise ArrayDmlError(error, number, number)
                 errors.append(RowError(number, error))
             else:
                 self.pending.append(tuple(row))
         counts = [0 if any(e.row == n for e in errors) else 1 for n in range(len(rows))]
-        return Outcome(row_count=sum(counts), row_counts=counts, errors=errors, last_rowid="AAAR3qAAEAAAACHAAA")
+        return ExecuteResult(row_count=sum(counts), row_counts=counts, errors=errors, last_rowid="AAAR3qAAEAAAACHAAA")
 
     async def _wait(self) -> None:
         self._running = asyncio.get_running_loop().create_future()

@@ -9,7 +9,7 @@ from typing import Any
 
 from lab.standin.config import Settings
 from lab.standin.interface import Database
-from lab.standin.server import Server
+from lab.standin.server import TnsServer
 
 _START_SECONDS = 30.0
 
@@ -63,7 +63,7 @@ class ServerThread:
     async def _serve(self) -> None:
         self._loop, self._stop = asyncio.get_running_loop(), asyncio.Event()
         database = await self._open()
-        async with Server(self._settings, database) as server:
+        async with TnsServer(self._settings, database) as server:
             self.port, self.tls_port = server.port, server.tls_port
             self._ready.set()
             await self._stop.wait()

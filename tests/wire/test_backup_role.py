@@ -14,7 +14,7 @@ import psycopg
 import pytest
 
 from lab.settings import ANSIBLE
-from lab.standin.datapump.dumpfile import Reader
+from lab.standin.datapump.dumpfile import DumpReader
 from lab.standin.datapump.messages import JobFailed
 from lab.standin.pg.bootstrap import create_user
 from tests.playbooks import unguarded
@@ -78,8 +78,8 @@ def test_a_backup_is_encrypted_and_kept_elsewhere_and_its_proof_is_gone(
     assert schemas(database) == ["backed"]
     dump = tmp_path / "backed.dmp"
     with pytest.raises(JobFailed):
-        Reader(dump, "", 1)
-    assert Reader(dump, "a secret", 1).manifest.tables[0].rows == 1
+        DumpReader(dump, "", 1)
+    assert DumpReader(dump, "a secret", 1).manifest.tables[0].rows == 1
     assert (tmp_path / "kept").read_text() == f"keep backed.dmp --size {dump.stat().st_size}\n"
     assert not (tmp_path / "secret.par").exists() and "a secret" not in done.stdout
 

@@ -12,7 +12,7 @@ import pytest
 
 from lab.standin.pg.bootstrap import RETIRED, NewerDictionary, bootstrap
 from lab.standin.sql.catalog import package_of
-from lab.standin.sql.shapes import DeclaredCursor, Parameter
+from lab.standin.sql.shapes import DeclaredCursor, ParameterShape
 
 VALIDATORS = "SELECT lanname, lanvalidator::regproc::text FROM pg_language WHERE lanname IN ('sql', 'plpgsql')"
 ROUTINES = """SELECT p.oid, p.oid::regprocedure::text, l.lanname FROM pg_proc p JOIN pg_language l ON l.oid = p.prolang
@@ -90,4 +90,4 @@ def test_a_package_of_an_earlier_version_is_described_anew(connection: psycopg.C
     assert row is not None and isinstance(row[0], dict)
     package = package_of("his", "zz_old", row[0])
     assert package.initial == ["PERFORM 1"]
-    assert package.cursors == {"c": DeclaredCursor((Parameter("low", "numeric"),), opener, None, "SELECT 1")}
+    assert package.cursors == {"c": DeclaredCursor((ParameterShape("low", "numeric"),), opener, None, "SELECT 1")}

@@ -19,7 +19,7 @@ from hypothesis import strategies as st
 
 from lab.standin.config import ConfigError, from_table
 from lab.standin.datapump.cipher import Cipher
-from lab.standin.datapump.dumpfile import END, HEAD, MAGIC, TAIL, Manifest, Reader, TableData, Writer
+from lab.standin.datapump.dumpfile import END, HEAD, MAGIC, TAIL, DumpReader, DumpWriter, Manifest, TableData
 from lab.standin.datapump.messages import JobFailed
 from lab.standin.datapump.parameters import parse
 
@@ -37,7 +37,7 @@ ROWS = bytes(range(256)) * 40
 
 def dump(path: Path, compress: bool = False, cipher: Cipher | None = None) -> bytes:
     """A whole dump's bytes."""
-    writer = Writer(path, compress, cipher)
+    writer = DumpWriter(path, compress, cipher)
     tables = [TableData("his", name, ["id"], 1, len(ROWS)) for name in ("a", "b")]
     for number in (0, 1, 0):
         tables[number].blocks.append(writer.block(number, ROWS))
@@ -48,7 +48,7 @@ def dump(path: Path, compress: bool = False, cipher: Cipher | None = None) -> by
 
 def read_all(path: Path, password: str = "") -> None:
     """As an import reads it."""
-    reader = Reader(path, password)
+    reader = DumpReader(path, password)
     for table in reader.manifest.tables:
         for _ in reader.stream(table):
             pass
@@ -127,12 +127,12 @@ def test_a_small_file_does_not_become_gigabytes(tmp_path: Path) -> None:
 
 
 def test_to_check_a_dump_of_gigabytes_takes_little_memory(tmp_path: Path) -> None:
-    writer, table = Writer(tmp_path / "a.dmp"), TableData("his", "a", ["id"])
+    writer, table = DumpWriter(tmp_path / "a.dmp"), TableData("his", "a", ["id"])
     table.blocks += (writer.block(0, b"row") for _ in range(10_000))  # of 256 KiB each it would be 2.6 GB
     writer.finish(Manifest(["his"], "now", "all", [table], [], [], {}, []))
     tracemalloc.start()
     try:
-        Reader(tmp_path / "a.dmp", workers=2)
+        DumpReader(tmp_path / "a.dmp", workers=2)
         assert tracemalloc.get_traced_memory()[1] < 4 << 20
     finally:
         tracemalloc.stop()
@@ -151,7 +151,7 @@ def test_to_check_a_dump_of_gigabytes_takes_little_memory(tmp_path: Path) -> Non
 def test_an_older_newer_or_foreign_file_is_refused_by_name(tmp_path: Path, head: bytes, error: str) -> None:
     (tmp_path / "a.dmp").write_bytes(head + os.urandom(5000) if head else b"")
     with pytest.raises(JobFailed, match=error):
-        Reader(tmp_path / "a.dmp")
+        DumpReader(tmp_path / "a.dmp")
 
 
 words = st.lists(

@@ -9,7 +9,7 @@ import psycopg
 import pytest
 
 from lab.standin.datapump import definitions
-from lab.standin.datapump.dumpfile import Reader
+from lab.standin.datapump.dumpfile import DumpReader
 from lab.standin.datapump.export import Export
 from lab.standin.datapump.help import help_text
 from lab.standin.datapump.imports import Import
@@ -112,15 +112,15 @@ def test_an_encrypted_dump_shows_nothing_and_opens_with_its_password_alone(
     assert not [word for word in (b"w42", b"beds", b"BEDS", b"sesame") if word in sealed]
     for given, error in (("", "ORA-39174"), ("open barley", "ORA-39176")):
         with pytest.raises(JobFailed, match=error):
-            Reader(dump, given)
+            DumpReader(dump, given)
     assert b"w42" in b"".join(
         block
-        for table in Reader(dump, "open sesame").manifest.tables
-        for block in Reader(dump, "open sesame").stream(table)
+        for table in DumpReader(dump, "open sesame").manifest.tables
+        for block in DumpReader(dump, "open sesame").stream(table)
     )
     dump.write_bytes(sealed[:60] + bytes([sealed[60] ^ 1]) + sealed[61:])
     with pytest.raises(JobFailed, match="ORA-31619"):
-        Reader(dump, "open sesame")
+        DumpReader(dump, "open sesame")
     dump.write_bytes(sealed)
     log = Log()
     Import(

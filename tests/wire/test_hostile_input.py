@@ -14,9 +14,9 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from lab.standin.config import Limits
+from lab.standin.config import ServerLimits
 from lab.standin.identity import SessionIdentity
-from lab.standin.interface import Column, Outcome
+from lab.standin.interface import Column, ExecuteResult
 from lab.standin.session.connection import Connection
 from lab.standin.session.context import Context
 from lab.standin.session.conversation import Conversation, ConversationEndError
@@ -26,7 +26,7 @@ from lab.standin.session.shared import Shared
 from lab.standin.tns.errors import NeedMoreError, ProtocolError
 from lab.standin.tns.packets import PacketType, packet
 from lab.standin.tns.primitives import Reader
-from lab.standin.ttc.capabilities import Capabilities
+from lab.standin.ttc.capabilities import WireCapabilities
 
 from .conftest import StartServer
 from .fake_database import FakeDatabase, FakeRows
@@ -63,7 +63,7 @@ def openings() -> Iterator[bytes]:
 def test_server_outlives_every_opening_and_serves_others_meanwhile(
     start_server: StartServer, fake: FakeDatabase
 ) -> None:
-    server = start_server(limits=Limits(connect_timeout=1.0, sessions=100))
+    server = start_server(limits=ServerLimits(connect_timeout=1.0, sessions=100))
     attackers = []
     for opening in openings():
         attackers.append(socket.create_connection(("127.0.0.1", server.port), timeout=60))
@@ -131,8 +131,8 @@ def scripted() -> FakeDatabase:
     fake = FakeDatabase()
     rows = [(str(n).encode(), b"x") for n in range(300)]
     columns = [Column("N", 2), Column("C", 112)]
-    fake.scripts["select n, c from t"] = lambda session, _: Outcome(rows=FakeRows(columns, rows))
-    fake.scripts["begin p(:a, :b); end;"] = lambda session, rows: Outcome(
+    fake.scripts["select n, c from t"] = lambda session, _: ExecuteResult(rows=FakeRows(columns, rows))
+    fake.scripts["begin p(:a, :b); end;"] = lambda session, rows: ExecuteResult(
         directions=["in", "out"], out=[[None, b"1"] for _ in rows]
     )
     return fake
@@ -204,10 +204,10 @@ async def feed(captured: list[bytes], request: bytes) -> None:
     """A session with its cursors open gets the request."""
     database = scripted()
     identity = SessionIdentity("HIS", "XEPDB1", 1, 1)
-    shared = Shared(Listener(database.services), Limits(), database, SessionNumbers(1))
+    shared = Shared(Listener(database.services), ServerLimits(), database, SessionNumbers(1))
     conversation = Conversation(StubConnection(), shared)
     session = await database.open_session(identity)
-    conversation._context = Context(Capabilities(), Limits(), database, session, identity)
+    conversation._context = Context(WireCapabilities(), ServerLimits(), database, session, identity)
     for earlier in captured[:8]:
         await conversation._serving(Reader(earlier))
     with contextlib.suppress(NeedMoreError, ProtocolError, ConversationEndError):

@@ -14,7 +14,7 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.standin.config import Limits
+from lab.standin.config import ServerLimits
 from lab.standin.interface import OraError
 from lab.standin.logs import JsonLines
 from lab.standin.server import tls_context
@@ -35,7 +35,7 @@ def connect(server: ServerThread, user: str = "his", password: str = "secret") -
 def test_an_idle_session_is_rolled_back_and_told_at_its_next_call(
     start_server: StartServer, fake: FakeDatabase
 ) -> None:
-    server = start_server(limits=Limits(idle_timeout=0.3))
+    server = start_server(limits=ServerLimits(idle_timeout=0.3))
     connection = connect(server)
     connection.cursor().execute("insert into t values (:1)", [1])
     wait_until(lambda: fake.sessions[0].closed, 60, "the idle session to be closed", interval=0.02)
@@ -45,14 +45,14 @@ def test_an_idle_session_is_rolled_back_and_told_at_its_next_call(
 
 
 def test_a_session_at_work_is_not_idle(start_server: StartServer) -> None:
-    connection = connect(start_server(limits=Limits(idle_timeout=3.0)))
+    connection = connect(start_server(limits=ServerLimits(idle_timeout=3.0)))
     for _ in range(15):
         connection.ping()
         pace(0.25)
 
 
 def test_clients_that_send_byte_by_byte_or_nothing_are_cut_off_and_others_served(start_server: StartServer) -> None:
-    server = start_server(limits=Limits(connect_timeout=1.0))
+    server = start_server(limits=ServerLimits(connect_timeout=1.0))
     lines = [socket.create_connection(("127.0.0.1", server.port), timeout=60) for _ in range(20)]
     for number, line in enumerate(lines):
         line.sendall(connect_packet()[:number])
@@ -62,7 +62,7 @@ def test_clients_that_send_byte_by_byte_or_nothing_are_cut_off_and_others_served
 
 
 def test_more_sessions_than_allowed_are_refused_and_there_is_room_again_afterwards(start_server: StartServer) -> None:
-    server = start_server(limits=Limits(sessions=3))
+    server = start_server(limits=ServerLimits(sessions=3))
     held = [connect(server) for _ in range(3)]
     with pytest.raises(oracledb.DatabaseError, match="ORA-12516|DPY-6000|DPY-4011"):
         connect(server)
@@ -72,14 +72,14 @@ def test_more_sessions_than_allowed_are_refused_and_there_is_room_again_afterwar
 
 
 def test_empty_temporary_lobs_are_counted_too(start_server: StartServer) -> None:
-    connection = connect(start_server(limits=Limits(lob_bytes=10_000)))
+    connection = connect(start_server(limits=ServerLimits(lob_bytes=10_000)))
     with pytest.raises(oracledb.DatabaseError, match="ORA-01652"):
         kept = [connection.createlob(oracledb.DB_TYPE_CLOB) for _ in range(100)]
         assert kept
 
 
 def test_a_request_that_is_too_long_ends_its_session_alone(start_server: StartServer) -> None:
-    server = start_server(limits=Limits(request_bytes=100_000))
+    server = start_server(limits=ServerLimits(request_bytes=100_000))
     other = connect(server)
     with pytest.raises(oracledb.DatabaseError, match="DPY-4011|DPY-1001"):
         connect(server).cursor().execute("select :1 from dual", ["x" * 500_000])
@@ -154,7 +154,7 @@ def certificate(tmp_path: Path) -> Path:
 
 def test_tls_is_of_today_or_none(start_server: StartServer, certificate: Path) -> None:
     server = start_server(
-        tls_certificate=str(certificate), tls_key=str(certificate), limits=Limits(connect_timeout=1.0)
+        tls_certificate=str(certificate), tls_key=str(certificate), limits=ServerLimits(connect_timeout=1.0)
     )
     old = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     old.check_hostname, old.verify_mode = False, ssl.CERT_NONE

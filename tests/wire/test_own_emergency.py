@@ -14,7 +14,7 @@ import oracledb
 import pytest
 
 from lab.emergency.merging import Merged
-from lab.emergency.opening import RAISE_BY, Step
+from lab.emergency.opening import RAISE_BY, OpeningStep
 from lab.emergency.own import OwnBusiness, carry_over, numbers_to_reach, open_own
 from lab.history import Record, acknowledged, read_history
 from lab.settings import LabSettings
@@ -95,7 +95,7 @@ def test_a_day_at_the_copy_arrives_whole_and_once(main: SiteDatabase, copy: Site
     before = dict(asked(copy, "SELECT sequence_name, last_number FROM user_sequences"))
     with copy.connect() as connection:
         numbers = numbers_to_reach(connection)
-        for step in Step:  # each is repeated by the next one, and as a whole on a restart
+        for step in OpeningStep:  # each is repeated by the next one, and as a whole on a restart
             open_own(connection, business(main), numbers, step)
     after = dict(asked(copy, "SELECT sequence_name, last_number FROM user_sequences"))
     assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, RAISE_BY)  # type: ignore[operator]
@@ -114,7 +114,7 @@ def test_what_the_main_database_refuses_is_left_to_a_person(
     main: SiteDatabase, copy: SiteDatabase, tmp_path: Path
 ) -> None:
     with copy.connect() as connection:
-        open_own(connection, business(main), {}, Step.OPEN)
+        open_own(connection, business(main), {}, OpeningStep.OPEN)
     done = worked(main, tmp_path)
     with main.connect() as connection, connection.cursor() as cursor:
         cursor.execute("ALTER TABLE employees ADD CONSTRAINT nobody_new CHECK (id < 1000)")
@@ -129,7 +129,7 @@ def test_a_merge_that_loses_its_database_ends_and_is_run_again(
     main: SiteDatabase, copy: SiteDatabase, tmp_path: Path
 ) -> None:
     with copy.connect() as connection:
-        open_own(connection, business(main), {}, Step.OPEN)
+        open_own(connection, business(main), {}, OpeningStep.OPEN)
     worked(main, tmp_path)
     with ExitStack() as stack:
         theirs, ours = stack.enter_context(copy.connect()), stack.enter_context(main.connect())

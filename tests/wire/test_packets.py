@@ -15,7 +15,7 @@ from lab.standin.tns.primitives import Reader, b2, clr, ub
 from lab.standin.ttc.authentication import make_pairs, parse_logon
 from lab.standin.ttc.bindmeta import BindMeta
 from lab.standin.ttc.bindrows import parse_bind_rows
-from lab.standin.ttc.capabilities import Capabilities
+from lab.standin.ttc.capabilities import WireCapabilities
 from lab.standin.ttc.datatypes import parse_data_types
 from lab.standin.ttc.execute import StatementShape, parse_execute
 from lab.standin.ttc.fetch import parse_fetch
@@ -153,7 +153,7 @@ PARSERS = {
     "protocol": parse_protocol,
     "data types": parse_data_types,
     "logon": parse_logon,
-    "execute": lambda reader: parse_execute(reader, Capabilities(), lambda sql, cursor: SHAPE),
+    "execute": lambda reader: parse_execute(reader, WireCapabilities(), lambda sql, cursor: SHAPE),
     "reexecute": lambda reader: parse_reexecute(reader, lambda cursor: CursorShape(SHAPE, METAS)),
     "fetch": parse_fetch,
     "lob": parse_lob_request,

@@ -14,7 +14,7 @@ import pytest
 from lab.standin import patience as module
 from lab.standin.patience import MOMENT, Patience
 from lab.standin.pg.commands import Execute, Prepare
-from lab.standin.pg.connection import Connection
+from lab.standin.pg.connection import PgConnection
 from lab.waiting import wait_until
 
 from .conftest import StartServer
@@ -81,7 +81,7 @@ def test_after_each_look_out_in_vain_more_answers_are_wanted_first() -> None:
     assert patience.pays, "one that was not in vain takes it back"
 
 
-async def query(connection: Connection, name: bytes) -> None:
+async def query(connection: PgConnection, name: bytes) -> None:
     _, stream = await connection.begin_stream([], Execute(name, (), ()), [])
     assert stream.first is not None and stream.first.ntuples == 1
 
@@ -97,7 +97,7 @@ def looks(
     monkeypatch.setattr(shared, "look_out", lambda here: (counted.append(1), look_out(here)))
 
     async def one(every: asyncio.Barrier) -> int:
-        connection = await Connection.open(dsn, patience=shared)
+        connection = await PgConnection.open(dsn, patience=shared)
         await connection.run([Prepare(b"short", "select 1", ()), Prepare(b"long", "select 1 from pg_sleep(0.06)", ())])
         await every.wait()
         for _ in range(times):

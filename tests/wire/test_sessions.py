@@ -11,7 +11,7 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.standin.config import Limits
+from lab.standin.config import ServerLimits
 from lab.standin.interface import OraError
 from lab.waiting import wait_until
 
@@ -108,7 +108,7 @@ def test_cancel_ends_the_call(server: ServerThread) -> None:
 
 
 def test_session_beyond_the_limit_is_refused(start_server: StartServer) -> None:
-    server = start_server(limits=Limits(sessions=1))
+    server = start_server(limits=ServerLimits(sessions=1))
     with logon(server), pytest.raises(oracledb.DatabaseError, match="12516"):
         logon(server)
     logon(server).close()
@@ -124,7 +124,7 @@ def test_lost_client_is_rolled_back(server: ServerThread, fake: FakeDatabase) ->
 
 
 def test_silent_client_is_cut_off(start_server: StartServer) -> None:
-    server = start_server(limits=Limits(connect_timeout=0.2))
+    server = start_server(limits=ServerLimits(connect_timeout=0.2))
     silent = socket.create_connection(("127.0.0.1", server.port), timeout=60)
     with silent, contextlib.suppress(ConnectionResetError):
         assert silent.recv(1) == b""

@@ -5,8 +5,8 @@ from __future__ import annotations
 import oracledb
 import pytest
 
-from lab.standin.config import Limits
-from lab.standin.interface import Column, OraError, Outcome
+from lab.standin.config import ServerLimits
+from lab.standin.interface import Column, ExecuteResult, OraError
 
 from .conftest import StartServer
 from .fake_database import FakeDatabase, FakeRows
@@ -21,7 +21,7 @@ def numbers(count: int) -> FakeRows:
 
 def test_returning_gives_each_rows_values(connection: oracledb.Connection, fake: FakeDatabase) -> None:
     sql = "insert into t values (:1) returning id, name into :2, :3"
-    fake.scripts[sql] = lambda session, rows: Outcome(
+    fake.scripts[sql] = lambda session, rows: ExecuteResult(
         row_count=len(rows), returning=[[[b"10"], [row[0]]] for row in rows]
     )
     cursor = connection.cursor()
@@ -34,7 +34,7 @@ def test_returning_gives_each_rows_values(connection: oracledb.Connection, fake:
 
 def test_plsql_call_fills_out_binds_again_and_again(connection: oracledb.Connection, fake: FakeDatabase) -> None:
     sql = "begin add_one(:a, :b); end;"
-    fake.scripts[sql] = lambda session, rows: Outcome(
+    fake.scripts[sql] = lambda session, rows: ExecuteResult(
         directions=["in", "out"], out=[[row[0], str(int(row[0]) + 1).encode()] for row in rows]
     )
     cursor = connection.cursor()
@@ -46,7 +46,7 @@ def test_plsql_call_fills_out_binds_again_and_again(connection: oracledb.Connect
 
 def test_plsql_arrays_go_both_ways(connection: oracledb.Connection, fake: FakeDatabase) -> None:
     sql = "begin reverse(:a); end;"
-    fake.scripts[sql] = lambda session, rows: Outcome(directions=["inout"], out=[[rows[0][0][::-1]]])
+    fake.scripts[sql] = lambda session, rows: ExecuteResult(directions=["inout"], out=[[rows[0][0][::-1]]])
     cursor = connection.cursor()
     array = cursor.arrayvar(oracledb.DB_TYPE_NUMBER, [1, 2, 3], 10)
     cursor.execute(sql, [array])
@@ -55,7 +55,7 @@ def test_plsql_arrays_go_both_ways(connection: oracledb.Connection, fake: FakeDa
 
 def test_ref_cursor_is_fetched_to_its_end(connection: oracledb.Connection, fake: FakeDatabase) -> None:
     sql = "begin open_it(:c); end;"
-    fake.scripts[sql] = lambda session, rows: Outcome(directions=["out"], out=[[numbers(250)]])
+    fake.scripts[sql] = lambda session, rows: ExecuteResult(directions=["out"], out=[[numbers(250)]])
     cursor = connection.cursor()
     result = cursor.var(oracledb.DB_TYPE_CURSOR)
     cursor.execute(sql, [result])
@@ -64,7 +64,7 @@ def test_ref_cursor_is_fetched_to_its_end(connection: oracledb.Connection, fake:
 
 def test_ref_cursor_inside_a_row_is_fetched(connection: oracledb.Connection, fake: FakeDatabase) -> None:
     sql = "select cursor(select n from t) from dual"
-    fake.scripts[sql] = lambda session, rows: Outcome(rows=FakeRows([Column("C", CURSOR)], [(numbers(3),)]))
+    fake.scripts[sql] = lambda session, rows: ExecuteResult(rows=FakeRows([Column("C", CURSOR)], [(numbers(3),)]))
     cursor = connection.cursor()
     cursor.execute(sql)
     (inner,) = cursor.fetchone()
@@ -72,14 +72,14 @@ def test_ref_cursor_inside_a_row_is_fetched(connection: oracledb.Connection, fak
 
 
 def test_implicit_results_arrive_in_order(connection: oracledb.Connection, fake: FakeDatabase) -> None:
-    fake.scripts["begin show; end;"] = lambda session, rows: Outcome(implicit=[numbers(2), numbers(3)])
+    fake.scripts["begin show; end;"] = lambda session, rows: ExecuteResult(implicit=[numbers(2), numbers(3)])
     cursor = connection.cursor()
     cursor.execute("begin show; end;")
     assert [len(result.fetchall()) for result in cursor.getimplicitresults()] == [2, 3]
 
 
 def test_many_rows_arrive_whatever_the_array_size(connection: oracledb.Connection, fake: FakeDatabase) -> None:
-    fake.scripts["select n from t"] = lambda session, rows: Outcome(rows=numbers(1000))
+    fake.scripts["select n from t"] = lambda session, rows: ExecuteResult(rows=numbers(1000))
     for size in (1, 7, 100, 5000):
         cursor = connection.cursor()
         cursor.arraysize = cursor.prefetchrows = size
@@ -88,7 +88,7 @@ def test_many_rows_arrive_whatever_the_array_size(connection: oracledb.Connectio
 
 
 def test_scrollable_cursor_goes_anywhere(connection: oracledb.Connection, fake: FakeDatabase) -> None:
-    fake.scripts["select n from t"] = lambda session, rows: Outcome(rows=numbers(100))
+    fake.scripts["select n from t"] = lambda session, rows: ExecuteResult(rows=numbers(100))
     cursor = connection.cursor(scrollable=True)
     cursor.execute("select n from t")
     places = []
@@ -103,7 +103,7 @@ def test_changed_columns_are_described_again(connection: oracledb.Connection, fa
         FakeRows([Column("A", NUMBER)], [(b"1",)]),
         FakeRows([Column("B", VARCHAR, size=5)], [(b"two",)]),
     ]
-    fake.scripts["select * from t"] = lambda session, rows: Outcome(rows=answers.pop(0))
+    fake.scripts["select * from t"] = lambda session, rows: ExecuteResult(rows=answers.pop(0))
     cursor = connection.cursor()
     assert cursor.execute("select * from t").fetchone() == (1,)
     assert cursor.execute("select * from t").fetchone() == ("two",)
@@ -115,7 +115,7 @@ def test_lobs_are_read_whole(connection: oracledb.Connection, fake: FakeDatabase
     text, data = "病" * size, bytes(range(256)) * (size // 256 + 1)
     columns = [Column("C", CLOB), Column("N", CLOB, national=True), Column("B", BLOB)]
     row = (text.encode() or None, text.encode() or None, data)
-    fake.scripts["select * from t"] = lambda session, rows: Outcome(rows=FakeRows(columns, [row]))
+    fake.scripts["select * from t"] = lambda session, rows: ExecuteResult(rows=FakeRows(columns, [row]))
     cursor = connection.cursor()
     cursor.execute("select * from t", fetch_lobs=lobs)
     values = [value.read() if lobs and value is not None else value for value in cursor.fetchone()]
@@ -134,7 +134,7 @@ def test_temporary_lob_is_written_read_and_bound(connection: oracledb.Connection
 
 
 def test_lobs_beyond_the_limit_are_refused_and_freed_ones_forgotten(start_server: StartServer) -> None:
-    server = start_server(limits=Limits(lob_bytes=2000))
+    server = start_server(limits=ServerLimits(lob_bytes=2000))
     with oracledb.connect(user="his", password="secret", dsn=server.dsn) as connection:
         lob = connection.createlob(oracledb.DB_TYPE_BLOB)
         with pytest.raises(oracledb.DatabaseError, match="ORA-01652"):
@@ -155,7 +155,7 @@ def test_long_values_are_bound_whole(connection: oracledb.Connection, fake: Fake
 
 
 def test_too_many_cursors_is_an_oracle_error(connection: oracledb.Connection, fake: FakeDatabase) -> None:
-    fake.scripts["select n from t"] = lambda session, rows: Outcome(rows=numbers(1000))
+    fake.scripts["select n from t"] = lambda session, rows: ExecuteResult(rows=numbers(1000))
     held = []
     with pytest.raises(oracledb.DatabaseError, match="ORA-01000"):
         for _ in range(100):
@@ -180,7 +180,7 @@ def test_describe_does_not_execute(connection: oracledb.Connection, fake: FakeDa
 
 
 def test_fault_in_the_database_half_is_an_error_and_no_end(connection: oracledb.Connection, fake: FakeDatabase) -> None:
-    def explode(session: object, rows: object) -> Outcome:
+    def explode(session: object, rows: object) -> ExecuteResult:
         raise RuntimeError("boom")
 
     fake.scripts["select 1 from dual"] = explode
@@ -220,7 +220,7 @@ def test_pipeline_runs_every_operation(server, fake: FakeDatabase) -> None:  # t
 
 
 def test_session_ends_when_its_backend_is_gone(connection: oracledb.Connection, fake: FakeDatabase) -> None:
-    def gone(session: object, rows: object) -> Outcome:
+    def gone(session: object, rows: object) -> ExecuteResult:
         raise OraError(3113, "end-of-file on communication channel")
 
     fake.scripts["select n from t"] = gone
@@ -236,7 +236,7 @@ def test_unknown_call_gets_a_named_error(connection: oracledb.Connection) -> Non
 
 
 def test_error_of_the_database_is_shown_as_it_is(connection: oracledb.Connection, fake: FakeDatabase) -> None:
-    def fail(session: object, rows: object) -> Outcome:
+    def fail(session: object, rows: object) -> ExecuteResult:
         raise OraError(1, "unique constraint (HIS.PK) violated")
 
     fake.scripts["insert into p values (:1)"] = fail

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from lab.standin.codecs import boolean, dates, floats, intervals, number
 from lab.standin.codecs.table import codec
-from lab.standin.interface import Column, OraError, Outcome
+from lab.standin.interface import Column, ExecuteResult, OraError
 
 from .fake_database import FakeDatabase, FakeRows
 
@@ -65,7 +65,7 @@ def test_not_a_number_and_infinity_come_back(connection: oracledb.Connection) ->
 
 def test_rowid_is_shown_as_oracle_shows_it(connection: oracledb.Connection, fake: FakeDatabase) -> None:
     rows = [(b"AAAR3qAAEAAAACHAAA",), (None,)]
-    fake.scripts["select rowid from t"] = lambda session, _: Outcome(rows=FakeRows([Column("ROWID", 11)], rows))
+    fake.scripts["select rowid from t"] = lambda session, _: ExecuteResult(rows=FakeRows([Column("ROWID", 11)], rows))
     cursor = connection.cursor()
     cursor.execute("select rowid from t")
     assert cursor.fetchall() == [("AAAR3qAAEAAAACHAAA",), (None,)]

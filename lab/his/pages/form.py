@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 
 @dataclass(frozen=True)
-class Text:
+class Wording:
     """The same words in Chinese and English."""
 
     zh: str
@@ -17,26 +17,26 @@ class Text:
 
 
 @dataclass(frozen=True)
-class Field:
+class FormField:
     """One input. name: dotted for what lies deeper ("lines.0.drug_id"). kind: whole, text, decimal or date.
 
     options: what may be chosen, sent value -> words; none: typed freely.
     """
 
     name: str
-    label: Text
+    label: Wording
     kind: str = "whole"
     required: bool = True
-    options: tuple[tuple[str, Text], ...] = ()
+    options: tuple[tuple[str, Wording], ...] = ()
 
 
 @dataclass(frozen=True)
-class Form:
+class DeskForm:
     """One step at a desk. path: where it is posted, or with `reads` read, {name} filled from its fields."""
 
-    title: Text
+    title: Wording
     path: str
-    fields: tuple[Field, ...] = ()
+    fields: tuple[FormField, ...] = ()
     reads: bool = False
 
 
@@ -45,5 +45,5 @@ class Desk:
     """One department's page."""
 
     name: str
-    title: Text
-    forms: tuple[Form, ...]
+    title: Wording
+    forms: tuple[DeskForm, ...]

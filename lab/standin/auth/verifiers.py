@@ -29,7 +29,7 @@ def make_verifier(password: str, salt: bytes | None = None) -> Verifier:
 
 
 def dummy_verifier(user: str, secret: bytes) -> Verifier:
-    """A stable verifier for a user that does not exist, so that nobody can tell (`secret` is the server's own)."""
+    """A stable verifier for a user that does not exist, so that a client cannot tell (`secret` is the server's own)."""
     return Verifier(
         hashlib.sha256(secret + b"salt" + user.encode()).digest()[:SALT_BYTES],
         hashlib.sha256(secret + b"hash" + user.encode()).digest(),

@@ -10,7 +10,7 @@ from lab.standin.datapump.session import Connection
 
 def ensure_user(connection: Connection, source: str, target: str, dictionary: dict[str, list[dict[str, Any]]]) -> None:
     """Make the target user (Oracle's spelling) unless it exists: with the source's password where the name is the same,
-    else with one that nobody knows."""
+    else with a random one."""
     if connection.execute("SELECT 1 FROM sys.user$ WHERE name = %s", (target,)).fetchone():
         return
     from lab.standin.pg.bootstrap import create_user  # loads the whole server

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import psycopg
 
 from lab.standin.datapump.copying import CopyOut
-from lab.standin.datapump.dumpfile import Reader, TableData
+from lab.standin.datapump.dumpfile import DumpReader, TableData
 from lab.standin.datapump.export import query, stream_digest
 from lab.standin.datapump.parameters import Parameters
 from lab.standin.datapump.rowset import RowSet, rows_of
@@ -22,7 +22,7 @@ def compare(dsn: str, parameters: Parameters) -> int:
 
     Exit status: 0 equal, 1 different. Raises JobFailed.
     """
-    dump = Reader(parameters.dump, parameters.encryption_password, parameters.parallel)
+    dump = DumpReader(parameters.dump, parameters.encryption_password, parameters.parallel)
     tables = dump.manifest.tables
     remap = {fold(source): fold(target) for source, target in parameters.remap}
     restored: dict[int, tuple[int, bool]] = {}
@@ -49,7 +49,7 @@ def compare(dsn: str, parameters: Parameters) -> int:
     return 0 if answer["checksums_equal"] else 1
 
 
-def _compared(copy: CopyOut, dump: Reader, table: TableData, schema: str) -> tuple[int, bool]:
+def _compared(copy: CopyOut, dump: DumpReader, table: TableData, schema: str) -> tuple[int, bool]:
     """The table's rows, and whether they are those of the dump; 0 where there is no such table.
 
     Rows that are placed as they were exported make the same stream; only others are compared one by one."""

@@ -61,7 +61,7 @@ class Manifest:
     compressed: bool = False  # the blocks, by zlib
 
 
-class Writer:
+class DumpWriter:
     """Writes a dump next to its place and moves it there when it is complete. Blocks may come from several threads, and
     are written side by side."""
 
@@ -115,7 +115,7 @@ def _head(cipher: Cipher | None) -> bytes:
     return ENCRYPTED + cipher.algorithm.encode().ljust(NAME) + cipher.salt if cipher else MAGIC
 
 
-class Reader:
+class DumpReader:
     """A checked dump. Raises JobFailed (ORA-39143, ORA-31619, ORA-31640; ORA-39174, ORA-39176: no password, or another
     one) before anything is changed by it."""
 

@@ -14,7 +14,7 @@ from psycopg import sql
 from lab.standin.datapump.cipher import Cipher
 from lab.standin.datapump.copying import CopyOut
 from lab.standin.datapump.definitions import dump_definitions, oracle_type
-from lab.standin.datapump.dumpfile import Manifest, TableData, Writer
+from lab.standin.datapump.dumpfile import DumpWriter, Manifest, TableData
 from lab.standin.datapump.estimate import estimate
 from lab.standin.datapump.jobs import name_of, path_of
 from lab.standin.datapump.messages import JobFailed, Log
@@ -49,7 +49,7 @@ class Export:
                 "ORA-27038: created file already exists",
             )
         try:
-            writer = Writer(dump, self._parameters.compress, self._cipher())
+            writer = DumpWriter(dump, self._parameters.compress, self._cipher())
         except OSError as error:
             raise JobFailed(
                 "ORA-39000: bad dump file specification", f'ORA-31641: unable to create dump file "{dump}": {error}'
@@ -68,7 +68,7 @@ class Export:
         word = self._parameters.encryption_password
         return Cipher.of(word, self._parameters.encryption_algorithm) if word else None
 
-    def _write(self, writer: Writer) -> None:
+    def _write(self, writer: DumpWriter) -> None:
         with ThreadPoolExecutor(1) as pool, connect(self._dsn) as connection, _snapshot(connection) as now:
             schemas = self._schemas(connection)
             definitions = pool.submit(dump_definitions, self._dsn, now[0], schemas)
@@ -114,7 +114,7 @@ class Export:
         for kind in kinds:
             self._log.line(f"Processing object type {path_of(self._parameters)}/{kind}")
 
-    def _export_data(self, writer: Writer, tables: list[TableData], snapshot: str) -> None:
+    def _export_data(self, writer: DumpWriter, tables: list[TableData], snapshot: str) -> None:
         self._log.line(f"Processing object type {path_of(self._parameters)}/TABLE/TABLE_DATA")
 
         def work(mine: Iterator[tuple[int, TableData]]) -> None:
@@ -130,7 +130,7 @@ class Export:
         run_workers(self._parameters.parallel, enumerate(tables), work)  # the largest first
         self._log.phase(f"{path_of(self._parameters)}/TABLE/TABLE_DATA", len(tables), began)
 
-    def _export_table(self, copy: CopyOut, writer: Writer, number: int, table: TableData) -> None:
+    def _export_table(self, copy: CopyOut, writer: DumpWriter, number: int, table: TableData) -> None:
         digest = stream_digest()
         for piece in copy.pieces(self._query(table)):
             digest.update(piece)

@@ -18,7 +18,7 @@ _NAME = re.compile(r"'((?:[^']|'')*)'")
 
 
 @dataclass(frozen=True)
-class Filter:
+class ObjectFilter:
     """kind: an object type; names: upper case patterns (`*`, `?`), empty for all; negated: NOT IN, NOT LIKE, !=."""
 
     kind: str
@@ -33,24 +33,24 @@ class Filter:
         return is_named != self.negated if self.names else True
 
 
-def parse_filter(text: str) -> Filter:
+def parse_filter(text: str) -> ObjectFilter:
     """Raises JobFailed for a kind or an expression that is not supported."""
     kind, _, clause = text.partition(":")
     kind, clause = kind.strip().upper(), clause.strip().strip('"').strip()
     if kind not in KINDS:
         raise JobFailed("ORA-39001: invalid argument value", f"ORA-39038: Object path {kind!r} is not supported.")
     if not clause:
-        return Filter(kind)
+        return ObjectFilter(kind)
     match = re.fullmatch(r"(not\s+)?(in|like|=|!=|<>)\s*(.+)", clause, re.IGNORECASE | re.DOTALL)
     names = [name.replace("''", "'") for name in _NAME.findall(match[3])] if match else []
     if not match or not names:
         raise JobFailed("ORA-39001: invalid argument value", f"ORA-39071: Value for {kind} is badly formed: {clause}")
     if match[2].lower() == "like":
         names = [name.replace("%", "*").replace("_", "?") for name in names]
-    return Filter(kind, tuple(names), bool(match[1]) or match[2] in ("!=", "<>"))
+    return ObjectFilter(kind, tuple(names), bool(match[1]) or match[2] in ("!=", "<>"))
 
 
-def wanted(kind: str, name: str, include: tuple[Filter, ...], exclude: tuple[Filter, ...]) -> bool:
+def wanted(kind: str, name: str, include: tuple[ObjectFilter, ...], exclude: tuple[ObjectFilter, ...]) -> bool:
     """Whether the object takes part in the job."""
     return not any(one.matches(kind, name) for one in exclude) and (
         not include or any(one.matches(kind, name) for one in include)

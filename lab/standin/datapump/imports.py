@@ -11,7 +11,7 @@ from psycopg.types.json import Json
 from lab.standin.datapump.accounts import ensure_user
 from lab.standin.datapump.defining import Definer
 from lab.standin.datapump.definitions import functions_of_triggers, table_of
-from lab.standin.datapump.dumpfile import Reader, TableData
+from lab.standin.datapump.dumpfile import DumpReader, TableData
 from lab.standin.datapump.jobs import own_only
 from lab.standin.datapump.loading import Loader
 from lab.standin.datapump.messages import JobFailed, Log
@@ -39,7 +39,7 @@ class Import:
     def run(self) -> None:
         """Raises JobFailed; until the whole dump was read and checked nothing is changed."""
         self._refuse_export_only()
-        dump = Reader(self._parameters.dump, self._parameters.encryption_password, self._parameters.parallel)
+        dump = DumpReader(self._parameters.dump, self._parameters.encryption_password, self._parameters.parallel)
         manifest = dump.manifest
         schemas = self._schemas(manifest.schemas)
         tables = [

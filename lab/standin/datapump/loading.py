@@ -13,7 +13,7 @@ from psycopg import sql
 
 from lab.standin.datapump.defining import Definer, Entry
 from lab.standin.datapump.definitions import table_of
-from lab.standin.datapump.dumpfile import Reader, TableData
+from lab.standin.datapump.dumpfile import DumpReader, TableData
 from lab.standin.datapump.messages import Log
 from lab.standin.datapump.session import Connection, connect, write_fast
 from lab.standin.datapump.workers import run_workers
@@ -28,7 +28,7 @@ class Loader:
     """One import's. parallel: its workers."""
 
     dsn: str
-    dump: Reader
+    dump: DumpReader
     definer: Definer
     log: Log
     parallel: int

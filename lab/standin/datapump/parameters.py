@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from lab.standin.datapump.cipher import ALGORITHMS
-from lab.standin.datapump.filters import Filter, parse_filter
+from lab.standin.datapump.filters import ObjectFilter, parse_filter
 from lab.standin.datapump.messages import JobFailed
 from lab.standin.datapump.splitting import split, unquoted
 
@@ -63,8 +63,8 @@ class Parameters:
     reuse_dumpfiles: bool = False
     content: str = "all"
     remap: tuple[tuple[str, str], ...] = ()
-    include: tuple[Filter, ...] = ()
-    exclude: tuple[Filter, ...] = ()
+    include: tuple[ObjectFilter, ...] = ()
+    exclude: tuple[ObjectFilter, ...] = ()
     query: tuple[tuple[str, str], ...] = ()
     tables: tuple[str, ...] = ()
     job_name: str = ""

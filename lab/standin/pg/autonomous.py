@@ -10,7 +10,7 @@ from lab.standin.interface import OraError
 from lab.standin.pg.errors import ora_error
 from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.runner import Runner
-from lab.standin.pg.stepping.scopes import Scope
+from lab.standin.pg.stepping.scopes import ProgramScope
 from lab.standin.pg.stepping.sources import program_of
 from lab.standin.pg.temporaries import make_temporaries
 from lab.standin.sql.names import literal
@@ -54,7 +54,7 @@ async def _run(other: PgSession, owner: str, path: tuple[str, ...], arguments: l
         item.name: None if value is None else value.encode()
         for item, value in zip(program.parameters, arguments, strict=True)
     }
-    frame = await runner.enter(program, given, Scope(owner=owner))
+    frame = await runner.enter(program, given, ProgramScope(owner=owner))
     result = await runner.run(program, frame)
     await _must_be_over(other)
     out = [variable.value if (variable := frame.find(item.name)) else None for item in program.parameters]

@@ -12,8 +12,8 @@ from psycopg.conninfo import make_conninfo
 
 from lab.standin.interface import OraError
 from lab.standin.patience import Patience
-from lab.standin.pg.commands import Text, failed
-from lab.standin.pg.connection import Connection
+from lab.standin.pg.commands import SimpleQuery, failed
+from lab.standin.pg.connection import PgConnection
 
 log = logging.getLogger(__name__)
 # What every session's process is started with, so that a reset comes back to it.
@@ -29,9 +29,9 @@ SETTINGS = {
     "jit": "off",
 }
 # No settings, statements, temporary objects, locks and sequence values of the last session.
-_RESET = [Text("DISCARD ALL")]
+_RESET = [SimpleQuery("DISCARD ALL")]
 # Fails where another program has dropped the role meanwhile; a new one of its name is another role.
-_STILL_THERE = [Text("SELECT current_user")]
+_STILL_THERE = [SimpleQuery("SELECT current_user")]
 _AHEAD, KEPT, _SESSIONS = 1, 8, 100
 
 
@@ -43,11 +43,11 @@ class Backends:
         self._dsn = dsn
         self._settings = {**SETTINGS, "ora.system_zone": tzlocal.get_localzone_name()}
         self._patience = Patience()
-        self._idle: deque[tuple[str, Connection]] = deque()
+        self._idle: deque[tuple[str, PgConnection]] = deque()
         self._opening: asyncio.Task[None] | None = None
         self._closed = False
 
-    async def take(self, role: str) -> Connection:
+    async def take(self, role: str) -> PgConnection:
         """A connection of this role that no session has. Raises OraError (1033, 1034, 18)."""
         try:
             while own := self._idle_of(role):
@@ -60,9 +60,9 @@ class Backends:
         finally:
             self._open_ahead(role)
 
-    async def opened(self, role: str) -> Connection:
+    async def opened(self, role: str) -> PgConnection:
         """A new one."""
-        return await Connection.open(make_conninfo(self._dsn, user=role), self._settings, self._patience)
+        return await PgConnection.open(make_conninfo(self._dsn, user=role), self._settings, self._patience)
 
     async def forget(self, role: str) -> None:
         """Close the idle ones of a role that is about to go: a later one of its name is another."""
@@ -70,7 +70,7 @@ class Backends:
             self._idle.remove(one)
             await one[1].close()
 
-    def _idle_of(self, role: str) -> list[tuple[str, Connection]]:
+    def _idle_of(self, role: str) -> list[tuple[str, PgConnection]]:
         return [one for one in self._idle if one[0] == role]
 
     def _open_ahead(self, role: str) -> None:
@@ -86,7 +86,7 @@ class Backends:
         finally:
             self._opening = None
 
-    async def give_back(self, role: str, connection: Connection) -> None:
+    async def give_back(self, role: str, connection: PgConnection) -> None:
         """After a session, its transaction ended. Never raises."""
         connection.on_notice(None)
         connection.served += 1
@@ -100,7 +100,7 @@ class Backends:
         else:
             await connection.close()
 
-    async def _keep(self, role: str, connection: Connection) -> None:
+    async def _keep(self, role: str, connection: PgConnection) -> None:
         if self._closed:
             await connection.close()
             return

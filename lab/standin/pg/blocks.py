@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from psycopg import pq
 
-from lab.standin.interface import ArrayError, BindType, OraError, Outcome, Parsed, Rows, Value
+from lab.standin.interface import ArrayDmlError, BindType, ExecuteResult, OraError, Parsed, Rows, Value
 from lab.standin.pg.arrays import JSONB, array_parameter, array_value
 from lab.standin.pg.backtraces import with_owners
 from lab.standin.pg.binds import ObjectBind, formats, parameter
@@ -73,19 +73,19 @@ _compiled = lru_cache(maxsize=1024)(compile_block)
 
 async def run_block(
     session: PgSession, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]]
-) -> Outcome:
+) -> ExecuteResult:
     """Run the block once per row of values; all binds come back with their directions."""
     if len(types) < len(parsed.binds):
         raise OraError(1008, "not all variables bound")
     compiled = await _prepare(session, parsed, types)
-    outcome = Outcome(directions=[_direction(compiled.block, bind.name) for bind in parsed.binds])
+    outcome = ExecuteResult(directions=[_direction(compiled.block, bind.name) for bind in parsed.binds])
     for number, row in enumerate(rows):
         try:
             outcome.out.append(await _run(session, parsed, compiled, types, row, outcome.implicit))
         except OraError as error:
             if len(rows) == 1:
                 raise
-            raise ArrayError(error, number, number) from error
+            raise ArrayDmlError(error, number, number) from error
     return outcome
 
 

@@ -60,7 +60,7 @@ def _year_month(value: bytes) -> bytes:
 
 
 @dataclass(frozen=True)
-class Shape:
+class DescribedType:
     """An Oracle type as it goes into a describe. length: how a type modifier gives the size."""
 
     oracle_type: int
@@ -74,53 +74,53 @@ class Shape:
     shift: int = 0
 
 
-_NUMBER = Shape(2, precision=0, scale=-127)
+_NUMBER = DescribedType(2, precision=0, scale=-127)
 _BUILT_IN = {
     1700: _NUMBER,
     20: _NUMBER,
     21: _NUMBER,
     23: _NUMBER,
     26: _NUMBER,
-    25: Shape(1, 4000),
-    1043: Shape(1, 4000, sized=True),
-    19: Shape(1, 128),
-    18: Shape(1, 4),
-    705: Shape(1, 1),
-    2950: Shape(1, 36),
-    1042: Shape(96, 1, sized=True),
-    1114: Shape(180, scale=6, fraction=True),
-    1184: Shape(181, scale=6, fraction=True, convert=_offset),
-    1082: Shape(12, convert=lambda value: value + b" 00:00:00"),
-    1186: Shape(183, precision=2, scale=6, convert=_day_second),
-    700: Shape(100),
-    701: Shape(101),
-    16: Shape(252),
-    17: Shape(23, 2000, convert=_hex),
-    114: Shape(119),
-    3802: Shape(112),
-    1790: Shape(102),
-    2278: Shape(1, 1),
+    25: DescribedType(1, 4000),
+    1043: DescribedType(1, 4000, sized=True),
+    19: DescribedType(1, 128),
+    18: DescribedType(1, 4),
+    705: DescribedType(1, 1),
+    2950: DescribedType(1, 36),
+    1042: DescribedType(96, 1, sized=True),
+    1114: DescribedType(180, scale=6, fraction=True),
+    1184: DescribedType(181, scale=6, fraction=True, convert=_offset),
+    1082: DescribedType(12, convert=lambda value: value + b" 00:00:00"),
+    1186: DescribedType(183, precision=2, scale=6, convert=_day_second),
+    700: DescribedType(100),
+    701: DescribedType(101),
+    16: DescribedType(252),
+    17: DescribedType(23, 2000, convert=_hex),
+    114: DescribedType(119),
+    3802: DescribedType(112),
+    1790: DescribedType(102),
+    2278: DescribedType(1, 1),
 }
 OWN = {
-    "oradate": Shape(12),
-    "clob": Shape(112),
-    "nclob": Shape(112, national=True),
-    "long": Shape(8),
-    "rowid": Shape(11, 18),
-    "blob": Shape(113, convert=_hex),
-    "longraw": Shape(24, convert=_hex),
-    "raw": Shape(23, 2000, convert=_hex, sized=True),
-    "nvarchar2": Shape(1, 2000, national=True, sized=True),
-    "nchar": Shape(96, 1, national=True, sized=True),
-    "timestampltz": Shape(231, scale=6, fraction=True, convert=_offset),
-    "timestampz": Shape(181, scale=9, fraction=True, shift=5),
-    "timestamp9": Shape(180, scale=9, fraction=True, shift=5),
-    "orareal": Shape(2, precision=63, scale=-127),
-    "nestedcursor": Shape(102),
-    "intervalym": Shape(182, precision=2, convert=_year_month),
-    "orafloat": Shape(2, precision=126, scale=-127),
+    "oradate": DescribedType(12),
+    "clob": DescribedType(112),
+    "nclob": DescribedType(112, national=True),
+    "long": DescribedType(8),
+    "rowid": DescribedType(11, 18),
+    "blob": DescribedType(113, convert=_hex),
+    "longraw": DescribedType(24, convert=_hex),
+    "raw": DescribedType(23, 2000, convert=_hex, sized=True),
+    "nvarchar2": DescribedType(1, 2000, national=True, sized=True),
+    "nchar": DescribedType(96, 1, national=True, sized=True),
+    "timestampltz": DescribedType(231, scale=6, fraction=True, convert=_offset),
+    "timestampz": DescribedType(181, scale=9, fraction=True, shift=5),
+    "timestamp9": DescribedType(180, scale=9, fraction=True, shift=5),
+    "orareal": DescribedType(2, precision=63, scale=-127),
+    "nestedcursor": DescribedType(102),
+    "intervalym": DescribedType(182, precision=2, convert=_year_month),
+    "orafloat": DescribedType(2, precision=126, scale=-127),
 }
-_TEXT = Shape(1, 4000)
+_TEXT = DescribedType(1, 4000)
 
 
 class ColumnTable:

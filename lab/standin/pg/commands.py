@@ -12,7 +12,7 @@ _OK = frozenset({pq.ExecStatus.COMMAND_OK, pq.ExecStatus.TUPLES_OK, pq.ExecStatu
 
 
 @dataclass(frozen=True, slots=True)
-class Text:
+class SimpleQuery:
     """Run SQL text (one statement)."""
 
     sql: str
@@ -36,7 +36,7 @@ class Execute(NamedTuple):
     formats: Sequence[int]
 
 
-Command = Text | Prepare | Describe | Execute
+Command = SimpleQuery | Prepare | Describe | Execute
 
 
 def failed(results: Sequence[pq.abc.PGresult]) -> pq.abc.PGresult | None:

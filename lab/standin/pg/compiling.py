@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from psycopg import pq
 
 from lab.standin.interface import OraError
-from lab.standin.pg.commands import Text, failed
+from lab.standin.pg.commands import SimpleQuery, failed
 from lab.standin.pg.ddllocks import run_definition
 from lab.standin.pg.errors import ora_error
 from lab.standin.pg.invalid import line_and_column
@@ -33,7 +33,7 @@ _PASSING = frozenset({54, 60, 1013, 1092, 1653, 3113, 4030})  # no fault of the 
 async def apply(session: PgSession, statements: Iterable[str], sequences: frozenset[str] = frozenset()) -> None:
     """Run all the statements of a definition or none. Raises OraError."""
     await make_temporaries(session)
-    results = await run_definition(session, [Text(text) for text in statements])
+    results = await run_definition(session, [SimpleQuery(text) for text in statements])
     if (bad := failed(results)) is not None:
         raise _of_probe(bad, ora_error(bad, sequences))
 

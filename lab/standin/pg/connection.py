@@ -12,7 +12,7 @@ from psycopg import pq
 
 from lab.standin.interface import OraError
 from lab.standin.patience import Patience
-from lab.standin.pg.commands import Command, Execute, Prepare, Text, failed
+from lab.standin.pg.commands import Command, Execute, Prepare, SimpleQuery, failed
 from lab.standin.pg.stream import Stream
 
 T = TypeVar("T")
@@ -28,7 +28,7 @@ class ConnectionLost(OraError):
         super().__init__(3113, "end-of-file on communication channel")
 
 
-class Connection:
+class PgConnection:
     """Sends commands in one round trip, with one result a command; or begins a query whose rows come in pieces."""
 
     def __init__(self, owner: psycopg.AsyncConnection[object], patience: Patience) -> None:
@@ -55,7 +55,7 @@ class Connection:
     @classmethod
     async def open(
         cls, dsn: str, settings: Mapping[str, str] | None = None, patience: Patience | None = None
-    ) -> Connection:
+    ) -> PgConnection:
         """Raises OraError 1033 while PostgreSQL starts or recovers, 12541-like 1034 when it does not run."""
         options = " ".join(f"-c {name}={value}" for name, value in (settings or {}).items())
         try:
@@ -108,7 +108,7 @@ class Connection:
         return self.turn(self._begin_stream, head, query, undo)
 
     async def turn(self, work: Callable[[*Arguments], Awaitable[T]], *arguments: *Arguments) -> T:
-        """Do this while nobody else uses the connection. Raises ConnectionLost."""
+        """Do this with the connection held exclusively. Raises ConnectionLost."""
         while self.busy:
             turn: asyncio.Future[None] = self._loop.create_future()
             self._waiting.append(turn)
@@ -208,7 +208,7 @@ class Connection:
     def _send(self, command: Command) -> None:
         if isinstance(command, Execute):
             self._pg.send_query_prepared(command.name, command.values, param_formats=command.formats or None)
-        elif isinstance(command, Text):
+        elif isinstance(command, SimpleQuery):
             self._pg.send_query_params(command.sql.encode(), None)
         elif isinstance(command, Prepare):
             self._pg.send_prepare(command.name, command.sql.encode(), param_types=command.oids or None)
@@ -253,7 +253,7 @@ class Connection:
         try:
             self._pg.consume_input()
         except psycopg.OperationalError:
-            return None  # whoever uses the connection next learns of it
+            return None  # the connection's next user learns of it
         return None if self._pg.is_busy() else self._pg.get_result()
 
     async def _writable(self) -> None:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from lab.standin.interface import OraError, Outcome
+from lab.standin.interface import ExecuteResult, OraError
 from lab.standin.pg.nls import is_nls
 from lab.standin.pg.settings import role_setting, setting_of
 from lab.standin.pg.system import alter_system
-from lab.standin.sql.cursor import Cursor
+from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
@@ -29,11 +29,11 @@ _MODES = {
 }
 
 
-async def run_control(session: PgSession, sql: str) -> Outcome:
+async def run_control(session: PgSession, sql: str) -> ExecuteResult:
     """COMMIT, ROLLBACK [TO], SAVEPOINT, SET TRANSACTION, ALTER SESSION, ALTER SYSTEM, LOCK TABLE."""
-    cursor = Cursor(sql)
+    cursor = TokenCursor(sql)
     word = cursor.next().value
-    if (last := cursor.tokens[-2]).kind is Kind.OP and last.value == ";":
+    if (last := cursor.tokens[-2]).kind is TokenKind.OP and last.value == ";":
         raise OraError(*_SEMICOLON.get(word, (933, "SQL command not properly ended")), last.start)
     if word == "COMMIT":
         await session.commit()
@@ -50,10 +50,10 @@ async def run_control(session: PgSession, sql: str) -> Outcome:
         await _lock(session, cursor)
     else:
         refuse(word, 0)
-    return Outcome()
+    return ExecuteResult()
 
 
-async def _rollback(session: PgSession, cursor: Cursor) -> None:
+async def _rollback(session: PgSession, cursor: TokenCursor) -> None:
     cursor.accept("WORK")
     if not cursor.accept("TO"):
         await session.rollback()
@@ -65,7 +65,7 @@ async def _rollback(session: PgSession, cursor: Cursor) -> None:
     await session.rollback_to(name)
 
 
-async def _set(session: PgSession, cursor: Cursor) -> None:
+async def _set(session: PgSession, cursor: TokenCursor) -> None:
     if cursor.accept("ROLE"):
         await session.statements.guarded_text(role_setting(cursor))
         return
@@ -88,7 +88,7 @@ async def _set(session: PgSession, cursor: Cursor) -> None:
         refuse("SET TRANSACTION " + cursor.token.value, cursor.token.start)
 
 
-async def _set_constraints(session: PgSession, cursor: Cursor) -> None:
+async def _set_constraints(session: PgSession, cursor: TokenCursor) -> None:
     names = ["ALL"] if cursor.accept("ALL") else [cursor.dotted_name()]
     while cursor.accept_op(","):
         names.append(cursor.dotted_name())
@@ -99,7 +99,7 @@ async def _set_constraints(session: PgSession, cursor: Cursor) -> None:
     await session.statements.guarded_text(f"SET CONSTRAINTS {', '.join(names)} {when}")
 
 
-async def _alter(session: PgSession, cursor: Cursor) -> None:
+async def _alter(session: PgSession, cursor: TokenCursor) -> None:
     if cursor.accept("SYSTEM"):
         await alter_system(session, cursor)
         return
@@ -107,13 +107,13 @@ async def _alter(session: PgSession, cursor: Cursor) -> None:
     if cursor.at_any({"ENABLE", "DISABLE", "CLOSE", "ADVISE"}):
         refuse(f"ALTER SESSION {cursor.token.value}", cursor.token.start)
     cursor.expect("SET")
-    while cursor.token.kind is not Kind.END:
+    while cursor.token.kind is not TokenKind.END:
         name = cursor.next().value
         cursor.expect_op("=")
         await _parameter(session, name, cursor)
 
 
-async def _parameter(session: PgSession, name: str, cursor: Cursor) -> None:
+async def _parameter(session: PgSession, name: str, cursor: TokenCursor) -> None:
     value = cursor.next().value
     if name == "CURRENT_SCHEMA":
         await session.set_schema(value)
@@ -130,7 +130,7 @@ async def _parameter(session: PgSession, name: str, cursor: Cursor) -> None:
             await session.statements.text("DISCARD PLANS")
 
 
-async def _isolation_level(session: PgSession, cursor: Cursor, value: str) -> None:
+async def _isolation_level(session: PgSession, cursor: TokenCursor, value: str) -> None:
     """Of the transactions that begin from now on."""
     if value == "READ":
         cursor.expect("COMMITTED")
@@ -140,7 +140,7 @@ async def _isolation_level(session: PgSession, cursor: Cursor, value: str) -> No
     await session.statements.guarded_text(f"SET default_transaction_isolation TO '{level}'")
 
 
-async def _lock(session: PgSession, cursor: Cursor) -> None:
+async def _lock(session: PgSession, cursor: TokenCursor) -> None:
     """LOCK TABLE a, b IN … MODE [NOWAIT | WAIT n]"""
     cursor.expect("TABLE")
     tables = [cursor.dotted_name()]

@@ -11,7 +11,7 @@ from lab.standin.interface import OraError, Verifier
 from lab.standin.pg.backends import Backends
 from lab.standin.pg.binds import BindTable
 from lab.standin.pg.columns import OWN, ColumnTable
-from lab.standin.pg.connection import Connection, ConnectionLost
+from lab.standin.pg.connection import ConnectionLost, PgConnection
 from lab.standin.pg.logon import admitted, settings_of
 from lab.standin.pg.objects import NamedType, TypeBook
 from lab.standin.pg.revalidation import Revalidation
@@ -24,7 +24,7 @@ from lab.standin.sql.names import fold, literal, search_path
 class PgDatabase:
     """Implements interface.Database. epoch counts DDL, so that sessions know when what they learnt is stale."""
 
-    def __init__(self, dsn: str, services: frozenset[str], admin: Connection, own: dict[str, int]) -> None:
+    def __init__(self, dsn: str, services: frozenset[str], admin: PgConnection, own: dict[str, int]) -> None:
         self._dsn, self._services = dsn, services
         self._own_types = own
         self._admin = Statements(admin)
@@ -42,7 +42,7 @@ class PgDatabase:
     @classmethod
     async def open(cls, dsn: str, services: frozenset[str]) -> PgDatabase:
         """Raises OraError 1034 / 1033 when PostgreSQL cannot be reached, 1507 when it was never bootstrapped."""
-        admin = await Connection.open(dsn)
+        admin = await PgConnection.open(dsn)
         statements = Statements(admin)
         names = ", ".join(literal(name) for name in OWN)
         result = await statements.text(
@@ -85,7 +85,7 @@ class PgDatabase:
     async def housekeeping(self) -> Statements:
         """The superuser connection, opened again when it was lost."""
         if self._admin.connection.dead:
-            self._admin = Statements(await Connection.open(self._dsn))
+            self._admin = Statements(await PgConnection.open(self._dsn))
         return self._admin
 
     async def verifier_row(self, user: str) -> tuple[Verifier, bool] | None:
@@ -123,7 +123,7 @@ class PgDatabase:
         """How many sessions a user (Oracle's spelling) has."""
         return sum(session.identity.user.upper() == user for session in self._sessions)
 
-    async def connect(self, identity: SessionIdentity, first: bool = False) -> Connection:
+    async def connect(self, identity: SessionIdentity, first: bool = False) -> PgConnection:
         """A connection that is this user's; first: its session begins with it. Raises OraError 1045 for one who may not
         log on, 28001 and 2391 for what the account's state and profile forbid."""
         role = fold(identity.user.upper())
@@ -140,7 +140,7 @@ class PgDatabase:
         result = await (await self.housekeeping()).text(begin, "SELECT current_setting('ora.grace', true)")
         return int(result.get_value(0, 0) or 0)
 
-    async def _as_user(self, connection: Connection, identity: SessionIdentity) -> Connection:
+    async def _as_user(self, connection: PgConnection, identity: SessionIdentity) -> PgConnection:
         try:
             changed = await Statements(connection).text(
                 f"SELECT {settings_of(identity)}",

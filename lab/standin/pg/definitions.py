@@ -6,14 +6,14 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
-from lab.standin.interface import OraError, Outcome
+from lab.standin.interface import ExecuteResult, OraError
 from lab.standin.pg.compiling import apply, compile_source
 from lab.standin.pg.lookups import informed
 from lab.standin.pg.revalidation import DECLARATIONS, EVERYTHING
 from lab.standin.pg.users import change_user
 from lab.standin.sql.checking.privileges import access, needed
 from lab.standin.sql.define import define, is_catalogued
-from lab.standin.sql.definitions import Action, Definition, Table, User, View, is_program
+from lab.standin.sql.definitions import Action, CreateTable, Definition, User, View, is_program
 from lab.standin.sql.names import fold, literal, owned, search_path, unfold
 from lab.standin.sql.reading.definitions import read_definition
 
@@ -21,12 +21,12 @@ if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
 
 
-async def run_ddl(session: PgSession, sql: str) -> Outcome:
+async def run_ddl(session: PgSession, sql: str) -> ExecuteResult:
     """All parts of one DDL statement are done or none."""
     await session.commit()
     database = session.database
     node = await informed(session, lambda catalog: read_definition(sql), sql)
-    queries = isinstance(node, Table | View) and node.query is not None
+    queries = isinstance(node, CreateTable | View) and node.query is not None
     if queries or is_program(node):
         await database.revalidation.run(session.identity, EVERYTHING if queries else DECLARATIONS)
         session.catalog = await database.current_catalog()
@@ -34,7 +34,7 @@ async def run_ddl(session: PgSession, sql: str) -> Outcome:
     database.forget_definitions(database.catalog is None or is_catalogued(node, database.catalog))
     if isinstance(node, Action | View) and {"COMPILE", "FORCE"} & {*node.options}:
         valid = await _compiles(session, node)
-    return Outcome(compile_warning=not valid)
+    return ExecuteResult(compile_warning=not valid)
 
 
 async def _compile(session: PgSession, sql: str, node: Definition) -> bool:

@@ -8,10 +8,19 @@ from typing import TYPE_CHECKING
 
 from psycopg import pq
 
-from lab.standin.interface import ArrayError, BindType, Options, OraError, Outcome, Parsed, RowError, Value
+from lab.standin.interface import (
+    ArrayDmlError,
+    BindType,
+    ExecuteOptions,
+    ExecuteResult,
+    OraError,
+    Parsed,
+    RowError,
+    Value,
+)
 from lab.standin.pg.binds import formats, parameters
-from lab.standin.pg.insertblocks import Block, block_for
-from lab.standin.pg.refusals import Attempt, explain
+from lab.standin.pg.insertblocks import InsertBlock, block_for
+from lab.standin.pg.refusals import FailedStatement, explain
 from lab.standin.pg.returned import as_returned
 from lab.standin.pg.rows import PgRows
 from lab.standin.pg.statements import Failure
@@ -25,16 +34,20 @@ _CONSTRAINTS = frozenset({1, 2290, 2291, 2292})  # found after every row's value
 
 
 async def run_dml(
-    session: PgSession, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: Options
-) -> Outcome:
-    """Rows before a failed one stay done (ArrayError), or with batch_errors all that can be done is."""
+    session: PgSession,
+    parsed: Parsed,
+    types: Sequence[BindType],
+    rows: Sequence[Sequence[Value]],
+    options: ExecuteOptions,
+) -> ExecuteResult:
+    """Rows before a failed one stay done (ArrayDmlError), or with batch_errors all that can be done is."""
     translated = await session.translated(parsed.sql)
     inputs = [index for index, bind in enumerate(parsed.binds) if not bind.returning]
     kinds = [types[index] for index in inputs] if len(types) == len(parsed.binds) else list(types)
     if len(kinds) < len(inputs):
         raise OraError(1008, "not all variables bound")
     values = [parameters([row[index] for index in inputs] if len(row) > len(kinds) else row, kinds) for row in rows]
-    outcome = Outcome()
+    outcome = ExecuteResult()
     returned = [kind for kind, bind in zip(types, parsed.binds, strict=False) if bind.returning]
     oids = session.database.binds.oids(kinds)
     batch = _Batch(session, parsed.sql, translated, oids, formats(kinds), outcome, returned)
@@ -53,13 +66,13 @@ class _Batch:
         translated: Translated,
         oids: tuple[int, ...],
         shapes: list[int],
-        outcome: Outcome,
+        outcome: ExecuteResult,
         returned: list[BindType],
     ) -> None:
         self.sql, self.returned = sql, returned
         self.session, self.translated, self.oids, self.shapes, self.outcome = session, translated, oids, shapes, outcome
 
-    async def run(self, rows: list[list[bytes | None]], options: Options) -> None:
+    async def run(self, rows: list[list[bytes | None]], options: ExecuteOptions) -> None:
         block = await block_for(self.session, self.translated, len(rows))
         start = await self._add_blocks(block, rows) if block else 0
         while start < len(rows):
@@ -68,7 +81,7 @@ class _Batch:
                 return
             except Failure as failure:
                 values = rows[start + failure.index]
-                attempt = Attempt(self.sql, self.translated, self.oids, values, self.shapes)
+                attempt = FailedStatement(self.sql, self.translated, self.oids, values, self.shapes)
                 error = await explain(self.session, attempt, failure)
                 if failure.index:
                     await self._add(rows[start : start + failure.index])
@@ -76,12 +89,12 @@ class _Batch:
                 if not options.batch_errors:
                     if len(rows) == 1:
                         raise error from failure
-                    raise ArrayError(error, failed_row, self.outcome.row_count, self.outcome.row_counts) from failure
+                    raise ArrayDmlError(error, failed_row, self.outcome.row_count, self.outcome.row_counts) from failure
                 self.outcome.errors.append(RowError(failed_row, error))
                 self.outcome.row_counts.append(0)
                 start = failed_row + 1
 
-    async def _add_blocks(self, block: Block, rows: list[list[bytes | None]]) -> int:
+    async def _add_blocks(self, block: InsertBlock, rows: list[list[bytes | None]]) -> int:
         """How many rows, from the first, were inserted many a statement: none when one of them fails."""
         size = block.rows
         last = len(rows) - len(rows) % size

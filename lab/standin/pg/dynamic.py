@@ -21,7 +21,7 @@ from lab.standin.pg.users import change_user
 from lab.standin.sql.catalog import Catalog
 from lab.standin.sql.checking.privileges import needed
 from lab.standin.sql.compile import compile_block
-from lab.standin.sql.cursor import Cursor
+from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.define import define_in_program
 from lab.standin.sql.definitions import Action, User
 from lab.standin.sql.exceptions import own_state
@@ -40,7 +40,7 @@ _BY_NAME = -1  # parameters of DBMS_SQL, which are bound later
 
 
 @dataclass(frozen=True)
-class Question:
+class DynamicRequest:
     """What a program says of the text it asks for. types: PostgreSQL's of its arguments; modes: i, o or b each."""
 
     ticket: str
@@ -71,13 +71,13 @@ class DynamicStatements:
             if "autonomous" in question:
                 answer = await run_autonomous(self._session, question)
             else:
-                answer = await self._translated(text, Question(**question))
+                answer = await self._translated(text, DynamicRequest(**question))
         except OraError as error:
             answer = {"code": own_state(error.code), "message": error.message}
         row = f"({literal(question['ticket'])}, {literal(json.dumps(answer))}::jsonb)"
         await self._session.database.admin.text(f"INSERT INTO sys.dynamic$ VALUES {row}")
 
-    async def _translated(self, text: str, question: Question) -> dict[str, Any]:
+    async def _translated(self, text: str, question: DynamicRequest) -> dict[str, Any]:
         self._session.catalog = await self._session.database.current_catalog()
         parsed = parse_statement(text)
         if parsed.kind in (StatementKind.QUERY, StatementKind.DML):
@@ -99,7 +99,7 @@ class DynamicStatements:
         return {"statements": [*required(needed(node)), *impatient(statements)], "commits": True}
 
 
-def _statement(text: str, parsed: Parsed, question: Question, catalog: Catalog) -> dict[str, Any]:
+def _statement(text: str, parsed: Parsed, question: DynamicRequest, catalog: Catalog) -> dict[str, Any]:
     translated = translate(text, question.schema, catalog)
     if translated.counted:
         refuse("EXECUTE IMMEDIATE of INSERT ALL")
@@ -114,7 +114,7 @@ def _statement(text: str, parsed: Parsed, question: Question, catalog: Catalog) 
     return {**answer, "change": True} if any(bind.returning for bind in parsed.binds) else answer
 
 
-def _block(text: str, parsed: Parsed, question: Question, catalog: Catalog) -> dict[str, Any]:
+def _block(text: str, parsed: Parsed, question: DynamicRequest, catalog: Catalog) -> dict[str, Any]:
     """A function of the session; with placeholders it is called with the arguments and gives all of them back."""
     block = compile_block(text, question.schema, catalog)
     if block.program is not None:
@@ -137,7 +137,7 @@ def _block(text: str, parsed: Parsed, question: Question, catalog: Catalog) -> d
 
 def _control(text: str) -> dict[str, Any]:
     """SET ROLE, and ALTER SESSION SET of what is a setting of PostgreSQL's session."""
-    cursor = Cursor(text.rstrip().rstrip(";"))
+    cursor = TokenCursor(text.rstrip().rstrip(";"))
     if cursor.accept("SET", "ROLE"):
         return {"statements": [role_setting(cursor)]}
     if not cursor.accept("ALTER", "SESSION", "SET"):

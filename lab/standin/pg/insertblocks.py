@@ -26,7 +26,7 @@ AND NOT EXISTS (SELECT FROM pg_constraint k WHERE k.conrelid = c.oid AND k.confr
 
 
 @dataclass(frozen=True)
-class Block:
+class InsertBlock:
     """rows: how many the text takes."""
 
     text: str
@@ -34,7 +34,7 @@ class Block:
 
 
 @lru_cache(maxsize=1024)
-def block_of(translated: Translated) -> Block | None:
+def block_of(translated: Translated) -> InsertBlock | None:
     """The same insert for many rows; None where it is none, or the rows may not be put together."""
     row = f"({', '.join(expression for _, expression in translated.targets)})"
     head = translated.text.removesuffix(row)
@@ -42,7 +42,7 @@ def block_of(translated: Translated) -> Block | None:
     if not suitable or _UNSUITABLE.search(row):
         return None
     count = min(_MOST_ROWS, _MOST_PARAMETERS // translated.parameters)
-    return Block(head + ", ".join(_numbered(row, n * translated.parameters) for n in range(count)), count)
+    return InsertBlock(head + ", ".join(_numbered(row, n * translated.parameters) for n in range(count)), count)
 
 
 def _numbered(row: str, before: int) -> str:
@@ -50,7 +50,7 @@ def _numbered(row: str, before: int) -> str:
     return _PARAMETER.sub(lambda parameter: f"${int(parameter[1]) + before}" if parameter[1] else parameter[0], row)
 
 
-async def block_for(session: PgSession, translated: Translated, rows: int) -> Block | None:
+async def block_for(session: PgSession, translated: Translated, rows: int) -> InsertBlock | None:
     """The block to use for so many rows, if any."""
     block = block_of(translated) if rows > 1 else None
     if block is None or not 1 < block.rows <= rows:

@@ -20,7 +20,7 @@ _PLS_INTEGER, _BINARY_INTEGER = 23, 3  # sys.type_book() says int4 of one
 
 
 @dataclass(frozen=True)
-class Form:
+class ValueCodec:
     """A value's PostgreSQL text and its neutral value; neither is called for NULL."""
 
     read: Callable[[str], Value]
@@ -34,10 +34,10 @@ class NamedType:
     pg: int
     written: str
     type: ObjectType
-    form: Form
+    form: ValueCodec
 
 
-def _scalar(column: Column, convert: Convert | None) -> Form:
+def _scalar(column: Column, convert: Convert | None) -> ValueCodec:
     bind = BindType(column.oracle_type)
 
     def read(text: str) -> Value:
@@ -49,7 +49,7 @@ def _scalar(column: Column, convert: Convert | None) -> Form:
             return None
         return "\\x" + data.hex() if column.oracle_type in BINARY else data.decode()
 
-    return Form(read, write)
+    return ValueCodec(read, write)
 
 
 def _items(value: Value) -> Sequence[Value]:
@@ -58,24 +58,24 @@ def _items(value: Value) -> Sequence[Value]:
     return value
 
 
-def _record(forms: Sequence[Form]) -> Form:
+def _record(forms: Sequence[ValueCodec]) -> ValueCodec:
     def read(text: str) -> Value:
         return [_read(form, item) for form, item in zip(forms, row_items(text), strict=False)]
 
     def write(value: Value) -> str:
         return make_row(_write(form, item) for form, item in zip(forms, _items(value), strict=True))
 
-    return Form(read, write)
+    return ValueCodec(read, write)
 
 
-def _array(element: Form) -> Form:
-    return Form(
+def _array(element: ValueCodec) -> ValueCodec:
+    return ValueCodec(
         lambda text: [_read(element, item) for item in array_items(text)],
         lambda value: make_array(_write(element, item) for item in _items(value)),
     )
 
 
-def _indexed(element: Form) -> Form:
+def _indexed(element: ValueCodec) -> ValueCodec:
     """An index-by table: pairs of key and element, by key."""
 
     def read(text: str) -> Value:
@@ -86,18 +86,18 @@ def _indexed(element: Form) -> Form:
         pairs = [_items(pair) for pair in _items(value)]
         return json.dumps({_key(key): _write(element, item) for key, item in pairs})
 
-    return Form(read, write)
+    return ValueCodec(read, write)
 
 
 def _key(value: Value) -> str:
     return value.decode() if isinstance(value, bytes) else ""
 
 
-def _read(form: Form, text: str | None) -> Value:
+def _read(form: ValueCodec, text: str | None) -> Value:
     return None if text is None else form.read(text)
 
 
-def _write(form: Form, value: Value) -> str | None:
+def _write(form: ValueCodec, value: Value) -> str | None:
     return None if value is None else form.write(value)
 
 
@@ -154,7 +154,7 @@ class TypeBook:
             form = _indexed(element) if kind == "indexed" else _array(element)
         return NamedType(int(item["pg"] or 0), item["written"], made, form)
 
-    def _part(self, name: str, pg: int, modifier: int, depth: int) -> tuple[Column, Form]:
+    def _part(self, name: str, pg: int, modifier: int, depth: int) -> tuple[Column, ValueCodec]:
         item = self._items.get(pg)
         if item is not None:
             inner = self.by_oid(bytes.fromhex(item["oid"]), depth + 1)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from lab.standin.interface import BindType, Parsed
 from lab.standin.pg.layout import Layout
-from lab.standin.pg.refusals import Attempt
+from lab.standin.pg.refusals import FailedStatement
 from lab.standin.sql.catalog import Catalog
 from lab.standin.sql.translate import Translated
 
@@ -30,9 +30,9 @@ class Plan:
         """Whether it is still right."""
         return self.catalog is catalog and self.schema == schema and self.types == types
 
-    def attempt(self, parsed: Parsed, values: Sequence[bytes | None]) -> Attempt:
+    def attempt(self, parsed: Parsed, values: Sequence[bytes | None]) -> FailedStatement:
         """For explaining a failure."""
-        return Attempt(parsed.sql, self.translated, self.oids, values, self.formats)
+        return FailedStatement(parsed.sql, self.translated, self.oids, values, self.formats)
 
 
 class Plans(dict[str, Plan]):

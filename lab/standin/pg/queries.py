@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from lab.standin.interface import BindType, Options, Outcome, Parsed, Value
+from lab.standin.interface import BindType, ExecuteOptions, ExecuteResult, Parsed, Value
 from lab.standin.pg.binds import formats, parameters
 from lab.standin.pg.layout import Layout
 from lab.standin.pg.plan import Plan
@@ -18,8 +18,8 @@ if TYPE_CHECKING:
 
 
 async def run_query(
-    session: PgSession, parsed: Parsed, types: Sequence[BindType], values: Sequence[Value], options: Options
-) -> Outcome:
+    session: PgSession, parsed: Parsed, types: Sequence[BindType], values: Sequence[Value], options: ExecuteOptions
+) -> ExecuteResult:
     """Open it."""
     plan = session.cache.plans.get(parsed.sql)
     if plan is None or not plan.holds(types, session.schema, session.catalog):
@@ -33,7 +33,7 @@ async def run_query(
         raise await explain(session, plan.attempt(parsed, row), failure) from failure
     if plan.layout is None and stream.first is not None:
         plan.layout = Layout.of(await session.cache.columns(plan.translated.text, plan.oids, stream.first))
-    return Outcome(rows=StreamedRows(stream, plan.layout or Layout.of(())))
+    return ExecuteResult(rows=StreamedRows(stream, plan.layout or Layout.of(())))
 
 
 async def _made(session: PgSession, parsed: Parsed, types: Sequence[BindType]) -> Plan:
@@ -44,7 +44,7 @@ async def _made(session: PgSession, parsed: Parsed, types: Sequence[BindType]) -
     return plan
 
 
-async def _whole(session: PgSession, parsed: Parsed, plan: Plan, row: Sequence[bytes | None]) -> Outcome:
+async def _whole(session: PgSession, parsed: Parsed, plan: Plan, row: Sequence[bytes | None]) -> ExecuteResult:
     """All rows at once: they are scrolled, locked by the statement itself, or need a setting."""
     translated, oids = plan.translated, plan.oids
     setup = f"SET LOCAL lock_timeout = '{translated.lock_wait}s'" if translated.lock_wait else ""
@@ -53,4 +53,4 @@ async def _whole(session: PgSession, parsed: Parsed, plan: Plan, row: Sequence[b
     result = (await session.run(parsed.sql, translated, oids, [row], plan.formats, translated.locks, setup))[0]
     if setup:
         await session.statements.text("SET LOCAL lock_timeout = 0", "SET LOCAL enable_nestloop = on")
-    return Outcome(rows=PgRows(result, await session.cache.columns(translated.text, oids, result)))
+    return ExecuteResult(rows=PgRows(result, await session.cache.columns(translated.text, oids, result)))

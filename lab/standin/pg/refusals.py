@@ -14,7 +14,7 @@ from lab.standin.pg.backtraces import with_owners
 from lab.standin.pg.errors import hidden_table, ora_error
 from lab.standin.pg.statements import Failure
 from lab.standin.sql.names import literal, unfold
-from lab.standin.sql.tokens import Kind, tokenize
+from lab.standin.sql.tokens import TokenKind, tokenize
 from lab.standin.sql.translate import Translated
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ _SIZED_TYPES = "'varchar'::regtype, 'bpchar'::regtype, 'sys.nvarchar2'::regtype,
 
 
 @dataclass(frozen=True)
-class Attempt:
+class FailedStatement:
     """What was run: the client's text, its translation, and the parameters of the failed row."""
 
     sql: str
@@ -34,7 +34,7 @@ class Attempt:
     formats: Sequence[int]
 
 
-async def explain(session: PgSession, attempt: Attempt, failure: Failure) -> OraError:
+async def explain(session: PgSession, attempt: FailedStatement, failure: Failure) -> OraError:
     """The error as Oracle gives it, with the position of an unknown name."""
     error = ora_error(failure.result, attempt.translated.sequences)
     hidden = hidden_table(failure.result)
@@ -63,7 +63,7 @@ def _unknown_owner(sql: str, error: OraError) -> OraError:
     return error
 
 
-async def _hidden(session: PgSession, attempt: Attempt, name: str) -> OraError:
+async def _hidden(session: PgSession, attempt: FailedStatement, name: str) -> OraError:
     """A table that a user may not use in any way does not exist for it."""
     answer = await session.statements.text(f"SELECT sys.sees({literal(name)})")
     if answer.get_value(0, 0) == b"t":
@@ -79,11 +79,11 @@ def _unknown(result: pq.abc.PGresult) -> str:
 
 def position(sql: str, name: str) -> int:
     """The offset of the first token of this name, 0 when there is none."""
-    names = (Kind.WORD, Kind.QUOTED)
+    names = (TokenKind.WORD, TokenKind.QUOTED)
     return next((token.start for token in tokenize(sql) if token.kind in names and token.value == name), 0)
 
 
-async def _too_wide(session: PgSession, attempt: Attempt, error: OraError) -> OraError:
+async def _too_wide(session: PgSession, attempt: FailedStatement, error: OraError) -> OraError:
     """Find the column: the assigned values are computed once more. `error` as it is where that is not possible."""
     table, targets = attempt.translated.table, attempt.translated.targets
     try:

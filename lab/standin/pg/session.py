@@ -15,10 +15,10 @@ from lab.standin.identity import News, SessionIdentity
 from lab.standin.interface import (
     BindType,
     Column,
+    ExecuteOptions,
+    ExecuteResult,
     ObjectType,
-    Options,
     OraError,
-    Outcome,
     Parsed,
     StatementKind,
     Value,
@@ -27,7 +27,7 @@ from lab.standin.pg.activity import looks_at_sessions, publish
 from lab.standin.pg.blocks import Prepared, run_block
 from lab.standin.pg.client import Client
 from lab.standin.pg.commands import Describe, failed
-from lab.standin.pg.connection import Connection
+from lab.standin.pg.connection import PgConnection
 from lab.standin.pg.control import run_control
 from lab.standin.pg.definitions import run_ddl
 from lab.standin.pg.dml import run_dml
@@ -36,7 +36,7 @@ from lab.standin.pg.lookups import informed
 from lab.standin.pg.objectbinds import any_object, with_object_binds
 from lab.standin.pg.package_state import kept_state, put_back
 from lab.standin.pg.queries import run_query
-from lab.standin.pg.refusals import Attempt, explain
+from lab.standin.pg.refusals import FailedStatement, explain
 from lab.standin.pg.statementcache import StatementCache
 from lab.standin.pg.statements import Failure, Statements
 from lab.standin.pg.temporaries import make_temporaries
@@ -56,7 +56,7 @@ _PATIENCE = "10s"  # of an autonomous transaction for a lock: its holder may be 
 class PgSession:
     """Implements interface.Session on one PostgreSQL connection."""
 
-    def __init__(self, database: PgDatabase, connection: Connection, identity: SessionIdentity) -> None:
+    def __init__(self, database: PgDatabase, connection: PgConnection, identity: SessionIdentity) -> None:
         self.database, self.connection, self.identity = database, connection, identity
         self.statements = Statements(connection)
         self.schema = fold(identity.user)
@@ -94,14 +94,14 @@ class PgSession:
         name, commands = self.statements.prepare(translated.text, oids)
         results = await self.connection.run([*commands, Describe(name)])
         if (bad := failed(results)) is not None:
-            raise await explain(self, Attempt(parsed.sql, translated, oids, (), ()), Failure(bad))
+            raise await explain(self, FailedStatement(parsed.sql, translated, oids, (), ()), Failure(bad))
         if commands:
             self.statements.adopt(translated.text, oids, name)
         return tuple(item.column for item in await self.cache.columns(translated.text, oids, results[-1]))
 
     async def execute(
-        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: Options
-    ) -> Outcome:
+        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: ExecuteOptions
+    ) -> ExecuteResult:
         self.client.last_call = now = time.monotonic()
         if now >= self.database.revalidation.due and parsed.kind not in (StatementKind.DDL, StatementKind.CONTROL):
             await self.database.revalidation.run(self.identity)
@@ -127,8 +127,8 @@ class PgSession:
         return await informed(self, lambda catalog: translate(sql, self.schema, catalog), sql)
 
     def _dispatch(
-        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: Options
-    ) -> Awaitable[Outcome]:
+        self, parsed: Parsed, types: Sequence[BindType], rows: Sequence[Sequence[Value]], options: ExecuteOptions
+    ) -> Awaitable[ExecuteResult]:
         if parsed.kind is _QUERY:
             return run_query(self, parsed, types, rows[0], options)
         if parsed.kind is StatementKind.DML:
@@ -157,7 +157,7 @@ class PgSession:
         except Failure as failure:
             if setup and failure.state == b"55P03":
                 raise OraError(30006, "resource busy; acquire with WAIT timeout expired") from failure
-            attempt = Attempt(sql, translated, oids, rows[failure.index], shapes)
+            attempt = FailedStatement(sql, translated, oids, rows[failure.index], shapes)
             raise await explain(self, attempt, failure) from failure
 
     async def object_type(self, oid: bytes) -> ObjectType | None:
@@ -204,9 +204,9 @@ class PgSession:
         """End it: what runs is cancelled, changes are undone, and the client hears ORA-00028 at its next call."""
         self.identity.activity.killed = True
         self.cancel()
-        await self._release(Connection.close)
+        await self._release(PgConnection.close)
 
-    async def _release(self, leave: Callable[[Connection], Awaitable[None]]) -> None:
+    async def _release(self, leave: Callable[[PgConnection], Awaitable[None]]) -> None:
         with contextlib.suppress(OraError):
             await self.statements.rollback()
         with contextlib.suppress(Exception):

@@ -5,10 +5,10 @@ from __future__ import annotations
 from lab.standin.interface import OraError
 from lab.standin.pg.ddllocks import TIMEOUT, timeout_setting
 from lab.standin.pg.nls import is_nls, nls_setting
-from lab.standin.sql.cursor import Cursor
+from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.names import literal
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 
 _IGNORED = frozenset({"OPTIMIZER_MODE", "STATISTICS_LEVEL"})
 
@@ -34,12 +34,12 @@ def _zone(value: str) -> str:
     return value
 
 
-def role_setting(cursor: Cursor) -> str:
+def role_setting(cursor: TokenCursor) -> str:
     """SET ROLE, the cursor behind it: a session's roles are always on, what would turn one off is refused."""
     everything, names = cursor.accept("ALL"), []
     if cursor.at_word("EXCEPT"):
         refuse("SET ROLE ALL EXCEPT", cursor.token.start)
-    while not everything and not cursor.accept("NONE") and cursor.token.kind is not Kind.END:
+    while not everything and not cursor.accept("NONE") and cursor.token.kind is not TokenKind.END:
         names.append(literal(cursor.next().value))
         if cursor.at_word("IDENTIFIED"):
             refuse("a role's password", cursor.token.start)

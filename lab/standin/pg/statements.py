@@ -11,14 +11,18 @@ from psycopg import pq
 
 from lab.standin.interface import OraError
 from lab.standin.pg.binds import variants
-from lab.standin.pg.commands import Command, Execute, Prepare, Text, failed
-from lab.standin.pg.connection import Connection
+from lab.standin.pg.commands import Command, Execute, Prepare, SimpleQuery, failed
+from lab.standin.pg.connection import PgConnection
 from lab.standin.pg.errors import ora_error
 from lab.standin.pg.stream import Stream
 from lab.standin.sql.names import literal
 
-_SAVE, _RELEASE, _BACK = Text('SAVEPOINT "$s"'), Text('RELEASE SAVEPOINT "$s"'), Text('ROLLBACK TO SAVEPOINT "$s"')
-_BEGIN, _ROLLBACK = Text("BEGIN"), Text("ROLLBACK")
+_SAVE, _RELEASE, _BACK = (
+    SimpleQuery('SAVEPOINT "$s"'),
+    SimpleQuery('RELEASE SAVEPOINT "$s"'),
+    SimpleQuery('ROLLBACK TO SAVEPOINT "$s"'),
+)
+_BEGIN, _ROLLBACK = SimpleQuery("BEGIN"), SimpleQuery("ROLLBACK")
 _RETYPE = frozenset({b"42P18", b"42P08", b"42725", b"42883", b"42804"})
 _STALE, _DOUBLE = b"0A000", b"23505"
 _CHUNK = 200
@@ -48,7 +52,7 @@ class Point(Enum):
 class Statements:
     """The transaction state and the prepared statements of one connection."""
 
-    def __init__(self, connection: Connection) -> None:
+    def __init__(self, connection: PgConnection) -> None:
         self.connection = connection
         self._in_transaction = False
         self._point = Point.NONE
@@ -69,7 +73,7 @@ class Statements:
         """Run SQL texts in one round trip outside the rules; the last result. Raises OraError."""
         if self._point is Point.FRESH:
             self._point = Point.STALE
-        results = await self.connection.run([Text(sql) for sql in sqls])
+        results = await self.connection.run([SimpleQuery(sql) for sql in sqls])
         if (bad := failed(results)) is not None:
             raise ora_error(bad)
         return results[-1]
@@ -77,7 +81,7 @@ class Statements:
     async def guarded_text(self, sql: str) -> None:
         """One SQL text; when it fails the transaction goes on as if it had never run. Raises OraError."""
         head = self._save()
-        results = await self.connection.run([*head, Text(sql)])
+        results = await self.connection.run([*head, SimpleQuery(sql)])
         if (bad := failed(results)) is not None:
             await self._undo(False)
             raise ora_error(bad)
@@ -87,9 +91,11 @@ class Statements:
         """SAVEPOINT or ROLLBACK TO SAVEPOINT of the user's own, which must not lie inside ours. Raises OraError; after
         a savepoint that is none the transaction goes on."""
         if sql.startswith("ROLLBACK"):
-            results = await self.connection.run([Text('SAVEPOINT "$r"'), Text(sql)])
+            results = await self.connection.run([SimpleQuery('SAVEPOINT "$r"'), SimpleQuery(sql)])
             if (bad := failed(results)) is not None:
-                await self.connection.run([Text('ROLLBACK TO SAVEPOINT "$r"'), Text('RELEASE SAVEPOINT "$r"')])
+                await self.connection.run(
+                    [SimpleQuery('ROLLBACK TO SAVEPOINT "$r"'), SimpleQuery('RELEASE SAVEPOINT "$r"')]
+                )
                 raise ora_error(bad)
             self._point = Point.NONE
             return
@@ -150,11 +156,11 @@ class Statements:
             return name, []
         self._next += 1
         name = b"s%d" % self._next
-        commands: list[Command] = [Text("DEALLOCATE ALL")] if self._stale else []
+        commands: list[Command] = [SimpleQuery("DEALLOCATE ALL")] if self._stale else []
         self._stale = False
         if len(self._prepared) >= _KEPT:
             oldest = next(iter(self._prepared))
-            commands.append(Text(f"DEALLOCATE {self._prepared.pop(oldest).decode()}"))
+            commands.append(SimpleQuery(f"DEALLOCATE {self._prepared.pop(oldest).decode()}"))
         return name, [*commands, Prepare(name, sql, oids)]
 
     def adopt(self, sql: str, oids: tuple[int, ...], name: bytes) -> None:
@@ -247,7 +253,7 @@ class Statements:
     ) -> list[pq.abc.PGresult]:
         beginning = changes and not self._in_transaction
         head = [_BEGIN] if beginning else self._save()
-        head += [Text(setup)] if setup else []
+        head += [SimpleQuery(setup)] if setup else []
         name, preparing = self.prepare(sql, oids)
         head += preparing
         results: list[pq.abc.PGresult] = []

@@ -1,4 +1,4 @@
-"""A query whose rows come in pieces. PostgreSQL waits while nobody reads them, so that a large result takes no memory;
+"""A query whose rows come in pieces. PostgreSQL waits until they are read, so that a large result takes no memory;
 when the session does something else meanwhile, the rest is read first and kept, most of it in a file."""
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from psycopg import pq
 
 if TYPE_CHECKING:
     from lab.standin.pg.commands import Command
-    from lab.standin.pg.connection import Connection
+    from lab.standin.pg.connection import PgConnection
 
 _CHUNK, _OK = pq.ExecStatus.TUPLES_CHUNK, pq.ExecStatus.TUPLES_OK
 _IN_MEMORY = 16  # pieces
@@ -28,7 +28,7 @@ Piece = Union[pq.abc.PGresult, Spooled]  # noqa: UP007
 class Stream:
     """first: the first result, whose columns are those of all; failure: the error in the middle, if there was one."""
 
-    def __init__(self, connection: Connection, chunk: int, undo: Sequence[Command]) -> None:
+    def __init__(self, connection: PgConnection, chunk: int, undo: Sequence[Command]) -> None:
         self._connection, self._chunk, self._undo = connection, chunk, undo
         self.pieces: deque[pq.abc.PGresult] = deque()
         self._spool: _Spool | None = None

@@ -6,9 +6,9 @@ import re
 from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
-from lab.standin.sql.cursor import Cursor
+from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 _NUMBERS = re.compile(r"\s*(\d+)\s*,\s*(\d+)\s*(?:,\s*@\d+\s*)?")
 
 
-async def alter_system(session: PgSession, cursor: Cursor) -> None:
+async def alter_system(session: PgSession, cursor: TokenCursor) -> None:
     """The cursor is behind ALTER SYSTEM."""
     await session.statements.text("SELECT sys.require('ALTER SYSTEM')")
     if cursor.accept("KILL", "SESSION"):
@@ -38,10 +38,10 @@ async def alter_system(session: PgSession, cursor: Cursor) -> None:
         refuse(f"ALTER SYSTEM {cursor.token.value}", cursor.token.start)
 
 
-def _victim(session: PgSession, cursor: Cursor) -> PgSession:
+def _victim(session: PgSession, cursor: TokenCursor) -> PgSession:
     """The session of 'SID,SERIAL#'."""
     token = cursor.next()
-    match = _NUMBERS.fullmatch(token.value) if token.kind is Kind.STRING else None
+    match = _NUMBERS.fullmatch(token.value) if token.kind is TokenKind.STRING else None
     if match is None:
         raise OraError(26, "missing or invalid session ID")
     wanted = (int(match.group(1)), int(match.group(2)))

@@ -25,7 +25,7 @@ def make_verifier(password: str) -> Verifier:
 
 def create_statements(name: str, verifier: Verifier, privileged: bool = False) -> list[str]:
     """What makes a user (Oracle spelling); an existing one is an error. The role logs on by PostgreSQL's own socket,
-    which nobody but the stand-in reaches."""
+    which only the stand-in reaches."""
     role = quote(fold(name))
     kind = "SUPERUSER" if privileged else "NOSUPERUSER"
     return [

@@ -11,7 +11,7 @@ from ..tns.errors import ProtocolError
 from ..ttc.endofcall import CallEnd
 from ..ttc.header import RequestHeader
 from ..ttc.synchronisation import make_synchronisation
-from .calls import Call, run_piggyback, unsupported
+from .calls import CallHandler, run_piggyback, unsupported
 from .context import Context
 from .statements import CursorError
 
@@ -29,7 +29,7 @@ class Answer(NamedTuple):
     ends: bool = False
 
 
-async def answer(context: Context, header: RequestHeader, call: Call | None, request: object) -> Answer:
+async def answer(context: Context, header: RequestHeader, call: CallHandler | None, request: object) -> Answer:
     """Run what came ahead of the call, then the call. call: None for one this server does not know."""
     activity = context.identity.activity
     activity.round_trips += 1
@@ -44,7 +44,7 @@ async def answer(context: Context, header: RequestHeader, call: Call | None, req
     return given
 
 
-async def _run(context: Context, header: RequestHeader, call: Call | None, request: object) -> Answer:
+async def _run(context: Context, header: RequestHeader, call: CallHandler | None, request: object) -> Answer:
     try:
         if context.identity.activity.killed:
             raise _KILLED

@@ -26,7 +26,7 @@ from .statements import cursor_shape, execute, fetch, reexecute, statement_shape
 
 
 @dataclass(frozen=True)
-class Call:
+class CallHandler:
     """parse: pure, from the request's bytes; run: gives the reply. ends: the session is over after it."""
 
     parse: Callable[[Context, Reader], Any]
@@ -70,29 +70,29 @@ def _parse_release(context: Context, reader: Reader) -> None:
     reader.ub()  # mode
 
 
-def _reexecute_call(with_fetch: bool) -> Call:
-    return Call(
+def _reexecute_call(with_fetch: bool) -> CallHandler:
+    return CallHandler(
         lambda context, reader: parse_reexecute(reader, partial(cursor_shape, context)),
         lambda context, request: reexecute(context, request, with_fetch),
     )
 
 
-CALLS: dict[int, Call] = {
-    Function.EXECUTE: Call(
+CALLS: dict[int, CallHandler] = {
+    Function.EXECUTE: CallHandler(
         lambda context, reader: parse_execute(reader, context.caps, partial(statement_shape, context)), execute
     ),
     Function.REEXECUTE: _reexecute_call(False),
     Function.REEXECUTE_AND_FETCH: _reexecute_call(True),
-    Function.FETCH: Call(lambda context, reader: parse_fetch(reader), fetch),
-    Function.DESCRIBE: Call(lambda context, reader: parse_describe_call(reader), describe),
-    Function.DESCRIBE_ANY: Call(lambda context, reader: parse_describe_table(reader), describe_table),
-    Function.LOB_OP: Call(lambda context, reader: parse_lob_request(reader), lob_operation),
-    Function.COMMIT: Call(_nothing, _commit),
-    Function.ROLLBACK: Call(_nothing, _rollback),
-    Function.VERSION: Call(_nothing, _version),
-    Function.PING: Call(_nothing, _ping),
-    Function.LOGOFF: Call(_nothing, _rollback, ends=True),
-    Function.SESSION_RELEASE: Call(_parse_release, _release),
+    Function.FETCH: CallHandler(lambda context, reader: parse_fetch(reader), fetch),
+    Function.DESCRIBE: CallHandler(lambda context, reader: parse_describe_call(reader), describe),
+    Function.DESCRIBE_ANY: CallHandler(lambda context, reader: parse_describe_table(reader), describe_table),
+    Function.LOB_OP: CallHandler(lambda context, reader: parse_lob_request(reader), lob_operation),
+    Function.COMMIT: CallHandler(_nothing, _commit),
+    Function.ROLLBACK: CallHandler(_nothing, _rollback),
+    Function.VERSION: CallHandler(_nothing, _version),
+    Function.PING: CallHandler(_nothing, _ping),
+    Function.LOGOFF: CallHandler(_nothing, _rollback, ends=True),
+    Function.SESSION_RELEASE: CallHandler(_parse_release, _release),
 }
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ..interface import ArrayError, Options, OraError, Outcome, StatementKind, Value
+from ..interface import ArrayDmlError, ExecuteOptions, ExecuteResult, OraError, StatementKind, Value
 from ..tns.primitives import ub
 from ..ttc.bindmeta import BindMeta
 from ..ttc.constants import OracleType
@@ -20,14 +20,14 @@ _NO_BINDS: tuple[Value, ...] = ()
 
 
 async def run_change(
-    context: Context, cursor: Cursor, rows: Sequence[Sequence[Value]], iterations: int, options: Options
+    context: Context, cursor: Cursor, rows: Sequence[Sequence[Value]], iterations: int, options: ExecuteOptions
 ) -> bytes:
     """Execute and answer."""
     assert cursor.parsed is not None
     rows = rows or [_NO_BINDS] * iterations
     try:
         outcome = await context.session.execute(cursor.parsed, cursor.types, rows, options)
-    except ArrayError as error:
+    except ArrayDmlError as error:
         row = error.row if cursor.parsed.kind is StatementKind.DML else 0  # of a block the count of rows tells it
         placed = OraError(error.code, error.message, row)
         counts = make_row_counts(error.counts) if options.row_counts else b""
@@ -49,7 +49,7 @@ async def run_change(
     )
 
 
-def _dml_reply(context: Context, cursor: Cursor, outcome: Outcome, executed: int) -> tuple[bytes, int]:
+def _dml_reply(context: Context, cursor: Cursor, outcome: ExecuteResult, executed: int) -> tuple[bytes, int]:
     assert cursor.parsed is not None
     returning = [meta for meta, bind in zip(cursor.binds, cursor.parsed.binds, strict=False) if bind.returning]
     parts = []
@@ -73,7 +73,7 @@ def _returned(context: Context, meta: BindMeta, value: Value) -> bytes:
     return encode_scalar(context, meta, value) + ub(0)
 
 
-def _plsql_reply(context: Context, cursor: Cursor, outcome: Outcome, executed: int) -> tuple[bytes, int]:
+def _plsql_reply(context: Context, cursor: Cursor, outcome: ExecuteResult, executed: int) -> tuple[bytes, int]:
     parts = []
     directions = outcome.directions
     if cursor.binds and directions:

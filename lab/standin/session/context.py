@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from ..config import Limits
+from ..config import ServerLimits
 from ..identity import SessionIdentity
 from ..interface import Database, ObjectType, OraError, Session
-from ..ttc.capabilities import Capabilities
+from ..ttc.capabilities import WireCapabilities
 from ..ttc.constants import CallStatus
 from ..ttc.endofcall import CallEnd, make_call_end, make_fetch_end, make_status
 from .cursors import CursorRegistry
@@ -19,8 +19,8 @@ from .lobs import LobStore
 class Context:
     """caps are final; database is shared by all sessions, session is this user's own."""
 
-    caps: Capabilities
-    limits: Limits
+    caps: WireCapabilities
+    limits: ServerLimits
     database: Database
     session: Session
     identity: SessionIdentity

@@ -22,7 +22,7 @@ from ..tns.errors import NeedMoreError, ProtocolError
 from ..tns.packets import MarkerKind, Packet, PacketType, data_packets, marker
 from ..tns.primitives import Reader
 from ..ttc.authentication import Logon, parse_logon
-from ..ttc.capabilities import Capabilities
+from ..ttc.capabilities import WireCapabilities
 from ..ttc.constants import Function, MessageType
 from ..ttc.datatypes import make_data_types, parse_data_types
 from ..ttc.endofcall import CallEnd, make_call_end
@@ -55,7 +55,7 @@ class Conversation:
     def __init__(self, connection: Connection, shared: Shared) -> None:
         self._connection = connection
         self._shared = shared
-        self._caps = Capabilities()
+        self._caps = WireCapabilities()
         self._assembly = RequestAssembly(connection, FIRST_LIMIT, self._caps.sdu)
         self._state: State = self._negotiating
         self._attempt: LogonAttempt | None = None

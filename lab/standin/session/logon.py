@@ -9,14 +9,13 @@ from dataclasses import dataclass, field
 
 from ..auth.o5logon import Exchange, LogonDeniedError, Pair
 from ..auth.verifiers import dummy_verifier, make_verifier
-from ..config import Limits
+from ..config import ServerLimits
 from ..identity import SessionIdentity
-from ..interface import BindType, Database, OraError, Session
-from ..interface import Options as ExecuteOptions
+from ..interface import BindType, Database, ExecuteOptions, OraError, Session
 from ..logs import fields
 from ..tns.connect import Connect
 from ..ttc.authentication import Logon, make_pairs
-from ..ttc.capabilities import VERSION_NUMBER, Capabilities
+from ..ttc.capabilities import VERSION_NUMBER, WireCapabilities
 from ..ttc.endofcall import make_warning
 from .context import Context
 
@@ -92,7 +91,9 @@ class LogonAttempt:
         await self.database.set_password(self.user, verifier)
         exchange.replace(verifier)
 
-    async def open(self, request: Logon, caps: Capabilities, limits: Limits, numbers: tuple[int, int]) -> Context:
+    async def open(
+        self, request: Logon, caps: WireCapabilities, limits: ServerLimits, numbers: tuple[int, int]
+    ) -> Context:
         """The session, its time zone set as the client asked."""
         pairs = self.first | request.pairs
         proxied = pairs.get("PROXY_CLIENT_NAME")

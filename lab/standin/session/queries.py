@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from ..interface import Column, Options, OraError, Value
+from ..interface import Column, ExecuteOptions, OraError, Value
 from ..ttc.constants import LOB_TYPES, LONG_TYPES, ExecuteFlag, ExecuteOption, OracleType, Orientation
 from ..ttc.describe import make_describe, make_described
 from ..ttc.describetable import make_described_table
 from ..ttc.endofcall import CallEnd
-from ..ttc.execute import Execute
+from ..ttc.execute import ExecuteRequest
 from ..ttc.results import make_rows
 from .adapting import adapted
 from .context import Context
@@ -26,7 +26,7 @@ _TEXT_BEFORE = frozenset({OracleType.VARCHAR, OracleType.CHAR, OracleType.LONG})
 _BYTES_BEFORE = frozenset({OracleType.RAW, OracleType.LONG_RAW})
 
 
-async def open_query(context: Context, cursor: Cursor, row: Sequence[Value], options: Options) -> None:
+async def open_query(context: Context, cursor: Cursor, row: Sequence[Value], options: ExecuteOptions) -> None:
     """Execute; the cursor then has an open result."""
     assert cursor.parsed is not None
     if cursor.rows is not None:
@@ -40,7 +40,7 @@ async def open_query(context: Context, cursor: Cursor, row: Sequence[Value], opt
     cursor.scrollable, cursor.finished, cursor.fetched = options.scrollable, False, 0
 
 
-async def execute_query(context: Context, cursor: Cursor, request: Execute, row: Sequence[Value]) -> bytes:
+async def execute_query(context: Context, cursor: Cursor, request: ExecuteRequest, row: Sequence[Value]) -> bytes:
     """EXECUTE of a query: describe only, scroll, or execute and perhaps fetch."""
     assert cursor.parsed is not None
     if request.wants(ExecuteOption.DESCRIBE):
@@ -51,7 +51,7 @@ async def execute_query(context: Context, cursor: Cursor, request: Execute, row:
         await _scroll(cursor, request)
     elif request.wants(ExecuteOption.EXECUTE):
         commit = request.wants(ExecuteOption.COMMIT)
-        await open_query(context, cursor, row, Options(commit=commit, scrollable=scrollable))
+        await open_query(context, cursor, row, ExecuteOptions(commit=commit, scrollable=scrollable))
     described = describe_if_changed(context, cursor)
     if described and _waits_for_defines(cursor):
         return described + context.end(CallEnd(cursor=cursor.id))
@@ -77,7 +77,7 @@ async def describe_table(context: Context, name: str) -> bytes:
     return make_described_table(adapted(columns)) + context.done()
 
 
-async def _scroll(cursor: Cursor, request: Execute) -> None:
+async def _scroll(cursor: Cursor, request: ExecuteRequest) -> None:
     assert cursor.rows is not None
     if request.orientation == Orientation.LAST:
         position = await _last_position(cursor)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ..config import Limits
+from ..config import ServerLimits
 from ..interface import Database
 from .listener import Listener
 from .numbers import SessionNumbers
@@ -15,6 +15,6 @@ class Shared:
     """What all conversations of a server share."""
 
     listener: Listener
-    limits: Limits
+    limits: ServerLimits
     database: Database
     numbers: SessionNumbers

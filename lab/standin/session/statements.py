@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from functools import partial
 
-from ..interface import Options, OraError, StatementKind
+from ..interface import ExecuteOptions, OraError, StatementKind
 from ..ttc.constants import ExecuteFlag, ExecuteOption, OracleType
 from ..ttc.endofcall import CallEnd
-from ..ttc.execute import Execute, StatementShape
-from ..ttc.fetch import Fetch
+from ..ttc.execute import ExecuteRequest, StatementShape
+from ..ttc.fetch import FetchRequest
 from ..ttc.reexecute import CursorShape, Reexecute
 from .ahead import prepare_ahead
 from .changes import run_change
@@ -18,7 +18,7 @@ from .queries import describe_if_changed, execute_query, fetch_rows, open_query
 from .values import decode_rows
 
 _QUERY = StatementKind.QUERY
-_PLAIN, _COMMITTING = Options(), Options(commit=True)
+_PLAIN, _COMMITTING = ExecuteOptions(), ExecuteOptions(commit=True)
 
 
 class CursorError(OraError):
@@ -46,7 +46,7 @@ def cursor_shape(context: Context, cursor_id: int) -> CursorShape | None:
     return cursor.reexecute_shape if cursor else None
 
 
-async def execute(context: Context, request: Execute) -> bytes:
+async def execute(context: Context, request: ExecuteRequest) -> bytes:
     """EXECUTE."""
     context.identity.activity.executions += 1
     context.identity.activity.parses += request.sql is not None
@@ -57,7 +57,7 @@ async def execute(context: Context, request: Execute) -> bytes:
         raise CursorError(error, cursor.id) from error
 
 
-async def _cursor_for(context: Context, request: Execute) -> Cursor:
+async def _cursor_for(context: Context, request: ExecuteRequest) -> Cursor:
     if request.cursor and (request.sql is None or context.cursors.find(request.cursor)):
         cursor = context.cursors.get(request.cursor)
         if request.sql is not None:
@@ -69,7 +69,7 @@ async def _cursor_for(context: Context, request: Execute) -> Cursor:
     return context.cursors.open(context.session.parse(request.sql))
 
 
-async def _execute(context: Context, cursor: Cursor, request: Execute) -> bytes:
+async def _execute(context: Context, cursor: Cursor, request: ExecuteRequest) -> bytes:
     if request.binds:
         cursor.bind(request.binds)
         await context.learn_object_types({meta.type_oid for meta in request.binds if meta.type == OracleType.OBJECT})
@@ -86,7 +86,7 @@ async def _execute(context: Context, cursor: Cursor, request: Execute) -> bytes:
         return await execute_query(context, cursor, request, rows[0] if rows else ())
     if not request.wants(ExecuteOption.EXECUTE):
         return context.end(CallEnd(cursor=cursor.id))
-    options = Options(
+    options = ExecuteOptions(
         commit=request.wants(ExecuteOption.COMMIT),
         batch_errors=request.wants(ExecuteOption.BATCH_ERRORS),
         row_counts=request.flagged(ExecuteFlag.ROW_COUNTS),
@@ -94,7 +94,7 @@ async def _execute(context: Context, cursor: Cursor, request: Execute) -> bytes:
     return await run_change(context, cursor, rows, request.iterations, options)
 
 
-async def _define_only(context: Context, cursor: Cursor, request: Execute) -> bytes:
+async def _define_only(context: Context, cursor: Cursor, request: ExecuteRequest) -> bytes:
     """Of a REF CURSOR with LOB columns the driver asks for no fetch, and expects the rows all the same."""
     if request.wants(ExecuteOption.FETCH) or cursor.parsed is None:
         return await fetch_rows(context, cursor, request.wanted_rows or request.count)
@@ -116,14 +116,16 @@ async def _reexecute(context: Context, cursor: Cursor, request: Reexecute, fetch
         raise OraError(1003, "no statement parsed")
     rows = decode_rows(context, cursor, request.rows)
     if cursor.parsed.kind is not _QUERY:
-        return await run_change(context, cursor, rows, max(1, request.iterations), Options(commit=request.commit))
+        return await run_change(
+            context, cursor, rows, max(1, request.iterations), ExecuteOptions(commit=request.commit)
+        )
     await open_query(context, cursor, rows[0] if rows else (), _COMMITTING if request.commit else _PLAIN)
     if not fetch:
         return context.end(CallEnd(cursor=cursor.id))
     return describe_if_changed(context, cursor) + await fetch_rows(context, cursor, request.iterations)
 
 
-async def fetch(context: Context, request: Fetch) -> bytes:
+async def fetch(context: Context, request: FetchRequest) -> bytes:
     """FETCH."""
     cursor = context.cursors.get(request.cursor)
     try:

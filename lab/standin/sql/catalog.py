@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from lab.standin.sql.names import is_postgres, quote
-from lab.standin.sql.shapes import DeclaredCursor, Parameter, Shape, cursor_of, shape_of
+from lab.standin.sql.shapes import DeclaredCursor, ParameterShape, Shape, cursor_of, shape_of
 
 
 @dataclass(frozen=True)
-class Package:
+class PackageSpecification:
     """What a package's specification declares. exceptions: name -> SQLSTATE."""
 
     owner: str
@@ -36,12 +36,12 @@ class Package:
         return f"{self.owner}.{self.name}.{variable}"
 
 
-def package_of(owner: str, name: str, item: Mapping[str, Any]) -> Package:
+def package_of(owner: str, name: str, item: Mapping[str, Any]) -> PackageSpecification:
     """A package from the dictionary."""
     types = {key: shape_of(value) for key, value in item["types"].items()}
     variables = {key: shape_of(value) for key, value in item["variables"].items()}
     cursors = {key: cursor_of(value) for key, value in item["cursors"].items()}
-    return Package(
+    return PackageSpecification(
         owner,
         name,
         types,
@@ -71,7 +71,7 @@ class Catalog:
     """One snapshot. Every key is (schema, name); the owner of a public synonym is PUBLIC."""
 
     types: Mapping[Name, Shape] = field(default_factory=dict)
-    packages: Mapping[Name, Package] = field(default_factory=dict)
+    packages: Mapping[Name, PackageSpecification] = field(default_factory=dict)
     synonyms: Mapping[Name, Name] = field(default_factory=dict)
     temporary: Mapping[Name, bool] = field(default_factory=dict)
     returns: Mapping[Name, Shape] = field(default_factory=dict)  # functions that give collections
@@ -83,7 +83,7 @@ class Catalog:
     lobs: Mapping[Name, frozenset[str]] = field(default_factory=dict)  # tables' LOB columns
     widths: dict[Name, dict[str, tuple[int, bool]]] = field(default_factory=dict)  # of listed VARCHAR2; True: in bytes
     invalid: frozenset[Name] = frozenset()  # views, routines and specifications that do not compile
-    signatures: Mapping[str, tuple[Parameter, ...]] = field(default_factory=dict)  # see writing/arguments.py
+    signatures: Mapping[str, tuple[ParameterShape, ...]] = field(default_factory=dict)  # see writing/arguments.py
     functions_of_sys: frozenset[str] = frozenset()  # those that SYS has created; all others there are internal
 
     def columns(self, table: Name) -> tuple[str, ...]:
@@ -120,12 +120,12 @@ class Catalog:
         package = self.package(schema, path[:-1]) if len(path) > 1 else None
         return self.returns.get((package.owner, f"{package.name}.{path[-1]}")) if package else None
 
-    def package(self, schema: str, path: list[str]) -> Package | None:
+    def package(self, schema: str, path: list[str]) -> PackageSpecification | None:
         return self.packages.get(self.resolve(schema, path)) if 1 <= len(path) <= 2 else None
 
 
 EMPTY = Catalog()
-__all__ = ["EMPTY", "Catalog", "Package", "Shape", "catalog_of", "package_of", "shape_of"]
+__all__ = ["EMPTY", "Catalog", "PackageSpecification", "Shape", "catalog_of", "package_of", "shape_of"]
 
 
 def catalog_of(item: Mapping[str, Any]) -> Catalog:
@@ -163,7 +163,7 @@ def catalog_of(item: Mapping[str, Any]) -> Catalog:
         for key in ("invisible", "lobs")
     )
     signatures = {
-        f"{quote(owner)}.{quote(name)}": tuple(Parameter(*one) for one in parameters)
+        f"{quote(owner)}.{quote(name)}": tuple(ParameterShape(*one) for one in parameters)
         for owner, name, parameters in item["signatures"]
     }
     return Catalog(

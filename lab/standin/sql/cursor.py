@@ -9,13 +9,13 @@ from lab.standin.interface import OraError
 from lab.standin.sql.depth import MOST, too_deep
 from lab.standin.sql.names import fold, quote
 from lab.standin.sql.reserved import RESERVED_IN_TABLES
-from lab.standin.sql.tokens import Kind, Token, tokenize
+from lab.standin.sql.tokens import Token, TokenKind, tokenize
 
 _PATIENCE = 100
 T = TypeVar("T")
 
 
-class Cursor:
+class TokenCursor:
     """Walks the tokens of one statement."""
 
     def __init__(self, sql: str, tokens: list[Token] | None = None) -> None:
@@ -33,7 +33,7 @@ class Cursor:
 
     def next(self) -> Token:
         token = self.tokens[self.at]
-        if token.kind is not Kind.END:
+        if token.kind is not TokenKind.END:
             self.at += 1
             return token
         self._past_end += 1
@@ -45,12 +45,12 @@ class Cursor:
         """Whether the next tokens are exactly these words."""
         for ahead, word in enumerate(words):
             token = self.peek(ahead)
-            if token.kind is not Kind.WORD or token.value != word:
+            if token.kind is not TokenKind.WORD or token.value != word:
                 return False
         return True
 
     def at_any(self, words: frozenset[str] | set[str]) -> bool:
-        return self.token.kind is Kind.WORD and self.token.value in words
+        return self.token.kind is TokenKind.WORD and self.token.value in words
 
     def accept(self, *words: str) -> bool:
         """Step over these words if they are next."""
@@ -72,7 +72,7 @@ class Cursor:
             raise self.error(905, f"missing {' '.join(words)} keyword")
 
     def at_op(self, op: str) -> bool:
-        return self.token.kind is Kind.OP and self.token.value == op
+        return self.token.kind is TokenKind.OP and self.token.value == op
 
     def accept_op(self, op: str) -> bool:
         if self.at_op(op):
@@ -89,8 +89,8 @@ class Cursor:
 
     def word(self) -> str:
         """The next token as a name, in Oracle's spelling."""
-        if self.token.kind not in (Kind.WORD, Kind.QUOTED):
-            raise self.error(903 if self.token.kind is Kind.END else 904, "invalid identifier")
+        if self.token.kind not in (TokenKind.WORD, TokenKind.QUOTED):
+            raise self.error(903 if self.token.kind is TokenKind.END else 904, "invalid identifier")
         return self.next().value
 
     def listed(self, read: Callable[[], T]) -> tuple[T, ...]:
@@ -114,7 +114,7 @@ class Cursor:
     def path(self) -> tuple[str, ...]:
         """name{.name}"""
         words = [self.word()]
-        while self.at_op(".") and self.peek().kind in (Kind.WORD, Kind.QUOTED):
+        while self.at_op(".") and self.peek().kind in (TokenKind.WORD, TokenKind.QUOTED):
             self.next()
             words.append(self.next().value)
         return tuple(words)
@@ -137,13 +137,13 @@ class Cursor:
 
     def number(self) -> str:
         sign = "-" if self.accept_op("-") else ""
-        if self.token.kind is not Kind.NUMBER:
+        if self.token.kind is not TokenKind.NUMBER:
             raise self.error(1722, "invalid number")
         return sign + self.next().value
 
     def string(self) -> str:
         """What a literal says."""
-        if self.token.kind is not Kind.STRING:
+        if self.token.kind is not TokenKind.STRING:
             raise self.error(1780, "string literal required")
         return self.next().value
 
@@ -155,7 +155,7 @@ class Cursor:
 
     def finish(self) -> None:
         """The statement must be over."""
-        if self.token.kind is not Kind.END:
+        if self.token.kind is not TokenKind.END:
             raise self.error(933, "SQL command not properly ended")
 
     def error(self, code: int, message: str) -> OraError:
@@ -168,17 +168,17 @@ class Cursor:
         depth = 1
         while depth:
             token = self.next()
-            if token.kind is Kind.END:
+            if token.kind is TokenKind.END:
                 raise self.error(907, "missing right parenthesis")
-            if token.kind is Kind.OP:
+            if token.kind is TokenKind.OP:
                 depth += (token.value == "(") - (token.value == ")")
         return self.sql[start : self.tokens[self.at - 1].end]
 
     def at_subquery(self) -> bool:
         """Whether (SELECT … or (WITH … is next, in any number of parentheses."""
         ahead = 0
-        while self.peek(ahead).kind is Kind.OP and self.peek(ahead).value == "(":
+        while self.peek(ahead).kind is TokenKind.OP and self.peek(ahead).value == "(":
             ahead += 1
             if ahead > MOST:
                 raise too_deep(self.token.start)
-        return ahead > 0 and self.peek(ahead).kind is Kind.WORD and self.peek(ahead).value in ("SELECT", "WITH")
+        return ahead > 0 and self.peek(ahead).kind is TokenKind.WORD and self.peek(ahead).value in ("SELECT", "WITH")

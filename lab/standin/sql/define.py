@@ -13,12 +13,12 @@ from lab.standin.sql.definitions import (
     PROGRAMS,
     Action,
     Altered,
-    Column,
+    ColumnDefinition,
+    CreateTable,
     Definition,
     Dropped,
     Modified,
     Renamed,
-    Table,
     View,
     is_program,
 )
@@ -120,7 +120,7 @@ def _changed(node: Definition, schema: str) -> list[tuple[str, str]]:
     """The names that mean something else afterwards."""
     new: tree.Path = ()
     if isinstance(node, Altered):
-        if not any(isinstance(change, Column | Dropped | Modified | Renamed) for change in node.changes):
+        if not any(isinstance(change, ColumnDefinition | Dropped | Modified | Renamed) for change in node.changes):
             return []
         new = tuple(change.new for change in node.changes if isinstance(change, Renamed) and not change.kind)
     elif isinstance(node, Action) and node.verb == "RENAME":
@@ -139,11 +139,11 @@ def is_catalogued(node: Definition, catalog: Catalog) -> bool:
     told = (catalog.listed, catalog.invisible, catalog.lobs, catalog.temporary, catalog.synonyms, catalog.invalid)
     return bool(names) and (
         any(name in names for part in told for _, name in part)
-        or (isinstance(node, Table) and bool(node.temporary))
-        or (isinstance(node, Table | View) and node.query is not None)
-        or any(isinstance(inner, Column) and _is_special(inner) for inner in tree.walk(node))
+        or (isinstance(node, CreateTable) and bool(node.temporary))
+        or (isinstance(node, CreateTable | View) and node.query is not None)
+        or any(isinstance(inner, ColumnDefinition) and _is_special(inner) for inner in tree.walk(node))
     )
 
 
-def _is_special(column: Column) -> bool:
+def _is_special(column: ColumnDefinition) -> bool:
     return column.visible is not None or (column.type is not None and column.type.words[0] in _LOBS)

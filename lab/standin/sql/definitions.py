@@ -50,7 +50,7 @@ class Identity(Node):
     options: Options
 
 
-class Column(Node):
+class ColumnDefinition(Node):
     """New, or what MODIFY says of one. written: the default's text. on_null: the default takes the place of NULL, too.
     required, visible: None where nothing is said."""
 
@@ -66,16 +66,16 @@ class Column(Node):
     constraints: tuple[Constraint, ...] = ()
 
 
-class Table(Definition):
+class CreateTable(Definition):
     """temporary: what happens to its rows ON COMMIT, PRESERVE or DELETE; empty for a lasting table."""
 
-    elements: tuple[Column | Constraint, ...]
+    elements: tuple[ColumnDefinition | Constraint, ...]
     query: Query | None = None
     temporary: str = ""
 
 
 class Modified(Node):
-    column: Column
+    column: ColumnDefinition
 
 
 class Dropped(Node):
@@ -100,7 +100,7 @@ class Switched(Node):
 
 
 # a text is a state of the whole table: READ ONLY, DISABLE ALL TRIGGERS …
-Change = Column | Constraint | Modified | Dropped | Renamed | Switched | str
+Change = ColumnDefinition | Constraint | Modified | Dropped | Renamed | Switched | str
 
 
 class Altered(Definition):

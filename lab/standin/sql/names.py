@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Sequence
 
-from lab.standin.sql.tokens import Kind, Token, tokenize
+from lab.standin.sql.tokens import Token, TokenKind, tokenize
 
 
 def fold(oracle_name: str) -> str:
@@ -64,7 +64,7 @@ def dollar_quoted(text: str) -> str:
 
 def is_name(token: Token) -> bool:
     """Whether the token can be a name."""
-    return token.kind in (Kind.WORD, Kind.QUOTED)
+    return token.kind in (TokenKind.WORD, TokenKind.QUOTED)
 
 
 def word_set(text: str) -> frozenset[str]:

@@ -66,7 +66,7 @@ class Subtype(Node):
     bounds: tuple[str, ...] = ()  # of RANGE
 
 
-class Cursor(Node):
+class CursorDeclaration(Node):
     name: str
     parameters: tuple[Parameter, ...]
     returns: DataType | None
@@ -144,7 +144,7 @@ class Count(Loop):
     reverse: bool
 
 
-class Rows(Loop):
+class CursorLoop(Loop):
     """FOR name IN (query) or IN cursor [(arguments)]"""
 
     name: str
@@ -196,7 +196,7 @@ class Open(Statement):
     using: tuple[Argument, ...] = ()
 
 
-class Fetch(Statement):
+class FetchStatement(Statement):
     cursor: Node
     into: Into
     limit: Node | None
@@ -206,7 +206,7 @@ class Close(Statement):
     cursor: Node
 
 
-class Execute(Statement):
+class ExecuteImmediate(Statement):
     """EXECUTE IMMEDIATE. into: also behind RETURNING."""
 
     text: Node

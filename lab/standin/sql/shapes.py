@@ -69,7 +69,7 @@ class Declared:
 
 
 @dataclass(frozen=True)
-class Parameter:
+class ParameterShape:
     """Of a routine or a cursor. mode: IN, OUT or INOUT. default: an expression, None when it must be given."""
 
     name: str
@@ -88,7 +88,7 @@ class DeclaredCursor:
     """opener: PostgreSQL's function that opens a package's cursor, "" for a local one; query: the text that it opens,
     "" as long as only the package's body knows it. shape: the cursor's rows when they are declared."""
 
-    parameters: tuple[Parameter, ...]
+    parameters: tuple[ParameterShape, ...]
     opener: str = ""
     shape: Shape | None = None
     query: str = ""
@@ -98,6 +98,6 @@ class DeclaredCursor:
 
 def cursor_of(item: Mapping[str, Any]) -> DeclaredCursor:
     """A package's cursor from the dictionary."""
-    parameters = tuple(Parameter(**parameter) for parameter in item["parameters"])
+    parameters = tuple(ParameterShape(**parameter) for parameter in item["parameters"])
     shape = shape_of(item["shape"]) if item["shape"] else None
     return DeclaredCursor(parameters, item["opener"], shape, item["query"], columns=tuple(item.get("columns", ())))

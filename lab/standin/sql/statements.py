@@ -7,7 +7,7 @@ from functools import lru_cache
 from lab.standin.interface import BindName, OraError, Parsed, StatementKind
 from lab.standin.sql.names import word_set
 from lab.standin.sql.reserved import RESERVED
-from lab.standin.sql.tokens import Kind, Token, tokenize
+from lab.standin.sql.tokens import Token, TokenKind, tokenize
 
 _DML = frozenset({"INSERT", "UPDATE", "DELETE", "MERGE"})
 _DDL = word_set("CREATE ALTER DROP GRANT REVOKE ANALYZE AUDIT NOAUDIT COMMENT TRUNCATE RENAME PURGE FLASHBACK")
@@ -28,13 +28,13 @@ def parse_statement(sql: str) -> Parsed:
 
 def _kind(tokens: list[Token]) -> StatementKind:
     index = 0
-    while tokens[index].kind is Kind.OP and tokens[index].value == "(":
+    while tokens[index].kind is TokenKind.OP and tokens[index].value == "(":
         index += 1
     first = tokens[index]
-    while first.kind is Kind.OP and first.value == "<<":
+    while first.kind is TokenKind.OP and first.value == "<<":
         index += 3
         first = tokens[min(index, len(tokens) - 1)]
-    word = first.value if first.kind is Kind.WORD else ""
+    word = first.value if first.kind is TokenKind.WORD else ""
     if word in ("SELECT", "WITH"):
         return StatementKind.QUERY
     if word in _DML:
@@ -54,12 +54,12 @@ def _binds(tokens: list[Token], kind: StatementKind) -> list[BindName]:
     binds: list[BindName] = []
     returning = into = False
     seen: set[str] = set()
-    previous = Kind.OP
+    previous = TokenKind.OP
     for token in tokens:
-        if token.kind is Kind.WORD and kind is StatementKind.DML:
+        if token.kind is TokenKind.WORD and kind is StatementKind.DML:
             returning = returning or token.value == "RETURNING"
             into = into or (returning and token.value == "INTO")
-        if token.kind is Kind.BIND and previous is not Kind.STRING:
+        if token.kind is TokenKind.BIND and previous is not TokenKind.STRING:
             if token.value in RESERVED:
                 raise OraError(1745, "invalid host/bind variable name", token.start)
             if kind is not StatementKind.PLSQL:

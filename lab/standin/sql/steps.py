@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from lab.standin.sql.plsql import Loop, Statement, Statements
-from lab.standin.sql.shapes import Declared, Parameter
+from lab.standin.sql.shapes import Declared, ParameterShape
 from lab.standin.sql.tree import Node
 
 
@@ -15,7 +15,7 @@ class Phrase(Statement):
     named: frozenset[str] = frozenset()
 
 
-class Rows(Loop):
+class CursorLoopStep(Loop):
     """A loop over the rows of a cursor. opening: the statement that opens it; cursor: the variable of its name."""
 
     name: str
@@ -23,7 +23,7 @@ class Rows(Loop):
     cursor: str
 
 
-class Block(Statement):
+class BlockStep(Statement):
     """failure: the variable its handlers look at. handlers: tests and what they do. programs: its local procedures."""
 
     declared: tuple[Declared, ...]
@@ -43,7 +43,7 @@ class Given(Node):
     after: Phrase | None
 
 
-class Call(Statement):
+class CallStep(Statement):
     """A call of a procedure. local: its name when it is the program's own; owner and path: of a stored one. otherwise:
     the call as PostgreSQL makes it, for what has no source."""
 
@@ -58,9 +58,9 @@ class Program(Node):
     """lines: hidden variables. owner: the schema whose names and rights it has, "" for the session's. autonomous: it
     has a transaction of its own. first: what initialises its package."""
 
-    parameters: tuple[Parameter, ...]
+    parameters: tuple[ParameterShape, ...]
     lines: tuple[Declared, ...]
-    block: Block
+    block: BlockStep
     owner: str = ""
     autonomous: bool = False
     first: Phrase = Phrase("")

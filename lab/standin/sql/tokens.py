@@ -11,7 +11,7 @@ from lab.standin.interface import OraError
 from lab.standin.sql.refusal import refuse
 
 
-class Kind(Enum):
+class TokenKind(Enum):
     """What a token is."""
 
     WORD = "word"  # unquoted name or keyword; value is upper case
@@ -27,7 +27,7 @@ class Kind(Enum):
 class Token:
     """One token. start, end: character positions in the statement."""
 
-    kind: Kind
+    kind: TokenKind
     value: str
     start: int
     end: int
@@ -66,15 +66,15 @@ def _bind(text: str) -> str:
     return name[1:-1] if name[0] == '"' else name.upper()
 
 
-_VALUES: dict[str, tuple[Kind, Callable[[str], str]]] = {
-    "q": (Kind.STRING, _q_string),
-    "qd": (Kind.STRING, _q_string),
-    "string": (Kind.STRING, _string),
-    "quoted": (Kind.QUOTED, lambda text: text[1:-1]),
-    "bind": (Kind.BIND, _bind),
-    "word": (Kind.WORD, str.upper),
-    "number": (Kind.NUMBER, str),
-    "op": (Kind.OP, str),
+_VALUES: dict[str, tuple[TokenKind, Callable[[str], str]]] = {
+    "q": (TokenKind.STRING, _q_string),
+    "qd": (TokenKind.STRING, _q_string),
+    "string": (TokenKind.STRING, _string),
+    "quoted": (TokenKind.QUOTED, lambda text: text[1:-1]),
+    "bind": (TokenKind.BIND, _bind),
+    "word": (TokenKind.WORD, str.upper),
+    "number": (TokenKind.NUMBER, str),
+    "op": (TokenKind.OP, str),
 }
 
 
@@ -87,14 +87,14 @@ def tokenize(sql: str) -> list[Token]:
             continue
         kind, make = _VALUES[group]
         value = make(match.group())
-        if kind is Kind.OP and (value in ("'", '"') or sql.startswith("/*", match.start())):
+        if kind is TokenKind.OP and (value in ("'", '"') or sql.startswith("/*", match.start())):
             raise _unterminated(value, match.start())
-        if kind is Kind.WORD and value in ("Q", "NQ") and sql.startswith("'", match.end()):
+        if kind is TokenKind.WORD and value in ("Q", "NQ") and sql.startswith("'", match.end()):
             raise _unterminated("'", match.start())
-        if kind in (Kind.WORD, Kind.QUOTED) and len(value) > _SURELY_SHORT:
+        if kind in (TokenKind.WORD, TokenKind.QUOTED) and len(value) > _SURELY_SHORT:
             _check_length(value, match.start())
         tokens.append(Token(kind, value, match.start(), match.end()))
-    tokens.append(Token(Kind.END, "", len(sql), len(sql)))
+    tokens.append(Token(TokenKind.END, "", len(sql), len(sql)))
     return tokens
 
 

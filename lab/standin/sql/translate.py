@@ -9,7 +9,7 @@ from lab.standin.sql import tree
 from lab.standin.sql.catalog import EMPTY, Catalog
 from lab.standin.sql.depth import bounded
 from lab.standin.sql.reading.changes import read_change
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.writing.changes import Written
 from lab.standin.sql.writing.statements import change
 from lab.standin.sql.writing.writer import Writer
@@ -57,7 +57,7 @@ def _surveys(node: tree.Node) -> bool:
 
 def read(sql: str) -> tuple[tree.Node, int]:
     """The tree of a query or a change, and how many binds it has. Raises OraError."""
-    reader = Reader(sql)
+    reader = QueryReader(sql)
     is_query = reader.token.value in ("SELECT", "WITH", "(")
     node = reader.query() if is_query else read_change(reader)
     reader.finish()

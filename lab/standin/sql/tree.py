@@ -43,7 +43,7 @@ class Number(Node):
     text: str
 
 
-class Text(Node):
+class StringLiteral(Node):
     value: str  # an empty one is NULL
 
 
@@ -203,7 +203,7 @@ class Frame(Node):
     excluded: str = ""
 
 
-class Window(Node):
+class WindowSpecification(Node):
     base: str = ""  # a window that WINDOW names
     partition: tuple[Node, ...] = ()
     order: Keys = ()
@@ -228,7 +228,7 @@ class Aggregate(Node):
     keep: Keys = ()
     last: bool = False
     within: Keys = ()
-    over: Window | None = None
+    over: WindowSpecification | None = None
     rows: Node | None = None
 
 
@@ -445,7 +445,7 @@ class Select(Node):
     hierarchy: Hierarchy | None = None
     groups: tuple[Node, ...] = ()
     having: Node | None = None
-    windows: tuple[tuple[str, Window], ...] = ()
+    windows: tuple[tuple[str, WindowSpecification], ...] = ()
 
 
 class Combined(Node):

@@ -47,7 +47,7 @@ class Reader:
         return value
 
     def skip(self, count: int) -> None:
-        """Pass over fields nobody needs."""
+        """Skip fields that are not needed."""
         self.raw(count)
 
     def u8(self) -> int:

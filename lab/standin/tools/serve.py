@@ -38,7 +38,7 @@ def main(path: str) -> int:
     settings = config.read(Path(path))
     dsn = str(settings.database["dsn"])
     await_database(dsn)
-    # SYS and SYSTEM get a password nobody knows until resetPassword gives them one.
+    # SYS and SYSTEM get a random password until resetPassword gives them one.
     try:
         bootstrap(dsn, secrets.token_hex(16))
     except NewerDictionary as error:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from ..interface import BindType
 from ..tns.primitives import Reader
-from .capabilities import Capabilities
+from .capabilities import WireCapabilities
 from .constants import ARRAY_FLAG, FORM_NATIONAL, SCALED_TYPES, OracleType
 
 LATE_SIZE = 32767
@@ -49,7 +49,7 @@ class BindMeta:
         return BindType(self.type, self.size, self.national, self.elements if self.is_array else 0, self.type_oid)
 
 
-def parse_bind_meta(reader: Reader, caps: Capabilities) -> BindMeta:
+def parse_bind_meta(reader: Reader, caps: WireCapabilities) -> BindMeta:
     """One OAC."""
     kind = reader.u8()
     flags = reader.u8()

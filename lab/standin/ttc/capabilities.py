@@ -12,7 +12,7 @@ MIN_FIELD_VERSION = 2
 
 
 @dataclass(frozen=True)
-class Capabilities:
+class WireCapabilities:
     """field_version: which fields the messages have; sdu in bytes. bare_texts: the client does not repeat the size
     before a text. classic: it speaks as JDBC and go-ora do, which read a scale as a universal integer, get a LOB's
     sizes only when they ask, and never give back the locators of a result."""
@@ -22,10 +22,10 @@ class Capabilities:
     bare_texts: bool = False
     classic: bool = False
 
-    def negotiated(self, client_field_version: int) -> Capabilities:
+    def negotiated(self, client_field_version: int) -> WireCapabilities:
         """The lower of both field versions."""
         return replace(self, field_version=max(MIN_FIELD_VERSION, min(self.field_version, client_field_version)))
 
-    def with_sdu(self, sdu: int) -> Capabilities:
+    def with_sdu(self, sdu: int) -> WireCapabilities:
         """After CONNECT."""
         return replace(self, sdu=sdu)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from ..tns.errors import ProtocolError
 from ..tns.primitives import Reader
-from .capabilities import FIELD_VERSION_INDEX, Capabilities
+from .capabilities import FIELD_VERSION_INDEX, WireCapabilities
 from .constants import CHARSET_UTF16, MessageType
 
 _REPEATS_SIZES = 0x02  # in the encoding flags
@@ -24,7 +24,7 @@ class DataTypes:
     types: tuple[tuple[int, int, int], ...]
     flags: int
 
-    def agreed(self, caps: Capabilities) -> Capabilities:
+    def agreed(self, caps: WireCapabilities) -> WireCapabilities:
         """The capabilities with this client."""
         bare, classic = not self.flags & _REPEATS_SIZES, _UNIVERSAL_BYTE in self.types
         return replace(caps.negotiated(self.field_version), bare_texts=bare, classic=classic)

@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from ..interface import Column
 from ..tns.primitives import Reader, b2, clr, ub
-from .capabilities import Capabilities
+from .capabilities import WireCapabilities
 from .constants import (
     CHARACTER_TYPES,
     CHARSET_UTF8,
@@ -63,7 +63,7 @@ def character_set(column: Column) -> tuple[int, int]:
     return (CHARSET_UTF16, FORM_NATIONAL) if column.national else (CHARSET_UTF8, FORM_DATABASE)
 
 
-def _column(column: Column, position: int, caps: Capabilities) -> bytes:
+def _column(column: Column, position: int, caps: WireCapabilities) -> bytes:
     if column.oracle_type == OracleType.BOOLEAN:
         column = replace(column, oracle_type=OracleType.NUMBER, precision=1)
     charset, form = character_set(column)
@@ -92,7 +92,7 @@ def _column(column: Column, position: int, caps: Capabilities) -> bytes:
 
 
 @lru_cache(maxsize=2048)
-def _body(columns: tuple[Column, ...], caps: Capabilities) -> bytes:
+def _body(columns: tuple[Column, ...], caps: WireCapabilities) -> bytes:
     parts = [ub(sum(map(buffer_size, columns))), ub(len(columns))]  # row size, number of columns
     if columns:
         parts.append(b"\x01")
@@ -101,12 +101,12 @@ def _body(columns: tuple[Column, ...], caps: Capabilities) -> bytes:
     return b"".join(parts)
 
 
-def describe_body(columns: tuple[Column, ...], caps: Capabilities) -> bytes:
+def describe_body(columns: tuple[Column, ...], caps: WireCapabilities) -> bytes:
     """Column list as it stands in a REF CURSOR or an implicit result."""
     return _body(columns, caps)
 
 
-def make_describe(columns: tuple[Column, ...], caps: Capabilities) -> bytes:
+def make_describe(columns: tuple[Column, ...], caps: WireCapabilities) -> bytes:
     """The whole message."""
     return bytes((MessageType.DESCRIBE_INFO,)) + clr(b"\x17") + describe_body(columns, caps)
 
@@ -122,7 +122,7 @@ def parse_describe_call(reader: Reader) -> tuple[int, str]:
     return cursor, reader.text(size).decode("utf-8", "replace") if size else ""
 
 
-def make_described(columns: tuple[Column, ...], caps: Capabilities) -> bytes:
+def make_described(columns: tuple[Column, ...], caps: WireCapabilities) -> bytes:
     """The PARAMETER message that answers it."""
     listed = b"".join(_column(column, position, caps) for position, column in enumerate(columns))
     return bytes((MessageType.PARAMETER,)) + ub(len(columns)) + listed

@@ -9,7 +9,7 @@ from ..tns.errors import ProtocolError
 from ..tns.primitives import Reader
 from .bindmeta import BindMeta, parse_bind_meta
 from .bindrows import Row, parse_bind_rows
-from .capabilities import Capabilities
+from .capabilities import WireCapabilities
 from .constants import ExecuteFlag, ExecuteOption
 
 MAX_BINDS = 65535
@@ -39,7 +39,7 @@ ShapeOf = Callable[[str | None, int], StatementShape]
 
 
 @dataclass(frozen=True)
-class Execute:
+class ExecuteRequest:
     """sql: None when the cursor is executed again; count: rows to fetch; rows: None when no binds came."""
 
     options: int
@@ -93,7 +93,7 @@ class _Header:
     defines: int
 
 
-def _parse_header(reader: Reader, caps: Capabilities) -> _Header:
+def _parse_header(reader: Reader, caps: WireCapabilities) -> _Header:
     options = reader.count()
     cursor = reader.count()
     has_sql = bool(reader.u8())
@@ -132,7 +132,7 @@ def _parse_header(reader: Reader, caps: Capabilities) -> _Header:
     return _Header(options, cursor, size if has_sql else None, i4_count, count, binds, defines)
 
 
-def parse_execute(reader: Reader, caps: Capabilities, shape_of: ShapeOf) -> Execute:
+def parse_execute(reader: Reader, caps: WireCapabilities, shape_of: ShapeOf) -> ExecuteRequest:
     """The whole request. `shape_of(sql, cursor)` says what the bind values look like."""
     head = _parse_header(reader, caps)
     sql = None if head.sql_size is None else reader.text(head.sql_size).decode("utf-8", "replace")
@@ -150,7 +150,7 @@ def parse_execute(reader: Reader, caps: Capabilities, shape_of: ShapeOf) -> Exec
         sent = binds if caps.bare_texts else shape.sent(binds)  # JDBC sends NULL for what is to be returned
         check_iterations(count, sent)
         rows = parse_bind_rows(reader, sent, count, shape.is_plsql)
-    return Execute(head.options, head.cursor, sql, head.count, tuple(i4), defines, binds, rows)
+    return ExecuteRequest(head.options, head.cursor, sql, head.count, tuple(i4), defines, binds, rows)
 
 
 def check_iterations(count: int, sent: Sequence[BindMeta | None]) -> None:

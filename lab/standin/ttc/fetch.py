@@ -7,13 +7,13 @@ from typing import NamedTuple
 from ..tns.primitives import Reader
 
 
-class Fetch(NamedTuple):
+class FetchRequest(NamedTuple):
     """wanted: rows."""
 
     cursor: int
     wanted: int
 
 
-def parse_fetch(reader: Reader) -> Fetch:
+def parse_fetch(reader: Reader) -> FetchRequest:
     """The whole request."""
-    return Fetch(reader.count(), reader.count())
+    return FetchRequest(reader.count(), reader.count())

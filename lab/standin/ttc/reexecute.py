@@ -46,7 +46,7 @@ def parse_reexecute(reader: Reader, shape_of: Callable[[int], CursorShape | None
     shape = shape_of(cursor)
     rows = None
     if shape is None:
-        reader.skip(reader.left)  # values of a cursor nobody knows
+        reader.skip(reader.left)  # values of an unknown cursor
     elif shape.sent:
         count = 1 if shape.statement.is_query else iterations
         check_iterations(count, shape.sent)

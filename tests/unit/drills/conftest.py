@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from lab.console.view import View
+from lab.console.view import LabView
 from lab.drills.drill import drill_named
 from lab.drills.room import Room
 from lab.drills.session import DrillSession
@@ -77,10 +77,10 @@ def fake(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakeLab:
 
 
 @pytest.fixture
-def view(fake: FakeLab, monkeypatch: pytest.MonkeyPatch) -> View:
+def view(fake: FakeLab, monkeypatch: pytest.MonkeyPatch) -> LabView:
     monkeypatch.setattr("lab.console.view.open_nodes", lambda _: {"dbserver-a"} - fake.off)
     monkeypatch.setattr("lab.report.follower.STALE", 3600)
-    return View(fake)
+    return LabView(fake)
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ import pytest
 import uvicorn
 
 from lab.console.app import Tokens, make_app
-from lab.console.view import View
+from lab.console.view import LabView
 from tests.wire.node_packages import installed
 
 from .conftest import AREAS, Begin, ledger_of
@@ -31,7 +31,7 @@ def axe() -> str:
 
 
 @pytest.fixture
-def page(view: View):
+def page(view: LabView):
     from playwright.sync_api import sync_playwright
 
     server = uvicorn.Server(uvicorn.Config(make_app(view, Tokens("look", "break"), ["127.0.0.1"]), log_level="error"))

@@ -10,7 +10,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from lab.console.app import Tokens, make_app
-from lab.console.view import View
+from lab.console.view import LabView
 from lab.history import Phase, Record
 from lab.report import follower as ledger
 from lab.report.follower import Follower, under_way
@@ -22,7 +22,7 @@ TOKENS = Tokens("look", "break")
 
 
 @pytest.fixture
-def browser(view: View) -> TestClient:
+def browser(view: LabView) -> TestClient:
     return TestClient(make_app(view, TOKENS, ["127.0.0.1"]), base_url=BASE)
 
 

@@ -12,10 +12,10 @@ import pytest
 from fastapi.testclient import TestClient
 
 from lab.exercises.course import Course, System
-from lab.exercises.desk import Desk
+from lab.exercises.desk import StaffedDesk
 from lab.exercises.folder import FILE, Folder
 from lab.exercises.gateway import Gateway
-from lab.exercises.hall import Hall
+from lab.exercises.hall import ExerciseHall
 from lab.exercises.relay import Relay
 from lab.history import Record, read_history
 from lab.sample.site import SAMPLE
@@ -33,7 +33,7 @@ class Room:
     """browser: has no cookie of its own; each request brings that of its seat."""
 
     folder: Folder
-    hall: Hall
+    hall: ExerciseHall
     browser: TestClient
     systems: dict[System, FakeHis]
 
@@ -57,7 +57,7 @@ class Room:
         answer = self.ask(seat, f"/as/{self.seats[seat].role}", {"what": what, **values})
         return "" if answer.status_code == 204 else answer.json()["error"]["message"]
 
-    def desk(self, seat: str) -> Desk:
+    def desk(self, seat: str) -> StaffedDesk:
         return self.hall.desks[self.seats[seat]]
 
     def errand(self, seat: str):
@@ -101,20 +101,20 @@ def applications() -> Iterator[dict[System, FakeHis]]:
 
 
 @pytest.fixture
-def hall(folder: Folder, applications: dict[System, FakeHis], monkeypatch: pytest.MonkeyPatch) -> Hall:
+def hall(folder: Folder, applications: dict[System, FakeHis], monkeypatch: pytest.MonkeyPatch) -> ExerciseHall:
     monkeypatch.setattr("lab.exercises.relay.COLLEAGUES", Pace(request_timeout=60, retry_after=0.01, patience=0.01))
     for one in applications.values():
         one.mode, one.rows = "ok", {}
     ledger = Ledger(str(folder.path / "history.jsonl"), time.monotonic())
     course = Course(folder.programme, folder.programme.setting(SAMPLE, trial=False), ledger.now)
     relay = Relay(ledger, RUN, lambda system, _: (system.value, applications[system].url))
-    made = Hall(course, relay, SAMPLE.forms, lambda: course.switched(System.EMERGENCY), lambda: None)
+    made = ExerciseHall(course, relay, SAMPLE.forms, lambda: course.switched(System.EMERGENCY), lambda: None)
     made.furnish(WORKPLACES, LISTS)
     return made
 
 
 @pytest.fixture
-def room(folder: Folder, hall: Hall, applications: dict[System, FakeHis]) -> Iterator[Room]:
+def room(folder: Folder, hall: ExerciseHall, applications: dict[System, FakeHis]) -> Iterator[Room]:
     app = Gateway(hall, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
     with TestClient(app, folder.programme.url, follow_redirects=False) as browser:
         yield Room(folder, hall, browser, applications)

@@ -11,7 +11,7 @@ import pytest
 
 from lab.errors import MachineNotReady
 from lab.exercises.folder import Folder
-from lab.exercises.hall import Hall
+from lab.exercises.hall import ExerciseHall
 from lab.exercises.serving import door, serving
 
 from .conftest import Room
@@ -65,7 +65,7 @@ def test_a_malformed_request_reaches_neither_the_ledger_nor_the_hospital(room: R
     assert room.ledger == []
 
 
-def test_it_is_served_over_tls_and_ends_with_the_exercise(folder: Folder, hall: Hall) -> None:
+def test_it_is_served_over_tls_and_ends_with_the_exercise(folder: Folder, hall: ExerciseHall) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         folder = replace(folder, programme=folder.programme.model_copy(update={"port": taken.getsockname()[1]}))
         with pytest.raises(MachineNotReady, match="Change `address` or `port`"):

@@ -12,7 +12,7 @@ import pytest
 from lab.checkers import whole_ledger
 from lab.evidence import Evidence
 from lab.exercises.course import Step, System
-from lab.exercises.hall import Hall
+from lab.exercises.hall import ExerciseHall
 from lab.exercises.players import Players
 from lab.limits import Limits
 from lab.waiting import pace_async, wait_until
@@ -152,7 +152,9 @@ def test_a_seat_cannot_flood_the_record(room: Room, monkeypatch: pytest.MonkeyPa
     assert [bool(room.do("nurse-1", "sign", who="李")) for _ in range(3)] == [False, False, True]
 
 
-def test_simulated_people_play_the_whole_afternoon(hall: Hall, applications, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_simulated_people_play_the_whole_afternoon(
+    hall: ExerciseHall, applications, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("lab.exercises.players.THINKING", 0.03)
     course = hall.course
 

@@ -16,7 +16,7 @@ from starlette.testclient import TestClient
 from lab.dbclient.settings import HisSettings
 from lab.his.app import make_app
 from lab.his.pages.desks import DESKS
-from lab.his.pages.form import Desk, Form
+from lab.his.pages.form import Desk, DeskForm
 from lab.his.pages.routes import HERE
 from lab.his.pages.words import REFUSALS
 
@@ -74,7 +74,7 @@ def test_an_english_page_has_no_chinese_but_the_way_to_it(client: TestClient, de
 
 
 @pytest.mark.parametrize("form", FORMS)
-def test_a_form_sends_what_the_api_asks_for(document: dict[str, Any], form: Form) -> None:
+def test_a_form_sends_what_the_api_asks_for(document: dict[str, Any], form: DeskForm) -> None:
     names = {field.name for field in form.fields}
     way = document["paths"][form.path]
     if form.reads:

@@ -23,7 +23,7 @@ from lab.site.reading import problems, read_site
 from lab.site.request import read_request
 from lab.topology import read_topology
 from lab.verify.change import Change
-from lab.verify.pairs import Programme
+from lab.verify.pairs import ComparisonPlan
 
 OWN_APPLICATION = PROJECT / "tests" / "replica" / "own_application"
 
@@ -285,9 +285,9 @@ def test_verify_compares_the_labs_commits_with_the_sample_only(
 
 
 def test_verify_compares_two_replicas_with_ones_own_clients(chosen: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    asked: list[tuple[Programme, LabSettings]] = []
+    asked: list[tuple[ComparisonPlan, LabSettings]] = []
 
-    def asked_for(change: Change, programme: Programme, settings: LabSettings, *_: object, **__: object) -> None:
+    def asked_for(change: Change, programme: ComparisonPlan, settings: LabSettings, *_: object, **__: object) -> None:
         asked.append((programme, settings))
         raise StepFailed("enough")
 

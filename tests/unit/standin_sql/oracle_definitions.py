@@ -45,7 +45,7 @@ def _columns(names: Path) -> str:
     return enclosed(names) if names else ""
 
 
-def _column(node: nodes.Column) -> str:
+def _column(node: nodes.ColumnDefinition) -> str:
     parts = [quoted(node.name), when("", node.type)]
     parts.append(when(f"DEFAULT {'ON NULL ' * node.on_null}", node.default))
     if node.identity is not None:
@@ -58,10 +58,10 @@ def _column(node: nodes.Column) -> str:
 
 
 def _element(node: Node) -> str:
-    return _column(node) if isinstance(node, nodes.Column) else _constraint(node)
+    return _column(node) if isinstance(node, nodes.ColumnDefinition) else _constraint(node)
 
 
-def _table(node: nodes.Table) -> str:
+def _table(node: nodes.CreateTable) -> str:
     elements = f"({', '.join(map(_element, node.elements))})" if node.elements else ""
     kept = f" ON COMMIT {node.temporary} ROWS" if node.temporary else ""
     filled = f" AS {query(node.query)}" if node.query else ""
@@ -70,7 +70,7 @@ def _table(node: nodes.Table) -> str:
 
 def _change(node: nodes.Change) -> str:
     match node:
-        case nodes.Column() | nodes.Constraint():
+        case nodes.ColumnDefinition() | nodes.Constraint():
             return f"ADD ({_element(node)})"
         case nodes.Modified(column):
             return f"MODIFY ({_column(column)})"
@@ -147,7 +147,7 @@ _WRITERS: dict[type[Definition], Callable[[Any], str]] = {
     nodes.Index: _index,
     nodes.Profile: lambda node: f"{_head(node)}LIMIT {' '.join(map(' '.join, node.limits))}",
     nodes.Sequence: lambda node: _head(node) + _options(node.options),
-    nodes.Table: _table,
+    nodes.CreateTable: _table,
     nodes.Tablespace: _tablespace,
     nodes.User: _user,
     nodes.View: _view,

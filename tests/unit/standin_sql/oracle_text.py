@@ -102,7 +102,7 @@ def _order(keys: tree.Keys) -> str:
     return f" ORDER BY {_list(keys)}" if keys else ""
 
 
-def _window(node: tree.Window) -> str:
+def _window(node: tree.WindowSpecification) -> str:
     partition = f"PARTITION BY {_list(node.partition)}" if node.partition else ""
     return f"({quoted(node.base) if node.base else ''} {partition}{_order(node.order)} {when('', node.frame)})"
 
@@ -313,7 +313,7 @@ def _merge(node: tree.Merge) -> str:
 
 _WRITERS: dict[type[Node], Callable[[Any], str]] = {
     tree.Number: lambda node: node.text,
-    tree.Text: lambda node: literal(node.value),
+    tree.StringLiteral: lambda node: literal(node.value),
     tree.Moment: lambda node: f"{node.word} {literal(node.text)}",
     tree.Interval: lambda node: f"INTERVAL {literal(node.text)} {' TO '.join(node.units)}",
     tree.Bind: lambda node: f':"{node.name}"',
@@ -339,7 +339,7 @@ _WRITERS: dict[type[Node], Callable[[Any], str]] = {
     tree.XmlRows: lambda node: f"DBMS_XMLGEN.GETXMLTYPE({literal(written(node.query))})",
     tree.XmlElement: lambda node: f"XMLELEMENT({', '.join([quoted(node.name), *map(written, node.values)])})",
     tree.Key: _key,
-    tree.Window: _window,
+    tree.WindowSpecification: _window,
     tree.Frame: _frame,
     tree.Bound: _bound,
     tree.Overflow: _overflow,

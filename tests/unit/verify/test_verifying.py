@@ -20,7 +20,7 @@ from lab.verify import sides
 from lab.verify.applying import refusal
 from lab.verify.change import Change
 from lab.verify.decision import Report
-from lab.verify.pairs import Programme
+from lab.verify.pairs import ComparisonPlan
 from lab.verify.telling import lines, write_page
 
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
@@ -42,7 +42,7 @@ def compared(folder: Path, before: list[float], after: list[float]) -> Report:
         runs = map(run, cycle(outages))
         return SimpleNamespace(rehearse=lambda _: next(runs))
 
-    programme = Programme([POWER, FREEZE], 10)
+    programme = ComparisonPlan([POWER, FREEZE], 10)
     found = list(programme.perform(side(before), side(after), print))
     return Report(Change("加一列 <b>"), make_settings("verified"), programme, folder, compared=found)
 

@@ -9,7 +9,7 @@ from lab.standin.interface import OraError
 from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.leaves import ensure
 from lab.standin.pg.stepping.runner import Runner
-from lab.standin.pg.stepping.scopes import Scope, Variable
+from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.sql.shapes import Shape
 from lab.standin.sql.steps import Program
 
@@ -26,14 +26,14 @@ async def step_block(
     for statement in program.made:
         await ensure(session, statement)
     binds = {
-        f"b${name.lower()}": Variable(Shape(kind), value=value)
+        f"b${name.lower()}": ScopedVariable(Shape(kind), value=value)
         for name, kind, value in zip(names, kinds, values, strict=True)
     }
     runner = Runner(session)
     await session.statements.begin()
     await session.statements.savepoint(f"SAVEPOINT {_START}")
     try:
-        frame = await runner.enter(program, {}, Scope(variables=binds))
+        frame = await runner.enter(program, {}, ProgramScope(variables=binds))
         await runner.run(program, frame)
     except (Failure, OraError):
         await _undo(session, runner)

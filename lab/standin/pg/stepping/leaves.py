@@ -5,7 +5,7 @@ from __future__ import annotations
 import zlib
 from typing import TYPE_CHECKING
 
-from lab.standin.pg.stepping.scopes import Scope, Variable
+from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.sql.names import dollar_quoted, quote, search_path
 from lab.standin.sql.shapes import Declared
 from lab.standin.sql.steps import Phrase
@@ -19,7 +19,7 @@ _TEXT = 25
 NOTHING = Phrase("")
 
 
-def _declaration(name: str, variable: Variable, number: int) -> str:
+def _declaration(name: str, variable: ScopedVariable, number: int) -> str:
     if variable.cursor:
         return variable.cursor.text
     given, kind = f'"p$"[{number + 1}]', variable.shape.pg
@@ -31,7 +31,7 @@ def _declaration(name: str, variable: Variable, number: int) -> str:
 
 
 def _function(
-    variables: list[tuple[str, Variable]], new: list[Declared], lines: tuple[Declared, ...], text: str
+    variables: list[tuple[str, ScopedVariable]], new: list[Declared], lines: tuple[Declared, ...], text: str
 ) -> str:
     """The body. new: variables that it declares itself; they are given back too."""
     given = [_declaration(name, variable, number) for number, (name, variable) in enumerate(variables)]
@@ -47,7 +47,7 @@ def _function(
     return f"{COLUMN_FIRST}{outer}BEGIN\n{inner};\nEND"
 
 
-async def run_leaf(session: PgSession, scope: Scope, phrase: Phrase, lines: tuple[Declared, ...] = ()) -> None:
+async def run_leaf(session: PgSession, scope: ProgramScope, phrase: Phrase, lines: tuple[Declared, ...] = ()) -> None:
     """Run statements; with lines also declare variables, which become the scope's. Raises Failure."""
     fresh = {line.name for line in lines}
     named = phrase.named.union(*(line.named for line in lines)) - fresh
@@ -69,7 +69,7 @@ async def run_leaf(session: PgSession, scope: Scope, phrase: Phrase, lines: tupl
         variable.value = result.get_value(number, 0)
     for line in lines:
         value = result.get_value(len(known) + kept.index(line), 0) if line in kept else None
-        scope.variables[line.name] = Variable(line.shape, line if line.query else None, value=value)
+        scope.variables[line.name] = ScopedVariable(line.shape, line if line.query else None, value=value)
 
 
 async def ensure(session: PgSession, statement: str) -> None:

@@ -11,7 +11,7 @@ from lab.standin.interface import OraError
 from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.leaves import NOTHING, run_leaf
 from lab.standin.pg.stepping.rows import open_rows
-from lab.standin.pg.stepping.scopes import Scope, Variable
+from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.pg.stepping.sources import program_of
 from lab.standin.sql import plsql, steps
 from lab.standin.sql.names import fold, literal, quote
@@ -68,23 +68,23 @@ class Runner:
         self.session = session
         self.undone = False
         self._depth = 0
-        self._does: dict[type, Callable[[Any, Scope], Awaitable[None]]] = {
+        self._does: dict[type, Callable[[Any, ProgramScope], Awaitable[None]]] = {
             Phrase: self._leaf,
             plsql.If: self._if,
             plsql.Loop: self._loop,
             plsql.While: self._loop,
             plsql.Count: self._count,
-            steps.Rows: self._rows,
-            steps.Block: self._block,
+            steps.CursorLoopStep: self._rows,
+            steps.BlockStep: self._block,
             plsql.Exit: self._exit,
             plsql.Return: self._return,
             plsql.Raise: self._reraise,
             plsql.Transaction: self._transaction,
             plsql.Goto: self._goto,
-            steps.Call: self._call,
+            steps.CallStep: self._call,
         }
 
-    async def statements(self, statements: Statements, scope: Scope) -> None:
+    async def statements(self, statements: Statements, scope: ProgramScope) -> None:
         """Run them in order; a GOTO goes on at one of their labels."""
         at = 0
         while at < len(statements):
@@ -96,30 +96,30 @@ class Runner:
                 if at < 0:
                     raise
 
-    async def value(self, expression: Node, scope: Scope, kind: str = "text") -> bytes | None:
+    async def value(self, expression: Node, scope: ProgramScope, kind: str = "text") -> bytes | None:
         """An expression's value as text. kind: the type that it must have."""
         assert isinstance(expression, Phrase)
-        holder = Scope(scope, scope.owner, {_VALUE: Variable(Shape("text"))})
+        holder = ProgramScope(scope, scope.owner, {_VALUE: ScopedVariable(Shape("text"))})
         text = f'"{_VALUE}" := ({expression.text})::{kind}::text'
         await run_leaf(self.session, holder, Phrase(text, expression.named | {_VALUE}))
         return holder.variables[_VALUE].value
 
-    async def _true(self, condition: Node, scope: Scope) -> bool:
+    async def _true(self, condition: Node, scope: ProgramScope) -> bool:
         return await self.value(condition, scope) == b"true"
 
-    async def _leaf(self, node: Phrase, scope: Scope) -> None:
+    async def _leaf(self, node: Phrase, scope: ProgramScope) -> None:
         if node.text != "NULL":
             await run_leaf(self.session, scope, node)
 
     # ---- control flow
-    async def _if(self, node: plsql.If, scope: Scope) -> None:
+    async def _if(self, node: plsql.If, scope: ProgramScope) -> None:
         for condition, body in node.branches:
             if await self._true(condition, scope):
                 await self.statements(body, scope)
                 return
         await self.statements(node.otherwise or (), scope)
 
-    async def _round(self, node: plsql.Loop, scope: Scope) -> bool:
+    async def _round(self, node: plsql.Loop, scope: ProgramScope) -> bool:
         """One round of a loop; False when it is left."""
         try:
             await self.statements(node.body, scope)
@@ -129,50 +129,54 @@ class Runner:
             return leave.again
         return True
 
-    async def _loop(self, node: plsql.Loop, scope: Scope) -> None:
+    async def _loop(self, node: plsql.Loop, scope: ProgramScope) -> None:
         while not isinstance(node, plsql.While) or await self._true(node.condition, scope):
             if not await self._round(node, scope):
                 return
 
-    async def _count(self, node: plsql.Count, scope: Scope) -> None:
+    async def _count(self, node: plsql.Count, scope: ProgramScope) -> None:
         first = await self._bound(node.low, scope)
         last = await self._bound(node.high, scope)
         numbers = range(first, last + 1)
         for number in reversed(numbers) if node.reverse else numbers:
-            inner = Scope(scope, scope.owner, {fold(node.name): Variable(_ROUND, value=str(number).encode())})
+            inner = ProgramScope(
+                scope, scope.owner, {fold(node.name): ScopedVariable(_ROUND, value=str(number).encode())}
+            )
             if not await self._round(node, inner):
                 return
 
-    async def _bound(self, expression: Node, scope: Scope) -> int:
+    async def _bound(self, expression: Node, scope: ProgramScope) -> int:
         value = await self.value(expression, scope, "numeric::int")
         if value is None:
             raise OraError(6502, "PL/SQL: numeric or value error")
         return int(value)
 
-    async def _rows(self, node: steps.Rows, scope: Scope) -> None:
+    async def _rows(self, node: steps.CursorLoopStep, scope: ProgramScope) -> None:
         await run_leaf(self.session, scope, node.opening)
         cursor = scope.find(node.cursor)
         if cursor is None or cursor.value is None:
             raise OraError(1001, "invalid cursor")
         kind, made, rows = await open_rows(self.session, cursor.value.decode())
         for row in rows:
-            inner = Scope(scope, scope.owner, {fold(node.name): Variable(Shape(kind), made=made, value=row)})
+            inner = ProgramScope(
+                scope, scope.owner, {fold(node.name): ScopedVariable(Shape(kind), made=made, value=row)}
+            )
             if not await self._round(node, inner):
                 return
 
-    async def _exit(self, node: plsql.Exit, scope: Scope) -> None:
+    async def _exit(self, node: plsql.Exit, scope: ProgramScope) -> None:
         if node.condition is None or await self._true(node.condition, scope):
             raise Leave(node.label, node.again)
 
-    async def _goto(self, node: plsql.Goto, scope: Scope) -> None:
+    async def _goto(self, node: plsql.Goto, scope: ProgramScope) -> None:
         raise Jump(node.label)
 
-    async def _return(self, node: plsql.Return, scope: Scope) -> None:
+    async def _return(self, node: plsql.Return, scope: ProgramScope) -> None:
         raise Returned(await self.value(node.value, scope) if node.value else None)
 
     # ---- blocks and exceptions
-    async def _block(self, node: steps.Block, scope: Scope) -> None:
-        inner = Scope(scope, scope.owner, programs=node.programs)
+    async def _block(self, node: steps.BlockStep, scope: ProgramScope) -> None:
+        inner = ProgramScope(scope, scope.owner, programs=node.programs)
         if node.declared:
             await run_leaf(self.session, inner, NOTHING, node.declared)
         try:
@@ -183,11 +187,11 @@ class Runner:
             if not leave.label or leave.label not in node.labels or leave.again:
                 raise
 
-    async def _handle(self, node: steps.Block, scope: Scope, failure: Failure) -> None:
+    async def _handle(self, node: steps.BlockStep, scope: ProgramScope, failure: Failure) -> None:
         if not node.handlers or failure.state == b"OD002":
             raise failure
-        holder = Scope(scope, scope.owner, caught=failure)
-        holder.variables[node.failure] = Variable(Shape("sys.failure"), value=await self._described(failure))
+        holder = ProgramScope(scope, scope.owner, caught=failure)
+        holder.variables[node.failure] = ScopedVariable(Shape("sys.failure"), value=await self._described(failure))
         for test, body in node.handlers:
             if await self._true(test, holder):
                 await self.statements(body, holder)
@@ -203,12 +207,12 @@ class Runner:
         result = await self.session.statements.text(f"SELECT sys.caught(ROW({', '.join(fields)})::sys.failure)::text")
         return result.get_value(0, 0)
 
-    async def _reraise(self, node: plsql.Raise, scope: Scope) -> NoReturn:
+    async def _reraise(self, node: plsql.Raise, scope: ProgramScope) -> NoReturn:
         caught = scope.handled()
         raise caught if caught is not None else OraError(6501, "PL/SQL: program error")
 
     # ---- transactions
-    async def _transaction(self, node: plsql.Transaction, scope: Scope) -> None:
+    async def _transaction(self, node: plsql.Transaction, scope: ProgramScope) -> None:
         savepoint = quote(fold(node.savepoint))
         if node.word == "SAVEPOINT":
             await self.session.statements.begin()
@@ -222,7 +226,7 @@ class Runner:
             await (self.session.commit() if node.word == "COMMIT" else self.session.rollback())
 
     # ---- calls
-    async def _call(self, node: steps.Call, scope: Scope) -> None:
+    async def _call(self, node: steps.CallStep, scope: ProgramScope) -> None:
         local = scope.program(node.local) if node.local else None
         program, outer = local if local is not None else (await program_of(self.session, node.owner, node.path), None)
         if program is None or program.autonomous:
@@ -243,9 +247,11 @@ class Runner:
                 holder.value = result.value
                 await run_leaf(self.session, scope, item.after)
 
-    async def enter(self, program: steps.Program, given: dict[str, bytes | None], outer: Scope | None) -> Scope:
+    async def enter(
+        self, program: steps.Program, given: dict[str, bytes | None], outer: ProgramScope | None
+    ) -> ProgramScope:
         """The parameters and hidden variables of a call."""
-        frame = Scope(outer, program.owner or (outer.owner if outer else ""))
+        frame = ProgramScope(outer, program.owner or (outer.owner if outer else ""))
         await run_leaf(self.session, frame, program.first, program.lines)
         for parameter in program.parameters:
             value = given.get(parameter.name) if parameter.mode != "OUT" else None
@@ -253,12 +259,12 @@ class Runner:
                 if parameter.default is None:
                     raise OraError(6550, "line 1, column 1:\nPLS-00306: wrong number or types of arguments in call")
                 value = await self.value(Phrase(parameter.default), frame, parameter.pg)
-            frame.variables[parameter.name] = Variable(Shape(parameter.pg), value=value)
+            frame.variables[parameter.name] = ScopedVariable(Shape(parameter.pg), value=value)
             if parameter.pg == "refcursor":
                 await run_leaf(self.session, frame, NOTHING, tuple(attributes(parameter.name)))
         return frame
 
-    async def run(self, program: steps.Program, frame: Scope) -> bytes | None:
+    async def run(self, program: steps.Program, frame: ProgramScope) -> bytes | None:
         """The body of a program; what a function returns."""
         self._depth += 1
         if self._depth > 100:
@@ -272,7 +278,7 @@ class Runner:
         return None
 
 
-def _names(node: steps.Call, program: steps.Program) -> list[str]:
+def _names(node: steps.CallStep, program: steps.Program) -> list[str]:
     """Of the parameters that the arguments are for."""
     own = [item.name for item in program.parameters]
     names = [item.name or (own[number] if number < len(own) else "") for number, item in enumerate(node.given)]

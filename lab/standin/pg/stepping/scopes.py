@@ -10,7 +10,7 @@ from lab.standin.sql.steps import Program
 
 
 @dataclass
-class Variable:
+class ScopedVariable:
     """cursor: the declaration of a cursor with a query. made: what creates its type first."""
 
     shape: Shape
@@ -20,26 +20,26 @@ class Variable:
 
 
 @dataclass
-class Scope:
+class ProgramScope:
     """owner: the schema whose names its programs see. caught: what the handler at hand handles."""
 
-    outer: Scope | None = None
+    outer: ProgramScope | None = None
     owner: str = ""
-    variables: dict[str, Variable] = field(default_factory=dict)
+    variables: dict[str, ScopedVariable] = field(default_factory=dict)
     programs: dict[str, Program] = field(default_factory=dict)
     caught: Exception | None = None
 
-    def find(self, name: str) -> Variable | None:
-        scope: Scope | None = self
+    def find(self, name: str) -> ScopedVariable | None:
+        scope: ProgramScope | None = self
         while scope is not None:
             if name in scope.variables:
                 return scope.variables[name]
             scope = scope.outer
         return None
 
-    def program(self, name: str) -> tuple[Program, Scope] | None:
+    def program(self, name: str) -> tuple[Program, ProgramScope] | None:
         """A local procedure and where it was declared."""
-        scope: Scope | None = self
+        scope: ProgramScope | None = self
         while scope is not None:
             if name in scope.programs:
                 return scope.programs[name], scope
@@ -47,14 +47,14 @@ class Scope:
         return None
 
     def handled(self) -> Exception | None:
-        scope: Scope | None = self
+        scope: ProgramScope | None = self
         while scope is not None:
             if scope.caught is not None:
                 return scope.caught
             scope = scope.outer
         return None
 
-    def known(self, names: Iterable[str]) -> Iterator[tuple[str, Variable]]:
+    def known(self, names: Iterable[str]) -> Iterator[tuple[str, ScopedVariable]]:
         """The variables of these names, each behind those that its cursor's query names."""
         for name in sorted(names):
             variable = self.find(name)

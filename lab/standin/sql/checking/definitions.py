@@ -7,7 +7,17 @@ from typing import Any
 
 from lab.standin.interface import OraError
 from lab.standin.sql import tree
-from lab.standin.sql.definitions import Action, Altered, Column, Constraint, Definition, Identity, Sequence, Table, View
+from lab.standin.sql.definitions import (
+    Action,
+    Altered,
+    ColumnDefinition,
+    Constraint,
+    CreateTable,
+    Definition,
+    Identity,
+    Sequence,
+    View,
+)
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.tree import Node
 
@@ -24,7 +34,7 @@ def check_definition(node: Definition) -> None:
             refuse("a key with the name of its table", inner.start)
 
 
-def _column(node: Column) -> None:
+def _column(node: ColumnDefinition) -> None:
     if node.type is None:
         return
     word, size = node.type.words[0], (*node.type.sizes, "")[0]
@@ -36,8 +46,8 @@ def _column(node: Column) -> None:
         raise OraError(910, "specified length too long for its datatype", node.type.start)
 
 
-def _table(node: Table) -> None:
-    columns = [element for element in node.elements if isinstance(element, Column)]
+def _table(node: CreateTable) -> None:
+    columns = [element for element in node.elements if isinstance(element, ColumnDefinition)]
     if sum(column.type is not None and column.type.words[0] == "LONG" for column in columns) > 1:
         raise OraError(1754, "a table may contain only one column of type LONG", node.start)
     if node.query is None:
@@ -50,10 +60,10 @@ def _table(node: Table) -> None:
 
 
 def _altered(node: Altered) -> None:
-    _require_types([change for change in node.changes if isinstance(change, Column)])
+    _require_types([change for change in node.changes if isinstance(change, ColumnDefinition)])
 
 
-def _require_types(columns: Iterable[Column]) -> None:
+def _require_types(columns: Iterable[ColumnDefinition]) -> None:
     """A column that is worked out, or refers to another, may have its type from there."""
     for column in columns:
         refers = any(constraint.target for constraint in column.constraints)
@@ -94,9 +104,9 @@ def _action(node: Action) -> None:
 _RULES: dict[type[Node], Callable[[Any], None]] = {
     Action: _action,
     Altered: _altered,
-    Column: _column,
+    ColumnDefinition: _column,
     Identity: _numbers,
     Sequence: _numbers,
-    Table: _table,
+    CreateTable: _table,
     View: _view,
 }

@@ -17,7 +17,7 @@ _ANY = {"TRUNCATE": "DROP ANY TABLE", "COMMENT": "COMMENT ANY TABLE", "ANALYZE":
 
 
 def needed(node: Definition) -> str:
-    """To make such an object in one's own schema; "" for none, or where that is looked at while it is made."""
+    """To make such an object in the user's schema; "" for none, or where that is looked at while it is made."""
     kind = _KINDS.get(node.kind, "INDEX")
     return f"CREATE {kind}" if node.verb == "CREATE" and kind not in ("INDEX", "SYNONYM") else ""
 

@@ -42,7 +42,7 @@ def keeps_changes(block: Block) -> bool:
 def _changes(node: Node) -> bool:
     if isinstance(node, plsql.Sql):
         return not isinstance(node.node, tree.Query)
-    return isinstance(node, plsql.Execute) or (
+    return isinstance(node, plsql.ExecuteImmediate) or (
         isinstance(node, plsql.Invoke) and not node.of_variable and not _raises(node)
     )
 
@@ -84,10 +84,12 @@ def _free_names(routine: Routine) -> frozenset[str]:
             case Routine():
                 bound |= {item.name for item in node.parameters}
             case Block():
-                bound |= {item.name for item in node.declared if isinstance(item, plsql.Variable | plsql.Cursor)}
-            case plsql.Count(name=name) | plsql.Rows(name=name) | plsql.Forall(name=name):
+                bound |= {
+                    item.name for item in node.declared if isinstance(item, plsql.Variable | plsql.CursorDeclaration)
+                }
+            case plsql.Count(name=name) | plsql.CursorLoop(name=name) | plsql.Forall(name=name):
                 bound |= {name}
-            case plsql.Cursor():
+            case plsql.CursorDeclaration():
                 bound |= {item.name for item in node.parameters}
         left += [(child, bound) for child in tree.children(node)]
     return frozenset(found)

@@ -9,9 +9,9 @@ from typing import Any
 from lab.standin.interface import OraError
 from lab.standin.sql.definitions import Action, Grant, Profile, Tablespace, User
 from lab.standin.sql.names import is_name
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Path
 
 _SIZE = re.compile(r"(\d+)\s*([KMGT]?)\b", re.IGNORECASE)
@@ -19,11 +19,11 @@ _UNITS = {"": 1, "K": 1024, "M": 1024**2, "G": 1024**3, "T": 1024**4}
 _WHOM = ("FROM", "TO")
 
 
-def read_user(reader: Reader, head: Action) -> User:
+def read_user(reader: QueryReader, head: Action) -> User:
     """{clause}"""
     quotas: list[tuple[str, int]] = []
     clauses: dict[str, Any] = {}
-    while reader.token.kind is Kind.WORD:
+    while reader.token.kind is TokenKind.WORD:
         if reader.accept("DEFAULT", "ROLE", "ALL"):  # as it is
             continue
         if reader.accept("QUOTA"):
@@ -39,51 +39,51 @@ def read_user(reader: Reader, head: Action) -> User:
     return User(head.verb, head.kind, head.path, quotas=tuple(quotas), start=head.start, **clauses)
 
 
-def _password(reader: Reader) -> str:
+def _password(reader: QueryReader) -> str:
     """In upper and lower case as it is written."""
     if not is_name(reader.token):
         raise reader.error(988, "missing or invalid password(s)")
     token = reader.next()
-    return token.value if token.kind is Kind.QUOTED else reader.sql[token.start : token.end]
+    return token.value if token.kind is TokenKind.QUOTED else reader.sql[token.start : token.end]
 
 
-_CLAUSES: dict[str, tuple[str, Callable[[Reader], object]]] = {
+_CLAUSES: dict[str, tuple[str, Callable[[QueryReader], object]]] = {
     "IDENTIFIED BY": ("password", _password),
     "REPLACE": ("old_password", _password),
     "ACCOUNT LOCK": ("locked", lambda reader: True),
     "ACCOUNT UNLOCK": ("locked", lambda reader: False),
     "PASSWORD EXPIRE": ("expired", lambda reader: True),
-    "DEFAULT TABLESPACE": ("default_tablespace", Reader.word),
-    "TEMPORARY TABLESPACE": ("temporary_tablespace", Reader.word),
-    "PROFILE": ("profile", Reader.word),
+    "DEFAULT TABLESPACE": ("default_tablespace", QueryReader.word),
+    "TEMPORARY TABLESPACE": ("temporary_tablespace", QueryReader.word),
+    "PROFILE": ("profile", QueryReader.word),
     "GRANT CONNECT THROUGH": ("proxy", lambda reader: (reader.word(), True)),
     "REVOKE CONNECT THROUGH": ("proxy", lambda reader: (reader.word(), False)),
 }
 
 
-def _size(reader: Reader) -> int:
+def _size(reader: QueryReader) -> int:
     """10, 10M or 1G in bytes; -1 for UNLIMITED."""
     if reader.accept("UNLIMITED"):
         return -1
     match = _SIZE.match(reader.sql, reader.token.start)
     if match is None:
         raise reader.error(2180, "invalid option for CREATE TABLESPACE")
-    while reader.token.kind is not Kind.END and reader.token.start < match.end():
+    while reader.token.kind is not TokenKind.END and reader.token.start < match.end():
         reader.next()
     return int(match[1]) * _UNITS[match[2].upper()]
 
 
-def read_profile(reader: Reader, head: Action) -> Profile:
+def read_profile(reader: QueryReader, head: Action) -> Profile:
     """LIMIT {resource value}"""
     limits: list[tuple[str, str]] = []
     reader.expect("LIMIT")
-    while reader.token.kind is Kind.WORD:
+    while reader.token.kind is TokenKind.WORD:
         limits.append((reader.word(), _limit(reader)))
         reader.accept("LIMIT")
     return Profile(head.verb, head.kind, head.path, tuple(limits), start=head.start)
 
 
-def _limit(reader: Reader) -> str:
+def _limit(reader: QueryReader) -> str:
     """A number or a fraction (1/24), UNLIMITED, DEFAULT or a name."""
     value = reader.next()
     if not reader.accept_op("/"):
@@ -94,13 +94,13 @@ def _limit(reader: Reader) -> str:
     return f"{int(value.value) / parts:.10f}"
 
 
-def read_tablespace(reader: Reader, head: Action) -> Tablespace:
+def read_tablespace(reader: QueryReader, head: Action) -> Tablespace:
     """{option}: where Oracle would put the bytes; every tablespace lies where PostgreSQL's data lie."""
     contents = next((word for word in ("TEMPORARY", "UNDO") if word in head.kind), "PERMANENT")
     file, extends = f"{head.path[0].lower()}01.dbf", False
-    while reader.token.kind is not Kind.END and not reader.at_op(";"):
+    while reader.token.kind is not TokenKind.END and not reader.at_op(";"):
         token = reader.next()
-        if token.value in ("DATAFILE", "TEMPFILE") and reader.token.kind is Kind.STRING:
+        if token.value in ("DATAFILE", "TEMPFILE") and reader.token.kind is TokenKind.STRING:
             file = reader.next().value
         elif token.value == "AUTOEXTEND":
             extends = reader.accept("ON")
@@ -108,7 +108,7 @@ def read_tablespace(reader: Reader, head: Action) -> Tablespace:
 
 
 # ---- GRANT and REVOKE
-def read_grant(reader: Reader, head: Action) -> Grant:
+def read_grant(reader: QueryReader, head: Action) -> Grant:
     """privilege, … [ON object] {TO | FROM} grantee, … [option]"""
     given = head.verb == "GRANT"
     privileges = reader.listed(lambda: _privilege(reader))
@@ -125,11 +125,11 @@ def read_grant(reader: Reader, head: Action) -> Grant:
     return Grant(head.verb, kind, path, privileges, grantees, given and option, start=head.start)
 
 
-def _privilege(reader: Reader) -> tuple[str, Path]:
+def _privilege(reader: QueryReader) -> tuple[str, Path]:
     """One, or a role, with the columns to which it is limited."""
     start, words, quoted = reader.token.start, list[str](), False
     while is_name(reader.token) and not reader.at_any({"ON", *_WHOM}):
-        quoted = quoted or reader.token.kind is Kind.QUOTED
+        quoted = quoted or reader.token.kind is TokenKind.QUOTED
         words.append(reader.word())
     if not words or (quoted and len(words) > 1):
         raise reader.error(990, "missing or invalid privilege")
@@ -140,7 +140,7 @@ def _privilege(reader: Reader) -> tuple[str, Path]:
     return " ".join(words), reader.words() if reader.at_op("(") else ()
 
 
-def _place(reader: Reader) -> tuple[str, Path]:
+def _place(reader: QueryReader) -> tuple[str, Path]:
     """[DIRECTORY] name"""
     if reader.accept("DIRECTORY"):
         return "DIRECTORY", (reader.word(),)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.sql import functions, tree
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Keys, Node
 
 if TYPE_CHECKING:
@@ -57,7 +57,7 @@ def _overflow(reader: Expressions) -> tree.Overflow | None:
     if reader.accept("ERROR"):
         return None
     reader.expect("TRUNCATE")
-    mark = reader.value() if reader.token.kind is Kind.STRING else None
+    mark = reader.value() if reader.token.kind is TokenKind.STRING else None
     counted = not reader.accept("WITHOUT", "COUNT")
     if counted:
         reader.accept("WITH", "COUNT")
@@ -109,23 +109,23 @@ def _key(reader: Expressions) -> tree.Key:
 
 
 # ---- windows
-def read_over(reader: Expressions) -> tree.Window:
+def read_over(reader: Expressions) -> tree.WindowSpecification:
     """Behind OVER: a window or the name of one."""
     start = reader.token.start
-    return read_window(reader) if reader.at_op("(") else tree.Window(reader.word(), start=start)
+    return read_window(reader) if reader.at_op("(") else tree.WindowSpecification(reader.word(), start=start)
 
 
-def read_window(reader: Expressions) -> tree.Window:
+def read_window(reader: Expressions) -> tree.WindowSpecification:
     """([name] [PARTITION BY …] [ORDER BY …] [frame])"""
     start = reader.token.start
     reader.expect_op("(")
-    named = reader.token.kind in (Kind.WORD, Kind.QUOTED) and not reader.at_any(_BEGINNINGS)
+    named = reader.token.kind in (TokenKind.WORD, TokenKind.QUOTED) and not reader.at_any(_BEGINNINGS)
     base = reader.word() if named else ""
     partition = reader.listed(reader.value) if reader.accept("PARTITION", "BY") else ()
     order = order_by(reader) if reader.at_word("ORDER") else ()
     frame = _frame(reader) if reader.at_any({"ROWS", "RANGE", "GROUPS"}) else None
     reader.expect_op(")")
-    return tree.Window(base, partition, order, frame, start=start)
+    return tree.WindowSpecification(base, partition, order, frame, start=start)
 
 
 def _frame(reader: Expressions) -> tree.Frame:

@@ -7,10 +7,10 @@ from collections.abc import Callable
 from lab.standin.sql.definitions import Action, Altered, Change, Dropped, Modified, Renamed, Switched
 from lab.standin.sql.names import is_name
 from lab.standin.sql.reading.physical import skip_physical
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.reading.tables import read_column, read_element, read_states
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 
 # what changes where and how rows are kept, and no result
 _WITHOUT_EFFECT = (
@@ -21,16 +21,16 @@ _OF_TABLE = ("READ ONLY", "READ WRITE", "ENABLE ALL TRIGGERS", "DISABLE ALL TRIG
 _NEXT = {"ADD", "MODIFY", "DROP", "RENAME", "SET", "ENABLE", "DISABLE"}
 
 
-def read_alterations(reader: Reader, head: Action) -> Altered:
+def read_alterations(reader: QueryReader, head: Action) -> Altered:
     """{change}"""
     changes: list[Change] = []
-    while reader.token.kind is not Kind.END and not reader.at_op(";"):
+    while reader.token.kind is not TokenKind.END and not reader.at_op(";"):
         if not reader.one_of(_WITHOUT_EFFECT) and not skip_physical(reader):
             changes += _changes(reader)
     return Altered(head.verb, head.kind, head.path, tuple(changes), start=head.start)
 
 
-def _changes(reader: Reader) -> tuple[Change, ...]:
+def _changes(reader: QueryReader) -> tuple[Change, ...]:
     start = reader.token.start
     if state := reader.one_of(_OF_TABLE):
         return (state,)
@@ -55,12 +55,12 @@ def _changes(reader: Reader) -> tuple[Change, ...]:
     refuse(f"ALTER TABLE … {reader.token.value}", start)
 
 
-def _one_or_more(reader: Reader, read: Callable[[], Change]) -> tuple[Change, ...]:
+def _one_or_more(reader: QueryReader, read: Callable[[], Change]) -> tuple[Change, ...]:
     """item or (item, …)"""
     return reader.enclosed(lambda: reader.listed(read)) if reader.at_op("(") else (read(),)
 
 
-def _modified(reader: Reader) -> Modified:
+def _modified(reader: QueryReader) -> Modified:
     column = read_column(reader)
     if is_name(reader.token) and not reader.at_any(_NEXT):
         refuse(f"MODIFY … {reader.token.value}", reader.token.start)
@@ -69,7 +69,7 @@ def _modified(reader: Reader) -> Modified:
     return Modified(column, start=column.start)
 
 
-def _dropped(reader: Reader, start: int) -> Dropped:
+def _dropped(reader: QueryReader, start: int) -> Dropped:
     """column or (column, …) [CASCADE CONSTRAINTS]"""
     columns = reader.words() if reader.at_op("(") else (reader.word(),)
     cascade = reader.accept("CASCADE", "CONSTRAINTS")
@@ -77,7 +77,7 @@ def _dropped(reader: Reader, start: int) -> Dropped:
     return Dropped(columns, cascade, start=start)
 
 
-def _switched(reader: Reader, action: str, start: int) -> Switched:
+def _switched(reader: QueryReader, action: str, start: int) -> Switched:
     """[VALIDATE | NOVALIDATE] {CONSTRAINT name | PRIMARY KEY | UNIQUE (column, …)} {state} [CASCADE] [… INDEX]
 
     Without an action the name is next, and its states say what happens."""

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from lab.standin.sql import tree
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.tree import Node, Path
 
 
-def read_change(reader: Reader) -> Node:
+def read_change(reader: QueryReader) -> Node:
     """The statement at hand with its RETURNING."""
     start = reader.token
     read = CHANGES.get(start.value)
@@ -26,7 +26,7 @@ def read_change(reader: Reader) -> Node:
     return tree.Returning(change, items, _outputs(reader), start=start.start)
 
 
-def _outputs(reader: Reader) -> tree.Into:
+def _outputs(reader: QueryReader) -> tree.Into:
     """[BULK COLLECT] INTO …; the client's placeholders are outputs here and no parameters."""
     binds = reader.binds
     into = reader.into()
@@ -36,7 +36,7 @@ def _outputs(reader: Reader) -> tree.Into:
     return into
 
 
-def _target(reader: Reader) -> tree.Table | tree.Derived:
+def _target(reader: QueryReader) -> tree.Table | tree.Derived:
     """table [alias] or (query) [alias]"""
     start = reader.token.start
     if reader.at_op("("):
@@ -44,23 +44,23 @@ def _target(reader: Reader) -> tree.Table | tree.Derived:
     return tree.Table(reader.path(), reader.alias(), start=start)
 
 
-def _changed_query(reader: Reader) -> tree.Query:
+def _changed_query(reader: QueryReader) -> tree.Query:
     query = reader.query()
     if reader.at_word("WITH", "CHECK", "OPTION"):
         refuse("WITH CHECK OPTION of a query that is changed", reader.token.start)
     return query
 
 
-def _column(reader: Reader) -> str:
+def _column(reader: QueryReader) -> str:
     """A target column; its table is known."""
     return reader.path()[-1]
 
 
-def _columns(reader: Reader) -> Path:
+def _columns(reader: QueryReader) -> Path:
     return reader.enclosed(lambda: reader.listed(lambda: _column(reader)))
 
 
-def _where(reader: Reader) -> Node | None:
+def _where(reader: QueryReader) -> Node | None:
     if not reader.accept("WHERE"):
         return None
     start = reader.token.start
@@ -70,7 +70,7 @@ def _where(reader: Reader) -> Node | None:
 
 
 # ---- INSERT
-def _insert(reader: Reader, start: int) -> Node:
+def _insert(reader: QueryReader, start: int) -> Node:
     if reader.at_any({"ALL", "FIRST"}):
         return _insert_all(reader, start)
     reader.expect("INTO")
@@ -79,21 +79,21 @@ def _insert(reader: Reader, start: int) -> Node:
     return tree.Insert(target, columns, _values(reader) if reader.accept("VALUES") else reader.query(), start=start)
 
 
-def _values(reader: Reader) -> Node:
+def _values(reader: QueryReader) -> Node:
     """(value, …) or a record"""
     if not reader.at_op("("):
         return reader.value()
     return tree.Group(reader.enclosed(lambda: _row(reader)), start=reader.token.start)
 
 
-def _row(reader: Reader) -> tuple[Node, ...]:
+def _row(reader: QueryReader) -> tuple[Node, ...]:
     values = reader.listed(reader.selected)
     if not reader.at_op(")"):
         raise reader.error(917, "missing comma")
     return values
 
 
-def _insert_all(reader: Reader, start: int) -> Node:
+def _insert_all(reader: QueryReader, start: int) -> Node:
     """ALL | FIRST [WHEN … THEN] INTO … [ELSE INTO …] query"""
     first = reader.next().value == "FIRST"
     branches: list[tuple[Node | None, tuple[tree.Insert, ...]]] = []
@@ -107,7 +107,7 @@ def _insert_all(reader: Reader, start: int) -> Node:
     return tree.InsertAll(first, tuple(branches), otherwise, reader.query(), start=start)
 
 
-def _intos(reader: Reader) -> tuple[tree.Insert, ...]:
+def _intos(reader: QueryReader) -> tuple[tree.Insert, ...]:
     """INTO table [(columns)] [VALUES (…)] …"""
     intos: list[tree.Insert] = []
     while reader.at_word("INTO"):
@@ -119,17 +119,17 @@ def _intos(reader: Reader) -> tuple[tree.Insert, ...]:
 
 
 # ---- UPDATE and DELETE
-def _update(reader: Reader, start: int) -> Node:
+def _update(reader: QueryReader, start: int) -> Node:
     target = _target(reader)
     reader.expect("SET")
     return tree.Update(target, _assignments(reader), _where(reader), start=start)
 
 
-def _assignments(reader: Reader) -> tuple[tree.Assignment, ...]:
+def _assignments(reader: QueryReader) -> tuple[tree.Assignment, ...]:
     return reader.listed(lambda: _assignment(reader))
 
 
-def _assignment(reader: Reader) -> tree.Assignment:
+def _assignment(reader: QueryReader) -> tree.Assignment:
     """column = value, (column, …) = (query) or ROW = record"""
     start = reader.token.start
     if reader.at_word("ROW") and reader.peek().value == "=":
@@ -142,13 +142,13 @@ def _assignment(reader: Reader) -> tree.Assignment:
     return tree.Assignment(columns, reader.subquery() if several else reader.operand(), start=start)
 
 
-def _delete(reader: Reader, start: int) -> Node:
+def _delete(reader: QueryReader, start: int) -> Node:
     reader.accept("FROM")
     return tree.Delete(_target(reader), _where(reader), start=start)
 
 
 # ---- MERGE
-def _merge(reader: Reader, start: int) -> Node:
+def _merge(reader: QueryReader, start: int) -> Node:
     reader.expect("INTO")
     target = _target(reader)
     if isinstance(target, tree.Derived):
@@ -164,7 +164,7 @@ def _merge(reader: Reader, start: int) -> Node:
     return tree.Merge(target, source, condition, tuple(branches), start=start)
 
 
-def _changed(reader: Reader) -> tree.MergeUpdate:
+def _changed(reader: QueryReader) -> tree.MergeUpdate:
     """THEN UPDATE SET … [WHERE …] [DELETE WHERE …]"""
     start = reader.token.start
     reader.expect("THEN", "UPDATE", "SET")
@@ -175,7 +175,7 @@ def _changed(reader: Reader) -> tree.MergeUpdate:
     return tree.MergeUpdate(assignments, where, deleted, start=start)
 
 
-def _added(reader: Reader) -> tree.MergeInsert:
+def _added(reader: QueryReader) -> tree.MergeInsert:
     """NOT MATCHED THEN INSERT [(columns)] VALUES (…) [WHERE …]"""
     start = reader.token.start
     reader.expect("NOT", "MATCHED", "THEN", "INSERT")
@@ -185,7 +185,7 @@ def _added(reader: Reader) -> tree.MergeInsert:
     return tree.MergeInsert(columns, values, _where(reader), start=start)
 
 
-CHANGES: dict[str, Callable[[Reader, int], Node]] = {
+CHANGES: dict[str, Callable[[QueryReader, int], Node]] = {
     "INSERT": _insert,
     "UPDATE": _update,
     "DELETE": _delete,

@@ -5,17 +5,17 @@ from __future__ import annotations
 from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.plsql import DataType, Parameter, Variable
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.reading.types import TYPE_WORDS, read_type
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Node
 
 
-def data_type(reader: Reader) -> DataType:
+def data_type(reader: QueryReader) -> DataType:
     """A built-in type, name%TYPE, table%ROWTYPE, or a type that was declared or created."""
     token = reader.token
-    if token.kind is Kind.WORD and token.value in TYPE_WORDS and reader.peek().value not in (".", "%"):
+    if token.kind is TokenKind.WORD and token.value in TYPE_WORDS and reader.peek().value not in (".", "%"):
         return read_type(reader)
     path = reader.path()
     if reader.accept_op("%"):
@@ -23,7 +23,7 @@ def data_type(reader: Reader) -> DataType:
     return tree.Type(path, created=True, start=token.start)
 
 
-def read_declaration(reader: Reader) -> Node:
+def read_declaration(reader: QueryReader) -> Node:
     """A variable, an exception, a type, a cursor or a pragma."""
     if reader.accept("PRAGMA"):
         return _pragma(reader)
@@ -40,18 +40,18 @@ def read_declaration(reader: Reader) -> Node:
     return _variable(reader)
 
 
-def _variable(reader: Reader) -> Variable:
+def _variable(reader: QueryReader) -> Variable:
     """name [CONSTANT] type [NOT NULL] [{:= | DEFAULT} value]"""
     name, constant = reader.word(), reader.accept("CONSTANT")
     kind, required = data_type(reader), reader.accept("NOT", "NULL")
     return Variable(name, kind, default(reader), constant, required)
 
 
-def default(reader: Reader) -> Node | None:
+def default(reader: QueryReader) -> Node | None:
     return reader.condition() if reader.accept_op(":=") or reader.accept("DEFAULT") else None
 
 
-def _pragma(reader: Reader) -> Node:
+def _pragma(reader: QueryReader) -> Node:
     kind = reader.next()
     if kind.value == "AUTONOMOUS_TRANSACTION":
         return plsql.Autonomous(start=kind.start)
@@ -65,7 +65,7 @@ def _pragma(reader: Reader) -> Node:
     return plsql.UserException(name, code)
 
 
-def _whole(reader: Reader) -> int:
+def _whole(reader: QueryReader) -> int:
     start, text = reader.token.start, reader.number()
     try:
         return int(text)
@@ -73,15 +73,17 @@ def _whole(reader: Reader) -> int:
         raise OraError(6550, f'line 1, column 1:\nPLS-00103: Encountered the symbol "{text}"', start) from None
 
 
-def _cursor(reader: Reader) -> Node:
+def _cursor(reader: QueryReader) -> Node:
     """name [(parameters)] [RETURN type] [IS query]"""
     start, name = reader.token.start, reader.word()
     parameters = reader.enclosed(lambda: reader.listed(lambda: read_parameter(reader))) if reader.at_op("(") else ()
     returns = data_type(reader) if reader.accept("RETURN") else None
-    return plsql.Cursor(name, parameters, returns, reader.query() if reader.accept("IS") else None, start=start)
+    return plsql.CursorDeclaration(
+        name, parameters, returns, reader.query() if reader.accept("IS") else None, start=start
+    )
 
 
-def read_parameter(reader: Reader) -> Parameter:
+def read_parameter(reader: QueryReader) -> Parameter:
     """name [IN] [OUT] [NOCOPY] type [{:= | DEFAULT} value]"""
     name, given, returned = reader.word(), reader.accept("IN"), reader.accept("OUT")
     reader.accept("NOCOPY")
@@ -90,7 +92,7 @@ def read_parameter(reader: Reader) -> Parameter:
 
 
 # ---- types
-def _subtype(reader: Reader) -> Node:
+def _subtype(reader: QueryReader) -> Node:
     """name IS type [RANGE low .. high]"""
     name = reader.word()
     reader.expect("IS")
@@ -104,7 +106,7 @@ def _subtype(reader: Reader) -> Node:
     return plsql.Subtype(name, kind, (low, reader.number()))
 
 
-def _new_type(reader: Reader) -> Node:
+def _new_type(reader: QueryReader) -> Node:
     """name IS {RECORD (…) | REF CURSOR | TABLE OF type [INDEX BY type] | VARRAY (n) OF type}"""
     name = reader.word()
     reader.expect("IS")

@@ -12,7 +12,7 @@ from lab.standin.sql.names import is_name, word_set
 from lab.standin.sql.reading import accounts, objects
 from lab.standin.sql.reading.alterations import read_alterations
 from lab.standin.sql.reading.physical import skip_physical
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.reading.tables import read_table
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.tree import Path
@@ -21,7 +21,7 @@ _COMPILED = ("COMPILE", "PACKAGE", "SPECIFICATION", "BODY", "DEBUG", "REUSE SETT
 _SIZES, _CONTENTS = ("", "BIGFILE ", "SMALLFILE "), ("", "TEMPORARY ", "UNDO ")
 _TABLESPACES = [f"{size}{contents}TABLESPACE" for size in _SIZES for contents in _CONTENTS]
 # verb -> kind -> what may be said behind the name, or what reads it
-_KINDS: dict[str, dict[str, Callable[[Reader, Action], Definition] | tuple[str, ...]]] = {
+_KINDS: dict[str, dict[str, Callable[[QueryReader, Action], Definition] | tuple[str, ...]]] = {
     "ALTER": {
         **dict.fromkeys(("FUNCTION", "PACKAGE", "PROCEDURE", "SYNONYM", "TYPE", "VIEW"), _COMPILED),
         "DATABASE CHARACTER SET INTERNAL_USE": (),
@@ -92,7 +92,7 @@ _REPLACED = {"DIRECTORY", "PUBLIC SYNONYM", "SYNONYM", "TYPE", "VIEW", *PROGRAMS
 @bounded
 def read_definition(sql: str) -> Definition:
     """One statement of DDL; of a stored program no more than the head."""
-    reader = Reader(sql)
+    reader = QueryReader(sql)
     first = reader.next()
     said, kinds = reader.all_of(_BEFORE) if first.value == "CREATE" else (), _KINDS.get(first.value, {})
     kind = reader.one_of(kinds)
@@ -122,7 +122,7 @@ def read_definition(sql: str) -> Definition:
     return node
 
 
-def _action(reader: Reader, head: Action, known: tuple[str, ...]) -> Action:
+def _action(reader: QueryReader, head: Action, known: tuple[str, ...]) -> Action:
     options, argument = reader.all_of(known), Path()
     last = options[-1] if options else ""
     if known and known[0] in ("AS", "FOR", "IS", "TO") and not last:

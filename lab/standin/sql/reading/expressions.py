@@ -5,23 +5,23 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from lab.standin.sql import tree
-from lab.standin.sql.cursor import Cursor
+from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.functions import ABSENT, RESERVED, WORDS
 from lab.standin.sql.reading.aggregates import AGGREGATES, read_aggregate
 from lab.standin.sql.reading.calls import SPECIAL
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind, Token
+from lab.standin.sql.tokens import Token, TokenKind
 from lab.standin.sql.tree import Node
 
 _COMPARE = {"=": "=", "<>": "<>", "!=": "<>", "^=": "<>", "<": "<", ">": ">", "<=": "<=", ">=": ">="}
 _LIKE = frozenset({"LIKE", "LIKEC", "LIKE2", "LIKE4"})  # the last three compare Unicode characters, as all text here is
 _NEGATED = frozenset({"IN", "BETWEEN", "MEMBER", "SUBMULTISET", *_LIKE})
 _CONDITIONS = (tree.Logic, tree.Compare, tree.In, tree.Like, tree.Between, tree.Is, tree.Member)
-_NAMES = (Kind.WORD, Kind.QUOTED)
+_NAMES = (TokenKind.WORD, TokenKind.QUOTED)
 _LONGEST_TEXT = 4000  # bytes of a literal; of PL/SQL's, 32,767
 
 
-class Expressions(Cursor):
+class Expressions(TokenCursor):
     """in_program: it is PL/SQL, which has truth values, attributes and elements. own: the names (PostgreSQL's spelling)
     of its variables and routines, which win over functions. binds: how many placeholders were read."""
 
@@ -63,10 +63,10 @@ class Expressions(Cursor):
     def _tested(self, left: Node) -> Node | None:
         """The condition whose left side was just read; None when none follows."""
         token = self.token
-        if token.kind is Kind.OP and token.value in _COMPARE:
+        if token.kind is TokenKind.OP and token.value in _COMPARE:
             self.next()
             return self._compared(left, _COMPARE[token.value])
-        if token.kind is not Kind.WORD:
+        if token.kind is not TokenKind.WORD:
             return None
         if self.accept("IS"):
             return self._is(left)
@@ -131,7 +131,7 @@ class Expressions(Cursor):
     def value(self) -> Node:
         left = self._product()
         rest = []
-        while (self.token.kind is Kind.OP and self.token.value in ("+", "-", "||")) or self.at_word("MULTISET"):
+        while (self.token.kind is TokenKind.OP and self.token.value in ("+", "-", "||")) or self.at_word("MULTISET"):
             operator = self.next().value
             if operator == "MULTISET":
                 operator += f" {self.next().value}{' DISTINCT' if self.accept('DISTINCT') else ''}"
@@ -141,18 +141,18 @@ class Expressions(Cursor):
 
     def _product(self) -> Node:
         left = self.unary()
-        if not (self.token.kind is Kind.OP and self.token.value in ("*", "/")):
+        if not (self.token.kind is TokenKind.OP and self.token.value in ("*", "/")):
             return left
         rest = []
-        while self.token.kind is Kind.OP and self.token.value in ("*", "/"):
+        while self.token.kind is TokenKind.OP and self.token.value in ("*", "/"):
             operator = self.next().value
             rest.append((operator, self.unary()))
         return tree.Chain(left, tuple(rest), start=left.start)
 
     def unary(self) -> Node:
         token = self.token
-        signed = token.kind is Kind.OP and token.value in ("+", "-")
-        if signed or (token.kind is Kind.WORD and token.value in ("PRIOR", "CONNECT_BY_ROOT")):
+        signed = token.kind is TokenKind.OP and token.value in ("+", "-")
+        if signed or (token.kind is TokenKind.WORD and token.value in ("PRIOR", "CONNECT_BY_ROOT")):
             self.next()
             return tree.Unary(token.value, self.unary(), start=token.start)
         base = self._primary(token)
@@ -168,15 +168,15 @@ class Expressions(Cursor):
         return tree.AtZone(value, self.unary(), start=value.start)
 
     def _primary(self, token: Token) -> Node:
-        if token.kind is Kind.NUMBER:
+        if token.kind is TokenKind.NUMBER:
             return tree.Number(self.next().value, start=token.start)
-        if token.kind is Kind.STRING:
+        if token.kind is TokenKind.STRING:
             return self._text(token)
-        if token.kind is Kind.BIND:
+        if token.kind is TokenKind.BIND:
             return self.trailing(self.bind())
         if token.kind in _NAMES:
             return self._word(token)
-        if token.kind is Kind.OP and token.value == "(":
+        if token.kind is TokenKind.OP and token.value == "(":
             return self._parenthesis(token)
         raise self.error(936, "missing expression")
 
@@ -185,7 +185,7 @@ class Expressions(Cursor):
         if len(token.value) * 4 > longest and len(token.value.encode()) > longest:
             raise self.error(1704, "string literal too long")
         self.next()
-        return tree.Text(token.value, start=token.start)
+        return tree.StringLiteral(token.value, start=token.start)
 
     def bind(self) -> tree.Bind:
         token = self.next()
@@ -219,10 +219,10 @@ class Expressions(Cursor):
     # ---- words
     def _word(self, token: Token) -> Node:
         following = self.peek()
-        if token.kind is Kind.WORD:
+        if token.kind is TokenKind.WORD:
             if token.value == "CASE":
                 return self._case()
-            if following.kind is Kind.STRING and token.value in ("DATE", "TIMESTAMP", "INTERVAL"):
+            if following.kind is TokenKind.STRING and token.value in ("DATE", "TIMESTAMP", "INTERVAL"):
                 return self._time(token)
             if token.value in WORDS and following.value not in (".", "("):
                 if token.value in ("TRUE", "FALSE") and not self.in_program:
@@ -242,14 +242,14 @@ class Expressions(Cursor):
 
     def trailing(self, left: Node) -> Node:
         """What may follow a name, a call or a placeholder: .name, (arguments) and, in PL/SQL, %attribute."""
-        while self.token.kind is Kind.OP:
+        while self.token.kind is TokenKind.OP:
             start = self.token.start
             if self.token.value == "." and self.peek().kind in _NAMES:
                 self.next()
                 left = tree.Field(left, self.next().value, start=start)
             elif self.token.value == "(" and not isinstance(left, tree.Bind):
                 left = tree.Element(left, self.arguments(), start=start)
-            elif self.in_program and self.token.value == "%" and self.peek().kind is Kind.WORD:
+            elif self.in_program and self.token.value == "%" and self.peek().kind is TokenKind.WORD:
                 self.next()
                 left = tree.Attribute(left, self.next().value, start=start)
             else:
@@ -276,7 +276,7 @@ class Expressions(Cursor):
 
     def _argument(self) -> Node:
         token = self.token
-        if token.kind is Kind.WORD and self.peek().value == "=>":
+        if token.kind is TokenKind.WORD and self.peek().value == "=>":
             self.at += 2
             return tree.Named(token.value, self.operand(), start=token.start)
         return self.operand()

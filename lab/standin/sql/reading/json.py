@@ -9,7 +9,7 @@ from lab.standin.sql import tree
 from lab.standin.sql.reading.aggregates import order_by
 from lab.standin.sql.reading.types import read_type
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Node
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ def _document(reader: Expressions) -> Node:
 
 
 def _path(reader: Expressions) -> str:
-    if reader.token.kind is not Kind.STRING:
+    if reader.token.kind is not TokenKind.STRING:
         raise reader.error(40454, "path expression not a literal")
     return reader.next().value
 
@@ -151,8 +151,8 @@ def _pair(reader: Expressions) -> tree.JsonItem:
     last = reader.tokens[reader.at - 1]
     if not isinstance(key, tree.Name):
         raise reader.error(2000, "missing VALUE keyword")
-    shown = last.value.lower() if last.kind is Kind.WORD else last.value
-    return tree.JsonItem(tree.Text(shown, start=key.start), key, start=key.start)
+    shown = last.value.lower() if last.kind is TokenKind.WORD else last.value
+    return tree.JsonItem(tree.StringLiteral(shown, start=key.start), key, start=key.start)
 
 
 def _made(reader: Expressions, function: str, items: tuple[tree.JsonItem, ...], start: int) -> Node:
@@ -172,7 +172,7 @@ def _made(reader: Expressions, function: str, items: tuple[tree.JsonItem, ...], 
 
 def _serialize(reader: Expressions, start: int) -> Node:
     document, kind = _document(reader), _returning(reader)
-    if reader.token.kind is Kind.WORD:
+    if reader.token.kind is TokenKind.WORD:
         refuse(f"JSON_SERIALIZE … {reader.token.value}", reader.token.start)
     reader.expect_op(")")
     return tree.JsonRead("JSON_SERIALIZE", document, "$", kind, start=start)

@@ -6,10 +6,10 @@ from typing import Any
 
 from lab.standin.sql.definitions import Action, CreatedType, Index, Options, Sequence, View
 from lab.standin.sql.reading.physical import skip_physical
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.reading.types import any_type
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Key, Type
 
 _NUMBERED = ("INCREMENT BY", "RESTART START WITH", "START WITH", "MAXVALUE", "MINVALUE", "CACHE")
@@ -25,7 +25,7 @@ _REFRESHED_OTHERWISE = ("REFRESH FAST", "REFRESH ON COMMIT", "ON COMMIT")
 _METHODS = {"MEMBER", "STATIC", "CONSTRUCTOR", "MAP", "ORDER", "FINAL", "INSTANTIABLE", "OVERRIDING"}
 
 
-def read_view(reader: Reader, head: Action) -> View:
+def read_view(reader: QueryReader, head: Action) -> View:
     """[(column, …)] AS query [WITH {CHECK OPTION | READ ONLY} [CONSTRAINT name]]"""
     columns = reader.words() if reader.at_op("(") else ()
     reader.expect("AS")
@@ -37,7 +37,7 @@ def read_view(reader: Reader, head: Action) -> View:
     return View(head.verb, head.kind, head.path, columns, query, restriction, head.options, at, start=head.start)
 
 
-def read_materialized(reader: Reader, head: Action) -> View:
+def read_materialized(reader: QueryReader, head: Action) -> View:
     """{option} AS query"""
     said: list[str] = []
     while not reader.accept("AS"):
@@ -49,7 +49,7 @@ def read_materialized(reader: Reader, head: Action) -> View:
     return View(head.verb, head.kind, head.path, (), reader.query(), "", tuple(said), at, start=head.start)
 
 
-def read_index(reader: Reader, head: Action) -> Index:
+def read_index(reader: QueryReader, head: Action) -> Index:
     """ON table (value [ASC | DESC], …). A bitmap index is an ordinary one here (docs/fidelity.md)."""
     reader.expect("ON")
     table = reader.path()
@@ -60,28 +60,28 @@ def read_index(reader: Reader, head: Action) -> Index:
     return Index(head.verb, "INDEX", head.path, table, keys, head.kind == "UNIQUE INDEX", start=head.start)
 
 
-def _index_key(reader: Reader) -> Key:
+def _index_key(reader: QueryReader) -> Key:
     value = reader.value()
     return Key(value, reader.one_of(("ASC", "DESC")) == "DESC", start=value.start)
 
 
-def read_sequence(reader: Reader, head: Action) -> Sequence:
+def read_sequence(reader: QueryReader, head: Action) -> Sequence:
     return Sequence(head.verb, head.kind, head.path, sequence_options(reader), start=head.start)
 
 
-def sequence_options(reader: Reader) -> Options:
+def sequence_options(reader: QueryReader) -> Options:
     """Up to the end or a closing parenthesis."""
     options: list[tuple[str, int | None]] = []
     while option := reader.one_of((*_NUMBERED, *_PLAIN)):
         if reader.at_word("LIMIT"):
             refuse("START WITH LIMIT VALUE", reader.token.start)
         options.append((option, reader.integer() if option in _NUMBERED else None))
-    if reader.token.kind is Kind.WORD:
+    if reader.token.kind is TokenKind.WORD:
         refuse(f"{reader.token.value} of a sequence", reader.token.start)
     return tuple(options)
 
 
-def read_created_type(reader: Reader, head: Action) -> CreatedType:
+def read_created_type(reader: QueryReader, head: Action) -> CreatedType:
     """{AS | IS} {OBJECT (name type, …) | {VARRAY (n) | TABLE} OF type}"""
     said: dict[str, Any] = {"forced": reader.accept("FORCE")}
     if not reader.accept("AS"):
@@ -101,7 +101,7 @@ def read_created_type(reader: Reader, head: Action) -> CreatedType:
     return CreatedType(head.verb, head.kind, head.path, "OR REPLACE" in head.options, **said, start=head.start)
 
 
-def _attribute(reader: Reader) -> tuple[str, Type]:
+def _attribute(reader: QueryReader) -> tuple[str, Type]:
     if reader.at_any(_METHODS):
         refuse("methods of an object type", reader.token.start)
     return reader.word(), any_type(reader)

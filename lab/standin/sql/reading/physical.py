@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from lab.standin.sql.cursor import Cursor
+from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.names import is_name
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 
 _WITH_A_VALUE = "TABLESPACE PCTFREE PCTUSED INITRANS MAXTRANS DEGREE"
 _WITH_OR_WITHOUT = """LOGGING NOLOGGING COMPRESS NOCOMPRESS CACHE NOCACHE NOPARALLEL PARALLEL MONITORING NOMONITORING
@@ -21,7 +21,7 @@ _PHRASES = [
 ]
 
 
-def skip_physical(cursor: Cursor) -> bool:
+def skip_physical(cursor: TokenCursor) -> bool:
     """Step over all that are next; whether there was one."""
     begin = cursor.at
     while any(_skip(cursor, phrase) for phrase in _PHRASES):
@@ -29,10 +29,16 @@ def skip_physical(cursor: Cursor) -> bool:
     return cursor.at > begin
 
 
-def _skip(cursor: Cursor, phrase: list[str]) -> bool:
+def _skip(cursor: TokenCursor, phrase: list[str]) -> bool:
     begin = cursor.at
     for part in phrase:
-        if part == "_" or part == "[_]" and is_name(cursor.token) or part == "#" and cursor.token.kind is Kind.NUMBER:
+        if (
+            part == "_"
+            or part == "[_]"
+            and is_name(cursor.token)
+            or part == "#"
+            and cursor.token.kind is TokenKind.NUMBER
+        ):
             cursor.next()
         elif part in ("()", "[()]") and cursor.at_op("("):
             cursor.skip_parens()

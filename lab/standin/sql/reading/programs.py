@@ -10,14 +10,14 @@ from lab.standin.sql.names import fold, is_name
 from lab.standin.sql.plsql import Statement, Statements
 from lab.standin.sql.reading.changes import CHANGES, read_change
 from lab.standin.sql.reading.declarations import data_type, read_declaration, read_parameter
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.reading.statements import STATEMENTS, assignment_or_call
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Node
 
 
-class Programs(Reader):
+class Programs(QueryReader):
     """Reads blocks, their declarations and their statements."""
 
     in_program = True
@@ -71,7 +71,7 @@ class Programs(Reader):
         """Everything up to one of these words."""
         found: list[Statement] = []
         while not self.at_any(stop):
-            if self.token.kind is Kind.END:
+            if self.token.kind is TokenKind.END:
                 raise self.error(6550, 'line 1, column 1:\nPLS-00103: Encountered the symbol "end-of-file"')
             found.append(self.statement())
             self.expect_op(";")
@@ -87,7 +87,7 @@ class Programs(Reader):
 
     def statement(self) -> Statement:
         labels, start = self.labels(), self.token.start
-        word = self.token.value if self.token.kind is Kind.WORD and self.peek().value not in (":=", ".") else ""
+        word = self.token.value if self.token.kind is TokenKind.WORD and self.peek().value not in (":=", ".") else ""
         if word in ("DECLARE", "BEGIN"):
             found: Statement = self.block()
         elif word in ("SELECT", "WITH", *CHANGES):

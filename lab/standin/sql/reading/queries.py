@@ -8,7 +8,7 @@ from lab.standin.sql.reading.aggregates import order_by, read_window, sort_keys
 from lab.standin.sql.reading.sources import CLAUSES, Sources
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.reserved import RESERVED
-from lab.standin.sql.tokens import Kind, Token
+from lab.standin.sql.tokens import Token, TokenKind
 from lab.standin.sql.tree import Node
 
 _SET = {"UNION": "UNION", "MINUS": "MINUS", "INTERSECT": "INTERSECT", "EXCEPT": "MINUS"}
@@ -16,7 +16,7 @@ _OPERATORS = frozenset(_SET)
 _LONGEST_TITLE = 63  # bytes
 
 
-class Reader(Sources):
+class QueryReader(Sources):
     """Reads the tree at the cursor."""
 
     def query(self) -> tree.Query:
@@ -89,7 +89,7 @@ class Reader(Sources):
 
     def _title(self, tokens: list[Token]) -> str:
         """What Oracle calls an expression: its text without spaces, in upper case."""
-        keep = (Kind.STRING, Kind.QUOTED)
+        keep = (TokenKind.STRING, TokenKind.QUOTED)
         texts = ((token.kind in keep, self.sql[token.start : token.end]) for token in tokens)
         raw = "".join(text if kept else text.upper() for kept, text in texts)
         return raw.encode()[:_LONGEST_TITLE].decode(errors="ignore")
@@ -104,7 +104,7 @@ class Reader(Sources):
     def target(self) -> Node:
         """A variable, an element or a placeholder that something is put into."""
         start = self.token.start
-        if self.token.kind is Kind.BIND:
+        if self.token.kind is TokenKind.BIND:
             return self.trailing(self.bind())
         path = self.path()
         called = self.at_op("(")
@@ -142,7 +142,7 @@ class Reader(Sources):
             items.append(tree.Grouping("", self._grouped(), start=start) if self.at_op("(") else self._group())
         return tuple(items)
 
-    def _window(self) -> tuple[str, tree.Window]:
+    def _window(self) -> tuple[str, tree.WindowSpecification]:
         name = self.word()
         self.expect("AS")
         return name, read_window(self)

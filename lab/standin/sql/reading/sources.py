@@ -11,7 +11,7 @@ from lab.standin.sql.reading.json import json_table
 from lab.standin.sql.reading.xml import xml_table
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.reserved import RESERVED
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Node, Path, Source
 
 # words that are no alias
@@ -135,7 +135,7 @@ class Sources(Expressions):
         value = self.value()
         self._row(value, keys)
         title = "_".join(self.sql[t.start : t.end] for t in self.tokens[first : self.at] if t.value not in "(),")
-        if self.accept("AS") or self.token.kind in (Kind.WORD, Kind.QUOTED):
+        if self.accept("AS") or self.token.kind in (TokenKind.WORD, TokenKind.QUOTED):
             title = self.word()
         return tree.Item(value, title, start=start)
 

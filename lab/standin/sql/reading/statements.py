@@ -9,7 +9,7 @@ from lab.standin.sql import plsql, tree
 from lab.standin.sql.names import fold, is_name
 from lab.standin.sql.plsql import Argument, Statement, Statements
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Node
 
 if TYPE_CHECKING:
@@ -20,7 +20,7 @@ _METHODS = frozenset({"EXTEND", "TRIM", "DELETE"})  # that change a collection
 
 def assignment_or_call(reader: Programs) -> Statement:
     """The cursor is at its beginning."""
-    if reader.token.kind is not Kind.BIND and not is_name(reader.token):
+    if reader.token.kind is not TokenKind.BIND and not is_name(reader.token):
         text = f'line 1, column 1:\nPLS-00103: Encountered the symbol "{reader.token.value or "end-of-file"}"'
         raise reader.error(6550, text)
     target = reader.target()
@@ -80,7 +80,7 @@ def _for(reader: Programs) -> Statement:
     high = reader.value() if reader.accept_op("..") else None
     reader.expect("LOOP")
     body = _rounds(reader)
-    return plsql.Count(body, name, first, high, reverse) if high else plsql.Rows(body, name, first)
+    return plsql.Count(body, name, first, high, reverse) if high else plsql.CursorLoop(body, name, first)
 
 
 def _exit(reader: Programs, again: bool = False) -> Statement:
@@ -157,7 +157,7 @@ def _argument(reader: Programs) -> Argument:
 def _fetch(reader: Programs) -> Statement:
     """cursor [BULK COLLECT] INTO … [LIMIT n]"""
     cursor, into = reader.target(), reader.into()
-    return plsql.Fetch(cursor, into, reader.value() if into.bulk and reader.accept("LIMIT") else None)
+    return plsql.FetchStatement(cursor, into, reader.value() if into.bulk and reader.accept("LIMIT") else None)
 
 
 def _execute(reader: Programs) -> Statement:
@@ -170,7 +170,7 @@ def _execute(reader: Programs) -> Statement:
         if into:
             refuse("EXECUTE IMMEDIATE with INTO and RETURNING", reader.token.start)
         into = reader.into()
-    return plsql.Execute(text, into, using)
+    return plsql.ExecuteImmediate(text, into, using)
 
 
 STATEMENTS: dict[str, Callable[[Programs], Statement]] = {

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from lab.standin.sql.definitions import Action, Column, Constraint, Identity, Table
+from lab.standin.sql.definitions import Action, ColumnDefinition, Constraint, CreateTable, Identity
 from lab.standin.sql.names import is_name, word_set
 from lab.standin.sql.reading.objects import sequence_options
 from lab.standin.sql.reading.physical import skip_physical
-from lab.standin.sql.reading.queries import Reader
+from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.reading.types import any_type
 from lab.standin.sql.refusal import refuse
 
@@ -23,7 +23,7 @@ _NEXT = "ADD AS DEFAULT DROP GENERATED INVISIBLE MODIFY NULL VISIBLE"
 _BEHIND_A_NAME = _OF_COLUMN | word_set(" ".join([_NEXT, *_STATES]))
 
 
-def read_table(reader: Reader, head: Action) -> Table:
+def read_table(reader: QueryReader, head: Action) -> CreateTable:
     """[(column or constraint, …)] [ON COMMIT {PRESERVE | DELETE} ROWS] [AS query]"""
     kept = ""
     elements = reader.enclosed(lambda: reader.listed(lambda: read_element(reader))) if reader.at_op("(") else ()
@@ -37,17 +37,17 @@ def read_table(reader: Reader, head: Action) -> Table:
     if not elements and not reader.at_word("AS"):
         reader.expect_op("(")
     query = reader.query() if reader.accept("AS") else None
-    return Table(head.verb, "TABLE", head.path, elements, query, kept, start=head.start)
+    return CreateTable(head.verb, "TABLE", head.path, elements, query, kept, start=head.start)
 
 
-def read_element(reader: Reader) -> Column | Constraint:
+def read_element(reader: QueryReader) -> ColumnDefinition | Constraint:
     """A column or a constraint of a table."""
     if reader.at_any(_OF_TABLE) and reader.peek().value != ",":
         return read_constraint(reader)
     return read_column(reader)
 
 
-def read_column(reader: Reader) -> Column:
+def read_column(reader: QueryReader) -> ColumnDefinition:
     """name [type] {property}"""
     reader.refuse_reserved(904, ": invalid identifier")
     start, name = reader.token.start, reader.word()
@@ -62,21 +62,21 @@ def read_column(reader: Reader) -> Column:
         elif word := reader.one_of(("NULL", "VISIBLE", "INVISIBLE")):
             said |= {"required": False} if word == "NULL" else {"visible": word == "VISIBLE"}
         elif not reader.at_any(_OF_COLUMN):
-            return Column(name, kind, constraints=tuple(constraints), start=start, **said)
+            return ColumnDefinition(name, kind, constraints=tuple(constraints), start=start, **said)
         elif (constraint := read_constraint(reader, name)).rule == "NOT NULL":
             said["required"] = "DISABLE" not in constraint.states
         else:
             constraints.append(constraint)
 
 
-def _default(reader: Reader) -> dict[str, Any]:
+def _default(reader: QueryReader) -> dict[str, Any]:
     """The value behind DEFAULT, as a tree and as it is written."""
     first = reader.token.start
     value = reader.value()
     return {"default": value, "written": reader.sql[first : reader.tokens[reader.at - 1].end]}
 
 
-def _on_null(reader: Reader) -> bool:
+def _on_null(reader: QueryReader) -> bool:
     """[ON NULL [FOR INSERT ONLY]] behind DEFAULT"""
     on_null = reader.accept("ON", "NULL")
     if on_null and reader.accept("FOR", "INSERT") and not reader.accept("ONLY") and reader.at_word("AND"):
@@ -84,7 +84,7 @@ def _on_null(reader: Reader) -> bool:
     return on_null
 
 
-def _generated(reader: Reader) -> dict[str, Any]:
+def _generated(reader: QueryReader) -> dict[str, Any]:
     """[GENERATED [ALWAYS | BY DEFAULT [ON NULL]]] AS {IDENTITY [(options)] | (expression) [VIRTUAL]}"""
     start = reader.token.start
     reader.accept("GENERATED")
@@ -100,7 +100,7 @@ def _generated(reader: Reader) -> dict[str, Any]:
     return {"virtual": virtual}
 
 
-def read_constraint(reader: Reader, column: str = "") -> Constraint:
+def read_constraint(reader: QueryReader, column: str = "") -> Constraint:
     """[CONSTRAINT name] rule {state}. column: whose constraint it is, if it is not the table's."""
     start = reader.token.start
     name = reader.word() if reader.accept("CONSTRAINT") else ""
@@ -117,7 +117,7 @@ def read_constraint(reader: Reader, column: str = "") -> Constraint:
     return Constraint(rule, columns, name, **said, states=read_states(reader), start=start)
 
 
-def _reference(reader: Reader) -> dict[str, Any]:
+def _reference(reader: QueryReader) -> dict[str, Any]:
     """REFERENCES table [(column, …)] [ON DELETE {CASCADE | SET NULL}]"""
     reader.expect("REFERENCES")
     target = reader.path()
@@ -126,7 +126,7 @@ def _reference(reader: Reader) -> dict[str, Any]:
     return {"target": target, "target_columns": columns, "deletion": deletion}
 
 
-def read_states(reader: Reader) -> tuple[str, ...]:
+def read_states(reader: QueryReader) -> tuple[str, ...]:
     """What is said of a constraint behind its rule. An index that is named has its columns and is used in any case."""
     states: list[str] = []
     while state := reader.one_of(_STATES):
@@ -136,6 +136,6 @@ def read_states(reader: Reader) -> tuple[str, ...]:
     return tuple(states)
 
 
-def _at_own_name(reader: Reader) -> bool:
+def _at_own_name(reader: QueryReader) -> bool:
     """Whether something else than a word of these clauses is next."""
     return is_name(reader.token) and not reader.at_any(_BEHIND_A_NAME)

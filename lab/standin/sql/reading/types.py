@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from lab.standin.sql.cursor import Cursor
+from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.names import is_name, word_set
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Type
 
 TYPE_WORDS = word_set("""
@@ -16,10 +16,10 @@ TYPE_WORDS = word_set("""
 _SIZED = word_set("CHAR CHARACTER DEC DECIMAL FLOAT NCHAR NUMBER NUMERIC NVARCHAR2 RAW TIMESTAMP VARCHAR VARCHAR2")
 
 
-def any_type(cursor: Cursor) -> Type:
+def any_type(cursor: TokenCursor) -> Type:
     """A built-in type, or one that was created."""
     token = cursor.token
-    built_in = token.kind is Kind.WORD and token.value in TYPE_WORDS and cursor.peek().value != "."
+    built_in = token.kind is TokenKind.WORD and token.value in TYPE_WORDS and cursor.peek().value != "."
     if built_in or not is_name(token):
         return read_type(cursor)
     if token.value == "BFILE":
@@ -30,10 +30,10 @@ def any_type(cursor: Cursor) -> Type:
     return Type(path, created=True, start=token.start)
 
 
-def read_type(cursor: Cursor) -> Type:
+def read_type(cursor: TokenCursor) -> Type:
     """A built-in type."""
     token = cursor.token
-    if token.kind is not Kind.WORD or token.value not in TYPE_WORDS:
+    if token.kind is not TokenKind.WORD or token.value not in TYPE_WORDS:
         raise cursor.error(902, "invalid datatype")
     cursor.next()
     word = token.value
@@ -53,7 +53,7 @@ def read_type(cursor: Cursor) -> Type:
     return Type(words, sizes, in_bytes=in_bytes, start=token.start)
 
 
-def _sizes(cursor: Cursor) -> tuple[tuple[str, ...], bool]:
+def _sizes(cursor: TokenCursor) -> tuple[tuple[str, ...], bool]:
     """(n [CHAR | BYTE]) or (precision | * [, scale]), and whether it is BYTE"""
     cursor.expect_op("(")
     sizes = ["*" if cursor.accept_op("*") else str(cursor.integer())]
@@ -64,7 +64,7 @@ def _sizes(cursor: Cursor) -> tuple[tuple[str, ...], bool]:
     return tuple(sizes), in_bytes
 
 
-def _interval(cursor: Cursor) -> tuple[str, str]:
+def _interval(cursor: TokenCursor) -> tuple[str, str]:
     for first, last in (("YEAR", "MONTH"), ("DAY", "SECOND")):
         if cursor.accept(first):
             _precision(cursor)
@@ -74,6 +74,6 @@ def _interval(cursor: Cursor) -> tuple[str, str]:
     refuse("INTERVAL of this kind", cursor.token.start)
 
 
-def _precision(cursor: Cursor) -> None:
+def _precision(cursor: TokenCursor) -> None:
     if cursor.at_op("("):
         _sizes(cursor)

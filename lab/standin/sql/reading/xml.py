@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from lab.standin.sql import tree
 from lab.standin.sql.reading.types import read_type
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tokens import Kind
+from lab.standin.sql.tokens import TokenKind
 from lab.standin.sql.tree import Node
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ def xml_element(reader: Expressions, start: int) -> Node:
     reader.expect_op("(")
     reader.accept("NAME")
     name = reader.next()
-    if name.kind not in (Kind.WORD, Kind.QUOTED):
+    if name.kind not in (TokenKind.WORD, TokenKind.QUOTED):
         refuse("XMLELEMENT without a name", name.start)
     values: list[Node] = []
     while reader.accept_op(","):
@@ -38,7 +38,7 @@ def xml_rows(reader: Expressions, start: int) -> Node:
     """(query), as a text that the statement has, so that it can be read with it"""
     reader.expect_op("(")
     text = reader.next()
-    if text.kind is not Kind.STRING or not reader.accept_op(")"):
+    if text.kind is not TokenKind.STRING or not reader.accept_op(")"):
         refuse("DBMS_XMLGEN.GETXMLTYPE of what is no literal", start)
     inner = type(reader)(text.value)
     query = inner.query()
@@ -73,6 +73,6 @@ def _column(reader: Expressions) -> tree.XmlColumn:
 
 def _path(reader: Expressions) -> str:
     token = reader.next()
-    if token.kind is not Kind.STRING or not _PLAIN.fullmatch(token.value):
+    if token.kind is not TokenKind.STRING or not _PLAIN.fullmatch(token.value):
         refuse("XMLTABLE with more than a path", token.start)
     return token.value

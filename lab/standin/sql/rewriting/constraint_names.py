@@ -1,4 +1,4 @@
-"""Constraints that nobody named have names as Oracle gives them."""
+"""Unnamed constraints get the names that Oracle would give them."""
 
 from __future__ import annotations
 

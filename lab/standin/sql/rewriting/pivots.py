@@ -58,7 +58,7 @@ def unpivoted(node: tree.Unpivot, columns: Path) -> tree.Derived:
     made = (*node.keys, *node.values)
     rows = []
     for names, marks in node.columns:
-        given = marks or (tree.Text("_".join(names)),) * len(node.keys)
+        given = marks or (tree.StringLiteral("_".join(names)),) * len(node.keys)
         rows.append((*given, *(tree.Name((_ROWS, name)) for name in names)))
     present = tuple(tree.Is(tree.Name((name,)), "NULL", True) for name in node.values)
     items = tuple(map(_named, [*(name for name in columns if name not in used), *made]))

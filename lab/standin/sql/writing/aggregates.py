@@ -190,7 +190,7 @@ _SPECIAL: dict[str, Callable[[Writer, Aggregate, list[str]], str]] = {
 
 
 # ---- windows
-def window(w: Writer, node: tree.Window) -> str:
+def window(w: Writer, node: tree.WindowSpecification) -> str:
     """What stands in the parentheses of OVER."""
     parts = [quote(fold(node.base))] if node.base else []
     if node.partition:

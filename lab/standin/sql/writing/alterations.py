@@ -4,7 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from lab.standin.sql.definitions import Altered, Change, Column, Constraint, Dropped, Modified, Renamed, Switched
+from lab.standin.sql.definitions import (
+    Altered,
+    Change,
+    ColumnDefinition,
+    Constraint,
+    Dropped,
+    Modified,
+    Renamed,
+    Switched,
+)
 from lab.standin.sql.names import fold, owned, quote
 from lab.standin.sql.tree import Path
 from lab.standin.sql.writing.dictionary import Expression, call, constant, dotted
@@ -20,7 +29,7 @@ def altered(w: Writer, node: Altered) -> list[str]:
 
 def _change(w: Writer, path: Path, change: Change) -> list[str]:
     match change:
-        case Column():
+        case ColumnDefinition():
             return added_column(w, path, change)
         case Constraint():
             return added_rule(w, path, change)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from lab.standin.interface import OraError
 from lab.standin.sql import tree
 from lab.standin.sql.names import fold, literal, quote, unfold
-from lab.standin.sql.shapes import RECORD, Parameter, Shape
+from lab.standin.sql.shapes import RECORD, ParameterShape, Shape
 from lab.standin.sql.tree import Node
 
 if TYPE_CHECKING:
@@ -28,12 +28,12 @@ class Wrapped(Node):
     after: str = ""
 
 
-def surplus(parameters: Sequence[Parameter]) -> list[Parameter]:
+def surplus(parameters: Sequence[ParameterShape]) -> list[ParameterShape]:
     """Those for which PostgreSQL has no room."""
     return [item for item in parameters if item.mode == "IN"][_MOST - len(parameters) :] if parameters[_MOST:] else []
 
 
-def late(parameters: Sequence[Parameter]) -> list[Parameter]:
+def late(parameters: Sequence[ParameterShape]) -> list[ParameterShape]:
     """Those without a default after one with."""
     return [item for item in dropwhile(lambda item: not item.default, parameters) if not item.default]
 
@@ -65,12 +65,12 @@ def arranged(w: Writer, routine: str, call: tree.Call | tree.Name) -> tuple[Node
     return tuple(tree.Named(unfold(name), value) for name, value in given.items())
 
 
-def unsized(parameter: Parameter) -> Shape:
+def unsized(parameter: ParameterShape) -> Shape:
     """The type of a surplus parameter, which has no length."""
     return Shape("bpchar" if Shape(parameter.pg).plain == "char" else parameter.pg)
 
 
-def _packed(w: Writer, parameter: Parameter, value: Node) -> str:
+def _packed(w: Writer, parameter: ParameterShape, value: Node) -> str:
     shape = unsized(parameter)
     return f"{literal(parameter.name)}, ({w.text(value)}){'' if shape.is_anchor else f'::{shape.pg}'}::text"
 

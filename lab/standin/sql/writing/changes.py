@@ -48,14 +48,16 @@ class Written:
 
 def stored(w: Writer, node: Node) -> str:
     """A value for a column. What looks like a date is read by NLS_DATE_FORMAT, if the column is a DATE."""
-    dated = isinstance(node, tree.Text) and _DATED.match(node.value)
+    dated = isinstance(node, tree.StringLiteral) and _DATED.match(node.value)
     return f"{w.text(node)}::varchar" if dated else w.text(node)
 
 
 def fitted(w: Writer, table: tree.Table, columns: Path, values: tuple[Node, ...], literals: bool = False) -> list[Node]:
     """Values for columns, each measured on its way into a text: PostgreSQL's error names neither column nor size.
     A client's placeholders, and literals unless asked for, are measured only after a failure (pg/refusals.py)."""
-    clients = (tree.Word, tree.Bind, tree.Number) if literals else (tree.Word, tree.Bind, tree.Text, tree.Number)
+    clients = (
+        (tree.Word, tree.Bind, tree.Number) if literals else (tree.Word, tree.Bind, tree.StringLiteral, tree.Number)
+    )
     free = (tree.Word,) if w.in_program else clients
     found, name = list(values), w.names.identity(w.relation(table.path))
     known = () if all(isinstance(value, free) for value in values) else _known_columns(w, table)

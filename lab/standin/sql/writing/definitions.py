@@ -22,7 +22,7 @@ _WRITERS: dict[type[nodes.Definition], Callable[[Writer, Any], list[str]]] = {
     nodes.Index: objects.index,
     nodes.Profile: accounts.profile,
     nodes.Sequence: objects.sequence,
-    nodes.Table: table,
+    nodes.CreateTable: table,
     nodes.Tablespace: accounts.tablespace,
     nodes.User: lambda w, node: [],  # the session makes and changes users
     nodes.View: views.view,

@@ -32,7 +32,7 @@ def _number(w: Writer, node: tree.Number) -> str:
     return f"{text[:-1]}::float8" if text[-1] in "dD" else f"{text}::numeric"
 
 
-def _text(w: Writer, node: tree.Text) -> str:
+def _text(w: Writer, node: tree.StringLiteral) -> str:
     return literal(node.value) if node.value else "NULL"
 
 
@@ -174,7 +174,7 @@ def _named(w: Writer, node: tree.Named) -> str:
 
 WRITERS: Writers = {
     tree.Number: _number,
-    tree.Text: _text,
+    tree.StringLiteral: _text,
     tree.Moment: _moment,
     tree.Interval: _interval,
     tree.Bind: lambda w, node: w.bind_text(node),

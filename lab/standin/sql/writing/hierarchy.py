@@ -22,7 +22,7 @@ _OUTSIDE, _ROOT, _BELOW = '"tree$"."level"', "1::numeric", f'({_ABOVE}."level" +
 
 
 @dataclass
-class Hierarchy:
+class HierarchyWriter:
     """One hierarchical query. level: what LEVEL means at the moment; connecting: in the condition of CONNECT BY.
     extras: further columns: name, value in a root, value in a row below. priors: what PRIOR stands before there, in a
     root and below; rows that agree in these and are above one another are a loop."""

@@ -14,11 +14,13 @@ if TYPE_CHECKING:
 
 def is_null(node: Node) -> bool:
     """NULL or '', which is the same."""
-    return isinstance(node, tree.Word) and node.word == "NULL" or isinstance(node, tree.Text) and not node.value
+    return (
+        isinstance(node, tree.Word) and node.word == "NULL" or isinstance(node, tree.StringLiteral) and not node.value
+    )
 
 
 def is_text(node: Node) -> bool:
-    return isinstance(node, tree.Text) and bool(node.value)
+    return isinstance(node, tree.StringLiteral) and bool(node.value)
 
 
 def is_number(node: Node) -> bool:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from lab.standin.sql.names import quote
 from lab.standin.sql.tree import Node, Source
-from lab.standin.sql.writing.hierarchy import Hierarchy
+from lab.standin.sql.writing.hierarchy import HierarchyWriter
 
 
 @dataclass
@@ -18,7 +18,7 @@ class Scope:
 
     outer: Scope | None = None
     sources: dict[str, Source] = field(default_factory=dict)
-    hierarchy: Hierarchy | None = None
+    hierarchy: HierarchyWriter | None = None
     titles: dict[str, Node] = field(default_factory=dict)
     clause: str = ""
     tables: set[str] = field(default_factory=set)

@@ -13,7 +13,7 @@ from lab.standin.sql.tree import Keys, Node
 from lab.standin.sql.writing import conditions
 from lab.standin.sql.writing.aggregates import key, window
 from lab.standin.sql.writing.columns import columns_of, expanded, output
-from lab.standin.sql.writing.hierarchy import Hierarchy, packed, recursion, series, unpacked
+from lab.standin.sql.writing.hierarchy import HierarchyWriter, packed, recursion, series, unpacked
 from lab.standin.sql.writing.literals import is_null, typed
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ def select(w: Writer, node: tree.Select, order: Keys = (), combined: bool = Fals
     untyped: in a recursive subquery lengths must not be part of a type."""
     node, scope = with_outer_joins(node), w.scope
     scope.sources = by_alias(node.sources)
-    scope.hierarchy = Hierarchy() if node.hierarchy else None
+    scope.hierarchy = HierarchyWriter() if node.hierarchy else None
     items = [item if isinstance(item, tree.Star) else _item(w, item, combined, untyped) for item in node.items]
     into = w.into_text(node.into) if node.into else ""
     sorting = f" ORDER BY {', '.join(_sort_key(w, node, item) for item in order)}" if order else ""

@@ -6,7 +6,7 @@ import zlib
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from lab.standin.sql.definitions import Column, Constraint, Sequence, Table
+from lab.standin.sql.definitions import ColumnDefinition, Constraint, CreateTable, Sequence
 from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.tree import Call, Chain, Node, Path, Word
@@ -22,9 +22,9 @@ if TYPE_CHECKING:
 _DEFERRED = ("DEFERRABLE", "INITIALLY DEFERRED", "INITIALLY IMMEDIATE")
 
 
-def table(w: Writer, node: Table) -> list[str]:
+def table(w: Writer, node: CreateTable) -> list[str]:
     """What is DISABLEd is added behind the table, as is everything where a query gives the columns."""
-    columns = [element for element in node.elements if isinstance(element, Column)]
+    columns = [element for element in node.elements if isinstance(element, ColumnDefinition)]
     rules = [element for element in node.elements if isinstance(element, Constraint)]
     if node.query is not None:
         names = f" ({quoted(column.name for column in columns)})" if columns else ""
@@ -44,7 +44,7 @@ def table(w: Writer, node: Table) -> list[str]:
     return [*made, call("make_temporary", dotted(node.path), node.temporary == "PRESERVE")] if node.temporary else made
 
 
-def _required_by_key(path: Path, columns: list[Column], rules: list[Constraint]) -> list[str]:
+def _required_by_key(path: Path, columns: list[ColumnDefinition], rules: list[Constraint]) -> list[str]:
     """Notes the columns that take NULL again when the primary key is dropped."""
     keys = [rule for rule in rules if rule.rule == "PRIMARY KEY" and "DISABLE" not in rule.states]
     free = [one.name for one in columns if not (one.required or one.on_null or one.identity)]
@@ -52,13 +52,13 @@ def _required_by_key(path: Path, columns: list[Column], rules: list[Constraint])
     return [call("note_key_columns", dotted(path), names)] if names else []
 
 
-def added_column(w: Writer, path: Path, node: Column) -> list[str]:
+def added_column(w: Writer, path: Path, node: ColumnDefinition) -> list[str]:
     """ALTER TABLE … ADD column"""
     made = _with_marks(w, path, [node], f"ALTER TABLE {dotted(path)} ADD COLUMN {_column(w, path, node)}")
     return [*made, *(text for rule in node.constraints for text in added_rule(w, path, rule))]
 
 
-def _column(w: Writer, path: Path, node: Column) -> str:
+def _column(w: Writer, path: Path, node: ColumnDefinition) -> str:
     """As it stands in CREATE TABLE, without its constraints."""
     parts = [quote(fold(node.name)), w.type_text(node.type) if node.type else "varchar"]
     if node.default is not None:
@@ -89,7 +89,7 @@ def _numbers(w: Writer, path: Path) -> Path:
     return (*path[:-1], f"ISEQ$$_{zlib.crc32(f'{w.schema}.{dotted(path)}'.encode())}")
 
 
-def _with_marks(w: Writer, path: Path, columns: list[Column], create: str) -> list[str]:
+def _with_marks(w: Writer, path: Path, columns: list[ColumnDefinition], create: str) -> list[str]:
     """The statement that makes columns, with what their identities and other properties need before and after it."""
     name, before, after = dotted(path), list[str](), list[str]()
     for column in columns:
@@ -104,7 +104,7 @@ def _with_marks(w: Writer, path: Path, columns: list[Column], create: str) -> li
     return [*before, create, *after]
 
 
-def _shown(path: Path, node: Column) -> list[str]:
+def _shown(path: Path, node: ColumnDefinition) -> list[str]:
     """INVISIBLE is a mark among the column's settings."""
     if node.visible is None:
         return []
@@ -112,7 +112,7 @@ def _shown(path: Path, node: Column) -> list[str]:
     return [f"{change} -1"] if node.visible else [f"{change} 101", call("require_visible", dotted(path))]
 
 
-def _in_bytes(node: Column) -> list[str]:
+def _in_bytes(node: ColumnDefinition) -> list[str]:
     """VARCHAR2(n BYTE): the type counts characters, this rule counts bytes in the database's character set."""
     if node.type is None or not node.type.in_bytes or node.type.words[0] not in ("VARCHAR", "VARCHAR2"):
         return []
@@ -120,11 +120,11 @@ def _in_bytes(node: Column) -> list[str]:
     return [f"CONSTRAINT {_bytes_rule(node)} CHECK (sys.bytes$({column}::text) <= {node.type.sizes[0]})"]
 
 
-def _bytes_rule(node: Column) -> str:
+def _bytes_rule(node: ColumnDefinition) -> str:
     return quote(f"bytes${fold(node.name)}"[:63])
 
 
-def modified(w: Writer, path: Path, node: Column) -> list[str]:
+def modified(w: Writer, path: Path, node: ColumnDefinition) -> list[str]:
     """ALTER TABLE … MODIFY column"""
     name, column = dotted(path), fold(node.name)
     change, out = f"ALTER TABLE {name} ALTER COLUMN {quote(column)}", list[str]()

@@ -12,7 +12,7 @@ from lab.standin.sql.checking.names import Columns, Names
 from lab.standin.sql.names import fold, unfold
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.rewriting.pivots import pivoted, unpivoted
-from lab.standin.sql.shapes import Parameter
+from lab.standin.sql.shapes import ParameterShape
 from lab.standin.sql.tree import Node, Path, Source
 from lab.standin.sql.writing import (
     aggregates,
@@ -48,7 +48,7 @@ class Writer:
     def __init__(self, schema: str = "", catalog: Catalog = EMPTY) -> None:
         self.catalog, self.names = catalog, Names(schema, catalog)
         self.sequences: set[str] = set()
-        self.signatures: dict[str, tuple[Parameter, ...]] = {}  # of the routines that are written
+        self.signatures: dict[str, tuple[ParameterShape, ...]] = {}  # of the routines that are written
         self.loop_fields: dict[Path, tuple[str, ...]] = {}  # of the records of the loops round the statement
         self.scope = Scope()
 

@@ -10,15 +10,15 @@ from lab.standin.pg import open_database
 from lab.standin.tools.local import dsn
 from lab.standin.tools.logon import log_on
 from lab.standin.tools.sqlplus.commands import Interpreter
-from lab.standin.tools.sqlplus.console import Console
-from lab.standin.tools.sqlplus.settings import Settings
+from lab.standin.tools.sqlplus.console import Terminal
+from lab.standin.tools.sqlplus.settings import SetOptions
 
 SILENT, ONE_TRY = ("-s", "-silent"), "-l"
 
 
 async def run(who: str, script: list[str], *, silent: bool) -> int:
     """The exit status. Raises OraError: the database is closed, the logon denied."""
-    console = Console(Settings(), silent=silent)
+    console = Terminal(SetOptions(), silent=silent)
     database = await open_database({"dsn": dsn()})
     try:
         session = None if who.lower() == "/nolog" else await log_on(database, who)

@@ -8,15 +8,15 @@ import subprocess
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from lab.standin.interface import Column, Database, OraError, Outcome, Session, StatementKind
+from lab.standin.interface import Column, Database, ExecuteResult, OraError, Session, StatementKind
 from lab.standin.tools.logon import log_on
-from lab.standin.tools.sqlplus.console import Console
+from lab.standin.tools.sqlplus.console import Terminal
 from lab.standin.tools.sqlplus.describing import described
 from lab.standin.tools.sqlplus.ending import FAILURE, SUCCESS, Ended, ended
-from lab.standin.tools.sqlplus.layout import Format, Shape, longest, table
+from lab.standin.tools.sqlplus.layout import ColumnLayout, Format, longest, table
 from lab.standin.tools.sqlplus.outcomes import message
-from lab.standin.tools.sqlplus.reading import Piece, Reader
-from lab.standin.tools.sqlplus.session import KINDS, LONGEST, Asking, Bound, fetched
+from lab.standin.tools.sqlplus.reading import Piece, ScriptReader
+from lab.standin.tools.sqlplus.session import KINDS, LONGEST, Asking, BindVariable, fetched
 from lab.standin.tools.sqlplus.showing import shown
 from lab.standin.tools.sqlplus.variables import NoValue, Variables
 from lab.standin.ttc.constants import OracleType
@@ -37,10 +37,10 @@ def words_of(text: str) -> list[str]:
 class Interpreter:
     """Runs scripts, in one session after the other. session: None after /nolog."""
 
-    def __init__(self, database: Database, session: Session | None, console: Console) -> None:
+    def __init__(self, database: Database, session: Session | None, console: Terminal) -> None:
         self._database, self.console, self.settings = database, console, console.settings
         self.asking = Asking(session) if session else None
-        self.bound: dict[str, Bound] = self.asking.bound if self.asking else {}
+        self.bound: dict[str, BindVariable] = self.asking.bound if self.asking else {}
         self.variables = Variables(console.ask)
         self.columns: dict[str, Format] = {}
         self._on_error = {"sqlerror": "continue", "oserror": "continue"}
@@ -49,7 +49,7 @@ class Interpreter:
 
     async def run(self, lines: Iterable[str] | None = None) -> int:
         """All of it, by default what is typed; the exit status."""
-        reader = Reader()
+        reader = ScriptReader()
         try:
             await self._pieces(reader, self.console.typed(reader) if lines is None else lines)
         except Ended as end:
@@ -58,7 +58,7 @@ class Interpreter:
         await self._leave(commit=True)
         return SUCCESS
 
-    async def _pieces(self, reader: Reader, lines: Iterable[str]) -> None:
+    async def _pieces(self, reader: ScriptReader, lines: Iterable[str]) -> None:
         for piece in reader.pieces(lines):
             if self.settings.on["echo"] and self.console.depth:
                 self.console.say(f"{self.settings.sqlprompt}{piece.text}")
@@ -102,10 +102,10 @@ class Interpreter:
             self._wrong(f"ERROR at line {line + at if self.console.depth else at + 1}:\n{error.text}", error.code)
         return None
 
-    async def _print(self, sql: str, kind: StatementKind, outcome: Outcome) -> None:
+    async def _print(self, sql: str, kind: StatementKind, outcome: ExecuteResult) -> None:
         results = [outcome.rows] if outcome.rows is not None else []
         for result in (*results, *outcome.implicit):
-            await self.print_rows(result.columns, await fetched(Outcome(rows=result)))
+            await self.print_rows(result.columns, await fetched(ExecuteResult(rows=result)))
         if not results:
             self._feedback(message(kind, sql, outcome))
 
@@ -116,7 +116,7 @@ class Interpreter:
             await self.asking.text(DATES) if any(column.oracle_type == OracleType.DATE for column in columns) else ""
         )
         shapes = [
-            Shape(
+            ColumnLayout(
                 one,
                 self.columns.get(one.name.upper(), Format()),
                 self.settings,
@@ -204,7 +204,7 @@ class Interpreter:
         match = re.fullmatch(r"(\w+)\s+(\w+)\s*(?:\((\d+)(?:\s+(?:char|byte))?\))?", rest, re.IGNORECASE)
         if match is None or match[2].lower() not in KINDS:
             return self.console.say(f"SP2-0553: {rest} is no variable: VARIABLE name NUMBER | VARCHAR2(n) | …")
-        self.bound[match[1].upper()] = Bound(KINDS[match[2].lower()], int(match[3] or LONGEST))
+        self.bound[match[1].upper()] = BindVariable(KINDS[match[2].lower()], int(match[3] or LONGEST))
         return None
 
     async def _do_print(self, rest: str) -> None:
@@ -213,10 +213,10 @@ class Interpreter:
             if variable is None:
                 self.console.say(f'SP2-0552: Bind variable "{name.upper()}" not declared.')
             elif variable.value is not None and not isinstance(variable.value, bytes | list):
-                await self.print_rows(variable.value.columns, await fetched(Outcome(rows=variable.value)))
+                await self.print_rows(variable.value.columns, await fetched(ExecuteResult(rows=variable.value)))
             else:
                 column = Column(name.upper(), variable.kind, size=min(variable.size, self.settings.values["linesize"]))
-                shape = Shape(column, Format(), self.settings, "")
+                shape = ColumnLayout(column, Format(), self.settings, "")
                 for line in table([shape], [[variable.value]], self.settings):
                     self.console.say(line)
 
@@ -322,7 +322,7 @@ class Interpreter:
         folder, self._folder = self._folder, path.parent
         self.console.depth += 1
         try:
-            await self._pieces(Reader(), lines)
+            await self._pieces(ScriptReader(), lines)
         finally:
             self.console.depth -= 1
             self._folder = folder

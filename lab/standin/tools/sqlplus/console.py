@@ -9,14 +9,14 @@ from getpass import getpass
 from pathlib import Path
 from typing import TextIO
 
-from lab.standin.tools.sqlplus.reading import Reader
-from lab.standin.tools.sqlplus.settings import Settings
+from lab.standin.tools.sqlplus.reading import ScriptReader
+from lab.standin.tools.sqlplus.settings import SetOptions
 
 
-class Console:
+class Terminal:
     """silent: no prompts. Everything printed goes to the spool file, too."""
 
-    def __init__(self, settings: Settings, *, silent: bool) -> None:
+    def __init__(self, settings: SetOptions, *, silent: bool) -> None:
         self.settings, self._silent = settings, silent
         self._terminal = sys.stdin.isatty()
         self._spool: TextIO | None = None
@@ -33,7 +33,7 @@ class Console:
             print(text, file=self._spool)
 
     def ask(self, prompt: str, *, hidden: bool = False) -> str | None:
-        """A line that somebody types; None at the end of the input."""
+        """A line that the user types; None at the end of the input."""
         try:
             if self._terminal:
                 return getpass(prompt) if hidden else input(prompt)
@@ -44,7 +44,7 @@ class Console:
         except EOFError:
             return None
 
-    def typed(self, reader: Reader) -> Iterator[str]:
+    def typed(self, reader: ScriptReader) -> Iterator[str]:
         """Line after line from the terminal, with its prompts, or from standard input."""
         while True:
             number = len(reader.held) + 1

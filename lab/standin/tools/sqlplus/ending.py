@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from lab.standin.tools.sqlplus.session import Bound
+from lab.standin.tools.sqlplus.session import BindVariable
 
 SUCCESS, FAILURE, WARNING = 0, 1, 2
 
@@ -17,7 +17,7 @@ class Ended(Exception):
         self.status, self.commit = status, commit
 
 
-def ended(text: str, code: int, defined: Mapping[str, str], bound: Mapping[str, Bound]) -> Ended:
+def ended(text: str, code: int, defined: Mapping[str, str], bound: Mapping[str, BindVariable]) -> Ended:
     """`EXIT [SUCCESS|FAILURE|WARNING|number|SQL.SQLCODE|variable|:variable] [COMMIT|ROLLBACK]`. code: of the last
     error. The system keeps a byte of the status."""
     words = text.lower().split()[1:]

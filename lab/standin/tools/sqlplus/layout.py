@@ -11,7 +11,7 @@ from decimal import ROUND_HALF_UP, Decimal, InvalidOperation
 from itertools import zip_longest
 
 from lab.standin.interface import Column, Value
-from lab.standin.tools.sqlplus.settings import Settings
+from lab.standin.tools.sqlplus.settings import SetOptions
 from lab.standin.ttc.constants import OracleType
 
 NUMBERS = {OracleType.NUMBER, OracleType.BINARY_INTEGER, OracleType.BINARY_FLOAT, OracleType.BINARY_DOUBLE}
@@ -38,13 +38,13 @@ class Format:
 
 
 @dataclass(frozen=True)
-class Shape:
+class ColumnLayout:
     """One column as it is printed. dates: the session's NLS_DATE_FORMAT; fits: the width of its longest value, for
     texts whose size the stand-in does not know."""
 
     column: Column
     format: Format
-    settings: Settings
+    settings: SetOptions
     dates: str
     fits: int = 0
 
@@ -106,7 +106,7 @@ class Shape:
         return blanks + text if self.right else text + blanks
 
 
-def table(shapes: Sequence[Shape], rows: Sequence[Sequence[Value]], settings: Settings) -> Iterator[str]:
+def table(shapes: Sequence[ColumnLayout], rows: Sequence[Sequence[Value]], settings: SetOptions) -> Iterator[str]:
     """The lines of a result. What does not fit beside the other columns stands below them."""
     groups, page, used = _across(shapes, settings), settings.values["pagesize"], 0
     for row in rows:
@@ -121,14 +121,14 @@ def table(shapes: Sequence[Shape], rows: Sequence[Sequence[Value]], settings: Se
         used += len(block)
 
 
-def _row(cells_of: list[list[str]], group: Sequence[int], shapes: Sequence[Shape]) -> list[tuple[str, ...]]:
+def _row(cells_of: list[list[str]], group: Sequence[int], shapes: Sequence[ColumnLayout]) -> list[tuple[str, ...]]:
     """Values side by side; those that take fewer lines than others are followed by blanks."""
     blank = [" " * shapes[index].width for index in group]
     lines = zip_longest(*cells_of)
     return [tuple(part if part is not None else blank[at] for at, part in enumerate(line)) for line in lines]
 
 
-def _across(shapes: Sequence[Shape], settings: Settings) -> list[list[int]]:
+def _across(shapes: Sequence[ColumnLayout], settings: SetOptions) -> list[list[int]]:
     """The numbers of the columns that stand side by side, line by line."""
     groups: list[list[int]] = []
     room = 0

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from lab.standin.interface import Outcome, StatementKind
+from lab.standin.interface import ExecuteResult, StatementKind
 
 ROWS = {"insert": "created", "update": "updated", "delete": "deleted", "merge": "merged"}
 DONE = {"create": "created", "alter": "altered", "drop": "dropped", "truncate": "truncated"}
@@ -22,7 +22,7 @@ BETWEEN = re.compile(
 TWO_WORDS = ("package body", "type body", "materialized view", "database link")
 
 
-def message(kind: StatementKind, sql: str, outcome: Outcome) -> str:
+def message(kind: StatementKind, sql: str, outcome: ExecuteResult) -> str:
     """One line for a statement that is no query."""
     if kind is StatementKind.PLSQL:
         return "PL/SQL procedure successfully completed."

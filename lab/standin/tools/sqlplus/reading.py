@@ -33,7 +33,7 @@ class Piece:
 
 
 @dataclass
-class Reader:
+class ScriptReader:
     """held: the lines of a statement that has not ended yet."""
 
     held: list[str] = field(default_factory=list)

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from lab.standin.interface import BindType, Outcome, Session, StatementKind, Value
-from lab.standin.interface import Options as ExecuteOptions
+from lab.standin.interface import BindType, ExecuteOptions, ExecuteResult, Session, StatementKind, Value
 from lab.standin.ttc.constants import OracleType
 
 ROWS = 500
@@ -19,7 +18,7 @@ KINDS = {
 
 
 @dataclass
-class Bound:
+class BindVariable:
     """A bind variable."""
 
     kind: OracleType
@@ -32,9 +31,9 @@ class Asking:
     """One session, and the bind variables, which outlive it."""
 
     session: Session
-    bound: dict[str, Bound] = field(default_factory=dict)
+    bound: dict[str, BindVariable] = field(default_factory=dict)
 
-    async def execute(self, sql: str) -> tuple[StatementKind, Outcome]:
+    async def execute(self, sql: str) -> tuple[StatementKind, ExecuteResult]:
         """Raises OraError, and KeyError with the name of a bind variable that was never declared."""
         parsed = self.session.parse(sql)
         variables = [self.bound[one.name.upper()] for one in parsed.binds]
@@ -57,7 +56,7 @@ class Asking:
 
     async def output(self) -> list[str]:
         """What programs have written with DBMS_OUTPUT."""
-        own = Asking(self.session, {"LINE": Bound(OracleType.VARCHAR), "LEFT": Bound(OracleType.NUMBER)})
+        own = Asking(self.session, {"LINE": BindVariable(OracleType.VARCHAR), "LEFT": BindVariable(OracleType.NUMBER)})
         lines: list[str] = []
         while True:
             await own.execute("BEGIN DBMS_OUTPUT.GET_LINE(:line, :left); END;")
@@ -67,7 +66,7 @@ class Asking:
             lines.append(line.decode(errors="replace") if isinstance(line, bytes) else "")
 
 
-async def fetched(outcome: Outcome) -> list[Sequence[Value]]:
+async def fetched(outcome: ExecuteResult) -> list[Sequence[Value]]:
     """All rows of a result."""
     rows: list[Sequence[Value]] = []
     if outcome.rows is not None:

@@ -22,7 +22,7 @@ SWITCHES = ("autocommit", "echo", "heading", "serveroutput", "termout", "timing"
 
 
 @dataclass
-class Settings:
+class SetOptions:
     """define: the character of substitution variables, empty for none; feedback: rows from which their number is told,
     -1 for never."""
 

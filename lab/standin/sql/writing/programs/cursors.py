@@ -128,7 +128,7 @@ def _fetched(w: ProgramWriter, node: Node) -> str:
     return name
 
 
-def fetch_text(w: ProgramWriter, node: plsql.Fetch) -> list[str]:
+def fetch_text(w: ProgramWriter, node: plsql.FetchStatement) -> list[str]:
     """FETCH cursor [BULK COLLECT] INTO … [LIMIT n]. In steps, the end of a transaction may have closed the cursor."""
     name = _fetched(w, node.cursor)
     if not w.stepping:
@@ -139,7 +139,7 @@ def fetch_text(w: ProgramWriter, node: plsql.Fetch) -> list[str]:
     return [f"PERFORM sys.raise_ora({error}) WHERE {lost}", *_fetch(w, node, name)]
 
 
-def _fetch(w: ProgramWriter, node: plsql.Fetch, name: str) -> list[str]:
+def _fetch(w: ProgramWriter, node: plsql.FetchStatement, name: str) -> list[str]:
     cursor, found, count = w.own(name), w.own(f"{name}$found"), w.own(f"{name}$count")
     if not node.into.bulk:
         places = [changed_place(w, target) for target in node.into.targets]

@@ -13,7 +13,7 @@ from lab.standin.sql.exceptions import base36
 from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.plsql import DataType
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.shapes import RECORD, Declared, DeclaredCursor, Parameter, Shape
+from lab.standin.sql.shapes import RECORD, Declared, DeclaredCursor, ParameterShape, Shape
 from lab.standin.sql.tree import Node
 from lab.standin.sql.writing.columns import titles
 from lab.standin.sql.writing.dictionary import call
@@ -137,7 +137,7 @@ def _record(w: ProgramWriter, node: plsql.RecordType) -> Shape:
 # ---- everything that is declared
 def declarations(w: ProgramWriter, nodes: tuple[Node, ...]) -> list[Declared]:
     """What a block declares."""
-    own = {fold(node.name) for node in nodes if isinstance(node, plsql.Variable | plsql.Cursor)}
+    own = {fold(node.name) for node in nodes if isinstance(node, plsql.Variable | plsql.CursorDeclaration)}
     w.captures = w.captures | captured(nodes, w.captures, own | w.variables.keys() | w.cursors.keys())
     return declare(w, nodes, _variable, _cursor)
 
@@ -146,7 +146,7 @@ def declare(
     w: ProgramWriter,
     nodes: tuple[Node, ...],
     variable: Callable[[ProgramWriter, plsql.Variable], list[Declared]],
-    cursor: Callable[[ProgramWriter, plsql.Cursor], list[Declared]],
+    cursor: Callable[[ProgramWriter, plsql.CursorDeclaration], list[Declared]],
 ) -> list[Declared]:
     """variable, cursor: how these are declared."""
     found: list[Declared] = []
@@ -154,7 +154,7 @@ def declare(
         match node:
             case plsql.Variable():
                 found += variable(w, node)
-            case plsql.Cursor():
+            case plsql.CursorDeclaration():
                 found += cursor(w, node)
             case plsql.Routine():
                 w.local_routine(node)
@@ -181,17 +181,17 @@ def _variable(w: ProgramWriter, node: plsql.Variable) -> list[Declared]:
     return [own, *(attributes(name) if shape.pg == "refcursor" else [])]
 
 
-def parameters_of(w: ProgramWriter, nodes: Iterable[plsql.Parameter]) -> tuple[Parameter, ...]:
+def parameters_of(w: ProgramWriter, nodes: Iterable[plsql.Parameter]) -> tuple[ParameterShape, ...]:
     """Parameters of a routine or cursor, which are variables from here on."""
     found = []
     for node in nodes:
         name, shape = fold(node.name), shape_of(w, node.type, False)
         w.variables[name] = shape
-        found.append(Parameter(name, shape.pg, node.mode, w.value(node.default) if node.default else None))
+        found.append(ParameterShape(name, shape.pg, node.mode, w.value(node.default) if node.default else None))
     return tuple(found)
 
 
-def cursor_of(w: ProgramWriter, node: plsql.Cursor) -> tuple[DeclaredCursor, frozenset[str]]:
+def cursor_of(w: ProgramWriter, node: plsql.CursorDeclaration) -> tuple[DeclaredCursor, frozenset[str]]:
     """A cursor, and the variables that its query names. Its parameters are variables from here on."""
     parameters = parameters_of(w, node.parameters)
     shape = shape_of(w, node.returns) if node.returns else None
@@ -214,7 +214,7 @@ def _stands_alone(w: ProgramWriter, query: tree.Query) -> bool:
     return len(set(columns)) == len(columns) and not qualifiers & {*w.routines, *([] if w.package else [w.inside])}
 
 
-def _cursor(w: ProgramWriter, node: plsql.Cursor) -> list[Declared]:
+def _cursor(w: ProgramWriter, node: plsql.CursorDeclaration) -> list[Declared]:
     name = fold(node.name)
     if node.query is None:
         refuse("a cursor that is declared without its query", node.start)

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _MODES = {"IN": "i", "OUT": "o", "INOUT": "b"}
 
 
-def execute_text(w: ProgramWriter, node: plsql.Execute) -> list[str]:
+def execute_text(w: ProgramWriter, node: plsql.ExecuteImmediate) -> list[str]:
     known = _known(w, node)
     text = "" if known else w.value(node.text)
     bulk = gathered(w, node.into) if node.into and node.into.bulk else []
@@ -52,9 +52,9 @@ def execute_text(w: ProgramWriter, node: plsql.Execute) -> list[str]:
     return [ask, first, f"IF {answer} ? 'text' THEN\n{sequence(run)}END IF"]
 
 
-def _known(w: ProgramWriter, node: plsql.Execute) -> Translated | None:
+def _known(w: ProgramWriter, node: plsql.ExecuteImmediate) -> Translated | None:
     """The translation of a literal that is a query or a change."""
-    if not isinstance(node.text, tree.Text) or any(item.mode != "IN" for item in node.using):
+    if not isinstance(node.text, tree.StringLiteral) or any(item.mode != "IN" for item in node.using):
         return None
     parsed = parse_statement(node.text.value)
     if parsed.kind not in (StatementKind.QUERY, StatementKind.DML) or any(bind.returning for bind in parsed.binds):

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
 from lab.standin.sql import plsql
-from lab.standin.sql.catalog import Package
+from lab.standin.sql.catalog import PackageSpecification
 from lab.standin.sql.names import dollar_quoted, fold, literal
 from lab.standin.sql.shapes import Declared, Shape
 from lab.standin.sql.steps import Phrase, Program
@@ -55,9 +55,9 @@ def create_package(w: ProgramWriter, node: plsql.Package, replaced: bool) -> lis
     ]
 
 
-def begun(w: ProgramWriter, node: plsql.Package) -> tuple[Package, Package]:
+def begun(w: ProgramWriter, node: plsql.Package) -> tuple[PackageSpecification, PackageSpecification]:
     """What the specification of a body declares, and the package itself, which knows all of it."""
-    new = Package(w.owner, w.inside, invoker=node.invoker)
+    new = PackageSpecification(w.owner, w.inside, invoker=node.invoker)
     known = w.catalog.package(w.owner, [w.inside]) if node.is_body else new
     if known is None:
         raise OraError(6550, "line 1, column 14:\nPLS-00201: identifier must be declared")
@@ -92,7 +92,7 @@ def _variable(w: ProgramWriter, node: plsql.Variable) -> list[Declared]:
     return []
 
 
-def _cursor(w: ProgramWriter, node: plsql.Cursor) -> list[Declared]:
+def _cursor(w: ProgramWriter, node: plsql.CursorDeclaration) -> list[Declared]:
     package, name = w.package, fold(node.name)
     assert package is not None
     declared = package.cursors.get(name)
@@ -103,7 +103,7 @@ def _cursor(w: ProgramWriter, node: plsql.Cursor) -> list[Declared]:
     return []
 
 
-def _openers(w: ProgramWriter, package: Package) -> list[str]:
+def _openers(w: ProgramWriter, package: PackageSpecification) -> list[str]:
     """A cursor becomes a function that opens a portal of its name."""
     made = []
     for name, cursor in package.cursors.items():
@@ -122,7 +122,7 @@ def _function(w: ProgramWriter, name: str, parameters: str, text: str) -> str:
     )
 
 
-def _initialiser(w: ProgramWriter, package: Package, last: list[str]) -> list[str]:
+def _initialiser(w: ProgramWriter, package: PackageSpecification, last: list[str]) -> list[str]:
     if not package.initial and not last:
         return []
     steps = sequence([*package.initial, *last])

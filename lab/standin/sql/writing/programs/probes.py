@@ -10,7 +10,7 @@ from functools import cached_property
 
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.names import fold, quote
-from lab.standin.sql.shapes import RECORD, Declared, Parameter, Shape
+from lab.standin.sql.shapes import RECORD, Declared, ParameterShape, Shape
 from lab.standin.sql.tree import Node
 from lab.standin.sql.writing.dictionary import call
 from lab.standin.sql.writing.programs import packages, triggers
@@ -30,7 +30,7 @@ def _probe(text: str, language: str, node: Node) -> str:
     return block([f'OPEN "probe$" FOR EXPLAIN {text}', 'CLOSE "probe$"'], handler=failed)
 
 
-def _variables(parameters: Iterable[Parameter]) -> list[Declared]:
+def _variables(parameters: Iterable[ParameterShape]) -> list[Declared]:
     own = [Declared(item.name, Shape(item.pg)) for item in parameters]
     return own + [line for item in own if item.shape.pg == "refcursor" for line in attributes(item.name)]
 
@@ -83,7 +83,7 @@ class Prober(ProgramWriter):
         match node:
             case plsql.Routine():
                 return self._routines.get(node.start, [])
-            case plsql.Cursor(query=tree.Query() as query):
+            case plsql.CursorDeclaration(query=tree.Query() as query):
                 with self.inner_names():
                     given = _variables(parameters_of(self, node.parameters))
                     return [block(self._of(query), given)]
@@ -100,7 +100,7 @@ class Prober(ProgramWriter):
         match node:
             case plsql.Block():
                 return [self._block(node)]
-            case plsql.Rows():
+            case plsql.CursorLoop():
                 return self._rows(node)
             case plsql.Count(name=name) | plsql.Forall(name=name):
                 with self.inner_names(fold(name), Shape("int")):
@@ -112,13 +112,13 @@ class Prober(ProgramWriter):
             case plsql.Invoke(called):
                 calls = [] if meant(self, called) else self.plain(node)[:1]
                 return [_probe(f"SELECT {text.partition(' ')[2]}", "plsql", node) for text in calls]
-            case plsql.Open() | plsql.Fetch() | plsql.Close():
+            case plsql.Open() | plsql.FetchStatement() | plsql.Close():
                 return self._all(one for one in tree.children(node) if one is not node.cursor)
             case plsql.Statement() | plsql.Handler() | plsql.Argument() | tree.Into():
                 return self._all(tree.children(node))
             case tree.Query():
                 return [_probe(self.rows(node), "sql", node)]
-            case tree.Number() | tree.Text() | tree.Word():
+            case tree.Number() | tree.StringLiteral() | tree.Word():
                 return []
         return [_probe(f"SELECT {self.value(node)}", "plsql", node)]
 
@@ -129,7 +129,7 @@ class Prober(ProgramWriter):
             first = [line for item in nodes for line in self._declared(item)]
             return labelled(node, block([*first, *self._all((*node.body, *node.handlers))], declared))
 
-    def _rows(self, node: plsql.Rows) -> list[str]:
+    def _rows(self, node: plsql.CursorLoop) -> list[str]:
         """The loop's record gets its fields from a query without rows."""
         name = fold(node.name)
         if isinstance(node.source, tree.Query):

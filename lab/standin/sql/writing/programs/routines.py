@@ -10,7 +10,7 @@ from lab.standin.sql import plsql, tree
 from lab.standin.sql.names import dollar_quoted, fold, literal, quote, unfold
 from lab.standin.sql.plsql import Routine
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.shapes import RECORD, Declared, Parameter, Shape
+from lab.standin.sql.shapes import RECORD, Declared, ParameterShape, Shape
 from lab.standin.sql.writing.arguments import MORE, late, surplus, unsized
 from lab.standin.sql.writing.programs import stepping
 from lab.standin.sql.writing.programs.calls import RESULT
@@ -30,7 +30,7 @@ _STATE = ("ora.state", "ora.output", "ora.output_enabled")  # settings that an a
 class Head:
     """returns: PostgreSQL's type, "" for a procedure. element: of a pipelined function's collection."""
 
-    parameters: tuple[Parameter, ...]
+    parameters: tuple[ParameterShape, ...]
     returns: str
     element: Shape | None = None
 
@@ -39,19 +39,19 @@ class Head:
         return tuple((item.name, _MODES[item.mode], item.pg) for item in self.taken)
 
     @property
-    def packed(self) -> list[Parameter]:
+    def packed(self) -> list[ParameterShape]:
         """The parameters that come together in one (writing/arguments.py)."""
         return surplus(self.parameters[self.by_result :])
 
     @property
-    def taken(self) -> list[Parameter]:
+    def taken(self) -> list[ParameterShape]:
         """The parameters as PostgreSQL has them."""
         packed, filled = self.packed, late(self.parameters)
         return [
             replace(item, default="NULL", mode="IN" if item.mode == "IN" else "INOUT") if item in filled else item
             for item in self.parameters
             if item not in packed
-        ] + ([Parameter(MORE, "jsonb", default="'{}'")] if packed else [])
+        ] + ([ParameterShape(MORE, "jsonb", default="'{}'")] if packed else [])
 
     @property
     def by_result(self) -> bool:
@@ -63,13 +63,15 @@ def head_of(w: ProgramWriter, node: Routine, full: str) -> Head:
     parameters = _noted(w, node, full, parameters_of(w, node.parameters))
     result = shape_of(w, node.returns, False) if node.returns else None
     if result and any(parameter.mode != "IN" for parameter in parameters):
-        return Head((Parameter(RESULT, result.pg, "INOUT"), *parameters), "")
+        return Head((ParameterShape(RESULT, result.pg, "INOUT"), *parameters), "")
     if node.pipelined and not (result and result.kind == "nested" and result.element):
         refuse("PIPELINED function of a type that is not the schema's", node.start)
     return Head(parameters, result.pg if result else "", result.element if result and node.pipelined else None)
 
 
-def _noted(w: ProgramWriter, node: Routine, full: str, parameters: tuple[Parameter, ...]) -> tuple[Parameter, ...]:
+def _noted(
+    w: ProgramWriter, node: Routine, full: str, parameters: tuple[ParameterShape, ...]
+) -> tuple[ParameterShape, ...]:
     """Note the parameters for later calls, unless it is overloaded. A body has its specification's defaults."""
     key = " ".join([node.name, *(f"{item.name} {item.pg}" for item in parameters)])
     if w.package and w.specifies and any(item.default for item in parameters):
@@ -115,7 +117,7 @@ def definition(w: ProgramWriter, node: Routine, full: str, path: tuple[str, ...]
             with w.having(captured=frozenset(known) if is_function else frozenset()):
                 text = _text(w, plain, head)
     result = 1 if head.by_result else 0
-    taken = [Parameter(item, shape.pg, "IN" if is_function else "INOUT") for item, shape in known.items()]
+    taken = [ParameterShape(item, shape.pg, "IN" if is_function else "INOUT") for item, shape in known.items()]
     parameters = ", ".join(map(_parameter, (*head.taken[:result], *taken, *head.taken[result:])))
     returns = f" RETURNS {head.returns}" if is_function else ""
     kind = "FUNCTION" if is_function else "PROCEDURE"
@@ -124,7 +126,7 @@ def definition(w: ProgramWriter, node: Routine, full: str, path: tuple[str, ...]
     )
 
 
-def _parameter(item: Parameter) -> str:
+def _parameter(item: ParameterShape) -> str:
     return f"{item.mode} {quote(item.name)} {item.pg}" + (f" DEFAULT {item.default}" if item.default else "")
 
 
@@ -158,7 +160,7 @@ def _entered(node: Routine, head: Head, statements: list[str]) -> list[str]:
     return [block(statements, [asked], ended, "no_data_found OR SQLSTATE 'O1403'")]
 
 
-def _unpacked(item: Parameter) -> str:
+def _unpacked(item: ParameterShape) -> str:
     name, key, more = quote(item.name), literal(item.name), quote(MORE)
     given = f"{name} := sys.stored_as({more} ->> {key}, {name})"
     return f"IF {more} ? {key} THEN {given}; ELSE {name} := {item.default or 'NULL'}; END IF"

@@ -84,7 +84,7 @@ def count_text(w: ProgramWriter, node: plsql.Count) -> list[str]:
         return [_rounds(w, node, head)]
 
 
-def rows_text(w: ProgramWriter, node: plsql.Rows) -> list[str]:
+def rows_text(w: ProgramWriter, node: plsql.CursorLoop) -> list[str]:
     """A query, or a cursor of this program's, is a loop of PL/pgSQL's. A package's cursor is fetched from; so is each
     in a guarded body, where a FETCH that fails must be caught."""
     name, first, step, last = fold(node.name), list[str](), list[str](), list[str]()
@@ -168,9 +168,9 @@ SIMPLE: dict[type[Statement], Callable[[ProgramWriter, Any], list[str]]] = {
     plsql.Raise: raised,
     plsql.Nothing: lambda w, node: ["NULL"],
     plsql.Open: open_text,
-    plsql.Fetch: fetch_text,
+    plsql.FetchStatement: fetch_text,
     plsql.Close: close_text,
-    plsql.Execute: execute_text,
+    plsql.ExecuteImmediate: execute_text,
     plsql.Exit: exit_text,
     plsql.If: if_text,
     plsql.Count: count_text,
@@ -181,6 +181,6 @@ CAREFUL: dict[type[Statement], Callable[[ProgramWriter, Any], list[str]]] = {  #
     plsql.Block: block_text,
     plsql.Loop: loop_text,
     plsql.While: while_text,
-    plsql.Rows: rows_text,
+    plsql.CursorLoop: rows_text,
     plsql.Forall: forall_text,
 }

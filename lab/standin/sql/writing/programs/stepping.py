@@ -59,7 +59,7 @@ def _step(w: ProgramWriter, node: Statement) -> Statement:
             low, high = w.phrase(w.value, node.low), w.phrase(w.value, node.high)
             with w.inner_names(fold(name), Shape("int")):
                 return replace(node, low=low, high=high, body=_all(w, node.body))
-        case plsql.Rows():
+        case plsql.CursorLoop():
             return _rows(w, node)
         case plsql.While():
             return replace(node, condition=w.phrase(w.value, node.condition), body=_all(w, node.body))
@@ -80,14 +80,14 @@ def _leaf(w: ProgramWriter, statement: Statement) -> Phrase:
     return w.phrase(lambda: ";\n".join(w.statement(statement)))
 
 
-def _block(w: ProgramWriter, node: plsql.Block) -> steps.Block:
+def _block(w: ProgramWriter, node: plsql.Block) -> steps.BlockStep:
     procedures = {fold(item.name) for item in node.declared if isinstance(item, Routine) and not item.returns}
     with w.inner_names(), w.having(programs={}, local=w.local | procedures):
         declared = tuple(declarations(w, node.declared))
         body, failure = _all(w, node.body), new_failure(w)
         with w.having(failure=failure):
             handlers = tuple((w.phrase(test, w, item), _all(w, item.body)) for item in node.handlers)
-        return steps.Block(declared, body, failure, handlers, w.programs)
+        return steps.BlockStep(declared, body, failure, handlers, w.programs)
 
 
 def _if(w: ProgramWriter, node: plsql.If) -> plsql.If:
@@ -98,7 +98,7 @@ def _if(w: ProgramWriter, node: plsql.If) -> plsql.If:
     return plsql.If(None, branches, otherwise)
 
 
-def _rows(w: ProgramWriter, node: plsql.Rows) -> steps.Rows:
+def _rows(w: ProgramWriter, node: plsql.CursorLoop) -> steps.CursorLoopStep:
     source = node.source
     if isinstance(source, tree.Query):
         cursor = w.new_variable(Shape("refcursor"))
@@ -107,7 +107,7 @@ def _rows(w: ProgramWriter, node: plsql.Rows) -> steps.Rows:
         found = declared_cursor(w, source)
         cursor, opening = found.name, w.phrase(lambda: ";\n".join(opened(w, declared_cursor(w, source))))
     with w.inner_names(fold(node.name)):
-        return steps.Rows(_all(w, node.body), node.name, opening, cursor)
+        return steps.CursorLoopStep(_all(w, node.body), node.name, opening, cursor)
 
 
 # ---- calls
@@ -123,13 +123,13 @@ def _call(w: ProgramWriter, node: plsql.Invoke) -> Statement:
         return plain
     given = tuple(_given(w, item) for item in call.arguments)
     if local:
-        return steps.Call(local, "", (), given, plain)
+        return steps.CallStep(local, "", (), given, plain)
     package = own if own and len(names) == 1 and names[0] in w.routines else None
     package = package or (w.catalog.package(w.schema, names[:-1]) if len(names) > 1 else None)
     if package is not None:
-        return steps.Call("", package.owner, (package.name, names[-1]), given, plain)
+        return steps.CallStep("", package.owner, (package.name, names[-1]), given, plain)
     owner, target = w.catalog.resolve(w.schema, names)
-    return steps.Call("", owner, (target,), given, plain)
+    return steps.CallStep("", owner, (target,), given, plain)
 
 
 def _given(w: ProgramWriter, node: Node) -> steps.Given:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
-class Rows:
+class TriggerRows:
     """The rows of a trigger. named: what Oracle's text calls OLD and NEW; late: it is too late to change them; table:
     as it is written; mutating: its name, when a trigger for each row may not look at it."""
 
@@ -55,16 +55,18 @@ def updating(w: ProgramWriter, node: tree.Call) -> str:
     if not (w.trigger and node.path == ("UPDATING",) and len(node.arguments) == 1):
         return ""
     (name,) = node.arguments
-    w.made.append(call("watch_columns", w.trigger.table, [name.value.lower()] if isinstance(name, tree.Text) else None))
+    w.made.append(
+        call("watch_columns", w.trigger.table, [name.value.lower()] if isinstance(name, tree.StringLiteral) else None)
+    )
     return f"sys.updating(TG_RELID, TG_OP, {w.text(name)})"
 
 
-def rows_of(node: plsql.Trigger) -> Rows:
+def rows_of(node: plsql.Trigger) -> TriggerRows:
     named = {"OLD": "OLD", "NEW": "NEW"}
     for row, other in node.renamed:
         named = {key: value for key, value in named.items() if value != row} | {other: row}
     mutating = fold(node.table[-1]) if node.rows and node.timing != "INSTEAD OF" else ""
-    return Rows(named, node.timing == "AFTER", dotted(node.table), mutating)
+    return TriggerRows(named, node.timing == "AFTER", dotted(node.table), mutating)
 
 
 def trigger(w: ProgramWriter, node: plsql.Trigger, replaced: bool, in_place: bool) -> list[str]:

@@ -10,7 +10,7 @@ from dataclasses import astuple
 from functools import cached_property
 
 from lab.standin.sql import plsql, tree
-from lab.standin.sql.catalog import Catalog, Package
+from lab.standin.sql.catalog import Catalog, PackageSpecification
 from lab.standin.sql.checking.programs import last_statements
 from lab.standin.sql.names import fold, literal, quote, search_path
 from lab.standin.sql.plsql import Block, Routine, Statement, Statements
@@ -57,8 +57,8 @@ class ProgramWriter(Writer):
         self.made_last: list[str] = []
         self.written: set[str] = set()
         self.passed: set[str] = set()
-        self.trigger: triggers.Rows | None = None
-        self.package: Package | None = None
+        self.trigger: triggers.TriggerRows | None = None
+        self.package: PackageSpecification | None = None
         self.prologue: list[str] = []  # what each of a package's programs does first
         self.exceptions: dict[str, str] = {}
         self.variables: dict[str, Shape] = {}
@@ -182,7 +182,9 @@ class ProgramWriter(Writer):
     def statement(self, node: Statement) -> list[str]:
         with self.having(before=[], after=[]):
             lines = self.plain(node)
-            runs_sql = isinstance(node, plsql.Sql | plsql.Open | plsql.Rows | plsql.Execute | plsql.Forall)
+            runs_sql = isinstance(
+                node, plsql.Sql | plsql.Open | plsql.CursorLoop | plsql.ExecuteImmediate | plsql.Forall
+            )
             return [*([NEW_MOMENT] if runs_sql and not self.stepping else []), *self.before, *lines, *self.after]
 
     def statements(self, nodes: Statements) -> list[str]:
