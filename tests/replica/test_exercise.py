@@ -5,13 +5,10 @@ from __future__ import annotations
 import asyncio
 import json
 import os
-import re
 import shutil
 import signal
 import socket
 import statistics
-import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -31,14 +28,13 @@ from lab.history import Phase
 from lab.provision import Lab
 from lab.sample.site import SAMPLE
 from lab.store import stored_verdict
-from lab.waiting import pace_async, wait_until, wait_until_async
+from lab.waiting import wait_until
 from tests.conftest import say
 from tests.replica.exercise_load import PATIENTS, load
 
 CHROMIUM = shutil.which("chromium")
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(3600)]
 LIGHT = {"executable_path": CHROMIUM, "args": ["--disable-gpu", "--disable-smooth-scrolling"]}
-OPEN = "lab-emergency declare --by Zhao && lab-emergency open && systemctl start ce@00 ce@01 haproxy"
 # Run on a server: the status of each path, with the cookie of the card that is scanned first, if any.
 VISIT = """
 import json, ssl, sys, urllib.request as web
@@ -113,6 +109,7 @@ async def _afternoon(cards: dict[str, str]) -> None:
     from playwright.async_api import async_playwright
 
     from tests.replica import exercise_people as people
+    from tests.replica.exercise_leaders import Leaders
 
     habits = {
         "registration": {"mishap": people.closes_the_window, "entries": lambda forms: [*forms, forms[0]]},
@@ -128,71 +125,11 @@ async def _afternoon(cards: dict[str, str]) -> None:
             browser = await playwright.chromium.launch(**LIGHT)
             desks.append(people.Person(browser, cards[f"{name}-1"], name, **habits.get(name, {})))
         working = [group.create_task(one.work()) for one in desks]
-        await _lead(await playwright.chromium.launch(**LIGHT), cards, desks, working)
-
-
-async def _lead(browser, cards: dict[str, str], desks, working) -> None:
-    from tests.replica.exercise_people import give_feedback, picture, press, scan
-
-    names = ("instructor-1", "command-1", "information-centre-1", "observer-1", "observer-2")
-    instructor, command, centre, observer, _ = [await scan(browser, cards[name]) for name in names]
-    screen = await scan(browser, cards["screen-1"], {"width": 1366, "height": 768})
-
-    async def until(probe) -> None:
-        await wait_until_async(probe, 600, "the room", interval=1)
-
-    async def all_serve() -> bool:
-        if any(one.mishap for one in desks):
-            return False
-        served = re.findall(r"已接诊 (\d+) 人", await screen.inner_text("#seats"))
-        return len(served) == len(desks) and min(map(int, served)) >= 1
-
-    async def all_have_written() -> bool:
-        return all(len(one.written) == 2 for one in desks if one.name != "nurse")
-
-    async def declare(what: str, why: str) -> None:
-        await command.get_by_label("决策人").fill("王院长")
-        await command.get_by_label("依据").fill(why)
-        await press(command, what)
-
-    async def strike(assessment: str) -> None:
-        before = (await centre.inner_text("#reports")).count("报告系统无应答")
-        await press(instructor, "立即注入故障")
-        await centre.get_by_text("报告系统无应答").nth(before + 2).wait_for()
-        await centre.get_by_label("向指挥组报告").fill(assessment)
-        await press(centre, "报告指挥组")
-        await command.get_by_text(assessment).wait_for()
-
-    await press(instructor, "开始演练")
-    await until(all_serve)
-    await strike("磁盘阵列损坏，今天修不好，建议二级")
-    await picture(command, "command")
-    await declare("宣布二级响应", "主系统今天无法修复")
-    await centre.get_by_text("请启用应急服务器").wait_for()
-    await picture(centre, "centre")
-    shell = [sys.executable, "-m", "lab.cli", "shell", "emergency-server", "bash", "-c", OPEN]
-    await asyncio.to_thread(subprocess.run, shell, check=True, stdin=subprocess.DEVNULL)
-    await press(centre, "已开放，通知各窗口")
-    await instructor.get_by_text("正按预案应急作业").wait_for()
-    for inject in ("患者发火", "重复缴费"):
-        await press(instructor, inject)
-    await instructor.locator("#answers p").nth(1).wait_for()
-    await press(observer, "是")
-    await press(observer, "否", "#sheet-registration")
-    await pace_async(30)  # patients on the emergency server
-    for name, page in (("observer", observer), ("instructor", instructor), ("screen", screen)):
-        await picture(page, name)
-    await strike("主干网络中断，建议一级")
-    await declare("宣布一级响应", "应急服务器也连不上")
-    await until(all_have_written)
-    await declare("宣布响应结束", "厂商已到场")
-    await give_feedback(command)
-    await asyncio.gather(*working)
-    await screen.get_by_text("G01000001").wait_for()
-    await picture(screen, "results")
-    instructor.on("dialog", lambda dialog: dialog.accept())
-    await press(instructor, "结束演练")
-    await screen.get_by_text("连不上演练服务器").wait_for()
+        leaders = await Leaders.join(await playwright.chromium.launch(**LIGHT), cards)
+        await leaders.begin(desks)
+        await leaders.level_two()
+        await leaders.level_one(desks)
+        await leaders.end(working)
 
 
 def test_sixty_desks_work_at_once_and_a_stranger_gets_nothing(lab: Lab, new) -> None:
