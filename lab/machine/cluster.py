@@ -35,16 +35,18 @@ ATTRIBUTES = {
 }
 
 
-def cluster_concerns(host: Host) -> list[str]:
-    """The problems that this node reports, a few words each, beginning with the node's name."""
+def cluster_concerns(host: Host, *, brief: bool = False) -> list[str]:
+    """The problems that this node reports, a few words each, beginning with the node's name. brief: only Pacemaker's,
+    by a single command."""
     try:
         seen = run_in_container(host.container, ["crm_mon", "-1", "--output-as=xml"], timeout=15, check=False)
         if seen.status == NOT_CONNECTED:
             return [labelled(host.name, STOPPED)]
-        text = seen.stdout
-        votes = run_in_container(host.container, ["corosync-quorumtool", "-s"], timeout=15, check=False).stdout
-        ready = run_in_container(host.container, ["lab-engine", "ready"], timeout=15, check=False).stdout
-        concerns = [*read_concerns(text), *read_votes(votes), *map(_engine_concern, ready.splitlines())]
+        concerns = read_concerns(seen.stdout)
+        if not brief:
+            votes = run_in_container(host.container, ["corosync-quorumtool", "-s"], timeout=15, check=False).stdout
+            ready = run_in_container(host.container, ["lab-engine", "ready"], timeout=15, check=False).stdout
+            concerns += [*read_votes(votes), *map(_engine_concern, ready.splitlines())]
         return [labelled(host.name, concern) for concern in concerns]
     except (LabError, ET.ParseError) as error:
         return [Text("{}: the cluster does not answer: {}", "{}：集群没有应答：{}").format(host.name, error)]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from contextlib import suppress
+from itertools import islice
 
 from lab.errors import LabError, StepFailed
 from lab.faults import registry
@@ -33,7 +34,9 @@ def _seen(lab: Lab, *, ask_servers: bool) -> list[str]:
     concerns = lab.status(ask_servers=ask_servers).concerns
     if ask_servers or concerns:
         return concerns
-    return [text for host in lab.topology.group("dbservers") for text in cluster_concerns(host)][:1]
+    return list(
+        islice((text for host in lab.topology.group("dbservers") for text in cluster_concerns(host, brief=True)), 1)
+    )
 
 
 def wait_steady(lab: Lab, seconds: float = STEADY_SECONDS, hold: float = 0.0, *, power: bool = False) -> list[str]:

@@ -102,7 +102,7 @@ class FakeLab:
 
 @pytest.fixture(autouse=True)
 def _sound_cluster(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lab.rehearsals.steady.cluster_concerns", lambda host: [])
+    monkeypatch.setattr("lab.rehearsals.steady.cluster_concerns", lambda host, brief: [])
 
 
 def test_while_a_server_is_missing_nothing_is_run_on_the_others() -> None:
@@ -119,7 +119,7 @@ def test_what_only_a_close_look_shows_is_seen_before_it_is_steady() -> None:
 
 
 def test_nobody_waits_for_what_only_a_person_changes(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lab.rehearsals.steady.cluster_concerns", lambda host: [f"{host.name}: {NO_FENCING}"])
+    monkeypatch.setattr("lab.rehearsals.steady.cluster_concerns", lambda host, brief: [f"{host.name}: {NO_FENCING}"])
     lab = FakeLab(["running"], failed=(NO_FENCING,))
     assert wait_steady(cast(Lab, lab), 0) == [f"dbserver-a is running, {NO_FENCING}"]
     assert lab.closely == [False, True]
