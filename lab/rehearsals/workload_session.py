@@ -55,10 +55,10 @@ class WorkloadSession:
         if there is None or not there.open or _work(there) != _work(wanted):
             self.close()
             return None
-        there.go_on(Page(wanted.orders.history, wanted.orders.epoch, wanted.orders.run))
+        there.go_on(Page(wanted.orders.history, wanted.orders.epoch, wanted.orders.run, wanted.orders.seed))
         return there
 
 
 def _work(desks: Desks) -> tuple[str, Orders]:
     """What the desks do, whichever run it is for."""
-    return desks.module, replace(desks.orders, history="", epoch=0.0, run="")
+    return desks.module, replace(desks.orders, history="", epoch=0.0, run="", seed=0)

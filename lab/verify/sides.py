@@ -46,7 +46,7 @@ class BuiltSide:
     runs: Path
     say: Say
     lab: Lab = field(init=False)
-    hours: WorkloadSession = field(default_factory=WorkloadSession)
+    hours: WorkloadSession = field(default_factory=partial(WorkloadSession, all_day=True))
 
     def build(self) -> None:
         """From the images, without whatever an earlier change did to it. Raises LabError."""
@@ -56,6 +56,7 @@ class BuiltSide:
 
     def remove(self) -> None:
         """Whatever state it is in."""
+        self.hours.close()
         Lab(self.settings).down()
 
     def rehearse(self, scenario: Rehearsal) -> Rehearsed:
@@ -72,8 +73,7 @@ def two_replicas(settings: LabSettings, folder: Path, say: Say, *, keep: bool = 
     """Both sides, still to be built; afterwards they are removed, unless `keep`. folder: the comparison's."""
     sides = [BuiltSide(settings.twin(name.en), folder / name.en, saying(name, say)) for name in SIDES]
     with ExitStack() as stack:
-        if not keep:
-            stack.callback(together, *(side.remove for side in sides))
+        stack.callback(together, *(side.hours.close if keep else side.remove for side in sides))
         yield sides
 
 

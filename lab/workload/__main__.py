@@ -62,7 +62,7 @@ async def work(orders: Orders, closed: asyncio.Event, notices: asyncio.Queue[str
             async with AsyncExitStack() as opened:
                 for hall in halls:
                     await opened.enter_async_context(hall.open())
-                reading = asyncio.create_task(_read_notices(halls, ledger, notices))
+                reading = asyncio.create_task(_read_notices(halls, ledger, notices, orders.seed))
                 await closed.wait()
                 reading.cancel()
                 await _rest(halls, ledger)
@@ -70,7 +70,7 @@ async def work(orders: Orders, closed: asyncio.Event, notices: asyncio.Queue[str
         ledger.close()
 
 
-async def _read_notices(halls: Sequence[Hall], ledger: Ledger, notices: asyncio.Queue[str]) -> None:
+async def _read_notices(halls: Sequence[Hall], ledger: Ledger, notices: asyncio.Queue[str], seed: int) -> None:
     while True:
         match read_notice(await notices.get()):
             case Notice() as notice:
@@ -81,8 +81,11 @@ async def _read_notices(halls: Sequence[Hall], ledger: Ledger, notices: asyncio.
                 ledger.close()
                 print(RESTING, flush=True)
             case Page() as page:
-                for hall in halls:
+                for place, hall in enumerate(halls):
                     hall.run = page.run
+                    if page.seed != seed:
+                        hall.patients.reseed(f"{page.seed} {place}")
+                seed = page.seed
                 ledger.go_on_in(page.history, page.epoch)
 
 

@@ -96,11 +96,13 @@ class Rest(Message):
 
 @dataclass(frozen=True)
 class Page(Message):
-    """The desks that rested work again, and write in the next run's ledger; the fields are those of `Orders`."""
+    """The desks that rested work again, and write in the next run's ledger; the fields are those of `Orders`.
+    Another seed than the last one sends other patients from now on."""
 
     history: str
     epoch: float
     run: str
+    seed: int = 1
 
 
 def read_notice(text: str) -> Notice | Rest | Page:

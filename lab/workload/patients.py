@@ -18,16 +18,24 @@ class Patients:
     random: Random
     known_share: float
 
+    def __post_init__(self) -> None:
+        self.reseed(str(self.random.random()))
+
+    def reseed(self, seed: str) -> None:
+        """Who arrives from now on depends on this seed alone, not on the order in which the desks get answers."""
+        self.random.seed(seed)
+        self._arriving = Random(f"{seed} arriving")
+
     def registration(self) -> dict[str, Any]:
         """A patient comes to the registration desk, with a card or for the first time."""
         body: dict[str, Any] = {
-            "schedule_id": self.random.choice(self.lists["schedules"])["id"],
-            "registrar_id": self.random.choice(self.lists["registrars"]),
+            "schedule_id": self._arriving.choice(self.lists["schedules"])["id"],
+            "registrar_id": self._arriving.choice(self.lists["registrars"]),
         }
-        if self.lists["patients"] and self.random.random() < self.known_share:
-            return {**body, "patient_id": self.random.choice(self.lists["patients"])}
-        name = self.random.choice(SURNAMES) + "".join(self.random.sample(GIVEN, k=2))
-        return {**body, "patient": {"name": name, "sex": self.random.choice("MF")}}
+        if self.lists["patients"] and self._arriving.random() < self.known_share:
+            return {**body, "patient_id": self._arriving.choice(self.lists["patients"])}
+        name = self._arriving.choice(SURNAMES) + "".join(self._arriving.sample(GIVEN, k=2))
+        return {**body, "patient": {"name": name, "sex": self._arriving.choice("MF")}}
 
     def one_of(self, staff: str, window: int) -> int:
         """Who sits at this window, from 1."""

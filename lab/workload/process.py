@@ -91,7 +91,7 @@ class Desks:
     def go_on(self, page: Page) -> None:
         """Serve again, and write to the next run's ledger. Raises StepFailed where the desks are closed."""
         self._write(page)
-        self.orders = replace(self.orders, history=page.history, epoch=page.epoch, run=page.run)
+        self.orders = replace(self.orders, history=page.history, epoch=page.epoch, run=page.run, seed=page.seed)
 
     def _write(self, notice: Notice | Rest | Page) -> subprocess.Popen[bytes]:
         self.check()

@@ -71,17 +71,32 @@ def test_every_request_sent_has_its_outcome_when_the_desks_have_closed(tmp_path:
 
 
 def test_desks_that_rested_go_on_in_the_next_ledger(tmp_path: Path) -> None:
-    with fake_his() as his, _desks(tmp_path, his) as desks:
+    crowded = replace(QUICK, visits_per_second=200)  # so that there is always a line
+    with fake_his() as his, _desks(tmp_path, his, crowded) as desks:
         wait_until(lambda: desks.acknowledged()["appserver-1", "charge"] >= 3, 60, "three charges")
         desks.rest()
         done, whole = len(his.rows), (tmp_path / "history.jsonl").read_bytes()
         assert {record.key for record in acknowledged(read_history(tmp_path / "history.jsonl"))} == set(his.rows)
         desks.go_on(Page(str(tmp_path / "next.jsonl"), time.monotonic() - 3600, "t2"))
-        wait_until(lambda: desks.acknowledged()["appserver-1", "charge"] >= 3, 60, "three charges more")
+        wait_until(lambda: _records(desks, lambda r: r.phase is Phase.OK and r.key[:2] == "t2"), 60, "a newcomer")
     assert (tmp_path / "history.jsonl").read_bytes() == whole
     later = acknowledged(read_history(tmp_path / "next.jsonl"))
     assert len(later) == len(his.rows) - done and later[0].time > 3600, "it has a clock of its own"
     assert {record.key[:2] for record in later} == {"t1", "t2"}, "who was in line is served first"
+
+
+def test_desks_that_go_on_with_a_new_seed_send_the_same_patients_whatever_came_before(tmp_path: Path) -> None:
+    def sent_after(served: int) -> set[str]:
+        (folder := tmp_path / str(served)).mkdir()
+        with fake_his() as his, _desks(folder, his) as desks:
+            wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= served, LONG, "registrations")
+            desks.rest()
+            desks.go_on(Page(str(folder / "next.jsonl"), time.monotonic(), "t2", seed=2))
+            wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 12, LONG, "twelve more")
+        return {str(one.request) for one in _records(desks, lambda r: r.operation == "register" and bool(r.request))}
+
+    named = {request for request in sent_after(1) & sent_after(20) if "name" in request}
+    assert len(named) >= 2, "only a patient who was at a window already may differ"
 
 
 def test_a_503_is_certainly_not_done_and_sent_again_with_the_same_key(tmp_path: Path) -> None:
