@@ -36,11 +36,12 @@ class Thing(NamedTuple):
 Look = Mapping[Thing, str]  # its content, or a checksum
 
 # One line for each thing, `what<tab>content`: files, packages, units that start, the cluster's configuration.
+# Units by their links: `systemctl list-unit-files` takes a server two seconds.
 SETTINGS = r"""
 find /etc -type f ! -name hosts ! -name resolv.conf ! -name hostname ! -name '*.cache' ! -name machine-id \
   -exec sha256sum {} + | sed -E 's/^([^ ]+) +(.*)/\2\t\1/'
 dpkg-query -W -f 'package ${Package}\t${Version}\n'
-systemctl list-unit-files --no-legend --state=enabled,masked | awk '{print "unit " $1 "\t" $2}'
+find /etc/systemd/system -type l -printf 'unit %P\t%l\n'
 for part in resources constraints crm_config rsc_defaults; do
   command -v cibadmin >/dev/null || break
   sum=$(cibadmin --query --scope "$part" 2>/dev/null | grep -v last-lrm-refresh | sort | sha256sum)
