@@ -23,7 +23,8 @@ class Scenario:
     service, for the service after a fault, and for the steady state at the end. checks: testinfra files that must pass
     before and after. wanted: the names of all rehearsals of the same day, on whichever machine. plan_limits:
     what the plan and the test set, before a site or a caller changed them. runs: where its run is stored, if not in
-    `runs/`. cue: called before the desks open and before each fault; a comparison keeps two replicas in step by it."""
+    `runs/`. cue: called before the desks open, and before each fault and repair; a comparison keeps two replicas in
+    step by it."""
 
     procedure: str
     trigger: str

@@ -272,6 +272,7 @@ class Stage:
         host: just these faults, or this server's."""
         chosen = [(name, at) for name, at in self.struck if (not only or name in only) and host in ("", at)]
         for fault in dict.fromkeys(name for name, _ in chosen):
+            self.scenario.cue()  # a server that boots would slow down the other replica's takeover
             pace(self._calm_until - self.record.now())
             begin, hosts = self.record.now(), [at for name, at in chosen if name == fault]
             for at in hosts:

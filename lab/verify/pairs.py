@@ -24,7 +24,7 @@ from lab.verify.comparing import PAIRS, Comparison, Difference, compare
 from lab.verify.sides import Side, in_step
 
 WORTH_SAYING_S = 0.3  # of a phase's difference
-PAIR_S, AROUND_S = 35, 200  # on two cores: one pair of runs; building, changing and removing the replicas
+PAIR_S, AROUND_S = 60, 330  # on two cores: one pair of runs; building, changing and removing the replicas
 
 
 class Pair(NamedTuple):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 import threading
 from collections.abc import Callable, Iterator
@@ -29,6 +30,7 @@ SIDES = (Text("before", "变更前"), Text("after", "变更后"))
 # Production's cluster probes the database this often (role db_cluster, probe_interval). Without a random delay, faults
 # could strike one side just before a probe and the other side just after, pair after pair.
 PROBE_S = 2.0
+NICENESS = 10
 
 
 class Side(Protocol):
@@ -94,6 +96,14 @@ def together(*works: Callable[[], T]) -> list[T]:
                 wait(futures)
             raise
     return [future.result() for future in futures]
+
+
+def yielding(work: Callable[[], None]) -> None:
+    """Do it at a low priority. Ansible has a machine of its own in production; here it would starve the replica that
+    it changes, and the change would be blamed."""
+    # On Linux, niceness belongs to one thread and to the programs that it starts.
+    with ThreadPoolExecutor(1, initializer=os.nice, initargs=(NICENESS,)) as pool:
+        pool.submit(work).result()
 
 
 def in_step(scenario: S, *performers: Callable[[S], Rehearsed]) -> list[Rehearsed]:

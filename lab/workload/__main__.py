@@ -84,7 +84,7 @@ async def _read_notices(halls: Sequence[Hall], ledger: Ledger, notices: asyncio.
                 for place, hall in enumerate(halls):
                     hall.run = page.run
                     if page.seed != seed:
-                        hall.patients.reseed(f"{page.seed} {place}")
+                        hall.begin_anew(f"{page.seed} {place}")
                 seed = page.seed
                 ledger.go_on_in(page.history, page.epoch)
 

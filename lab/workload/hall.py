@@ -67,6 +67,13 @@ class Hall:
                 for task in tasks:
                     task.cancel()
 
+    def begin_anew(self, seed: str) -> None:
+        """Send those who wait home, so that the last outage's backlog does not weigh on the next; others come."""
+        self.patients.reseed(seed)
+        for line in self.waiting.values():
+            while not line.empty():
+                line.get_nowait()
+
     async def _arrivals(self) -> None:
         number = 0
         while True:

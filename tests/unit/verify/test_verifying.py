@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import subprocess
 from itertools import cycle
 from pathlib import Path
 from types import SimpleNamespace
@@ -21,6 +23,7 @@ from lab.verify.applying import refusal
 from lab.verify.change import Change
 from lab.verify.decision import Report
 from lab.verify.pairs import ComparisonPlan
+from lab.verify.sides import NICENESS, yielding
 from lab.verify.telling import lines, write_page
 
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
@@ -115,6 +118,12 @@ def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd
 )
 def test_a_task_is_refused_in_the_servers_own_words(event: str, result: dict, said: str) -> None:
     assert refusal({"event": f"runner_on_{event}", "event_data": {"res": result}}) == said
+
+
+def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
+    usual, seen = os.nice(0), []
+    yielding(lambda: seen.append(int(subprocess.check_output(["nice"]))))
+    assert seen == [min(usual + NICENESS, 19)] and os.nice(0) == usual
 
 
 def test_no_side_passes_a_cue_alone_or_waits_for_one_that_has_failed() -> None:
