@@ -20,8 +20,8 @@ from lab.suites.session import rehearsals
 from lab.text import Say
 from tests.bench.figures import two_digits
 
-BUDGET_MEDIAN_S = 5.0
-BUDGET_WORST_S = 10.0
+BUDGET_MEDIAN_S = 3.5
+BUDGET_WORST_S = 5.0
 
 
 @dataclass(frozen=True)
@@ -49,7 +49,7 @@ class Takeovers:
 
     @property
     def within_budget(self) -> bool:
-        """Median and worst within design section 10."""
+        """Whether both the median and the longest outage are within their budgets."""
         middle, worst = self.median_s, self.worst_s
         return middle is not None and worst is not None and middle <= BUDGET_MEDIAN_S and worst <= BUDGET_WORST_S
 
