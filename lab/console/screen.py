@@ -1,4 +1,4 @@
-"""The screen as a value, in the hospital's words: one sentence, the windows, and the path from them to the disks."""
+"""The screen as a value, in the hospital's words: one sentence, the desks, and the path from them to the disks."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ CLASSES = {
 
 
 class AreaStatus(NamedTuple):
-    """A department's windows. down_since: Unix time, 0 while they work; series: answers in each recent second."""
+    """A department's desks. down_since: Unix time, 0 while they work; series: answers in each recent second."""
 
     name: str
     down_since: float

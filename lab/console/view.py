@@ -20,7 +20,7 @@ from lab.errors import LabError
 from lab.faults.catalogue import fault_title
 from lab.plan.catalogue import read_catalogue
 from lab.provision import Lab
-from lab.report.follower import Follower, Windows, under_way
+from lab.report.follower import DeskGroup, Follower, under_way
 from lab.sampling import open_nodes
 from lab.text import COLON
 
@@ -85,13 +85,13 @@ class LabView:
         rate = json.loads((run / "run.json").read_bytes())["parameters"]["pace"]["visits_per_second"]
         return [_area(name, hall, rate) for area, name in words.AREAS.items() if (hall := self._serving(area, halls))]
 
-    def _serving(self, area: str, halls: Mapping[str, Windows]) -> Windows | None:
+    def _serving(self, area: str, halls: Mapping[str, DeskGroup]) -> DeskGroup | None:
         """The outpatients have two sets of desks on an emergency day: those count that were served last."""
         hosts = [host.name for host in self.lab.topology.hosts.values() if host.vars.get("serves") == area]
         return max((halls[name] for name in hosts if name in halls), key=lambda one: one.series[::-1], default=None)
 
 
-def _area(name: str, hall: Windows, rate: float) -> AreaStatus:
+def _area(name: str, hall: DeskGroup, rate: float) -> AreaStatus:
     """rate: patients who join the queue each second, served or not."""
     since = time.time() - hall.down_s if hall.down_s else 0.0
     return AreaStatus(name, since, hall.waiting + round(rate * hall.down_s), hall.served, hall.series)

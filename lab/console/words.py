@@ -6,13 +6,13 @@ from lab.text import Text
 
 WORDS = {
     "title": Text("The hospital now", "医院实时状态"),
-    "all_down": Text("Every window is down", "全院窗口停办"),
+    "all_down": Text("Every desk is down", "全院窗口停办"),
     "some_down": Text("{} are cut off", "{}窗口停办"),
-    "at_risk": Text("Windows work, but there is a fault", "窗口正常，但设备有故障"),
-    "all_well": Text("Every window is working", "各窗口办理正常"),
+    "at_risk": Text("Desks work, but there is a fault", "窗口正常，但设备有故障"),
+    "all_well": Text("Every desk is working", "各窗口办理正常"),
     "faulty": Text("The system has a fault", "系统有故障"),
     "ready": Text("The system is ready", "系统就绪"),
-    "closed": Text("The windows open when a drill or a rehearsal begins.", "演练开始后窗口才会开放。"),
+    "closed": Text("The desks open when a drill or a rehearsal begins.", "演练开始后窗口才会开放。"),
     "down_for": Text("Down", "停办"),
     "waiting": Text("{} waiting", "{} 人在等"),
     "served": Text("{} served", "已办理 {} 笔"),

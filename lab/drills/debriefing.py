@@ -24,9 +24,10 @@ MARK = Text(
     "得分：{points}/100，{verdict}（{least} 分合格）· 丢失业务 {lost} 笔 · 数据库引擎：{engine}",
 )
 HALVES = Text(
-    "  Patients {waiting}/50: windows down for {down} ({allowed} allowed); {waited_minutes} person-minutes waited\n"
+    "  Patients {waiting}/50: desks down for {down} ({allowed} allowed); {waited_minutes} person-minutes waited, "
+    "ordinary service included\n"
     "  Handling {handling}/50: {deductions}",
-    "  患者等待 {waiting}/50：窗口停办 {down}（允许 {allowed}），累计等待 {waited_minutes} 人·分钟\n"
+    "  患者等待 {waiting}/50：窗口停办 {down}（允许 {allowed}），累计等待 {waited_minutes} 人·分钟（含正常办理时间）\n"
     "  处置过程 {handling}/50：{deductions}",
 )
 COSTS = {
@@ -77,7 +78,7 @@ def _explanation(lesson: Lesson) -> Iterator[Text]:
         Text("Cause", "原因"): lesson.cause,
         Text("How it shows", "现象"): lesson.signs,
         Text("Principle", "原理"): principles()[lesson.principle].text,
-        Text("The plan, {}", "预案 {}").format(lesson.clause): read_catalogue().clause(lesson.clause).text,
+        Text("Emergency plan, clause {}", "预案 {}").format(lesson.clause): read_catalogue().clause(lesson.clause).text,
         Text("What to tell the departments", "应告知科室"): lesson.notice,
     }
     return map(COLON.join, parts.items())

@@ -71,7 +71,7 @@ class GradedStep(Model):
 
 class Drill(Model):
     """One drill. difficulty: 1 beginner to 3 advanced; course: its place in the first month's course; ticket: what the
-    trainee is told; trouble: `FAULT on TARGET then …`; par: minutes allowed; standstill: minutes for which windows may
+    trainee is told; trouble: `FAULT on TARGET then …`; par: minutes allowed; standstill: minutes for which desks may
     be down at no cost; repair: whether the engineer switches on what he has repaired, or nothing is damaged; guide:
     instructions that are given for free; wrong: what must not count as solved; without: help that is refused, and
     why."""

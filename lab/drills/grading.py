@@ -23,7 +23,7 @@ HOPELESS = 4  # times the allowed standstill: nothing is left of the patients' h
 
 @dataclass
 class TraineeWork:
-    """What the trainee did. began, ended: Unix time; standstill: seconds for which the windows that fared worst were
+    """What the trainee did. began, ended: Unix time; standstill: seconds for which the desks that fared worst were
     down; waited: seconds of all patients together; missed, early: clauses left out, or done out of turn."""
 
     began: float = 0.0

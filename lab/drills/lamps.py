@@ -12,7 +12,7 @@ from lab.text import Text
 from lab.topology import Host
 
 GREEN = Text("green", "绿灯")
-AMBER = Text("amber: on, but not in order", "黄灯：开着，但状态异常")
+AMBER = Text("amber: on, but not healthy", "黄灯：开着，但状态异常")
 SPARE = Text("off, as a spare should be", "冷备关机（正常）")
 OFF = Text("switched off, standby lamp lit", "已关机，待机灯亮")
 ROLES = {

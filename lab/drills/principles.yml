@@ -5,10 +5,10 @@ front-door:
     identical programs, CE00 and CE01. One program may fail unnoticed; without the HttpServer, neither can be reached.
   zh: 窗口不直接连数据库，而是访问应用服务器上的 HttpServer（haproxy），由它把请求分给 CE00、CE01 两个相同的程序。坏一个程序不影响业务；HttpServer 一停，两个程序都连不上。
   questions:
-    - ask: {en: "The wards are down and the outpatients are served. Where do you look first?", zh: 住院停了，门诊正常。先查哪里？}
+    - ask: {en: "The wards are down, but the outpatient desks still work. Where do you look first?", zh: 住院停了，门诊正常。先查哪里？}
       right: {en: "At the wards' application server", zh: 住院应用服务器}
       wrong: [{en: At the database, zh: 数据库}, {en: At the disk array, zh: 磁盘阵列}]
-      why: {en: "Both share the database and the disks, so those must be working.", zh: 数据库和磁盘是两边共用的，门诊正常就说明它们没坏。}
+      why: {en: "Wards and outpatients share the database and the disks, so those must be working.", zh: 数据库和磁盘是两边共用的，门诊正常就说明它们没坏。}
     - ask: {en: "Only CE00 stops. What do the desks notice?", zh: 只有 CE00 停了，窗口会怎样？}
       right: {en: Next to nothing, zh: 几乎没有感觉}
       wrong: [{en: Half of them stop, zh: 一半窗口停办}, {en: All of them stop, zh: 全部停办}]
@@ -29,7 +29,7 @@ redundancy:
     That covers one failure only. No department notices a lost standby, so the person on duty has to.
   zh: 两台数据库服务器组成集群：主机运行数据库，主机一坏，备机几秒内自动接管。但这只能扛住一次故障。备机坏了科室不会察觉，只能靠值班人员发现。
   questions:
-    - ask: {en: "The standby node is dead and every window works. How urgent is it?", zh: 备机坏了，窗口都正常。急不急？}
+    - ask: {en: "The standby node is dead and every desk works. How urgent is it?", zh: 备机坏了，窗口都正常。急不急？}
       right: {en: Have it repaired now, zh: 立即报修}
       wrong: [{en: It can wait until a department calls, zh: 等科室来电再说}, {en: Open the emergency server, zh: 启用应急服务器}]
       why: {en: "Patients are served, but the next failure would stop the whole hospital.", zh: 业务虽然正常，但再坏一台就是全院停办。}
@@ -62,9 +62,9 @@ fencing:
       wrong: [{en: To repair it by a restart, zh: 靠重启把它修好}, {en: To keep it from overheating, zh: 防止它过热}]
       why: {en: Two servers that write to the same files destroy the database., zh: 两台服务器同时写同一批文件，会毁掉数据库。}
     - ask: {en: "The cluster cannot make sure that the silent server is stopped. What should it do?", zh: 无法确认失联的服务器已经停止时，集群应该怎么做？}
-      right: {en: "Wait, even though the windows stand still", zh: 宁可窗口停办，也要等待}
+      right: {en: "Wait, even though the desks are down", zh: 宁可窗口停办，也要等待}
       wrong: [{en: Open the database anyway, zh: 照样打开数据库}, {en: Switch fencing off, zh: 关闭隔离功能}]
-      why: {en: An outage ends. Destroyed data do not come back., zh: 停办总能恢复，数据毁了就找不回来。}
+      why: {en: "An outage is temporary; the loss of data is permanent.", zh: 停办总能恢复，数据毁了就找不回来。}
 quorum:
   en: >-
     A node that starts alone cannot tell whether its partner is off, or is running the database behind a broken cable. So after a cold start it
@@ -111,7 +111,7 @@ mirror:
   questions:
     - ask: {en: "When are the data protected again?", zh: 数据什么时候才重新有保护？}
       right: {en: When the rebuild has finished, zh: 镜像重建完成时}
-      wrong: [{en: When the new disk is in, zh: 新硬盘插入时}, {en: When the windows work, zh: 窗口能办业务时}]
+      wrong: [{en: When the new disk is in, zh: 新硬盘插入时}, {en: When the desks work, zh: 窗口能办业务时}]
       why: {en: A new disk is empty., zh: 新硬盘是空的。}
     - ask: {en: "Does the mirror bring back a table that was deleted by mistake?", zh: 误删的表能靠镜像找回吗？}
       right: {en: "No, that takes a backup", zh: 不能，要靠备份}

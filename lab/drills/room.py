@@ -23,7 +23,7 @@ from lab.waiting import wait_until
 ANSWER_SECONDS = 600.0
 MODULE, EXERCISE_MODULE = "lab.drills", "lab.exercises"  # an exercise has a drill in it
 REPLY = Text("an answer of the drill", "演练进程应答")
-CALLS = ("idle", "served", "repaired", "wasted", "hint")  # events of which the trainee is told
+CALLS = ("idle", "busy", "served", "repaired", "wasted", "hint")  # events of which the trainee is told
 SECRET = ("fault", "healed", "rescued")  # events that name the trouble
 _NOTING = threading.Lock()
 

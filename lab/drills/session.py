@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from lab.checkers.checker import DRILL
+from lab.checkers.judge import OVERLOADED
 from lab.drills import steps, words
 from lab.drills.course import fits
 from lab.drills.drill import Drill, require
@@ -26,6 +27,7 @@ from lab.drills.shells import log_typed
 from lab.errors import BadInput, LabError
 from lab.faults import registry
 from lab.limits import Limits
+from lab.machine.pressure import CpuPressure
 from lab.provision import Lab
 from lab.rehearsals.hospital import Hospital
 from lab.rehearsals.people import People
@@ -39,8 +41,8 @@ from lab.text import Say, Text
 from lab.waiting import wait_until
 
 PATIENCE = 4 * 3600.0  # seconds; a trainee who went home
-NOTICED = 15.0  # seconds within which the trouble shows at every window
-PERIOD = 2.0  # seconds between two looks at the windows and the shells
+NOTICED = 15.0  # seconds within which the trouble shows at every desk
+PERIOD = 2.0  # seconds between two looks at the desks and the shells
 
 
 def scenario_of(drill: Drill, site: Site) -> Scenario:
@@ -57,7 +59,7 @@ def scenario_of(drill: Drill, site: Site) -> Scenario:
 @dataclass
 class DrillSession:
     """Keeps one drill going. elsewhere: where the patients are to be served, if not by the main system; idle: areas
-    whose windows are down; trouble: the drill's own (fault, host)."""
+    whose desks are down; trouble: the drill's own (fault, host)."""
 
     lab: Lab
     drill: Drill
@@ -103,16 +105,23 @@ class DrillSession:
     def _listen(self) -> None:
         ledger, ended = Follower(self.stage.record.folder.path), False
         while not ended:
+            idle, pressure = self.idle, CpuPressure()
             ended = self.over.wait(PERIOD) or time.time() > self.work.began + self.patience
             self.watch(ledger)
+            if self.idle - idle and self._overload_may_explain(pressure):
+                self.room.log_event("busy")
             log_typed(self.lab, self.room, self.work.began)
             self.engineer.take_disks_in()
         self.over.set()
         self.room.note(ended=self.work.ended)
         wait_until(lambda: not self.engineer.visits, 120, Text("the engineer to leave", "工程师离场"))
 
+    def _overload_may_explain(self, pressure: CpuPressure) -> bool:
+        """Desks that stop long after the last fault, on a machine that has no processor to spare."""
+        return (pressure.share or 0) >= OVERLOADED and self.stage.record.now() > self.stage.struck_at + 2 * NOTICED
+
     def watch(self, ledger: Follower) -> None:
-        """Count the waiting. Departments telephone when their windows stop or work again; of the trouble's beginning
+        """Count the waiting. Departments telephone when their desks stop or work again; of the trouble's beginning
         they have told in the ticket, if there was one."""
         desks, self.work.ended = self.stage.desks, time.time()
         halls = {name: hall for name, hall in ledger.look().items() if name in desks.used}

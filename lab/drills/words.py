@@ -19,13 +19,13 @@ DIFFICULTY = {1: Text("beginner", "入门"), 2: Text("intermediate", "进阶"), 
 TOOLS = Text(
     """The clock is running. Half of your mark is how long the patients wait.
   Look:   `lab status` shows the lamps; `lab shell SERVER` logs on; {runbook} says what to do.
-  Act:    `lab drill power SERVER on` presses the power button; `lab drill call SERVER` rings the hardware engineer;
+  Act:    `lab drill power SERVER on` presses the power button; `lab drill call SERVER [PART]` rings the engineer;
           `lab drill tell SERVER OTHER` tells a server's departments to use another one.
   Stuck:  `lab drill hint` costs 10 points; `lab drill` shows this again; `lab drill stop` gives up and explains.
   Finish: `lab drill check` is free; `lab drill done` gives the mark.""",
     """计时开始。得分的一半取决于患者等了多久。
   查看：`lab status` 看指示灯；`lab shell 服务器` 登录；{runbook} 查处置手册。
-  处置：`lab drill power 服务器 on` 按电源键；`lab drill call 服务器` 向硬件工程师报修；
+  处置：`lab drill power 服务器 on` 按电源键；`lab drill call 服务器 [部件]` 向硬件工程师报修；
         `lab drill tell 服务器 另一台` 通知科室改用另一台。
   求助：`lab drill hint` 给提示（扣 10 分）；`lab drill` 重看本页；`lab drill stop` 放弃并看讲解。
   结束：`lab drill check` 检查是否恢复（不扣分）；`lab drill done` 评分。""",
@@ -36,10 +36,14 @@ GUIDED = Text(
 )
 ON_DUTY = Text("You are on duty. This drill is unannounced.", "您正在值班。本次是不预告演练。")
 LIMITS = Text(
-    "For full marks: done within {par:g} minutes, and windows down for {down:g} at most.",
+    "For full marks: done within {par:g} minutes, and desks down for {down:g} at most.",
     "满分要求：{par:g} 分钟内完成，窗口停办不超过 {down:g} 分钟。",
 )
-STEPS = Text("These steps of the runbook count, in this order: {}.", "处置手册中的下列步骤计分，须按顺序完成：{}。")
+STEPS = Text("Required steps of the runbook, in this order: {}.", "处置手册中的下列步骤计分，须按顺序完成：{}。")
+NO_STEPS = Text(
+    "No step of the runbook is required here: put the fault right. In a real incident, follow the whole runbook.",
+    "本题不要求手册中的步骤，排除故障即可。真实故障时请按手册完整执行。",
+)
 LEAVES_OFF = Text("Today the engineer only repairs: you switch on.", "本题中工程师只负责维修，开机由您操作。")
 WHICH_PART = LINES.join(
     [
@@ -84,11 +88,20 @@ AREAS = {
     "inpatient": Text("Wards", "住院"),
     "own": Text("Users", "本院用户"),
 }
-DOWN = Text("{}: the windows are down", "{}：窗口办不了业务")
+DOWN = Text("{}: the desks are down", "{}：窗口办不了业务")
+WORKING = Text("Every desk is working now.", "目前各窗口都能办理。")
+ASK_IT = Text("If it is still amber in a minute, ask it: {}", "一分钟后仍是黄灯的话，上去查一查：{}")
+CRM_MON = Text(
+    "Both servers belong after `Online:`, and `database` should be `Started`. Both lamps are amber while one rejoins.",
+    "正常时 `Online:` 后有两台服务器，`database` 为 `Started`。一台重新加入集群期间，两台都亮黄灯。",
+)
 CAUSE = Text("The lamps are green, but the cause has not been removed.", "指示灯都正常，但故障原因还没有消除。")
 EVENTS = {
-    "idle": Text("{where} call: the windows are down", "{where}来电：窗口办不了业务了"),
-    "served": Text("{where} call: the windows work again", "{where}来电：窗口恢复办理了"),
+    "idle": Text("{where} call: the desks are down", "{where}来电：窗口办不了业务了"),
+    "served": Text("{where} call: the desks work again", "{where}来电：窗口恢复办理了"),
+    "busy": Text(
+        "(The training machine is overloaded, which can cause this.)", "（培训用机负载过高，可能是它造成的。）"
+    ),
     "fault": Text("Fault on {where}: {what}", "{where} 发生故障：{what}"),
     "healed": Text("The instructor healed {where}: {what}", "教员消除了 {where} 的故障：{what}"),
     "rescued": Text("The instructor solved it on {where}: {what}", "教员代为排除了 {where} 的故障：{what}"),
@@ -125,7 +138,7 @@ def ticket(drill: Drill, facts: Mapping[str, Any]) -> Text:
     lines = [heading(drill), began + drill.ticket, *drill.without.values(), ""]
     if drill.guide:
         return LINES.join([*lines, GUIDED, *(f"  {number}. " + step for number, step in enumerate(drill.guide, 1))])
-    lines += [STEPS.format(COMMA.join(step.clause for step in drill.owed))] if drill.owed else []
+    lines += [STEPS.format(COMMA.join(step.clause for step in drill.owed)) if drill.owed else NO_STEPS]
     lines += [LEAVES_OFF] if drill.repair == "leaves-off" else []
     limits = LIMITS.format(par=drill.par, down=drill.allowed_s / 60)
     return LINES.join([*lines, limits, TOOLS.format(runbook=f"`lab plan runbook {drill.procedure}`")])
@@ -156,11 +169,8 @@ def concerns(state: Mapping[str, Any]) -> list[str]:
 def _lamp(lamp: Mapping[str, Any]) -> Text:
     line = COLON.join([Text("{role} ({host})", "{role}（{host}）").format(**lamp), lamp["lamp"]])
     looks = COMMA.join(f"`lab shell {lamp['host']} {command}`" for command in lamp["look"])
-    return (
-        line + Text("\n    If it stays so, ask it: {}", "\n    如果一直如此，上去查一查：{}").format(looks)
-        if looks
-        else line
-    )
+    advice = [ASK_IT.format(looks), *([CRM_MON] if "crm_mon" in looks else [])] if looks else []
+    return LINES.join([line, *("    " + one for one in advice)])
 
 
 def told(event: Event) -> Text:

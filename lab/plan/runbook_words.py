@@ -40,10 +40,11 @@ PLACES = {
         "以下命令用于副本。BMC 密码见 `.lab/{lab}/secrets.yml` 中的 `bmc_passwords`。",
     ),
     "drill": Text(
-        "In a drill, only the steps that your ticket names count. Repairs: `lab drill call`. "
-        "Departments: `lab drill tell`. "
+        "In a drill, only the steps that your ticket names count. Before you paste a command, see which server it "
+        "names. Repairs: `lab drill call SERVER PART`. Departments: `lab drill tell SERVER OTHER`. "
         "The disk array: `lab drill power array off`, and `on`. Backups work on the server that has the database.",
-        "演练中只有题目列出的步骤计分。报修用 `lab drill call`，通知科室用 `lab drill tell`，"
+        "演练中只有题目列出的步骤计分。粘贴命令前请看清它针对哪台服务器。"
+        "报修用 `lab drill call 服务器 部件`，通知科室用 `lab drill tell 服务器 另一台`，"
         "关、开磁盘阵列用 `lab drill power array off` 和 `on`。备份须在运行数据库的那台上做。",
     ),
 }

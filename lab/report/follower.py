@@ -35,7 +35,7 @@ def _alive(run: Path, lab: str) -> bool:
 
 
 @dataclass
-class Windows:
+class DeskGroup:
     """The desks that belong to one server, whichever they use now. served: operations acknowledged; waited_s: seconds
     that their patients waited in all; now: the ledger's last moment."""
 
@@ -87,9 +87,9 @@ class Follower:
 
     def __init__(self, run: Path) -> None:
         self.run, self._ledger = run, GrowingHistory(run / "history.jsonl")
-        self._noted, self._halls = 0, defaultdict[str, Windows](Windows)
+        self._noted, self._halls = 0, defaultdict[str, DeskGroup](DeskGroup)
 
-    def look(self) -> dict[str, Windows]:
+    def look(self) -> dict[str, DeskGroup]:
         """By the server that the desks belong to, with which their names begin."""
         for record in self._ledger.records[self._noted :]:
             self._halls[record.desk.partition(" ")[0]].note(record)

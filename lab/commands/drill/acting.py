@@ -16,6 +16,7 @@ from lab.drills.parts import PARTS
 from lab.errors import BadInput
 from lab.text import Text, local
 
+STILL_WRONG = Text("Still wrong:", "尚未恢复：")
 IN_ORDER = Text(
     "Everything is in order. `lab drill done` ends the drill.", "一切正常。用 `lab drill done` 结束演练并评分。"
 )
@@ -106,7 +107,8 @@ def check(options: Options) -> int:
 def show_concerns(options: Options, state: Mapping[str, Any]) -> int:
     """Print what is still wrong; the exit status."""
     concerns = words.concerns(state)
-    lines = [Text("Not yet in order:", "尚未恢复："), *("  " + line for line in concerns)] if concerns else [IN_ORDER]
+    working = [] if state["desks"] or state.get("elsewhere") else [words.WORKING]
+    lines = [*working, STILL_WRONG, *("  " + line for line in concerns)] if concerns else [IN_ORDER]
     options.show({"concerns": concerns}, words.LINES.join(lines))
     return 1 if concerns else 0
 

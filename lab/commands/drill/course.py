@@ -37,14 +37,18 @@ WHO = option(
 )
 HEADS = (
     *(Text("no.", "序号"), Text("drill", "演练"), Text("title", "题目"), Text("difficulty", "难度")),
-    *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("passed with", "合格得分")),
+    *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("mark", "合格得分")),
 )
 LEVELS = Text(
-    "The plan's level: 3 redundancy absorbs it, 2 emergency server, 1 paper. `lab drill list` has every drill.",
+    "Levels of the emergency plan: 3 (mildest) a spare part takes over, 2 the emergency server, 1 paper.\n"
+    "`lab drill list` has every drill.",
     "预案级别：3 级靠冗余，2 级用应急服务器，1 级转手工。`lab drill list` 列出全部演练。",
 )
-PROGRESS = Text("{}: {} of the course's {} drills passed.", "{0}：课程共 {2} 题，已合格 {1} 题。")
-MARKING = Text("putting the hospital in order, and checking that nothing was lost", "正在恢复环境，并核对有无业务丢失")
+PROGRESS = Text(
+    "{}: {} of the course's {} drills passed. Not you? Add `--who NAME`.",
+    "{0}：课程共 {2} 题，已合格 {1} 题。不是您？请加 `--who 姓名`。",
+)
+MARKING = Text("checking that nothing was lost, and tidying up", "正在核对有无业务丢失，并整理环境")
 
 
 def offered() -> list[Drill]:

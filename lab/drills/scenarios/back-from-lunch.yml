@@ -3,7 +3,7 @@ difficulty: 1
 course: 1
 title: {en: "A colleague had already begun", zh: "同事已经动手了"}
 ticket:
-  en: "The wards cannot enter orders. A colleague had begun with something on their server, and is at lunch."
+  en: "The wards cannot enter orders. A colleague started work on their server, and has gone to lunch."
   zh: 病区录不了医嘱。有位同事在他们的服务器上做了一半，去吃饭了。
 trouble: programs-stopped on appserver-2
 par: 20

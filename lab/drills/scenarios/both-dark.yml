@@ -3,7 +3,7 @@ difficulty: 2
 course: 7
 title: {en: "Dark in the server room", zh: "机房一片漆黑"}
 ticket:
-  en: "A fuse blew and has been replaced. Still no window serves anybody, and the hall is filling up."
+  en: "A fuse blew and has been replaced. Still no desk serves anybody, and the hall is filling up."
   zh: 刚才跳闸，现已来电。所有窗口仍然停办，大厅里人越来越多。
 trouble: power-loss on pair
 par: 8
@@ -25,7 +25,7 @@ lesson:
     en: "Both database servers lost power, and stayed off when it came back."
     zh: "两台数据库服务器同时断电，来电后没有自动开机。"
   signs:
-    en: "Every window is down. Both servers are off, but their standby lamps are lit."
+    en: "Every desk is down. Both servers are off, but their standby lamps are lit."
     zh: "全院停办；两台都关着，但待机灯亮。"
   principle: quorum
   clause: 3.1-both-trigger

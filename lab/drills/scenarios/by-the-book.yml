@@ -2,7 +2,7 @@ procedure: 3.1-one-node
 difficulty: 3
 title: {en: "By the book", zh: "照章办事"}
 ticket:
-  en: "The windows paused for a few seconds, and one database server is off. The head of the centre wants the whole procedure done; treat it as night."
+  en: "The desks paused for a few seconds, and one database server is off. The head of the centre wants the whole procedure done; treat it as night."
   zh: 窗口卡了几秒，一台数据库服务器关机了。主任要求完整执行处置流程；现在按夜间对待。
 trouble: power-loss
 par: 20

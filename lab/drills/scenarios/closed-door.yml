@@ -3,7 +3,7 @@ difficulty: 2
 course: 6
 title: {en: "A closed door", zh: "门关着"}
 ticket:
-  en: "The outpatients' cashiers call: all windows are down, the queue reaches the entrance. The wards have no trouble."
+  en: "The outpatients' cashiers call: all desks are down, the queue reaches the entrance. The wards have no trouble."
   zh: 收费处来电：窗口全部停了，队伍排到大厅门口。病区那边没有问题。
 trouble: httpserver-dead on appserver-1
 par: 6

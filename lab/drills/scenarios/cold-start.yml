@@ -2,7 +2,7 @@ procedure: 3.1-both-nodes
 difficulty: 3
 title: {en: "From the bottom up", zh: "自下而上"}
 ticket:
-  en: "The voltage dipped in a thunderstorm, and every window stands still. The electrician finds nothing damaged. Follow the whole procedure."
+  en: "The voltage dipped in a thunderstorm, and every desk is down. The electrician finds nothing damaged. Follow the whole procedure."
   zh: 雷雨时电压闪了一下，所有窗口都停了。电工检查后说设备没有损坏。请完整执行处置流程。
 trouble: freeze on pair
 par: 15
@@ -34,7 +34,7 @@ lesson:
     en: "Both database servers froze at once, so neither could take over."
     zh: "两台数据库服务器同时死机，谁也无法接管。"
   signs:
-    en: "Every window is down. Both servers have power and answer nothing."
+    en: "Every desk is down. Both servers have power and answer nothing."
     zh: "全院停办；两台都通着电，却毫无反应。"
   principle: quorum
   clause: 3.1-both-trigger

@@ -2,7 +2,7 @@ procedure: 3.1-one-node
 difficulty: 3
 title: {en: "Locked out", zh: "被锁在门外"}
 ticket:
-  en: "One database server died, the other one has taken over, and still no window in the house can work."
+  en: "One database server died, the other one has taken over, and still no desk in the hospital can work."
   zh: 一台数据库服务器死机，另一台已经接管，可全院窗口还是办不了业务。
 trouble: account-locked then power-loss on active
 par: 8

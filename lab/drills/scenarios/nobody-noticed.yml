@@ -3,8 +3,8 @@ difficulty: 1
 course: 2
 title: {en: "Nobody has noticed", zh: "谁也没发现"}
 ticket:
-  en: "No calls. But the monitoring's lamp for the database servers has been yellow for some minutes."
-  zh: 没有人来电。但监控屏上一台数据库服务器的状态灯变黄已有几分钟。
+  en: "No calls. But the monitoring has been warning about the database servers for some minutes."
+  zh: 没有人来电。但监控系统对数据库服务器的告警已持续几分钟。
 trouble: power-loss on passive
 par: 8
 hints:

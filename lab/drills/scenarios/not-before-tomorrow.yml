@@ -3,7 +3,7 @@ difficulty: 3
 course: 10
 title: {en: "Not before tomorrow", zh: "最快也要明天"}
 ticket:
-  en: "Every window in the house stands still. The disk array has lost its disks, and the vendor says: not before tomorrow. The outpatients' hall is full."
+  en: "Every desk in the hospital is down. The disk array has lost its disks, and the vendor says: not before tomorrow. The outpatients' hall is full."
   zh: 全院窗口都停了。磁盘阵列找不到硬盘，厂商说最快明天才能修好。门诊大厅挤满了人。
 trouble: storage-lost on pair
 par: 10
@@ -30,7 +30,7 @@ lesson:
     en: "The disk array no longer presented the database's disk to either server."
     zh: "磁盘阵列不再向两台服务器提供数据库所在的磁盘。"
   signs:
-    en: "Every window is down, and neither node can start the storage."
+    en: "Every desk is down, and neither node can start the storage."
     zh: "全院停办，两台都挂不上存储。"
   principle: second-system
   clause: 3.2.1-F

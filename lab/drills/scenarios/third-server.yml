@@ -33,7 +33,7 @@ lesson:
     en: "Mainboard faults froze both application servers."
     zh: "两台应用服务器都因主板故障死机。"
   signs:
-    en: "Every window is down although the database is well."
+    en: "Every desk is down although the database is well."
     zh: "数据库正常，窗口却全部停办。"
   principle: service-first
   clause: 3.1.2-C

@@ -26,6 +26,9 @@ lesson:
   signs:
     en: "Only the wards are down, and their server has no light."
     zh: "只有住院停办，其服务器指示灯全灭。"
+  answer:
+    en: "Once the server is repaired, move the wards back with `lab drill tell appserver-2 appserver-2`. The mark does not depend on it."
+    zh: "修好之后，用 `lab drill tell appserver-2 appserver-2` 通知病区改回原地址。这一步不计分。"
   principle: service-first
   clause: 3.1.2-B
   notice:

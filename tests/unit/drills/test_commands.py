@@ -103,7 +103,7 @@ def test_help_that_a_drill_does_without_is_refused_with_the_reason(typed: Typed,
 def test_a_department_calls_when_its_windows_stop_and_when_they_work_again(typed: Typed, begin: Begin) -> None:
     session = begin("wrong-address", announced=False)
     session.watch(Follower(ledger_of(down=["appserver-2"])))
-    assert "Wards call: the windows are down" in typed("drill check", 1) and session.work.standstill == 40
+    assert "Wards call: the desks are down" in typed("drill check", 1) and session.work.standstill == 40
     session.watch(Follower(ledger_of(down=[])))
     assert [call.kind for call in session.room.calls()] == ["served"]
 

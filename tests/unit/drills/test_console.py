@@ -89,7 +89,7 @@ def test_the_screen_shows_the_effect_and_never_the_cause(browser: TestClient, be
     ledger_of(down=("appserver-1", "appserver-2"))
     browser.get("/?token=break")  # the projector may well be the instructor's
     page = browser.get("/").text
-    assert "Every window is down" in page and "41 waiting" in page and 'class="database broken"' in page
+    assert "Every desk is down" in page and "41 waiting" in page and 'class="database broken"' in page
     assert ("The seat is taken" in page) == announced
     assert not [
         word for word in ("seat-taken", "port-taken", "another program", "lab-engine", "node fails") if word in page

@@ -52,7 +52,7 @@ def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[OnEme
 
 
 def test_an_open_emergency_server_that_serves_nobody_is_no_solution() -> None:
-    assert told(on_emergency_server()[0].lacking()) == ["Outpatients: the windows are down"]
+    assert told(on_emergency_server()[0].lacking()) == ["Outpatients: the desks are down"]
     assert told(on_emergency_server(served=3)[0].lacking()) == []
 
 
