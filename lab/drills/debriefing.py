@@ -37,6 +37,10 @@ COSTS = {
     "rescued": Text("solved by the instructor", "教员代为排除"),
     "late": Text("over time", "超时"),
 }
+UNSOLVED = Text(
+    "It was not solved: the drill was stopped, or ran out, before `lab drill done` had found everything well.",
+    "故障没有解决：`lab drill done` 确认全部恢复之前，演练就被中止或超时了。",
+)
 STEPS = {
     "missed": Text("  Left out: {} {}", "  漏做：{} {}"),
     "early": Text("  Out of turn: {} {}", "  顺序不对：{} {}"),
@@ -60,7 +64,7 @@ def _mark(drill: Drill, entry: Mapping[str, Any]) -> Iterator[Text]:
     lost = "?" if entry["lost"] is None else entry["lost"]
     yield MARK.format(**{**entry, "lost": lost}, verdict=VERDICTS[entry["passed"]], least=PASS)
     if not entry["solved"]:
-        yield "  " + (SEMICOLON.join(entry["harm"]) or Text("It was not solved.", "故障没有解决。"))
+        yield "  " + (SEMICOLON.join(entry["harm"]) or UNSOLVED)
         return
     took = Text("took {} ({} allowed)", "用时 {}（允许 {}）").format(
         duration(entry["seconds"]), duration(60 * drill.par)

@@ -82,10 +82,11 @@ class DrillSession:
 
     def _story(self, hospital: Hospital) -> None:
         with elsewhere(self.drill.procedure, hospital.stage) as self.elsewhere:
+            active = hospital.stage.sampler.active
             self.begin(hospital.stage)
             with People(self.room.desk, self.answer):
                 self.room.note(began=self.work.began, names=steps.aliases(self.trouble, self.lab))
-                self._listen()
+                self._listen(active)
             if self.elsewhere and self.work.solved:
                 self.elsewhere.finish()
         if not self.work.solved:
@@ -102,11 +103,14 @@ class DrillSession:
         self.engineer.undamaged = self.trouble if self.drill.repair == "not-needed" else []
         self.work.began = self.work.ended = time.time()
 
-    def _listen(self) -> None:
+    def _listen(self, active: str | None) -> None:
+        """active: the node that had the database before the trouble."""
         ledger, ended = Follower(self.stage.record.folder.path), False
         while not ended:
             idle, pressure = self.idle, CpuPressure()
             ended = self.over.wait(PERIOD) or time.time() > self.work.began + self.patience
+            if (now := self.stage.sampler.active) not in (None, active):
+                self.room.log_event("opened", active := str(now))
             self.watch(ledger)
             if self.idle - idle and self._overload_may_explain(pressure):
                 self.room.log_event("busy")

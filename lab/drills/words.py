@@ -91,6 +91,7 @@ AREAS = {
 DOWN = Text("{}: the desks are down", "{}：窗口办不了业务")
 WORKING = Text("Every desk is working now.", "目前各窗口都能办理。")
 ASK_IT = Text("If it is still amber in a minute, ask it: {}", "一分钟后仍是黄灯的话，上去查一查：{}")
+HARDWARE = Text("That is a hardware fault: `lab drill call {}`", "这是硬件故障，请报修：`lab drill call {}`")
 CRM_MON = Text(
     "Both servers belong after `Online:`, and `database` should be `Started`. Both lamps are amber while one rejoins.",
     "正常时 `Online:` 后有两台服务器，`database` 为 `Started`。一台重新加入集群期间，两台都亮黄灯。",
@@ -102,6 +103,7 @@ EVENTS = {
     "busy": Text(
         "(The training machine is overloaded, which can cause this.)", "（培训用机负载过高，可能是它造成的。）"
     ),
+    "opened": Text("The database starts on {where}", "数据库在 {where} 上启动"),
     "fault": Text("Fault on {where}: {what}", "{where} 发生故障：{what}"),
     "healed": Text("The instructor healed {where}: {what}", "教员消除了 {where} 的故障：{what}"),
     "rescued": Text("The instructor solved it on {where}: {what}", "教员代为排除了 {where} 的故障：{what}"),
@@ -170,6 +172,7 @@ def _lamp(lamp: Mapping[str, Any]) -> Text:
     line = COLON.join([Text("{role} ({host})", "{role}（{host}）").format(**lamp), lamp["lamp"]])
     looks = COMMA.join(f"`lab shell {lamp['host']} {command}`" for command in lamp["look"])
     advice = [ASK_IT.format(looks), *([CRM_MON] if "crm_mon" in looks else [])] if looks else []
+    advice += [HARDWARE.format(lamp["host"])] if any(lamp["lamp"] == part.lamp for part in PARTS.values()) else []
     return LINES.join([line, *("    " + one for one in advice)])
 
 

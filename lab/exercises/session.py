@@ -87,7 +87,7 @@ class ExerciseSession(DrillSession):
                     self.room.note(began=self.work.began)
                     self.own.note(began=self.work.began, run=str(stage.record.folder.path))
                     stage.record.say(words("progress.gathering"))
-                    self._listen()
+                    self._listen(stage.sampler.active)
             finally:
                 self.own.note(ended=time.time())
                 self._keep_record()

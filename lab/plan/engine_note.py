@@ -16,8 +16,9 @@ NOTES = {
         "The database was the lab's stand-in: PostgreSQL behind a server that speaks Oracle's network protocol. "
         "Oracle's own driver, the connect descriptors, the SQL, the cluster, the storage, the application and the "
         "people's steps were really exercised. Oracle's own crash recovery, its speed and its Data Pump were not.",
-        "数据库是实验室的替身：PostgreSQL 前面加一个会说 Oracle 网络协议的服务器。Oracle 原厂驱动、连接描述符、SQL、"
-        "集群、存储、应用程序和人员的步骤都真正执行过；Oracle 自身的崩溃恢复、速度和 Data Pump 则没有。",
+        "这里用的是替身数据库，不是 Oracle：它基于 PostgreSQL，兼容 Oracle 的网络协议。Oracle 原厂驱动、"
+        "连接描述符、SQL、集群、存储、应用程序和人员的步骤都真正执行过；"
+        "Oracle 自身的崩溃恢复、速度和 Data Pump 则没有。",
     ),
     "oracle-xe": Text(
         f"The database was Oracle Database XE 21c. {NO_RAC.en}", f"数据库是 Oracle Database XE 21c。{NO_RAC.zh}"

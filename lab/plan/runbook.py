@@ -11,7 +11,7 @@ from pathlib import Path
 from lab.faults.catalogue import read_faults
 from lab.plan import runbook_words as words
 from lab.plan.catalogue import Catalogue
-from lab.plan.clause import Clause, Hand, Kind, Language, Text
+from lab.plan.clause import Clause, Hand, Kind, Language, SimulatedAction, Text
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure, shown
 from lab.plan.production import EXAMPLE
@@ -87,6 +87,8 @@ class Runbook:
         if clause.struck:
             return f"{heading}\n\n{self._say(words.STRUCK).format(why=clause.struck)}"
         lines = [line for hand in clause.hand for line in self._typed(hand, servers) if line]
+        if self.on == "drill" and clause.person is SimulatedAction.REPAIR:
+            lines.append(self._say(words.CALL))
         if playbook and (tag := step_tag(self.procedure, clause)):
             lines += [f"# {self._say(words.OR_PLAYBOOK)}", f"{playbook} --tags {tag}"]
         if self.on == "servers" and any(hand.run.startswith("expdp ") for hand in clause.hand):

@@ -48,6 +48,7 @@ PLACES = {
         "关、开磁盘阵列用 `lab drill power array off` 和 `on`。备份须在运行数据库的那台上做。",
     ),
 }
+CALL = Text("lab drill call SERVER PART", "lab drill call 服务器 部件")
 EXAMPLES = Text(
     "The commands assume that dbserver-a or appserver-1 has failed; swap the servers if it is the other one.",
     "命令以 dbserver-a 或 appserver-1 故障为例；坏的是另一台时请对调。",
@@ -95,7 +96,8 @@ MEASURED = (
     Text("| pair |", "| 两台数据库服务器 |"),
     Text("| everything |", "| 整个主系统 |"),
     Text("| clause |", "| 条款 |"),
-    Text("depends on people", "由人决定"),
+    Text("depends on people", "视人工操作而定"),
+    Text(" then ", "，随后"),
 )
 
 

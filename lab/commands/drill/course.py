@@ -37,7 +37,7 @@ WHO = option(
 )
 HEADS = (
     *(Text("no.", "序号"), Text("drill", "演练"), Text("title", "题目"), Text("difficulty", "难度")),
-    *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("mark", "合格得分")),
+    *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("mark", "我的得分")),
 )
 LEVELS = Text(
     "Levels of the emergency plan: 3 (mildest) a spare part takes over, 2 the emergency server, 1 paper.\n"
