@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -47,7 +48,8 @@ def final_rows(snapshot: Snapshot) -> dict[str, list[Row]]:
 
 def changes(before: Snapshot, after: Snapshot, requests: Iterable[Mapping[str, Any]]) -> dict[str, Row]:
     """Table -> its rows `before` and `after`, with all columns: those that differ, and those on which they or the
-    requests rest. All others are equal, and only counted as `unchanged`."""
+    requests rest. All others are equal, and only counted as `unchanged`; their `checksum` is of the
+    beginning, and must hold for `final_rows` at the end."""
     tables: dict[str, Row] = {}
     same: dict[str, set[Values]] = defaultdict(set)
     for name in sorted(before.keys() | after.keys()):
@@ -63,7 +65,21 @@ def changes(before: Snapshot, after: Snapshot, requests: Iterable[Mapping[str, A
             rows = after[name].plain(needed)
             mentioned |= _mentions(rows)
             tables[name] = {side: [*kept, *rows] for side, kept in tables[name].items()}
+    for name, rows in final_rows(before).items():
+        if name in tables:
+            tables[name]["checksum"] = checksum(rows, but=tables[name]["before"])
     return {name: {**sides, "unchanged": len(same[name])} for name, sides in tables.items()}
+
+
+def checksum(rows: Iterable[Mapping[str, Any]], but: Iterable[Mapping[str, Any]]) -> str:
+    """Of one table of `final_rows`, in any order. but: rows to leave out, which may have further columns."""
+
+    def key(row: Mapping[str, Any]) -> tuple[Any, ...]:
+        return row.get("id"), row.get("op_key"), row.get("line_no")
+
+    listed = set(map(key, but))
+    texts = sorted(repr(sorted(row.items())) for row in rows if key(row) not in listed)
+    return hashlib.sha256("".join(texts).encode()).hexdigest()[:16]
 
 
 def _mentions(rows: Iterable[Mapping[str, Any]]) -> set[tuple[str, Any]]:

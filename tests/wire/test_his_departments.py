@@ -18,7 +18,7 @@ from lab.checkers.sample import right_data
 from lab.emergency.merging import merge
 from lab.emergency.opening import open_emergency
 from lab.evidence import Evidence
-from lab.his.audit import changes
+from lab.his.audit import changes, final_rows
 from lab.history import Phase, Record
 from lab.limits import Limits
 from lab.snapshot import Snapshot, read_snapshot
@@ -90,15 +90,21 @@ def test_every_department_is_served(hospital: Hospital, history: list[Record]) -
     assert set(Area) == {"outpatient", "inpatient"}
 
 
-def judged(hospital: Hospital, before: Snapshot, history: list[Record], **run: str) -> str:
-    """What the reference model says of the database now; the run's times are Unix times."""
+def judged(hospital: Hospital, before: Snapshot, history: list[Record], forged: str = "", **run: str) -> str:
+    """What the reference model says of the database now; the run's times are Unix times. forged: the table whose
+    oldest row is changed in the final reads alone."""
     with hospital.connect() as session:
         ((clock,),) = session.cursor().execute("SELECT SYSDATE FROM dual")
         now = time.time()
-        tables = changes(before, read_snapshot(session), [record.request for record in history])
+        after = read_snapshot(session)
+    tables, final = changes(before, after, [record.request for record in history]), final_rows(after)
+    if forged:
+        min(final[forged], key=lambda row: row["id"])["source"] = "forged"
     zone = round((clock.replace(tzinfo=UTC).timestamp() - now) / 900) * 900
     state = {"run": "run", "time": now, "unix": now, "zone": zone, "tables": tables}
-    evidence = Evidence({"started": "1970-01-01T00:00:00+00:00", **run}, Limits(), tuple(history), state=state)
+    evidence = Evidence(
+        {"started": "1970-01-01T00:00:00+00:00", **run}, Limits(), tuple(history), final=final, state=state
+    )
     return "\n".join(right_data.check(evidence).details)
 
 
@@ -112,6 +118,12 @@ def test_the_application_and_the_reference_model_agree(
 
 
 @pytest.mark.thorough
+def test_the_final_reads_are_bound_to_the_rows_from_before(
+    hospital: Hospital, before: Snapshot, history: list[Record]
+) -> None:
+    assert "earlier rows in the final reads of registrations" in judged(hospital, before, history, "registrations")
+
+
 def test_a_merged_day_and_the_reference_model_agree(tmp_path: Path) -> None:
     with (
         hospital_of_its_own(tmp_path / "main") as main,

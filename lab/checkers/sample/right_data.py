@@ -13,6 +13,7 @@ from lab.checkers.sample.books import KEYS, BookEntry, Impossible, Tables
 from lab.checkers.sample.carried_out import carried_out
 from lab.checkers.sample.rules import PAPER, RULES
 from lab.evidence import Evidence, Row
+from lab.his.audit import checksum
 from lab.text import COMMA, Text, labelled
 from lab.verdict import Finding, Outcome
 
@@ -143,7 +144,13 @@ def _shelves(before: Tables, stored: Tables) -> Iterator[str]:
 def _final_reads(evidence: Evidence, stored: Tables) -> Iterator[str]:
     """The other checkers read final.json, which must be of the same database at the same moment."""
     for name, table in evidence.states["tables"].items():
-        if name in (evidence.final or {}) and name != "daily_charges":  # of which it has only the first lines
+        if name not in (evidence.final or {}):
+            continue
+        if "checksum" in table and table["checksum"] != checksum(evidence.rows(name), but=table["after"]):
+            yield Text(
+                "earlier rows in the final reads of {} are not as they were", "{} 的最终数据中，以前的记录与原来不同"
+            ).format(name)
+        if name != "daily_charges":  # of which it has only the first lines
             rows = {_key(name, row): row for row in evidence.rows(name)}
             same = len(evidence.rows(name)) == len(table["after"]) + table["unchanged"]
             pairs = ((row, rows.get(_key(name, row))) for row in stored.rows[name])
