@@ -36,16 +36,21 @@ seat.served: ["patients served: {}", "已接诊 {} 人"]
 # A desk
 frame: [Hospital information system, 医院信息系统]
 line.of: ["Role card {}/{}", "岗位卡 {}/{}"]
+line.say: ["If this page has no form for it, tell an observer what you would do.", 页面上无法操作的，请向观察员口述做法。]
 line.next: [Next, 下一条]
 patient: ["{}, {}, {}", "{}，{}，{}"]
 patient.do: ["Fill in “{}” below:", "请在下方“{}”中填写："]
 patient.form: ["Form {}: ", "补录 {}："]
 patient.coming: [The patient is on the way to your desk., 患者正在前来。]
-patient.stuck: ["The patient's papers cannot be found: the system does not answer.", 调不出患者的单据：系统没有应答。]
+patient.stuck:
+  - "The patient's papers cannot be found: the system does not answer. Report it with the red button, and ask the patient to wait."
+  - 调不出患者的单据：系统没有应答。请按红色按钮报告，并请患者稍候。
 patient.next: ["Patients served: {}. The next one is coming.", "已接诊 {} 人，下一位患者马上就到。"]
-patient.no_more: ["Patients and forms done: {}. No more patients are waiting.", "已办理 {} 笔，没有患者在等候了。"]
+patient.no_more:
+  - "Patients and forms done: {}. No more patients are waiting. Once you have entered any paper forms and given your feedback, you may close this page."
+  - "已办理 {} 笔，没有患者在等候了。补录完手工单（如有）并提交反馈后，您的任务就完成了，可以关闭本页。"
 patient.wait: [Ask the patients to wait until the main system is back., 请告知患者等待主系统恢复。]
-dark: [The system is out of use., 系统已停用。]
+dark: [No system is available at this desk now. You will get a notice., 本窗口目前没有可用的系统，请等候通知。]
 report: [Report a fault, 向信息中心报告故障]
 report.done: [Reported. Please wait for a notice., 已报告，请等候通知。]
 notice: [Notice from the command group, 指挥组通知]
