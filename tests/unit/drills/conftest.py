@@ -33,6 +33,8 @@ ARRAY = ArrayStatus("healthy", {"array-controller-1": "owner", "array-controller
 class FakeLab:
     """Its own stage as well. The database is on dbserver-a, and never moves."""
 
+    sampler = SimpleNamespace(active="dbserver-a")
+
     def __init__(self) -> None:
         self.lab, self.settings, self.hospital = self, LabSettings(), SimpleNamespace(site=SAMPLE)
         self.topology, self.struck, self.off = read_topology(self.settings), [], {"appserver-3"}
