@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import Any
 
 from lab.snapshot import NO_TABLE, Snapshot, Values
+from lab.store import digest
 
 Row = dict[str, Any]
 IDENTITY = ("id", "op_key", "line_no", "source", "kind", "total")
@@ -78,8 +78,7 @@ def checksum(rows: Iterable[Mapping[str, Any]], but: Iterable[Mapping[str, Any]]
         return row.get("id"), row.get("op_key"), row.get("line_no")
 
     listed = set(map(key, but))
-    texts = sorted(repr(sorted(row.items())) for row in rows if key(row) not in listed)
-    return hashlib.sha256("".join(texts).encode()).hexdigest()[:16]
+    return digest(*sorted(repr(sorted(row.items())).encode() for row in rows if key(row) not in listed))
 
 
 def _mentions(rows: Iterable[Mapping[str, Any]]) -> set[tuple[str, Any]]:

@@ -117,13 +117,13 @@ def test_the_application_and_the_reference_model_agree(
     assert "made by no operation" in judged(hospital, before, [])
 
 
-@pytest.mark.thorough
 def test_the_final_reads_are_bound_to_the_rows_from_before(
     hospital: Hospital, before: Snapshot, history: list[Record]
 ) -> None:
     assert "earlier rows in the final reads of registrations" in judged(hospital, before, history, "registrations")
 
 
+@pytest.mark.thorough
 def test_a_merged_day_and_the_reference_model_agree(tmp_path: Path) -> None:
     with (
         hospital_of_its_own(tmp_path / "main") as main,
