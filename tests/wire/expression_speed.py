@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from pathlib import Path
+from statistics import median
 
 import psycopg
 
@@ -43,23 +44,26 @@ EXPRESSIONS = {text: text for text in SAME} | {
 
 
 def milliseconds(connection: psycopg.Connection, path: str, query: str) -> float:
-    """The least of three runs."""
-    clock, runs = Path(f"/proc/{connection.info.backend_pid}/schedstat"), []
+    """The processor time of one run."""
+    clock = Path(f"/proc/{connection.info.backend_pid}/schedstat")
     connection.execute(f"SET search_path TO {path}".encode())
-    for _ in range(3):
-        before = int(clock.read_text().split()[0])
-        connection.execute(query.encode())
-        runs.append(int(clock.read_text().split()[0]) - before)
-    return min(runs) / 1e6
+    before = int(clock.read_text().split()[0])
+    connection.execute(query.encode())
+    return (int(clock.read_text().split()[0]) - before) / 1e6
 
 
 def measure(dsn: str, rows: int = 100_000) -> Iterator[tuple[str, float, float]]:
-    """Each expression with its milliseconds as translated and in PostgreSQL's form."""
+    """Each expression with its milliseconds as translated and in PostgreSQL's form: medians of seven turns."""
     with psycopg.connect(dsn, autocommit=True, options="-c jit=off -c temp_buffers=32MB") as connection:
         connection.execute(TABLE.format(rows).encode())
         for oracles, own in EXPRESSIONS.items():
-            ours = milliseconds(connection, "sys, pg_catalog", translate(f"select count({oracles}) from visit").text)
-            yield oracles, ours, milliseconds(connection, "pg_catalog", f"SELECT count({own}) FROM visit")
+            sides = {
+                "sys, pg_catalog": translate(f"select count({oracles}) from visit").text,
+                "pg_catalog": f"SELECT count({own}) FROM visit",
+            }
+            turns = [[milliseconds(connection, *side) for side in sides.items()] for _ in range(7)]
+            ours, native = map(median, zip(*turns, strict=True))
+            yield oracles, ours, native
 
 
 if __name__ == "__main__":

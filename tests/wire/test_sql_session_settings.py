@@ -37,6 +37,22 @@ def test_decimal_characters_rule_both_ways(his: oracledb.Connection) -> None:
         his.cursor().execute("alter session set nls_numeric_characters = '..'")
 
 
+def test_a_statement_that_has_run_before_follows_new_decimal_characters(his: oracledb.Connection) -> None:
+    cursor = his.cursor()
+    cursor.execute("create table amounts (written varchar2(9))")
+    cursor.execute("insert into amounts values ('1,5')")
+    body = "begin select to_number(written) into n from amounts; return n; end;"
+    cursor.execute(f"create function amount return number is n number; {body}")
+    for characters in (",.", ".,", ",."):
+        cursor.execute(f"alter session set nls_numeric_characters = '{characters}'")
+        for sql in ("select to_number(written) from amounts", "select amount from dual") * 7:  # plans are kept by then
+            if characters == ",.":
+                assert one(his, sql) == (1.5,)
+            else:
+                with pytest.raises(oracledb.DatabaseError, match="ORA-01722"):
+                    one(his, sql)
+
+
 def test_names_follow_the_language(his: oracledb.Connection) -> None:
     his.cursor().execute("alter session set nls_date_language = 'GERMAN'")
     assert one(his, "select to_char(date '2026-03-03', 'fmDay, DD. Month') from dual") == ("Dienstag, 3. März",)

@@ -123,7 +123,7 @@ _LARGE = re.compile(r"Q([0-9A-Z]{4})")
 # frames of our own functions in an error's context, with the expression of theirs that failed
 _OWN_FRAME = re.compile(
     r'^(?:SQL expression "[^\n]*\n)?PL/pgSQL function (?:sys\.)?'
-    r"(?:to_number|unformat_number|format_number|alike|parse_date|digits_at|scientific)\([^\n]*",
+    r"(?:comma_number|unformat_number|format_number|alike|parse_date|digits_at|scientific)\([^\n]*",
     re.M,
 )
 _CALL = re.compile(r"function (?:sys\.)?(\w+)\(")  # a user's own has its schema before it, but for those of SYS

@@ -22,7 +22,7 @@ CREATE FUNCTION raise_ora(code int, message text) RETURNS void LANGUAGE plpgsql 
 -- where they are called (errors.py has the same rules)
 CREATE FUNCTION in_statement(context text) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
 SELECT coalesce((SELECT line ~ '^SQL statement "' AND line !~ '^SQL statement "(SELECT sys\.(?!.* AS ")|CALL )'
-  FROM unnest(string_to_array(pg_catalog.regexp_replace($1, '^(SQL expression "[^\n]*\n)?PL/pgSQL function (sys\.)?(to_number|unformat_number|format_number|alike|parse_date|digits_at|scientific)\([^\n]*', '', 'gn'), chr(10))) WITH ORDINALITY AS l(line, n)
+  FROM unnest(string_to_array(pg_catalog.regexp_replace($1, '^(SQL expression "[^\n]*\n)?PL/pgSQL function (sys\.)?(comma_number|unformat_number|format_number|alike|parse_date|digits_at|scientific)\([^\n]*', '', 'gn'), chr(10))) WITH ORDINALITY AS l(line, n)
   WHERE line ~ '^(SQL statement "|SQL expression "|PL/pgSQL assignment "|PL/pgSQL function )' ORDER BY n LIMIT 1), true)$$;
 CREATE FUNCTION code_of(state text, message text, context text, type_name text) RETURNS numeric LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN

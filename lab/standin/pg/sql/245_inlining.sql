@@ -26,10 +26,14 @@ BEGIN
   RETURN CASE WHEN char_length(trim_scale($1)::text) > 40 OR current_setting('ora.nls_numeric_characters', true) NOT IN ('', '.,') THEN sys.long_number_text($1)
     WHEN abs($1) < 1 THEN pg_catalog.replace(trim_scale($1)::text, '0.', '.') ELSE trim_scale($1)::text END;
 END $$;
-CREATE OR REPLACE FUNCTION to_number(text) RETURNS numeric LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE COST 2 AS $$
+CREATE FUNCTION comma_number(text) RETURNS numeric LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE COST 2 AS $$
 BEGIN -- in one line, as sys.in_statement expects
-  RETURN CASE WHEN coalesce(ascii(current_setting('ora.nls_numeric_characters', true)), 0) IN (0, ascii('.')) THEN $1::numeric WHEN strpos($1, '.') > 0 THEN sys.bad_number() ELSE pg_catalog.replace($1, pg_catalog.left(current_setting('ora.nls_numeric_characters'), 1), '.')::numeric END;
+  RETURN CASE WHEN strpos($1, '.') > 0 THEN sys.bad_number() ELSE pg_catalog.replace($1, pg_catalog.left(current_setting('ora.nls_numeric_characters'), 1), '.')::numeric END;
 END $$;
+-- current_setting for a function that has to be IMMUTABLE, to be indexed. Its argument must depend on the row, or a plan would keep the answer.
+CREATE FUNCTION row_setting(text, boolean) RETURNS text LANGUAGE internal IMMUTABLE STRICT PARALLEL SAFE AS 'show_config_by_name_missing_ok';
+CREATE OR REPLACE FUNCTION to_number(text) RETURNS numeric LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+SELECT CASE WHEN ascii(sys.row_setting(CASE WHEN $1 IS NOT NULL THEN 'ora.nls_numeric_characters' END, true)) NOT IN (0, ascii('.')) THEN sys.comma_number($1) ELSE $1::numeric END$$;
 CREATE OR REPLACE FUNCTION truncated(t timestamp, unit text) RETURNS timestamp LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 SELECT CASE WHEN unit IS NULL THEN NULL WHEN unit IN ('DDD', 'DD', 'J') THEN date_trunc('day', t) WHEN unit IN ('MONTH', 'MON', 'MM', 'RM') THEN date_trunc('month', t) WHEN unit IN ('SYYYY', 'YYYY', 'YEAR', 'SYEAR', 'YYY', 'YY', 'Y') THEN date_trunc('year', t)
   WHEN unit = 'Q' THEN date_trunc('quarter', t) WHEN unit IN ('HH', 'HH12', 'HH24') THEN date_trunc('hour', t) WHEN unit = 'MI' THEN date_trunc('minute', t) WHEN unit = 'IW' THEN date_trunc('week', t)
@@ -37,9 +41,15 @@ SELECT CASE WHEN unit IS NULL THEN NULL WHEN unit IN ('DDD', 'DD', 'J') THEN dat
   WHEN unit = 'W' THEN date_trunc('day', t) - (extract(day FROM t)::int - 1) % 7 * interval '1 day' WHEN unit IN ('CC', 'SCC') THEN date_trunc('century', t)
   WHEN unit IN ('IYYY', 'IYY', 'IY', 'I') THEN date_trunc('week', make_timestamp(extract(isoyear FROM t)::int, 1, 4, 0, 0, 0)) ELSE sys.bad_unit(unit) END$$;
 CREATE OR REPLACE FUNCTION bad_unit(unit text) RETURNS timestamp LANGUAGE plpgsql IMMUTABLE AS $$BEGIN RAISE EXCEPTION USING ERRCODE = 'O1898', MESSAGE = 'too many precision specifiers'; END$$;
+-- Constants of a plan, in which PostgreSQL looks things up by hashing: most dates are spared the slow pattern below.
+DO $$
+DECLARE constant_list text := 'CREATE FUNCTION %s() RETURNS text[] LANGUAGE sql IMMUTABLE PARALLEL SAFE RETURN %L::text[]';
+BEGIN
+  EXECUTE format(constant_list, 'plain_years', ARRAY(SELECT generate_series(1900, 2099)));
+  EXECUTE format(constant_list, 'plain_days', ARRAY(SELECT pg_catalog.to_char(timestamp '2001-01-01' + make_interval(days => n), '-MM-DD') FROM generate_series(0, 364) AS n));
+END $$;
 -- whether PostgreSQL's own input can read it: a valid day, but not 29 February, in one of the commonest models
 CREATE OR REPLACE FUNCTION plain_date(given text, model text) RETURNS boolean LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-SELECT pg_catalog.upper($2) = 'YYYY-MM-DD' AND pg_catalog.substr($1, 9) = ANY ('{01,02,03,04,05,06,07,08,09,10,11,12,13,14,15,16,17,18,19,20,21,22,23,24,25,26,27,28}') -- most dates are spared the slow pattern
-  AND pg_catalog.substr($1, 5, 4) = ANY ('{-01-,-02-,-03-,-04-,-05-,-06-,-07-,-08-,-09-,-10-,-11-,-12-}') AND ascii($1) IN (49, 50) AND pg_catalog.rtrim(pg_catalog.left($1, 4), '0123456789') = ''
+SELECT pg_catalog.upper($2) = 'YYYY-MM-DD' AND pg_catalog.substr($1, 5) = ANY (sys.plain_days()) AND pg_catalog.left($1, 4) = ANY (sys.plain_years())
   OR $1 ~ (pg_catalog.replace('^[12][0-9]{3}/(?:(?:0[1-9]|1[0-2])/(?:0[1-9]|1[0-9]|2[0-8])|(?:0[13-9]|1[0-2])/(?:29|30)|(?:0[13578]|1[02])/31)', '/', CASE pg_catalog.upper($2) WHEN 'YYYYMMDD' THEN '' ELSE '-' END)
   || CASE pg_catalog.upper($2) WHEN 'YYYY-MM-DD' THEN '$' WHEN 'YYYYMMDD' THEN '$' WHEN 'YYYY-MM-DD HH24:MI:SS' THEN ' (?:[01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]$' END)$$;
