@@ -18,10 +18,11 @@ from .rows_formats import FORMATS
 from .rows_functions import FUNCTIONS
 from .rows_json import JSON
 from .rows_queries import QUERIES
+from .rows_xml import XML
 from .server_thread import ServerThread
 from .staff import fill
 
-ROWS = [*QUERIES, *ANALYTIC, *FORMATS, *FUNCTIONS, *JSON]
+ROWS = [*QUERIES, *ANALYTIC, *FORMATS, *FUNCTIONS, *JSON, *XML]
 
 
 @pytest.fixture(scope="module")

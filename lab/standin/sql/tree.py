@@ -167,6 +167,11 @@ class Trim(Node):
 class XmlElement(Node):
     name: str
     values: tuple[Node, ...]
+    attributes: tuple[tuple[str, Node], ...] = ()
+
+
+class XmlForest(Node):
+    elements: tuple[tuple[str, Node], ...]
 
 
 class XmlRows(Node):

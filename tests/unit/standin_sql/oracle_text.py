@@ -167,6 +167,15 @@ def _json_item(node: tree.JsonItem) -> str:
     return f"{when('KEY ', node.key, ' VALUE ')}{written(node.value)}{' FORMAT JSON' if node.formatted else ''}"
 
 
+def _xml_named(values: tuple[tuple[str, Node], ...]) -> str:
+    return f"({', '.join(f'{written(value)} AS {quoted(name)}' for name, value in values)})"
+
+
+def _xml_element(node: tree.XmlElement) -> str:
+    attributes = [f"XMLATTRIBUTES{_xml_named(node.attributes)}"] if node.attributes else []
+    return f"XMLELEMENT({', '.join([quoted(node.name), *attributes, *map(written, node.values)])})"
+
+
 def _xml_column(node: tree.XmlColumn) -> str:
     if node.type is None:
         return f"{quoted(node.name)} FOR ORDINALITY"
@@ -337,7 +346,8 @@ _WRITERS: dict[type[Node], Callable[[Any], str]] = {
     tree.Extract: lambda node: f"EXTRACT({node.unit} FROM {written(node.value)})",
     tree.Trim: _trim,
     tree.XmlRows: lambda node: f"DBMS_XMLGEN.GETXMLTYPE({literal(written(node.query))})",
-    tree.XmlElement: lambda node: f"XMLELEMENT({', '.join([quoted(node.name), *map(written, node.values)])})",
+    tree.XmlElement: _xml_element,
+    tree.XmlForest: lambda node: f"XMLFOREST{_xml_named(node.elements)}",
     tree.Key: _key,
     tree.WindowSpecification: _window,
     tree.Frame: _frame,

@@ -9,7 +9,7 @@ from lab.standin.sql import tree
 from lab.standin.sql.names import word_set
 from lab.standin.sql.reading.json import JSON_CALLS
 from lab.standin.sql.reading.types import any_type, read_type
-from lab.standin.sql.reading.xml import xml_element, xml_rows
+from lab.standin.sql.reading.xml import xml_element, xml_forest, xml_rows
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.tree import Node
 
@@ -106,6 +106,7 @@ SPECIAL: dict[str, Callable[[Expressions, int], Node]] = {
     "TRIM": _trim,
     "VALIDATE_CONVERSION": _convertible,
     "XMLELEMENT": xml_element,
+    "XMLFOREST": xml_forest,
     "DBMS_XMLGEN.GETXMLTYPE": xml_rows,
     **{name: _conversion(name) for name in ("TO_DATE", "TO_NUMBER", "TO_TIMESTAMP")},
     **JSON_CALLS,

@@ -1,4 +1,4 @@
-"""XMLELEMENT, XMLTABLE and DBMS_XMLGEN: text to tree."""
+"""XMLELEMENT, XMLFOREST, XMLTABLE and DBMS_XMLGEN: text to tree."""
 
 from __future__ import annotations
 
@@ -19,19 +19,43 @@ _PLAIN = re.compile(r"[\w/@.*:()\[\]='\" -]+")
 
 
 def xml_element(reader: Expressions, start: int) -> Node:
-    """([NAME] name, value, …)"""
+    """([NAME] name [, XMLATTRIBUTES(value [AS name], …)] [, value …])"""
     reader.expect_op("(")
     reader.accept("NAME")
-    name = reader.next()
-    if name.kind not in (TokenKind.WORD, TokenKind.QUOTED):
-        refuse("XMLELEMENT without a name", name.start)
+    name = _name(reader)
+    attributes: tuple[tuple[str, Node], ...] = ()
     values: list[Node] = []
     while reader.accept_op(","):
-        if reader.at_word("XMLATTRIBUTES"):
-            refuse("XMLATTRIBUTES", reader.token.start)
-        values.append(reader.condition())
+        if not (values or attributes) and reader.accept("XMLATTRIBUTES"):
+            attributes = _named_values(reader)
+        else:
+            values.append(reader.condition())
     reader.expect_op(")")
-    return reader.trailing(tree.XmlElement(name.value, tuple(values), start=start))
+    return reader.trailing(tree.XmlElement(name, tuple(values), attributes, start=start))
+
+
+def xml_forest(reader: Expressions, start: int) -> Node:
+    """(value [[AS] name], …)"""
+    return reader.trailing(tree.XmlForest(_named_values(reader), start=start))
+
+
+def _named_values(reader: Expressions) -> tuple[tuple[str, Node], ...]:
+    def one() -> tuple[str, Node]:
+        value = reader.value()
+        if reader.accept("AS") or reader.token.kind is not TokenKind.OP:
+            return _name(reader), value
+        if not isinstance(value, tree.Name):
+            raise reader.error(19208, "parameter of an XML function must be aliased")
+        return value.path[-1], value
+
+    return reader.enclosed(lambda: reader.listed(one))
+
+
+def _name(reader: Expressions) -> str:
+    name = reader.next()
+    if name.kind not in (TokenKind.WORD, TokenKind.QUOTED) or name.value == "EVALNAME":
+        refuse("XMLELEMENT or XMLFOREST without a fixed name", name.start)
+    return name.value
 
 
 def xml_rows(reader: Expressions, start: int) -> Node:

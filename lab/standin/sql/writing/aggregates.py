@@ -155,9 +155,10 @@ def _percentile(w: Writer, node: Aggregate, arguments: list[str]) -> str:
 
 
 def _collect(w: Writer, node: Aggregate, arguments: list[str]) -> str:
-    """As the argument of CAST … AS a collection type."""
+    """XMLAGG, and COLLECT as the argument of CAST … AS a collection type."""
+    function = "xmlagg" if node.name == "XMLAGG" else "array_agg"
     order = f" {order_by(w, node.order)}" if node.order else ""
-    return f"array_agg({'DISTINCT ' if node.distinct else ''}{arguments[0]}{order}){_rows(w, node)}"
+    return f"{function}({'DISTINCT ' if node.distinct else ''}{arguments[0]}{order}){_rows(w, node)}"
 
 
 def _listagg(w: Writer, node: Aggregate, arguments: list[str]) -> str:
@@ -186,6 +187,7 @@ _SPECIAL: dict[str, Callable[[Writer, Aggregate, list[str]], str]] = {
     "PERCENTILE_DISC": _percentile,
     "RATIO_TO_REPORT": _ratio,
     "STATS_MODE": _mode,
+    "XMLAGG": _collect,
 }
 
 

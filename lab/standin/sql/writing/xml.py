@@ -1,4 +1,4 @@
-"""XMLTYPE(text), XMLELEMENT, XMLTABLE, DBMS_XMLGEN and the methods of an XMLType that give its text."""
+"""XMLTYPE(text), XMLELEMENT, XMLFOREST, XMLTABLE, DBMS_XMLGEN and the methods that give an XMLType's text."""
 
 from __future__ import annotations
 
@@ -32,7 +32,14 @@ def xml_method(text: str, name: str, start: int) -> str:
 
 
 def _element(w: Writer, node: tree.XmlElement) -> str:
-    return f"xmlelement({', '.join([f'name {quote(node.name)}', *map(w.text, node.values)])})"
+    """The empty text makes it <a></a>, as Oracle writes it, instead of <a/>."""
+    attributes = f", xmlattributes({_named(w, node.attributes)})" if node.attributes else ""
+    values = "".join(f", sys.xml_value({w.text(value)})" for value in node.values)
+    return f"xmlelement(name {quote(node.name)}{attributes}, ''{values})"
+
+
+def _named(w: Writer, values: tuple[tuple[str, tree.Node], ...]) -> str:
+    return ", ".join(f"sys.xml_value({w.text(value)}) AS {quote(name)}" for name, value in values)
 
 
 def _rows(w: Writer, node: tree.XmlRows) -> str:
@@ -69,6 +76,7 @@ XML_CALLS: dict[str, Callable[[Writer, tree.Call], str]] = {
 }
 WRITERS: Writers = {
     tree.XmlElement: _element,
+    tree.XmlForest: lambda w, node: f"xmlforest({_named(w, node.elements)})",
     tree.XmlRows: _rows,
     **dict.fromkeys((tree.Attribute, tree.Element, tree.Field), lambda w, node: w.part_text(node)),
 }
