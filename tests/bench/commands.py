@@ -243,7 +243,8 @@ def incidents(options: Options, pairs: int, seed: int) -> int:
     """Have two random incidents strike the database servers within seconds, again and again: about a minute a pair.
 
     Nothing may be lost, and never may two servers have the database open. Where the service does not come back by
-    itself, `lab status` must say what is the matter.
+    itself, `lab status` must say what is the matter, and the pair is made smaller: each incident alone, then both far
+    apart.
 
     Exit status: 0 all of that held, 1 it did not."""
     endured = []

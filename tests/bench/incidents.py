@@ -4,9 +4,10 @@ comes back by itself, or `lab status` says what a person has to do."""
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
+from functools import cache
 from typing import Any
 
 from lab.checkers.attempts import attempts
@@ -39,6 +40,7 @@ INCIDENTS = (
     Strike("array-split", Target.CONTROLLERS),
 )  # fmt: skip
 PATIENCE = 45.0  # seconds to wait for the service to come back by itself
+APART = 30.0  # seconds between two incidents, after which the cluster has dealt with the first
 MAY_HAPPEN = {"outage", "no-failures", "takeover"}  # to a pair that meets two incidents
 # Where nothing fences a server that the disk array hears nothing of, the array gives its storage to others after a
 # while, and keeps it out: one that is frozen, or is cut off while the other one's cluster is stopped.
@@ -49,15 +51,16 @@ UNFENCED_MAY_LOSE = {"storage-lock"}
 @dataclass(frozen=True)
 class Endured:
     """One pair. outage_s: the longest of the application servers; by_itself: whether it ended without anybody; needed:
-    what `lab status` said while it did not; problems: of the judge, nothing where all is well."""
+    what `lab status` said while it did not; problems: of the judge, nothing where all is well; cause: the least that
+    ends as badly."""
 
-    first: str
-    second: str
+    incidents: str
     outage_s: float | None
     by_itself: bool
     needed: tuple[str, ...]
     problems: tuple[str, ...]
     path: str
+    cause: str = ""
 
     @property
     def sound(self) -> bool:
@@ -78,26 +81,48 @@ def drawn(pairs: int, seed: int) -> list[tuple[Strike, Strike]]:
 def endure(lab: Lab, pairs: int, seed: int, say: Say) -> Iterator[Endured]:
     """Rehearse one pair after the other on a running replica, the second up to five seconds after the first."""
     delays = random.Random(seed)
-    for number, (first, second) in enumerate(drawn(pairs, seed), 1):
-        say(f"pair {number} of {pairs}: {named(first)}, then {named(second)}")
-        endured = _one(lab, first, second, delays.uniform(0, 5), say)
-        yield endured
+
+    @cache
+    def trial(strikes: tuple[Strike, ...], delay: float) -> Endured:
+        endured = _one(lab, strikes, delay, say)
         if endured.problems:
             lab.reset(say)
+        return endured
+
+    for number, pair in enumerate(drawn(pairs, seed), 1):
+        say(f"pair {number} of {pairs}: {named(pair)}")
+        endured = trial(pair, delays.uniform(0, 5))
+        yield replace(endured, cause=shrunk(pair, endured, trial))
 
 
-def _one(lab: Lab, first: Strike, second: Strike, delay: float, say: Say) -> Endured:
+def shrunk(pair: tuple[Strike, ...], endured: Endured, trial: Callable[[tuple[Strike, ...], float], Endured]) -> str:
+    """What is enough for a pair's bad end: one of the two, both at any distance, or only both within seconds; empty if
+    it ended well. trial: rehearses incidents, so many seconds apart."""
+    if endured.sound and endured.by_itself:
+        return ""
+    simpler = {f"{named([one])} alone": ((one,), 0.0) for one in pair} | {
+        f"both, even {APART:g} s apart": (pair, APART)
+    }
+    for cause, incidents in simpler.items():
+        again = trial(*incidents)
+        if (again.sound, again.by_itself) == (endured.sound, endured.by_itself):
+            return cause
+    return "both within seconds"
+
+
+def _one(lab: Lab, strikes: Sequence[Strike], delay: float, say: Say) -> Endured:
     limits = lab.hospital.site.limits_for(Limits(rto_s=600.0, undisturbed_s=600.0, min_operations=1))
-    scenario = Scenario("3.1-one-node", f"{named(first)} then {named(second)}", limits=limits, served=1)
+    scenario = Scenario("3.1-one-node", named(strikes), limits=limits, served=1)
     needed: list[str] = []
 
     def story(hospital: Hospital) -> None:
         stage = hospital.stage
-        hosts = [stage.hosts_of(strike.target) for strike in (first, second)]
-        stage.strike(*first, hosts[0])
-        pace(delay)
-        with suppress(BadInput, StepFailed):  # a server that is off already cannot have every incident
-            stage.strike(*second, hosts[1])
+        hosts = [stage.hosts_of(strike.target) for strike in strikes]
+        stage.strike(*strikes[0], hosts[0])
+        for strike, at in zip(strikes[1:], hosts[1:], strict=True):
+            pace(delay)
+            with suppress(BadInput, StepFailed):  # a server that is off already cannot have every incident
+                stage.strike(*strike, at)
         try:
             stage.await_service(patience=PATIENCE)
         except TimedOut:
@@ -108,12 +133,11 @@ def _one(lab: Lab, first: Strike, second: Strike, delay: float, say: Say) -> End
 
     done = rehearse(lab, scenario, story, say)
     return Endured(
-        named(first),
-        named(second),
+        named(strikes),
         outage_since_the_first(load_evidence(done.path)),
         not needed,
         tuple(filter(None, needed)),
-        tuple(problems(done.verdict, (first, second))),
+        tuple(problems(done.verdict, strikes)),
         str(done.path),
     )
 
@@ -142,17 +166,18 @@ def problems(verdict: Verdict, strikes: Sequence[Strike]) -> list[str]:
     return [f"{one.checker}: {one.summary}" for one in bad]
 
 
-def named(strike: Strike) -> str:
+def named(strikes: Sequence[Strike]) -> str:
     """For people."""
-    return f"{strike.fault} on {strike.target}"
+    return " then ".join(f"{strike.fault} on {strike.target}" for strike in strikes)
 
 
 def lines(one: Endured) -> list[str]:
     """One pair for people, with what a person was needed for below it."""
     how = "by itself" if one.by_itself else "a person was needed"
     outage = "-" if one.outage_s is None else f"{one.outage_s:.1f} s"
-    first = f"{'' if one.sound else 'BAD: '}{one.first}, then {one.second}: {outage}, {how}"
-    return [first, *(f"    {why}" for why in (*one.needed[:6], *one.problems))]
+    first = f"{'' if one.sound else 'BAD: '}{one.incidents}: {outage}, {how}"
+    cause = [f"it takes {one.cause}"] if one.cause else []
+    return [first, *(f"    {why}" for why in (*cause, *one.needed[:6], *one.problems))]
 
 
 def summary(endured: Sequence[Endured]) -> str:

@@ -9,7 +9,7 @@ import pytest
 from lab.evidence import Mark
 from lab.rehearsals.targets import Strike, Target
 from lab.verdict import Finding, Outcome, Verdict
-from tests.bench.incidents import Endured, drawn, outage_since_the_first, problems
+from tests.bench.incidents import Endured, drawn, outage_since_the_first, problems, shrunk
 from tests.unit.checkers.story import sound_run
 
 POWER, FREEZE = Strike("power-loss", Target.ACTIVE), Strike("freeze", Target.ACTIVE)
@@ -48,7 +48,7 @@ def test_only_what_two_incidents_may_do_is_excused(checker: str, strikes: tuple[
 def test_a_service_that_stays_away_without_a_reason_is_bad(
     by_itself: bool, needed: tuple[str, ...], wrong: tuple[str, ...], sound: bool
 ) -> None:
-    assert Endured("a", "b", 1.0, by_itself, needed, wrong, "").sound is sound
+    assert Endured("a then b", 1.0, by_itself, needed, wrong, "").sound is sound
 
 
 def test_the_outage_goes_on_through_the_second_incident() -> None:
@@ -57,6 +57,22 @@ def test_the_outage_goes_on_through_the_second_incident() -> None:
     second = Mark(first.time + 1, "fault", detail=first.detail)
     assert whole and outage_since_the_first(replace(run, timeline=(*run.timeline, second))) == whole
     assert outage_since_the_first(replace(run, timeline=())) is None
+
+
+@pytest.mark.parametrize(
+    ("stays_away", "cause"),
+    [
+        (lambda strikes, delay: False, ""),
+        (lambda strikes, delay: POWER in strikes, "power-loss on active alone"),
+        (lambda strikes, delay: len(strikes) == 2, "both, even 30 s apart"),
+        (lambda strikes, delay: len(strikes) == 2 and delay < 5, "both within seconds"),
+    ],
+)
+def test_a_pair_that_ends_badly_is_made_smaller(stays_away, cause: str) -> None:
+    def trial(strikes: tuple[Strike, ...], delay: float) -> Endured:
+        return Endured("", 1.0, not stays_away(strikes, delay), ("why",), (), "")
+
+    assert shrunk((STOPPED, POWER), trial((STOPPED, POWER), 1.0), trial) == cause
 
 
 def test_a_seed_draws_the_same_pairs_again() -> None:
