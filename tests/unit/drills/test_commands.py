@@ -152,3 +152,20 @@ def test_the_record_has_each_persons_best_attempt(typed: Typed, tmp_path: Path) 
     assert "--force" in typed(write, 2)
     register.path().write_text("{")
     assert "register.jsonl:1" in typed("drill register", 2)
+
+
+@pytest.mark.parametrize(("pressure", "told"), [(0.9, ["opened", "idle", "busy"]), (0.1, ["opened", "idle"])])
+def test_a_takeover_is_noted_and_an_overloaded_machine_owns_up(
+    fake: FakeLab, begin: Begin, monkeypatch: pytest.MonkeyPatch, pressure: float, told: list[str]
+) -> None:
+    session = begin("wrong-address", announced=False)
+    fake.record, fake.struck_at = (
+        SimpleNamespace(folder=SimpleNamespace(path=ledger_of(["appserver-2"])), now=lambda: 90),
+        0,
+    )
+    monkeypatch.setattr("lab.drills.session.CpuPressure", lambda: SimpleNamespace(share=pressure))
+    monkeypatch.setattr("lab.drills.session.log_typed", lambda *_: None)
+    before = len(session.room.events())
+    session.over.set()
+    session._listen("dbserver-b")
+    assert [event.kind for event in session.room.events()[before:]] == told

@@ -1,14 +1,16 @@
-"""Service is awaited only from the servers that desks use."""
+"""Service is awaited only from the servers that desks use, and a repair waits for its cue."""
 
 from __future__ import annotations
 
 from collections import Counter
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
 from lab.errors import TimedOut
+from lab.faults import registry
 from lab.rehearsals.scenario import Scenario
 from lab.rehearsals.stage import Stage
 
@@ -37,3 +39,12 @@ def test_desks_that_are_served_where_they_are() -> None:
 def test_too_few_answers_and_no_desks_at_all_are_no_service(used: dict[str, int], lacking: str) -> None:
     with pytest.raises(TimedOut, match=lacking):
         awaited(used, ONE, OTHER)
+
+
+def test_a_repair_waits_for_the_other_replica(monkeypatch: pytest.MonkeyPatch) -> None:
+    done: list[str] = []
+    monkeypatch.setattr(registry, "heal", lambda lab, fault, host: done.append(host))
+    stage = Stage(None, Scenario("", "", cue=lambda: done.append("cue")), Mock(now=lambda: 0.0))
+    stage.struck += [("power-loss", ONE), ("power-loss", OTHER)]
+    stage.repair()
+    assert done == ["cue", ONE, OTHER]
