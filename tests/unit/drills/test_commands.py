@@ -159,10 +159,8 @@ def test_a_takeover_is_noted_and_an_overloaded_machine_owns_up(
     fake: FakeLab, begin: Begin, monkeypatch: pytest.MonkeyPatch, pressure: float, told: list[str]
 ) -> None:
     session = begin("wrong-address", announced=False)
-    fake.record, fake.struck_at = (
-        SimpleNamespace(folder=SimpleNamespace(path=ledger_of(["appserver-2"])), now=lambda: 90),
-        0,
-    )
+    run = SimpleNamespace(folder=SimpleNamespace(path=ledger_of(["appserver-2"])), now=lambda: 90)
+    vars(fake).update(record=run, struck_at=0)
     monkeypatch.setattr("lab.drills.session.CpuPressure", lambda: SimpleNamespace(share=pressure))
     monkeypatch.setattr("lab.drills.session.log_typed", lambda *_: None)
     before = len(session.room.events())
