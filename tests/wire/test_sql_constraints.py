@@ -57,7 +57,7 @@ def test_a_key_takes_those_that_refer_to_it_along(cursor: oracledb.Cursor) -> No
     cursor.execute("alter table parent disable primary key cascade")
     cursor.execute("insert into parent values (1)")
     cursor.execute("insert into child values (9)")
-    refused(cursor, "alter table parent enable primary key", r"ORA-02299: cannot validate \(HIS.PARENT_PK\)")
+    refused(cursor, "alter table parent enable primary key", r"ORA-02437: cannot validate \(HIS.PARENT_PK\)")
     cursor.execute("delete from parent where rownum = 1")
     cursor.execute("alter table parent enable primary key")
     refused(cursor, "alter table child enable constraint child_fk", r"ORA-02298: cannot validate \(HIS.CHILD_FK\)")

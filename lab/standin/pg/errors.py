@@ -64,6 +64,8 @@ _BY_TEXT = (
     ("42601", r".* jsonpath", (40597, "JSON path expression syntax error")),
     ("21000", r"MERGE ", (30926, "unable to get a stable set of rows in the source tables")),
     ("25001", r"SET TRANSACTION", (1453, "SET TRANSACTION must be first statement of transaction")),
+    ("42704", r"there is no primary key for", (2268, "referenced table does not have a primary key")),
+    ("2BP01", r"cannot drop index", (2429, "cannot drop index used for enforcement of unique/primary key")),
     ("23505", r"could not create unique index", (1452, "cannot CREATE UNIQUE INDEX; duplicate keys found")),
     (
         "55000",
@@ -168,7 +170,7 @@ def _describe(result: pq.abc.PGresult, state: str, message: str, sequences: froz
         return _no_table(message, sequences)
     if state == "42704" and message.startswith("type "):
         return 6550, f"PLS-00201: identifier '{unfold(message.split()[1].strip(chr(34)))}' must be declared"
-    if state == "2BP01":
+    if state == "2BP01" and not message.startswith("cannot drop index"):
         return _dependants(_field(result, pq.DiagnosticField.MESSAGE_DETAIL))
     if state == "42501":
         return _no_privilege(message)

@@ -320,3 +320,20 @@ select a from v
 --> [(2,)]
 insert into t values (1, 1)
 --! ORA-04098
+
+## the rows of functions without parentheses follow their type
+create type tt as table of number
+create function f return tt pipelined is begin pipe row(1); return; end;
+create view v as select a.column_value c from table(f) a, table(f) b
+create or replace type tt as table of varchar2(9)
+select * from v
+--> [('1',)]
+
+## a new body begins with new variables
+create package k as function n return number; end;
+create package body k as c number := 0; function n return number is begin c := c + 1; return c; end; end;
+select k.n from dual
+--> [(1,)]
+create or replace package body k as c number := 10; function n return number is begin c := c + 1; return c; end; end;
+select k.n from dual
+--> [(11,)]

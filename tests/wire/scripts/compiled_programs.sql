@@ -178,3 +178,14 @@ create trigger g before update on t for each row begin update u set b = 2; if up
 update t set a = 5
 --= a
 --= a
+
+## a query has as many columns as it has variables
+create table t (a number, b number)
+create procedure p is x number; begin select a, b into x from t; end;
+--? ORA-00947
+create or replace procedure p is x number; y number; begin select a into x, y from t; end;
+--? ORA-00913
+create or replace procedure p is r t%rowtype; x number; begin select * into r from t; select * into x, r.b from t for update; end;
+alter table t add c number
+begin p; end;
+--! ORA-06550

@@ -125,3 +125,32 @@ declare cursor c is select a from t for update; n number; begin open c; loop fet
 --! ORA-01002
 declare cursor c is select a from t; n number; begin open c; fetch c into n; close c; commit; fetch c into n; end;
 --! ORA-01001
+
+## a new rule that the rows break is named for what it is
+create table t (a number, b number)
+insert into t select 1, null from dual connect by level <= 2
+alter table t add constraint u unique (a)
+--! ORA-02299: cannot validate \(ZZ_OWNER.U\) - duplicate keys found
+alter table t add constraint p primary key (a)
+--! ORA-02437: cannot validate \(ZZ_OWNER.P\) - primary key violated
+alter table t add c number not null
+--! ORA-01758
+alter table t add c number default 0 not null
+delete from t where rownum = 1
+alter table t add primary key (b)
+--! ORA-01449
+
+## what a trigger for each row calls may not see its table either
+create table t (a number)
+create table u (a number)
+create function f return number is n number; begin select count(*) into n from t; return n; end;
+create trigger g before insert or update on t for each row begin if :new.a = 0 then return; end if; :new.a := f; end;
+create trigger h after delete on t for each row begin insert into u values (1); end;
+create trigger i before insert on u for each row begin :new.a := f; end;
+insert into t values (1)
+update t set a = 1
+--! ORA-04091: table ZZ_OWNER.T is mutating
+delete from t
+--! ORA-04091
+begin update t set a = 0; dbms_output.put_line(f); end;
+--= 1

@@ -149,3 +149,22 @@ select count(distinct a), count(distinct b) from t
 --> [(3, 3)]
 declare a timestamp := systimestamp; b timestamp; begin dbms_session.sleep(0.01); b := systimestamp; if b > a then dbms_output.put_line('later'); end if; end;
 --= later
+
+## a rule does not go with one of its columns
+create table p (a number constraint pk primary key, b number, c number, constraint u unique (b, c))
+create table t (a number references p)
+create table x (a number references t)
+--! ORA-02268
+drop index pk
+--! ORA-02429
+alter table p rename column a to b
+--! ORA-00957
+alter table p drop column a
+--! ORA-12992
+alter table p drop column b
+--! ORA-12991
+alter table t drop column a
+--! ORA-12983
+alter table p drop column b cascade constraints
+select constraint_name from user_constraints where table_name = 'P'
+--> [('PK',)]

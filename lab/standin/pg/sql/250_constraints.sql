@@ -58,8 +58,8 @@ BEGIN
   END IF;
 EXCEPTION
   WHEN check_violation THEN PERFORM sys.fail('O2293', 'cannot validate (' || sys.full_name(of_table, in_name) || ') - check constraint violated');
-  WHEN foreign_key_violation THEN PERFORM sys.fail('O2298', 'cannot validate (' || sys.full_name(of_table, in_name) || ') - parent keys not rule');
-  WHEN unique_violation THEN PERFORM sys.fail('O2299', 'cannot validate (' || sys.full_name(of_table, in_name) || ') - duplicate keys rule');
+  WHEN foreign_key_violation THEN PERFORM sys.fail('O2298', 'cannot validate (' || sys.full_name(of_table, in_name) || ') - parent keys not found');
+  WHEN unique_violation THEN PERFORM sys.duplicate_keys(of_table, in_name, rule.kind = 'p');
   WHEN wrong_object_type THEN NULL; -- a key is always valid
 END $$;
 

@@ -61,13 +61,9 @@ BEGIN
     EXECUTE format('ALTER TABLE %s ADD CONSTRAINT %I %s USING INDEX %I', target, name, rule, ready);
   END IF;
   PERFORM sys.note_key_columns(target::regclass, free) WHERE rule = 'PRIMARY KEY';
-END $$;
--- what a trigger for each row does with its own table; of a row that is about to be inserted it may
-CREATE FUNCTION refuse_mutating(target text, event text, moment text) RETURNS void LANGUAGE plpgsql STABLE AS $$
-BEGIN
-  IF event <> 'INSERT' OR moment <> 'BEFORE' THEN
-    PERFORM sys.fail('O4091', format('table %s is mutating, trigger/function may not see it', sys.ora_name(pg_catalog.replace(target, '"', ''))));
-  END IF;
+EXCEPTION
+  WHEN unique_violation THEN PERFORM sys.duplicate_keys(target::regclass, name, rule = 'PRIMARY KEY');
+  WHEN not_null_violation THEN PERFORM sys.fail('O1449', 'column contains NULL values; cannot alter to NOT NULL');
 END $$;
 
 -- A unique key of several columns: rows whose keys are partly NULL are equal where the rest is, rows without any key are not. PostgreSQL

@@ -32,6 +32,6 @@ END $$;
 CREATE FUNCTION refuse_changing(target text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
   IF to_regclass(target)::oid::text = ANY (string_to_array(current_setting('ora.changing'), ' ')) THEN
-    PERFORM sys.refuse_mutating(relnamespace::regnamespace::text || '.' || relname, 'UPDATE', 'AFTER') FROM pg_class WHERE oid = target::regclass;
+    PERFORM sys.fail('O4091', format('table %s is mutating, trigger/function may not see it', sys.ora_name(pg_catalog.replace(relnamespace::regnamespace::text, '"', '') || '.' || relname))) FROM pg_class WHERE oid = target::regclass;
   END IF;
 END $$;

@@ -116,6 +116,7 @@ BEGIN
     RAISE EXCEPTION USING ERRCODE = 'O0955', MESSAGE = 'name is already used by an existing object';
   END IF;
   PERFORM set_config('ora.kept_grants', sys.kept_grants(in_schema, object), false);
+  PERFORM sys.outdate(in_schema, object) WHERE NOT EXISTS (SELECT sys.routines_of(in_schema, object, 'FUNCTION')); -- it went with a type, and its views were compiled without it
   FOR found IN SELECT oid::regprocedure AS routine, proacl FROM pg_proc WHERE proname = object AND pronamespace = in_schema::regnamespace LOOP
     IF NOT replace THEN
       RAISE EXCEPTION USING ERRCODE = 'O0955', MESSAGE = 'name is already used by an existing object';
@@ -130,14 +131,14 @@ BEGIN
     RAISE EXCEPTION USING ERRCODE = 'O0955', MESSAGE = 'name is already used by an existing object';
   END IF;
   PERFORM sys.require_schema(in_schema);
-  PERFORM set_config('ora.state', (SELECT coalesce(jsonb_object_agg(key, value), '{}')::text FROM jsonb_each(nullif(current_setting('ora.state', true), '')::jsonb)
-    WHERE NOT starts_with(key, in_schema || '.' || package || '.')), false);
   PERFORM sys.outdate(in_schema, package, NOT EXISTS (SELECT FROM sys.package$ p WHERE owner = in_schema AND name = package AND p.description = begin_package.description));
   INSERT INTO sys.package$ (owner, name, description) VALUES (in_schema, package, description) ON CONFLICT (owner, name) DO UPDATE SET description = excluded.description;
 END $$;
--- The routines and types PROGRAM.NAME go, but for the types of the names that are kept.
+-- The routines, types and this session's variables PROGRAM.NAME go, but for the types of the names that are kept.
 CREATE OR REPLACE FUNCTION clear_package(in_schema text, package text, kept text[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
+  PERFORM set_config('ora.state', (SELECT coalesce(jsonb_object_agg(key, value), '{}')::text FROM jsonb_each(nullif(current_setting('ora.state', true), '')::jsonb)
+    WHERE NOT starts_with(key, in_schema || '.' || package || '.')), false);
   PERFORM sys.drop_routine(r) FROM sys.routines_of(in_schema, package, 'PACKAGE') AS r;
   PERFORM sys.drop_program_type(t) FROM unnest(ARRAY(SELECT oid FROM pg_type WHERE typnamespace = to_regnamespace(quote_ident(in_schema)) AND typtype IN ('c', 'd')
     AND typname > (package || '.')::name AND typname < (package || '/')::name AND split_part(typname, '.', 2) <> ALL (kept))) AS t;

@@ -30,6 +30,11 @@ BEGIN
     RAISE USING ERRCODE = state, MESSAGE = message, HINT = place;
   END IF;
 END $$;
+CREATE FUNCTION count_failed(state text, message text, place text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  IF message = 'subquery has too many columns' THEN RAISE SQLSTATE 'O0947' USING MESSAGE = 'not enough values', HINT = place; END IF;
+  IF message = 'subquery has too few columns' THEN RAISE SQLSTATE 'O0913' USING MESSAGE = 'too many values', HINT = place; END IF;
+END $$;
 
 -- TABLE.COLUMN%TYPE as a domain
 CREATE OR REPLACE FUNCTION make_anchor(full_name text, anchor text) RETURNS void LANGUAGE plpgsql AS $$

@@ -53,7 +53,8 @@ def _dropped(table: str, node: Dropped) -> list[str]:
     gone = ", ".join(f"DROP COLUMN {quote(fold(name))}{' CASCADE' * node.cascade}" for name in node.columns)
     released = [call("release_column", table, fold(name)) for name in node.columns]
     marks = [call("rename_marks", table, fold(name), None) for name in node.columns]
-    return [*released, *marks, f"ALTER TABLE {table} {gone}"]
+    allowed = call("require_droppable", table, map(fold, node.columns), node.cascade)
+    return [allowed, *released, *marks, f"ALTER TABLE {table} {gone}"]
 
 
 def renamed_relation(w: Writer, path: Path, new: str) -> list[str]:
@@ -67,7 +68,8 @@ def _renamed(table: str, node: Renamed) -> list[str]:
     old, new = fold(node.old), fold(node.new)
     renamed = f"ALTER TABLE {table} RENAME {node.kind} {quote(old)} TO {quote(new)}"
     marks = [call(function, table, old, new) for function in ("rename_bytes$", "rename_marks")]
-    return [call("release_column", table, old), renamed, *marks] if node.kind == "COLUMN" else [renamed]
+    before = [call("require_new_column", table, new), call("release_column", table, old)]
+    return [*before, renamed, *marks] if node.kind == "COLUMN" else [renamed]
 
 
 def _switched(table: str, node: Switched) -> str:

@@ -24,7 +24,7 @@ def columns_of(w: Writer, source: Source) -> Columns | None:
         case tree.Derived(query):
             return output(w, query)
         case tree.Collection(value):
-            return w.collection(value)[1]
+            return w.collection_columns(value)
         case tree.JsonTable():
             return tuple(fold(node.name) for node in tree.walk(source.rows) if isinstance(node, tree.JsonColumn))
         case tree.Pivot() | tree.Unpivot():

@@ -31,9 +31,9 @@ def _derived(w: Writer, node: tree.Derived) -> str:
 
 
 def _collection(w: Writer, node: tree.Collection) -> str:
-    text, columns = w.collection(node.value)
+    columns = w.collection_columns(node.value)
     names = f"({quote(columns[0])})" if columns == ("column_value",) else ""
-    return f"unnest({text}) AS {quote(alias_of(node))}{names}"
+    return f"unnest({w.collection(node.value)}) AS {quote(alias_of(node))}{names}"
 
 
 def _json_table(w: Writer, node: tree.JsonTable) -> str:

@@ -55,7 +55,9 @@ def _required_by_key(path: Path, columns: list[ColumnDefinition], rules: list[Co
 def added_column(w: Writer, path: Path, node: ColumnDefinition) -> list[str]:
     """ALTER TABLE … ADD column"""
     made = _with_marks(w, path, [node], f"ALTER TABLE {dotted(path)} ADD COLUMN {_column(w, path, node)}")
-    return [*made, *(text for rule in node.constraints for text in added_rule(w, path, rule))]
+    unfilled = node.required and not (node.default or node.identity or node.virtual)
+    empty = [call("require_empty", dotted(path))] if unfilled else []
+    return [*empty, *made, *(text for rule in node.constraints for text in added_rule(w, path, rule))]
 
 
 def _column(w: Writer, path: Path, node: ColumnDefinition) -> str:

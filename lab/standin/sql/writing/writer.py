@@ -127,15 +127,21 @@ class Writer:
             raise OraError(902, "invalid datatype", node.start)
         return shape.pg
 
-    def collection(self, node: Node) -> tuple[str, Columns]:
-        """The array that TABLE(…) means, and its columns."""
+    def collection(self, node: Node) -> str:
+        """The array that TABLE(…) means."""
+        text, shape = self.text(node), self.shape(node)
+        return f"sys.elements_of({text})::{self._element(node).pg}[]" if shape and shape.kind == "table" else text
+
+    def collection_columns(self, node: Node) -> Columns:
+        """Known by its type alone: its text may ask for them."""
+        element = self._element(node)
+        return tuple(name for name, _ in element.fields) if element.kind == "record" else ("column_value",)
+
+    def _element(self, node: Node) -> Shape:
         shape = self.shape(node)
         if shape is None or shape.element is None:
             refuse("TABLE(…) of what is no known collection", node.start)
-        text, element = self.text(node), shape.element
-        if shape.kind == "table":
-            text = f"sys.elements_of({text})::{element.pg}[]"
-        return text, tuple(name for name, _ in element.fields) if element.kind == "record" else ("column_value",)
+        return shape.element
 
     def shape(self, node: Node) -> Shape | None:
         """The type of a collection, by its constructor, its function or a CAST."""

@@ -25,8 +25,8 @@ from lab.standin.sql.writing.statements import change
 _CURSOR = Declared("probe$", Shape("refcursor"))
 
 
-def _probe(text: str, language: str, node: Node) -> str:
-    failed = f"PERFORM sys.probe_failed(SQLSTATE, SQLERRM, '{language} {node.start}');"
+def _probe(text: str, language: str, node: Node, handler: str = "probe_failed") -> str:
+    failed = f"PERFORM sys.{handler}(SQLSTATE, SQLERRM, '{language} {node.start}');"
     return block([f'OPEN "probe$" FOR EXPLAIN {text}', 'CLOSE "probe$"'], handler=failed)
 
 
@@ -107,8 +107,9 @@ class Prober(ProgramWriter):
                     return [labelled(node, block(self._all(tree.children(node)), [Declared(fold(name), Shape("int"))]))]
             case plsql.Sql(inner):
                 text = self.rows(inner) if isinstance(inner, tree.Query) else change(self, inner).text
-                targets = (one for one in tree.walk(inner, True) if isinstance(one, tree.Into))
-                return [_probe(text, "sql", node), *self._all(targets)]
+                targets = [one for one in tree.walk(inner, True) if isinstance(one, tree.Into)]
+                counted = self._counted(text, targets[0], node) if isinstance(inner, tree.Query) and targets else []
+                return [_probe(text, "sql", node), *counted, *self._all(targets)]
             case plsql.Invoke(called):
                 calls = [] if meant(self, called) else self.plain(node)[:1]
                 return [_probe(f"SELECT {text.partition(' ')[2]}", "plsql", node) for text in calls]
@@ -121,6 +122,13 @@ class Prober(ProgramWriter):
             case tree.Number() | tree.StringLiteral() | tree.Word():
                 return []
         return [_probe(f"SELECT {self.value(node)}", "plsql", node)]
+
+    def _counted(self, query: str, into: tree.Into, node: Node) -> list[str]:
+        """As many columns as variables, of which PL/pgSQL would drop the rest. A single target may be a record."""
+        first, *others = into.targets
+        plain = isinstance(first, tree.Name) and len(first.path) == 1 and (self.shape(first) or RECORD).kind == "scalar"
+        row = ", ".join(["NULL"] * len(into.targets))
+        return [_probe(f"SELECT ({row}) IN ({query})", "sql", node, "count_failed")] if plain or others else []
 
     def _block(self, node: plsql.Block) -> str:
         nodes = tuple(item for item in node.declared if not isinstance(item, plsql.Autonomous))

@@ -137,7 +137,7 @@ def _sql(w: ProgramWriter, node: plsql.Sql) -> list[str]:
 
 def _return(w: ProgramWriter, node: plsql.Return) -> list[str]:
     if w.trigger:
-        return ["RETURN coalesce(NEW, OLD)"]
+        return w.trigger.leaving
     if node.value is None:
         return ['RETURN "pipe$"' if w.returning == "pipe$" else "RETURN"]
     value = w.value(node.value)
@@ -145,7 +145,7 @@ def _return(w: ProgramWriter, node: plsql.Return) -> list[str]:
 
 
 def _pipe(w: ProgramWriter, node: plsql.Pipe) -> list[str]:
-    return [f'"pipe$" := array_append("pipe$", {w.value(node.row)})']
+    return [f'"pipe$"[coalesce(cardinality("pipe$"), 0) + 1] := {w.value(node.row)}']
 
 
 def _in_steps(w: ProgramWriter, node: plsql.Transaction | plsql.Goto) -> list[str]:

@@ -19,12 +19,17 @@ if TYPE_CHECKING:
 @dataclass(frozen=True)
 class TriggerRows:
     """The rows of a trigger. named: what Oracle's text calls OLD and NEW; late: it is too late to change them; table:
-    as it is written; mutating: its name, when a trigger for each row may not look at it."""
+    as it is written; mutating: it fires for each row, and may not look at the table."""
 
     named: dict[str, str]
     late: bool
     table: str
-    mutating: str
+    mutating: bool
+
+    @property
+    def leaving(self) -> list[str]:
+        """The statements that end it."""
+        return ["PERFORM sys.after_row()"] * self.mutating + ["RETURN coalesce(NEW, OLD)"]
 
     def of(self, node: tree.Bind) -> str:
         """OLD or NEW."""
@@ -65,8 +70,7 @@ def rows_of(node: plsql.Trigger) -> TriggerRows:
     named = {"OLD": "OLD", "NEW": "NEW"}
     for row, other in node.renamed:
         named = {key: value for key, value in named.items() if value != row} | {other: row}
-    mutating = fold(node.table[-1]) if node.rows and node.timing != "INSTEAD OF" else ""
-    return TriggerRows(named, node.timing == "AFTER", dotted(node.table), mutating)
+    return TriggerRows(named, node.timing == "AFTER", dotted(node.table), node.rows and node.timing != "INSTEAD OF")
 
 
 def trigger(w: ProgramWriter, node: plsql.Trigger, replaced: bool, in_place: bool) -> list[str]:
@@ -81,7 +85,8 @@ def trigger(w: ProgramWriter, node: plsql.Trigger, replaced: bool, in_place: boo
     statements = w.program(node.block)
     if only:
         statements = [f"IF {only} THEN\n{sequence(statements)}END IF"]
-    body = function([*statements, "RETURN coalesce(NEW, OLD)"], w.lines)
+    entering = ["PERFORM sys.before_row(TG_RELID, TG_OP, TG_WHEN)"] * w.trigger.mutating
+    body = function([*entering, *statements, *w.trigger.leaving], w.lines)
     called = f"{quote(w.owner)}.{quote(f'trg${name}')}"
     events = " OR ".join(_event(*event) for event in node.events)
     each = "FOR EACH ROW" if node.rows else "FOR EACH STATEMENT"

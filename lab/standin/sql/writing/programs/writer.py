@@ -269,14 +269,10 @@ class ProgramWriter(Writer):
 
     def relation(self, path: Path) -> list[str]:
         found = super().relation(path)
-        if self.trigger and self.trigger.mutating == found[-1]:
-            check = f"PERFORM sys.refuse_mutating({literal(self.trigger.table)}, TG_OP, TG_WHEN)"
-        elif self.owner != "pg_temp" and found[0] != "sys" and found[0] not in self.names.factored:
+        if self.owner != "pg_temp" and found[0] != "sys" and found[0] not in self.names.factored:
             refusal = f"PERFORM sys.refuse_changing({literal('.'.join(map(quote, found)))})"
-            check = f"IF current_setting('ora.changing', true) <> '' THEN {refusal}; END IF"
-        else:
-            return found
-        self.before += [check] if check not in self.before else []
+            check = f"IF btrim(current_setting('ora.changing', true)) <> '' THEN {refusal}; END IF"
+            self.before += [check] if check not in self.before else []
         return found
 
     def shape(self, node: Node) -> Shape | None:
