@@ -189,3 +189,16 @@ create or replace procedure p is r t%rowtype; x number; begin select * into r fr
 alter table t add c number
 begin p; end;
 --! ORA-06550
+create or replace procedure p is x number; begin insert into t values (1, 2, 3) returning a, b into x; end;
+--? ORA-00947
+create or replace procedure p is x number; cursor c(n number) is select a, b from t where a = n; begin fetch c into x; end;
+--? PLS-00394
+create or replace procedure p is begin select a from t; end;
+--? PLS-00428
+
+## an IN parameter is no variable
+create procedure p(x number) is begin x := 1; end;
+--? PLS-00363: expression 'X'
+create or replace procedure p(x number) is begin select 1 into x from dual; end;
+--? PLS-00363
+create or replace procedure p(x number, y out number) is begin y := x; declare x number; begin x := 1; end; end;

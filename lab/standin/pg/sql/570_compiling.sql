@@ -32,6 +32,7 @@ BEGIN
 END $$;
 CREATE FUNCTION count_failed(state text, message text, place text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
+  IF message LIKE 'subquery has too % columns' AND place LIKE 'plsql%' THEN RAISE SQLSTATE 'O6550' USING MESSAGE = 'PLS-00394: wrong number of values in the INTO list of a FETCH statement', HINT = place; END IF;
   IF message = 'subquery has too many columns' THEN RAISE SQLSTATE 'O0947' USING MESSAGE = 'not enough values', HINT = place; END IF;
   IF message = 'subquery has too few columns' THEN RAISE SQLSTATE 'O0913' USING MESSAGE = 'too many values', HINT = place; END IF;
 END $$;

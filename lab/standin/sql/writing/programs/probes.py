@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import cached_property
 
+from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.names import fold, quote
 from lab.standin.sql.shapes import RECORD, Declared, ParameterShape, Shape
@@ -28,6 +29,22 @@ _CURSOR = Declared("probe$", Shape("refcursor"))
 def _probe(text: str, language: str, node: Node, handler: str = "probe_failed") -> str:
     failed = f"PERFORM sys.{handler}(SQLSTATE, SQLERRM, '{language} {node.start}');"
     return block([f'OPEN "probe$" FOR EXPLAIN {text}', 'CLOSE "probe$"'], handler=failed)
+
+
+def _nulls(nodes: tuple[Node, ...]) -> str:
+    return ", ".join(["NULL"] * len(nodes))
+
+
+def _check_unchanged(parameters: Iterable[ParameterShape], body: plsql.Block) -> None:
+    """Nothing is assigned to an IN parameter. One whose name the body declares again is let off."""
+    nodes = list(tree.walk(body, True))
+    own = {fold(one.name) for one in nodes if isinstance(one, plsql.Variable | plsql.Parameter)}
+    fixed = {item.name for item in parameters if item.mode == "IN"} - own
+    targets = [one.target for one in nodes if isinstance(one, plsql.Assign)]
+    for target in (*targets, *(one for into in nodes if isinstance(into, tree.Into) for one in into.targets)):
+        if isinstance(target, tree.Name | tree.Call) and fold(target.path[0]) in fixed:
+            text = f"PLS-00363: expression '{'.'.join(target.path)}' cannot be used as an assignment target"
+            raise OraError(6550, text, target.start)
 
 
 def _variables(parameters: Iterable[ParameterShape]) -> list[Declared]:
@@ -75,7 +92,7 @@ class Prober(ProgramWriter):
             head = head_of(self, node, full)
             self.modes[fold(node.name)] = head.modes
             if node.block:
-                body = body_of(node)
+                _check_unchanged(head.parameters, body := body_of(node))
                 text = block(self._of(body), [*_variables(head.parameters), *self.lines])
                 self._routines[node.start] = [labelled(body, text)]
 
@@ -108,11 +125,17 @@ class Prober(ProgramWriter):
             case plsql.Sql(inner):
                 text = self.rows(inner) if isinstance(inner, tree.Query) else change(self, inner).text
                 targets = [one for one in tree.walk(inner, True) if isinstance(one, tree.Into)]
-                counted = self._counted(text, targets[0], node) if isinstance(inner, tree.Query) and targets else []
+                if isinstance(inner, tree.Returning):
+                    counted = self._counted(f"SELECT {_nulls(inner.items)}", inner.into, "sql", node)
+                else:
+                    counted = [line for into in targets for line in self._counted(text, into, "sql", node)]
                 return [_probe(text, "sql", node), *counted, *self._all(targets)]
             case plsql.Invoke(called):
                 calls = [] if meant(self, called) else self.plain(node)[:1]
                 return [_probe(f"SELECT {text.partition(' ')[2]}", "plsql", node) for text in calls]
+            case plsql.FetchStatement(tree.Name((name,))) if (known := self.cursors.get(fold(name))) and known.query:
+                counted = self._counted(known.query, node.into, "plsql", node)
+                return [block(counted, _variables(known.parameters)), *self._all(filter(None, (node.into, node.limit)))]
             case plsql.Open() | plsql.FetchStatement() | plsql.Close():
                 return self._all(one for one in tree.children(node) if one is not node.cursor)
             case plsql.Statement() | plsql.Handler() | plsql.Argument() | tree.Into():
@@ -123,12 +146,12 @@ class Prober(ProgramWriter):
                 return []
         return [_probe(f"SELECT {self.value(node)}", "plsql", node)]
 
-    def _counted(self, query: str, into: tree.Into, node: Node) -> list[str]:
+    def _counted(self, query: str, into: tree.Into, language: str, node: Node) -> list[str]:
         """As many columns as variables, of which PL/pgSQL would drop the rest. A single target may be a record."""
         first, *others = into.targets
         plain = isinstance(first, tree.Name) and len(first.path) == 1 and (self.shape(first) or RECORD).kind == "scalar"
-        row = ", ".join(["NULL"] * len(into.targets))
-        return [_probe(f"SELECT ({row}) IN ({query})", "sql", node, "count_failed")] if plain or others else []
+        compared = f"SELECT ({_nulls(into.targets)}) IN ({query})"
+        return [_probe(compared, language, node, "count_failed")] if plain or others else []
 
     def _block(self, node: plsql.Block) -> str:
         nodes = tuple(item for item in node.declared if not isinstance(item, plsql.Autonomous))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
+from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.checking.programs import keeps_changes
 from lab.standin.sql.names import fold, literal, quote
@@ -117,6 +118,9 @@ def exit_text(w: ProgramWriter, node: plsql.Exit) -> list[str]:
 # ---- all others
 def _sql(w: ProgramWriter, node: plsql.Sql) -> list[str]:
     is_query = isinstance(node.node, tree.Query)
+    if is_query and not any(isinstance(one, tree.Into) for one in tree.walk(node.node, True)):
+        text = "line 1, column 1:\nPLS-00428: an INTO clause is expected in this SELECT statement"
+        raise OraError(6550, text, node.start)
     if not (is_query or w.trigger or w.owner == "pg_temp"):
         w.own("called$")
         w.before.append(CALLED)
