@@ -12,6 +12,8 @@ from lab.history import Phase
 from lab.text import Text
 from lab.verdict import Finding, Outcome
 
+HEARD_S = 0.5  # until a notice has reached the desks' process
+
 
 def check(evidence: Evidence) -> Finding:
     """How long each desk took, the slowest first. Fails where the new server acknowledged nothing to one of the moved
@@ -39,7 +41,7 @@ def check(evidence: Evidence) -> Finding:
 
 def _moves(evidence: Evidence, notice: Mark) -> dict[str, float | None]:
     """Desk -> seconds from the notice to its first acknowledgement by the new server. One with no patient before
-    it was moved again does not count."""
+    it was moved again does not count, nor one whose last patient the old server was just serving."""
     home, server = f"{notice.detail['desks_of']} ", notice.detail["to"]
     notices = evidence.marks("address_change")
     again = [n.time for n in notices if n.time > notice.time and n.detail["desks_of"] == notice.detail["desks_of"]]
@@ -54,7 +56,9 @@ def _moves(evidence: Evidence, notice: Mark) -> dict[str, float | None]:
         if record.phase is Phase.OK and record.server == server and record.time > notice.time
     ]
     first = {record.desk: record.time - notice.time for record in reversed(good)}
-    return {desk: first.get(desk) for desk in desks}
+    asked = {r.desk: r.time for r in evidence.history if r.phase is Phase.INVOKE and r.time < until}
+    finished = {d for d in desks if latest[d].phase is Phase.OK and asked.get(d, 0.0) < notice.time + HEARD_S}
+    return {desk: first.get(desk) for desk in desks if desk in first or desk not in finished}
 
 
 def _last_first(move: tuple[tuple[str, str], float | None]) -> float:

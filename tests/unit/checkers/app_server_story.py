@@ -48,6 +48,13 @@ def deserted_desk(run: Evidence) -> Evidence:
     return replace(run, history=tuple(r for r in run.history if r.desk != left or r.time < NOTICE_AT))
 
 
+def last_patient(run: Evidence) -> Evidence:
+    """The old server answers one desk just after the notice, and nobody else comes."""
+    asked = next(r for r in run.history if r.desk == "appserver-1 desk-charge" and r.phase is Phase.INVOKE)
+    last = replace(asked, time=NOTICE_AT - 0.1), replace(asked, time=NOTICE_AT + 0.1, phase=Phase.OK)
+    return replace(run, history=tuple(sorted((*deserted_desk(run).history, *last), key=lambda r: r.time)))
+
+
 def moved_back(run: Evidence) -> Evidence:
     """The desks are told to go back after ten seconds."""
     back = NOTICE_AT + 10
@@ -96,6 +103,7 @@ APP_SERVER_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("desks-moved", FAIL, "a desk that never heard", deaf_desk),
     ("desks-moved", FAIL, "too late", late_desks),
     ("desks-moved", PASS, "a desk without patients", deserted_desk),
+    ("desks-moved", PASS, "a desk whose last patient was being served", last_patient),
     ("desks-moved", PASS, "and nobody came before it was moved back", moved_back_unseen),
     ("desks-moved", FAIL, "a desk that never heard, though it was moved back", lambda run: moved_back(deaf_desk(run))),
     ("desks-moved", UNKNOWN, "no notice", no_notice),
