@@ -18,13 +18,14 @@ class NothingToBreak(Exception):
 @dataclass(frozen=True)
 class Mutant:
     """checker: must say why. plant: breaks one thing in the evidence of a passed run; raises NothingToBreak. procedure:
-    whose run. says: what the checker has to say. site: it is for runs of your hospital, and only for those. name,
-    what: the file's name and its first line."""
+    whose run. says: what the checker has to say. site: it is for runs of your hospital, and only for those.
+    exercise: it needs the run of an exercise with people. name, what: the file's name and its first line."""
 
     checker: str
     plant: Plant
     procedure: str = "3.1-one-node"
     says: Outcome = Outcome.FAIL
     site: bool = False
+    exercise: bool = False
     name: str = ""
     what: str = ""

@@ -26,6 +26,8 @@ def lines(results: Sequence[Result], catalogue: Catalogue) -> Iterator[str]:
 
 def _rehearsal(result: Result, catalogue: Catalogue) -> str:
     """The command that rehearses the mutant's procedure."""
+    if result.mutant.exercise:
+        return "lab exercise open FOLDER"
     procedure = catalogue.procedure(result.mutant.procedure)
     site = ["--site", str(chosen_site())] if chosen_site() else []
     return shlex.join(["lab", *site, "rehearse", procedure.id])

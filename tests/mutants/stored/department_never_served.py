@@ -13,4 +13,4 @@ def plant(run: Evidence) -> Evidence:
     return replace(run, timeline=tuple(one for one in run.timeline if (one.kind, one.detail.get("department")) != idle))
 
 
-MUTANT = Mutant("departments-served", plant, "3.2.1-emergency-server")
+MUTANT = Mutant("departments-served", plant, "3.2.1-emergency-server", exercise=True)

@@ -12,4 +12,4 @@ def plant(run: Evidence) -> Evidence:
     return replace(run, timeline=(*run.timeline, Mark(run.end, "written", "cashier-1", detail={"form": "H03000999"})))
 
 
-MUTANT = Mutant("forms-entered", plant, "3.2.1-emergency-server")
+MUTANT = Mutant("forms-entered", plant, "3.2.1-emergency-server", exercise=True)
