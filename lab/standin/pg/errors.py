@@ -95,6 +95,13 @@ _BY_TEXT = (
     ("42601", r"INSERT has more expressions", (913, "too many values")),
     ("42601", r"INSERT has more target", (947, "not enough values")),
     ("42601", r"subquery has too many columns", (913, "too many values")),
+    ("42601", r"subquery has too few columns|number of columns does not match", (947, "not enough values")),
+    ("42601", r"multiple assignments to same column", (957, "duplicate column name")),
+    ("42601", r"too many column names|CREATE VIEW specifies more", (1730, "invalid number of column names specified")),
+    ("42830", r"number of referencing", (2256, "number of referencing columns must match referenced columns")),
+    ("42804", r"foreign key constraint", (2267, "column type incompatible with referenced column type")),
+    ("0A000", r"cannot use subquery in check", (2251, "subquery not allowed here")),
+    ("0A000", r"cannot use column reference in DEFAULT", (984, "column not allowed here")),
     ("42601", r"subquery must return only one column", (913, "too many values")),
     ("22023", r"START value .* cannot be less", (4006, "START WITH cannot be less than MINVALUE")),
     ("22023", r"START value .* cannot be greater", (4008, "START WITH cannot be more than MAXVALUE")),
@@ -125,7 +132,7 @@ _LARGE = re.compile(r"Q([0-9A-Z]{4})")
 # frames of our own functions in an error's context, with the expression of theirs that failed
 _OWN_FRAME = re.compile(
     r'^(?:SQL expression "[^\n]*\n)?PL/pgSQL function (?:sys\.)?'
-    r"(?:comma_number|unformat_number|format_number|alike|parse_date|digits_at|scientific)\([^\n]*",
+    r"(?:(?:to|comma)_number|unformat_number|format_number|alike|parse_date|digits_at|scientific)\([^\n]*",
     re.M,
 )
 _CALL = re.compile(r"function (?:sys\.)?(\w+)\(")  # a user's own has its schema before it, but for those of SYS

@@ -154,3 +154,36 @@ delete from t
 --! ORA-04091
 begin update t set a = 0; dbms_output.put_line(f); end;
 --= 1
+
+## definitions and lists that PostgreSQL would take, or refuse in its own words
+create table t (a varchar2)
+--! ORA-00906
+create table t (a number(39))
+--! ORA-01727
+create table t (a number(5, 200))
+--! ORA-01728
+create table t (a date check (a > sysdate))
+--! ORA-02436
+create table t (a number check (a > (select 1 from dual)))
+--! ORA-02251
+create table t (a number, b number default a)
+--! ORA-00984
+create table t as select null a from dual
+--! ORA-01723
+create view v (a) as select 1, 2 from dual
+--! ORA-01730
+create view v (a, b) as select * from dual
+--! ORA-01730
+create table p (a number, b number(5, -2), primary key (a, b))
+create table t (a number references p)
+--! ORA-02256
+create table t (a date, b number, foreign key (a, b) references p)
+--! ORA-02267
+create index i on p (a, a)
+--! ORA-00957
+update p set a = 1, a = 2
+--! ORA-00957
+select a from p where (a, b) in (select a from p)
+--! ORA-00947
+select row_number() over () from p
+--! ORA-30485

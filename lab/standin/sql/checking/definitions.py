@@ -15,9 +15,11 @@ from lab.standin.sql.definitions import (
     CreateTable,
     Definition,
     Identity,
+    Index,
     Sequence,
     View,
 )
+from lab.standin.sql.functions import CLOCKS
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.tree import Node
 
@@ -40,6 +42,12 @@ def _column(node: ColumnDefinition) -> None:
     word, size = node.type.words[0], (*node.type.sizes, "")[0]
     if word == "BOOLEAN":
         raise OraError(902, "invalid datatype", node.type.start)
+    if word in ("NVARCHAR2", "RAW", "VARCHAR", "VARCHAR2") and not size:
+        raise OraError(906, "missing left parenthesis", node.type.start)
+    if word == "NUMBER" and size.isdecimal() and not 1 <= int(size) <= 38:
+        raise OraError(1727, "numeric precision specifier is out of range (1 to 38)", node.type.start)
+    if word == "NUMBER" and any(not -84 <= int(scale) <= 127 for scale in node.type.sizes[1:]):
+        raise OraError(1728, "numeric scale specifier is out of range (-84 to 127)", node.type.start)
     if word in _LONGEST and size == "0":
         raise OraError(1723, "zero-length columns are not allowed", node.type.start)
     if word in _LONGEST and size.isdecimal() and int(size) > _LONGEST[word]:
@@ -52,8 +60,11 @@ def _table(node: CreateTable) -> None:
         raise OraError(1754, "a table may contain only one column of type LONG", node.start)
     if node.query is None:
         _require_types(columns)
-    elif not columns:
-        _titles(node.query)
+    else:
+        _titles(node.query, len(columns))
+        for item in _items(node.query) if isinstance(node.query.body, tree.Select) else ():
+            if isinstance(item, tree.Item) and item.value in (tree.Word("NULL"), tree.StringLiteral("")):
+                raise OraError(1723, "zero-length columns are not allowed", item.start)
     for column in columns:
         if column.type is not None and node.query is not None:
             raise OraError(1773, "may not specify column datatypes in this CREATE TABLE", column.start)
@@ -71,17 +82,30 @@ def _require_types(columns: Iterable[ColumnDefinition]) -> None:
             raise OraError(2263, "need to specify the datatype for this column", column.start)
 
 
-def _view(node: View) -> None:
-    if not node.columns:
-        _titles(node.query)
+def _constraint(node: Constraint) -> None:
+    for inner in tree.walk(node.condition) if node.condition else ():
+        if isinstance(inner, tree.Word) and inner.word in CLOCKS | {"UID", "USER"}:
+            raise OraError(2436, "date or system variable wrongly specified in CHECK constraint", inner.start)
 
 
-def _titles(query: tree.Query) -> None:
-    """The columns that a query gives to a table or view have names."""
+def _index(node: Index) -> None:
+    if len(set(node.keys)) < len(node.keys):
+        raise OraError(957, "duplicate column name", node.start)
+
+
+def _items(query: tree.Query) -> tuple[tree.Item | tree.Star, ...]:
     body: tree.Select | tree.Combined | tree.Query = query
     while not isinstance(body, tree.Select):
         body = body.first if isinstance(body, tree.Combined) else body.body
-    for item in body.items:
+    return body.items
+
+
+def _titles(query: tree.Query, listed: int) -> None:
+    """The columns that a query gives to a table or view have names: their own, or so many that are listed."""
+    items = _items(query)
+    if listed not in (0, len(items)) and not any(isinstance(item, tree.Star) for item in items):
+        raise OraError(1730, "invalid number of column names specified", query.start)
+    for item in () if listed else items:
         if isinstance(item, tree.Item) and not (item.alias or isinstance(item.value, tree.Name | tree.Word)):
             raise OraError(998, "must name this expression with a column alias", item.start)
 
@@ -105,8 +129,10 @@ _RULES: dict[type[Node], Callable[[Any], None]] = {
     Action: _action,
     Altered: _altered,
     ColumnDefinition: _column,
+    Constraint: _constraint,
     Identity: _numbers,
+    Index: _index,
     Sequence: _numbers,
     CreateTable: _table,
-    View: _view,
+    View: lambda node: _titles(node.query, len(node.columns)),
 }

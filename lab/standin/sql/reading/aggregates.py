@@ -14,6 +14,7 @@ if TYPE_CHECKING:
 
 AGGREGATES = functions.AGGREGATES | functions.COUNTING | functions.POSITIONAL | functions.SPECIAL_AGGREGATES
 _BEGINNINGS = frozenset({"PARTITION", "ORDER", "ROWS", "RANGE", "GROUPS"})
+_ORDERED = frozenset({"CUME_DIST", "DENSE_RANK", "LAG", "LEAD", "NTILE", "PERCENT_RANK", "RANK", "ROW_NUMBER"})
 _EXCLUDED = ("CURRENT ROW", "GROUP", "TIES", "NO OTHERS")
 
 
@@ -42,6 +43,8 @@ def read_aggregate(reader: Expressions, name: str, start: int) -> Node:
     keep, last = _keep(reader) if reader.accept("KEEP") else ((), False)
     within = _within(reader) if reader.accept("WITHIN", "GROUP") else ()
     over = read_over(reader) if reader.accept("OVER") else None
+    if name in _ORDERED and over and not (over.order or over.base):
+        raise reader.error(30485, "missing ORDER BY expression in the window specification")
     return tree.Aggregate(
         name, tuple(arguments), distinct, ignoring, order, overflow, keep, last, within, over, start=start
     )
