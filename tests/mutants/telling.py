@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from lab.plan.catalogue import Catalogue
 from lab.settings import chosen_site
 from tests.mutants.judging import Result
+from tests.mutants.mutant import Mutant
 
 
 def lines(results: Sequence[Result], catalogue: Catalogue) -> Iterator[str]:
@@ -26,7 +27,7 @@ def lines(results: Sequence[Result], catalogue: Catalogue) -> Iterator[str]:
 
 def _rehearsal(result: Result, catalogue: Catalogue) -> str:
     """The command that rehearses the mutant's procedure."""
-    if result.mutant.exercise:
+    if isinstance(result.mutant, Mutant) and result.mutant.exercise:
         return "lab exercise open FOLDER"
     procedure = catalogue.procedure(result.mutant.procedure)
     site = ["--site", str(chosen_site())] if chosen_site() else []
