@@ -43,8 +43,9 @@ def test_a_statement_that_has_run_before_follows_new_decimal_characters(his: ora
     cursor.execute("insert into amounts values ('1,5')")
     body = "begin select to_number(written) into n from amounts; return n; end;"
     cursor.execute(f"create function amount return number is n number; {body}")
-    for characters in (",.", ".,", ",."):
-        cursor.execute(f"alter session set nls_numeric_characters = '{characters}'")
+    for characters in (".,", ",.", ".,"):
+        setting = f"alter session set nls_numeric_characters = '{characters}'"
+        cursor.execute("begin execute immediate :1; end;", [setting])  # on its own it would discard the plans
         for sql in ("select to_number(written) from amounts", "select amount from dual") * 7:  # plans are kept by then
             if characters == ",.":
                 assert one(his, sql) == (1.5,)
