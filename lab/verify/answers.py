@@ -44,16 +44,16 @@ def longest_wait(run: Rehearsed) -> tuple[float, str]:
 
 
 def _medians(run: Rehearsed) -> dict[str, float]:
-    """Operation -> seconds."""
-    with suppress(CannotJudge):  # it broke off before the fault: the verdict says so
-        answers = _before_the_fault(load_evidence(run.path))
+    """Operation -> seconds. The few answers that an outage delays hardly move a median."""
+    with suppress(CannotJudge):  # it left no ledger: the verdict says so
+        answers = _answers(load_evidence(run.path))
         return {operation: median(times) for operation, times in answers.items() if len(times) >= LEAST}
     return {}
 
 
-def _before_the_fault(evidence: Evidence) -> dict[str, list[float]]:
+def _answers(evidence: Evidence) -> dict[str, list[float]]:
     times: dict[str, list[float]] = defaultdict(list)
     for attempt in attempts(evidence.history):
-        if not attempt.bad and attempt.ended < evidence.faults[0].time:
+        if not attempt.bad:
             times[attempt.operation].append(attempt.ended - attempt.invoked)
     return times

@@ -21,10 +21,10 @@ from lab.suites.marks import Rehearsal
 from lab.text import Say, Text
 from lab.verdict import Finding, Outcome
 from lab.verify.comparing import PAIRS, Comparison, Difference, compare
-from lab.verify.sides import Side, in_step
+from lab.verify.sides import Side, for_a_pair, in_step
 
 WORTH_SAYING_S = 0.3  # of a phase's difference
-PAIR_S, AROUND_S = 60, 330  # on two cores: one pair of runs; building, changing and removing the replicas
+PAIR_S, AROUND_S = 35, 240  # on two cores: one pair of runs; building, changing and removing the replicas
 
 
 class Pair(NamedTuple):
@@ -111,8 +111,7 @@ class Compared:
 def pairs_of(before: Side, after: Side, scenario: Rehearsal) -> Iterator[Pair]:
     """One pair after the other, each with patients of its own. Raises LabError."""
     for seed in count(1):
-        one = replace(scenario, seed=seed, served=1, limits=replace(scenario.limits, min_operations=1))
-        yield Pair(*in_step(one, before.rehearse, after.rehearse))
+        yield Pair(*in_step(for_a_pair(scenario, seed), before.rehearse, after.rehearse))
 
 
 @dataclass(frozen=True)

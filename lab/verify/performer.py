@@ -20,6 +20,7 @@ from lab.rehearsals.workload_session import WorkloadSession
 from lab.settings import make_settings
 from lab.suites.session import rehearsal
 from lab.text import Language, local
+from lab.verify.sides import for_a_pair
 
 
 def answer(**values: Any) -> None:
@@ -52,7 +53,7 @@ def main() -> None:
             for line in sys.stdin:
                 order = json.loads(line)
                 one = rehearsal(order["procedure"], order["trigger"], order["target"]).without_steps()
-                one = replace(one, seed=order["seed"], cue=cue) if "seed" in order else one
+                one = replace(for_a_pair(one, order["seed"]), cue=cue) if "seed" in order else one
                 answer(run=str(rehearse(lab, one, one.story, say, hours).path))
     finally:
         if not wanted["keep"]:

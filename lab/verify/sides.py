@@ -31,6 +31,7 @@ SIDES = (Text("before", "变更前"), Text("after", "变更后"))
 # could strike one side just before a probe and the other side just after, pair after pair.
 PROBE_S = 2.0
 NICENESS = 10
+LOAD = 0.4  # of the usual patients: with all of them, two replicas on two cores fall behind and never catch up
 
 
 class Side(Protocol):
@@ -104,6 +105,12 @@ def yielding(work: Callable[[], None]) -> None:
     # On Linux, niceness belongs to one thread and to the programs that it starts.
     with ThreadPoolExecutor(1, initializer=os.nice, initargs=(NICENESS,)) as pool:
         pool.submit(work).result()
+
+
+def for_a_pair(scenario: S, seed: int) -> S:
+    """As each side performs it: with fewer patients, and over as soon as each operation has been served."""
+    fewer = replace(scenario.pace, visits_per_second=LOAD * scenario.pace.visits_per_second)
+    return replace(scenario, seed=seed, pace=fewer, served=1, limits=replace(scenario.limits, min_operations=1))
 
 
 def in_step(scenario: S, *performers: Callable[[S], Rehearsed]) -> list[Rehearsed]:

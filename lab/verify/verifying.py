@@ -24,7 +24,7 @@ from lab.verify.decision import APPLYING, TAKING_BACK, Report
 from lab.verify.exercised import unexercised
 from lab.verify.foreign_keys import unindexed_keys
 from lab.verify.pairs import ComparisonPlan, Pair, broke_off
-from lab.verify.sides import BuiltSide, in_step, together, two_replicas, yielding
+from lab.verify.sides import BuiltSide, for_a_pair, in_step, together, two_replicas, yielding
 from lab.verify.surroundings import differences, look
 from lab.verify.timeouts import too_long
 
@@ -99,8 +99,8 @@ def _under_way(before: BuiltSide, after: BuiltSide, what: str, work: Callable[[]
             hospital.stage.scenario.cue()
 
     after.say(what)
-    limits = after.lab.hospital.site.limits_for(Limits(min_operations=1))
-    scenario = Scenario("3.1-one-node", what, limits=limits, purpose=CHANGE, served=1, seed=0)
+    limits = after.lab.hospital.site.limits_for(Limits())
+    scenario = for_a_pair(Scenario("3.1-one-node", what, limits=limits, purpose=CHANGE), seed=0)
     sides = partial(before.perform, partial(story, lambda: None)), partial(after.perform, partial(story, work))
     return Pair(*in_step(scenario, *sides)), max(refused, default="")
 
