@@ -51,9 +51,10 @@ class Comparison:
         more, typical = self.differences, self.difference
         if len(more) < PAIRS:
             return Difference.OPEN
+        noise = self.margin / 2  # five pairs of equal builds have the same sign once in sixteen comparisons
         if typical > self.margin:
-            return Difference.SLOWER if _positive(more, ALARM) else Difference.OPEN
-        if typical < -self.margin and _positive([-one for one in more], ALARM):
+            return Difference.SLOWER if _positive([one - noise for one in more], ALARM) else Difference.OPEN
+        if typical < -self.margin and _positive([-one - noise for one in more], ALARM):
             return Difference.FASTER
         return Difference.SAME if _positive([2 * self.margin - one for one in more], OVERSIGHT) else Difference.OPEN
 

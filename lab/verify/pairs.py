@@ -24,6 +24,7 @@ from lab.verify.comparing import PAIRS, Comparison, Difference, compare
 from lab.verify.sides import Side, for_a_pair, in_step
 
 WORTH_SAYING_S = 0.3  # of a phase's difference
+BY_CHANCE = 1.5  # of two equal builds on a busy machine, one outage may be up to so many times the other
 PAIR_S, AROUND_S = 35, 240  # on two cores: one pair of runs; building, changing and removing the replicas
 
 
@@ -36,13 +37,19 @@ class Pair(NamedTuple):
     def blame(self, *, final: bool = False) -> str:
         """What is wrong with the second run and not with the first; empty if nothing. final: only what a slow machine
         cannot explain."""
-        shared = {one.checker for one in _red(self.before)}
+        shared = {one.checker for one in _red(self.before)} | ({"outage"} if self._close else set())
         own = [one for one in _red(self.after) if one.checker not in shared]
         verdict = replace(self.after.verdict, findings=tuple(own))
         failed = any(one.verdict is Outcome.FAIL or one.checker == "completed" for one in own)
         if not failed or _crashed(self.after) or (final and _slow(self.after, own)):
             return ""
         return why(replace(self.after, verdict=verdict))
+
+    @property
+    def _close(self) -> bool:
+        """Whether chance may have put the outages on different sides of the limit; only more pairs can tell."""
+        before, after = map(_outage, self)
+        return before is not None and after is not None and after < BY_CHANCE * before
 
 
 @dataclass(frozen=True)

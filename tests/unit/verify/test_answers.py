@@ -1,4 +1,4 @@
-"""Desks that wait longer on an ordinary day are noticed, operation by operation; what comes after a fault is not."""
+"""Desks that wait longer on an ordinary day are noticed, operation by operation; an outage is not held against them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def slower_answers(before: list[Any], after: list[Any]) -> list[str]:
 
 
 def stored(folder: Path, charge_s: float, chance: random.Random) -> Any:
-    """A run with 20 registrations and charges before the fault, and very slow ones after it."""
+    """A run with 40 registrations and charges, of which those just after the fault are very slow."""
     folder.mkdir(parents=True)
     (folder / "run.json").write_text("{}")
     (folder / "timeline.json").write_text(json.dumps([{"time": 100.0, "kind": "fault", "name": "freeze"}]))
@@ -25,7 +25,7 @@ def stored(folder: Path, charge_s: float, chance: random.Random) -> Any:
     for number in range(40):
         begin = number * 5.0
         for operation, usual in (("register", 0.02), ("charge", charge_s)):
-            took = (3.0 if begin > 100 else usual) * chance.uniform(0.8, 1.3)
+            took = (3.0 if 100 < begin < 130 else usual) * chance.uniform(0.8, 1.3)
             one = {"desk": operation, "operation": operation, "key": f"{operation}-{number}", "attempt": 1}
             one |= {"server": "a", "request": {}, "response": None, "error": None}
             lines += [{"time": begin, "phase": "invoke", **one}, {"time": begin + took, "phase": "ok", **one}]
