@@ -17,7 +17,7 @@ import pytest
 
 from .server_thread import ServerThread
 
-USERS = ("zz_owner", "zz_other")
+USERS = ("zz_owner", "zz_other", "zz_chief")  # the last one is a DBA
 PRIVILEGES = "connect, resource, create view, create synonym, create materialized view, unlimited tablespace"
 SCRIPTS = {
     f"{path.stem}: {title}": text
@@ -32,6 +32,7 @@ def dsn(standin: ServerThread) -> Iterator[str]:
         for user in USERS:
             system.cursor().execute(f"create user {user} identified by secret")
         system.cursor().execute(f"grant {PRIVILEGES} to {', '.join(USERS)}")
+        system.cursor().execute(f"grant dba to {USERS[-1]}")
         yield standin.dsn
         for user in USERS:
             system.cursor().execute(f"drop user {user} cascade")

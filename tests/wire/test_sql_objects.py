@@ -99,7 +99,7 @@ def test_a_temporary_tables_rows_are_the_sessions_own(
         session.commit()
         assert rows(session, "select count(*) from zz_mine") == [(left,)]
     finally:
-        session.commit()
+        cursor.execute("truncate table zz_mine")
         cursor.execute("drop table zz_mine")
 
 

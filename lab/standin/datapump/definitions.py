@@ -119,6 +119,6 @@ def remapped(sql: str, remap: Mapping[str, str]) -> str:
     for source, target in remap.items():
         name = re.escape(source)
         sql = re.sub(rf'(?<![\w$."])(?:{name}|"{name}")(?=\.)', f'"{target}"', sql)
-        sql = re.sub(rf"(?m)^(\s*SET search_path TO .*?)'?\b{name}\b'?", rf"\1'{target}'", sql)
+        sql = re.sub(rf"(?m)^(\s*SET (?:search_path|\S+\.definer\S*) TO .*?)'?\b{name}\b'?", rf"\1'{target}'", sql)
         sql = re.sub(rf"(?m)^(GRANT|REVOKE)(.* (?:TO|FROM) ){name}\b", rf'\1\2"{target}"', sql)
     return sql

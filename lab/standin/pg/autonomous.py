@@ -7,8 +7,9 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from lab.standin.interface import OraError
-from lab.standin.pg.errors import ora_error
+from lab.standin.pg.refusals import of_program
 from lab.standin.pg.statements import Failure
+from lab.standin.pg.stepping.rows import close_held
 from lab.standin.pg.stepping.runner import Runner
 from lab.standin.pg.stepping.scopes import ProgramScope
 from lab.standin.pg.stepping.sources import program_of
@@ -25,19 +26,21 @@ AND c.relnamespace <> 'pg_catalog'::regnamespace LIMIT 1"""
 
 
 async def run_autonomous(session: PgSession, question: dict[str, Any]) -> dict[str, Any]:
-    """question: path (owner first), arguments as text, settings to take along. The answer has the parameters, a
-    function's result and the settings. Raises OraError."""
+    """question: path (owner first), as whom, arguments as text, settings to take along. The answer has the
+    parameters, a function's result and the settings. Raises OraError."""
     owner, *path = question["autonomous"]
-    other = await session.as_owner(owner)
+    other = await session.as_owner(question.get("as", owner))
     other.catalog = await session.database.current_catalog()
     await make_temporaries(other)
     await _settings(other, question["settings"])
     try:
         return await _run(other, owner, tuple(path), question["arguments"])
     except Failure as failure:
-        raise _refused(ora_error(failure.result)) from failure
+        raise _refused(await of_program(other, failure)) from failure
     finally:
         await other.rollback()
+        await close_held(other)
+        await _settings(other, {"ora.user": other.identity.user})
 
 
 async def _settings(other: PgSession, settings: dict[str, str | None]) -> None:
@@ -46,7 +49,7 @@ async def _settings(other: PgSession, settings: dict[str, str | None]) -> None:
 
 
 async def _run(other: PgSession, owner: str, path: tuple[str, ...], arguments: list[str | None]) -> dict[str, Any]:
-    program = await program_of(other, owner, path)
+    program = await program_of(other, owner, path, owner)
     if program is None:
         raise OraError(4043, f"object {'.'.join(path).upper()} does not exist")
     runner = Runner(other)
@@ -54,7 +57,7 @@ async def _run(other: PgSession, owner: str, path: tuple[str, ...], arguments: l
         item.name: None if value is None else value.encode()
         for item, value in zip(program.parameters, arguments, strict=True)
     }
-    frame = await runner.enter(program, given, ProgramScope(owner=owner))
+    frame = await runner.enter(program, given, ProgramScope())
     result = await runner.run(program, frame)
     await _must_be_over(other)
     out = [variable.value if (variable := frame.find(item.name)) else None for item in program.parameters]

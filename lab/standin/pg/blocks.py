@@ -12,17 +12,19 @@ from psycopg import pq
 
 from lab.standin.interface import ArrayDmlError, BindType, ExecuteResult, OraError, Parsed, Rows, Value
 from lab.standin.pg.arrays import JSONB, array_parameter, array_value
-from lab.standin.pg.backtraces import with_owners
 from lab.standin.pg.binds import ObjectBind, formats, parameter
+from lab.standin.pg.compiling import of_probe
 from lab.standin.pg.errors import ora_error
-from lab.standin.pg.invalid import call_trouble, located
+from lab.standin.pg.invalid import call_trouble, ignored, located
 from lab.standin.pg.lookups import informed
 from lab.standin.pg.objectbinds import read_objects
 from lab.standin.pg.objectcolumns import with_objects
+from lab.standin.pg.refusals import of_program
 from lab.standin.pg.rows import PgRows
 from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.blocks import step_block
-from lab.standin.sql.compile import Compiled, compile_block
+from lab.standin.pg.stepping.rows import close_held
+from lab.standin.sql.compile import Compiled, block_probes, compile_block
 from lab.standin.sql.names import dollar_quoted, quote
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.steps import Program
@@ -86,6 +88,9 @@ async def run_block(
             if len(rows) == 1:
                 raise
             raise ArrayDmlError(error, number, number) from error
+        finally:
+            if compiled.block.program is not None or parsed.sql in session.stepped:
+                await close_held(session)
     return outcome
 
 
@@ -115,10 +120,12 @@ async def _prepare(session: PgSession, parsed: Parsed, types: Sequence[BindType]
     if key in session.blocks:
         return session.blocks[key]
     block = await _block(session, parsed)
-    if block.program is not None:
-        return Prepared(block, "")
     for statement in block.made:
         await session.statements.guarded_text(statement)
+    if block.doubtful:
+        await _look_names_up(session, parsed, kinds)
+    if block.program is not None:
+        return Prepared(block, "")
     name = f'pg_temp."blk${len(session.blocks)}_{session.block_count}"'
     session.block_count += 1
     pairs = zip(parsed.binds, types, strict=False)
@@ -136,6 +143,17 @@ async def _prepare(session: PgSession, parsed: Parsed, types: Sequence[BindType]
     if session.in_transaction:
         session.fresh_blocks.add(key)
     return compiled
+
+
+async def _look_names_up(session: PgSession, parsed: Parsed, kinds: Sequence[str]) -> None:
+    """Oracle compiles a block before any of it runs, and none of its handlers sees what is wrong with it."""
+    binds = {"b$" + bind.name.lower(): kind for bind, kind in zip(parsed.binds, kinds, strict=False)}
+    for probe in await informed(session, lambda known: block_probes(parsed.sql, session.schema, known, binds)):
+        try:
+            await session.statements.execute(probe, (), [()], (), False)
+        except Failure as failure:
+            error = of_probe(failure.result, ora_error(failure.result))
+            raise await call_trouble(session, failure) or ignored(parsed.sql, error) from failure
 
 
 async def _run(
@@ -161,8 +179,7 @@ async def _run(
         except Failure as failure:
             if failure.state != _STEPS:
                 trouble = await call_trouble(session, failure)
-                error = await with_owners(session.statements, ora_error(failure.result), failure.result)
-                raise trouble or located(parsed.sql, error) from failure
+                raise trouble or located(parsed.sql, await of_program(session, failure)) from failure
             session.stepped.add(parsed.sql)
     if compiled.block.program is not None or parsed.sql in session.stepped:
         program = (await _block(session, parsed)).program
@@ -204,7 +221,7 @@ async def _stepped(
     try:
         given = await step_block(session, program, names, kinds, texts)
     except Failure as failure:
-        raise ora_error(failure.result) from failure
+        raise await of_program(session, failure) from failure
     items = [from_stored(f"${number + 1}::text", kind) for number, kind in enumerate(kinds)]
     call, oids = f"SELECT {', '.join([*items, _AFTER])}", (25,) * len(kinds)
     result = (await session.statements.execute(call, oids, [given], [0] * len(kinds), True))[0]

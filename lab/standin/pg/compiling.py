@@ -35,7 +35,7 @@ async def apply(session: PgSession, statements: Iterable[str], sequences: frozen
     await make_temporaries(session)
     results = await run_definition(session, [SimpleQuery(text) for text in statements])
     if (bad := failed(results)) is not None:
-        raise _of_probe(bad, ora_error(bad, sequences))
+        raise of_probe(bad, ora_error(bad, sequences))
 
 
 async def compile_source(
@@ -69,7 +69,7 @@ async def compile_source(
     return False
 
 
-def _of_probe(result: pq.abc.PGresult, error: OraError) -> OraError:
+def of_probe(result: pq.abc.PGresult, error: OraError) -> OraError:
     """The compiler's words for what sys.probe has raised; other errors as they are."""
     place = re.fullmatch(rb"(pl)?sql (\d+)", result.error_field(pq.DiagnosticField.MESSAGE_HINT) or b"")
     if place is None or error.code in _PASSING:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from lab.standin.interface import ExecuteResult, OraError
+from lab.standin.pg.errors import no_savepoint
 from lab.standin.pg.nls import is_nls
 from lab.standin.pg.settings import role_setting, setting_of
 from lab.standin.pg.system import alter_system
@@ -59,10 +60,9 @@ async def _rollback(session: PgSession, cursor: TokenCursor) -> None:
         await session.rollback()
         return
     cursor.accept("SAVEPOINT")
-    name = cursor.name()
     if not session.in_transaction:
-        raise cursor.error(1086, f"savepoint {name} never established in this session or is invalid")
-    await session.rollback_to(name)
+        raise cursor.error(*no_savepoint(cursor.word()))
+    await session.rollback_to(cursor.name())
 
 
 async def _set(session: PgSession, cursor: TokenCursor) -> None:

@@ -10,8 +10,8 @@ from lab.standin.interface import ExecuteResult, OraError
 from lab.standin.pg.compiling import apply, compile_source
 from lab.standin.pg.lookups import informed
 from lab.standin.pg.revalidation import DECLARATIONS, EVERYTHING
-from lab.standin.pg.users import change_user
-from lab.standin.sql.checking.privileges import access, needed
+from lab.standin.pg.users import change_user, require_held
+from lab.standin.sql.checking.privileges import access, needed, needed_first
 from lab.standin.sql.define import define, is_catalogued
 from lab.standin.sql.definitions import Action, CreateTable, Definition, User, View, is_program
 from lab.standin.sql.names import fold, literal, owned, search_path, unfold
@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 async def run_ddl(session: PgSession, sql: str) -> ExecuteResult:
     """All parts of one DDL statement are done or none."""
     await session.commit()
+    await require_held(session, needed_first(sql))
     database = session.database
     node = await informed(session, lambda catalog: read_definition(sql), sql)
     queries = isinstance(node, CreateTable | View) and node.query is not None

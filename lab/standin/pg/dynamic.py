@@ -17,10 +17,10 @@ from lab.standin.pg.ddllocks import impatient
 from lab.standin.pg.definitions import required
 from lab.standin.pg.lookups import informed
 from lab.standin.pg.settings import role_setting, setting_of
-from lab.standin.pg.users import change_user
+from lab.standin.pg.users import change_user, require_held
 from lab.standin.sql.catalog import Catalog
-from lab.standin.sql.checking.privileges import needed
-from lab.standin.sql.compile import compile_block
+from lab.standin.sql.checking.privileges import needed, needed_first
+from lab.standin.sql.compile import block_probes, compile_block
 from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.define import define_in_program
 from lab.standin.sql.definitions import Action, User
@@ -30,6 +30,7 @@ from lab.standin.sql.reading.definitions import read_definition
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.statements import parse_statement
 from lab.standin.sql.translate import translate
+from lab.standin.sql.writing.dictionary import call
 from lab.standin.sql.writing.programs.layout import OWN_MOMENT
 
 if TYPE_CHECKING:
@@ -41,13 +42,15 @@ _BY_NAME = -1  # parameters of DBMS_SQL, which are bound later
 
 @dataclass(frozen=True)
 class DynamicRequest:
-    """What a program says of the text it asks for. types: PostgreSQL's of its arguments; modes: i, o or b each."""
+    """What a program says of the text it asks for. types: PostgreSQL's of its arguments; modes: i, o or b each.
+    definer: whose rights the program has, if not the session's."""
 
     ticket: str
     schema: str
     parameters: int
     types: list[str] = field(default_factory=list)
     modes: str = ""
+    definer: str | None = None
 
 
 class DynamicStatements:
@@ -70,6 +73,9 @@ class DynamicStatements:
         try:
             if "autonomous" in question:
                 answer = await run_autonomous(self._session, question)
+            elif "aside" in question:  # one of PostgreSQL's statements, in a transaction of its own
+                await (await self._session.as_owner(question["aside"])).statements.text(text)
+                answer = {}
             else:
                 answer = await self._translated(text, DynamicRequest(**question))
         except OraError as error:
@@ -83,19 +89,21 @@ class DynamicStatements:
         if parsed.kind in (StatementKind.QUERY, StatementKind.DML):
             return await informed(self._session, lambda known: _statement(text, parsed, question, known))
         if parsed.kind is StatementKind.DDL:
-            _check(question.parameters, 0)
-            return await self._definition(text, question.schema)
+            return await self._definition(text, question)
         if parsed.kind is StatementKind.PLSQL:
             _check(question.parameters, len(parsed.binds))
             return await informed(self._session, lambda known: _block(text, parsed, question, known))
         return _control(text)
 
-    async def _definition(self, text: str, schema: str) -> dict[str, Any]:
+    async def _definition(self, text: str, question: DynamicRequest) -> dict[str, Any]:
+        session, schema = self._session, question.schema
+        await require_held(session, needed_first(text), question.definer)
         node = read_definition(text)
-        statements = await informed(self._session, lambda known: define_in_program(text, node, schema, known), text)
+        _check(question.parameters, 0)
+        statements = await informed(session, lambda known: define_in_program(text, node, schema, known), text)
         if isinstance(node, User | Action) and node.kind == "USER":
-            await change_user(self._session, node)
-        self._session.redefined = True
+            await change_user(session, node, question.definer)
+        session.redefined = True
         return {"statements": [*required(needed(node)), *impatient(statements)], "commits": True}
 
 
@@ -120,19 +128,20 @@ def _block(text: str, parsed: Parsed, question: DynamicRequest, catalog: Catalog
     if block.program is not None:
         refuse("EXECUTE IMMEDIATE of a block with transaction control or GOTO")
     types = ["text" if kind == "unknown" else kind for kind in question.types]
-    pairs = zip(parsed.binds, types, strict=False)
-    parameters = ", ".join(f"INOUT {quote('b$' + bind.name.lower())} {kind}" for bind, kind in pairs)
-    digest = zlib.crc32(f"{question.schema} {parameters} {text}".encode())
+    binds = {"b$" + bind.name.lower(): kind for bind, kind in zip(parsed.binds, types, strict=False)}
+    parameters = ", ".join(f"INOUT {quote(name)} {kind}" for name, kind in binds.items())
+    digest = zlib.crc32(f"{question.definer} {question.schema} {parameters} {text}".encode())
     name = f"pg_temp.{quote(f'dyn${digest:08x}')}"
     returns = "" if parameters else "RETURNS void "
     function = (
         f"CREATE OR REPLACE FUNCTION {name}({parameters}) {returns}LANGUAGE plpgsql {OWN_MOMENT} "
         f"AS {dollar_quoted(block.text)}"
     )
+    made = [*block.made, *block_probes(text, question.schema, catalog, binds), function]
     if not parameters:
-        return {"statements": [*block.made, function, f"SELECT {name}()"]}
+        return {"statements": [*made, f"SELECT {name}()"]}
     marks = ", ".join(f"${number + 1}" for number in range(len(parsed.binds)))
-    return {"statements": [*block.made, function], "text": f"SELECT * FROM {name}({marks})"}
+    return {"statements": made, "text": f"SELECT * FROM {name}({marks})"}
 
 
 def _control(text: str) -> dict[str, Any]:
@@ -140,6 +149,9 @@ def _control(text: str) -> dict[str, Any]:
     cursor = TokenCursor(text.rstrip().rstrip(";"))
     if cursor.accept("SET", "ROLE"):
         return {"statements": [role_setting(cursor)]}
+    if cursor.accept("ALTER", "SYSTEM"):
+        refusal = call("fail", "O3001", "unimplemented feature: EXECUTE IMMEDIATE of ALTER SYSTEM")
+        return {"statements": [*required("ALTER SYSTEM"), refusal]}
     if not cursor.accept("ALTER", "SESSION", "SET"):
         refuse("EXECUTE IMMEDIATE of transaction or session control")
     name = cursor.next().value

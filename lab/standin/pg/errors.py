@@ -56,11 +56,13 @@ _FIXED = {
     "44000": (1402, "view WITH CHECK OPTION where-clause violation"),
     "42P10": (1791, "not a SELECTed expression"),
     "428C9": (54013, "INSERT operation disallowed on virtual columns"),
-    "3B001": (1086, "savepoint never established in this session or is invalid"),
 }
 # where one SQLSTATE stands for several of Oracle's errors: the beginning of the message says which
 _BY_TEXT = (
     ("0A000", r"FOR UPDATE is not", (2014, "cannot select FOR UPDATE from view with DISTINCT, GROUP BY, etc.")),
+    ("428C9", r"column .* can only be updated", (54017, "UPDATE operation disallowed on virtual columns")),
+    ("42809", r'"[^"]*" is not a view', (955, "name is already used by an existing object")),
+    ("42601", r".* is not writable", (6550, "PLS-00363: expression cannot be used as an assignment target")),
     ("42601", r".* jsonpath", (40597, "JSON path expression syntax error")),
     ("21000", r"MERGE ", (30926, "unable to get a stable set of rows in the source tables")),
     ("25001", r"SET TRANSACTION", (1453, "SET TRANSACTION must be first statement of transaction")),
@@ -126,6 +128,15 @@ _BY_TEXT = (
     ("XX000", r"missing support function", (2329, "column of datatype LOB cannot be unique or a primary key")),
     ("2200H", r"nextval: reached minimum", (8004, "sequence goes below MINVALUE and cannot be instantiated")),
 )
+_MISMATCH = re.compile(
+    r"(?:CASE|COALESCE|IN) types (.+) and (.+) cannot be matched|operator does not exist: (.+) [<>=]+ (.+)"
+    r"|column .* is of type (.+) but expression is of type (.+)"
+)
+_TYPES = {
+    **dict.fromkeys(("character", "nchar", "nvarchar2", "text"), "CHAR"),
+    **dict.fromkeys(("bigint", "integer", "numeric"), "NUMBER"),
+    **{"oradate": "DATE", "timestamp": "TIMESTAMP", "clob": "CLOB", "blob": "BLOB", "raw": "BINARY"},
+}
 _USER = re.compile(r"E2(\d{3})")
 _OWN = re.compile(r"O(\d{4})")
 _LARGE = re.compile(r"Q([0-9A-Z]{4})")
@@ -179,6 +190,10 @@ def _describe(result: pq.abc.PGresult, state: str, message: str, sequences: froz
         return 6550, f"PLS-00201: identifier '{unfold(message.split()[1].strip(chr(34)))}' must be declared"
     if state == "2BP01" and not message.startswith("cannot drop index"):
         return _dependants(_field(result, pq.DiagnosticField.MESSAGE_DETAIL))
+    if state == "3B001":
+        return no_savepoint(unfold(message.split('"')[1]))
+    if state in ("42804", "42846", "42883") and (types := _two_types(message)):
+        return 932, "inconsistent datatypes: expected {} got {}".format(*types)
     if state == "42501":
         return _no_privilege(message)
     if state in ("42703", "42883"):
@@ -195,6 +210,19 @@ def _describe(result: pq.abc.PGresult, state: str, message: str, sequences: froz
     if state == "42601":
         return _syntax(message)
     return 3001, f"unimplemented feature: [{state}] {message}"
+
+
+def no_savepoint(name: str) -> tuple[int, str]:
+    """ORA-01086. name: Oracle's spelling."""
+    return 1086, f"savepoint '{name}' never established in this session or is invalid"
+
+
+def _two_types(message: str) -> list[str]:
+    """Oracle's names of two types that do not go together; none if the message is about something else."""
+    found = _MISMATCH.fullmatch(message)
+    names = [name.removeprefix("sys.").split()[0] for name in found.groups() if name] if found else []
+    types = [_TYPES.get(name, "") for name in names]
+    return types if all(types) and len(set(types)) == 2 else []
 
 
 def _raised(state: str) -> int | None:

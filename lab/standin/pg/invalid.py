@@ -50,6 +50,13 @@ def _ignored(text: str, line: int = 1, column: int = 7, offset: int = 0) -> OraE
     return OraError(6550, f"{place}\n{text}\nORA-06550: {place}\nPL/SQL: Statement ignored", offset)
 
 
+def ignored(sql: str, error: OraError) -> OraError:
+    """A block's compilation error with its place in the text; other errors as they are."""
+    if error.code != 6550:
+        return error
+    return _ignored(error.message, *line_and_column(sql, error.offset), error.offset)
+
+
 def located(sql: str, error: OraError) -> OraError:
     """An unknown identifier of a block with its place in the text, as PL/SQL gives it; other errors as they are."""
     match = re.fullmatch(r"PLS-00201: identifier '(.+)' must be declared", error.message)

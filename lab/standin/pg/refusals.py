@@ -13,9 +13,12 @@ from lab.standin.interface import OraError
 from lab.standin.pg.backtraces import with_owners
 from lab.standin.pg.errors import hidden_table, ora_error
 from lab.standin.pg.statements import Failure
-from lab.standin.sql.names import literal, unfold
+from lab.standin.sql import tree
+from lab.standin.sql.checking.names import Names
+from lab.standin.sql.names import fold, literal, quote, unfold
 from lab.standin.sql.tokens import TokenKind, tokenize
-from lab.standin.sql.translate import Translated
+from lab.standin.sql.translate import Translated, read
+from lab.standin.sql.writing.dictionary import call
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
@@ -37,16 +40,22 @@ class FailedStatement:
 async def explain(session: PgSession, attempt: FailedStatement, failure: Failure) -> OraError:
     """The error as Oracle gives it, with the position of an unknown name."""
     error = ora_error(failure.result, attempt.translated.sequences)
-    hidden = hidden_table(failure.result)
-    if hidden is not None:
-        return await _hidden(session, attempt, hidden)
+    if hidden := hidden_table(failure.result):
+        error = await of_program(session, failure)
+        error.offset = position(attempt.sql, unfold(hidden))
+        return error
     if error.code in (904, 942):
+        if of_table := await _of_table(session, attempt.sql, error.code):
+            return of_table
         error.offset = position(attempt.sql, _unknown(failure.result))
     if error.code == 904 and failure.state == b"42P01":
         return _unknown_owner(attempt.sql, error)
-    if error.code == 979 and not any(token.value == "GROUP" for token in tokenize(attempt.sql)):
+    words = [token.value for token in tokenize(attempt.sql)] if error.code in (932, 979, 1400) else []
+    if error.code == 979 and "GROUP" not in words:
         return OraError(937, "not a single-group group function")
-    if error.code == 1400 and attempt.sql.lstrip()[:6].upper() == "UPDATE":
+    if error.code == 932 and b"CASE types" in failure.result.error_message and "ELSE" in words:  # PostgreSQL's first
+        return OraError(932, re.sub(r"(\w+) got (\w+)", r"\2 got \1", error.message))
+    if error.code == 1400 and words[0] in ("UPDATE", "MERGE") and "INSERT" not in words:
         return OraError(1407, error.message.replace("insert NULL into", "update") + " to NULL")
     if error.code == 12899 and "(actual" not in error.message and attempt.translated.targets:
         return await _too_wide(session, attempt, error)
@@ -63,12 +72,28 @@ def _unknown_owner(sql: str, error: OraError) -> OraError:
     return error
 
 
-async def _hidden(session: PgSession, attempt: FailedStatement, name: str) -> OraError:
-    """A table that a user may not use in any way does not exist for it."""
-    answer = await session.statements.text(f"SELECT sys.sees({literal(name)})")
-    if answer.get_value(0, 0) == b"t":
-        return OraError(1031, "insufficient privileges")
-    return OraError(942, "table or view does not exist", position(attempt.sql, unfold(name)))
+async def of_program(session: PgSession, failure: Failure) -> OraError:
+    """The error of a call, with its backtrace. A table that a user may not use in any way does not exist for it."""
+    error = ora_error(failure.result)
+    if hidden := hidden_table(failure.result):
+        context = (failure.result.error_field(pq.DiagnosticField.CONTEXT) or b"").decode(errors="replace")
+        seen = (await session.statements.text(call("sees", hidden, context))).get_value(0, 0) == b"t"
+        return error if seen else OraError(942, "table or view does not exist")
+    return await with_owners(session.statements, error, failure.result)
+
+
+async def _of_table(session: PgSession, sql: str, code: int) -> OraError | None:
+    """A synonym that leads nowhere (for ORA-00942), or a hidden table, of whose columns nothing may be told."""
+    names = Names(session.schema, session.catalog)
+    for table in (node for node in tree.walk(read(sql)[0], True) if isinstance(node, tree.Table)):
+        meant = names.table(table.path)
+        hidden = f"SELECT sys.is_hidden(session_user, to_regclass({literal('.'.join(map(quote, meant)))}))"
+        answer = (await session.statements.text(hidden)).get_value(0, 0)
+        if answer == b"t":
+            return OraError(942, "table or view does not exist", table.start)
+        if answer is None and code == 942 and meant[0] != "sys" and meant != list(map(fold, table.path)):
+            return OraError(980, "synonym translation is no longer valid", table.start)
+    return None
 
 
 def _unknown(result: pq.abc.PGresult) -> str:

@@ -18,7 +18,7 @@ _NUMBERS = re.compile(r"\s*(\d+)\s*,\s*(\d+)\s*(?:,\s*@\d+\s*)?")
 
 async def alter_system(session: PgSession, cursor: TokenCursor) -> None:
     """The cursor is behind ALTER SYSTEM."""
-    await session.statements.text("SELECT sys.require('ALTER SYSTEM')")
+    await session.statements.guarded_text("SELECT sys.require('ALTER SYSTEM')")
     if cursor.accept("KILL", "SESSION"):
         victim = _victim(session, cursor)
         for word in ("IMMEDIATE", "NOREPLAY"):

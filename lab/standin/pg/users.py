@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from lab.standin.interface import OraError, Verifier
 from lab.standin.sql.definitions import Action, User
 from lab.standin.sql.names import fold, literal, quote
+from lab.standin.sql.writing.dictionary import call
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
@@ -37,9 +38,12 @@ def create_statements(name: str, verifier: Verifier, privileged: bool = False) -
     ]
 
 
-async def change_user(session: PgSession, change: User | Action) -> None:
-    """CREATE, ALTER and DROP USER; without the system privilege ORA-01031, but everybody may change its password."""
+async def change_user(session: PgSession, change: User | Action, definer: str | None = None) -> None:
+    """CREATE, ALTER and DROP USER; without the system privilege ORA-01031, but everybody may change its password.
+    definer: whose rights apply, if not the session's."""
     name, admin = change.path[0], session.database.admin
+    if not (name == (definer or session.identity.user).upper() and _only_password(change)):
+        await require_held(session, f"{change.verb} USER", definer)
     await _check(session, change, name)
     if isinstance(change, Action):
         await _drop(session, name, bool(change.options))
@@ -55,9 +59,6 @@ async def change_user(session: PgSession, change: User | Action) -> None:
 
 
 async def _check(session: PgSession, change: User | Action, name: str) -> None:
-    own = name == session.identity.user.upper() and _only_password(change)
-    if not own and not await _may(session, f"{change.verb} USER"):
-        raise OraError(1031, "insufficient privileges")
     exists = (await session.database.admin.text(f"SELECT sys.is_account({literal(name)})")).get_value(0, 0)
     known = await session.database.verifier_row(name) is not None
     if change.verb == "CREATE" and exists == b"t":
@@ -120,11 +121,12 @@ def _quotas(change: User) -> list[str]:
     ]
 
 
-async def _may(session: PgSession, what: str) -> bool:
-    """Not asked on the session's own connection: a program may be running there."""
-    user = literal(session.identity.user.upper())
-    result = await session.database.admin.text(f"SELECT sys.holds({user}, {literal(what)})")
-    return result.get_value(0, 0) == b"t"
+async def require_held(session: PgSession, privilege: str, definer: str | None = None) -> None:
+    """Raises ORA-01031 without this system privilege, if one is named. The session's own connection is not asked: a
+    program may be running there."""
+    question = call("holds_directly" if definer else "holds", (definer or session.identity.user).upper(), privilege)
+    if privilege and (await session.database.admin.text(question)).get_value(0, 0) != b"t":
+        raise OraError(1031, "insufficient privileges")
 
 
 def _proxy(client: str, proxy: str, allowed: bool) -> str:

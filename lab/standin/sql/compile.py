@@ -3,23 +3,25 @@
 from __future__ import annotations
 
 import zlib
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import lru_cache
 
 from lab.standin.interface import OraError
-from lab.standin.sql import plsql
+from lab.standin.sql import plsql, tree
 from lab.standin.sql.catalog import EMPTY, Catalog, Name
 from lab.standin.sql.checking.programs import needs_steps
 from lab.standin.sql.depth import bounded
 from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.reading.programs import Programs
 from lab.standin.sql.reading.units import read_unit
+from lab.standin.sql.shapes import Declared, Shape
 from lab.standin.sql.steps import Program
 from lab.standin.sql.tree import Path
 from lab.standin.sql.writing.programs import packages, routines, stepping
 from lab.standin.sql.writing.programs.layout import function
 from lab.standin.sql.writing.programs.probes import Prober
-from lab.standin.sql.writing.programs.triggers import trigger
+from lab.standin.sql.writing.programs.triggers import TRIGGER, trigger, trigger_steps
 from lab.standin.sql.writing.programs.writer import ProgramWriter
 
 _KINDS = frozenset({"FUNCTION", "PROCEDURE", "PACKAGE", "TRIGGER"})
@@ -35,18 +37,32 @@ class Compiled:
     made: tuple[str, ...]
     text: str = ""
     program: Program | None = None
+    doubtful: bool = False  # a name in it that is not there might go unnoticed when it runs
 
 
 @bounded
 def compile_block(sql: str, schema: str, catalog: Catalog = EMPTY, in_steps: bool = False) -> Compiled:
     """BEGIN … END; or DECLARE …, or CALL p(…). in_steps: what it calls needs steps."""
     block = Programs(sql).anonymous()
-    w = ProgramWriter(block, sql, schema, catalog, "pg_temp", f"blk{zlib.crc32(sql.encode()):08x}")
+    w = ProgramWriter(block, sql, schema, catalog, "pg_temp", _inside(sql))
+    doubtful = any(isinstance(node, plsql.Sql | plsql.If | plsql.Loop | plsql.Handler) for node in tree.walk(block))
     if in_steps or needs_steps(block):
         program = stepping.anonymous(w, block)
-        return Compiled(frozenset(w.written), frozenset(w.passed), tuple(w.made), program=program)
+        return Compiled(frozenset(w.written), frozenset(w.passed), tuple(w.made), "", program, doubtful)
     text = function(w.program(block), w.lines)
-    return Compiled(frozenset(w.written), frozenset(w.passed), tuple(w.made), text)
+    return Compiled(frozenset(w.written), frozenset(w.passed), tuple(w.made), text, None, doubtful)
+
+
+@bounded
+def block_probes(sql: str, schema: str, catalog: Catalog, binds: Mapping[str, str]) -> list[str]:
+    """The statements that look an anonymous block's names up. binds: the placeholders' variables with their types."""
+    prober = Prober(Programs(sql).anonymous(), "", schema, catalog, "pg_temp", _inside(sql))
+    prober.declare(*(Declared(name, Shape(kind)) for name, kind in binds.items()))
+    return prober.probes()
+
+
+def _inside(sql: str) -> str:
+    return f"blk{zlib.crc32(sql.encode()):08x}"
 
 
 def _read(sql: str, owner: str, catalog: Catalog) -> plsql.Unit:
@@ -96,7 +112,11 @@ def stored_steps(sql: str, owner: str, catalog: Catalog) -> dict[str, Program]:
     unit = _read(sql, owner, catalog)
     name = fold(unit.path[-1])
     w = ProgramWriter(unit, sql, owner, catalog, owner, name)
-    if isinstance(unit, plsql.Stored):
-        return {name: replace(stepping.program(w, unit.routine), owner=owner)}
-    assert isinstance(unit, plsql.Package)
-    return packages.all_steps(w, unit)
+    match unit:
+        case plsql.Stored():
+            programs = {name: stepping.program(w, unit.routine)}
+        case plsql.Trigger():
+            programs = {TRIGGER: trigger_steps(w, unit)}
+        case plsql.Package():
+            programs = packages.all_steps(w, unit)
+    return {name: replace(program, owner="" if w.invoker else owner) for name, program in programs.items()}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass, replace
 
+from lab.standin.interface import OraError
 from lab.standin.sql import tree
 from lab.standin.sql.catalog import EMPTY, Catalog
 from lab.standin.sql.checking.definitions import check_definition
@@ -17,13 +18,14 @@ from lab.standin.sql.definitions import (
     CreateTable,
     Definition,
     Dropped,
+    Index,
     Modified,
     Renamed,
     View,
     is_program,
 )
 from lab.standin.sql.depth import bounded
-from lab.standin.sql.names import fold, literal, names_in, owned, search_path
+from lab.standin.sql.names import copy_name, fold, literal, names_in, owned, quote, search_path
 from lab.standin.sql.rewriting.constraint_names import named
 from lab.standin.sql.writing.definitions import statements
 from lab.standin.sql.writing.dictionary import call
@@ -59,19 +61,29 @@ def define(sql: str, node: Definition, schema: str, catalog: Catalog = EMPTY, se
     writer.changes = True
     made = statements(writer, named(node, schema))
     attach = [call("attach_views")] if outdating and node.verb != "CREATE" else []
-    return Defined([*made, *attach, *outdating], frozenset(writer.sequences))
+    return Defined([*_unused(node, schema, catalog), *made, *attach, *outdating], frozenset(writer.sequences))
+
+
+def _unused(node: Definition, schema: str, catalog: Catalog) -> list[str]:
+    """What refuses to change a temporary table that has rows."""
+    changes = isinstance(node, Index | Altered) or (node.verb, node.kind) == ("DROP", "TABLE")
+    table = owned(node.table if isinstance(node, Index) else node.path, schema) if changes else ("", "")
+    copy = f"pg_temp.{quote(copy_name(*table))}"
+    return [call("require_unused", copy, isinstance(node, Altered))] if table in catalog.temporary else []
 
 
 def define_in_program(sql: str, node: Definition, schema: str, catalog: Catalog) -> list[str]:
     """The statements for EXECUTE IMMEDIATE. The catalog does not know what the same call has defined, so a program or
-    view is compiled once more after the call, and a package's body only then."""
+    view is compiled once more after the call. One that does not compile now is only stored."""
     if not (is_program(node) or isinstance(node, View)):
         return define(sql, node, schema, catalog).statements
     owner, name = owned(node.path, schema)
-    if node.kind == "PACKAGE BODY" and (owner, name) not in catalog.packages:
-        made = [call("require_schema", owner), *stored_text(sql, node, schema)]
-    else:
+    made = [call("require_schema", owner), *stored_text(sql, node, schema)]
+    try:
         made = define(sql, node, schema, catalog, settled=False).statements
+    except OraError as error:
+        if not is_program(node) or error.code == 3001:
+            raise
     return [*made, call("outdate_itself", owner, name, node.kind), _look_in(schema)]
 
 
@@ -93,12 +105,16 @@ def _with_source(
         sql = spelt_out(writer, sql, node) if settled and not forced else sql
         stored = stored_text(sql, node, schema, {"query_at": node.query_at})
         last = call("outdate_itself", owner, name, node.kind) if forced else last
+        made += [] if forced else [call("require_direct", owner, sorted(writer.tables), "")]
+        made.append(call("require_passable", owner, name))
     else:
         assert isinstance(node, Action)
         writer, made, probes = create_program(
             sql.rstrip(), (owner, name), catalog, "OR REPLACE" in node.options, fires_on
         )
         stored = stored_text(sql.rstrip(), node, schema, {"signatures": writer.published()})
+        made.append(call("give_routines", owner, name, node.kind))
+        probes.append(call("require_direct", owner, sorted(writer.tables), "sql 0"))
     every = [_look_in(owner), stored[0], *made, call("attach_views"), stored[1]]
     return Defined(every, frozenset(writer.sequences), (*probes, last))
 

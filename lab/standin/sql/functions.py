@@ -37,7 +37,7 @@ PSEUDO = {
     "CURRENT_TIMESTAMP": "sys.session_timestamp()",
     "CURRENT_DATE": "sys.session_date()",
     "LOCALTIMESTAMP": "sys.session_timestamp()::timestamp",
-    "USER": "sys.ora_user()",
+    "USER": "sys.logon_user()",
     "UID": "sys.ora_uid()",
     "DBTIMEZONE": "'+00:00'::varchar",
     "SESSIONTIMEZONE": "sys.session_timezone()",

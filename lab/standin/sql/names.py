@@ -28,6 +28,11 @@ def search_path(schema: str) -> str:
     return f"{quote(schema)}, sys, pg_catalog, pg_temp"
 
 
+def as_definer(owner: str) -> str:
+    """The clauses of a function that has this owner's names and rights (pg/sql/600_definers.sql)."""
+    return f"SECURITY DEFINER SET search_path = {search_path(owner)} SET ora.definer = {literal(owner)}"
+
+
 def copy_name(owner: str, table: str) -> str:
     """What a session's copy of a global temporary table is called in pg_temp."""
     name = f"{owner}.{table}"

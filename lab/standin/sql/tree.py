@@ -550,6 +550,15 @@ class Merge(Node):
     branches: tuple[MergeUpdate | MergeInsert, ...]
 
 
+class Logged(Node):
+    """INSERT … LOG ERRORS"""
+
+    change: Insert
+    log: Path
+    tag: Node | None
+    most: int | None  # rows that may be rejected; None for any number
+
+
 class Returning(Node):
     change: Node
     items: tuple[Node, ...]

@@ -201,17 +201,17 @@ def test_a_commit_in_a_function_of_a_query_is_an_error(session: oracledb.Connect
         cursor.execute("drop function zz_f")
 
 
-def test_another_users_program_is_not_stepped_through(session: oracledb.Connection, standin: ServerThread) -> None:
+def test_another_users_program_commits_with_its_owners_rights(
+    session: oracledb.Connection, standin: ServerThread
+) -> None:
     session.cursor().execute("grant execute on zz_work to public")
     with oracledb.connect(user="system", password="manager", dsn=standin.dsn) as admin:
         admin.cursor().execute('create user zz_visitor identified by "secret"')
         admin.cursor().execute("grant create session to zz_visitor")
         try:
-            with (
-                oracledb.connect(user="zz_visitor", password="secret", dsn=standin.dsn) as visitor,
-                pytest.raises(oracledb.DatabaseError, match="ORA-03001.*another user's program"),
-            ):
+            with oracledb.connect(user="zz_visitor", password="secret", dsn=standin.dsn) as visitor:
                 visitor.cursor().callproc("his.zz_work", [3])
+                assert rows(session) == [1, 2]
         finally:
             admin.cursor().execute("drop user zz_visitor cascade")
 

@@ -337,3 +337,18 @@ select k.n from dual
 create or replace package body k as c number := 10; function n return number is begin c := c + 1; return c; end; end;
 select k.n from dual
 --> [(11,)]
+
+## a synonym outlives its table, and no view replaces a table
+create table t (a number)
+create synonym s for t
+create or replace view t as select 1 a from dual
+--! ORA-00955
+drop table t
+select * from s
+--! ORA-00980
+
+## a DATE with values becomes a TIMESTAMP
+create table t as select date '2026-01-02' d from dual
+alter table t modify (d timestamp(3))
+select to_char(d, 'yyyy-mm-dd ff3') from t
+--> [('2026-01-02 000',)]

@@ -202,3 +202,28 @@ create procedure p(x number) is begin x := 1; end;
 create or replace procedure p(x number) is begin select 1 into x from dual; end;
 --? PLS-00363
 create or replace procedure p(x number, y out number) is begin y := x; declare x number; begin x := 1; end; end;
+
+## a block is compiled before any of it runs
+create table t (a number)
+begin insert into t values (1); if 1 = 2 then delete from nowhere; end if; end;
+--! ORA-06550: line 1, column \d+:\nPL/SQL: ORA-00942
+declare n number; begin select b into n from t; exception when others then null; end;
+--! ORA-06550
+select count(*) from t
+--> [(0,)]
+
+## a function is no procedure, and a literal takes no value
+create function f return number is begin return 1; end;
+create procedure p is begin f; end;
+--? PLS-00221
+create procedure q (n out number) is begin n := 1; end;
+create procedure r is begin q(1); end;
+--? PLS-00363
+create procedure s is begin q; end;
+--? PLS-00306
+
+## EXECUTE IMMEDIATE stores a program that does not compile
+create package k is procedure a; procedure b; end;
+begin execute immediate 'create package body k is procedure a is begin null; end; end;'; exception when others then null; end;
+select count(*) from user_errors where text like 'PLS-00323%'
+--> [(1,)]

@@ -187,3 +187,41 @@ select a from p where (a, b) in (select a from p)
 --! ORA-00947
 select row_number() over () from p
 --! ORA-30485
+
+## GROUP BY knows no alias, and no key stands for its table's columns
+create table t (a number primary key, b number)
+select b + 1 c, count(*) from t group by c
+--! ORA-00904: "C"
+select a, b from t group by a
+--! ORA-00979
+
+## a cascading delete makes the parent mutate, a plain one does not
+create table p (a number primary key)
+create table c (a references p on delete cascade)
+insert into p values (1)
+insert into c select 1 from dual connect by level <= 2
+create trigger g before delete on c for each row declare n number; begin select count(*) into n from p; end;
+delete from c where rownum = 1
+delete from p
+--! ORA-04091: table ZZ_OWNER.P is mutating
+
+## types that do not go together are named
+create table t (n number, s varchar2(9), d date)
+select case when n > 0 then s else n end from t
+--! ORA-00932: inconsistent datatypes: expected CHAR got NUMBER
+select case when n > 0 then s when n < 0 then n end from t
+--! expected CHAR got NUMBER
+insert into t (d) values (20260101)
+--! expected DATE got NUMBER
+
+## slips in definitions, formats and binds
+create table t (a number not null default 0)
+--! ORA-00907
+create table t (a number, b number check (b > a))
+--! ORA-02438
+select to_date('2026-01-01 10:30', 'yyyy-mm-dd hh24:mm') from dual
+--! ORA-01810
+begin execute immediate 'select 1 from dual where 1 = :a' using 1, 2; end;
+--! ORA-01006
+begin execute immediate 'delete from :t' using 't'; end;
+--! ORA-00903

@@ -47,3 +47,128 @@ begin execute immediate 'create or replace view zz_owner.v as select 1 a from du
 --! ORA-01031
 select zz_owner.f from dual
 --> [(1,)]
+
+## a definer's program borrows nothing from a DBA who calls it, with or without a COMMIT in it
+create procedure run (s varchar2) is begin execute immediate s; end;
+create procedure run_in_steps (s varchar2) is begin commit; execute immediate s; end;
+create procedure parse (s varchar2) is begin dbms_sql.parse(dbms_sql.open_cursor, s, dbms_sql.native); end;
+@zz_chief
+begin zz_owner.parse('create user zz_new identified by mine'); end;
+--! ORA-01031
+begin zz_owner.parse('select username from dba_users'); end;
+--! ORA-00942
+begin zz_owner.run('grant select any table to zz_owner'); end;
+--! ORA-01031
+begin zz_owner.run_in_steps('grant dba to zz_owner'); end;
+--! ORA-01932|ORA-01031
+begin zz_owner.run_in_steps('select salt from sys.user$'); end;
+--! ORA-00942
+begin zz_owner.run('alter user zz_chief identified by mine'); end;
+--! ORA-01031
+begin zz_owner.run('create user zz_new identified by mine'); end;
+--! ORA-01031
+
+## a definer has no privilege by a role, an invoker has
+create procedure as_definer is begin execute immediate 'create table t (a number)'; end;
+create procedure as_invoker authid current_user is begin execute immediate 'create table t (a number)'; end;
+begin as_definer; end;
+--! ORA-01031
+begin as_invoker; end;
+
+## in a definer's program USER is the caller, and the dictionary is the definer's
+create table log (who varchar2(30), own varchar2(30), tables number)
+create procedure note is begin insert into log select user, sys_context('userenv', 'current_user'), count(*) from user_tables; end;
+create procedure note_in_steps is begin note; commit; note; end;
+create procedure note_apart is pragma autonomous_transaction; begin note; commit; end;
+grant execute on note_in_steps to zz_other
+grant execute on note_apart to zz_other
+@zz_other
+begin zz_owner.note_in_steps; zz_owner.note_apart; commit; end;
+begin commit; zz_owner.note; null; end;
+--! ORA-06550|ORA-00904
+@zz_owner
+select who, own, tables, count(*) from log group by who, own, tables
+--> [('ZZ_OTHER', 'ZZ_OWNER', 1, 3)]
+
+## an invoker's program sees the caller's tables, and lends nothing of its owner's
+create table t as select 1 a from dual
+create function f return number authid current_user is n number; begin select a into n from t; return n; end;
+create function g return number authid current_user is pragma autonomous_transaction; n number; begin select a into n from zz_owner.t; return n; end;
+grant execute on f to zz_other
+grant execute on g to zz_other
+@zz_other
+select zz_owner.f from dual
+--! ORA-00942
+select zz_owner.g from dual
+--! ORA-00942|ORA-01031
+create table t as select 2 a from dual
+@zz_other
+select zz_owner.f from dual
+--> [(2,)]
+
+## a view passes on only what its owner may pass on
+create table t (a number)
+grant select on t to zz_other
+@zz_other
+create view inner_v as select a from zz_owner.t
+create view v as select a from inner_v
+grant select on v to public
+--! ORA-01720: grant option does not exist for 'ZZ_OWNER.T'
+create view w as select 1 a from dual
+grant select on w to public
+create or replace view w as select a from zz_owner.t
+--! ORA-01720
+
+## what is compiled needs a grant of its own, and is invalid after the revoke
+create table t (a number)
+@zz_chief
+create role zz_reader
+grant select on zz_owner.t to zz_reader
+grant zz_reader to zz_other
+@zz_other
+create view v as select a from zz_owner.t
+--! ORA-01031
+create function f return number is n number; begin select count(*) into n from zz_owner.t; return n; end;
+--? ORA-00942
+@zz_chief
+drop role zz_reader
+grant select on zz_owner.t to zz_other
+@zz_other
+select f from dual
+--> [(0,)]
+@zz_owner
+revoke select on t from zz_other
+@zz_other
+select f from dual
+--! ORA-06575
+
+## a hidden table tells nothing of its columns, and is missing to programs too
+create table t (a number)
+@zz_other
+select b from zz_owner.t
+--! ORA-00942
+begin execute immediate 'delete from zz_owner.t'; exception when others then dbms_output.put_line(sqlcode); end;
+--= -942
+
+## a statement that is not built is still refused for want of its privilege, and ends no transaction
+create table t (a number)
+insert into t values (1)
+alter system flush shared_pool
+--! ORA-01031
+select count(*) from t
+--> [(1,)]
+create database link far connect to system identified by guess using 'XE'
+--! ORA-01031
+create trigger spy after logon on database begin null; end;
+--! ORA-01031
+
+## a trigger that a DBA has made has its owner's rights, and the parts of a program cannot be called
+create table t (a number)
+create procedure p is function part return number is begin return 1; end; begin null; end;
+@zz_chief
+create trigger zz_owner.g before insert on zz_owner.t begin execute immediate 'select salt from sys.user$'; end;
+insert into zz_owner.t values (1)
+--! ORA-00942
+@zz_other
+select zz_owner."P.PART"() from dual
+--! ORA-00904

@@ -168,3 +168,44 @@ alter table t drop column a
 alter table p drop column b cascade constraints
 select constraint_name from user_constraints where table_name = 'P'
 --> [('PK',)]
+
+## a cursor keeps its rows across COMMIT and ROLLBACK, in every call
+create table t as select level a, date '2026-01-01' + level d, '"x' || level s from dual connect by level <= 3
+create procedure p is cursor c is select * from t order by a; r t%rowtype; begin open c; loop fetch c into r; exit when c%notfound; if r.a = 1 then rollback; else commit; end if; dbms_output.put_line(to_char(r.d, 'dd') || r.s); exit when r.a = 3; end loop; end;
+begin p; p; end;
+--= 02"x1
+--= 03"x2
+--= 04"x3
+--= 02"x1
+--= 03"x2
+--= 04"x3
+
+## rejected rows land in the error log, and stay there after a rollback
+create table t (a number primary key, s varchar2(2) not null, d date)
+begin dbms_errlog.create_error_log('t'); end;
+insert into t select mod(level, 4), decode(level, 2, null, 3, 'long', 'ok'), sysdate from dual connect by level <= 5 log errors ('load') reject limit unlimited
+select a from t order by a
+--> [(0,), (1,)]
+rollback
+insert into t (a, s) values (7, null) log errors
+--! ORA-01400
+select ora_err_number$, ora_err_tag$, a from err$_t order by 1, 3
+--> [(1, 'load', '1'), (1400, 'load', '2'), (1400, None, '7'), (12899, 'load', '3')]
+
+## what an autonomous trigger has written outlives the rollback
+create table t (a number, d date)
+create table log (what varchar2(30))
+create trigger note before insert or delete on t for each row declare pragma autonomous_transaction; begin insert into log values (user || :old.a || '>' || :new.a); commit; if inserting then :new.a := :new.a + 1; end if; end;
+insert into t values (1, sysdate)
+delete from t
+rollback
+select what from log order by 1
+--> [('ZZ_OWNER2>',), ('ZZ_OWNER>1',)]
+
+## a temporary table that has rows is not dropped
+create global temporary table t (a number) on commit preserve rows
+insert into t values (1)
+drop table t
+--! ORA-14452
+truncate table t
+drop table t

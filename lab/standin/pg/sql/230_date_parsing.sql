@@ -18,7 +18,7 @@ BEGIN
 END $$;
 CREATE FUNCTION parse_date(given text, model text, parameters text, OUT moment timestamp, OUT zone text) LANGUAGE plpgsql STABLE PARALLEL SAFE AS $$
 DECLARE
-  body text := btrim(given); rest text := model; element text; base text; part text; exact boolean := false; found record; names sys.languages$ := sys.language_of(parameters);
+  body text := btrim(given); rest text := model; element text; base text; part text; exact boolean := false; seen text[]; found record; names sys.languages$ := sys.language_of(parameters);
   year int; month int; day int; yearday int; hour int := 0; hour12 int; minute int := 0; second int := 0; micros int := 0; seconds int; half text; julian int; century boolean := false; zone_hour text; zone_minute text := '00'; bc boolean := false; now_year int := extract(year FROM clock_timestamp());
 BEGIN
   WHILE rest <> '' LOOP
@@ -42,6 +42,8 @@ BEGIN
       body := pg_catalog.substr(body, pg_catalog.length(part) + 1);
       CONTINUE;
     END IF;
+    IF base = ANY (seen) THEN PERFORM sys.bad_date(1810, 'format code appears twice'); END IF;
+    seen := array_append(seen, base);
     body := pg_catalog.ltrim(body);
     EXIT WHEN body = '' AND base ~ '^(HH|MI|SS|FF|X|AM|PM|A\.M|P\.M|TZ)';
     IF body = '' THEN PERFORM sys.bad_date(1840, 'input value not long enough for date format'); END IF;

@@ -196,6 +196,8 @@ BEGIN
       PERFORM sys.dynamic_run(answer);
       answer := '{}';
     END IF;
+  ELSIF answer -> 'binds' = '[]' THEN
+    EXECUTE format('EXPLAIN %s', answer ->> 'text'); -- for its names and privileges
   END IF;
   PERFORM dbms_sql.note(c, jsonb_build_object('answer', answer));
 END $$;

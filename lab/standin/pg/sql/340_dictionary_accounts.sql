@@ -17,7 +17,7 @@ SELECT define_view('role_sys_privs', 'role:v128 privilege:v40 admin_option:v3 co
 SELECT define_view('dba_role_privs', 'grantee:v128 granted_role:v128 admin_option:v3 delegate_option:v3=NO default_role:v3=YES common:v3=NO inherited:v3=NO', $$SELECT a.grantee, a.privilege AS granted_role, CASE WHEN a.admin THEN 'YES' ELSE 'NO' END AS admin_option FROM sys.sysauth$ a JOIN sys.role$ r ON r.name = a.privilege$$);
 SELECT define_view('user_role_privs', 'username:v128 granted_role:v128 admin_option:v3 delegate_option:v3 default_role:v3 os_granted:v3=NO common:v3 inherited:v3', $$SELECT grantee AS username, * FROM sys.dba_role_privs WHERE grantee IN (sys.ora_user(), 'PUBLIC')$$);
 SELECT define_view('role_role_privs', 'role:v128 granted_role:v128 admin_option:v3 common:v3 inherited:v3', $$SELECT grantee AS role, * FROM sys.dba_role_privs WHERE grantee IN (SELECT name FROM sys.held_by(sys.ora_user()))$$);
-SELECT define_view('session_roles', 'role:v128', $$SELECT h.name AS role FROM sys.held_by(sys.ora_user()) AS h WHERE EXISTS (SELECT 1 FROM sys.dba_roles r WHERE r.role = h.name)$$);
+SELECT define_view('session_roles', 'role:v128', $$SELECT h.name AS role FROM sys.held_by(sys.ora_user()) AS h WHERE coalesce(current_setting('ora.definer', true), '') = '' AND EXISTS (SELECT 1 FROM sys.dba_roles r WHERE r.role = h.name)$$);
 SELECT define_view('session_privs', 'privilege:v40', $$SELECT p.name AS privilege FROM sys.all_privileges() AS p WHERE sys.may(sys.ora_user(), p.name)$$);
 -- what the grants say: PostgreSQL's for what it enforces, ours for the rest
 CREATE FUNCTION privileges_of(acl aclitem[]) RETURNS TABLE (grantee text, grantor text, privilege text, grantable boolean) LANGUAGE sql STABLE AS $$

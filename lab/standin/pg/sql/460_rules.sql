@@ -14,7 +14,7 @@ CREATE FUNCTION require_modifiable(target text, name text, kind text, first int,
 DECLARE old record; is_text boolean; digits int; scale int;
 BEGIN
   SELECT a.atttypid, a.atttypmod - 4 AS modifier INTO old FROM pg_attribute a WHERE a.attrelid = target::regclass AND a.attname = name AND NOT a.attisdropped;
-  IF old IS NULL THEN RETURN; END IF;
+  IF old IS NULL OR old.atttypid = 'sys.oradate'::regtype AND kind IN ('timestamp', 'sys.timestamp9', 'sys.timestampltz') THEN RETURN; END IF;
   is_text := old.atttypid IN (1043, 1042) AND kind::regtype IN (1043, 1042);
   IF old.atttypid <> kind::regtype AND NOT is_text THEN
     IF sys.any_value$(target, name) THEN PERFORM sys.fail('O1439', 'column to be modified must be empty to change datatype'); END IF;

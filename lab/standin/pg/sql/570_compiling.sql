@@ -26,7 +26,7 @@ BEGIN
     ELSIF fits IS NULL THEN
       RAISE undefined_function USING MESSAGE = message, HINT = place;
     END IF;
-  ELSIF state IN ('42703', '42P01', '42702', '42701', '55P03', '40P01') OR state = '3F000' AND message !~ '"(dbms|utl)_' OR message LIKE 'INSERT has more%' THEN
+  ELSIF state IN ('O6550', '42703', '42P01', '42702', '42701', '55P03', '40P01') OR state = '3F000' AND message !~ '"(dbms|utl)_' OR message LIKE 'INSERT has more%' THEN
     RAISE USING ERRCODE = state, MESSAGE = message, HINT = place;
   END IF;
 END $$;

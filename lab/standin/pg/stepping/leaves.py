@@ -6,9 +6,10 @@ import zlib
 from typing import TYPE_CHECKING
 
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
-from lab.standin.sql.names import dollar_quoted, quote, search_path
+from lab.standin.sql.names import as_definer, dollar_quoted, quote
 from lab.standin.sql.shapes import Declared
 from lab.standin.sql.steps import Phrase
+from lab.standin.sql.writing.dictionary import call
 from lab.standin.sql.writing.programs.layout import COLUMN_FIRST, block
 from lab.standin.sql.writing.types import from_stored
 
@@ -55,16 +56,16 @@ async def run_leaf(session: PgSession, scope: ProgramScope, phrase: Phrase, line
     kept = [line for line in lines if line.shape.pg != "record"]
     body = _function(known, kept, lines, phrase.text)
     count = len(known) + len(kept)
-    path = f" SET search_path = {search_path(scope.owner)}" if scope.owner else ""
+    path = f" {as_definer(scope.owner)}" if scope.owner else ""
     name = f'pg_temp."step${zlib.crc32((path + body).encode()):08x}{count}"'
     for _, variable in known:
         await ensure(session, variable.made)
     head = f'{name}(INOUT "p$" text[]) LANGUAGE plpgsql{path}'  # an array, for there may be more than 100
-    await ensure(session, f"CREATE OR REPLACE FUNCTION {head} AS {dollar_quoted(body)}")
+    await ensure(session, call("make_step", name, f"CREATE FUNCTION {head} AS {dollar_quoted(body)}", scope.owner))
     values = [variable.value for _, variable in known] + [None] * len(kept)
     marks = ", ".join(f"${number + 1}" for number in range(count))
-    call = f"SELECT unnest({name}(ARRAY[{marks}]::text[]))"
-    result = (await session.statements.execute(call, (_TEXT,) * count, [values], [0] * count, True))[0]
+    query = f"SELECT unnest({name}(ARRAY[{marks}]::text[]))"
+    result = (await session.statements.execute(query, (_TEXT,) * count, [values], [0] * count, True))[0]
     for number, (_, variable) in enumerate(known):
         variable.value = result.get_value(number, 0)
     for line in lines:

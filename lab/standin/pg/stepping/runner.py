@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING, Any, NoReturn
 from psycopg import pq
 
 from lab.standin.interface import OraError
+from lab.standin.pg.errors import no_savepoint
 from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.leaves import NOTHING, run_leaf
-from lab.standin.pg.stepping.rows import open_rows
+from lab.standin.pg.stepping.rows import held_cursors, open_rows
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.pg.stepping.sources import program_of
 from lab.standin.sql import plsql, steps
@@ -219,16 +220,23 @@ class Runner:
             await self.session.statements.savepoint(f"SAVEPOINT {savepoint}")
         elif node.savepoint:
             if not self.session.in_transaction:
-                raise OraError(1086, f"savepoint {savepoint} never established in this session or is invalid")
+                raise OraError(*no_savepoint(node.savepoint))
             await self.session.rollback_to(savepoint)
         else:
             self.undone = True
+            cursors = await held_cursors(self.session)
             await (self.session.commit() if node.word == "COMMIT" else self.session.rollback())
+            for declaration in cursors:
+                await self.session.statements.text(declaration)
 
     # ---- calls
     async def _call(self, node: steps.CallStep, scope: ProgramScope) -> None:
-        local = scope.program(node.local) if node.local else None
-        program, outer = local if local is not None else (await program_of(self.session, node.owner, node.path), None)
+        program: steps.Program | None
+        if node.local and (local := scope.program(node.local)):
+            program, outer = local
+        else:
+            caller, outer = scope.owner or fold(self.session.identity.user.upper()), ProgramScope(owner=scope.owner)
+            program = await program_of(self.session, node.owner, node.path, caller)
         if program is None or program.autonomous:
             await run_leaf(self.session, scope, node.otherwise)
             return

@@ -6,27 +6,26 @@ from typing import TYPE_CHECKING
 
 from lab.standin.pg.lookups import informed
 from lab.standin.sql.compile import stored_steps
-from lab.standin.sql.names import fold, literal
-from lab.standin.sql.refusal import refuse
+from lab.standin.sql.names import literal
 from lab.standin.sql.steps import Program
+from lab.standin.sql.writing.programs.triggers import TRIGGER
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
 
-_PRIVILEGED = frozenset({"sys", "system"})
 _VALID = "(owner, name, type) NOT IN (SELECT owner, name, type FROM sys.error$)"
+_ALLOWED = "EXISTS (SELECT FROM sys.routines_of(owner, name, type) AS r WHERE has_function_privilege({}, r, 'EXECUTE'))"
 
 
-async def program_of(session: PgSession, owner: str, path: tuple[str, ...]) -> Program | None:
-    """A standalone procedure or function, or one of a package; None when there is no valid source."""
-    kinds = "'PACKAGE BODY'" if len(path) == 2 else "'PROCEDURE', 'FUNCTION'"
+async def program_of(session: PgSession, owner: str, path: tuple[str, ...], caller: str) -> Program | None:
+    """A standalone procedure or function, one of a package, or a trigger; None when there is no valid source, or the
+    caller may not execute it."""
+    kinds = "'TRIGGER'" if path[-1] == TRIGGER else "'PACKAGE BODY'" if len(path) == 2 else "'PROCEDURE', 'FUNCTION'"
     where = f"owner = {literal(owner)} AND name = {literal(path[0])} AND type IN ({kinds})"
-    result = await session.database.admin.text(f"SELECT text FROM sys.source$ WHERE {where} AND {_VALID}")
+    allowed = "true" if caller == owner else _ALLOWED.format(literal(caller))
+    result = await session.database.admin.text(f"SELECT text FROM sys.source$ WHERE {where} AND {_VALID} AND {allowed}")
     if not result.ntuples:
         return None
-    user = fold(session.identity.user)
-    if owner != user and user not in _PRIVILEGED:
-        refuse("transaction control or GOTO that needs another user's program step by step")
     text = (result.get_value(0, 0) or b"").decode()
     programs = await informed(session, lambda known: stored_steps(text, owner, known), text)
     return programs.get(path[-1])

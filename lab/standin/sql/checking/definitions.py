@@ -37,6 +37,9 @@ def check_definition(node: Definition) -> None:
 
 
 def _column(node: ColumnDefinition) -> None:
+    for inner in (inner for rule in node.constraints if rule.condition for inner in tree.walk(rule.condition)):
+        if isinstance(inner, tree.Name) and inner.path[-1] != node.name:
+            raise OraError(2438, "Column check constraint cannot reference other columns", inner.start)
     if node.type is None:
         return
     word, size = node.type.words[0], (*node.type.sizes, "")[0]

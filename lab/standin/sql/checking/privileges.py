@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 
 from lab.standin.sql.definitions import Definition, Index
@@ -14,6 +15,24 @@ _KINDS = {
     **dict.fromkeys(("ON COLUMN", "ON TABLE"), "TABLE"),
 }
 _ANY = {"TRUNCATE": "DROP ANY TABLE", "COMMENT": "COMMENT ANY TABLE", "ANALYZE": "ANALYZE ANY"}
+# The beginnings of statements whose privilege is asked for first: the stand-in refuses most of them to everybody else.
+_FIRST = {
+    r"CREATE (SHARED )?DATABASE LINK": "CREATE DATABASE LINK",
+    r"CREATE (SHARED )?PUBLIC DATABASE LINK": "CREATE PUBLIC DATABASE LINK",
+    r"CREATE TRIGGER \S+ \w+ \w+( OR \w+)* ON (PLUGGABLE )?DATABASE": "ADMINISTER DATABASE TRIGGER",
+    r"CREATE CONTEXT": "CREATE ANY CONTEXT",
+    r"CREATE LIBRARY": "CREATE LIBRARY",
+    r"ALTER (PLUGGABLE )?DATABASE": "ALTER DATABASE",
+    r"ALTER TABLESPACE": "ALTER TABLESPACE",
+    r"DROP PUBLIC SYNONYM": "DROP PUBLIC SYNONYM",
+    r"(NO)?AUDIT (?!.* ON )": "AUDIT SYSTEM",
+}
+
+
+def needed_first(sql: str) -> str:
+    """The privilege without which a statement is not even read; "" for none."""
+    head = " ".join(sql[:300].upper().split()).replace(" OR REPLACE", "")
+    return next((privilege for pattern, privilege in _FIRST.items() if re.match(rf"{pattern}\b", head)), "")
 
 
 def needed(node: Definition) -> str:

@@ -18,12 +18,23 @@ def read_change(reader: QueryReader) -> Node:
         raise reader.error(900, "invalid SQL statement")
     reader.next()
     change = read(reader, start.start)
-    if reader.at_word("LOG", "ERRORS"):
-        refuse("LOG ERRORS", reader.token.start)
+    if reader.accept("LOG", "ERRORS"):
+        return _logged(reader, change)
     if not (reader.accept("RETURNING") or reader.accept("RETURN")):
         return change
     items = reader.listed(reader.condition)
     return tree.Returning(change, items, _outputs(reader), start=start.start)
+
+
+def _logged(reader: QueryReader, change: Node) -> tree.Logged:
+    """[INTO table] [(tag)] [REJECT LIMIT {n | UNLIMITED}]"""
+    if not (isinstance(change, tree.Insert) and isinstance(change.target, tree.Table)):
+        refuse("LOG ERRORS of anything but an INSERT into one table", change.start)
+    *owner, name = change.target.path
+    log = reader.path() if reader.accept("INTO") else (*owner, f"ERR$_{name[:25]}")
+    tag = reader.enclosed(reader.value) if reader.at_op("(") else None
+    most = (None if reader.accept("UNLIMITED") else reader.integer()) if reader.accept("REJECT", "LIMIT") else 0
+    return tree.Logged(change, log, tag, most, start=change.start)
 
 
 def _outputs(reader: QueryReader) -> tree.Into:
@@ -41,7 +52,7 @@ def _target(reader: QueryReader) -> tree.Table | tree.Derived:
     start = reader.token.start
     if reader.at_op("("):
         return tree.Derived(reader.enclosed(lambda: _changed_query(reader)), reader.alias(), start=start)
-    return tree.Table(reader.path(), reader.alias(), start=start)
+    return tree.Table(reader.table_name(), reader.alias(), start=start)
 
 
 def _changed_query(reader: QueryReader) -> tree.Query:

@@ -82,7 +82,7 @@ class Sources(Expressions):
         return self._pivoted(tree.Derived(query, self._alias_before_pivot(), lateral, start=start))
 
     def _table(self, start: int) -> Source:
-        path = self.path()
+        path = self.table_name()
         if self.at_op("@"):
             refuse("database links", self.token.start)
         if self.at_word("AS", "OF") or self.at_word("VERSIONS"):
@@ -92,6 +92,12 @@ class Sources(Expressions):
         if self.at_any({"PARTITION", "SUBPARTITION"}) and self.peek().value in ("(", "FOR"):
             refuse("PARTITION of a table", self.token.start)
         return self._pivoted(tree.Table(path, self._alias_before_pivot(), start=start))
+
+    def table_name(self) -> tree.Path:
+        """[owner.]name, where a table must stand."""
+        if not is_name(self.token):
+            raise self.error(903, "invalid table name")
+        return self.path()
 
     def alias(self) -> str:
         """The alias of a table, "" without one."""

@@ -50,11 +50,14 @@ def read_element(reader: QueryReader) -> ColumnDefinition | Constraint:
 def read_column(reader: QueryReader) -> ColumnDefinition:
     """name [type] {property}"""
     reader.refuse_reserved(904, ": invalid identifier")
+    bare = reader.tokens[reader.at - 1].value in ("ADD", "MODIFY")
     start, name = reader.token.start, reader.word()
     kind = any_type(reader) if _at_own_name(reader) else None
     constraints: list[Constraint] = []
     said: dict[str, Any] = {}
     while True:
+        if reader.at_word("DEFAULT") and (constraints or "required" in said):
+            raise reader.error(*((30649, "missing DIRECTORY keyword") if bare else (907, "missing right parenthesis")))
         if reader.accept("DEFAULT"):
             said |= {"on_null": _on_null(reader), **_default(reader)}
         elif reader.at_any({"GENERATED", "AS"}):

@@ -36,4 +36,4 @@ def grant(w: Writer, node: Grant) -> list[str]:
                 made.append(call("grant_system", privilege, grantee, node.option))
             else:
                 made.append(call("revoke_system", privilege, grantee))
-    return made
+    return made + [call(check, *place) for check in ("require_passable", "outdate_users") if place]

@@ -83,6 +83,8 @@ def standalone(w: Writer, node: tree.Call | tree.Name) -> str:
     names = w.names.resolved(list(map(fold, node.path)))
     if len(names) == 1 and w.schema:
         names = [w.schema, *names]
+    if "." in names[-1]:  # a part of another program
+        raise unknown(node.path, node.start)
     if _HIDDEN & {*names[:-1]} and not (names[:-1] == ["sys"] and names[-1] in w.catalog.functions_of_sys):
         raise unknown(node.path, node.start)
     if tuple(names) in w.catalog.invalid and not w.in_program:

@@ -19,6 +19,7 @@ from lab.standin.sql.tree import Node, Path
 from lab.standin.sql.writing import conditions
 from lab.standin.sql.writing.arguments import Wrapped, whole
 from lab.standin.sql.writing.columns import expanded, output
+from lab.standin.sql.writing.dictionary import Expression, call
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.writer import Writer
@@ -117,6 +118,25 @@ def insert(w: Writer, node: tree.Insert) -> Written:
         raise OraError(947, "not enough values", node.rows.start)
     names = [fold(column) for column in columns] or [""] * len(items)
     return Written(f"{text} VALUES ({', '.join(items)})", name, tuple(zip(names, items, strict=False)))
+
+
+def logged(w: Writer, node: tree.Logged) -> Written:
+    """The rows are gathered first, and then inserted one by one (pg/sql/610_migrations.sql)."""
+    table, rows = changed_table(node.change.target)[0], node.change.rows
+    if not isinstance(rows, tree.Query | tree.Group):
+        refuse("LOG ERRORS with VALUES of a record", node.start)
+    columns = node.change.columns or tuple(map(fold, _known_columns(w, table)))
+    name, source = target(w, table)[0], f"q{listed(columns)}"
+    query = w.query_text(rows) if isinstance(rows, tree.Query) else f"VALUES {w.text(rows)}"
+    values = ", ".join(map(w.text, fitted(w, table, columns, tuple(tree.Name(("Q", one)) for one in columns))))
+    template = f"INSERT INTO {name}{listed(columns)} SELECT {values} FROM (SELECT %s) AS {source}"
+    fields = [f"q.{quote(fold(column))}" for column in columns]
+    literals = ", ".join(f"format('%L::%s', {field}, pg_typeof({field}))" for field in fields)
+    row = ", ".join([f"array_to_string(ARRAY[{literals}], ', ')", *(f"{field}::text" for field in fields)])
+    log, tag = ".".join(map(quote, w.relation(node.log))), f"({w.text(node.tag)})::text" if node.tag else "NULL"
+    given = Expression(f"(SELECT jsonb_agg(ARRAY[{row}]) FROM ({query}) AS {source})")
+    text = call("insert_logged", template, map(fold, columns), given, log, Expression(tag), node.most)
+    return Written(text, counted=True)
 
 
 def _record(w: Writer, node: Node | None) -> str:

@@ -5,11 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from lab.standin.sql import tree
+from lab.standin.sql.catalog import EMPTY
 from lab.standin.sql.checking.sequences import misplaced
 from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.packages import PACKAGES
 from lab.standin.sql.writing.calls import package_member, standalone, stored
-from lab.standin.sql.writing.columns import columns_of
+from lab.standin.sql.writing.columns import columns_of, expanded
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.scope import Scope
@@ -79,6 +80,15 @@ def _is_column(w: Writer, name: str) -> bool:
             return True
         scope = scope.outer
     return False
+
+
+def has_column(w: Writer, name: tree.Name) -> bool | None:
+    """Whether it is a column of this query's own sources; None where that cannot be known."""
+    sources, names = w.scope.sources, list(map(fold, name.path))
+    meant = [source for alias, source in sources.items() if names[:-1] in ([], [alias])]
+    if w.catalog is EMPTY or not all(expanded(w, columns_of(w, source) or ()) for source in meant):
+        return None
+    return any(_has(w, source, names[-1]) for source in meant)
 
 
 def _has(w: Writer, source: tree.Source, name: str) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from lab.standin.interface import OraError
 from lab.standin.sql import tree
 from lab.standin.sql.checking.sources import by_alias, is_merged
 from lab.standin.sql.names import fold, quote
@@ -12,9 +13,11 @@ from lab.standin.sql.rewriting.outer_joins import with_outer_joins
 from lab.standin.sql.tree import Keys, Node
 from lab.standin.sql.writing import conditions
 from lab.standin.sql.writing.aggregates import key, window
+from lab.standin.sql.writing.calls import unknown
 from lab.standin.sql.writing.columns import columns_of, expanded, output
 from lab.standin.sql.writing.hierarchy import HierarchyWriter, packed, recursion, series, unpacked
 from lab.standin.sql.writing.literals import is_null, typed
+from lab.standin.sql.writing.references import has_column
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.writer import Writer
@@ -125,7 +128,21 @@ def _limited(w: Writer, node: tree.Select, text: str, limit: str, stars: list[st
 
 
 # ---- GROUP BY, HAVING, WINDOW and ORDER BY
+def _check_groups(w: Writer, node: tree.Select) -> None:
+    """What only PostgreSQL takes: an alias in GROUP BY, and a column of which only its table's key is grouped."""
+    grouped = {one.path[-1] for group in node.groups for one in tree.walk(group) if isinstance(one, tree.Name)}
+    for item in node.items if node.groups else ():
+        if not isinstance(item, tree.Item):
+            continue
+        alias, value = tree.Name((item.alias,)), item.value
+        if alias in node.groups and not w.in_program and has_column(w, alias) is False:
+            raise unknown(alias.path, item.start)
+        if isinstance(value, tree.Name) and value.path[-1] not in grouped and has_column(w, value):
+            raise OraError(979, "not a GROUP BY expression", value.start)
+
+
 def _groups(w: Writer, node: tree.Select) -> str:
+    _check_groups(w, node)
     text = f" GROUP BY {', '.join(map(w.text, node.groups))}" if node.groups else ""
     text += f" HAVING {w.text(node.having)}" if node.having else ""
     windows = ", ".join(f"{quote(fold(name))} AS ({window(w, item)})" for name, item in node.windows)

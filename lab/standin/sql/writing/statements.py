@@ -12,7 +12,7 @@ from lab.standin.sql.names import quote
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.rewriting.changed_queries import changed_table
 from lab.standin.sql.tree import Node
-from lab.standin.sql.writing.changes import Written, delete, insert, update
+from lab.standin.sql.writing.changes import Written, delete, insert, logged, update
 from lab.standin.sql.writing.insert_all import insert_all
 from lab.standin.sql.writing.merge import merge
 
@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 _CHANGES: dict[type[Node], Callable[[Writer, Any], Written]] = {
     tree.Insert: insert,
     tree.InsertAll: insert_all,
+    tree.Logged: logged,
     tree.Update: update,
     tree.Delete: delete,
     tree.Merge: merge,

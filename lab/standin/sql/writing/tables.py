@@ -23,7 +23,8 @@ _DEFERRED = ("DEFERRABLE", "INITIALLY DEFERRED", "INITIALLY IMMEDIATE")
 
 
 def table(w: Writer, node: CreateTable) -> list[str]:
-    """What is DISABLEd is added behind the table, as is everything where a query gives the columns."""
+    """What is DISABLEd or gives a column its type is added behind the table, as is everything where a query gives the
+    columns."""
     columns = [element for element in node.elements if isinstance(element, ColumnDefinition)]
     rules = [element for element in node.elements if isinstance(element, Constraint)]
     if node.query is not None:
@@ -35,9 +36,10 @@ def table(w: Writer, node: CreateTable) -> list[str]:
     else:
         rules = [*(rule for column in columns for rule in column.constraints), *rules]
         inside = [_column(w, node.path, column) for column in columns]
-        inside += [_constraint(w, rule) for rule in rules if "DISABLE" not in rule.states]
-        noted = _required_by_key(node.path, columns, rules)
-        rules = [rule for rule in rules if "DISABLE" in rule.states]
+        typing = [rule for column in columns for rule in _typing(column)]
+        later = [rule for rule in rules if "DISABLE" in rule.states or rule in typing]
+        inside += [_constraint(w, rule) for rule in rules if rule not in later]
+        noted, rules = _required_by_key(node.path, columns, rules), later
         create = f"CREATE TABLE {dotted(node.path)} ({', '.join(inside)})"
         made = [*_with_marks(w, node.path, columns, create), *noted]
     made += [text for rule in rules for text in added_rule(w, node.path, rule)]
@@ -95,6 +97,9 @@ def _with_marks(w: Writer, path: Path, columns: list[ColumnDefinition], create: 
     """The statement that makes columns, with what their identities and other properties need before and after it."""
     name, before, after = dotted(path), list[str](), list[str]()
     for column in columns:
+        for rule in _typing(column):
+            key = fold(rule.target_columns[0]) if rule.target_columns else None
+            after.append(call("take_type", name, fold(column.name), dotted(rule.target), key))
         if column.on_null:
             after.append(call("default_on_null", name, fold(column.name)))
         if column.identity is not None:
@@ -104,6 +109,11 @@ def _with_marks(w: Writer, path: Path, columns: list[ColumnDefinition], create: 
             after += [call("identity_always", name, fold(column.name))] if column.identity.always else []
         after += _shown(path, column)
     return [*before, create, *after]
+
+
+def _typing(column: ColumnDefinition) -> list[Constraint]:
+    """The reference from which a column has its type, if it has none of its own."""
+    return [] if column.type else [rule for rule in column.constraints if rule.target]
 
 
 def _shown(path: Path, node: ColumnDefinition) -> list[str]:

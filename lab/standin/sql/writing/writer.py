@@ -9,7 +9,7 @@ from lab.standin.interface import OraError
 from lab.standin.sql import tree
 from lab.standin.sql.catalog import EMPTY, Catalog, Shape
 from lab.standin.sql.checking.names import Columns, Names
-from lab.standin.sql.names import fold, unfold
+from lab.standin.sql.names import fold, quote, unfold
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.rewriting.pivots import pivoted, unpivoted
 from lab.standin.sql.shapes import ParameterShape
@@ -38,8 +38,8 @@ _WRITERS: Writers = {
 
 
 class Writer:
-    """Of one statement. sequences: those that it names. scope: of the query at hand. changes: it changes something.
-    PL/SQL, in which names mean other things, has its own methods for them."""
+    """Of one statement. sequences, tables: those that it names. scope: of the query at hand. changes: it changes
+    something. PL/SQL, in which names mean other things, has its own methods for them."""
 
     in_program = False
     changes = False
@@ -48,6 +48,7 @@ class Writer:
     def __init__(self, schema: str = "", catalog: Catalog = EMPTY) -> None:
         self.catalog, self.names = catalog, Names(schema, catalog)
         self.sequences: set[str] = set()
+        self.tables: set[str] = set()
         self.signatures: dict[str, tuple[ParameterShape, ...]] = {}  # of the routines that are written
         self.loop_fields: dict[Path, tuple[str, ...]] = {}  # of the records of the loops round the statement
         self.scope = Scope()
@@ -105,7 +106,10 @@ class Writer:
     # ---- tables, types and collections
     def relation(self, path: Path) -> list[str]:
         """The words by which PostgreSQL knows a table or view."""
-        return self.names.table(path)
+        found = self.names.table(path)
+        if found[0] not in self.names.factored:
+            self.tables.add(".".join(map(quote, self.names.identity(found) if found[0] == "pg_temp" else found)))
+        return found
 
     def is_dual(self, items: Sequence[Source]) -> bool:
         return len(items) == 1 and isinstance(items[0], tree.Table) and self.relation(items[0].path) == ["sys", "dual"]

@@ -14,7 +14,15 @@ from lab.standin.sql.shapes import Shape
 from lab.standin.sql.tree import Node, Path
 from lab.standin.sql.writing.arguments import arranged, whole
 from lab.standin.sql.writing.calls import package_member
-from lab.standin.sql.writing.programs.names import Called, changed_place, given_first, meant, note_changed, routine_name
+from lab.standin.sql.writing.programs.names import (
+    Called,
+    changed_place,
+    given_first,
+    meant,
+    note_changed,
+    routine_name,
+    routine_of,
+)
 from lab.standin.sql.writing.programs.places import Method, change_collection
 
 if TYPE_CHECKING:
@@ -96,6 +104,11 @@ def _arguments(w: ProgramWriter, call: Called, skipped: int = 0) -> list[str]:
     """value, name => value, …: what comes back into an element or a package's variable goes through a copy."""
     modes, given = modes_of(w, call.path), arranged(w, routine_name(w, call), call)
     by_name = {item[0]: item for item in modes}
+    alone = not routine_of(w, call) and call.path[0] not in PACKAGES  # so it is not overloaded
+    named = [fold(item.name) for item in given if isinstance(item, tree.Named)]
+    if alone and any(mode != "i" and name not in named for name, mode, _ in modes[skipped + len(given) - len(named) :]):
+        text = f"line 1, column 1:\nPLS-00306: wrong number or types of arguments in call to '{call.path[-1]}'"
+        raise OraError(6550, text, call.start)
     items: list[str] = []
     for number, item in enumerate(given, skipped):
         _, mode, kind = modes[number] if number < len(modes) else ("", "i", "")
@@ -105,8 +118,17 @@ def _arguments(w: ProgramWriter, call: Called, skipped: int = 0) -> list[str]:
             prefix, item = f"{quote(fold(item.name))} => ", item.value
         if isinstance(item, tree.Bind):
             w.passed.add(item.name)
+        if mode != "i" and alone:
+            _require_variable(item)
         items.append(prefix + (w.text(whole(w, item)) if mode == "i" else _returned(w, item, mode, kind)))
     return items
+
+
+def _require_variable(node: Node) -> None:
+    if isinstance(node, tree.Number | tree.StringLiteral | tree.Chain | tree.Word):
+        raise OraError(
+            6550, "line 1, column 1:\nPLS-00363: expression cannot be used as an assignment target", node.start
+        )
 
 
 def _plain(shape: Shape) -> str:

@@ -102,7 +102,8 @@ def opened(w: ProgramWriter, meant: Meant) -> list[str]:
     name = w.own(meant.name)
     if meant.known.opener:
         return [f"PERFORM {meant.known.opener}({meant.arguments})", *_fresh(w, meant.name)]
-    return [f"PERFORM sys.must_be_closed({name})", f"OPEN {meant.text}", *_fresh(w, meant.name)]
+    unnamed = f"{name} := nullif({name}::text, {literal(meant.name)})"  # else all cursors of this name were one
+    return [unnamed, f"PERFORM sys.must_be_closed({name})", f"OPEN {meant.text}", *_fresh(w, meant.name)]
 
 
 def open_text(w: ProgramWriter, node: plsql.Open) -> list[str]:
@@ -129,14 +130,12 @@ def _fetched(w: ProgramWriter, node: Node) -> str:
 
 
 def fetch_text(w: ProgramWriter, node: plsql.FetchStatement) -> list[str]:
-    """FETCH cursor [BULK COLLECT] INTO … [LIMIT n]. In steps, the end of a transaction may have closed the cursor."""
+    """FETCH cursor [BULK COLLECT] INTO … [LIMIT n]. A cursor FOR UPDATE ends with its transaction."""
     name = _fetched(w, node.cursor)
     if not w.stepping:
         return _fetch(w, node, name)
-    locks = name in w.cursors and " FOR UPDATE" in w.cursors[name].query
-    error = "1002, 'fetch out of sequence'" if locks else "3001, 'unimplemented feature: FETCH across a COMMIT'"
     lost = f"{w.own(f'{name}$found')} IS NOT NULL AND NOT sys.is_open({w.own(name)})"
-    return [f"PERFORM sys.raise_ora({error}) WHERE {lost}", *_fetch(w, node, name)]
+    return [f"PERFORM sys.raise_ora(1002, 'fetch out of sequence') WHERE {lost}", *_fetch(w, node, name)]
 
 
 def _fetch(w: ProgramWriter, node: plsql.FetchStatement, name: str) -> list[str]:

@@ -168,7 +168,7 @@ def declare(
                 own = f"EU{base36(zlib.crc32(f'{w.inside}.{name}'.encode()), 3)}"
                 w.exceptions[name] = str(-code) if code else own
             case plsql.Autonomous() if not w.stepping:
-                refuse("PRAGMA AUTONOMOUS_TRANSACTION in an anonymous block, a trigger or a local routine", node.start)
+                refuse("PRAGMA AUTONOMOUS_TRANSACTION in an anonymous block or a local routine", node.start)
     return found
 
 

@@ -31,8 +31,6 @@ def execute_text(w: ProgramWriter, node: plsql.ExecuteImmediate) -> list[str]:
     places = [changed_place(w, item.value) if item.mode != "IN" else None for item in node.using]
     values = [place.read if place else w.value(item.value) for place, item in zip(places, node.using, strict=True)]
     if known:
-        if len(values) != known.parameters:
-            raise OraError(1008, "not all variables bound", node.start)
         return _run(w, literal(known.text), bulk, into, values, "STRICT ")
     answer = w.temporary(Shape("jsonb"))
     types = ", ".join(f"pg_typeof({value})::text" for value in values)
@@ -67,7 +65,7 @@ def _known(w: ProgramWriter, node: plsql.ExecuteImmediate) -> Translated | None:
         return None  # it fails when it runs
     if translated.counted:
         refuse("EXECUTE IMMEDIATE of INSERT ALL or RETURNING", node.start)
-    return translated
+    return translated if translated.parameters == len(node.using) else None
 
 
 def _run(

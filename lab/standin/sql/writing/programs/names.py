@@ -129,6 +129,8 @@ def routine_of(w: ProgramWriter, node: Called) -> str:
 def routine_name(w: ProgramWriter, node: Called) -> str:
     """PostgreSQL's name of what is called."""
     names = w.names.resolved(list(map(fold, node.path)))
+    if "." in names[-1]:  # a part of another program
+        raise OraError(6550, f"line 1, column 1:\nPLS-00201: identifier '{node.path[-1]}' must be declared", node.start)
     return routine_of(w, node) or ".".join(map(quote, names if names[1:] else [w.schema, *names]))
 
 

@@ -74,7 +74,7 @@ def all_steps(w: ProgramWriter, node: plsql.Package) -> dict[str, Program]:
     with w.having(stepping=True):
         members(w, node)
     first = Phrase(f"PERFORM {package.routine('$init')}()" if node.initial or package.initial else "")
-    return {name: replace(program, owner=package.owner, first=first) for name, program in w.programs.items()}
+    return {name: replace(program, first=first) for name, program in w.programs.items()}
 
 
 def members(w: ProgramWriter, node: plsql.Package) -> None:
@@ -110,7 +110,7 @@ def _openers(w: ProgramWriter, package: PackageSpecification) -> list[str]:
         opening = ['PERFORM sys.must_be_closed("cursor$")', f'OPEN "cursor$" FOR {cursor.query}']
         portal = Declared("cursor$", Shape("refcursor"), literal(f"{package.name}.{name}"))
         given = ", ".join(item.text for item in cursor.parameters)
-        text = function([*w.owner_only(), *w.prologue, *opening], [portal])
+        text = function([*w.callers_names(), *w.prologue, *opening], [portal])
         made += [_function(w, cursor.opener, given, text)] if cursor.query else []
     return made
 

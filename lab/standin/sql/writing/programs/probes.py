@@ -10,7 +10,7 @@ from functools import cached_property
 
 from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
-from lab.standin.sql.names import fold, quote
+from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.shapes import RECORD, Declared, ParameterShape, Shape
 from lab.standin.sql.tree import Node
 from lab.standin.sql.writing.dictionary import call
@@ -26,9 +26,18 @@ from lab.standin.sql.writing.statements import change
 _CURSOR = Declared("probe$", Shape("refcursor"))
 
 
-def _probe(text: str, language: str, node: Node, handler: str = "probe_failed") -> str:
+def _probe(text: str, language: str, node: Node, handler: str = "probe_failed", *then: str) -> str:
     failed = f"PERFORM sys.{handler}(SQLSTATE, SQLERRM, '{language} {node.start}');"
-    return block([f'OPEN "probe$" FOR EXPLAIN {text}', 'CLOSE "probe$"'], handler=failed)
+    return block([f'OPEN "probe$" FOR EXPLAIN {text}', 'CLOSE "probe$"', *then], handler=failed)
+
+
+def _call_probe(text: str, node: Node) -> str:
+    """PostgreSQL finds a procedure in a query, and then refuses it; so what it does not refuse is a function."""
+    verb, _, called = text.partition(" ")
+    name = node.path[-1] if isinstance(node, tree.Name | tree.Call) else ""
+    why = literal(f"PLS-00221: '{name}' is not a procedure or is undefined")
+    then = [f"PERFORM sys.fail('O6550', {why})"] * (verb == "CALL")
+    return _probe(f"SELECT {called}", "plsql", node, "probe_failed", *then)
 
 
 def _nulls(nodes: tuple[Node, ...]) -> str:
@@ -73,10 +82,10 @@ class Prober(ProgramWriter):
             parts = [*unit.declared, *filter(None, [unit.initial])]
         elif isinstance(unit, plsql.Trigger):
             self.trigger = triggers.rows_of(unit)
-            row = f"{self.trigger.table}%ROWTYPE"
-            given = {"new": row, "old": row, "tg_op": "text", "tg_relid": "oid"}
-            self.declare(*(Declared(name, Shape(kind)) for name, kind in given.items()))
+            self.declare(*(Declared(name, Shape(kind)) for name, kind in self.trigger.given.items()))
             parts = [unit.block]
+        else:
+            parts = [unit]
         found = [(lines, part.start) for part in parts if (lines := self._declared(part))]
         return [call("probe", function(lines, [_CURSOR, *self.lines]), f"plsql {start}") for lines, start in found]
 
@@ -132,7 +141,7 @@ class Prober(ProgramWriter):
                 return [_probe(text, "sql", node), *counted, *self._all(targets)]
             case plsql.Invoke(called):
                 calls = [] if meant(self, called) else self.plain(node)[:1]
-                return [_probe(f"SELECT {text.partition(' ')[2]}", "plsql", node) for text in calls]
+                return [_call_probe(text, called) for text in calls]
             case plsql.FetchStatement(tree.Name((name,))) if (known := self.cursors.get(fold(name))) and known.query:
                 counted = self._counted(known.query, node.into, "plsql", node)
                 return [block(counted, _variables(known.parameters)), *self._all(filter(None, (node.into, node.limit)))]

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import Modes, ProgramWriter
 
 _MODES = {"IN": "i", "OUT": "o", "INOUT": "b"}
-_STATE = ("ora.state", "ora.output", "ora.output_enabled")  # settings that an autonomous program shares
+_STATE = ("ora.user", "ora.state", "ora.output", "ora.output_enabled")  # what an autonomous program shares
 
 
 @dataclass(frozen=True)
@@ -112,7 +112,7 @@ def definition(w: ProgramWriter, node: Routine, full: str, path: tuple[str, ...]
             text = block([f"PERFORM sys.raise_ora(4067, {literal(why)})"])
         elif is_autonomous:
             stepping.program(w, plain)  # what the server will run: it is checked now
-            text = function(_entered(node, head, [*w.owner_only(), _autonomous(head, [w.owner, *path])]), [])
+            text = function(_entered(node, head, [autonomous(head, [w.owner, *path])]), [])
         else:
             with w.having(captured=frozenset(known) if is_function else frozenset()):
                 text = _text(w, plain, head)
@@ -135,7 +135,7 @@ def _text(w: ProgramWriter, node: Routine, head: Head) -> str:
     if head.element:
         w.lines.append(Declared("pipe$", Shape(head.returns), "'{}'"))
     last = ['RETURN "pipe$"'] if head.element else []
-    statements = [*w.owner_only(), *w.prologue, *w.program(body_of(node)), *last]
+    statements = [*w.callers_names(), *w.prologue, *w.program(body_of(node)), *last]
     beside = [line for item in head.parameters if item.pg == "refcursor" for line in attributes(item.name)]
     return function(_entered(node, head, statements), [*beside, *w.lines])
 
@@ -177,13 +177,13 @@ def body_of(node: Routine) -> plsql.Block:
     return replace(node.block, labels=(node.name,)) if _qualifies(node) else node.block
 
 
-def _autonomous(head: Head, path: list[str]) -> str:
+def autonomous(head: Head, path: list[str]) -> str:
     """The program as PostgreSQL sees it asks the server, which runs it step by step in a session of its own
     (lab/standin/pg/autonomous.py)."""
     given = ", ".join("NULL" if item.mode == "OUT" else f"({quote(item.name)})::text" for item in head.parameters)
     settings = ", ".join(f"'{name}', current_setting('{name}', true)" for name in _STATE)
     question = (
-        f"jsonb_build_object('autonomous', {literal(json.dumps(path))}::jsonb, 'settings', "
+        f"jsonb_build_object('autonomous', {literal(json.dumps(path))}::jsonb, 'as', current_user, 'settings', "
         f"jsonb_build_object({settings}), 'arguments', to_jsonb(ARRAY[{given}]::text[]))"
     )
     statements = [f"\"answer$\" := sys.ask('', {question})", "PERFORM sys.take_settings(\"answer$\" -> 'settings')"]

@@ -9,11 +9,17 @@ from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.names import dollar_quoted, fold, quote
 from lab.standin.sql.refusal import refuse
+from lab.standin.sql.shapes import ParameterShape
+from lab.standin.sql.steps import Program
 from lab.standin.sql.writing.dictionary import call, dotted
+from lab.standin.sql.writing.programs import stepping
 from lab.standin.sql.writing.programs.layout import function, sequence
+from lab.standin.sql.writing.programs.routines import Head, autonomous
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import ProgramWriter
+
+TRIGGER = "$trigger"  # ends the path of an autonomous trigger
 
 
 @dataclass(frozen=True)
@@ -30,6 +36,11 @@ class TriggerRows:
     def leaving(self) -> list[str]:
         """The statements that end it."""
         return ["PERFORM sys.after_row()"] * self.mutating + ["RETURN coalesce(NEW, OLD)"]
+
+    @property
+    def given(self) -> dict[str, str]:
+        """PL/pgSQL's own variables that it uses, with their types."""
+        return {"new": self.table, "old": self.table, "tg_op": "text", "tg_relid": "oid"}
 
     def of(self, node: tree.Bind) -> str:
         """OLD or NEW."""
@@ -82,7 +93,10 @@ def trigger(w: ProgramWriter, node: plsql.Trigger, replaced: bool, in_place: boo
         refuse("a trigger on a temporary table", node.start)
     w.trigger = rows_of(node)
     when, only = _conditions(w, node, w.trigger.named)
-    statements = w.program(node.block)
+    if any(isinstance(item, plsql.Autonomous) for item in node.block.declared):
+        statements = [_asked(trigger_steps(w, node).parameters, [w.owner, name, TRIGGER])]
+    else:
+        statements = w.program(node.block)
     if only:
         statements = [f"IF {only} THEN\n{sequence(statements)}END IF"]
     entering = ["PERFORM sys.before_row(TG_RELID, TG_OP, TG_WHEN)"] * w.trigger.mutating
@@ -100,6 +114,22 @@ def trigger(w: ProgramWriter, node: plsql.Trigger, replaced: bool, in_place: boo
         *([] if node.enabled else [f"ALTER TABLE {table} DISABLE TRIGGER {quote(name)}"]),
     ]
     return made if in_place else made + attached
+
+
+def trigger_steps(w: ProgramWriter, node: plsql.Trigger) -> Program:
+    """An autonomous one: a procedure that is given the rows."""
+    w.trigger = rows_of(node)
+    if any(isinstance(one, tree.Call) and one.path == ("UPDATING",) for one in tree.walk(node.block, True)):
+        refuse("UPDATING('column') in an autonomous trigger", node.start)
+    given = [ParameterShape(name, kind, "INOUT" if name == "new" else "IN") for name, kind in w.trigger.given.items()]
+    return replace(stepping.anonymous(w, node.block), parameters=tuple(given))
+
+
+def _asked(given: tuple[ParameterShape, ...], path: list[str]) -> str:
+    """The server runs it. NEW comes back only where there is one."""
+    lent = tuple(replace(item, mode="IN") for item in given)
+    changing, looking = (autonomous(Head(parameters, ""), path) for parameters in (given, lent))
+    return f"IF TG_LEVEL = 'ROW' AND TG_OP <> 'DELETE' THEN\n{changing};\nELSE\n{looking};\nEND IF"
 
 
 def _event(word: str, columns: tree.Path) -> str:

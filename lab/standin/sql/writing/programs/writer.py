@@ -12,7 +12,7 @@ from functools import cached_property
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.catalog import Catalog, PackageSpecification
 from lab.standin.sql.checking.programs import last_statements
-from lab.standin.sql.names import fold, literal, quote, search_path
+from lab.standin.sql.names import as_definer, fold, literal, quote, search_path
 from lab.standin.sql.plsql import Block, Routine, Statement, Statements
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import RECORD, Declared, DeclaredCursor, Shape
@@ -137,15 +137,19 @@ class ProgramWriter(Writer):
         """Of a function: its owner's, or of an anonymous block its session's."""
         if self.owner == "pg_temp":
             return f"{OWN_MOMENT} "
-        security = "INVOKER" if self.owner_only() else "DEFINER"
-        return f"SECURITY {security} SET search_path = {search_path(self.owner)} {OWN_MOMENT} "
+        clauses = f"SET search_path = {search_path(self.owner)}" if self.invoker else as_definer(self.owner)
+        return f"{clauses} {OWN_MOMENT} "
 
-    def owner_only(self) -> list[str]:
-        """With AUTHID CURRENT_USER names mean the caller's objects. Here they are the owner's: others are refused."""
+    @property
+    def invoker(self) -> bool:
+        """Whether it has AUTHID CURRENT_USER."""
         rights = self.unit.routine if isinstance(self.unit, plsql.Stored) else self.package
-        why = "unimplemented feature: AUTHID CURRENT_USER for a caller other than the owner"
-        refusal = f"PERFORM sys.raise_ora(3001, '{why}') WHERE current_user <> {literal(self.owner)}"
-        return [refusal] if rights and rights.invoker else []
+        return bool(rights and rights.invoker)
+
+    def callers_names(self) -> list[str]:
+        """What such a program does first. Its types are still found among its owner's names, which come second."""
+        path = "format('%I, %s', current_user, current_setting('search_path'))"
+        return [f"PERFORM set_config('search_path', {path}, true)"] * self.invoker
 
     # ---- phrases
     def value(self, node: Node) -> str:
@@ -165,7 +169,7 @@ class ProgramWriter(Writer):
     def phrase(self, write: Callable[..., str], *arguments: object) -> Phrase:
         """What is run by itself, and the variables that it names."""
         with self.having(named=set()):
-            text, named = write(*arguments), frozenset(self.named)
+            text, named = write(*arguments), frozenset(self.named).union(self.trigger.given if self.trigger else ())
         self.named |= named
         return Phrase(text, named)
 
