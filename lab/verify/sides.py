@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Protocol, TypeVar
 
 from lab.interruption import others_broken_off
+from lab.limits import Takeover
 from lab.provision import Lab
 from lab.rehearsals.hospital import Story
 from lab.rehearsals.runner import Rehearsed, rehearse
@@ -108,8 +109,10 @@ def yielding(work: Callable[[], None]) -> None:
 
 
 def for_a_pair(scenario: S, seed: int) -> S:
-    """As each side performs it: with fewer patients, and over as soon as each operation has been served."""
-    fewer = replace(scenario.pace, visits_per_second=LOAD * scenario.pace.visits_per_second)
+    """As each side performs it: over as soon as each operation has been served, and with fewer patients. Where the
+    database must stay, all of them come: too few would meet a fault of the application."""
+    load = 1 if scenario.limits.takeover is Takeover.FORBIDDEN else LOAD
+    fewer = replace(scenario.pace, visits_per_second=load * scenario.pace.visits_per_second)
     return replace(scenario, seed=seed, pace=fewer, served=1, limits=replace(scenario.limits, min_operations=1))
 
 
