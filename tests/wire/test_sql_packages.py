@@ -137,8 +137,8 @@ def test_a_local_routine_and_a_final_commit(session: oracledb.Connection) -> Non
     cursor.execute("create table zz_commit (id number)")
     try:
         cursor.execute(
-            "declare function twice (n number) return number is begin return n * 2; end; "
-            "begin insert into zz_commit values (twice(21)); commit; end;"
+            "declare v number; function twice (n number) return number is begin return n * 2; end; "
+            "begin v := twice(21); insert into zz_commit values (v); commit; end;"
         )
         session.rollback()
         cursor.execute("select id from zz_commit")

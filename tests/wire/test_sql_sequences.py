@@ -94,7 +94,7 @@ def test_a_sequence_ends_at_its_bound(cursor: oracledb.Cursor) -> None:
         cursor.execute("select zz_q.currval from dual")
     assert numbers(cursor, 2) == [1, 2]
     assert cursor.execute("select zz_q.currval from dual").fetchone() == (2,)
-    with pytest.raises(oracledb.DatabaseError, match="ORA-08004: sequence exceeds MAXVALUE"):
+    with pytest.raises(oracledb.DatabaseError, match="ORA-08004: sequence ZZ_[A-Z]+.NEXTVAL exceeds MAXVALUE"):
         numbers(cursor, 1)
 
 

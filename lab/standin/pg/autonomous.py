@@ -32,7 +32,7 @@ async def run_autonomous(session: PgSession, question: dict[str, Any]) -> dict[s
     other = await session.as_owner(question.get("as", owner))
     other.catalog = await session.database.current_catalog()
     await make_temporaries(other)
-    await _settings(other, question["settings"])
+    await _settings(other, {**question["settings"], "ora.definer": question.get("definer")})
     try:
         return await _run(other, owner, tuple(path), question["arguments"])
     except Failure as failure:
@@ -40,7 +40,7 @@ async def run_autonomous(session: PgSession, question: dict[str, Any]) -> dict[s
     finally:
         await other.rollback()
         await close_held(other)
-        await _settings(other, {"ora.user": other.identity.user})
+        await _settings(other, {"ora.user": other.identity.user, "ora.definer": None})
 
 
 async def _settings(other: PgSession, settings: dict[str, str | None]) -> None:

@@ -174,13 +174,16 @@ async def _run(
     shapes = [0 if bind.array_size else shape for bind, shape in zip(types, formats(types), strict=True)]
     call = compiled.call
     if compiled.block.program is None and parsed.sql not in session.stepped:
+        session.dynamic.begin()
         try:
             result = (await session.statements.execute(call, oids, [values], shapes, True))[0]
         except Failure as failure:
-            if failure.state != _STEPS:
+            if failure.state != _STEPS and not session.redefined:  # a definition commits, whatever fails after it
                 trouble = await call_trouble(session, failure)
                 raise trouble or located(parsed.sql, await of_program(session, failure)) from failure
             session.stepped.add(parsed.sql)
+            session.dynamic.begin(again=True)
+            session.redefined = False
     if compiled.block.program is not None or parsed.sql in session.stepped:
         program = (await _block(session, parsed)).program
         assert program is not None

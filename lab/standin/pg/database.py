@@ -130,9 +130,9 @@ class PgDatabase:
         if first:
             identity.activity.grace_days = await self._admitted(identity.user.upper())
         try:
-            return await self._as_user(await self.backends.take(role), identity)
+            return await self._as_user(await self.backends.take(role), identity, first)
         except ConnectionLost:  # PostgreSQL was restarted since it was opened
-            return await self._as_user(await self.backends.opened(role), identity)
+            return await self._as_user(await self.backends.opened(role), identity, first)
 
     async def _admitted(self, user: str) -> int:
         """Days until the password must have been changed; 0: it need not be."""
@@ -140,13 +140,14 @@ class PgDatabase:
         result = await (await self.housekeeping()).text(begin, "SELECT current_setting('ora.grace', true)")
         return int(result.get_value(0, 0) or 0)
 
-    async def _as_user(self, connection: PgConnection, identity: SessionIdentity) -> PgConnection:
+    async def _as_user(self, connection: PgConnection, identity: SessionIdentity, first: bool) -> PgConnection:
+        allowed = ", sys.require('CREATE SESSION')" if first else ""
         try:
             changed = await Statements(connection).text(
                 f"SELECT {settings_of(identity)}",
                 f"SET application_name TO 'sid {identity.sid}'",
                 f"SET search_path TO {search_path(fold(identity.user.upper()))}",
-                "SELECT last_value, sys.require('CREATE SESSION') FROM sys.outside$",
+                f"SELECT last_value{allowed} FROM sys.outside$",
             )
         except OraError:
             await connection.close()

@@ -6,7 +6,9 @@ from __future__ import annotations
 import asyncio
 import json
 import zlib
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import psycopg
@@ -29,7 +31,7 @@ from lab.standin.sql.names import dollar_quoted, literal, quote
 from lab.standin.sql.reading.definitions import read_definition
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.statements import parse_statement
-from lab.standin.sql.translate import translate
+from lab.standin.sql.translate import Translated, translate
 from lab.standin.sql.writing.dictionary import call
 from lab.standin.sql.writing.programs.layout import OWN_MOMENT
 
@@ -59,6 +61,23 @@ class DynamicStatements:
     def __init__(self, session: PgSession) -> None:
         self._session = session
         self._running: set[asyncio.Task[None]] = set()
+        self._done: list[tuple[object, dict[str, Any]]] = []  # what this call has had done outside its transaction
+        self._earlier: list[tuple[object, dict[str, Any]]] = []
+
+    def begin(self, again: bool = False) -> None:
+        """A call begins. again: it is the last one, undone to be run in steps; what it has had done outside its
+        transaction is not done twice."""
+        self._earlier, self._done = self._done if again else [], []
+
+    async def _once(self, what: object, do: Callable[[], Awaitable[Any]]) -> dict[str, Any]:
+        if self._earlier and self._earlier[0][0] == what:
+            return self._earlier.pop(0)[1]
+        self._done.append((what, await do() or {}))
+        return self._done[-1][1]
+
+    async def _aside(self, statement: str, user: str) -> None:
+        """One of PostgreSQL's statements, in a transaction of its own."""
+        await (await self._session.as_owner(user)).statements.text(statement)
 
     def heard(self, notice: psycopg.errors.Diagnostic) -> None:
         """A notice of the connection; called while a program runs."""
@@ -72,10 +91,9 @@ class DynamicStatements:
     async def _answer(self, text: str, question: dict[str, Any]) -> None:
         try:
             if "autonomous" in question:
-                answer = await run_autonomous(self._session, question)
-            elif "aside" in question:  # one of PostgreSQL's statements, in a transaction of its own
-                await (await self._session.as_owner(question["aside"])).statements.text(text)
-                answer = {}
+                answer = await self._once(question["autonomous"], partial(run_autonomous, self._session, question))
+            elif "aside" in question:
+                answer = await self._once("aside", partial(self._aside, text, question["aside"]))
             else:
                 answer = await self._translated(text, DynamicRequest(**question))
         except OraError as error:
@@ -87,7 +105,10 @@ class DynamicStatements:
         self._session.catalog = await self._session.database.current_catalog()
         parsed = parse_statement(text)
         if parsed.kind in (StatementKind.QUERY, StatementKind.DML):
-            return await informed(self._session, lambda known: _statement(text, parsed, question, known))
+            translated = await informed(self._session, lambda known: translate(text, question.schema, known, True))
+            if question.definer and (tables := translated.of_others(question.definer)):
+                await self._session.database.admin.text(call("require_direct", question.definer, tables, "dynamic"))
+            return _statement(translated, parsed, question)
         if parsed.kind is StatementKind.DDL:
             return await self._definition(text, question)
         if parsed.kind is StatementKind.PLSQL:
@@ -102,13 +123,13 @@ class DynamicStatements:
         _check(question.parameters, 0)
         statements = await informed(session, lambda known: define_in_program(text, node, schema, known), text)
         if isinstance(node, User | Action) and node.kind == "USER":
-            await change_user(session, node, question.definer)
+            await self._once(text, partial(change_user, session, node, question.definer))
         session.redefined = True
-        return {"statements": [*required(needed(node)), *impatient(statements)], "commits": True}
+        allowed = [call("require_commit_allowed"), *required(needed(node))]
+        return {"statements": [*allowed, *impatient(statements)], "commits": True}
 
 
-def _statement(text: str, parsed: Parsed, question: DynamicRequest, catalog: Catalog) -> dict[str, Any]:
-    translated = translate(text, question.schema, catalog)
+def _statement(translated: Translated, parsed: Parsed, question: DynamicRequest) -> dict[str, Any]:
     if translated.counted:
         refuse("EXECUTE IMMEDIATE of INSERT ALL")
     if translated.summed:

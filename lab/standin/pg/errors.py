@@ -40,7 +40,6 @@ _FIXED = {
     "42830": (2270, "no matching unique or primary key for this column-list"),
     "2F005": (6503, "PL/SQL: Function returned without value"),
     "25006": (1456, "may not perform insert/delete/update operation inside a READ ONLY transaction"),
-    "2200H": (8004, "sequence exceeds MAXVALUE and cannot be instantiated"),
     "55000": (8002, "sequence CURRVAL is not yet defined in this session"),
     "53100": (1653, "unable to extend table in tablespace USERS"),
     "53200": (4030, "out of process memory when trying to allocate"),
@@ -126,7 +125,6 @@ _BY_TEXT = (
     ("42704", r"index ", (1418, "specified index does not exist")),
     ("42704", r'role "', (1917, "user or role does not exist")),
     ("XX000", r"missing support function", (2329, "column of datatype LOB cannot be unique or a primary key")),
-    ("2200H", r"nextval: reached minimum", (8004, "sequence goes below MINVALUE and cannot be instantiated")),
 )
 _MISMATCH = re.compile(
     r"(?:CASE|COALESCE|IN) types (.+) and (.+) cannot be matched|operator does not exist: (.+) [<>=]+ (.+)"
@@ -190,6 +188,9 @@ def _describe(result: pq.abc.PGresult, state: str, message: str, sequences: froz
         return 6550, f"PLS-00201: identifier '{unfold(message.split()[1].strip(chr(34)))}' must be declared"
     if state == "2BP01" and not message.startswith("cannot drop index"):
         return _dependants(_field(result, pq.DiagnosticField.MESSAGE_DETAIL))
+    if state == "2200H":
+        how = "goes below MINVALUE" if "minimum" in message else "exceeds MAXVALUE"
+        return 8004, f"sequence {unfold(message.split(chr(34))[1])}.NEXTVAL {how} and cannot be instantiated"
     if state == "3B001":
         return no_savepoint(unfold(message.split('"')[1]))
     if state in ("42804", "42846", "42883") and (types := _two_types(message)):
@@ -307,6 +308,8 @@ def _no_privilege(message: str) -> tuple[int, str]:
     if match is None:
         return 1031, "insufficient privileges"
     name = unfold(match.group(2))
+    if match.group(1) == "procedure" or name.endswith(("$INIT", "$OPEN")):
+        return 6550, f"PLS-00201: identifier '{name.partition('.')[0]}' must be declared"
     return (2289, "sequence does not exist") if match.group(1) == "sequence" else (904, f'"{name}": invalid identifier')
 
 

@@ -70,8 +70,8 @@ class PgSession:
         self.stepped: set[str] = set()  # blocks that need it
         self.blocks_catalog = EMPTY
         self.redefined = False  # a program changed definitions
-        self._dynamic = DynamicStatements(self)
-        connection.on_notice(self._dynamic.heard)
+        self.dynamic = DynamicStatements(self)
+        connection.on_notice(self.dynamic.heard)
         self.copied_at = -1  # the epoch as of which it has its temporary tables
         self.news: list[News] = []
         self.client = Client(identity, self.statements)
@@ -106,6 +106,7 @@ class PgSession:
         if now >= self.database.revalidation.due and parsed.kind not in (StatementKind.DDL, StatementKind.CONTROL):
             await self.database.revalidation.run(self.identity)
         self.cache.refresh()
+        self.dynamic.begin()
         if looks_at_sessions(parsed.sql):
             await publish(self.database.sessions)
         self.catalog = self.database.catalog or await self.database.current_catalog()

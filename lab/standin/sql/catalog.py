@@ -26,6 +26,7 @@ class PackageSpecification:
     cursors: dict[str, DeclaredCursor] = field(default_factory=dict)
     defaults: dict[str, list[str | None]] = field(default_factory=dict)  # by routine and its parameters' names
     invoker: bool = False  # AUTHID CURRENT_USER
+    results: dict[str, Shape] = field(default_factory=dict)  # of the functions that give a package's nested table
 
     def routine(self, name: str) -> str:
         """PostgreSQL's name of a member."""
@@ -52,10 +53,15 @@ def package_of(owner: str, name: str, item: Mapping[str, Any]) -> PackageSpecifi
         cursors,
         item.get("defaults", {}),
         item.get("invoker", False),
+        {key: shape_of(value) for key, value in item.get("results", {}).items()},
     )
 
 
 Name = tuple[str, str]
+_SUPPLIED = {  # Oracle's own varrays
+    ("sys", f"odci{name}list"): Shape("sys.nested", "table", Shape(element), limit=32767)
+    for name, element in (("number", "numeric"), ("varchar2", "varchar"), ("date", "sys.oradate"))
+}
 
 
 class ColumnsWanted(Exception):
@@ -108,7 +114,7 @@ class Catalog:
 
     def type(self, schema: str, path: list[str]) -> Shape | None:
         """A schema's type, or with its package before it a package's."""
-        if len(path) <= 2 and (shape := self.types.get(self.resolve(schema, path))):
+        if len(path) <= 2 and (shape := self.types.get(name := self.resolve(schema, path)) or _SUPPLIED.get(name)):
             return shape
         package = self.package(schema, path[:-1]) if len(path) > 1 else None
         return package.types.get(path[-1]) if package else None
@@ -118,7 +124,9 @@ class Catalog:
         if len(path) <= 2 and (shape := self.returns.get(self.resolve(schema, path))):
             return shape
         package = self.package(schema, path[:-1]) if len(path) > 1 else None
-        return self.returns.get((package.owner, f"{package.name}.{path[-1]}")) if package else None
+        if package is None:
+            return None
+        return self.returns.get((package.owner, f"{package.name}.{path[-1]}")) or package.results.get(path[-1])
 
     def package(self, schema: str, path: list[str]) -> PackageSpecification | None:
         return self.packages.get(self.resolve(schema, path)) if 1 <= len(path) <= 2 else None

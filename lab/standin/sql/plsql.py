@@ -244,8 +244,12 @@ class Package(Node):
     invoker: bool = False
 
 
+TIMING_POINTS = ("BEFORE STATEMENT", "BEFORE EACH ROW", "AFTER EACH ROW", "AFTER STATEMENT")
+
+
 class Trigger(Node):
-    """events: with the columns of UPDATE OF. rows: FOR EACH ROW. renamed: what REFERENCING calls OLD and NEW."""
+    """timing: FOR in a compound one. events: with the columns of UPDATE OF. rows: FOR EACH ROW. renamed: what
+    REFERENCING calls OLD and NEW."""
 
     path: Path
     timing: str

@@ -8,6 +8,7 @@ from functools import lru_cache
 from lab.standin.sql import tree
 from lab.standin.sql.catalog import EMPTY, Catalog
 from lab.standin.sql.depth import bounded
+from lab.standin.sql.names import quote
 from lab.standin.sql.reading.changes import read_change
 from lab.standin.sql.reading.queries import QueryReader
 from lab.standin.sql.writing.changes import Written
@@ -20,22 +21,29 @@ _MANY, _COLUMNS = 10, ("_TAB_COLS", "_TAB_COLUMNS")
 @dataclass(frozen=True)
 class Translated(Written):
     """parameters: how many $n the text has, in the order of the client's non-returning binds. locks: it takes row locks
-    (FOR UPDATE). lock_wait: seconds to wait for them, None for ever. sequences: names used. surveys: it asks the
-    dictionary for the columns of many tables."""
+    (FOR UPDATE). lock_wait: seconds to wait for them, None for ever. sequences, tables: names used. surveys: it
+    asks the dictionary for the columns of many tables."""
 
     parameters: int = 0
     locks: bool = False
     lock_wait: str | None = None
     sequences: frozenset[str] = frozenset()
+    tables: frozenset[str] = frozenset()
     surveys: bool = False
+
+    def of_others(self, schema: str) -> list[str]:
+        """The tables for which this schema needs a grant, each with its owner."""
+        named = (f"sys.{name}" if name.startswith('"dba_') else name for name in sorted(self.tables))
+        return [name for name in named if '."' in name and not name.startswith((f"{quote(schema)}.", '"sys"."dual"'))]
 
 
 @lru_cache(maxsize=4096)
 @bounded
-def translate(sql: str, schema: str = "", catalog: Catalog = EMPTY) -> Translated:
-    """Raises OraError with the position of what is wrong or refused."""
+def translate(sql: str, schema: str = "", catalog: Catalog = EMPTY, dynamic: bool = False) -> Translated:
+    """dynamic: a program runs it. Raises OraError with the position of what is wrong or refused."""
     node, binds = read(sql)
     writer = Writer(schema, catalog)
+    writer.dynamic = dynamic
     written = Written(writer.query_text(node)) if isinstance(node, tree.Query) else change(writer, node)
     lock = node.lock if isinstance(node, tree.Query) else None
     seconds = lock.wait if lock and lock.wait[:1].isdigit() else None
@@ -45,6 +53,7 @@ def translate(sql: str, schema: str = "", catalog: Catalog = EMPTY) -> Translate
         locks=lock is not None,
         lock_wait=seconds,
         sequences=frozenset(writer.sequences),
+        tables=frozenset(writer.tables),
         surveys="_tab_col" in written.text and _surveys(node),
     )
 

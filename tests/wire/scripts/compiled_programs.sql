@@ -227,3 +227,35 @@ create package k is procedure a; procedure b; end;
 begin execute immediate 'create package body k is procedure a is begin null; end; end;'; exception when others then null; end;
 select count(*) from user_errors where text like 'PLS-00323%'
 --> [(1,)]
+
+## a compound trigger keeps its variables for one statement, and is switched, replaced and dropped as one
+create table t (a number)
+create table log (s varchar2(30))
+create trigger g for insert or delete on t compound trigger type l is table of number index by pls_integer; seen l; n number := 0; before each row is begin if inserting then :new.a := :new.a * 10; end if; end before each row; after each row is begin seen(seen.count + 1) := nvl(:new.a, :old.a); end after each row; after statement is begin select count(*) + n into n from t; insert into log values (n || ':' || seen(1) || ':' || 1); dbms_output.put_line(seen.count); end after statement; end g;
+insert into t select level from dual connect by level <= 2
+--= 2
+delete from t where a = 20
+--= 1
+alter trigger g disable
+insert into t values (3)
+select trigger_name, trigger_type, status from user_triggers
+--> [('G', 'COMPOUND', 'DISABLED')]
+create or replace trigger g after insert on t begin insert into log values ('plain'); end;
+insert into t values (4)
+drop trigger g
+insert into t values (5)
+select (select sum(a) from t), s from log order by s
+--> [(22, '1:20:1'), (22, '2:10:1'), (22, 'plain')]
+
+## a package's function pipes its own records, and Oracle's lists are there
+create package k is type r is record (n number, s varchar2(9)); type l is table of r; function f (given sys.odcinumberlist) return l pipelined; end;
+create package body k is function f (given sys.odcinumberlist) return l pipelined is x r; begin for i in 1 .. given.count loop x.n := given(i); x.s := 'row ' || i; pipe row (x); end loop; return; end; end;
+select n, s from table(k.f(sys.odcinumberlist(7, 8))) order by 1
+--> [(7, 'row 1'), (8, 'row 2')]
+select column_value from table(sys.odcivarchar2list('a', 'b')) order by 1
+--> [('a',), ('b',)]
+
+## SQL cannot call what only a package's body knows
+create package k is procedure p; end;
+create package body k is function own (n number) return number is begin return n; end; procedure p is n number; begin select own(1) into n from dual; end; end;
+--? PLS-00231

@@ -172,3 +172,10 @@ insert into zz_owner.t values (1)
 @zz_other
 select zz_owner."P.PART"() from dual
 --! ORA-00904
+
+## an autonomous invoker that a definer calls has that definer's rights
+create procedure helper authid current_user is pragma autonomous_transaction; begin execute immediate 'grant dba to zz_owner'; end;
+create procedure p is begin helper; end;
+@zz_chief
+begin zz_owner.p; end;
+--! ORA-01932|ORA-01031

@@ -209,3 +209,49 @@ drop table t
 --! ORA-14452
 truncate table t
 drop table t
+
+## a definition in a block commits what went before it, and nothing is done twice
+create table t (a number primary key)
+create table log (a number)
+create procedure note is pragma autonomous_transaction; begin insert into log values (1); commit; end;
+begin note; insert into t values (1); execute immediate 'create table u (a number)'; insert into t values (2); insert into t values (2); end;
+--! ORA-00001
+rollback
+select (select sum(a) from t), (select count(*) from u), (select count(*) from log) from dual
+--> [(1, 0, 1)]
+create trigger g after insert on t begin execute immediate 'truncate table log'; end;
+insert into t values (3)
+--! ORA-04092
+
+## a loop that commits every second row counts its rows, and handles a commit that fails
+create table p (a number primary key)
+create table c (a references p deferrable initially deferred)
+insert into p select level from dual connect by level <= 2
+declare cursor k is select level n from dual connect by level <= 4; begin for r in k loop insert into c values (r.n); if mod(k%rowcount, 2) = 0 then commit; end if; end loop; exception when others then dbms_output.put_line(sqlcode); end;
+--= -2091
+select count(*) from c
+--> [(2,)]
+
+## no text is cut to fit an element, a field or a package's variable
+create table t (s varchar2(3))
+create type o as object (s varchar2(3))
+create type l as table of varchar2(3)
+create package k is g varchar2(3); h t.s%type; type i is table of t.s%type index by pls_integer; type n is table of varchar2(3); type r is table of t%rowtype; end;
+begin k.g := 'long'; end;
+--! ORA-06502
+begin k.h := 'long'; end;
+--! ORA-06502
+declare v k.i; begin v(1) := 'long'; end;
+--! ORA-06502
+declare v k.n := k.n('long'); begin null; end;
+--! ORA-06502
+declare v l := l('a'); begin v(1) := 'long'; end;
+--! ORA-06502
+declare v o := o('long'); begin null; end;
+--! ORA-06502
+declare v k.n; begin select 'long' bulk collect into v from dual; end;
+--! ORA-06502|ORA-12899
+declare v k.r; begin select 'long' bulk collect into v from dual; end;
+--! ORA-06502
+declare v k.r; begin k.h := 123; select k.h bulk collect into v from dual; dbms_output.put_line(v(1).s); end;
+--= 123

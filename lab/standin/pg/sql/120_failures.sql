@@ -42,6 +42,7 @@ BEGIN
     WHEN state = '22003' THEN CASE WHEN type_name = 'pls_integer' OR message LIKE '%integer out of range' THEN -1426 WHEN sys.in_statement(context) THEN -1438 ELSE -6502 END
     WHEN state = '22004' THEN CASE WHEN message LIKE 'cursor%' THEN -1001 ELSE -6502 END
     WHEN state = '34000' THEN -1001 WHEN state = '42P03' THEN -6511 WHEN state = '21000' THEN -1427 WHEN state = '40001' THEN -8177
+    WHEN state = '44000' THEN -1402 WHEN state = '42803' THEN -979 WHEN state = '42804' THEN -932 WHEN state = '42702' THEN -918 WHEN state = '25006' THEN -1456 WHEN state = '2200H' THEN -8004 WHEN state = '428C9' THEN -54013
     WHEN state = '22008' THEN -1843 WHEN state = '22007' THEN -1861 WHEN sys.in_statement(context) THEN -3001 ELSE -6502 END::numeric;
 END $$;
 CREATE FUNCTION text_of(f failure) RETURNS text LANGUAGE sql STABLE AS $$

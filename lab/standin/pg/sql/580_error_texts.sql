@@ -25,9 +25,10 @@ BEGIN
     f.message := (SELECT string_agg('"' || sys.ora_name(part) || '"', '.') FROM string_to_table(pg_catalog.replace(split_part(f.message, ' ', 2), '"', ''), '.') AS part) || ': invalid identifier';
     f.state := 'O0904';
   ELSIF f.state = '42501' THEN
-    f.code := CASE WHEN f.message ~ '^permission denied for sequence' THEN -2289 WHEN f.message ~ '^permission denied for (function|procedure)' THEN -904
+    f.code := CASE WHEN f.message ~ '^permission denied for sequence' THEN -2289 WHEN f.message ~ '^permission denied for procedure|\$(init|open)$' THEN -6550 WHEN f.message ~ '^permission denied for function' THEN -904
       WHEN f.message ~ '^permission denied for (table|view)' AND NOT sys.sees(split_part(f.message, ' ', 5), f.context) THEN -942 ELSE -1031 END;
-    f.message := CASE f.code WHEN -2289 THEN 'sequence does not exist' WHEN -904 THEN ': invalid identifier' WHEN -942 THEN 'table or view does not exist' ELSE 'insufficient privileges' END;
+    f.message := CASE f.code WHEN -2289 THEN 'sequence does not exist' WHEN -904 THEN ': invalid identifier'
+      WHEN -6550 THEN format('PLS-00201: identifier ''%s'' must be declared', sys.ora_name(split_part(split_part(f.message, ' ', 5), '.', 1))) WHEN -942 THEN 'table or view does not exist' ELSE 'insufficient privileges' END;
     f.state := sys.state_of(- f.code::int);
   ELSIF f.code = -1400 AND starts_with(f.context, 'SQL statement "UPDATE') THEN
     f.message := format('cannot update ("%s"."%s"."%s") to NULL', sys.ora_name(f.schema_name), sys.ora_name(f.table_name), sys.ora_name(f.column_name));

@@ -73,3 +73,18 @@ DECLARE kind text := (SELECT format_type(atttypid, atttypmod) FROM pg_attribute 
 BEGIN
   IF kind IS NOT NULL THEN EXECUTE format('ALTER TABLE %1$s ALTER COLUMN %2$I TYPE %3$s USING %2$I::%3$s', target, name, kind); END IF;
 END $$;
+
+-- A definition commits, which no statement of SQL may do.
+CREATE FUNCTION require_commit_allowed() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM sys.raise_ora(4092, 'cannot COMMIT in a trigger') WHERE pg_trigger_depth() > 0;
+  PERFORM sys.raise_ora(14552, 'cannot perform a DDL, commit or rollback inside a query or DML') WHERE current_setting('ora.asking', true) <> '';
+END $$;
+-- A compound trigger is one trigger BEFORE STATEMENT with its name, and hidden ones for the other timing points.
+CREATE FUNCTION drop_timing_points(in_schema text, object text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE item record;
+BEGIN
+  FOR item IN SELECT tgname, tgrelid::regclass AS target FROM pg_trigger WHERE tgfoid IN (SELECT sys.routines_of(in_schema, object, 'TRIGGER')) AND starts_with(tgname, '$') LOOP
+    EXECUTE format('DROP TRIGGER %I ON %s', item.tgname, item.target);
+  END LOOP;
+END $$;

@@ -14,6 +14,7 @@ from lab.standin.pg.stepping.leaves import NOTHING, run_leaf
 from lab.standin.pg.stepping.rows import held_cursors, open_rows
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.pg.stepping.sources import program_of
+from lab.standin.pg.temporaries import make_temporaries
 from lab.standin.sql import plsql, steps
 from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.plsql import Statements
@@ -109,8 +110,16 @@ class Runner:
         return await self.value(condition, scope) == b"true"
 
     async def _leaf(self, node: Phrase, scope: ProgramScope) -> None:
-        if node.text != "NULL":
-            await run_leaf(self.session, scope, node)
+        try:
+            if node.text != "NULL":
+                await run_leaf(self.session, scope, node)
+        finally:
+            if self.session.redefined:  # a definition commits, even one that fails
+                await self._end(self.session.commit)
+                self.session.forget_definitions()
+                await self.session.database.revalidation.run(self.session.identity)
+                self.session.catalog = await self.session.database.current_catalog()
+                await make_temporaries(self.session)
 
     # ---- control flow
     async def _if(self, node: plsql.If, scope: ProgramScope) -> None:
@@ -158,7 +167,10 @@ class Runner:
         if cursor is None or cursor.value is None:
             raise OraError(1001, "invalid cursor")
         kind, made, rows = await open_rows(self.session, cursor.value.decode())
-        for row in rows:
+        for number, row in enumerate(rows, 1):
+            for name, value in ((f"{node.cursor}$count", str(number)), (f"{node.cursor}$found", "true")):
+                if attribute := scope.find(name):
+                    attribute.value = value.encode()
             inner = ProgramScope(
                 scope, scope.owner, {fold(node.name): ScopedVariable(Shape(kind), made=made, value=row)}
             )
@@ -215,17 +227,29 @@ class Runner:
     # ---- transactions
     async def _transaction(self, node: plsql.Transaction, scope: ProgramScope) -> None:
         savepoint = quote(fold(node.savepoint))
-        if node.word == "SAVEPOINT":
-            await self.session.statements.begin()
-            await self.session.statements.savepoint(f"SAVEPOINT {savepoint}")
-        elif node.savepoint:
-            if not self.session.in_transaction:
+        try:
+            if node.word == "SAVEPOINT":
+                await self.session.statements.begin()
+                await self.session.statements.savepoint(f"SAVEPOINT {savepoint}")
+            elif not node.savepoint:
+                await self._end(self.session.commit if node.word == "COMMIT" else self.session.rollback)
+            elif self.session.in_transaction:
+                await self.session.rollback_to(savepoint)
+            else:
                 raise OraError(*no_savepoint(node.savepoint))
-            await self.session.rollback_to(savepoint)
-        else:
-            self.undone = True
-            cursors = await held_cursors(self.session)
-            await (self.session.commit() if node.word == "COMMIT" else self.session.rollback())
+        except OraError as error:  # for the program's handlers
+            await self._leaf(Phrase(f"PERFORM sys.raise_ora({error.code}, {literal(error.message)})"), scope)
+
+    async def _end(self, end: Callable[[], Awaitable[None]]) -> None:
+        """Commit or roll back; open cursors go on."""
+        self.undone = True
+        cursors = await held_cursors(self.session)
+        try:
+            await end()
+        except OraError:
+            self.session.forget_blocks()
+            raise
+        finally:
             for declaration in cursors:
                 await self.session.statements.text(declaration)
 
@@ -236,9 +260,9 @@ class Runner:
             program, outer = local
         else:
             caller, outer = scope.owner or fold(self.session.identity.user.upper()), ProgramScope(owner=scope.owner)
-            program = await program_of(self.session, node.owner, node.path, caller)
+            program = await program_of(self.session, node.owner, node.path, caller) if node.path else None
         if program is None or program.autonomous:
-            await run_leaf(self.session, scope, node.otherwise)
+            await self._leaf(node.otherwise, scope)
             return
         names = _names(node, program)
         given: dict[str, bytes | None] = {}

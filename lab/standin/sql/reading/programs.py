@@ -87,6 +87,8 @@ class Programs(QueryReader):
 
     def statement(self) -> Statement:
         labels, start = self.labels(), self.token.start
+        if self.sql[start : start + 3].upper() == "$IF":
+            refuse("conditional compilation", start)
         word = self.token.value if self.token.kind is TokenKind.WORD and self.peek().value not in (":=", ".") else ""
         if word in ("DECLARE", "BEGIN"):
             found: Statement = self.block()
@@ -100,10 +102,10 @@ class Programs(QueryReader):
         return replace(found, labels=labels, start=start)
 
     # ---- declarations
-    def declarations(self) -> tuple[Node, ...]:
-        """Everything up to BEGIN, or in a package up to its END; the names are known from there on."""
+    def declarations(self, stop: Iterable[str] = ()) -> tuple[Node, ...]:
+        """Everything up to BEGIN, END or a word of `stop`; the names are known from there on."""
         declared: list[Node] = []
-        while not self.at_any({"BEGIN", "END"}):
+        while not self.at_any({"BEGIN", "END", *stop}):
             routine = self.at_any({"FUNCTION", "PROCEDURE"})
             declared.append(self.routine() if routine else read_declaration(self))
             self.expect_op(";")

@@ -8,7 +8,7 @@ from lab.standin.interface import OraError
 from lab.standin.sql import plsql
 from lab.standin.sql.reading.programs import Programs
 from lab.standin.sql.refusal import refuse
-from lab.standin.sql.tree import Node, Path
+from lab.standin.sql.tree import Name, Node, Path
 
 
 def read_unit(reader: Programs, specified: Callable[[Path], Iterable[str]]) -> plsql.Unit:
@@ -58,23 +58,42 @@ def _trigger(reader: Programs, start: int) -> plsql.Trigger:
     """name timing events ON table [REFERENCING …] [FOR EACH ROW] [FOLLOWS …] [DISABLE] [WHEN (…)] block"""
     path = reader.path()
     timing = "INSTEAD OF" if reader.accept("INSTEAD", "OF") else reader.next().value
-    if timing not in ("BEFORE", "AFTER", "INSTEAD OF"):
-        refuse("compound triggers" if timing == "FOR" else f"{timing} triggers", reader.token.start)
+    if timing not in ("BEFORE", "AFTER", "INSTEAD OF", "FOR"):
+        refuse(f"{timing} triggers", reader.token.start)
     events = [_event(reader)]
     while reader.accept("OR"):
         events.append(_event(reader))
     reader.expect("ON")
     table = reader.path()
     renamed = _referencing(reader) if reader.accept("REFERENCING") else ()
-    rows = reader.accept("FOR", "EACH", "ROW") or timing == "INSTEAD OF"
+    rows = reader.accept("FOR", "EACH", "ROW") or timing in ("INSTEAD OF", "FOR")
     follows = reader.listed(reader.path) if reader.accept("FOLLOWS") else ()
     if timing == "INSTEAD OF" and reader.at_word("DISABLE"):
         refuse("DISABLE of an INSTEAD OF trigger", reader.token.start)
     enabled = not reader.accept("DISABLE")
     reader.accept("ENABLE")
     when = _when(reader, rows) if reader.accept("WHEN") else None
-    block = reader.block()
+    if timing == "FOR" and when:
+        refuse("WHEN of a compound trigger", start)
+    block = _compound(reader) if timing == "FOR" else reader.block()
     return plsql.Trigger(path, timing, tuple(events), table, rows, renamed, follows, enabled, when, block, start=start)
+
+
+def _compound(reader: Programs) -> plsql.Block:
+    """COMPOUND TRIGGER declarations {point IS … END point;} END [name], as a block that asks for the timing point."""
+    reader.expect("COMPOUND", "TRIGGER")
+    start, declared = reader.token.start, reader.declarations({"AFTER", "BEFORE", "INSTEAD"})
+    sections: list[tuple[Node, plsql.Statements]] = []
+    while point := reader.one_of(plsql.TIMING_POINTS):
+        reader.expect("IS")
+        sections.append((Name((point,)), (reader.body(reader.declarations(), reader.token.start),)))
+        reader.expect(*point.split()[1:])  # its first word has passed for the block's name
+        reader.expect_op(";")
+    if reader.at_word("INSTEAD"):
+        refuse("a compound trigger on a view", reader.token.start)
+    reader.expect("END" if sections else "AFTER")
+    reader.closing_name()
+    return plsql.Block(declared, (plsql.If(None, tuple(sections), ()),), start=start)
 
 
 def _event(reader: Programs) -> tuple[str, Path]:

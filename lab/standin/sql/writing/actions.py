@@ -93,6 +93,8 @@ def _dropped(w: Writer, node: Action) -> list[str]:
     match node.kind:
         case "SYNONYM" | "PUBLIC SYNONYM":
             return [_synonym(w, node, owner, name)]
+        case "TRIGGER":
+            return [there, call("drop_timing_points", owner, name), call("drop_program", owner, name, node.kind)]
         case kind if kind in PROGRAMS:
             return [there, call("drop_program", owner, name, kind)]
         case "TYPE":

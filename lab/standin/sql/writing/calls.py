@@ -15,6 +15,7 @@ from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import Shape
 from lab.standin.sql.writing.arguments import arranged, whole
 from lab.standin.sql.writing.literals import alike, is_null, is_number, is_text, typed
+from lab.standin.sql.writing.types import assigned
 from lab.standin.sql.writing.xml import XML_CALLS, is_xml_method, xml_method
 
 if TYPE_CHECKING:
@@ -106,9 +107,10 @@ def construct(w: Writer, shape: Shape, node: tree.Call) -> str:
     """type(value, …)"""
     items = list(map(w.text, node.arguments))
     if shape.kind == "nested" and shape.element is not None:
+        items = [assigned(item, shape.element.pg) for item in items]
         return f"(ARRAY[{', '.join(items)}]::{shape.element.pg}[])::{shape.pg}"
     if shape.kind == "table" and shape.element is not None:
-        texts = [f"(({item})::{shape.element.pg})::text" for item in items]
+        texts = [f"({assigned(item, shape.element.pg)})::text" for item in items]
         return f"sys.nt_of(ARRAY[{', '.join(texts)}]::text[], {shape.limit})"
     if shape.kind != "record":
         text = "line 1, column 1:\nPLS-00222: no function with this name exists in this scope"
@@ -116,7 +118,9 @@ def construct(w: Writer, shape: Shape, node: tree.Call) -> str:
     if len(items) != len(shape.fields):
         raise OraError(2315, "incorrect number of arguments for default constructor", node.start)
     pairs = zip(items, shape.fields, strict=True)
-    values = [f"sys.as_raw({item})" if field.pg.startswith("raw") else item for item, (_, field) in pairs]
+    values = [
+        f"sys.as_raw({item})" if field.pg.startswith("raw") else assigned(item, field.pg) for item, (_, field) in pairs
+    ]
     return f"ROW({', '.join(values)})::{shape.pg}"
 
 

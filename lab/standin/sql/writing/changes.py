@@ -59,7 +59,7 @@ def fitted(w: Writer, table: tree.Table, columns: Path, values: tuple[Node, ...]
     clients = (
         (tree.Word, tree.Bind, tree.Number) if literals else (tree.Word, tree.Bind, tree.StringLiteral, tree.Number)
     )
-    free = (tree.Word,) if w.in_program else clients
+    free = (tree.Word,) if w.in_program or w.dynamic else clients
     found, name = list(values), w.names.identity(w.relation(table.path))
     known = () if all(isinstance(value, free) for value in values) else _known_columns(w, table)
     for place, (column, value) in enumerate(zip(map(fold, columns) if columns else known, values, strict=False)):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from lab.standin.interface import OraError
 from lab.standin.sql.tree import Type
 
@@ -43,6 +45,8 @@ _NUMBERS = frozenset({"DEC", "DECIMAL", "INT", "INTEGER", "NUMBER", "NUMERIC", "
 _FIXED = frozenset({"CHAR", "CHARACTER", "NCHAR"})  # of one character when no length is given
 _BOUNDED = frozenset({"PLS_INTEGER", "BINARY_INTEGER", "NATURAL", "POSITIVE", "SIGNTYPE", "SIMPLE_INTEGER"})
 _MOST_DIGITS = 9
+_TEXT = re.compile(r"(?:sys\.)?n?(?:var)?char[\w ]*\((\d+)\)")
+_OF_PROGRAM = re.compile(r'\.\$\w+"$')  # made for a declaration: it may stand for a column's type
 
 
 def type_text(kind: Type, sized: bool = True) -> str:
@@ -86,6 +90,13 @@ def _timestamp(kind: Type, sized: bool) -> tuple[str, ...]:
     if kind.words == ("TIMESTAMP",):
         return ("sys.timestamp9", *own) if digits > 6 else ("timestamp", *precision)
     return ("sys.timestampltz", *precision) if kind.words[1] == "LOCAL" else ("sys.timestampz", *own)
+
+
+def assigned(value: str, pg: str) -> str:
+    """An expression as this type. Where a cast would cut a text, it fails as an assignment does."""
+    if sized := _TEXT.fullmatch(pg):
+        return f"pg_catalog.varchar(({value})::varchar, {int(sized[1]) + 4}, false)::{pg}"
+    return f"sys.assigned({value}, NULL::{pg})" if _OF_PROGRAM.search(pg) else f"({value})::{pg}"
 
 
 def from_stored(text: str, pg: str) -> str:

@@ -42,6 +42,7 @@ class Writer:
     something. PL/SQL, in which names mean other things, has its own methods for them."""
 
     in_program = False
+    dynamic = False  # a statement of EXECUTE IMMEDIATE
     changes = False
     mutating = ""  # the table that functions may not see during the change
 

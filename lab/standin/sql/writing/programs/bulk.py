@@ -13,6 +13,7 @@ from lab.standin.sql.writing.programs.handlers import FAILURE, caught, guarded, 
 from lab.standin.sql.writing.programs.layout import block, sequence
 from lab.standin.sql.writing.programs.names import changed_place
 from lab.standin.sql.writing.programs.places import COLLECTIONS, Place, of_array
+from lab.standin.sql.writing.types import assigned
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import ProgramWriter
@@ -43,7 +44,7 @@ def aggregated(w: ProgramWriter, places: list[Place]) -> tuple[str, str, list[st
     items, names = [], []
     for place, column in zip(places, columns, strict=True):
         kind = place.shape.element.pg if place.shape.element else "text"
-        items.append(f"array_agg(ROW(b.*)::{kind})" if whole else f"array_agg((b.{column})::{kind})")
+        items.append(f"array_agg({f'sys.assigned_row(b, NULL::{kind})' if whole else assigned(f'b.{column}', kind)})")
         names.append(w.temporary(Shape(f"{kind}[]")))
     return ", ".join(items), "b" if whole else f"b({', '.join(columns)})", names
 

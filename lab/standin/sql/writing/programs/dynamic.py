@@ -51,21 +51,23 @@ def execute_text(w: ProgramWriter, node: plsql.ExecuteImmediate) -> list[str]:
 
 
 def _known(w: ProgramWriter, node: plsql.ExecuteImmediate) -> Translated | None:
-    """The translation of a literal that is a query or a change."""
+    """The translation of a literal that is a query or a change, and needs no grant."""
     if not isinstance(node.text, tree.StringLiteral) or any(item.mode != "IN" for item in node.using):
         return None
     parsed = parse_statement(node.text.value)
     if parsed.kind not in (StatementKind.QUERY, StatementKind.DML) or any(bind.returning for bind in parsed.binds):
         return None
     try:
-        translated = translate(parsed.sql, w.schema, w.catalog)
+        translated = translate(parsed.sql, w.schema, w.catalog, dynamic=True)
     except OraError as error:
         if error.code == 3001:
             raise
         return None  # it fails when it runs
     if translated.counted:
         refuse("EXECUTE IMMEDIATE of INSERT ALL or RETURNING", node.start)
-    return translated if translated.parameters == len(node.using) else None
+    for table in translated.tables:
+        w.refuse_mutating(table)
+    return translated if translated.parameters == len(node.using) and not translated.of_others(w.schema) else None
 
 
 def _run(

@@ -81,7 +81,8 @@ def _known(w: ProgramWriter, path: Path, start: int) -> tuple[str, int, str]:
     package = w.catalog.package(w.schema, list(map(fold, path[:-1]))) if len(path) > 1 else None
     known = (package.exceptions if package else w.exceptions).get(name) or PREDEFINED.get(name)
     if known is None:
-        raise OraError(6550, f"line 1, column 1:\nPLS-00201: identifier '{name}' must be declared", start)
+        what = "PLS-00302: component" if package else "PLS-00201: identifier"
+        raise OraError(6550, f"line 1, column 1:\n{what} '{name}' must be declared", start)
     if known[0] != "-":
         return known, 0, name.lower()
     return state_of(-int(known)), -int(known), message_of(-int(known))

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from lab.standin.interface import OraError
 from lab.standin.sql import tree
 from lab.standin.sql.names import fold, quote
+from lab.standin.sql.plsql import TIMING_POINTS
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import Shape
 from lab.standin.sql.tree import Node
@@ -86,6 +87,12 @@ def value(w: ProgramWriter, node: Node) -> str:
     if found is not None or not isinstance(node, Called):
         return read_place(w, found) if found else ""
     routine = routine_of(w, node)
+    name, own = fold(node.path[-1]), w.package
+    if routine and routine == w.routines.get(name) and (w.asks or w.changes) and not (own and name in own.routines):
+        if isinstance(node, tree.Name):  # a column of this name
+            return ""
+        text = f"line 1, column 1:\nPLS-00231: function '{node.path[-1]}' may not be used in SQL"
+        raise OraError(6550, text, node.start)
     if routine:
         return stored(w, routine, node, given_first(w, node))
     shape = w.types.get(fold(node.path[0])) if len(node.path) == 1 else None
@@ -101,7 +108,14 @@ def special(w: ProgramWriter, node: tree.Name) -> str:
             return f"sys.failure_text({failure})" if failure else "sys.sqlerrm(NULL, NULL)"
         case ("INSERTING" | "UPDATING" | "DELETING" as word,), _ if w.trigger:
             return f"(TG_OP = '{_EVENTS[word]}')"
+        case (point,), _ if w.trigger and point in TIMING_POINTS:
+            return at_point(point)
     return ""
+
+
+def at_point(point: str) -> str:
+    """Whether a trigger fires at this timing point."""
+    return f"(TG_WHEN = '{point.split()[0]}' AND TG_LEVEL = '{point.split()[-1]}')"
 
 
 # ---- routines

@@ -23,6 +23,7 @@ from lab.standin.sql.writing.programs.declarations import (
     shape_of,
 )
 from lab.standin.sql.writing.programs.layout import function, sequence
+from lab.standin.sql.writing.types import assigned
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import ProgramWriter
@@ -88,7 +89,7 @@ def _variable(w: ProgramWriter, node: plsql.Variable) -> list[Declared]:
     shape = castable(w, shape_of(w, node.type), f"{name}.$type")
     value = first_value(w, node, shape) or "NULL"
     package.variables[name] = shape
-    package.initial.append(f"PERFORM sys.state_set({literal(package.key(name))}, (({value})::{shape.pg})::text)")
+    package.initial.append(f"PERFORM sys.state_set({literal(package.key(name))}, ({assigned(value, shape.pg)})::text)")
     return []
 
 

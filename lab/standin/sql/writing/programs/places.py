@@ -11,7 +11,7 @@ from lab.standin.sql.names import literal, quote
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import Shape
 from lab.standin.sql.tree import Node
-from lab.standin.sql.writing.types import from_stored
+from lab.standin.sql.writing.types import assigned, from_stored
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import ProgramWriter
@@ -56,7 +56,10 @@ def state(key: str, shape: Shape, initialiser: str) -> Place:
     first = f"PERFORM {initialiser}();\n" if initialiser else ""
     read = from_stored(get, shape.pg)
     return Place(
-        read, read, shape, lambda value: f"{first}PERFORM sys.state_set({literal(key)}, (({value})::{shape.pg})::text)"
+        read,
+        read,
+        shape,
+        lambda value: f"{first}PERFORM sys.state_set({literal(key)}, ({assigned(value, shape.pg)})::text)",
     )
 
 
@@ -85,7 +88,7 @@ def element(place: Place, index: str) -> Place:
             from_stored(f"sys.ix_get({place.read}, {key})", item.pg),
             from_stored(f"{place.base} ->> {key}", item.pg),
             item,
-            lambda value: place.write(f"sys.ix_set({place.base}, {key}, (({value})::{item.pg})::text)"),
+            lambda value: place.write(f"sys.ix_set({place.base}, {key}, ({assigned(value, item.pg)})::text)"),
         )
     if place.shape.kind == "table":
         limit = place.shape.limit
@@ -93,13 +96,15 @@ def element(place: Place, index: str) -> Place:
             from_stored(f"sys.nt_get({place.read}, {index}, {limit})", item.pg),
             from_stored(f"sys.nt_get({place.base}, {index}, {limit})", item.pg),
             item,
-            lambda value: place.write(f"sys.nt_set({place.base}, {index}, (({value})::{item.pg})::text, {limit})"),
+            lambda value: place.write(
+                f"sys.nt_set({place.base}, {index}, ({assigned(value, item.pg)})::text, {limit})"
+            ),
         )
     return Place(
         f"sys.at({place.read}, {index})",
         f"sys.at({place.base}, {index})",
         item,
-        lambda value: place.write(f"sys.put({place.base}, {index}, ({value})::{item.pg})"),
+        lambda value: place.write(f"sys.put({place.base}, {index}, {assigned(value, item.pg)})"),
     )
 
 

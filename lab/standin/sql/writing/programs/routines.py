@@ -6,6 +6,7 @@ import json
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.names import dollar_quoted, fold, literal, quote, unfold
 from lab.standin.sql.plsql import Routine
@@ -54,6 +55,13 @@ class Head:
         ] + ([ParameterShape(MORE, "jsonb", default="'{}'")] if packed else [])
 
     @property
+    def piped(self) -> str:
+        """What a pipelined function returns; "" for any other."""
+        if self.element is None:
+            return ""
+        return 'sys.nt_of("pipe$"::text[], 0)' if self.returns == "sys.nested" else '"pipe$"'
+
+    @property
     def by_result(self) -> bool:
         return bool(self.parameters) and self.parameters[0].name == RESULT
 
@@ -64,8 +72,11 @@ def head_of(w: ProgramWriter, node: Routine, full: str) -> Head:
     result = shape_of(w, node.returns, False) if node.returns else None
     if result and any(parameter.mode != "IN" for parameter in parameters):
         return Head((ParameterShape(RESULT, result.pg, "INOUT"), *parameters), "")
-    if node.pipelined and not (result and result.kind == "nested" and result.element):
-        refuse("PIPELINED function of a type that is not the schema's", node.start)
+    if node.pipelined and not (result and result.kind in ("nested", "table")):
+        text = "line 1, column 1:\nPLS-00630: pipelined functions must have a supported collection return type"
+        raise OraError(6550, text, node.start)
+    if w.package and w.specifies and result and result.kind == "table":
+        w.package.results[fold(node.name)] = result
     return Head(parameters, result.pg if result else "", result.element if result and node.pipelined else None)
 
 
@@ -131,10 +142,10 @@ def _parameter(item: ParameterShape) -> str:
 
 
 def _text(w: ProgramWriter, node: Routine, head: Head) -> str:
-    w.returning = RESULT if head.by_result else "pipe$" if head.element else ""
+    w.returning, w.piped = RESULT if head.by_result else "", head.piped
     if head.element:
-        w.lines.append(Declared("pipe$", Shape(head.returns), "'{}'"))
-    last = ['RETURN "pipe$"'] if head.element else []
+        w.lines.append(Declared("pipe$", Shape(f"{head.element.pg}[]"), "'{}'"))
+    last = [f"RETURN {head.piped}"] if head.element else []
     statements = [*w.callers_names(), *w.prologue, *w.program(body_of(node)), *last]
     beside = [line for item in head.parameters if item.pg == "refcursor" for line in attributes(item.name)]
     return function(_entered(node, head, statements), [*beside, *w.lines])
@@ -154,8 +165,7 @@ def _entered(node: Routine, head: Head, statements: list[str]) -> list[str]:
         statements = [f"<<{quote(fold(node.name))}>> {block(statements, aliases)}"]
     if not head.returns:
         return statements
-    result = '"pipe$"' if head.element else "NULL"
-    ended = f'IF "by sql$" THEN RETURN {result}; END IF; RAISE;'
+    ended = f'IF "by sql$" THEN RETURN {head.piped or "NULL"}; END IF; RAISE;'
     asked = Declared("by sql$", Shape("boolean"), "sys.called_by_sql()")
     return [block(statements, [asked], ended, "no_data_found OR SQLSTATE 'O1403'")]
 

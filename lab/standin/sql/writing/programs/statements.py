@@ -143,7 +143,7 @@ def _return(w: ProgramWriter, node: plsql.Return) -> list[str]:
     if w.trigger:
         return w.trigger.leaving
     if node.value is None:
-        return ['RETURN "pipe$"' if w.returning == "pipe$" else "RETURN"]
+        return [f"RETURN {w.piped}"]
     value = w.value(node.value)
     return [f"{quote(w.returning)} := {value}", "RETURN"] if w.returning else [f"RETURN {value}"]
 

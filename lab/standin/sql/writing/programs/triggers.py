@@ -7,40 +7,46 @@ from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
-from lab.standin.sql.names import dollar_quoted, fold, quote
+from lab.standin.sql.names import dollar_quoted, fold, literal, quote
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import ParameterShape
 from lab.standin.sql.steps import Program
 from lab.standin.sql.writing.dictionary import call, dotted
 from lab.standin.sql.writing.programs import stepping
-from lab.standin.sql.writing.programs.layout import function, sequence
+from lab.standin.sql.writing.programs.declarations import declarations
+from lab.standin.sql.writing.programs.layout import block, function, sequence
+from lab.standin.sql.writing.programs.names import at_point
 from lab.standin.sql.writing.programs.routines import Head, autonomous
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import ProgramWriter
 
 TRIGGER = "$trigger"  # ends the path of an autonomous trigger
+_RETURN = "RETURN coalesce(NEW, OLD)"
 
 
 @dataclass(frozen=True)
 class TriggerRows:
     """The rows of a trigger. named: what Oracle's text calls OLD and NEW; late: it is too late to change them; table:
-    as it is written; mutating: it fires for each row, and may not look at the table."""
+    as it is written; mutating: it fires for each row, and may not look at the table. keeping: what saves a compound
+    trigger's variables for its next timing point."""
 
     named: dict[str, str]
     late: bool
     table: str
     mutating: bool
+    keeping: tuple[str, ...] = ()
 
     @property
     def leaving(self) -> list[str]:
         """The statements that end it."""
-        return ["PERFORM sys.after_row()"] * self.mutating + ["RETURN coalesce(NEW, OLD)"]
+        return [*self.keeping, *["PERFORM sys.after_row()"] * self.mutating, _RETURN]
 
     @property
     def given(self) -> dict[str, str]:
         """PL/pgSQL's own variables that it uses, with their types."""
-        return {"new": self.table, "old": self.table, "tg_op": "text", "tg_relid": "oid"}
+        texts = dict.fromkeys(("tg_op", "tg_when", "tg_level"), "text")
+        return {"new": self.table, "old": self.table, "tg_relid": "oid", **texts}
 
     def of(self, node: tree.Bind) -> str:
         """OLD or NEW."""
@@ -95,25 +101,56 @@ def trigger(w: ProgramWriter, node: plsql.Trigger, replaced: bool, in_place: boo
     when, only = _conditions(w, node, w.trigger.named)
     if any(isinstance(item, plsql.Autonomous) for item in node.block.declared):
         statements = [_asked(trigger_steps(w, node).parameters, [w.owner, name, TRIGGER])]
+    elif node.timing == "FOR":
+        statements = _compound(w, node, w.trigger)
     else:
         statements = w.program(node.block)
     if only:
         statements = [f"IF {only} THEN\n{sequence(statements)}END IF"]
-    entering = ["PERFORM sys.before_row(TG_RELID, TG_OP, TG_WHEN)"] * w.trigger.mutating
+    relation = "CASE TG_LEVEL WHEN 'ROW' THEN TG_RELID END" if node.timing == "FOR" else "TG_RELID"
+    entering = [f"PERFORM sys.before_row({relation}, TG_OP, TG_WHEN)"] * w.trigger.mutating
     body = function([*entering, *statements, *w.trigger.leaving], w.lines)
     called = f"{quote(w.owner)}.{quote(f'trg${name}')}"
     events = " OR ".join(_event(*event) for event in node.events)
-    each = "FOR EACH ROW" if node.rows else "FOR EACH STATEMENT"
+    each = "ROW" if node.rows else "STATEMENT"
+    points = plsql.TIMING_POINTS if node.timing == "FOR" else (f"{node.timing} {each}",)
     made = [
         *w.made,
         f"CREATE OR REPLACE FUNCTION {called}() RETURNS trigger LANGUAGE plpgsql {w.rights()}AS {dollar_quoted(body)}",
     ]
-    attached = [
-        f"CREATE {'OR REPLACE ' if replaced else ''}TRIGGER {quote(name)} {node.timing} {events} ON {table} "
-        f"{each}{when} EXECUTE FUNCTION {called}()",
-        *([] if node.enabled else [f"ALTER TABLE {table} DISABLE TRIGGER {quote(name)}"]),
-    ]
+    attached = [call("drop_timing_points", w.owner, name)]
+    for number, point in enumerate(points):
+        timing, level = point.replace("EACH ", "").rsplit(" ", 1)
+        own = f"${number}${name}" if number else name
+        attached.append(
+            f"CREATE {'OR REPLACE ' * replaced}TRIGGER {quote(own)} {timing} {events} "
+            f"ON {table} FOR EACH {level}{when} EXECUTE FUNCTION {called}()"
+        )
+    attached += [] if node.enabled else [f"ALTER TABLE {table} DISABLE TRIGGER {quote(name)}"]
     return made if in_place else made + attached
+
+
+def _compound(w: ProgramWriter, node: plsql.Trigger, rows: TriggerRows) -> list[str]:
+    """Its variables live in the session's state from BEFORE STATEMENT, which does not fire if it is disabled, to AFTER
+    STATEMENT."""
+    first, last = at_point(plsql.TIMING_POINTS[0]), at_point(plsql.TIMING_POINTS[-1])
+    active = literal(f"{w.owner}.trg${w.inside}")
+    with w.inner_names():
+        declared = declarations(w, node.block.declared)
+        kept = [fold(one.name) for one in node.block.declared if isinstance(one, plsql.Variable) and not one.constant]
+        keys = {quote(name): literal(f"{w.owner}.trg${w.inside}.{name}") for name in kept}
+        keeping = (
+            *(
+                f"PERFORM sys.state_set({key}, CASE WHEN NOT {last} THEN {name}::text END)"
+                for name, key in keys.items()
+            ),
+            f"PERFORM sys.state_set({active}, CASE WHEN NOT {last} THEN 'on' END)",
+        )
+        with w.having(trigger=replace(rows, keeping=keeping)):
+            sections = w.statements(node.block.body)
+    idle = f"IF sys.state_get({active}) IS NULL THEN\n{sequence(rows.leaving)}END IF"
+    restored = [f"{name} := sys.stored_as(sys.state_get({key}), {name})" for name, key in keys.items()]
+    return [block([f"IF NOT {first} THEN\n{sequence([idle, *restored])}END IF", *sections, *keeping], declared)]
 
 
 def trigger_steps(w: ProgramWriter, node: plsql.Trigger) -> Program:

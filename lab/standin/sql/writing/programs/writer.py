@@ -11,7 +11,7 @@ from functools import cached_property
 
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.catalog import Catalog, PackageSpecification
-from lab.standin.sql.checking.programs import last_statements
+from lab.standin.sql.checking.programs import last_statements, needs_steps
 from lab.standin.sql.names import as_definer, fold, literal, quote, search_path
 from lab.standin.sql.plsql import Block, Routine, Statement, Statements
 from lab.standin.sql.refusal import refuse
@@ -39,8 +39,9 @@ class ProgramWriter(Writer):
     written, passed: the client's placeholders that are assigned, or given to what is called. trigger, package: of one.
     Of the block at hand: variables, types, cursors.
     Of routines by name: routines, what PostgreSQL calls them; modes; captures, what they are given besides.
-    Of the function at hand: lines, its hidden variables; returning, what holds its result; captured, what it may not
-    change; last, the statements at its end; depth, how many are round it. failure: what holds the exception that is
+    Of the function at hand: lines, its hidden variables; returning, what holds its result; piped, that of a pipelined
+    one; captured, what it may not change;
+    last, the statements at its end; depth, how many are round it. failure: what holds the exception that is
     handled; raised_here: PL/pgSQL's own RAISE can raise it again; guard: of the block whose handlers keep its changes.
     Of the statement at hand: before, after, what comes round it; collecting: its BULK COLLECT; gathering: what a FORALL
     collects, and where; named: the variables of the phrase.
@@ -68,7 +69,7 @@ class ProgramWriter(Writer):
         self.modes: dict[str, Modes] = {}
         self.captures: dict[str, frozenset[str]] = {}
         self.lines: list[Declared] = []
-        self.returning = self.failure = self.guard = ""
+        self.returning = self.piped = self.failure = self.guard = ""
         self.raised_here = self.stepping = False
         self.captured: frozenset[str] = frozenset()
         self.last: Statements = ()
@@ -101,7 +102,7 @@ class ProgramWriter(Writer):
         """Inside another function, which knows these variables of those round it."""
         with (
             self.having(variables=variables, types=dict(self.types), cursors={}, lines=[], depth=self.depth + 1),
-            self.having(returning="", failure="", guard="", captured=frozenset(), last=(), stepping=False),
+            self.having(returning="", piped="", failure="", guard="", captured=frozenset(), last=(), stepping=False),
         ):
             yield
 
@@ -212,9 +213,11 @@ class ProgramWriter(Writer):
         """FUNCTION or PROCEDURE inside a block, a program or a package's body."""
         routines.local_routine(self, node)
         if self.stepping and node.block:
-            if fold(node.name) in self.programs:
+            namesakes = [one for one in tree.walk(self.unit) if isinstance(one, Routine) and one.name == node.name]
+            if len([one for one in namesakes if one.block]) == 1:
+                self.programs[fold(node.name)] = stepping.program(self, node)
+            elif needs_steps(node.block):
                 refuse("transaction control in overloaded routines", node.start)
-            self.programs[fold(node.name)] = stepping.program(self, node)
 
     # ---- what is asked of the whole program
     @property
@@ -273,11 +276,15 @@ class ProgramWriter(Writer):
 
     def relation(self, path: Path) -> list[str]:
         found = super().relation(path)
-        if self.owner != "pg_temp" and found[0] != "sys" and found[0] not in self.names.factored:
-            refusal = f"PERFORM sys.refuse_changing({literal('.'.join(map(quote, found)))})"
-            check = f"IF btrim(current_setting('ora.changing', true)) <> '' THEN {refusal}; END IF"
-            self.before += [check] if check not in self.before else []
+        if found[0] != "sys" and found[0] not in self.names.factored:
+            self.refuse_mutating(".".join(map(quote, found)))
         return found
+
+    def refuse_mutating(self, table: str) -> None:
+        """Before the statement at hand, which uses this table."""
+        refusal = f"PERFORM sys.refuse_changing({literal(table)})"
+        check = f"IF btrim(current_setting('ora.changing', true)) <> '' THEN {refusal}; END IF"
+        self.before += [check] if self.owner != "pg_temp" and check not in self.before else []
 
     def shape(self, node: Node) -> Shape | None:
         meant = names.meant(self, node)
@@ -286,4 +293,4 @@ class ProgramWriter(Writer):
         own = fold(node.path[0]) if isinstance(node, tree.Name | tree.Call) and len(node.path) == 1 else ""
         if isinstance(node, tree.Cast) and len(node.type.words) == 1:
             own = fold(node.type.words[0])
-        return self.types.get(own) or super().shape(node)
+        return self.types.get(own) or (self.package.results.get(own) if self.package else None) or super().shape(node)
