@@ -36,7 +36,9 @@ async def run_autonomous(session: PgSession, question: dict[str, Any]) -> dict[s
     try:
         return await _run(other, owner, tuple(path), question["arguments"])
     except Failure as failure:
-        raise _refused(await of_program(other, failure)) from failure
+        if b"lock timeout" in failure.result.error_message:  # its holder is most likely the caller
+            raise OraError(60, "deadlock detected while waiting for resource") from failure
+        raise await of_program(other, failure) from failure
     finally:
         await other.rollback()
         await close_held(other)
@@ -78,8 +80,3 @@ async def _must_be_over(other: PgSession) -> None:
     changed = await other.statements.text(_CHANGED)
     if changed.ntuples:
         raise OraError(6519, "active autonomous transaction detected and rolled back")
-
-
-def _refused(error: OraError) -> OraError:
-    """A lock that could not be had: its holder is most likely the caller."""
-    return OraError(60, "deadlock detected while waiting for resource") if error.code == 54 else error

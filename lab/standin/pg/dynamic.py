@@ -17,6 +17,7 @@ from lab.standin.interface import OraError, Parsed, StatementKind
 from lab.standin.pg.autonomous import run_autonomous
 from lab.standin.pg.ddllocks import impatient
 from lab.standin.pg.definitions import required
+from lab.standin.pg.errors import listed_error
 from lab.standin.pg.lookups import informed
 from lab.standin.pg.settings import role_setting, setting_of
 from lab.standin.pg.users import change_user, require_held
@@ -92,6 +93,8 @@ class DynamicStatements:
         try:
             if "autonomous" in question:
                 answer = await self._once(question["autonomous"], partial(run_autonomous, self._session, question))
+            elif "state" in question:  # of an error that a handler has caught
+                answer = dict(zip(("number", "text"), listed_error(question["state"], text) or (), strict=False))
             elif "aside" in question:
                 answer = await self._once("aside", partial(self._aside, text, question["aside"]))
             else:
@@ -176,6 +179,8 @@ def _control(text: str) -> dict[str, Any]:
     if not cursor.accept("ALTER", "SESSION", "SET"):
         refuse("EXECUTE IMMEDIATE of transaction or session control")
     name = cursor.next().value
+    if name in ("CURRENT_SCHEMA", "ISOLATION_LEVEL"):
+        refuse(f"EXECUTE IMMEDIATE of ALTER SESSION SET {name}")
     cursor.expect_op("=")
     setting = setting_of(name, cursor.next().value)
     cursor.finish()

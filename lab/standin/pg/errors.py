@@ -201,16 +201,19 @@ def _describe(result: pq.abc.PGresult, state: str, message: str, sequences: froz
         return _unknown_name(state, message)
     if state == "55000" and "containing WITH are" in _field(result, pq.DiagnosticField.MESSAGE_DETAIL):
         return 42399, "cannot perform a DML operation on a read-only view"
-    for known, beginning, error in _BY_TEXT:
-        if state == known and re.match(beginning, message):
-            return error
-    if state in _FIXED:
-        return _FIXED[state]
+    if error := listed_error(state, message):
+        return error
     if state.startswith("EU"):
         return 6510, "PL/SQL: unhandled user-defined exception"
     if state == "42601":
         return _syntax(message)
     return 3001, f"unimplemented feature: [{state}] {message}"
+
+
+def listed_error(state: str, message: str) -> tuple[int, str] | None:
+    """Oracle's number and text, where the tables above have them."""
+    by_text = (error for known, beginning, error in _BY_TEXT if state == known and re.match(beginning, message))
+    return next(by_text, _FIXED.get(state))
 
 
 def no_savepoint(name: str) -> tuple[int, str]:
@@ -261,6 +264,8 @@ def _program_error(result: pq.abc.PGresult, state: str, message: str) -> tuple[i
         return 1426, "numeric overflow"
     if state == "22004" or (state == "23514" and ("." in kind or kind in ("natural", "positive", "signtype"))):
         return 6502, "PL/SQL: numeric or value error"
+    if state == "23514" and kind:  # a varray's limit
+        return 6532, "Subscript outside of limit"
     if state not in ("22001", "22003", "22P02"):
         return None
     place = _PLACE.search(_OWN_FRAME.sub("", _field(result, pq.DiagnosticField.CONTEXT)))

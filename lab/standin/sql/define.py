@@ -56,7 +56,8 @@ def define(sql: str, node: Definition, schema: str, catalog: Catalog = EMPTY, se
     outdating = [call("outdate", *name) for name in _changed(node, schema)]
     if is_program(node) or isinstance(node, View):
         defined = _with_source(sql, node, schema, catalog, settled=settled)
-        return replace(defined, statements=[*defined.statements, *outdating])
+        bare = [call("drop_triggers_of", *owned(node.path, schema))] if node.kind == "VIEW" else []
+        return replace(defined, statements=[*bare, *defined.statements, *outdating])
     writer = Writer(schema, catalog)
     writer.changes = True
     made = statements(writer, named(node, schema))

@@ -352,3 +352,13 @@ create table t as select date '2026-01-02' d from dual
 alter table t modify (d timestamp(3))
 select to_char(d, 'yyyy-mm-dd ff3') from t
 --> [('2026-01-02 000',)]
+
+## a view keeps its trigger when its table changes, and loses it when it is replaced
+create table t (a number)
+create view v as select a + 1 b from t
+create trigger g instead of insert on v begin insert into t (a) values (:new.b); end;
+alter table t add (c number)
+insert into v values (1)
+create or replace view v as select a + 2 b from t
+select count(*) from user_triggers
+--> [(0,)]

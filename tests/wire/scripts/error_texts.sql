@@ -225,3 +225,22 @@ begin execute immediate 'select 1 from dual where 1 = :a' using 1, 2; end;
 --! ORA-01006
 begin execute immediate 'delete from :t' using 't'; end;
 --! ORA-00903
+
+## a handler hears of the rarer errors by their numbers too
+create table p (a number primary key)
+create table c (a references p)
+insert into p values (1)
+insert into c select 1 from dual connect by level <= 2
+begin execute immediate 'truncate table p'; exception when others then dbms_output.put_line(sqlcode); end;
+--= -2266
+begin execute immediate 'create unique index i on c (a)'; exception when others then dbms_output.put_line(sqlcode); end;
+--= -1452
+declare type l is table of number; v l := l(1, 1, 1); begin v.delete(2); forall i in 1 .. 3 insert into c values (v(i)); end;
+--! ORA-22160: element at index \[2\] does not exist
+
+## what a trigger calls cannot commit either
+create table t (a number)
+create procedure p is begin commit; end;
+create trigger g after insert on t begin p; end;
+insert into t values (1)
+--! ORA-04092

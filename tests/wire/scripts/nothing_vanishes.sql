@@ -255,3 +255,9 @@ declare v k.r; begin select 'long' bulk collect into v from dual; end;
 --! ORA-06502
 declare v k.r; begin k.h := 123; select k.h bulk collect into v from dual; dbms_output.put_line(v(1).s); end;
 --= 123
+
+## a loop may go back to a savepoint after it has committed
+create table t (a number)
+begin for r in (select level n from dual connect by level <= 4) loop savepoint s; insert into t values (r.n); if mod(r.n, 2) = 0 then rollback to s; else commit; end if; end loop; end;
+select a from t order by a
+--> [(1,), (3,)]

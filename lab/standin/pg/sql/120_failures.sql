@@ -36,13 +36,12 @@ BEGIN
     WHEN state = '42883' AND message LIKE 'could not find a %' THEN -4043 WHEN state = '42704' AND message LIKE 'index %' THEN -1418
     WHEN state = '42P16' AND message LIKE 'multiple primary keys%' THEN -2260 WHEN state = '2F005' THEN -6503
     WHEN state = '23503' THEN CASE WHEN message LIKE 'update or delete%' THEN -2292 ELSE -2291 END
-    WHEN state = '23514' THEN CASE WHEN type_name = 'pls_integer' THEN -1426 WHEN strpos(type_name, '.') > 0 OR type_name IN ('natural', 'positive', 'signtype') THEN -6502 ELSE -2290 END
+    WHEN state = '23514' THEN CASE WHEN type_name = 'pls_integer' THEN -1426 WHEN strpos(type_name, '.') > 0 OR type_name IN ('natural', 'positive', 'signtype') THEN -6502 WHEN type_name <> '' THEN -6532 ELSE -2290 END
     WHEN state = '22P02' THEN CASE WHEN sys.in_statement(context) THEN -1722 ELSE -6502 END
     WHEN state = '22001' THEN CASE WHEN sys.in_statement(context) THEN -12899 ELSE -6502 END
     WHEN state = '22003' THEN CASE WHEN type_name = 'pls_integer' OR message LIKE '%integer out of range' THEN -1426 WHEN sys.in_statement(context) THEN -1438 ELSE -6502 END
     WHEN state = '22004' THEN CASE WHEN message LIKE 'cursor%' THEN -1001 ELSE -6502 END
     WHEN state = '34000' THEN -1001 WHEN state = '42P03' THEN -6511 WHEN state = '21000' THEN -1427 WHEN state = '40001' THEN -8177
-    WHEN state = '44000' THEN -1402 WHEN state = '42803' THEN -979 WHEN state = '42804' THEN -932 WHEN state = '42702' THEN -918 WHEN state = '25006' THEN -1456 WHEN state = '2200H' THEN -8004 WHEN state = '428C9' THEN -54013
     WHEN state = '22008' THEN -1843 WHEN state = '22007' THEN -1861 WHEN sys.in_statement(context) THEN -3001 ELSE -6502 END::numeric;
 END $$;
 CREATE FUNCTION text_of(f failure) RETURNS text LANGUAGE sql STABLE AS $$
@@ -94,7 +93,11 @@ BEGIN
   END IF;
 END $$;
 -- transaction control where PL/pgSQL has none: the whole call is undone and run again by the server, step by step (lab/standin/pg/stepping)
-CREATE FUNCTION step_needed(what text) RETURNS void LANGUAGE plpgsql AS $$BEGIN RAISE EXCEPTION USING ERRCODE = 'OD002', MESSAGE = what; END $$;
+CREATE FUNCTION step_needed(what text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM sys.raise_ora(4092, format('cannot %s in a trigger', what)) WHERE pg_trigger_depth() > 0 AND what <> 'GOTO';
+  RAISE EXCEPTION USING ERRCODE = 'OD002', MESSAGE = what;
+END $$;
 CREATE FUNCTION no_commit_yet() RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
   IF current_setting('ora.commit_later', true) = 'on' THEN

@@ -12,6 +12,7 @@ BEGIN
 END $$;
 -- what an EXCEPTION clause gathered, completed; FORMAT_ERROR_STACK and FORMAT_ERROR_BACKTRACE read it too
 CREATE OR REPLACE FUNCTION caught(f failure) RETURNS failure LANGUAGE plpgsql VOLATILE AS $$
+DECLARE known jsonb;
 BEGIN
   IF f.state = 'OD002' THEN
     RAISE EXCEPTION USING ERRCODE = f.state, MESSAGE = f.message;
@@ -30,6 +31,9 @@ BEGIN
     f.message := CASE f.code WHEN -2289 THEN 'sequence does not exist' WHEN -904 THEN ': invalid identifier'
       WHEN -6550 THEN format('PLS-00201: identifier ''%s'' must be declared', sys.ora_name(split_part(split_part(f.message, ' ', 5), '.', 1))) WHEN -942 THEN 'table or view does not exist' ELSE 'insufficient privileges' END;
     f.state := sys.state_of(- f.code::int);
+  ELSIF (f.code IN (-3001, -6502) AND f.state ~ '^(0A|2[25B]|4|5)' OR f.message LIKE 'could not create%') AND current_setting('transaction_isolation') = 'read committed' THEN
+    known := sys.ask(f.message, jsonb_build_object('state', f.state)); -- the rarer errors are in the server's table alone
+    IF known ? 'number' THEN f.code := - (known ->> 'number')::int; f.message := known ->> 'text'; f.state := sys.state_of(- f.code::int); END IF;
   ELSIF f.code = -1400 AND starts_with(f.context, 'SQL statement "UPDATE') THEN
     f.message := format('cannot update ("%s"."%s"."%s") to NULL', sys.ora_name(f.schema_name), sys.ora_name(f.table_name), sys.ora_name(f.column_name));
     f.state := 'O1407';

@@ -88,3 +88,7 @@ BEGIN
     EXECUTE format('DROP TRIGGER %I ON %s', item.tgname, item.target);
   END LOOP;
 END $$;
+-- CREATE OR REPLACE VIEW takes the view's triggers with it
+CREATE FUNCTION drop_triggers_of(in_schema text, object text) RETURNS void LANGUAGE sql AS $$
+SELECT sys.drop_program(in_schema, tgname, 'TRIGGER') FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE c.oid = to_regclass(format('%I.%I', in_schema, object)) AND relkind = 'v'$$;
+CREATE OR REPLACE FUNCTION commit_later() RETURNS void LANGUAGE sql VOLATILE AS $$SELECT sys.require_commit_allowed(); SELECT set_config('ora.commit_later', 'on', true)$$;

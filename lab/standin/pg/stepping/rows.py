@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 from psycopg import pq
 
 from lab.standin.pg.stepping.leaves import ensure
-from lab.standin.sql.names import literal, quote
+from lab.standin.sql.names import dollar_quoted, literal, quote
+from lab.standin.sql.writing.programs.layout import block
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
@@ -25,7 +26,7 @@ async def open_rows(session: PgSession, portal: str) -> tuple[str, str, list[byt
     names = [quote((result.fname(index) or b"").decode()) for index in range(result.nfields)]
     fields = ", ".join(f"{field} {kind}" for field, kind in zip(names, kinds, strict=True))
     kind = f'pg_temp."row${zlib.crc32(fields.encode()):08x}"'
-    made = f"CREATE TYPE {kind} AS ({fields})"
+    made = "DO " + dollar_quoted(block([f"CREATE TYPE {kind} AS ({fields})"], handler="NULL;", of="duplicate_object"))
     await ensure(session, made)
     return kind, made, [_row(result, number) for number in range(result.ntuples)]
 

@@ -11,8 +11,8 @@ from lab.standin.sql.shapes import Declared, Shape
 from lab.standin.sql.tree import Node
 from lab.standin.sql.writing.programs.handlers import FAILURE, caught, guarded, new_failure
 from lab.standin.sql.writing.programs.layout import block, sequence
-from lab.standin.sql.writing.programs.names import changed_place
-from lab.standin.sql.writing.programs.places import COLLECTIONS, Place, of_array
+from lab.standin.sql.writing.programs.names import changed_place, meant
+from lab.standin.sql.writing.programs.places import COLLECTIONS, Method, Place, of_array, read_place
 from lab.standin.sql.writing.types import assigned
 
 if TYPE_CHECKING:
@@ -78,7 +78,7 @@ def forall_text(w: ProgramWriter, node: plsql.Forall) -> list[str]:
     before, head, subscript = _rounds(w, node, name)
     gathering: list[tuple[Place, str]] = []
     with w.having(gathering=gathering), w.inner_names(name, Shape("int")):
-        work = w.plain(node.statement)
+        work = [*_existing(w, node), *w.plain(node.statement)]
     total, step = w.temporary(Shape("bigint")), w.temporary(Shape("int"))
     rows, counts, errors = w.own("sql$rowcount"), w.own("sql$counts"), w.own("sql$errors")
     work.append(f"{total} := {total} + {rows}")
@@ -91,6 +91,16 @@ def forall_text(w: ProgramWriter, node: plsql.Forall) -> list[str]:
     last = [f"{rows} := {total}", *stored([place for place, _ in gathering], [array for _, array in gathering])]
     failing = guarded(w, [f"PERFORM sys.array_errors({errors})"]) if node.saving else []
     return [*first, *before, loop, *last, *failing]
+
+
+def _existing(w: ProgramWriter, node: plsql.Forall) -> list[str]:
+    """Each collection has an element for the round at hand."""
+    index = tree.Name((node.name,))
+    calls = (one for one in tree.walk(node.statement, True) if isinstance(one, tree.Call) and one.arguments == (index,))
+    places = [found for one in calls if isinstance(found := meant(w, tree.Name(one.path)), Place)]
+    tests = {read_place(w, Method(one, "EXISTS", node.start, (index,))) for one in places if one.shape.element}
+    why = f"format('element at index [%s] does not exist', {w.text(index)})"
+    return [f"IF NOT {test} THEN PERFORM sys.raise_ora(22160, {why}); END IF" for test in sorted(tests)]
 
 
 def _saving(w: ProgramWriter, work: list[str], step: str) -> list[str]:
