@@ -42,7 +42,7 @@ def test_values_are_made_with_constructors_and_read_by_attribute(session: oracle
         ("create or replace type numbers as table of varchar2(3)", "ORA-02303"),
         ("create table odd (a nothing)", "ORA-00902"),
         ("create type dose as object (a number)", "ORA-00955"),
-        ("insert into plan (id, rest) values (3, doses(null, null, null, null))", "ORA-02290"),
+        ("insert into plan (id, rest) values (3, doses(null, null, null, null))", "ORA-22909"),
     ],
 )
 def test_misuse_is_an_error(session: oracledb.Connection, sql: str, error: str) -> None:

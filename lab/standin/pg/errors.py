@@ -265,7 +265,8 @@ def _program_error(result: pq.abc.PGresult, state: str, message: str) -> tuple[i
     if state == "22004" or (state == "23514" and ("." in kind or kind in ("natural", "positive", "signtype"))):
         return 6502, "PL/SQL: numeric or value error"
     if state == "23514" and kind:  # a varray's limit
-        return 6532, "Subscript outside of limit"
+        in_program = _field(result, pq.DiagnosticField.CONTEXT)
+        return (6532, "Subscript outside of limit") if in_program else (22909, "exceeded maximum VARRAY limit")
     if state not in ("22001", "22003", "22P02"):
         return None
     place = _PLACE.search(_OWN_FRAME.sub("", _field(result, pq.DiagnosticField.CONTEXT)))

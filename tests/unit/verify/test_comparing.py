@@ -14,6 +14,7 @@ WANDERING = (4.8, 9.0, 5.1, 12.5, 5.0)
         ((0.2, 0.3, 0.1, 0.25, 0.15), Difference.SAME),  # always longer, but not by anything that matters
         ((1.0, 1.8, 0.9, 2.5, 1.1), Difference.SLOWER),
         ((-1.0, -1.8, -0.9, -2.5, -1.1), Difference.FASTER),
+        ((3.0, 2.8, 0.1, 0.2, 1.7), Difference.OPEN),  # always longer, but twice by next to nothing
         ((0.1, -0.2, 0.0, 6.0, 0.2), Difference.OPEN),
         ((2.0, -1.5, 1.8, -1.0, 0.3), Difference.OPEN),
         ((9.0, 9.0, 9.0, 9.0), Difference.OPEN),
