@@ -25,7 +25,7 @@ from lab.verify.sides import Side, for_a_pair, in_step
 
 WORTH_SAYING_S = 0.3  # of a phase's difference
 BY_CHANCE = 1.5  # of two equal builds on a busy machine, one outage may be up to so many times the other
-PAIR_S, AROUND_S = 35, 240  # on two cores: one pair of runs; building, changing and removing the replicas
+PAIR_S, AROUND_S = 42, 240  # on two cores: one pair of runs; building, changing and removing the replicas
 
 
 class Pair(NamedTuple):

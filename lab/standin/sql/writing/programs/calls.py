@@ -126,9 +126,8 @@ def _arguments(w: ProgramWriter, call: Called, skipped: int = 0) -> list[str]:
 
 def _require_variable(node: Node) -> None:
     if isinstance(node, tree.Number | tree.StringLiteral | tree.Chain | tree.Word):
-        raise OraError(
-            6550, "line 1, column 1:\nPLS-00363: expression cannot be used as an assignment target", node.start
-        )
+        text = "line 1, column 1:\nPLS-00363: expression cannot be used as an assignment target"
+        raise OraError(6550, text, node.start)
 
 
 def _plain(shape: Shape) -> str:

@@ -40,9 +40,9 @@ class ProgramWriter(Writer):
     Of the block at hand: variables, types, cursors.
     Of routines by name: routines, what PostgreSQL calls them; modes; captures, what they are given besides.
     Of the function at hand: lines, its hidden variables; returning, what holds its result; piped, that of a pipelined
-    one; captured, what it may not change;
-    last, the statements at its end; depth, how many are round it. failure: what holds the exception that is
-    handled; raised_here: PL/pgSQL's own RAISE can raise it again; guard: of the block whose handlers keep its changes.
+    one; captured, what it may not change; last, the statements at its end; depth, how many are round it. failure: what
+    holds the exception that is handled; raised_here: PL/pgSQL's own RAISE can raise it again; guard: of the block whose
+    handlers keep its changes.
     Of the statement at hand: before, after, what comes round it; collecting: its BULK COLLECT; gathering: what a FORALL
     collects, and where; named: the variables of the phrase.
     Where steps are written (stepping): programs, the block's routines; local: the names of all procedures known."""
