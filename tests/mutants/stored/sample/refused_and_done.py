@@ -12,14 +12,10 @@ from tests.mutants.planting import told_row, with_records
 
 def plant(run: Evidence) -> Evidence:
     key = told_row(run, "triages")["op_key"]
-    own = [record for record in run.history if record.key == key and record.phase in (Phase.INVOKE, Phase.OK)]
-    refused = [
-        record
-        if record.phase is Phase.INVOKE
-        else replace(record, phase=Phase.FAIL, response=None, error="503 rolled back")
-        for record in own
-    ]
-    return with_records(run, [*(record for record in run.history if record.key != key), *refused])
+    sent = [record for record in run.history if record.key == key and record.phase is Phase.INVOKE]
+    # Every attempt is refused: after one whose outcome nobody learned, the row may well be there.
+    refused = [replace(record, phase=Phase.FAIL, error="503 rolled back") for record in sent]
+    return with_records(run, [*(record for record in run.history if record.key != key), *sent, *refused])
 
 
 MUTANT = Mutant("refused-stayed-out", plant)
