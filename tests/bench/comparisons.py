@@ -64,7 +64,7 @@ def measure(settings: LabSettings, takeover: Rehearsal, comparisons: int, say: S
             return one
 
         alike = tuple(compared(f"equal builds, {number + 1} of {comparisons}") for number in range(comparisons))
-        apply(after.lab, _later(after.lab, (SLOWER - 1) * median(alike[-1].before)))
+        apply(after.lab, _later(after.lab, (SLOWER - 1) * median(s for one in alike for s in one.before)))
         after.hours.close()
         return Trust(alike, compared("a slower takeover"))
 
