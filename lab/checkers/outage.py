@@ -19,7 +19,8 @@ from lab.verdict import Finding, Outcome
 def check(evidence: Evidence) -> Finding:
     """Fails where a server's outage after a fault is longer than `rto_s`, or it did not come back before the window's
     end; where it is longer than `undisturbed_s` after a planned stop; and where such a stop took longer than
-    `planned_stop_s`."""
+    `planned_stop_s`. Its figure `after_fault_s` is the longest outage without the lull between the last answer and the
+    fault, which depends on when patients happen to come."""
     limits = evidence.limits
     everything = attempts(evidence.history)
     own = {server: [a for a in everything if a.server == server] for server in limits.servers}
@@ -34,11 +35,15 @@ def check(evidence: Evidence) -> Finding:
     worst_first = sorted(measured, key=lambda where: where not in bad)
     known = [outage for outage in measured.values() if outage is not None]
     longest = round(max(known), 3) if known and len(known) == len(measured) else None
+    since = [
+        longest_outage(own[server], spans[i - 1], limits.sustained_s, spans[i - 1].start) for i, server in measured
+    ]
+    figures = {"outage_s": longest, "after_fault_s": longest and _rounded(max(filter(None, since), default=None))}
     return Finding(
         "outage",
         Outcome.FAIL if bad or afterwards or not measured else Outcome.PASS,
         Text("longest outage {}, limit {:g} s", "最长中断 {}，时限 {:g} 秒").format(_words(longest), limits.rto_s),
-        {"outage_s": longest, **{f"fault {i}, {server}": _rounded(v) for (i, server), v in measured.items()}},
+        {**figures, **{f"fault {i}, {server}": _rounded(v) for (i, server), v in measured.items()}},
         (
             *afterwards,
             *(

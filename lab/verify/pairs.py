@@ -46,6 +46,13 @@ class Pair(NamedTuple):
         return why(replace(self.after, verdict=verdict))
 
     @property
+    def outages(self) -> tuple[float | None, float | None]:
+        """In seconds, counted from the fault; from the last answer before it where an older commit knows no other."""
+        figures = [found.figures if (found := run.verdict.finding("outage")) else {} for run in self]
+        before, after = (one.get("after_fault_s") for one in figures)
+        return (before, after) if before and after else (_outage(self.before), _outage(self.after))
+
+    @property
     def _close(self) -> bool:
         """Whether chance may have put the outages on different sides of the limit; only more pairs can tell."""
         before, after = map(_outage, self)
@@ -63,7 +70,7 @@ class Compared:
     @property
     def outages(self) -> Comparison:
         """Of the pairs in which the service came back on both sides."""
-        return compare((_outage(pair.before), _outage(pair.after)) for pair in self.pairs)
+        return compare(pair.outages for pair in self.pairs)
 
     @property
     def broken(self) -> str:
