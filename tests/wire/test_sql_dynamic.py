@@ -53,9 +53,9 @@ def test_texts_put_together_at_run_time(his: oracledb.Connection) -> None:
     cursor.execute(block, out=out)
     try:
         assert out.getvalue() == "12/3"
-        his.rollback()  # the definition has committed
+        his.rollback()  # the definition has committed, and what came after it has not
         cursor.execute("select count(*) from zz_run_time")
-        assert cursor.fetchone() == (3,)
+        assert cursor.fetchone() == (0,)
     finally:
         cursor.execute("drop table zz_run_time")
 
@@ -83,7 +83,7 @@ def test_stored_code_runs_texts_with_its_owners_names(his: oracledb.Connection) 
         ("'select 1 from dual where 1 = :x'", "ORA-01008"),
         ("'select 1 from ' || 'dual where 1 = :x'", "ORA-01008"),
         ("'select 1 from ' || 'dual' using 1", "ORA-01006"),
-        ("'com' || 'mit'", "ORA-03001.*transaction or session control"),
+        ("'set transaction ' || 'read only'", "ORA-03001.*EXECUTE IMMEDIATE of SET TRANSACTION"),
         ("'begin :x := 1' || '; end;'", "ORA-01008"),
     ],
 )

@@ -9,12 +9,11 @@ from typing import TYPE_CHECKING, Any
 from lab.standin.interface import OraError
 from lab.standin.pg.refusals import of_program
 from lab.standin.pg.statements import Failure
+from lab.standin.pg.stepping.calls import answer
 from lab.standin.pg.stepping.rows import close_held
 from lab.standin.pg.stepping.runner import Runner
-from lab.standin.pg.stepping.scopes import ProgramScope
-from lab.standin.pg.stepping.sources import program_of
 from lab.standin.pg.temporaries import make_temporaries
-from lab.standin.sql.names import literal
+from lab.standin.sql.writing.dictionary import call
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
@@ -26,15 +25,14 @@ AND c.relnamespace <> 'pg_catalog'::regnamespace LIMIT 1"""
 
 
 async def run_autonomous(session: PgSession, question: dict[str, Any]) -> dict[str, Any]:
-    """question: path (owner first), as whom, arguments as text, settings to take along. The answer has the
-    parameters, a function's result and the settings. Raises OraError."""
-    owner, *path = question["autonomous"]
-    other = await session.as_owner(question.get("as", owner))
+    """question: as for `answer`, with `as` whom and the `settings` to take along, which the answer has too. Raises
+    OraError."""
+    other = await session.as_owner(question["as"])
     other.catalog = await session.database.current_catalog()
     await make_temporaries(other)
-    await _settings(other, {**question["settings"], "ora.definer": question.get("definer")})
+    await _settings(other, {**question["settings"], "ora.definer": question.get("definer"), "ora.handling": None})
     try:
-        return await _run(other, owner, tuple(path), question["arguments"])
+        return await _run(other, question)
     except Failure as failure:
         if b"lock timeout" in failure.result.error_message:  # its holder is most likely the caller
             raise OraError(60, "deadlock detected while waiting for resource") from failure
@@ -46,32 +44,17 @@ async def run_autonomous(session: PgSession, question: dict[str, Any]) -> dict[s
 
 
 async def _settings(other: PgSession, settings: dict[str, str | None]) -> None:
-    calls = ", ".join(f"set_config({literal(name)}, {literal(value or '')}, false)" for name, value in settings.items())
-    await other.statements.text(f"SELECT {calls}")
+    await other.statements.text(call("take_settings", json.dumps(settings)))
 
 
-async def _run(other: PgSession, owner: str, path: tuple[str, ...], arguments: list[str | None]) -> dict[str, Any]:
-    program = await program_of(other, owner, path, owner)
-    if program is None:
-        raise OraError(4043, f"object {'.'.join(path).upper()} does not exist")
-    runner = Runner(other)
-    given = {
-        item.name: None if value is None else value.encode()
-        for item, value in zip(program.parameters, arguments, strict=True)
-    }
-    frame = await runner.enter(program, given, ProgramScope())
-    result = await runner.run(program, frame)
+async def _run(other: PgSession, question: dict[str, Any]) -> dict[str, Any]:
+    given = await answer(Runner(other, question["settings"].get("ora.handling") or ""), question)
     await _must_be_over(other)
-    out = [variable.value if (variable := frame.find(item.name)) else None for item in program.parameters]
     settings = await other.statements.text(
         "SELECT jsonb_object_agg(name, current_setting(name, true)) "
         "FROM unnest(ARRAY['ora.state', 'ora.output', 'ora.output_enabled']) AS name"
     )
-    return {
-        "out": [None if value is None else value.decode() for value in out],
-        "result": None if result is None else result.decode(),
-        "settings": json.loads(settings.get_value(0, 0) or b"{}"),
-    }
+    return {**given, "settings": json.loads(settings.get_value(0, 0) or b"{}")}
 
 
 async def _must_be_over(other: PgSession) -> None:

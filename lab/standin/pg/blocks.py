@@ -17,18 +17,19 @@ from lab.standin.pg.compiling import of_probe
 from lab.standin.pg.errors import ora_error
 from lab.standin.pg.invalid import call_trouble, ignored, located
 from lab.standin.pg.lookups import informed
-from lab.standin.pg.objectbinds import read_objects
+from lab.standin.pg.objectbinds import any_object, read_objects
 from lab.standin.pg.objectcolumns import with_objects
 from lab.standin.pg.refusals import of_program
 from lab.standin.pg.rows import PgRows
 from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.blocks import step_block
+from lab.standin.pg.stepping.leaves import STEPS
 from lab.standin.pg.stepping.rows import close_held
 from lab.standin.sql.compile import Compiled, block_probes, compile_block
 from lab.standin.sql.names import dollar_quoted, quote
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.steps import Program
-from lab.standin.sql.writing.programs.layout import OWN_MOMENT
+from lab.standin.sql.writing.programs.layout import OWN_MOMENT, STEPPABLE
 from lab.standin.sql.writing.types import from_stored
 
 if TYPE_CHECKING:
@@ -66,7 +67,6 @@ class Prepared:
 
 
 _NEWS = "SELECT FROM pg_type LIMIT 0"  # in a transaction PostgreSQL hears of others' DDL when it locks a relation
-_STEPS = b"OD002"  # sys.step_needed
 _MOST_ARGUMENTS = 100  # of a function of PostgreSQL: a block with more placeholders is stepped through
 # results given to the client, and whether there was a COMMIT at the end of the block or of what it called
 _AFTER = "current_setting('ora.results', true), current_setting('ora.commit_later', true)"
@@ -133,8 +133,9 @@ async def _prepare(session: PgSession, parsed: Parsed, types: Sequence[BindType]
     returns = "" if parameters else " RETURNS void"
     if len(parameters) == 1 and isinstance(types[0], ObjectBind):
         parameters.append('OUT "$more" text')  # else PostgreSQL gives the fields of the one object
+    clauses = OWN_MOMENT if any_object(types) else STEPPABLE
     await session.statements.guarded_text(
-        f"CREATE FUNCTION {name}({', '.join(parameters)}){returns} LANGUAGE plpgsql {OWN_MOMENT} "
+        f"CREATE FUNCTION {name}({', '.join(parameters)}){returns} LANGUAGE plpgsql {clauses} "
         f"AS {dollar_quoted(block.text)}"
     )
     marks = ", ".join(f"${number + 1}" for number in range(len(parsed.binds)))
@@ -175,15 +176,15 @@ async def _run(
     call = compiled.call
     if compiled.block.program is None and parsed.sql not in session.stepped:
         session.dynamic.begin()
+        opened = session.dynamic.opened
         try:
             result = (await session.statements.execute(call, oids, [values], shapes, True))[0]
         except Failure as failure:
-            if failure.state != _STEPS and not session.redefined:  # a definition commits, whatever fails after it
+            if failure.state != STEPS and session.dynamic.opened == opened:  # a package's cursor would have stayed open
                 trouble = await call_trouble(session, failure)
                 raise trouble or located(parsed.sql, await of_program(session, failure)) from failure
             session.stepped.add(parsed.sql)
-            session.dynamic.begin(again=True)
-            session.redefined = False
+            session.dynamic.redo(await session.dynamic.undo(0))
     if compiled.block.program is not None or parsed.sql in session.stepped:
         program = (await _block(session, parsed)).program
         assert program is not None
@@ -215,7 +216,7 @@ async def _stepped(
 ) -> tuple[str, tuple[int, ...], pq.abc.PGresult]:
     """Step through the block, then read its placeholders as a row."""
     names, kinds = [bind.name for bind in parsed.binds], [_pg_type(bind) for bind in types]
-    if any(isinstance(bind, ObjectBind) for bind in types):
+    if any_object(types):
         refuse("objects as arguments of a block with transaction control")
     texts = [
         b"\\x" + value.hex().encode() if value is not None and binary else value

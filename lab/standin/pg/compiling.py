@@ -19,7 +19,7 @@ from lab.standin.pg.temporaries import make_temporaries
 from lab.standin.sql.catalog import Catalog
 from lab.standin.sql.define import Defined, stored_text
 from lab.standin.sql.definitions import Definition
-from lab.standin.sql.names import owned, unfold
+from lab.standin.sql.names import literal, owned, unfold
 from lab.standin.sql.writing.dictionary import call
 
 if TYPE_CHECKING:
@@ -67,6 +67,13 @@ async def compile_source(
             return False
     await apply(session, [*before, *stored_text(sql, node, session.schema), mark])
     return False
+
+
+async def compiles(session: PgSession, owner: str, name: str) -> bool:
+    """Whether what has this name is valid, once everything is compiled."""
+    await session.database.revalidation.run(session.identity)
+    place = f"owner = {literal(owner)} AND name = {literal(name)}"
+    return not (await session.database.admin.text(f"SELECT FROM sys.error$ WHERE {place}")).ntuples
 
 
 def of_probe(result: pq.abc.PGresult, error: OraError) -> OraError:

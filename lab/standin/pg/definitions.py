@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from lab.standin.interface import ExecuteResult, OraError
-from lab.standin.pg.compiling import apply, compile_source
+from lab.standin.pg.compiling import apply, compile_source, compiles
 from lab.standin.pg.lookups import informed
 from lab.standin.pg.revalidation import DECLARATIONS, EVERYTHING
 from lab.standin.pg.users import change_user, require_held
@@ -34,7 +34,7 @@ async def run_ddl(session: PgSession, sql: str) -> ExecuteResult:
     valid = await (_compile if is_program(node) else _perform)(session, sql, node)
     database.forget_definitions(database.catalog is None or is_catalogued(node, database.catalog))
     if isinstance(node, Action | View) and {"COMPILE", "FORCE"} & {*node.options}:
-        valid = await _compiles(session, node)
+        valid = await compiles(session, *owned(node.path, session.schema))
     return ExecuteResult(compile_warning=not valid)
 
 
@@ -59,13 +59,6 @@ async def _perform(session: PgSession, sql: str, node: Definition) -> bool:
         name = error.message.partition("(")[2].partition(")")[0]
         raise OraError(2298, f"cannot validate ({name}) - parent keys not found") from None
     return True
-
-
-async def _compiles(session: PgSession, node: Definition) -> bool:
-    await session.database.revalidation.run(session.identity)
-    owner, name = map(literal, owned(node.path, session.schema))
-    errors = await session.database.admin.text(f"SELECT FROM sys.error$ WHERE owner = {owner} AND name = {name}")
-    return not errors.ntuples
 
 
 async def _actor(session: PgSession, node: Definition) -> tuple[PgSession, list[str]]:

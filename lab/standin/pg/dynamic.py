@@ -39,14 +39,15 @@ from lab.standin.sql.writing.programs.layout import OWN_MOMENT
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
 
-_ASKING = "OD001"
+_ASKING, _OPENING = "OD001", "OD003"
 _BY_NAME = -1  # parameters of DBMS_SQL, which are bound later
+Done = list[tuple[object, dict[str, Any]]]  # what was asked for, and the answer
 
 
 @dataclass(frozen=True)
 class DynamicRequest:
     """What a program says of the text it asks for. types: PostgreSQL's of its arguments; modes: i, o or b each.
-    definer: whose rights the program has, if not the session's."""
+    definer: whose rights the program has, if not the session's. may_step: the call can be run again in steps."""
 
     ticket: str
     schema: str
@@ -54,6 +55,7 @@ class DynamicRequest:
     types: list[str] = field(default_factory=list)
     modes: str = ""
     definer: str | None = None
+    may_step: bool = False
 
 
 class DynamicStatements:
@@ -62,18 +64,31 @@ class DynamicStatements:
     def __init__(self, session: PgSession) -> None:
         self._session = session
         self._running: set[asyncio.Task[None]] = set()
-        self._done: list[tuple[object, dict[str, Any]]] = []  # what this call has had done outside its transaction
-        self._earlier: list[tuple[object, dict[str, Any]]] = []
+        self._done: Done = []  # what this call has had done outside its transaction
+        self._earlier: Done = []  # the same of attempts that were undone: it is not done twice
+        self.opened = 0  # how often a package's cursor was opened
 
-    def begin(self, again: bool = False) -> None:
-        """A call begins. again: it is the last one, undone to be run in steps; what it has had done outside its
-        transaction is not done twice."""
-        self._earlier, self._done = self._done if again else [], []
+    def begin(self) -> None:
+        """A call begins."""
+        self._earlier, self._done = [], []
+
+    def mark(self) -> int:
+        """An attempt begins that may turn out to need steps."""
+        return len(self._done)
+
+    async def undo(self, mark: int) -> Done:
+        """PostgreSQL has undone it; returns what it has had done outside the transaction."""
+        await self._session.statements.guarded_text(call("forget_attempt"))
+        self._done, done = self._done[:mark], self._done[mark:]
+        return done
+
+    def redo(self, done: Done) -> None:
+        """The next attempt begins."""
+        self._earlier[:0] = done
 
     async def _once(self, what: object, do: Callable[[], Awaitable[Any]]) -> dict[str, Any]:
-        if self._earlier and self._earlier[0][0] == what:
-            return self._earlier.pop(0)[1]
-        self._done.append((what, await do() or {}))
+        known = self._earlier and self._earlier[0][0] == what
+        self._done.append(self._earlier.pop(0) if known else (what, await do() or {}))
         return self._done[-1][1]
 
     async def _aside(self, statement: str, user: str) -> None:
@@ -82,6 +97,7 @@ class DynamicStatements:
 
     def heard(self, notice: psycopg.errors.Diagnostic) -> None:
         """A notice of the connection; called while a program runs."""
+        self.opened += notice.sqlstate == _OPENING
         if notice.sqlstate != _ASKING:
             return
         question = json.loads(notice.message_detail or "{}")
@@ -91,8 +107,8 @@ class DynamicStatements:
 
     async def _answer(self, text: str, question: dict[str, Any]) -> None:
         try:
-            if "autonomous" in question:
-                answer = await self._once(question["autonomous"], partial(run_autonomous, self._session, question))
+            if "path" in question:
+                answer = await self._once(question["path"], partial(run_autonomous, self._session, question))
             elif "state" in question:  # of an error that a handler has caught
                 answer = dict(zip(("number", "text"), listed_error(question["state"], text) or (), strict=False))
             elif "aside" in question:
@@ -117,13 +133,15 @@ class DynamicStatements:
         if parsed.kind is StatementKind.PLSQL:
             _check(question.parameters, len(parsed.binds))
             return await informed(self._session, lambda known: _block(text, parsed, question, known))
-        return _control(text)
+        return _control(text, question)
 
     async def _definition(self, text: str, question: DynamicRequest) -> dict[str, Any]:
         session, schema = self._session, question.schema
         await require_held(session, needed_first(text), question.definer)
         node = read_definition(text)
         _check(question.parameters, 0)
+        if question.may_step:
+            return {"statements": [call("step_needed", "DDL")], "commits": True}
         statements = await informed(session, lambda known: define_in_program(text, node, schema, known), text)
         if isinstance(node, User | Action) and node.kind == "USER":
             await self._once(text, partial(change_user, session, node, question.definer))
@@ -149,10 +167,11 @@ def _statement(translated: Translated, parsed: Parsed, question: DynamicRequest)
 def _block(text: str, parsed: Parsed, question: DynamicRequest, catalog: Catalog) -> dict[str, Any]:
     """A function of the session; with placeholders it is called with the arguments and gives all of them back."""
     block = compile_block(text, question.schema, catalog)
-    if block.program is not None:
-        refuse("EXECUTE IMMEDIATE of a block with transaction control or GOTO")
     types = ["text" if kind == "unknown" else kind for kind in question.types]
     binds = {"b$" + bind.name.lower(): kind for bind, kind in zip(parsed.binds, types, strict=False)}
+    probes = [*block.made, *block_probes(text, question.schema, catalog, binds)]
+    if block.program is not None:
+        return {"statements": [*probes, call("step_needed", "COMMIT")]}
     parameters = ", ".join(f"INOUT {quote(name)} {kind}" for name, kind in binds.items())
     digest = zlib.crc32(f"{question.definer} {question.schema} {parameters} {text}".encode())
     name = f"pg_temp.{quote(f'dyn${digest:08x}')}"
@@ -161,25 +180,31 @@ def _block(text: str, parsed: Parsed, question: DynamicRequest, catalog: Catalog
         f"CREATE OR REPLACE FUNCTION {name}({parameters}) {returns}LANGUAGE plpgsql {OWN_MOMENT} "
         f"AS {dollar_quoted(block.text)}"
     )
-    made = [*block.made, *block_probes(text, question.schema, catalog, binds), function]
+    made = [*probes, function]
     if not parameters:
         return {"statements": [*made, f"SELECT {name}()"]}
     marks = ", ".join(f"${number + 1}" for number in range(len(parsed.binds)))
     return {"statements": made, "text": f"SELECT * FROM {name}({marks})"}
 
 
-def _control(text: str) -> dict[str, Any]:
-    """SET ROLE, and ALTER SESSION SET of what is a setting of PostgreSQL's session."""
+def _control(text: str, question: DynamicRequest) -> dict[str, Any]:
+    """SET ROLE, and ALTER SESSION SET of what is a setting of PostgreSQL's session; the rest needs steps."""
     cursor = TokenCursor(text.rstrip().rstrip(";"))
+    if cursor.at_any({"COMMIT", "ROLLBACK", "SAVEPOINT"}) or cursor.at_word(
+        "ALTER", "SESSION", "SET", "CURRENT_SCHEMA"
+    ):
+        return {"statements": [call("step_needed", cursor.token.value)]}
     if cursor.accept("SET", "ROLE"):
+        if question.definer:
+            raise OraError(6565, "cannot execute SET ROLE from within stored procedure")
         return {"statements": [role_setting(cursor)]}
     if cursor.accept("ALTER", "SYSTEM"):
         refusal = call("fail", "O3001", "unimplemented feature: EXECUTE IMMEDIATE of ALTER SYSTEM")
         return {"statements": [*required("ALTER SYSTEM"), refusal]}
     if not cursor.accept("ALTER", "SESSION", "SET"):
-        refuse("EXECUTE IMMEDIATE of transaction or session control")
+        refuse(f"EXECUTE IMMEDIATE of {cursor.token.value} {cursor.peek().value}")
     name = cursor.next().value
-    if name in ("CURRENT_SCHEMA", "ISOLATION_LEVEL"):
+    if name == "ISOLATION_LEVEL":
         refuse(f"EXECUTE IMMEDIATE of ALTER SESSION SET {name}")
     cursor.expect_op("=")
     setting = setting_of(name, cursor.next().value)

@@ -171,10 +171,11 @@ def _field(result: pq.abc.PGresult, name: pq.DiagnosticField) -> str:
 def _describe(result: pq.abc.PGresult, state: str, message: str, sequences: frozenset[str]) -> tuple[int, str]:
     if (code := _raised(state)) is not None:
         return code, message
-    if state == "OD002" and message == "GOTO":
-        return 3001, "unimplemented feature: GOTO in a function or trigger"
-    if state == "OD002":
-        return 14552, "cannot perform a DDL, commit or rollback inside a query or DML"
+    if state == "OD002":  # it needs steps, where the server cannot take any
+        what = "keeping the changes of a failed call" if message == "CHANGES" else message
+        return 3001, f"unimplemented feature: {what} in a trigger, a local or overloaded routine, or a function in SQL"
+    if state == "54001" and "trg$" in _field(result, pq.DiagnosticField.CONTEXT):
+        return 36, "maximum number of recursive SQL levels (50) exceeded"
     if (of_program := _program_error(result, state, message)) is not None:
         return of_program
     if state in ("23505", "23503", "23514", "23502") and not message.startswith("could not create"):

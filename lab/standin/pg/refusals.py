@@ -126,16 +126,17 @@ async def _too_wide(session: PgSession, attempt: FailedStatement, error: OraErro
     for index, (name, _) in enumerate(pairs):
         actual, maximum = int(result.get_value(0, index) or 0), limits[name].most
         if actual > maximum:
-            column = f'"{limits[name].owner}"."{unfold(table.split(".")[-1].strip(chr(34)))}"."{unfold(name)}"'
+            column = (
+                (await session.statements.text(call("stored_column", table, name))).get_value(0, 0) or b""
+            ).decode()
             return OraError(12899, f"value too large for column {column} (actual: {actual}, maximum: {maximum})")
     return error
 
 
 @dataclass(frozen=True)
 class _Limit:
-    """Of a column's text. owner: of its table; most: 0 for none; measure: the function that counts."""
+    """Of a column's text. most: 0 for none; measure: the function that counts."""
 
-    owner: str
     most: int
     measure: str
 
@@ -143,12 +144,12 @@ class _Limit:
 async def _limits(session: PgSession, table: str) -> dict[str, _Limit]:
     """Per column, in order: characters, or bytes where it was declared so."""
     rows = await session.statements.text(
-        f"SELECT a.attname, c.relnamespace::regnamespace::name, CASE WHEN a.atttypid IN ({_SIZED_TYPES}) "
+        f"SELECT a.attname, CASE WHEN a.atttypid IN ({_SIZED_TYPES}) "
         "AND a.atttypmod > 4 THEN a.atttypmod - 4 ELSE 0 END, "
         "CASE WHEN k.conname IS NULL THEN 'char_length' ELSE 'sys.bytes$' END "
         "FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid LEFT JOIN pg_constraint k "
         "ON k.conrelid = c.oid AND k.conkey = ARRAY[a.attnum] AND k.contype = 'c' AND k.conname LIKE 'bytes$%' "
         f"WHERE c.oid = {literal(table)}::regclass AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum"
     )
-    texts = [[(rows.get_value(row, column) or b"").decode() for column in range(4)] for row in range(rows.ntuples)]
-    return {name: _Limit(unfold(owner), int(limit), measure) for name, owner, limit, measure in texts}
+    texts = [[(rows.get_value(row, column) or b"").decode() for column in range(3)] for row in range(rows.ntuples)]
+    return {name: _Limit(int(limit), measure) for name, limit, measure in texts}

@@ -39,6 +39,7 @@ from lab.standin.pg.queries import run_query
 from lab.standin.pg.refusals import FailedStatement, explain
 from lab.standin.pg.statementcache import StatementCache
 from lab.standin.pg.statements import Failure, Statements
+from lab.standin.pg.stepping.rows import OF_PACKAGES, holding
 from lab.standin.pg.temporaries import make_temporaries
 from lab.standin.sql.catalog import EMPTY
 from lab.standin.sql.names import fold, is_postgres, literal, search_path, unfold
@@ -116,6 +117,10 @@ class PgSession:
             types, rows = await with_object_binds(self, types, rows)
         try:
             outcome = await self._dispatch(parsed, types, rows or [()], options)
+        except OraError:
+            with contextlib.suppress(OraError):
+                await self.statements.guarded_text("SELECT sys.recall()")
+            raise
         finally:
             if self.redefined:
                 self.forget_definitions()
@@ -179,21 +184,26 @@ class PgSession:
         self.fresh_blocks.clear()
 
     async def commit(self) -> None:
-        self.fresh_blocks.clear()
-        await self.statements.commit()
+        async with self._cursors_kept():
+            self.fresh_blocks.clear()
+            await self.statements.commit()
 
     async def rollback(self) -> None:
-        self.forget_blocks()
-        state = await kept_state(self.statements)
-        await self.statements.rollback()
-        await put_back(self.statements, state)
+        await self._undo(self.statements.rollback)
 
     async def rollback_to(self, savepoint: str) -> None:
         """savepoint: as PostgreSQL writes it."""
-        self.forget_blocks()
-        state = await kept_state(self.statements)
-        await self.statements.savepoint(f"ROLLBACK TO SAVEPOINT {savepoint}")
-        await put_back(self.statements, state)
+        await self._undo(partial(self.statements.savepoint, f"ROLLBACK TO SAVEPOINT {savepoint}"))
+
+    async def _undo(self, undo: Callable[[], Awaitable[None]]) -> None:
+        async with self._cursors_kept():
+            self.forget_blocks()
+            state = await kept_state(self.statements)
+            await undo()
+            await put_back(self.statements, state)
+
+    def _cursors_kept(self) -> contextlib.AbstractAsyncContextManager[None]:
+        return holding(self, OF_PACKAGES) if self.dynamic.opened and self.in_transaction else contextlib.nullcontext()
 
     async def ping(self) -> None:
         await self.statements.text("SELECT 1")

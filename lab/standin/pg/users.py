@@ -146,6 +146,7 @@ async def _drop(session: PgSession, name: str, cascade: bool) -> None:
         raise OraError(1922, f"CASCADE must be specified to drop '{name}'")
     await session.database.backends.forget(fold(name))
     await session.database.admin.text(
+        "SELECT set_config('lock_timeout', '10s', true)",  # every logon waits for this connection
         f"SELECT sys.release_schema({literal(fold(name))})",
         f"DROP SCHEMA {role} CASCADE",
         f"DROP OWNED BY {role} CASCADE",

@@ -107,16 +107,18 @@ def _routine(w: ProgramWriter, node: plsql.Routine, names: str, replaced: bool) 
 
 
 @lru_cache(maxsize=256)
-def stored_steps(sql: str, owner: str, catalog: Catalog) -> dict[str, Program]:
+def stored_steps(sql: str, owner: str, catalog: Catalog) -> dict[str, tuple[Program, ...]]:
     """The programs of a stored source by their names, as steps."""
     unit = _read(sql, owner, catalog)
     name = fold(unit.path[-1])
     w = ProgramWriter(unit, sql, owner, catalog, owner, name)
+    programs: dict[str, tuple[Program, ...]]
     match unit:
         case plsql.Stored():
-            programs = {name: stepping.program(w, unit.routine)}
+            programs = {name: (stepping.program(w, unit.routine),)}
         case plsql.Trigger():
-            programs = {TRIGGER: trigger_steps(w, unit)}
+            programs = {TRIGGER: (trigger_steps(w, unit),)}
         case plsql.Package():
             programs = packages.all_steps(w, unit)
-    return {name: replace(program, owner="" if w.invoker else owner) for name, program in programs.items()}
+    definer = "" if w.invoker else owner
+    return {name: tuple(replace(one, owner=definer, made=()) for one in some) for name, some in programs.items()}

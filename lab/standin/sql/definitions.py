@@ -168,7 +168,7 @@ class User(Definition):
 
 class Grant(Definition):
     """GRANT or REVOKE. privileges: with the columns to which they are limited; without a path, of the system, or
-    roles. option: it may be passed on."""
+    roles. option: it may be passed on; of a REVOKE, foreign keys go with it."""
 
     privileges: tuple[tuple[str, Path], ...]
     grantees: Path

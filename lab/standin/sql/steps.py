@@ -30,7 +30,7 @@ class BlockStep(Statement):
     body: Statements
     failure: str
     handlers: tuple[tuple[Phrase, Statements], ...]
-    programs: dict[str, Program]
+    programs: dict[str, tuple[Program, ...]]
 
 
 class Given(Node):
@@ -52,6 +52,24 @@ class CallStep(Statement):
     path: tuple[str, ...]
     given: tuple[Given, ...]
     otherwise: Phrase
+
+
+class DynamicStep(Statement):
+    """EXECUTE IMMEDIATE. plain: as PostgreSQL runs it. given: of USING, with modes for names; types: theirs."""
+
+    plain: Phrase
+    text: Phrase
+    given: tuple[Given, ...]
+    types: tuple[Phrase, ...]
+
+
+class WholeStep(Statement):
+    """A loop that PostgreSQL runs at full speed. plain: it ends at a failure and keeps what was changed before; failed:
+    raises that failure. otherwise: the loop in steps, should one of its functions need them."""
+
+    plain: Phrase
+    failed: Phrase
+    otherwise: Statement
 
 
 class Program(Node):

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
 from lab.standin.pg.statements import Failure
-from lab.standin.pg.stepping.leaves import ensure
+from lab.standin.pg.stepping.calls import enter, run
 from lab.standin.pg.stepping.runner import Runner
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.sql.shapes import Shape
@@ -23,8 +23,6 @@ async def step_block(
     session: PgSession, program: Program, names: Sequence[str], kinds: Sequence[str], values: Sequence[bytes | None]
 ) -> list[bytes | None]:
     """The values of the placeholders afterwards. The call's changes since its last COMMIT are undone when it fails."""
-    for statement in program.made:
-        await ensure(session, statement)
     binds = {
         f"b${name.lower()}": ScopedVariable(Shape(kind), value=value)
         for name, kind, value in zip(names, kinds, values, strict=True)
@@ -33,8 +31,7 @@ async def step_block(
     await session.statements.begin()
     await session.statements.savepoint(f"SAVEPOINT {_START}")
     try:
-        frame = await runner.enter(program, {}, ProgramScope(variables=binds))
-        await runner.run(program, frame)
+        await run(runner, program, await enter(runner, program, {}, ProgramScope(variables=binds)))
     except (Failure, OraError):
         await _undo(session, runner)
         raise

@@ -6,17 +6,18 @@ import zlib
 from typing import TYPE_CHECKING
 
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
-from lab.standin.sql.names import as_definer, dollar_quoted, quote
+from lab.standin.sql.names import as_definer, dollar_quoted, literal, quote
 from lab.standin.sql.shapes import Declared
 from lab.standin.sql.steps import Phrase
 from lab.standin.sql.writing.dictionary import call
-from lab.standin.sql.writing.programs.layout import COLUMN_FIRST, block
+from lab.standin.sql.writing.programs.layout import COLUMN_FIRST, STEPPABLE, block
 from lab.standin.sql.writing.types import from_stored
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
 
 _TEXT = 25
+STEPS = b"OD002"  # sys.step_needed
 NOTHING = Phrase("")
 
 
@@ -48,8 +49,11 @@ def _function(
     return f"{COLUMN_FIRST}{outer}BEGIN\n{inner};\nEND"
 
 
-async def run_leaf(session: PgSession, scope: ProgramScope, phrase: Phrase, lines: tuple[Declared, ...] = ()) -> None:
-    """Run statements; with lines also declare variables, which become the scope's. Raises Failure."""
+async def run_leaf(
+    session: PgSession, scope: ProgramScope, phrase: Phrase, lines: tuple[Declared, ...] = (), **settings: str
+) -> None:
+    """Run statements; with lines also declare variables, which become the scope's. settings: ora.NAME while it runs
+    (sql/630_outliving.sql). Raises Failure."""
     fresh = {line.name for line in lines}
     named = phrase.named.union(*(line.named for line in lines)) - fresh
     known = list(dict(scope.known(named)).items())
@@ -60,17 +64,27 @@ async def run_leaf(session: PgSession, scope: ProgramScope, phrase: Phrase, line
     name = f'pg_temp."step${zlib.crc32((path + body).encode()):08x}{count}"'
     for _, variable in known:
         await ensure(session, variable.made)
-    head = f'{name}(INOUT "p$" text[]) LANGUAGE plpgsql{path}'  # an array, for there may be more than 100
+    head = f'{name}(INOUT "p$" text[]) LANGUAGE plpgsql {STEPPABLE}{path}'  # an array: there may be more than 100
     await ensure(session, call("make_step", name, f"CREATE FUNCTION {head} AS {dollar_quoted(body)}", scope.owner))
     values = [variable.value for _, variable in known] + [None] * len(kept)
     marks = ", ".join(f"${number + 1}" for number in range(count))
     query = f"SELECT unnest({name}(ARRAY[{marks}]::text[]))"
-    result = (await session.statements.execute(query, (_TEXT,) * count, [values], [0] * count, True))[0]
+    settings = {f"ora.{name}": value for name, value in settings.items() if value}
+    setup = _setting(settings)
+    result = (await session.statements.execute(query, (_TEXT,) * count, [values], [0] * count, True, setup))[0]
+    if settings:
+        await session.statements.text(_setting(dict.fromkeys(settings, "")))
     for number, (_, variable) in enumerate(known):
-        variable.value = result.get_value(number, 0)
+        if result.get_value(number, 0) != values[number]:  # it may be there under a second name, with its label
+            variable.value = result.get_value(number, 0)
     for line in lines:
         value = result.get_value(len(known) + kept.index(line), 0) if line in kept else None
         scope.variables[line.name] = ScopedVariable(line.shape, line if line.query else None, value=value)
+
+
+def _setting(settings: dict[str, str]) -> str:
+    calls = ", ".join(f"set_config('{name}', {literal(value)}, true)" for name, value in settings.items())
+    return calls and f"SELECT {calls}"
 
 
 async def ensure(session: PgSession, statement: str) -> None:

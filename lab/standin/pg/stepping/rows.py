@@ -4,55 +4,88 @@ from __future__ import annotations
 
 import json
 import zlib
+from collections.abc import AsyncGenerator, AsyncIterator
+from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING
 
 from psycopg import pq
 
-from lab.standin.pg.stepping.leaves import ensure
+from lab.standin.interface import OraError
 from lab.standin.sql.names import dollar_quoted, literal, quote
 from lab.standin.sql.writing.programs.layout import block
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
 
-_FLEETING = "SELECT name FROM pg_cursors WHERE name <> '' AND NOT is_holdable AND statement NOT LIKE '% FOR UPDATE%'"
+_LOCKING = "statement LIKE '% FOR UPDATE%'"
+OF_PACKAGES = "name LIKE '%.%'"
 
 
-async def open_rows(session: PgSession, portal: str) -> tuple[str, str, list[bytes]]:
-    """Read and close a cursor: the type of its rows, the statement that makes this type, and the rows as its text."""
-    name = quote(portal)
-    result = await _rest(session, name)
-    kinds = await _kinds(session, result)
+async def loop_rows(session: PgSession, portal: str) -> AsyncGenerator[tuple[str, str, bytes], None]:
+    """The rows of a FOR loop, each as its type, the statement that makes this type, and its text. A cursor FOR UPDATE
+    is read row by row, for WHERE CURRENT OF, and ends with its transaction (ORA-01002)."""
+    name, locking = quote(portal), _named(f"name = {literal(portal)} AND {_LOCKING}")
+    one_by_one = bool((await session.statements.text(locking)).ntuples)
+    result = await (_fetch(session, name, "1") if one_by_one else _rest(session, name))
     names = [quote((result.fname(index) or b"").decode()) for index in range(result.nfields)]
-    fields = ", ".join(f"{field} {kind}" for field, kind in zip(names, kinds, strict=True))
+    fields = ", ".join(f"{field} {kind}" for field, kind in zip(names, await _kinds(session, result), strict=True))
     kind = f'pg_temp."row${zlib.crc32(fields.encode()):08x}"'
     made = "DO " + dollar_quoted(block([f"CREATE TYPE {kind} AS ({fields})"], handler="NULL;", of="duplicate_object"))
-    await ensure(session, made)
-    return kind, made, [_row(result, number) for number in range(result.ntuples)]
+    try:
+        while result.ntuples:
+            for number in range(result.ntuples):
+                yield kind, made, _row(result, number)
+            if not one_by_one:
+                return
+            if not (await session.statements.text(locking)).ntuples:
+                raise OraError(1002, "fetch out of sequence")
+            result = await _fetch(session, name, "1")
+    finally:
+        if one_by_one:
+            await _close(session, locking)
 
 
-async def held_cursors(session: PgSession) -> list[str]:
-    """Read the cursors that would end with the transaction; returns the statements that open them again after it."""
-    portals, declarations = await session.statements.text(_FLEETING), []
+@asynccontextmanager
+async def holding(session: PgSession, which: str = "true") -> AsyncIterator[None]:
+    """Round the end of a transaction, or of a part of it: the cursors that would end too are read, and opened again
+    afterwards. which: a condition on pg_cursors."""
+    portals = await session.statements.text(_named(f"NOT is_holdable AND NOT {_LOCKING} AND {which}"))
+    held = {}
     for number in range(portals.ntuples):
         name = quote((portals.get_value(number, 0) or b"").decode())
         result = await _rest(session, name)
         fields = ", ".join(f'"{place}" {kind}' for place, kind in enumerate(await _kinds(session, result)))
         rows = [{at: result.get_value(row, at) for at in range(result.nfields)} for row in range(result.ntuples)]
-        source = f"json_to_recordset({literal(json.dumps(rows, default=bytes.decode))}) AS q({fields})"
-        declarations.append(f"DECLARE {name} NO SCROLL CURSOR WITH HOLD FOR SELECT * FROM {source}")
-    return declarations
+        held[name] = f"json_to_recordset({literal(json.dumps(rows, default=bytes.decode))}) AS q({fields})"
+    try:
+        yield
+    finally:
+        hold = "WITHOUT" if session.in_transaction else "WITH"
+        for name, source in held.items():
+            await session.statements.text(f"DECLARE {name} NO SCROLL CURSOR {hold} HOLD FOR SELECT * FROM {source}")
 
 
 async def close_held(session: PgSession) -> None:
-    """At the end of the call."""
-    portals = await session.statements.text("SELECT name FROM pg_cursors WHERE is_holdable")
+    """At the end of the call; those of packages stay."""
+    await _close(session, _named(f"is_holdable AND NOT {OF_PACKAGES}"))
+
+
+def _named(condition: str) -> str:
+    return f"SELECT name FROM pg_cursors WHERE name <> '' AND {condition}"
+
+
+async def _close(session: PgSession, query: str) -> None:
+    portals = await session.statements.text(query)
     for number in range(portals.ntuples):
         await session.statements.text(f"CLOSE {quote((portals.get_value(number, 0) or b'').decode())}")
 
 
+async def _fetch(session: PgSession, name: str, count: str) -> pq.abc.PGresult:
+    return (await session.statements.execute(f"FETCH {count} FROM {name}", (), [()], (), True))[0]
+
+
 async def _rest(session: PgSession, name: str) -> pq.abc.PGresult:
-    result = (await session.statements.execute(f"FETCH ALL FROM {name}", (), [()], (), True))[0]
+    result = await _fetch(session, name, "ALL")
     await session.statements.text(f"CLOSE {name}")
     return result
 

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Awaitable, Callable
+from contextlib import aclosing
+from functools import partial
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from psycopg import pq
@@ -10,19 +13,17 @@ from psycopg import pq
 from lab.standin.interface import OraError
 from lab.standin.pg.errors import no_savepoint
 from lab.standin.pg.statements import Failure
-from lab.standin.pg.stepping.leaves import NOTHING, run_leaf
-from lab.standin.pg.stepping.rows import held_cursors, open_rows
+from lab.standin.pg.stepping import calls
+from lab.standin.pg.stepping.leaves import NOTHING, STEPS, run_leaf
+from lab.standin.pg.stepping.rows import holding, loop_rows
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
-from lab.standin.pg.stepping.sources import program_of
 from lab.standin.pg.temporaries import make_temporaries
 from lab.standin.sql import plsql, steps
 from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.plsql import Statements
-from lab.standin.sql.refusal import refuse
-from lab.standin.sql.shapes import Shape
+from lab.standin.sql.shapes import Declared, Shape
 from lab.standin.sql.steps import Phrase
 from lab.standin.sql.tree import Node
-from lab.standin.sql.writing.programs.cursors import attributes
 
 if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
@@ -64,14 +65,16 @@ class Returned(Exception):
 
 
 class Runner:
-    """Steps through programs of one session. undone: the transaction the call began with is over."""
+    """Steps through programs of one session. undone: the transaction the call began with is over. depth: of calls.
+    handling: the failure whose handler runs, as text."""
 
-    def __init__(self, session: PgSession) -> None:
+    def __init__(self, session: PgSession, handling: str = "") -> None:
         self.session = session
         self.undone = False
-        self._depth = 0
+        self.depth = 0
+        self.handling = handling
         self._does: dict[type, Callable[[Any, ProgramScope], Awaitable[None]]] = {
-            Phrase: self._leaf,
+            Phrase: self.leaf,
             plsql.If: self._if,
             plsql.Loop: self._loop,
             plsql.While: self._loop,
@@ -83,7 +86,9 @@ class Runner:
             plsql.Raise: self._reraise,
             plsql.Transaction: self._transaction,
             plsql.Goto: self._goto,
-            steps.CallStep: self._call,
+            steps.WholeStep: self._whole,
+            steps.CallStep: partial(calls.call, self),
+            steps.DynamicStep: partial(calls.execute, self),
         }
 
     async def statements(self, statements: Statements, scope: ProgramScope) -> None:
@@ -93,6 +98,10 @@ class Runner:
             try:
                 await self._does[type(statements[at])](statements[at], scope)
                 at += 1
+            except OraError as error:  # for the program's handlers
+                if error.code == 3001:
+                    raise
+                await self.leaf(Phrase(f"PERFORM sys.raise_ora({error.code}, {literal(error.message)})"), scope)
             except Jump as jump:
                 at = next((number for number, other in enumerate(statements) if jump.label in other.labels), -1)
                 if at < 0:
@@ -103,23 +112,67 @@ class Runner:
         assert isinstance(expression, Phrase)
         holder = ProgramScope(scope, scope.owner, {_VALUE: ScopedVariable(Shape("text"))})
         text = f'"{_VALUE}" := ({expression.text})::{kind}::text'
-        await run_leaf(self.session, holder, Phrase(text, expression.named | {_VALUE}))
+        await self.leaf(Phrase(text, expression.named | {_VALUE}), holder)
         return holder.variables[_VALUE].value
 
     async def _true(self, condition: Node, scope: ProgramScope) -> bool:
         return await self.value(condition, scope) == b"true"
 
-    async def _leaf(self, node: Phrase, scope: ProgramScope) -> None:
+    # ---- what PostgreSQL runs
+    async def leaf(
+        self,
+        node: Phrase,
+        scope: ProgramScope,
+        lines: tuple[Declared, ...] = (),
+        functions: bool = True,
+        again: bool = False,
+    ) -> None:
+        """As run_leaf. If it needs steps, its functions are stepped through one by one, and it is run again with their
+        results; unless not `functions`. again: it is known to need more than a first attempt."""
+        if not again and await self.attempt(node, scope, lines):
+            return
+        answers: list[dict[str, Any]] | None = [] if functions else None
+        while True:
+            mark = self.session.dynamic.mark()
+            try:
+                return await run_leaf(
+                    self.session, scope, node, lines, answers=json.dumps(answers), handling=self.handling
+                )
+            except Failure as failure:
+                asked = failure.result.error_field(pq.DiagnosticField.MESSAGE_DETAIL)
+                if failure.state != STEPS or not asked or answers is None:
+                    raise
+                done, question = await self.session.dynamic.undo(mark), json.loads(asked)
+                answers.append(await calls.answer(self, question, question["definer"] or ""))
+                self.session.dynamic.redo(done)
+            finally:
+                await self._settle()
+
+    async def attempt(self, node: Phrase, scope: ProgramScope, lines: tuple[Declared, ...] = ()) -> bool:
+        """As run_leaf; False if it needs steps, and nothing was done."""
+        mark = self.session.dynamic.mark()
         try:
             if node.text != "NULL":
-                await run_leaf(self.session, scope, node)
-        finally:
-            if self.session.redefined:  # a definition commits, even one that fails
-                await self._end(self.session.commit)
-                self.session.forget_definitions()
-                await self.session.database.revalidation.run(self.session.identity)
-                self.session.catalog = await self.session.database.current_catalog()
-                await make_temporaries(self.session)
+                await run_leaf(self.session, scope, node, lines, handling=self.handling)
+        except Failure as failure:
+            if failure.state != STEPS:
+                raise
+            self.session.dynamic.redo(await self.session.dynamic.undo(mark))
+            return False
+        return True
+
+    async def _settle(self) -> None:
+        """A definition commits, even one that fails."""
+        if self.session.redefined:
+            await self.end(self.session.commit)
+            self.session.forget_definitions()
+            await self.session.database.revalidation.run(self.session.identity)
+            self.session.catalog = await self.session.database.current_catalog()
+            await make_temporaries(self.session)
+
+    async def _whole(self, node: steps.WholeStep, scope: ProgramScope) -> None:
+        done = await self.attempt(node.plain, scope)
+        await self.statements((node.failed if done else node.otherwise,), scope)
 
     # ---- control flow
     async def _if(self, node: plsql.If, scope: ProgramScope) -> None:
@@ -162,20 +215,19 @@ class Runner:
         return int(value)
 
     async def _rows(self, node: steps.CursorLoopStep, scope: ProgramScope) -> None:
-        await run_leaf(self.session, scope, node.opening)
-        cursor = scope.find(node.cursor)
+        await self.leaf(node.opening, scope)
+        cursor, count = scope.find(node.cursor), 0
         if cursor is None or cursor.value is None:
             raise OraError(1001, "invalid cursor")
-        kind, made, rows = await open_rows(self.session, cursor.value.decode())
-        for number, row in enumerate(rows, 1):
-            for name, value in ((f"{node.cursor}$count", str(number)), (f"{node.cursor}$found", "true")):
-                if attribute := scope.find(name):
-                    attribute.value = value.encode()
-            inner = ProgramScope(
-                scope, scope.owner, {fold(node.name): ScopedVariable(Shape(kind), made=made, value=row)}
-            )
-            if not await self._round(node, inner):
-                return
+        async with aclosing(loop_rows(self.session, cursor.value.decode())) as rows:
+            async for kind, made, row in rows:
+                count += 1
+                for name, value in ((f"{node.cursor}$count", str(count)), (f"{node.cursor}$found", "true")):
+                    if attribute := scope.find(name):
+                        attribute.value = value.encode()
+                record = {fold(node.name): ScopedVariable(Shape(kind), made=made, value=row)}
+                if not await self._round(node, ProgramScope(scope, scope.owner, record)):
+                    return
 
     async def _exit(self, node: plsql.Exit, scope: ProgramScope) -> None:
         if node.condition is None or await self._true(node.condition, scope):
@@ -188,10 +240,18 @@ class Runner:
         raise Returned(await self.value(node.value, scope) if node.value else None)
 
     # ---- blocks and exceptions
+    async def body(self, node: steps.BlockStep, frame: ProgramScope) -> bytes | None:
+        """The block of a program; what a function returns."""
+        try:
+            await self._block(node, frame)
+        except Returned as returned:
+            return returned.value
+        return None
+
     async def _block(self, node: steps.BlockStep, scope: ProgramScope) -> None:
-        inner = ProgramScope(scope, scope.owner, programs=node.programs)
+        inner = ProgramScope(scope, scope.owner, programs=node.programs, labels=node.labels)
         if node.declared:
-            await run_leaf(self.session, inner, NOTHING, node.declared)
+            await self.leaf(NOTHING, inner, node.declared)
         try:
             await self.statements(node.body, inner)
         except Failure as failure:
@@ -201,14 +261,18 @@ class Runner:
                 raise
 
     async def _handle(self, node: steps.BlockStep, scope: ProgramScope, failure: Failure) -> None:
-        if not node.handlers or failure.state == b"OD002":
+        if not node.handlers or failure.state == STEPS:
             raise failure
         holder = ProgramScope(scope, scope.owner, caught=failure)
-        holder.variables[node.failure] = ScopedVariable(Shape("sys.failure"), value=await self._described(failure))
+        described, outer = await self._described(failure), self.handling
+        holder.variables[node.failure] = ScopedVariable(Shape("sys.failure"), value=described)
         for test, body in node.handlers:
             if await self._true(test, holder):
-                await self.statements(body, holder)
-                return
+                self.handling = (described or b"").decode()
+                try:
+                    return await self.statements(body, holder)
+                finally:
+                    self.handling = outer
         raise failure
 
     async def _described(self, failure: Failure) -> bytes | None:
@@ -227,97 +291,22 @@ class Runner:
     # ---- transactions
     async def _transaction(self, node: plsql.Transaction, scope: ProgramScope) -> None:
         savepoint = quote(fold(node.savepoint))
-        try:
-            if node.word == "SAVEPOINT":
-                await self.session.statements.begin()
-                await self.session.statements.savepoint(f"SAVEPOINT {savepoint}")
-            elif not node.savepoint:
-                await self._end(self.session.commit if node.word == "COMMIT" else self.session.rollback)
-            elif self.session.in_transaction:
-                await self.session.rollback_to(savepoint)
-            else:
-                raise OraError(*no_savepoint(node.savepoint))
-        except OraError as error:  # for the program's handlers
-            await self._leaf(Phrase(f"PERFORM sys.raise_ora({error.code}, {literal(error.message)})"), scope)
+        if node.word == "SAVEPOINT":
+            await self.session.statements.begin()
+            await self.session.statements.savepoint(f"SAVEPOINT {savepoint}")
+        elif not node.savepoint:
+            await self.end(self.session.commit if node.word == "COMMIT" else self.session.rollback)
+        elif self.session.in_transaction:
+            await self.session.rollback_to(savepoint)
+        else:
+            raise OraError(*no_savepoint(node.savepoint))
 
-    async def _end(self, end: Callable[[], Awaitable[None]]) -> None:
+    async def end(self, end: Callable[[], Awaitable[None]]) -> None:
         """Commit or roll back; open cursors go on."""
         self.undone = True
-        cursors = await held_cursors(self.session)
-        try:
-            await end()
-        except OraError:
-            self.session.forget_blocks()
-            raise
-        finally:
-            for declaration in cursors:
-                await self.session.statements.text(declaration)
-
-    # ---- calls
-    async def _call(self, node: steps.CallStep, scope: ProgramScope) -> None:
-        program: steps.Program | None
-        if node.local and (local := scope.program(node.local)):
-            program, outer = local
-        else:
-            caller, outer = scope.owner or fold(self.session.identity.user.upper()), ProgramScope(owner=scope.owner)
-            program = await program_of(self.session, node.owner, node.path, caller) if node.path else None
-        if program is None or program.autonomous:
-            await self._leaf(node.otherwise, scope)
-            return
-        names = _names(node, program)
-        given: dict[str, bytes | None] = {}
-        for name, item in zip(names, node.given, strict=True):
-            if _mode(program, name) != "OUT":
-                await run_leaf(self.session, scope, item.before)
-            variable = scope.find(item.variable)
-            given[name] = variable.value if variable else None
-        frame = await self.enter(program, given, outer)
-        await self.run(program, frame)
-        for name, item in zip(names, node.given, strict=True):
-            holder, result = scope.find(item.variable), frame.find(name)
-            if _mode(program, name) != "IN" and item.after and holder is not None and result is not None:
-                holder.value = result.value
-                await run_leaf(self.session, scope, item.after)
-
-    async def enter(
-        self, program: steps.Program, given: dict[str, bytes | None], outer: ProgramScope | None
-    ) -> ProgramScope:
-        """The parameters and hidden variables of a call."""
-        frame = ProgramScope(outer, program.owner or (outer.owner if outer else ""))
-        await run_leaf(self.session, frame, program.first, program.lines)
-        for parameter in program.parameters:
-            value = given.get(parameter.name) if parameter.mode != "OUT" else None
-            if parameter.name not in given and parameter.mode == "IN":
-                if parameter.default is None:
-                    raise OraError(6550, "line 1, column 1:\nPLS-00306: wrong number or types of arguments in call")
-                value = await self.value(Phrase(parameter.default), frame, parameter.pg)
-            frame.variables[parameter.name] = ScopedVariable(Shape(parameter.pg), value=value)
-            if parameter.pg == "refcursor":
-                await run_leaf(self.session, frame, NOTHING, tuple(attributes(parameter.name)))
-        return frame
-
-    async def run(self, program: steps.Program, frame: ProgramScope) -> bytes | None:
-        """The body of a program; what a function returns."""
-        self._depth += 1
-        if self._depth > 100:
-            refuse("recursion deeper than 100 in a program with transaction control")
-        try:
-            await self._block(program.block, frame)
-        except Returned as returned:
-            return returned.value
-        finally:
-            self._depth -= 1
-        return None
-
-
-def _names(node: steps.CallStep, program: steps.Program) -> list[str]:
-    """Of the parameters that the arguments are for."""
-    own = [item.name for item in program.parameters]
-    names = [item.name or (own[number] if number < len(own) else "") for number, item in enumerate(node.given)]
-    if not set(names) <= set(own):
-        raise OraError(6550, "line 1, column 1:\nPLS-00306: wrong number or types of arguments in call")
-    return names
-
-
-def _mode(program: steps.Program, name: str) -> str:
-    return next(item.mode for item in program.parameters if item.name == name)
+        async with holding(self.session):
+            try:
+                await end()
+            except OraError:
+                self.session.forget_blocks()
+                raise

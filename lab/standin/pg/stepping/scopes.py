@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
+from lab.standin.sql.names import unfold
 from lab.standin.sql.shapes import Declared, Shape
 from lab.standin.sql.steps import Program
 
@@ -21,24 +22,27 @@ class ScopedVariable:
 
 @dataclass
 class ProgramScope:
-    """owner: the schema whose names its programs see. caught: what the handler at hand handles."""
+    """owner: the schema whose names its programs see. caught: what the handler at hand handles. labels: of its
+    block, by which a variable can be named as LABEL.NAME."""
 
     outer: ProgramScope | None = None
     owner: str = ""
     variables: dict[str, ScopedVariable] = field(default_factory=dict)
-    programs: dict[str, Program] = field(default_factory=dict)
+    programs: dict[str, tuple[Program, ...]] = field(default_factory=dict)
     caught: Exception | None = None
+    labels: tuple[str, ...] = ()
 
     def find(self, name: str) -> ScopedVariable | None:
         scope: ProgramScope | None = self
+        label, _, plain = name.partition(".")
         while scope is not None:
-            if name in scope.variables:
-                return scope.variables[name]
+            if name in scope.variables or (unfold(label) in scope.labels and plain in scope.variables):
+                return scope.variables.get(name) or scope.variables[plain]
             scope = scope.outer
         return None
 
-    def program(self, name: str) -> tuple[Program, ProgramScope] | None:
-        """A local procedure and where it was declared."""
+    def program(self, name: str) -> tuple[tuple[Program, ...], ProgramScope] | None:
+        """The local procedures of this name, and where they were declared."""
         scope: ProgramScope | None = self
         while scope is not None:
             if name in scope.programs:

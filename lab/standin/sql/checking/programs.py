@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.names import fold
+from lab.standin.sql.packages import PACKAGES
 from lab.standin.sql.plsql import Block, Routine, Statement
 from lab.standin.sql.tree import Node
 
@@ -29,22 +30,54 @@ def needs_steps(block: Block) -> bool:
     )
 
 
+def surely_needs_steps(block: Block) -> bool:
+    """The same, of a program that changes rows, without its handlers."""
+    plain = replace(block, declared=(), handlers=())
+    handled = {id(one) for node in tree.walk(plain) if isinstance(node, plsql.Handler) for one in tree.walk(node)}
+    nodes = [node for node in tree.walk(plain) if id(node) not in handled and node is not block.body[-1]]
+    return any(isinstance(node, plsql.Transaction) for node in nodes) and any(map(is_change, tree.walk(plain)))
+
+
+def runs_whole(loop: Statement) -> bool:
+    """Whether PL/pgSQL can run a loop of a program that needs steps: nothing in it leaves it or may need them."""
+    for node in tree.walk(loop):
+        called = node.call if isinstance(node, plsql.Invoke) and not node.of_variable else None
+        supplied = isinstance(called, tree.Call | tree.Name) and called.path[0] in (*RAISING, *PACKAGES)
+        if (
+            isinstance(node, plsql.Transaction | plsql.Goto | plsql.Return | plsql.ExecuteImmediate | Routine)
+            or (called and not supplied)
+            or (isinstance(node, plsql.Exit) and node.label)
+            or (isinstance(node, plsql.Raise) and not node.exception)
+        ):
+            return isinstance(loop, plsql.Forall)
+    return True
+
+
+def is_change(node: Node) -> bool:
+    """Whether it is a statement that may change rows by itself."""
+    if isinstance(node, plsql.Sql):
+        return not isinstance(node.node, tree.Query)
+    return isinstance(node, plsql.ExecuteImmediate) and not node.into
+
+
 # ---- exceptions
 def keeps_changes(block: Block) -> bool:
     """Whether a handler goes on after changes of the block's, which PL/pgSQL would undo. What its last statement
     changed is undone in any case when it fails, unless it is made of others."""
     whole = isinstance(block.body[-1], _STRUCTURES) if block.body else False
     nodes = (node for statement in (block.body if whole else block.body[:-1]) for node in tree.walk(statement))
-    raising = [bool(handler.body) and _raises(handler.body[-1]) for handler in block.handlers]
-    return any(map(_changes, nodes)) and not all(raising)
+    return any(map(_changes, nodes)) and not all(map(only_raises, block.handlers))
+
+
+def only_raises(handler: plsql.Handler) -> bool:
+    """Whether it ends with an exception, and looks at no rows and no cursor before."""
+    looks = any(isinstance(node, tree.Into | plsql.CursorLoop | plsql.Close) for node in tree.walk(handler, True))
+    return bool(handler.body) and _raises(handler.body[-1]) and not looks
 
 
 def _changes(node: Node) -> bool:
-    if isinstance(node, plsql.Sql):
-        return not isinstance(node.node, tree.Query)
-    return isinstance(node, plsql.ExecuteImmediate) or (
-        isinstance(node, plsql.Invoke) and not node.of_variable and not _raises(node)
-    )
+    calls = isinstance(node, plsql.Invoke) and not node.of_variable and not _raises(node)
+    return calls or is_change(node) or isinstance(node, plsql.ExecuteImmediate | plsql.Open)
 
 
 def _raises(node: Statement) -> bool:

@@ -119,10 +119,9 @@ def read_grant(reader: QueryReader, head: Action) -> Grant:
     grantees = reader.listed(reader.word)
     if reader.at_word("WITH", "HIERARCHY") or reader.at_word("WITH", "DELEGATE"):
         refuse(f"WITH {reader.peek().value} OPTION", reader.token.start)
-    # what REVOKE says of cascading is how it is
     allowed = (f"WITH {'GRANT' if path else 'ADMIN'} OPTION",) if given else ("CASCADE CONSTRAINTS", "FORCE")
     option = bool(reader.one_of(allowed))
-    return Grant(head.verb, kind, path, privileges, grantees, given and option, start=head.start)
+    return Grant(head.verb, kind, path, privileges, grantees, option, start=head.start)
 
 
 def _privilege(reader: QueryReader) -> tuple[str, Path]:

@@ -48,6 +48,9 @@ class Programs(QueryReader):
         body, handlers = self.statements({"EXCEPTION", "END"}), []
         if self.accept("EXCEPTION"):
             while self.at_word("WHEN"):
+                if handlers and ("OTHERS",) in handlers[-1].exceptions:
+                    why = "PLS-00370: OTHERS handler must be last among the exception handlers of a block"
+                    raise self.error(6550, f"line 1, column 1:\n{why}")
                 handlers.append(self._handler())
         self.expect("END")
         self.closing_name()
@@ -134,7 +137,7 @@ class Programs(QueryReader):
             if self.next().value == "AUTHID":
                 invoker = self.next().value == "CURRENT_USER"
         pipelined = kind == "FUNCTION" and self.accept("PIPELINED")
-        if self.at_any({"AGGREGATE", "LANGUAGE", "PIPELINED"}):
+        if self.at_any({"ACCESSIBLE", "AGGREGATE", "LANGUAGE", "PIPELINED"}):
             refuse(self.token.value, self.token.start)
         block = None
         if self.accept("IS") or self.accept("AS"):

@@ -33,6 +33,8 @@ def _package(reader: Programs, specified: Callable[[Path], Iterable[str]], start
     is_body = reader.accept("BODY")
     path = reader.path()
     invoker = reader.accept("AUTHID") and reader.next().value == "CURRENT_USER"
+    if reader.at_word("ACCESSIBLE"):
+        refuse("ACCESSIBLE BY", reader.token.start)
     if not reader.accept("IS"):
         reader.expect("AS")
     if is_body:

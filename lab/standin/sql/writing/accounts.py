@@ -28,10 +28,11 @@ def grant(w: Writer, node: Grant) -> list[str]:
     for privilege, columns in node.privileges:
         for grantee in node.grantees:
             if node.kind == "DIRECTORY":
-                made.append(call("grant_directory", given, privilege, node.path[0], grantee, node.option))
+                made.append(call("grant_directory", given, privilege, node.path[0], grantee, given and node.option))
             elif place:
                 names = map(fold, columns)
-                made.append(call("grant_object", given, privilege, names, *place, grantee, node.option))
+                made.append(call("grant_object", given, privilege, names, *place, grantee, given and node.option))
+                made += [] if given else [call("revoke_keys", *place, grantee, node.option)]
             elif given:
                 made.append(call("grant_system", privilege, grantee, node.option))
             else:

@@ -98,9 +98,7 @@ def _dropped(w: Writer, node: Action) -> list[str]:
         case kind if kind in PROGRAMS:
             return [there, call("drop_program", owner, name, kind)]
         case "TYPE":
-            if node.options:
-                refuse("DROP TYPE … FORCE", node.start)
-            return [there, call("drop_type", real)]
+            return [there, call("drop_type", real, bool(node.options))]
         case "TABLE" | "VIEW" | "MATERIALIZED VIEW":
             temporary = (owner, name) in w.catalog.temporary
             forget = (

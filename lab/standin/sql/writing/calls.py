@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import zlib
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
@@ -96,6 +97,10 @@ def standalone(w: Writer, node: tree.Call | tree.Name) -> str:
 def stored(w: Writer, routine: str, node: tree.Call | tree.Name, first: Sequence[str] = ()) -> str:
     """The call of a stored function, which can see that SQL calls it. first: arguments before its own."""
     given = [w.text(whole(w, item)) for item in arranged(w, routine, node)]
+    if w.lent is not None:
+        own = routine.rpartition(".")[2].strip('"')
+        w.lent[name := f"${zlib.crc32(routine.encode()):08x}.{own}"] = routine
+        routine = f"{quote(w.schema)}.{quote(name)}"
     text = f"{routine}({', '.join([*first, *given])})"
     if w.changes:
         table = literal(w.mutating) if w.mutating else "NULL"

@@ -109,7 +109,8 @@ def insert(w: Writer, node: tree.Insert) -> Written:
         columns = tuple(map(fold, expanded(w, output(w, node.target.query) or ())))
     text = f"INSERT INTO {aliased}{listed(columns)}"
     if isinstance(node.rows, tree.Query):
-        return Written(f"{text} {w.query_text(_fitted_rows(w, table, columns, node.rows))}")
+        many = f"/*rows for {w.relation(table.path)[-1].encode().hex()}*/"  # see sys.refuse_changing
+        return Written(f"{text} {many} {w.query_text(_fitted_rows(w, table, columns, node.rows))}")
     w.mutating = ""  # a single row
     if not isinstance(node.rows, tree.Group):
         return Written(f"{text} SELECT ({_record(w, node.rows)}).*")

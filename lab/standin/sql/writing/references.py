@@ -67,12 +67,12 @@ def _function(w: Writer, node: tree.Name, names: list[str]) -> str:
     """The call of a stored function without parentheses, "" for what is none. A column wins, as in Oracle."""
     if len(names) > 2 or not w.catalog.bare or w.catalog.resolve(w.schema, names) not in w.catalog.bare:
         return ""
-    if len(names) == 1 and _is_column(w, names[0]):
+    if len(names) == 1 and is_column(w, names[0]):
         return ""
     return standalone(w, node)
 
 
-def _is_column(w: Writer, name: str) -> bool:
+def is_column(w: Writer, name: str) -> bool:
     """Whether a source of this query or of one round it has such a column."""
     scope: Scope | None = w.scope
     while scope is not None:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from lab.standin.sql import tree
 from lab.standin.sql.checking.lobs import refuse_lobs
 from lab.standin.sql.checking.sources import alias_of
-from lab.standin.sql.names import fold, quote
+from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.writing.json import json_rows
 from lab.standin.sql.writing.literals import typed
@@ -23,6 +23,9 @@ _APPLIED = {"CROSS APPLY": "CROSS JOIN", "OUTER APPLY": "LEFT JOIN"}
 def _table(w: Writer, node: tree.Table) -> str:
     names, alias = w.relation(node.path), alias_of(node)
     text = ".".join(map(quote, names))
+    if w.in_view and names[0] == "pg_temp":  # the copy of whichever session reads it
+        pattern = ".".join(map(quote, w.names.identity(names)))
+        return f"sys.rows_of_copy(NULL::{pattern}, {literal(text)}) AS {quote(alias)}"
     return text if not node.alias and names[-1] == alias else f"{text} AS {quote(alias)}"
 
 

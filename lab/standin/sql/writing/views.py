@@ -11,7 +11,6 @@ from lab.standin.sql.catalog import EMPTY
 from lab.standin.sql.checking.sources import by_alias, is_merged
 from lab.standin.sql.definitions import View
 from lab.standin.sql.names import fold, owned, quote, unfold
-from lab.standin.sql.refusal import refuse
 from lab.standin.sql.tokens import tokenize
 from lab.standin.sql.writing.dictionary import call, quoted
 
@@ -22,24 +21,24 @@ if TYPE_CHECKING:
 def view(w: Writer, node: View) -> list[str]:
     place, replaced = owned(node.path, w.schema), "OR REPLACE" in node.options
     name = ".".join(map(quote, place))
+    w.in_view = True
     if node.kind == "MATERIALIZED VIEW":
         return [call("materialize", name, _query(w, node), "BUILD DEFERRED" not in node.options)]
+    w.lent = None if "BEQUEATH CURRENT_USER" in node.options else {}
     try:
         definition = f"{name}{f' ({quoted(node.columns)})' if node.columns else ''} AS {_query(w, node)}"
     except OraError as error:
         if "FORCE" not in node.options or error.code == 3001:
             raise
         definition = None
+    lent = [call("lend_routine", place[0], *names) for names in (w.lent or {}).items()]
     if "FORCE" in node.options:
-        return [call("force_view", *place, definition, replaced)]
-    return [call("replace_view", name, definition) if replaced else f"CREATE VIEW {definition}"]
+        return [*lent, call("force_view", *place, definition, replaced)]
+    return [*lent, call("replace_view", name, definition) if replaced else f"CREATE VIEW {definition}"]
 
 
 def _query(w: Writer, node: View) -> str:
     query = w.query_text(node.query)
-    for inner in tree.walk(node.query, into_queries=True):
-        if isinstance(inner, tree.Table) and w.relation(inner.path)[0] == "pg_temp":
-            refuse("a view of a temporary table", inner.start)
     if node.restriction == "CHECK OPTION":
         return f"{query} WITH CHECK OPTION"
     # PostgreSQL changes no rows through a query that has a WITH; one that is not used costs nothing

@@ -43,8 +43,9 @@ class Writer:
 
     in_program = False
     dynamic = False  # a statement of EXECUTE IMMEDIATE
-    changes = False
+    changes = in_view = False
     mutating = ""  # the table that functions may not see during the change
+    lent: dict[str, str] | None = None  # in a view: the functions that it calls, by the names of their stand-ins
 
     def __init__(self, schema: str = "", catalog: Catalog = EMPTY) -> None:
         self.catalog, self.names = catalog, Names(schema, catalog)

@@ -1,5 +1,5 @@
 """Cursors: OPEN, FETCH, CLOSE and attributes. A cursor is a refcursor variable NAME with NAME$found and NAME$count
-beside it; a package's is a portal of a fixed name."""
+beside it; a package's is a portal of a fixed name, whose attributes are in the session's state."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def _arguments(w: ProgramWriter, cursor: DeclaredCursor, given: tuple[Node, ...]
     return out
 
 
-def _variable(w: ProgramWriter, node: Node) -> str:
+def variable_of(w: ProgramWriter, node: Node) -> str:
     """The name of a cursor or of a cursor variable; "" for what is none of this program's."""
     if isinstance(node, tree.Bind):
         name = "b$" + node.name.lower()
@@ -97,20 +97,29 @@ def _fresh(w: ProgramWriter, name: str) -> list[str]:
     return [f"{w.own(f'{name}$found')} := NULL", f"{w.own(f'{name}$count')} := 0"] if name else []
 
 
-def opened(w: ProgramWriter, meant: Meant) -> list[str]:
-    """OPEN of a declared cursor."""
+def opened(w: ProgramWriter, meant: Meant, looping: bool = False) -> list[str]:
+    """OPEN of a declared cursor. looping: by a FOR loop, which leaves it open when it is left early."""
     name = w.own(meant.name)
     if meant.known.opener:
-        return [f"PERFORM {meant.known.opener}({meant.arguments})", *_fresh(w, meant.name)]
-    unnamed = f"{name} := nullif({name}::text, {literal(meant.name)})"  # else all cursors of this name were one
-    return [unnamed, f"PERFORM sys.must_be_closed({name})", f"OPEN {meant.text}", *_fresh(w, meant.name)]
+        opening = f"PERFORM sys.opening({name}, {looping})"
+        return [opening, f"PERFORM {meant.known.opener}({meant.arguments})", *_fresh(w, meant.name)]
+    w.declare(Declared(f"{meant.name}$loop", Shape("boolean")))
+    by_loop = w.own(f"{meant.name}$loop")
+    return [
+        f"{name} := nullif({name}::text, {literal(meant.name)})",  # else all cursors of this name were one
+        f"IF {by_loop} AND sys.is_open({name}) THEN CLOSE {name}; END IF",
+        f"PERFORM sys.must_be_closed({name})",
+        f"OPEN {meant.text}",
+        f"{by_loop} := {looping}",
+        *_fresh(w, meant.name),
+    ]
 
 
 def open_text(w: ProgramWriter, node: plsql.Open) -> list[str]:
     if node.source is None:
         return opened(w, declared_cursor(w, node.cursor))
     target = target_text(w, node.cursor)
-    name = _variable(w, node.cursor)
+    name = variable_of(w, node.cursor)
     if isinstance(node.source, tree.Query):
         opening = [f"OPEN {target} FOR {w.rows(node.source)}"]
     else:
@@ -120,7 +129,7 @@ def open_text(w: ProgramWriter, node: plsql.Open) -> list[str]:
 
 def _fetched(w: ProgramWriter, node: Node) -> str:
     """The variable of the cursor that FETCH or CLOSE names."""
-    name = _variable(w, node)
+    name = variable_of(w, node)
     if not name:
         copy = Declared(f"cursor${node.start}", _REF)
         w.declare(copy, *attributes(copy.name))
@@ -132,10 +141,12 @@ def _fetched(w: ProgramWriter, node: Node) -> str:
 def fetch_text(w: ProgramWriter, node: plsql.FetchStatement) -> list[str]:
     """FETCH cursor [BULK COLLECT] INTO … [LIMIT n]. A cursor FOR UPDATE ends with its transaction."""
     name = _fetched(w, node.cursor)
-    if not w.stepping:
-        return _fetch(w, node, name)
-    lost = f"{w.own(f'{name}$found')} IS NOT NULL AND NOT sys.is_open({w.own(name)})"
-    return [f"PERFORM sys.raise_ora(1002, 'fetch out of sequence') WHERE {lost}", *_fetch(w, node, name)]
+    lines, count, found = _fetch(w, node, name), w.own(f"{name}$count"), w.own(f"{name}$found")
+    if "." in name:
+        noted = f"PERFORM sys.note_fetched({literal(name)}, {count}, {found})"
+        lines = [f"{count} := {_noted(w, name, 'count')}", *lines, noted]
+    lost = f"{_noted(w, name, 'found')} IS NOT NULL AND NOT sys.is_open({w.own(name)})"
+    return [f"PERFORM sys.raise_ora(1002, 'fetch out of sequence') WHERE {lost}"] * w.stepping + lines
 
 
 def _fetch(w: ProgramWriter, node: plsql.FetchStatement, name: str) -> list[str]:
@@ -164,7 +175,8 @@ def _fetch(w: ProgramWriter, node: plsql.FetchStatement, name: str) -> list[str]
 
 def close_text(w: ProgramWriter, node: plsql.Close) -> list[str]:
     name = _fetched(w, node.cursor)
-    return [f"CLOSE {w.own(name)}", *(_fresh(w, name) if w.stepping else [])]
+    noted = [f"PERFORM sys.note_fetched({literal(name)}, NULL, NULL)"] if "." in name else _fresh(w, name)
+    return [f"CLOSE {w.own(name)}", *noted]
 
 
 # ---- attributes
@@ -182,8 +194,15 @@ def attribute(w: ProgramWriter, node: tree.Field | tree.Element | tree.Attribute
         case tree.Attribute(tree.Name(("SQL",)), word) if word in _OF_SQL:
             return _OF_SQL[word].format(w.own("sql$rowcount"))
         case tree.Attribute(of, word):
-            return _of_cursor(w, _variable(w, of), word, node.start)
+            return _of_cursor(w, variable_of(w, of), word, node.start)
     return ""
+
+
+def _noted(w: ProgramWriter, name: str, what: str) -> str:
+    """A cursor's `count` or `found`."""
+    if "." not in name or name in w.looping:
+        return w.own(f"{name}${what}")
+    return f"sys.state_get({literal(f'{name}${what}')})::{'numeric' if what == 'count' else 'boolean'}"
 
 
 def _of_cursor(w: ProgramWriter, name: str, word: str, start: int) -> str:
@@ -191,11 +210,11 @@ def _of_cursor(w: ProgramWriter, name: str, word: str, start: int) -> str:
         refuse(f"%{word} of a cursor that is no variable of this program", start)
     match word:
         case "ROWCOUNT":
-            return w.own(f"{name}$count")
+            return _noted(w, name, "count")
         case "FOUND":
-            return w.own(f"{name}$found")
+            return _noted(w, name, "found")
         case "NOTFOUND":
-            return f"(NOT {w.own(f'{name}$found')})"
+            return f"(NOT {_noted(w, name, 'found')})"
         case "ISOPEN":
             return f"sys.is_open({w.own(name)})"
     refuse(f"%{word}", start)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
+from lab.standin.sql.catalog import EMPTY
 from lab.standin.sql.checking.programs import captured
 from lab.standin.sql.exceptions import base36
 from lab.standin.sql.names import fold, literal, quote
@@ -68,8 +69,9 @@ def _anchored(w: ProgramWriter, node: plsql.Anchored) -> Shape:
     cursor = (w.cursors.get(names[0]) if len(names) == 1 else None) or (package and package.cursors.get(names[-1]))
     if cursor:
         return cursor.shape or row_of(w, names[-1], cursor)
-    if w.catalog.resolve(w.schema, names) in w.catalog.invisible:
-        refuse("%ROWTYPE of a table with INVISIBLE columns", node.start)
+    if (table := w.catalog.resolve(w.schema, names)) in w.catalog.invisible:
+        visible = f"SELECT {', '.join(map(quote, w.catalog.columns(table)))} FROM {_written(list(table))}"
+        return row_of(w, names[-1], DeclaredCursor((), describing=_describing(visible, [])))
     return Shape(_written(w.names.resolved(names)), "record")
 
 
@@ -119,7 +121,15 @@ def _collection(w: ProgramWriter, node: plsql.CollectionType) -> Shape:
     element = castable(w, shape_of(w, node.element), f"{fold(node.name)}.$element")
     if node.key is None:
         return Shape("sys.nested", "table", element, limit=node.limit)
-    return Shape("jsonb", "indexed", element, shape_of(w, node.key, False).plain in _TEXTS)
+    return Shape("jsonb", "indexed", element, _is_text(w, node.key))
+
+
+def _is_text(w: ProgramWriter, node: DataType) -> bool:
+    shape = shape_of(w, node, False)
+    if not (shape.is_anchor and isinstance(node, plsql.Anchored)) or w.catalog is EMPTY:
+        return shape.plain in _TEXTS
+    table = w.names.identity(w.names.table(node.path[:-1]))
+    return bool(w.catalog.columns(table)) and fold(node.path[-1]) in w.catalog.widths[table]
 
 
 def _record(w: ProgramWriter, node: plsql.RecordType) -> Shape:
@@ -200,11 +210,15 @@ def cursor_of(w: ProgramWriter, node: plsql.CursorDeclaration) -> tuple[Declared
     query = w.phrase(w.rows, node.query)
     named = [Declared(name, w.variables.get(name, RECORD)) for name in sorted(query.named)]
     named += [Declared(row, Shape(w.trigger.table)) for row in ("new", "old")] if w.trigger else []
-    describing = COLUMN_FIRST + block([f"CREATE TABLE pg_temp.row$ AS {query.text} WITH NO DATA"], named)
+    describing = _describing(query.text, named)
     possible = all(item.shape != RECORD for item in named) and _stands_alone(w, node.query)
     return DeclaredCursor(
         parameters, "", shape, query.text, describing if possible else "", titles(w, node.query)
     ), query.named
+
+
+def _describing(query: str, named: list[Declared]) -> str:
+    return COLUMN_FIRST + block([f"CREATE TABLE pg_temp.row$ AS {query} WITH NO DATA"], named)
 
 
 def _stands_alone(w: ProgramWriter, query: tree.Query) -> bool:

@@ -2,7 +2,8 @@
 
 PL/pgSQL undoes a block's changes when one of its handlers runs; Oracle keeps them. A block whose handlers go on after
 changes is therefore "guarded": each of its statements is a subtransaction of its own, whose failure leaves the block's
-body, and the handlers stand behind the body."""
+body, and the handlers stand behind the body. What a failed call has changed is kept by running the program again in
+steps (pg/sql/630_outliving.sql)."""
 
 from __future__ import annotations
 
@@ -11,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
 from lab.standin.sql import plsql
+from lab.standin.sql.checking.programs import only_raises
 from lab.standin.sql.exceptions import PREDEFINED, message_of, state_of
 from lab.standin.sql.names import fold, literal, quote
 from lab.standin.sql.shapes import Declared, Shape
@@ -21,6 +23,8 @@ if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import ProgramWriter
 
 FAILURE = Shape("sys.failure", "record")
+MARK = Declared("mark$", Shape("bigint"), "sys.changes()")  # of a block with an EXCEPTION clause
+_KEPT = 'PERFORM sys.require_kept("mark$")'
 _FIELDS = (
     ("state", "RETURNED_SQLSTATE"),
     ("message", "MESSAGE_TEXT"),
@@ -50,16 +54,32 @@ def guarded(w: ProgramWriter, statements: Sequence[str]) -> list[str]:
     """Statements of a body that may be guarded."""
     if not w.guard:
         return list(statements)
-    leave = [*caught(w, w.guard), f"EXIT {quote(f'body${w.guard}')}"]
-    return [block(statements, handler=sequence(leave))]
+    leave = [*caught(w, w.guard), _KEPT, f"EXIT {quote(f'body${w.guard}')}"]
+    return [block(statements, [MARK], sequence(leave))]
+
+
+def guarded_body(w: ProgramWriter, body: plsql.Statements, failure: str) -> list[str]:
+    """Statements that end at the first failure, which is in this variable then, and keep what was changed before."""
+    with w.having(guard=failure):
+        return [f"{w.own(failure)} := NULL", f"<<{quote(f'body${failure}')}>>\n{block(w.statements(body))}"]
 
 
 def handled(w: ProgramWriter, node: plsql.Block, failure: str, plain: bool) -> str:
     """What handles the exception in `failure`. plain: PL/pgSQL's own EXCEPTION clause holds it."""
     w.lines.append(Declared(failure, FAILURE))
     with w.having(failure=failure, raised_here=plain):
-        branches = [f" {test(w, item)} THEN\n{sequence(w.statements(item.body))}" for item in node.handlers]
-        return f"IF{'ELSIF'.join(branches)}ELSE\n{reraise(w)};\nEND IF"
+        branches = [
+            f" {test(w, item)} THEN\n{sequence([_KEPT] * (plain and not only_raises(item)) + w.statements(item.body))}"
+            for item in node.handlers
+        ]
+        return f"IF{'ELSIF'.join(branches)}ELSE\n{sequence(guarded(w, [reraise(w)]))}END IF"
+
+
+def handling(w: ProgramWriter, statements: list[str]) -> list[str]:
+    """Statements of a handler, in whose calls SQLCODE and SQLERRM are the handler's."""
+    outer, told = w.temporary(Shape("text")), "PERFORM set_config('ora.handling', {}, true)"
+    kept = f"{outer} := current_setting('ora.handling', true)"
+    return [kept, told.format(f"{w.own(w.failure)}::text"), *statements, told.format(outer)]
 
 
 def test(w: ProgramWriter, handler: plsql.Handler) -> str:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
 from lab.standin.sql import tree
-from lab.standin.sql.names import fold, quote
+from lab.standin.sql.names import fold, quote, unfold
 from lab.standin.sql.plsql import TIMING_POINTS
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import Shape
@@ -23,6 +23,7 @@ from lab.standin.sql.writing.programs.places import (
     state,
     variable,
 )
+from lab.standin.sql.writing.references import is_column
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import ProgramWriter
@@ -35,6 +36,8 @@ def _start(w: ProgramWriter, names: list[str]) -> tuple[Place, int] | None:
     """The place a path begins with and how many words it takes."""
     if names[0] in w.variables:
         return variable(w.own(names[0]), w.variables[names[0]]), 1
+    if unfold(names[0]) in w.labels and names[1:] and names[1] in w.variables:
+        return variable(w.own(".".join(names[:2])), w.variables[names[1]]), 2
     own = w.package
     if own is not None and names[0] in own.variables:
         return state(own.key(names[0]), own.variables[names[0]], ""), 1
@@ -93,6 +96,8 @@ def value(w: ProgramWriter, node: Node) -> str:
             return ""
         text = f"line 1, column 1:\nPLS-00231: function '{node.path[-1]}' may not be used in SQL"
         raise OraError(6550, text, node.start)
+    if routine and isinstance(node, tree.Name) and len(node.path) == 1 and (w.asks or w.changes) and is_column(w, name):
+        return ""
     if routine:
         return stored(w, routine, node, given_first(w, node))
     shape = w.types.get(fold(node.path[0])) if len(node.path) == 1 else None
@@ -103,9 +108,13 @@ def special(w: ProgramWriter, node: tree.Name) -> str:
     """Of a word that only PL/SQL knows."""
     match node.path, w.failure and w.own(w.failure):
         case ("SQLCODE",), failure:
-            return f"{failure}.code" if failure else "0::numeric"
+            return f"{failure}.code" if failure else "coalesce((sys.handling()).code, 0)"
         case ("SQLERRM",), failure:
-            return f"sys.failure_text({failure})" if failure else "sys.sqlerrm(NULL, NULL)"
+            return (
+                f"sys.failure_text({failure})"
+                if failure
+                else "coalesce(sys.failure_text(sys.handling()), sys.sqlerrm(NULL, NULL))"
+            )
         case ("INSERTING" | "UPDATING" | "DELETING" as word,), _ if w.trigger:
             return f"(TG_OP = '{_EVENTS[word]}')"
         case (point,), _ if w.trigger and point in TIMING_POINTS:

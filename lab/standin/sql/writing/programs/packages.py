@@ -22,7 +22,7 @@ from lab.standin.sql.writing.programs.declarations import (
     row_of,
     shape_of,
 )
-from lab.standin.sql.writing.programs.layout import function, sequence
+from lab.standin.sql.writing.programs.layout import block, function, sequence
 from lab.standin.sql.writing.types import assigned
 
 if TYPE_CHECKING:
@@ -69,13 +69,13 @@ def begun(w: ProgramWriter, node: plsql.Package) -> tuple[PackageSpecification, 
     return known, w.package
 
 
-def all_steps(w: ProgramWriter, node: plsql.Package) -> dict[str, Program]:
+def all_steps(w: ProgramWriter, node: plsql.Package) -> dict[str, tuple[Program, ...]]:
     """The routines of a body as steps."""
     _, package = begun(w, node)
     with w.having(stepping=True):
         members(w, node)
     first = Phrase(f"PERFORM {package.routine('$init')}()" if node.initial or package.initial else "")
-    return {name: replace(program, first=first) for name, program in w.programs.items()}
+    return {name: tuple(replace(one, first=first) for one in some) for name, some in w.programs.items()}
 
 
 def members(w: ProgramWriter, node: plsql.Package) -> None:
@@ -126,6 +126,7 @@ def _function(w: ProgramWriter, name: str, parameters: str, text: str) -> str:
 def _initialiser(w: ProgramWriter, package: PackageSpecification, last: list[str]) -> list[str]:
     if not package.initial and not last:
         return []
-    steps = sequence([*package.initial, *last])
-    first = f"IF sys.state_new({literal(package.key('$init'))}) THEN\n{steps}END IF"
+    key = literal(package.key("$init"))
+    again = sequence(["PERFORM sys.recall()", f"PERFORM sys.state_set({key}, NULL)", "RAISE"])  # at its next use
+    first = f"IF sys.state_new({key}) THEN\n{block([*package.initial, *last], handler=again)};\nEND IF"
     return [_function(w, package.routine("$init"), "", function([first], w.lines))]

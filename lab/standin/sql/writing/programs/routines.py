@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
 from lab.standin.sql import plsql, tree
+from lab.standin.sql.checking.programs import surely_needs_steps
 from lab.standin.sql.names import dollar_quoted, fold, literal, quote, unfold
 from lab.standin.sql.plsql import Routine
 from lab.standin.sql.refusal import refuse
@@ -17,14 +18,15 @@ from lab.standin.sql.writing.programs import stepping
 from lab.standin.sql.writing.programs.calls import RESULT
 from lab.standin.sql.writing.programs.cursors import attributes
 from lab.standin.sql.writing.programs.declarations import parameters_of, shape_of
-from lab.standin.sql.writing.programs.layout import block, function
+from lab.standin.sql.writing.programs.layout import block, function, sequence
 from lab.standin.sql.writing.types import from_stored
 
 if TYPE_CHECKING:
     from lab.standin.sql.writing.programs.writer import Modes, ProgramWriter
 
 _MODES = {"IN": "i", "OUT": "o", "INOUT": "b"}
-_STATE = ("ora.user", "ora.state", "ora.output", "ora.output_enabled")  # what an autonomous program shares
+_STATE = ("ora.user", "ora.state", "ora.output", "ora.output_enabled", "ora.handling")  # for an autonomous program
+_ANSWER = Declared("answer$", Shape("jsonb"))
 
 
 @dataclass(frozen=True)
@@ -116,17 +118,15 @@ def definition(w: ProgramWriter, node: Routine, full: str, path: tuple[str, ...]
         w.modes[name] = head.modes
         is_function = bool(head.returns)
         plain, is_autonomous = _pragma(node) if path and node.block else (node, False)
-        if is_autonomous and head.by_result:
-            refuse("PRAGMA AUTONOMOUS_TRANSACTION in a function with OUT parameters", node.start)
         if node.block is None:
             why = f'not executed, package body "{unfold(w.owner)}.{unfold(w.inside)}" does not exist'
             text = block([f"PERFORM sys.raise_ora(4067, {literal(why)})"])
         elif is_autonomous:
             stepping.program(w, plain)  # what the server will run: it is checked now
-            text = function(_entered(node, head, [autonomous(head, [w.owner, *path])]), [])
+            text = function(_entered(node, head, [autonomous(head, [w.owner, *path], node.start)]), [])
         else:
             with w.having(captured=frozenset(known) if is_function else frozenset()):
-                text = _text(w, plain, head)
+                text = _text(w, plain, head, _in_steps(plain, head, [w.owner, *path]) if path else [])
     result = 1 if head.by_result else 0
     taken = [ParameterShape(item, shape.pg, "IN" if is_function else "INOUT") for item, shape in known.items()]
     parameters = ", ".join(map(_parameter, (*head.taken[:result], *taken, *head.taken[result:])))
@@ -141,12 +141,12 @@ def _parameter(item: ParameterShape) -> str:
     return f"{item.mode} {quote(item.name)} {item.pg}" + (f" DEFAULT {item.default}" if item.default else "")
 
 
-def _text(w: ProgramWriter, node: Routine, head: Head) -> str:
+def _text(w: ProgramWriter, node: Routine, head: Head, first: list[str]) -> str:
     w.returning, w.piped = RESULT if head.by_result else "", head.piped
     if head.element:
         w.lines.append(Declared("pipe$", Shape(f"{head.element.pg}[]"), "'{}'"))
     last = [f"RETURN {head.piped}"] if head.element else []
-    statements = [*w.callers_names(), *w.prologue, *w.program(body_of(node)), *last]
+    statements = [*first, *w.callers_names(), *w.prologue, *w.program(body_of(node)), *last]
     beside = [line for item in head.parameters if item.pg == "refcursor" for line in attributes(item.name)]
     return function(_entered(node, head, statements), [*beside, *w.lines])
 
@@ -165,7 +165,7 @@ def _entered(node: Routine, head: Head, statements: list[str]) -> list[str]:
         statements = [f"<<{quote(fold(node.name))}>> {block(statements, aliases)}"]
     if not head.returns:
         return statements
-    ended = f'IF "by sql$" THEN RETURN {head.piped or "NULL"}; END IF; RAISE;'
+    ended = f'IF "by sql$" THEN PERFORM sys.recall(); RETURN {head.piped or "NULL"}; END IF; RAISE;'
     asked = Declared("by sql$", Shape("boolean"), "sys.called_by_sql()")
     return [block(statements, [asked], ended, "no_data_found OR SQLSTATE 'O1403'")]
 
@@ -187,24 +187,42 @@ def body_of(node: Routine) -> plsql.Block:
     return replace(node.block, labels=(node.name,)) if _qualifies(node) else node.block
 
 
-def autonomous(head: Head, path: list[str]) -> str:
+def _in_steps(node: Routine, head: Head, path: list[str]) -> list[str]:
+    """What a stored program does first. A function takes its result from the server where that steps through its
+    caller. One that will need steps says so now, before it has used up numbers of sequences."""
+    assert node.block is not None
+    early = ["IF sys.may_step() THEN PERFORM sys.step_needed('COMMIT'); END IF"] * surely_needs_steps(node.block)
+    if not node.returns or node.pipelined:
+        return early
+    taken = f'IF "answer$" IS NOT NULL THEN\n{sequence(_taken(head))}END IF'
+    asked = block([f'"answer$" := sys.answered({_question(head, path, node.start)})', taken], [_ANSWER])
+    return [f"IF current_setting('ora.answers', true) <> '' THEN\n{asked};\nEND IF", *early]
+
+
+def autonomous(head: Head, path: list[str], start: int = 0) -> str:
     """The program as PostgreSQL sees it asks the server, which runs it step by step in a session of its own
     (lab/standin/pg/autonomous.py)."""
-    given = ", ".join("NULL" if item.mode == "OUT" else f"({quote(item.name)})::text" for item in head.parameters)
     settings = ", ".join(f"'{name}', current_setting('{name}', true)" for name in _STATE)
-    question = (
-        f"jsonb_build_object('autonomous', {literal(json.dumps(path))}::jsonb, 'as', current_user, 'settings', "
-        f"jsonb_build_object({settings}), 'arguments', to_jsonb(ARRAY[{given}]::text[]))"
-    )
-    statements = [f"\"answer$\" := sys.ask('', {question})", "PERFORM sys.take_settings(\"answer$\" -> 'settings')"]
-    for number, item in enumerate(head.parameters):
-        if item.mode != "IN":
-            value = from_stored(f"\"answer$\" -> 'out' ->> {number}", item.pg)
-            statements.append(f"{quote(item.name)} := {value}")
-    if head.returns:
-        value = from_stored("\"answer$\" ->> 'result'", head.returns)
-        statements.append(f"RETURN {value}")
-    return block(statements, [Declared("answer$", Shape("jsonb"))])
+    question = _question(head, path, start, "'as', current_user", f"'settings', jsonb_build_object({settings})")
+    asked = [f"\"answer$\" := sys.ask('', {question})", "PERFORM sys.take_settings(\"answer$\" -> 'settings')"]
+    return block([*asked, *_taken(head)], [_ANSWER])
+
+
+def _question(head: Head, path: list[str], start: int, *more: str) -> str:
+    own = head.parameters[head.by_result :]
+    given = ", ".join("NULL" if item.mode == "OUT" else f"({quote(item.name)})::text" for item in own)
+    place = f"'path', {literal(json.dumps(path))}::jsonb, 'start', {start}"
+    return f"jsonb_build_object({', '.join([place, *more])}, 'arguments', to_jsonb(ARRAY[{given}]::text[]))"
+
+
+def _taken(head: Head) -> list[str]:
+    """The statements that end a program with the server's answer."""
+    texts = ["\"answer$\" ->> 'result'"] * head.by_result
+    texts += [f"\"answer$\" -> 'out' ->> {number}" for number in range(len(head.parameters) - len(texts))]
+    pairs = zip(head.parameters, texts, strict=True)
+    back = [f"{quote(item.name)} := {from_stored(text, item.pg)}" for item, text in pairs if item.mode != "IN"]
+    result = from_stored("\"answer$\" ->> 'result'", head.returns) if head.returns else ""
+    return [*back, f"RETURN {result}"] if head.returns or head.by_result else back
 
 
 def local_routine(w: ProgramWriter, node: Routine) -> None:

@@ -18,7 +18,7 @@ from lab.standin.sql.writing.programs.calls import assign_text, call_text
 from lab.standin.sql.writing.programs.cursors import close_text, declared_cursor, fetch_text, open_text, opened
 from lab.standin.sql.writing.programs.declarations import declarations
 from lab.standin.sql.writing.programs.dynamic import execute_text
-from lab.standin.sql.writing.programs.handlers import caught, guarded, handled, new_failure, raised
+from lab.standin.sql.writing.programs.handlers import MARK, caught, guarded, guarded_body, handled, new_failure, raised
 from lab.standin.sql.writing.programs.layout import block, labelled, sequence
 from lab.standin.sql.writing.statements import change
 
@@ -35,15 +35,14 @@ def block_text(w: ProgramWriter, node: plsql.Block) -> list[str]:
     failure, handler = new_failure(w) if node.handlers else "", ""
     with w.inner_names():
         declared = declarations(w, node.declared)
-        with w.having(guard=failure if is_guarded else w.guard):
-            statements = w.statements(node.body)
+        statements = guarded_body(w, node.body, failure) if is_guarded else w.statements(node.body)
         if is_guarded:
-            name, label = w.own(failure), quote(f"body${failure}")
-            behind = f"IF {name}.state IS NOT NULL THEN\n{handled(w, node, failure, False)};\nEND IF"
-            statements = [f"{name} := NULL", f"<<{label}>>\n{block(statements)}", behind]
+            statements.append(
+                f"IF {w.own(failure)}.state IS NOT NULL THEN\n{handled(w, node, failure, False)};\nEND IF"
+            )
         elif node.handlers:
             handler = sequence([*caught(w, failure), handled(w, node, failure, True)])
-    text = labelled(node, block(statements, declared, handler))
+    text = labelled(node, block(statements, [*declared, *[MARK] * bool(handler)], handler))
     return guarded(w, [text]) if any(item.first for item in declared) else [text]
 
 
@@ -88,7 +87,7 @@ def count_text(w: ProgramWriter, node: plsql.Count) -> list[str]:
 def rows_text(w: ProgramWriter, node: plsql.CursorLoop) -> list[str]:
     """A query, or a cursor of this program's, is a loop of PL/pgSQL's. A package's cursor is fetched from; so is each
     in a guarded body, where a FETCH that fails must be caught."""
-    name, first, step, last = fold(node.name), list[str](), list[str](), list[str]()
+    name, first, step, last, looping = fold(node.name), list[str](), list[str](), list[str](), w.looping
     if isinstance(node.source, tree.Query):
         source, fetched, fields = w.rows(node.source), bool(w.guard), titles(w, node.source)
         if fetched:
@@ -97,15 +96,15 @@ def rows_text(w: ProgramWriter, node: plsql.CursorLoop) -> list[str]:
     else:
         found = declared_cursor(w, node.source)
         cursor, source, count = quote(found.name), found.text, w.own(f"{found.name}$count")
-        fetched, fields = bool(w.guard or found.known.opener), found.known.columns
+        fetched, fields, looping = bool(w.guard or found.known.opener), found.known.columns, looping | {found.name}
         step = [f"{count} := {count} + 1", f"{w.own(f'{found.name}$found')} := true"]
-        first, last = (opened(w, found), [f"CLOSE {cursor}"]) if fetched else ([f"{count} := 0"], [])
+        first, last = (opened(w, found, looping=True), [f"CLOSE {cursor}"]) if fetched else ([f"{count} := 0"], [])
     head = "" if fetched else f"FOR {quote(name)} IN {source} "
     if fetched:
         more = w.own("loop$more")
         fetch = [f"FETCH {cursor} INTO {quote(name)}", f"{more} := FOUND", *step]
         step = [*guarded(w, fetch), f"EXIT WHEN NOT {more}"]
-    with w.inner_names(name), w.having(loop_fields={**w.loop_fields, (node.name,): fields}):
+    with w.inner_names(name), w.having(loop_fields={**w.loop_fields, (node.name,): fields}, looping=looping):
         return [block([*guarded(w, first), _rounds(w, node, head, step), *last], [Declared(name, RECORD)])]
 
 

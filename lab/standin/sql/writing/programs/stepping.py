@@ -6,15 +6,16 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from lab.standin.sql import plsql, steps, tree
+from lab.standin.sql.checking.programs import runs_whole
 from lab.standin.sql.names import fold, quote
 from lab.standin.sql.packages import PACKAGES
 from lab.standin.sql.plsql import Routine, Statement, Statements
-from lab.standin.sql.shapes import Shape
+from lab.standin.sql.shapes import Declared, Shape
 from lab.standin.sql.steps import Phrase
 from lab.standin.sql.tree import Node
 from lab.standin.sql.writing.programs.cursors import declared_cursor, opened
 from lab.standin.sql.writing.programs.declarations import declarations, parameters_of
-from lab.standin.sql.writing.programs.handlers import new_failure, test
+from lab.standin.sql.writing.programs.handlers import FAILURE, guarded_body, new_failure, test
 from lab.standin.sql.writing.programs.layout import HIDDEN
 from lab.standin.sql.writing.programs.names import Called, changed_place, meant
 from lab.standin.sql.writing.programs.places import Place
@@ -37,12 +38,23 @@ def program(w: ProgramWriter, node: Routine) -> steps.Program:
     autonomous = any(isinstance(item, plsql.Autonomous) for item in node.block.declared)
     with w.having(variables=dict(w.variables), lines=[], stepping=True, failure="", guard=""):
         parameters = parameters_of(w, node.parameters)
-        block = _block(w, node.block)
-        return steps.Program(parameters, (*HIDDEN, *w.lines), block, autonomous=autonomous)
+        block = _block(w, replace(node.block, labels=(node.name,)))
+        return steps.Program(parameters, (*HIDDEN, *w.lines), block, autonomous=autonomous, start=node.start)
 
 
 def _all(w: ProgramWriter, statements: Statements) -> Statements:
-    return tuple(replace(_step(w, statement), labels=statement.labels) for statement in statements)
+    return tuple(_whole(w, node, replace(_step(w, node), labels=node.labels)) for node in statements)
+
+
+def _whole(w: ProgramWriter, node: Statement, step: Statement) -> Statement:
+    if not isinstance(node, plsql.Loop | plsql.Forall) or not runs_whole(node):
+        return step
+    failure = new_failure(w)
+    w.lines.append(Declared(failure, FAILURE))
+    with w.having(stepping=False, raised_here=False):
+        plain = w.phrase(lambda: ";\n".join(guarded_body(w, (node,), failure)))
+    failed = f"IF {quote(failure)}.state IS NOT NULL THEN PERFORM sys.raise_again({quote(failure)}); END IF"
+    return steps.WholeStep(plain, Phrase(failed, frozenset({failure})), step, labels=node.labels)
 
 
 def _value(w: ProgramWriter, node: Node | None) -> Phrase | None:
@@ -73,6 +85,10 @@ def _step(w: ProgramWriter, node: Statement) -> Statement:
             return node
         case plsql.Invoke():
             return _call(w, node)
+        case plsql.ExecuteImmediate(into=None):
+            given = tuple(replace(_given(w, item.value), name=item.mode) for item in node.using)
+            types = tuple(w.phrase(lambda one: f"pg_typeof({w.value(one)})", item.value) for item in node.using)
+            return steps.DynamicStep(_leaf(w, node), w.phrase(w.value, node.text), given, types)
     return _leaf(w, node)
 
 
@@ -82,12 +98,12 @@ def _leaf(w: ProgramWriter, statement: Statement) -> Phrase:
 
 def _block(w: ProgramWriter, node: plsql.Block) -> steps.BlockStep:
     procedures = {fold(item.name) for item in node.declared if isinstance(item, Routine) and not item.returns}
-    with w.inner_names(), w.having(programs={}, local=w.local | procedures):
+    with w.inner_names(), w.having(programs={}, local=w.local | procedures, labels=(*w.labels, *node.labels)):
         declared = tuple(declarations(w, node.declared))
         body, failure = _all(w, node.body), new_failure(w)
         with w.having(failure=failure):
             handlers = tuple((w.phrase(test, w, item), _all(w, item.body)) for item in node.handlers)
-        return steps.BlockStep(declared, body, failure, handlers, w.programs)
+        return steps.BlockStep(declared, body, failure, handlers, w.programs, labels=node.labels)
 
 
 def _if(w: ProgramWriter, node: plsql.If) -> plsql.If:
@@ -105,8 +121,8 @@ def _rows(w: ProgramWriter, node: plsql.CursorLoop) -> steps.CursorLoopStep:
         opening = w.phrase(lambda: f"{w.own(cursor)} := NULL;\nOPEN {quote(cursor)} FOR {w.rows(source)}")
     else:
         found = declared_cursor(w, source)
-        cursor, opening = found.name, w.phrase(lambda: ";\n".join(opened(w, declared_cursor(w, source))))
-    with w.inner_names(fold(node.name)):
+        cursor, opening = found.name, w.phrase(lambda: ";\n".join(opened(w, declared_cursor(w, source), looping=True)))
+    with w.inner_names(fold(node.name)), w.having(looping=w.looping | {cursor}):
         return steps.CursorLoopStep(_all(w, node.body), node.name, opening, cursor)
 
 

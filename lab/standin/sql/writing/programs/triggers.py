@@ -55,6 +55,8 @@ class TriggerRows:
         return self.named[node.name]
 
     def check_changed(self, node: tree.Bind) -> None:
+        if self.named.get(node.name) == "OLD":
+            raise OraError(4085, "cannot change the value of an OLD reference variable", node.start)
         if self.late and self.named.get(node.name) == "NEW":
             raise OraError(4084, "cannot change NEW values for this trigger type", node.start)
 
@@ -95,9 +97,10 @@ def trigger(w: ProgramWriter, node: plsql.Trigger, replaced: bool, in_place: boo
     name, table = w.inside, dotted(node.table)
     if any(fold(path[-1]).encode() >= name.encode() for path in node.follows):  # they fire in the order of their names
         refuse("FOLLOWS a trigger whose name comes later", node.start)
-    if w.names.identity(list(map(fold, node.table))) in w.catalog.temporary:
-        refuse("a trigger on a temporary table", node.start)
     w.trigger = rows_of(node)
+    for bind in () if node.rows else tree.walk(node.block, True):
+        if isinstance(bind, tree.Bind) and bind.name in w.trigger.named:
+            raise OraError(4082, "NEW or OLD references not allowed in table level triggers", bind.start)
     when, only = _conditions(w, node, w.trigger.named)
     if any(isinstance(item, plsql.Autonomous) for item in node.block.declared):
         statements = [_asked(trigger_steps(w, node).parameters, [w.owner, name, TRIGGER])]
@@ -118,7 +121,7 @@ def trigger(w: ProgramWriter, node: plsql.Trigger, replaced: bool, in_place: boo
         *w.made,
         f"CREATE OR REPLACE FUNCTION {called}() RETURNS trigger LANGUAGE plpgsql {w.rights()}AS {dollar_quoted(body)}",
     ]
-    attached = [call("drop_timing_points", w.owner, name)]
+    attached = [call("require_same_table", w.owner, name, table), call("drop_timing_points", w.owner, name)]
     for number, point in enumerate(points):
         timing, level = point.replace("EACH ", "").rsplit(" ", 1)
         own = f"${number}${name}" if number else name

@@ -11,10 +11,9 @@ from functools import cached_property
 
 from lab.standin.sql import plsql, tree
 from lab.standin.sql.catalog import Catalog, PackageSpecification
-from lab.standin.sql.checking.programs import last_statements, needs_steps
+from lab.standin.sql.checking.programs import is_change, last_statements
 from lab.standin.sql.names import as_definer, fold, literal, quote, search_path
 from lab.standin.sql.plsql import Block, Routine, Statement, Statements
-from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import RECORD, Declared, DeclaredCursor, Shape
 from lab.standin.sql.steps import Phrase, Program
 from lab.standin.sql.tree import Node, Path
@@ -22,7 +21,7 @@ from lab.standin.sql.writing.arguments import late, surplus
 from lab.standin.sql.writing.calls import arguments
 from lab.standin.sql.writing.programs import cursors, names, routines, stepping, triggers
 from lab.standin.sql.writing.programs.bulk import gathered, target_text
-from lab.standin.sql.writing.programs.handlers import guarded
+from lab.standin.sql.writing.programs.handlers import guarded, handling
 from lab.standin.sql.writing.programs.layout import NEW_MOMENT, OWN_MOMENT
 from lab.standin.sql.writing.programs.places import Place
 from lab.standin.sql.writing.programs.statements import CAREFUL, SIMPLE
@@ -42,10 +41,11 @@ class ProgramWriter(Writer):
     Of the function at hand: lines, its hidden variables; returning, what holds its result; piped, that of a pipelined
     one; captured, what it may not change; last, the statements at its end; depth, how many are round it. failure: what
     holds the exception that is handled; raised_here: PL/pgSQL's own RAISE can raise it again; guard: of the block whose
-    handlers keep its changes.
+    handlers keep its changes; looping: the cursors of the FOR loops round the statement.
     Of the statement at hand: before, after, what comes round it; collecting: its BULK COLLECT; gathering: what a FORALL
     collects, and where; named: the variables of the phrase.
-    Where steps are written (stepping): programs, the block's routines; local: the names of all procedures known."""
+    Where steps are written (stepping): programs, the block's routines; local: the names of all procedures known;
+    labels: of the blocks round the statement."""
 
     in_program = True
 
@@ -79,8 +79,10 @@ class ProgramWriter(Writer):
         self.collecting: list[Place] = []
         self.gathering: list[tuple[Place, str]] | None = None
         self.named: set[str] = set()
-        self.programs: dict[str, Program] = {}
+        self.programs: dict[str, tuple[Program, ...]] = {}
         self.local: frozenset[str] = frozenset()
+        self.labels: Path = ()
+        self.looping = frozenset[str]()
 
     @contextmanager
     def having(self, **changes: object) -> Iterator[None]:
@@ -182,7 +184,8 @@ class ProgramWriter(Writer):
         """A statement without what comes round it."""
         self._begin()
         write = SIMPLE.get(type(node)) or CAREFUL[type(node)]
-        return write(self, node)
+        counted = f"IF {self.own('sql$rowcount')} > 0 THEN PERFORM sys.changed(); END IF" if is_change(node) else ""
+        return [*write(self, node), *filter(None, [counted])]
 
     def statement(self, node: Statement) -> list[str]:
         with self.having(before=[], after=[]):
@@ -190,6 +193,8 @@ class ProgramWriter(Writer):
             runs_sql = isinstance(
                 node, plsql.Sql | plsql.Open | plsql.CursorLoop | plsql.ExecuteImmediate | plsql.Forall
             )
+            if self.failure and not self.stepping and isinstance(node, plsql.Invoke | plsql.Assign):
+                lines = handling(self, lines)
             return [*([NEW_MOMENT] if runs_sql and not self.stepping else []), *self.before, *lines, *self.after]
 
     def statements(self, nodes: Statements) -> list[str]:
@@ -213,11 +218,8 @@ class ProgramWriter(Writer):
         """FUNCTION or PROCEDURE inside a block, a program or a package's body."""
         routines.local_routine(self, node)
         if self.stepping and node.block:
-            namesakes = [one for one in tree.walk(self.unit) if isinstance(one, Routine) and one.name == node.name]
-            if len([one for one in namesakes if one.block]) == 1:
-                self.programs[fold(node.name)] = stepping.program(self, node)
-            elif needs_steps(node.block):
-                refuse("transaction control in overloaded routines", node.start)
+            name = fold(node.name)
+            self.programs[name] = (*self.programs.get(name, ()), stepping.program(self, node))
 
     # ---- what is asked of the whole program
     @property
@@ -270,9 +272,7 @@ class ProgramWriter(Writer):
         return f" INTO{strict} {', '.join(target_text(self, item) for item in node.targets)}"
 
     def cursor_text(self, node: tree.Unary) -> str:
-        if self.stepping:
-            refuse("WHERE CURRENT OF in a program with transaction control", node.start)
-        return super().cursor_text(node)
+        return self.own(cursors.variable_of(self, node.value) or super().cursor_text(node).strip('"'))
 
     def relation(self, path: Path) -> list[str]:
         found = super().relation(path)

@@ -1,0 +1,35 @@
+-- A view calls functions with its owner's rights, where PostgreSQL would use the reader's. So it calls a stand-in of the owner's for each, whose name begins with $.
+SET search_path TO sys, pg_catalog;
+-- routine: as the view would call it; all that have this name get one
+CREATE FUNCTION lend_routine(owner text, name text, routine text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE path text[] := parse_ident(routine); item record;
+BEGIN
+  PERFORM sys.drop_routine(l.oid) FROM pg_proc l WHERE l.pronamespace = to_regnamespace(quote_ident(owner)) AND l.proname = name::name AND NOT EXISTS (SELECT FROM pg_proc p
+    WHERE p.pronamespace = to_regnamespace(quote_ident(path[1])) AND p.proname = path[2]::name AND (pg_get_function_arguments(p.oid), p.prorettype) = (pg_get_function_arguments(l.oid), l.prorettype));
+  FOR item IN SELECT oid, prorettype::regtype AS result, pronargs FROM pg_proc p WHERE pronamespace = to_regnamespace(quote_ident(path[1])) AND proname = path[2]::name AND prokind = 'f' LOOP
+    IF NOT has_function_privilege(owner, item.oid, 'EXECUTE') THEN RAISE undefined_function USING MESSAGE = format('function %s() does not exist', routine); END IF;
+    EXECUTE format('CREATE OR REPLACE FUNCTION %1$I.%2$I(%3$s) RETURNS %4$s LANGUAGE plpgsql SECURITY DEFINER SET search_path = %1$I, sys, pg_catalog, pg_temp SET ora.definer = %1$L AS %5$L', owner, name,
+      pg_get_function_arguments(item.oid), item.result, format('BEGIN RETURN %s(%s); END', routine, (SELECT string_agg(format('$%s', n), ', ') FROM generate_series(1, item.pronargs) AS n)));
+    EXECUTE format('ALTER FUNCTION %1$I.%2$I(%3$s) OWNER TO %1$I; GRANT EXECUTE ON FUNCTION %1$I.%2$I(%3$s) TO PUBLIC', owner, name, pg_get_function_identity_arguments(item.oid));
+  END LOOP;
+END $$;
+DO $$
+BEGIN
+  EXECUTE format('CREATE OR REPLACE VIEW sys.routines$ AS SELECT * FROM (%s) AS r WHERE NOT starts_with(proname, ''$'')', pg_catalog.rtrim(pg_get_viewdef('sys.routines$'), ';'));
+END $$;
+-- REVOKE REFERENCES takes the grantee's foreign keys with it, if it says so.
+CREATE FUNCTION revoke_keys(in_schema text, object text, whom text, cascading boolean) RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = sys, pg_catalog, pg_temp AS $$
+DECLARE item record;
+BEGIN
+  FOR item IN SELECT conname, conrelid::regclass AS child FROM pg_constraint JOIN pg_class c ON c.oid = conrelid WHERE confrelid = to_regclass(format('%I.%I', in_schema, object))
+      AND pg_get_userbyid(c.relowner) = sys.ora_name(whom) AND NOT has_any_column_privilege(c.relowner, confrelid, 'REFERENCES') LOOP
+    PERFORM sys.raise_ora(1981, 'CASCADE CONSTRAINTS must be specified to perform this revoke') WHERE NOT cascading;
+    EXECUTE format('ALTER TABLE %s DROP CONSTRAINT %I', item.child, item.conname);
+  END LOOP;
+END $$;
+-- As in Oracle, a definer passes on nothing that it has through a role.
+ALTER FUNCTION require_grantable RENAME TO require_admin_option;
+CREATE FUNCTION require_grantable(what text) RETURNS void LANGUAGE sql STABLE SECURITY DEFINER SET search_path = sys, pg_catalog, pg_temp AS $$
+SELECT sys.require_admin_option(what);
+SELECT sys.fail('O1031', 'insufficient privileges') WHERE sys.definer() IS NOT NULL AND NOT EXISTS (SELECT FROM sys.sysauth$ WHERE grantee = sys.ora_user() AND privilege = what AND admin)
+  AND NOT sys.holds_directly(sys.ora_user(), CASE WHEN EXISTS (SELECT FROM sys.role$ WHERE name = what) THEN 'GRANT ANY ROLE' ELSE 'GRANT ANY PRIVILEGE' END)$$;

@@ -1,0 +1,56 @@
+-- Triggers and views: on temporary tables, and in the texts of errors.
+SET search_path TO sys, pg_catalog;
+CREATE FUNCTION rows_of_copy(pattern anyelement, copy text) RETURNS SETOF anyelement LANGUAGE plpgsql STABLE AS $$BEGIN RETURN QUERY EXECUTE format('TABLE %s', copy); END $$;
+-- A session's copy of a temporary table has the pattern's triggers, whether it has rows or not.
+ALTER FUNCTION copy_temporary RENAME TO copy_table;
+CREATE FUNCTION copy_temporary(pattern regclass, copy_name text, kept boolean) RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = sys, pg_catalog, pg_temp AS $$
+DECLARE copy text := format('pg_temp.%I', copy_name); item text;
+BEGIN
+  PERFORM sys.copy_table(pattern, copy_name, kept);
+  IF pattern IS NULL OR current_setting('transaction_read_only')::boolean THEN RETURN; END IF;
+  PERFORM sys.lift_triggers(copy::regclass, NULL) WHERE EXISTS (SELECT FROM pg_trigger WHERE tgrelid = copy::regclass);
+  FOR item IN SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE tgrelid = pattern AND NOT tgisinternal AND tgenabled <> 'D' AND tgname <> 'quota$' AND tgconstraint = 0 LOOP
+    EXECUTE pg_catalog.replace(item, format(' ON %s ', pattern), format(' ON %s ', copy));
+  END LOOP;
+END $$;
+
+-- A column as errors name it; for a view's, the table's that it shows.
+CREATE FUNCTION stored_column(target regclass, name name) RETURNS text LANGUAGE sql STABLE AS $$
+SELECT coalesce((SELECT sys.stored_column(attrelid, attname) FROM pg_rewrite, regexp_matches(ev_action::text, ':resno (\d+) :resname \S+ :ressortgroupref \d+ :resorigtbl (\d+) :resorigcol (\d+)', 'g') WITH ORDINALITY AS f(m, n), pg_attribute
+    WHERE ev_class = c.oid AND m[1]::int = a.attnum AND (attrelid, attnum) = (m[2]::oid, m[3]::int) ORDER BY n DESC LIMIT 1), format('"%s"."%s"."%s"', sys.ora_name(s.nspname), sys.ora_name(c.relname), sys.ora_name(name)))
+  FROM pg_class c JOIN pg_namespace s ON s.oid = c.relnamespace JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = name WHERE c.oid = target$$;
+CREATE OR REPLACE FUNCTION fitted(value varchar, most int, in_bytes boolean, target text, name text) RETURNS varchar LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE actual int := CASE WHEN in_bytes THEN sys.bytes$(value) ELSE char_length(value) END;
+BEGIN
+  IF actual > most THEN
+    PERFORM sys.raise_ora(12899, format('value too large for column %s (actual: %s, maximum: %s)', sys.stored_column(attrelid, attname), actual, atttypmod - 4))
+      FROM pg_attribute WHERE attrelid = to_regclass(target) AND attname = name AND atttypmod - 4 BETWEEN 1 AND actual - 1;
+  END IF;
+  RETURN value;
+END $$;
+
+-- A mutating table may not be seen through a view either. Before an inserted row it is mutating if the rows come from a query: it has a minus sign in ora.changing,
+-- and the statement has a comment.
+CREATE OR REPLACE FUNCTION before_row(mutating oid, event text, moment text) RETURNS text LANGUAGE sql AS $$
+SELECT set_config('ora.changing', pg_catalog.concat(current_setting('ora.changing', true), ' ', CASE WHEN $2 = 'INSERT' AND $3 = 'BEFORE' THEN '-' END, $1, CASE WHEN $2 <> 'INSERT' AND pg_trigger_depth() > 1 THEN sys.cascading_from($1) END), true)$$;
+CREATE OR REPLACE FUNCTION after_row() RETURNS text LANGUAGE sql AS $$SELECT set_config('ora.changing', pg_catalog.regexp_replace(current_setting('ora.changing'), ' [-\d,]*$', ''), true)$$;
+CREATE OR REPLACE FUNCTION refuse_changing(target text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE changing text[] := regexp_split_to_array(current_setting('ora.changing'), '[ ,]'); item record; context text;
+BEGIN
+  FOR item IN WITH RECURSIVE used(oid) AS (SELECT to_regclass(target)::oid UNION SELECT d.refobjid FROM used JOIN pg_rewrite r ON r.ev_class = used.oid JOIN pg_depend d ON (d.classid, d.objid, d.refclassid) = (r.tableoid, r.oid, 'pg_class'::regclass))
+      SELECT c.oid::text = ANY (changing) AS surely, relname, relnamespace::regnamespace::name AS owner FROM used JOIN pg_class c USING (oid) WHERE ARRAY[c.oid::text, format('-%s', c.oid)] && changing LOOP
+    GET DIAGNOSTICS context = PG_CONTEXT;
+    IF item.surely OR strpos(pg_catalog.concat(context, current_query()), format('/*rows for %s*/', encode(convert_to(item.relname, 'UTF8'), 'hex'))) > 0 THEN
+      PERFORM sys.fail('O4091', format('table %s.%s is mutating, trigger/function may not see it', sys.ora_name(pg_catalog.replace(item.owner, '"', '')), sys.ora_name(item.relname)));
+    END IF;
+  END LOOP;
+END $$;
+-- The stack of an error that a handler has caught names the triggers that it came through.
+CREATE OR REPLACE FUNCTION dbms_utility.format_error_stack() RETURNS varchar LANGUAGE sql AS $$
+SELECT pg_catalog.concat(sys.text_of(f), (SELECT string_agg(format(E'\n%s\nORA-04088: error during execution of trigger ''%s''', line, split_part(line, '"', 2)), '')
+    FROM string_to_table(sys.backtrace(f.context), E'\n') AS line WHERE strpos(f.context, pg_catalog.concat('trg$', sys.ora_name(split_part(split_part(line, '"', 2), '.', 2)))) > 0 AND strpos(line, '"') > 0))::varchar
+  FROM unnest(ARRAY[nullif(current_setting('ora.failure', true), '')::sys.failure]) AS f WHERE f.state IS NOT NULL$$;
+-- CREATE OR REPLACE TRIGGER cannot move it.
+CREATE FUNCTION require_same_table(in_schema text, object text, target regclass) RETURNS void LANGUAGE sql AS $$
+SELECT sys.raise_ora(4095, format('trigger ''%s'' already exists on another table, cannot replace it', sys.ora_name(object))) FROM pg_trigger
+  WHERE tgname = object AND tgrelid <> target AND tgrelid NOT IN (SELECT oid FROM pg_class WHERE relpersistence = 't') AND tgfoid IN (SELECT sys.routines_of(in_schema, object, 'TRIGGER'))$$;
