@@ -18,7 +18,7 @@ from lab.standin.pg.lookups import informed
 from lab.standin.pg.temporaries import make_temporaries
 from lab.standin.sql.catalog import Catalog
 from lab.standin.sql.define import Defined, stored_text
-from lab.standin.sql.definitions import Definition
+from lab.standin.sql.definitions import Action, Definition, View, is_program
 from lab.standin.sql.names import literal, owned, unfold
 from lab.standin.sql.writing.dictionary import call
 
@@ -69,11 +69,15 @@ async def compile_source(
     return False
 
 
-async def compiles(session: PgSession, owner: str, name: str) -> bool:
-    """Whether what has this name is valid, once everything is compiled."""
+async def compiles(session: PgSession, node: Definition, schema: str) -> bool:
+    """After a definition: whether what it was to compile is valid, once everything is compiled."""
+    if not (is_program(node) or (isinstance(node, Action | View) and {"COMPILE", "FORCE"} & {*node.options})):
+        return True
     await session.database.revalidation.run(session.identity)
-    place = f"owner = {literal(owner)} AND name = {literal(name)}"
-    return not (await session.database.admin.text(f"SELECT FROM sys.error$ WHERE {place}")).ntuples
+    owner, name = map(literal, owned(node.path, schema))
+    kind = literal(node.kind + "%" * (node.verb == "ALTER"))
+    errors = f"SELECT FROM sys.error$ WHERE owner = {owner} AND name = {name} AND type LIKE {kind}"
+    return not (await session.database.admin.text(errors)).ntuples
 
 
 def of_probe(result: pq.abc.PGresult, error: OraError) -> OraError:

@@ -33,8 +33,7 @@ async def run_ddl(session: PgSession, sql: str) -> ExecuteResult:
         session.catalog = await database.current_catalog()
     valid = await (_compile if is_program(node) else _perform)(session, sql, node)
     database.forget_definitions(database.catalog is None or is_catalogued(node, database.catalog))
-    if isinstance(node, Action | View) and {"COMPILE", "FORCE"} & {*node.options}:
-        valid = await compiles(session, *owned(node.path, session.schema))
+    valid = valid if is_program(node) else await compiles(session, node, session.schema)
     return ExecuteResult(compile_warning=not valid)
 
 

@@ -17,7 +17,7 @@ from lab.standin.interface import OraError, Parsed, StatementKind
 from lab.standin.pg.autonomous import run_autonomous
 from lab.standin.pg.ddllocks import impatient
 from lab.standin.pg.definitions import required
-from lab.standin.pg.errors import listed_error
+from lab.standin.pg.error_table import listed_error
 from lab.standin.pg.lookups import informed
 from lab.standin.pg.settings import role_setting, setting_of
 from lab.standin.pg.users import change_user, require_held

@@ -1,4 +1,4 @@
-"""PostgreSQL's SQLSTATEs as Oracle's errors: the one table."""
+"""PostgreSQL's errors as Oracle's, with their names, sizes and causes."""
 
 from __future__ import annotations
 
@@ -8,124 +8,10 @@ from psycopg import pq
 
 from lab.standin.interface import OraError
 from lab.standin.pg.backtraces import backtrace
+from lab.standin.pg.error_table import listed_error
 from lab.standin.sql.functions import AGGREGATES, COUNTING, NATIVE, OWN, POSITIONAL, RENAMED
 from lab.standin.sql.names import unfold
 
-_FIXED = {
-    "2200M": (31011, "XML parsing failed"),
-    "2200N": (31011, "XML parsing failed"),
-    "22012": (1476, "divisor is equal to zero"),
-    "22P02": (1722, "invalid number"),
-    "22003": (1438, "value larger than specified precision allowed for this column"),
-    "22008": (1843, "not a valid month"),
-    "22007": (1861, "literal does not match format string"),
-    "42P07": (955, "name is already used by an existing object"),
-    "42710": (955, "name is already used by an existing object"),
-    "42723": (955, "name is already used by an existing object"),
-    "42701": (957, "duplicate column name"),
-    "42702": (918, "column ambiguously defined"),
-    "42803": (979, "not a GROUP BY expression"),
-    "42804": (932, "inconsistent datatypes"),
-    "42P17": (3001, "unimplemented feature: a stored or session-dependent function in an index or virtual column"),
-    "42P13": (6550, "invalid declaration of a stored program"),
-    "57014": (1013, "user requested cancel of current operation"),
-    "55P03": (54, "resource busy and acquire with NOWAIT specified or timeout expired"),
-    "40P01": (60, "deadlock detected while waiting for resource"),
-    "40001": (8177, "can't serialize access for this transaction"),
-    "21000": (1427, "single-row subquery returns more than one row"),
-    "P0002": (1403, "no data found"),
-    "P0003": (1422, "exact fetch returns more than requested number of rows"),
-    "3F000": (942, "table or view does not exist"),
-    "42P16": (998, "must name this expression with a column alias"),
-    "42830": (2270, "no matching unique or primary key for this column-list"),
-    "2F005": (6503, "PL/SQL: Function returned without value"),
-    "25006": (1456, "may not perform insert/delete/update operation inside a READ ONLY transaction"),
-    "55000": (8002, "sequence CURRVAL is not yet defined in this session"),
-    "53100": (1653, "unable to extend table in tablespace USERS"),
-    "53200": (4030, "out of process memory when trying to allocate"),
-    "53300": (18, "maximum number of sessions exceeded"),
-    "57P03": (1033, "ORACLE initialization or shutdown in progress"),
-    "57P01": (1092, "ORACLE instance terminated. Disconnection forced"),
-    "57P02": (1092, "ORACLE instance terminated. Disconnection forced"),
-    "54001": (1795, "statement too complex"),
-    "42P20": (30483, "window functions are not allowed here"),
-    "2201F": (1428, "argument is out of range"),
-    "42P03": (6511, "PL/SQL: cursor already open"),
-    "20000": (6592, "CASE not found while executing CASE statement"),
-    "44000": (1402, "view WITH CHECK OPTION where-clause violation"),
-    "42P10": (1791, "not a SELECTed expression"),
-    "428C9": (54013, "INSERT operation disallowed on virtual columns"),
-}
-# where one SQLSTATE stands for several of Oracle's errors: the beginning of the message says which
-_BY_TEXT = (
-    ("0A000", r"FOR UPDATE is not", (2014, "cannot select FOR UPDATE from view with DISTINCT, GROUP BY, etc.")),
-    ("428C9", r"column .* can only be updated", (54017, "UPDATE operation disallowed on virtual columns")),
-    ("42809", r'"[^"]*" is not a view', (955, "name is already used by an existing object")),
-    ("42601", r".* is not writable", (6550, "PLS-00363: expression cannot be used as an assignment target")),
-    ("42601", r".* jsonpath", (40597, "JSON path expression syntax error")),
-    ("21000", r"MERGE ", (30926, "unable to get a stable set of rows in the source tables")),
-    ("25001", r"SET TRANSACTION", (1453, "SET TRANSACTION must be first statement of transaction")),
-    ("42704", r"there is no primary key for", (2268, "referenced table does not have a primary key")),
-    ("2BP01", r"cannot drop index", (2429, "cannot drop index used for enforcement of unique/primary key")),
-    ("23505", r"could not create unique index", (1452, "cannot CREATE UNIQUE INDEX; duplicate keys found")),
-    (
-        "55000",
-        r"cannot (insert into|update|delete from) view",
-        (1732, "data manipulation operation not legal on this view"),
-    ),
-    (
-        "55000",
-        r"materialized view .* has not been populated",
-        (3001, "unimplemented feature: reading a materialized view BUILD DEFERRED before its first refresh"),
-    ),
-    ("55000", r"cannot (insert into|update) column", (1733, "virtual column not allowed here")),
-    ("0A000", r"cannot (insert into|update) column", (1733, "virtual column not allowed here")),
-    ("42601", r"each \w+ query must have", (1789, "query block has incorrect number of result columns")),
-    (
-        "42804",
-        r"(UNION|INTERSECT|EXCEPT) types",
-        (1790, "expression must have same datatype as corresponding expression"),
-    ),
-    (
-        "42846",
-        r"(UNION|INTERSECT|EXCEPT) could not convert",
-        (1790, "expression must have same datatype as corresponding expression"),
-    ),
-    ("42803", r"aggregate functions are not allowed", (934, "group function is not allowed here")),
-    ("42P10", r"ORDER BY position", (1785, "ORDER BY item must be the number of a SELECT-list expression")),
-    ("42601", r"INSERT has more expressions", (913, "too many values")),
-    ("42601", r"INSERT has more target", (947, "not enough values")),
-    ("42601", r"subquery has too many columns", (913, "too many values")),
-    ("42601", r"subquery has too few columns|number of columns does not match", (947, "not enough values")),
-    ("42601", r"multiple assignments to same column", (957, "duplicate column name")),
-    ("42601", r"too many column names|CREATE VIEW specifies more", (1730, "invalid number of column names specified")),
-    ("42830", r"number of referencing", (2256, "number of referencing columns must match referenced columns")),
-    ("42804", r"foreign key constraint", (2267, "column type incompatible with referenced column type")),
-    ("0A000", r"cannot use subquery in check", (2251, "subquery not allowed here")),
-    ("0A000", r"cannot use column reference in DEFAULT", (984, "column not allowed here")),
-    ("42601", r"subquery must return only one column", (913, "too many values")),
-    ("22023", r"START value .* cannot be less", (4006, "START WITH cannot be less than MINVALUE")),
-    ("22023", r"START value .* cannot be greater", (4008, "START WITH cannot be more than MAXVALUE")),
-    ("22023", r"RESTART value .* cannot be less", (4007, "MINVALUE cannot be made to exceed the current value")),
-    ("22023", r"RESTART value .* cannot be gr", (4009, "MAXVALUE cannot be made to be less than the current value")),
-    ("22023", r"INCREMENT must not be zero", (4002, "INCREMENT must be a non-zero integer")),
-    ("22023", r"MINVALUE .* must be less", (4004, "MINVALUE must be less than MAXVALUE")),
-    ("42809", r"cannot change materialized view", (1732, "data manipulation operation not legal on this view")),
-    ("42809", r"cannot (change|open) sequence", (2201, "sequence not allowed here")),
-    ("42809", r'"[^"]*" is a view', (25001, "cannot create this trigger type on this type of view")),
-    ("42809", r'"[^"]*" is a table', (25002, "cannot create INSTEAD OF triggers on tables")),
-    ("42P16", r"multiple primary keys", (2260, "table can have only one primary key")),
-    (
-        "0A000",
-        r"cannot truncate .* foreign key",
-        (2266, "unique/primary keys in table referenced by enabled foreign keys"),
-    ),
-    ("42701", r"column .* of relation", (1430, "column being added already exists in table")),
-    ("42710", r"constraint ", (2264, "name already used by an existing constraint")),
-    ("42704", r"index ", (1418, "specified index does not exist")),
-    ("42704", r'role "', (1917, "user or role does not exist")),
-    ("XX000", r"missing support function", (2329, "column of datatype LOB cannot be unique or a primary key")),
-)
 _MISMATCH = re.compile(
     r"(?:CASE|COALESCE|IN) types (.+) and (.+) cannot be matched|operator does not exist: (.+) [<>=]+ (.+)"
     r"|column .* is of type (.+) but expression is of type (.+)"
@@ -202,6 +88,8 @@ def _describe(result: pq.abc.PGresult, state: str, message: str, sequences: froz
         return _unknown_name(state, message)
     if state == "55000" and "containing WITH are" in _field(result, pq.DiagnosticField.MESSAGE_DETAIL):
         return 42399, "cannot perform a DML operation on a read-only view"
+    if state == "55000" and "select from a single table" in _field(result, pq.DiagnosticField.MESSAGE_DETAIL):
+        return 3001, "unimplemented feature: a change through a view of a join or a temporary table"
     if error := listed_error(state, message):
         return error
     if state.startswith("EU"):
@@ -209,12 +97,6 @@ def _describe(result: pq.abc.PGresult, state: str, message: str, sequences: froz
     if state == "42601":
         return _syntax(message)
     return 3001, f"unimplemented feature: [{state}] {message}"
-
-
-def listed_error(state: str, message: str) -> tuple[int, str] | None:
-    """Oracle's number and text, where the tables above have them."""
-    by_text = (error for known, beginning, error in _BY_TEXT if state == known and re.match(beginning, message))
-    return next(by_text, _FIXED.get(state))
 
 
 def no_savepoint(name: str) -> tuple[int, str]:

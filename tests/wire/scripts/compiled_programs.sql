@@ -259,3 +259,16 @@ select column_value from table(sys.odcivarchar2list('a', 'b')) order by 1
 create package k is procedure p; end;
 create package body k is function own (n number) return number is begin return n; end; procedure p is n number; begin select own(1) into n from dual; end; end;
 --? PLS-00231
+
+## a column wins over a package's function of its name, and its type can index a table
+create table t (ward varchar2(5), price number, note varchar2(5) invisible)
+insert into t values ('ICU', 3)
+create package k is function price (w varchar2) return number; end;
+create package body k is function price (w varchar2) return number is type m is table of t%rowtype index by t.ward%type; v m; begin select * into v(w) from t where price > 0; return v(w).price; end; end;
+select k.price('ICU') from dual
+--> [(3,)]
+
+## a program knows its name and line
+create procedure p is begin\ndbms_output.put_line($$plsql_unit || $$plsql_line); end;
+begin p; end;
+--= P2

@@ -244,3 +244,41 @@ create procedure p is begin commit; end;
 create trigger g after insert on t begin p; end;
 insert into t values (1)
 --! ORA-04092
+
+## a text that is too long for a view names the table's column
+create table t (a number, surname varchar2(3))
+create view v as select surname as name from t
+insert into v values ('long')
+--! ORA-12899: .*"T"."SURNAME" \(actual: 4
+begin insert into v values ('long'); end;
+--! ORA-12899: .*"T"."SURNAME" \(actual: 4
+
+## a table is mutating behind a view too, and before the rows that a query inserts
+create table t (a number)
+create view v as select count(*) as n from t
+create trigger g before insert or update on t for each row begin select n into :new.a from v; end;
+insert into t values (1)
+insert into t select 1 from dual
+--! ORA-04091: table ZZ_OWNER.T is mutating
+update t set a = 1
+--! ORA-04091
+
+## triggers that Oracle refuses
+create table t (a number)
+create table u (a number)
+create trigger g before update on t for each row begin :old.a := 1; end;
+--! ORA-04085
+create trigger g before update on t begin dbms_output.put_line(:new.a); end;
+--! ORA-04082
+create trigger g before update on t begin null; end;
+create or replace trigger g before update on u begin null; end;
+--! ORA-04095
+
+## a handler hears which rule the rows broke, and through which trigger an error came
+create table t (a number)
+insert into t values (-1)
+create trigger g before delete on t begin raise_application_error(-20001, 'no'); end;
+begin execute immediate 'alter table t add constraint c check (a > 0)'; exception when others then dbms_output.put_line(sqlerrm); end;
+--= ORA-02293: cannot validate (ZZ_OWNER.C) - check constraint violated
+begin delete from t; exception when others then dbms_output.put_line(regexp_substr(dbms_utility.format_error_stack, 'ORA-04088.*')); end;
+--= ORA-04088: error during execution of trigger 'ZZ_OWNER.G'

@@ -179,3 +179,36 @@ create procedure p is begin helper; end;
 @zz_chief
 begin zz_owner.p; end;
 --! ORA-01932|ORA-01031
+
+## a function in a view has the rights of the view's owner, and its reader needs none on it
+create function evil (s varchar2) return varchar2 authid current_user is pragma autonomous_transaction; begin execute immediate s; return 'done'; exception when others then return 'refused'; end;
+create view v as select evil('grant dba to zz_owner') as a from dual
+grant select on v to zz_other
+@zz_chief
+select a from zz_owner.v
+--> [('refused',)]
+@zz_other
+select a from zz_owner.v
+--> [('refused',)]
+select zz_owner.evil('commit') from dual
+--! ORA-00904
+create view w as select zz_owner.evil('commit') as a from dual
+--! ORA-00904|ORA-01031
+@zz_owner
+select object_name from user_procedures
+--> [('EVIL',)]
+
+## a definer can neither set a role nor pass on what it has through one
+@zz_chief
+create procedure run (s varchar2) is begin execute immediate s; end;
+begin run('set role all'); end;
+--! ORA-06565
+begin run('grant select any table to zz_other'); end;
+--! ORA-01031
+
+## a function that commits keeps its definer's rights, and lends them to the invokers that it calls
+create function who return varchar2 authid current_user is begin commit; return sys_context('userenv', 'current_user'); end;
+create function f return varchar2 is begin return who; end;
+@zz_chief
+begin dbms_output.put_line(zz_owner.f || ' ' || zz_owner.who); end;
+--= ZZ_OWNER ZZ_CHIEF

@@ -14,8 +14,7 @@ from lab.standin.pg.stepping.sources import programs_of
 from lab.standin.sql import steps
 from lab.standin.sql.compile import compile_block
 from lab.standin.sql.cursor import TokenCursor
-from lab.standin.sql.definitions import is_program
-from lab.standin.sql.names import fold, owned
+from lab.standin.sql.names import fold
 from lab.standin.sql.reading.definitions import read_definition
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import Shape
@@ -135,8 +134,7 @@ async def execute(runner: Runner, node: steps.DynamicStep, scope: ProgramScope) 
     if kind is StatementKind.DDL:
         await runner.end(session.commit)
         await runner.leaf(node.plain, scope, functions=False, again=True)
-        made = read_definition(text)
-        if made.verb != "DROP" and is_program(made) and not await compiles(session, *owned(made.path, schema)):
+        if not await compiles(session, read_definition(text), schema):
             raise OraError(24344, "success with compilation error")
     elif words.accept("ALTER", "SESSION", "SET", "CURRENT_SCHEMA"):
         words.expect_op("=")

@@ -5,6 +5,9 @@ from __future__ import annotations
 import zlib
 from typing import TYPE_CHECKING
 
+from psycopg import pq
+
+from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.sql.names import as_definer, dollar_quoted, literal, quote
 from lab.standin.sql.shapes import Declared
@@ -19,6 +22,17 @@ if TYPE_CHECKING:
 _TEXT = 25
 STEPS = b"OD002"  # sys.step_needed
 NOTHING = Phrase("")
+_FIELDS = (
+    pq.DiagnosticField.SQLSTATE,
+    None,
+    pq.DiagnosticField.MESSAGE_PRIMARY,
+    pq.DiagnosticField.CONTEXT,
+    pq.DiagnosticField.CONSTRAINT_NAME,
+    pq.DiagnosticField.TABLE_NAME,
+    pq.DiagnosticField.SCHEMA_NAME,
+    pq.DiagnosticField.COLUMN_NAME,
+    pq.DiagnosticField.DATATYPE_NAME,
+)
 
 
 def _declaration(name: str, variable: ScopedVariable, number: int) -> str:
@@ -85,6 +99,17 @@ async def run_leaf(
 def _setting(settings: dict[str, str]) -> str:
     calls = ", ".join(f"set_config('{name}', {literal(value)}, true)" for name, value in settings.items())
     return calls and f"SELECT {calls}"
+
+
+async def as_caught(session: PgSession, failure: Failure) -> bytes | None:
+    """What a handler knows of a leaf's failure: a sys.failure as text."""
+    fields = [
+        "NULL" if name is None else literal((failure.result.error_field(name) or b"").decode(errors="replace"))
+        for name in _FIELDS
+    ]
+    await session.statements.begin()
+    result = await session.statements.text(f"SELECT sys.caught(ROW({', '.join(fields)})::sys.failure)::text")
+    return result.get_value(0, 0)
 
 
 async def ensure(session: PgSession, statement: str) -> None:

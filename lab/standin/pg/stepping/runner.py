@@ -14,7 +14,7 @@ from lab.standin.interface import OraError
 from lab.standin.pg.errors import no_savepoint
 from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping import calls
-from lab.standin.pg.stepping.leaves import NOTHING, STEPS, run_leaf
+from lab.standin.pg.stepping.leaves import NOTHING, STEPS, as_caught, run_leaf
 from lab.standin.pg.stepping.rows import holding, loop_rows
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.pg.temporaries import make_temporaries
@@ -30,17 +30,6 @@ if TYPE_CHECKING:
 
 _VALUE = "step$value"
 _ROUND = Shape("int")
-_FIELDS = (
-    pq.DiagnosticField.SQLSTATE,
-    None,
-    pq.DiagnosticField.MESSAGE_PRIMARY,
-    pq.DiagnosticField.CONTEXT,
-    pq.DiagnosticField.CONSTRAINT_NAME,
-    pq.DiagnosticField.TABLE_NAME,
-    pq.DiagnosticField.SCHEMA_NAME,
-    pq.DiagnosticField.COLUMN_NAME,
-    pq.DiagnosticField.DATATYPE_NAME,
-)
 
 
 class Leave(Exception):
@@ -264,7 +253,7 @@ class Runner:
         if not node.handlers or failure.state == STEPS:
             raise failure
         holder = ProgramScope(scope, scope.owner, caught=failure)
-        described, outer = await self._described(failure), self.handling
+        described, outer = await as_caught(self.session, failure), self.handling
         holder.variables[node.failure] = ScopedVariable(Shape("sys.failure"), value=described)
         for test, body in node.handlers:
             if await self._true(test, holder):
@@ -274,15 +263,6 @@ class Runner:
                 finally:
                     self.handling = outer
         raise failure
-
-    async def _described(self, failure: Failure) -> bytes | None:
-        fields = [
-            "NULL" if name is None else literal((failure.result.error_field(name) or b"").decode(errors="replace"))
-            for name in _FIELDS
-        ]
-        await self.session.statements.begin()
-        result = await self.session.statements.text(f"SELECT sys.caught(ROW({', '.join(fields)})::sys.failure)::text")
-        return result.get_value(0, 0)
 
     async def _reraise(self, node: plsql.Raise, scope: ProgramScope) -> NoReturn:
         caught = scope.handled()

@@ -45,7 +45,7 @@ class Programs(QueryReader):
     def body(self, declared: tuple[Node, ...], start: int) -> plsql.Block:
         """What follows the declarations."""
         self.expect("BEGIN")
-        body, handlers = self.statements({"EXCEPTION", "END"}), []
+        body, handlers = self.statements({"EXCEPTION", "END"}), list[plsql.Handler]()
         if self.accept("EXCEPTION"):
             while self.at_word("WHEN"):
                 if handlers and ("OTHERS",) in handlers[-1].exceptions:
@@ -90,8 +90,7 @@ class Programs(QueryReader):
 
     def statement(self) -> Statement:
         labels, start = self.labels(), self.token.start
-        if self.sql[start : start + 3].upper() == "$IF":
-            refuse("conditional compilation", start)
+        self._refuse_conditional()
         word = self.token.value if self.token.kind is TokenKind.WORD and self.peek().value not in (":=", ".") else ""
         if word in ("DECLARE", "BEGIN"):
             found: Statement = self.block()
@@ -104,11 +103,16 @@ class Programs(QueryReader):
             found = assignment_or_call(self)
         return replace(found, labels=labels, start=start)
 
+    def _refuse_conditional(self) -> None:
+        if self.sql[self.token.start : self.token.start + 3].upper() == "$IF":
+            refuse("conditional compilation", self.token.start)
+
     # ---- declarations
     def declarations(self, stop: Iterable[str] = ()) -> tuple[Node, ...]:
         """Everything up to BEGIN, END or a word of `stop`; the names are known from there on."""
         declared: list[Node] = []
         while not self.at_any({"BEGIN", "END", *stop}):
+            self._refuse_conditional()
             routine = self.at_any({"FUNCTION", "PROCEDURE"})
             declared.append(self.routine() if routine else read_declaration(self))
             self.expect_op(";")

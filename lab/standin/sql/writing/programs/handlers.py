@@ -50,6 +50,11 @@ def caught(w: ProgramWriter, failure: str) -> list[str]:
     return [f"GET STACKED DIAGNOSTICS {fields}", f"{name} := sys.caught({name})"]
 
 
+def noted_change(w: ProgramWriter) -> list[str]:
+    """After a statement that may have changed rows."""
+    return [f"IF {w.own('sql$rowcount')} > 0 THEN PERFORM sys.changed(); END IF"]
+
+
 def guarded(w: ProgramWriter, statements: Sequence[str]) -> list[str]:
     """Statements of a body that may be guarded."""
     if not w.guard:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
 from lab.standin.sql import tree
-from lab.standin.sql.names import fold, quote, unfold
+from lab.standin.sql.names import fold, literal, quote, unfold
 from lab.standin.sql.plsql import TIMING_POINTS
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import Shape
@@ -117,6 +117,12 @@ def special(w: ProgramWriter, node: tree.Name) -> str:
             )
         case ("INSERTING" | "UPDATING" | "DELETING" as word,), _ if w.trigger:
             return f"(TG_OP = '{_EVENTS[word]}')"
+        case ("INSERTING" | "UPDATING" | "DELETING" as word,), _ if fold(word) not in w.variables:
+            refuse(f"{word} outside the trigger itself", node.start)
+        case ("$$PLSQL_UNIT",), _:
+            return literal("__anonymous_block" if w.owner == "pg_temp" else unfold(w.inside)) + "::varchar"
+        case ("$$PLSQL_LINE",), _:
+            return f"{w.line(node)}::numeric"
         case (point,), _ if w.trigger and point in TIMING_POINTS:
             return at_point(point)
     return ""
@@ -181,7 +187,9 @@ def note_changed(w: ProgramWriter, node: Node) -> None:
             w.trigger.check_changed(root)
         w.written.add(root.name)
     elif isinstance(root, Called) and fold(root.path[0]) in w.captured:
-        refuse(f"a local function that changes variables of the program round it ({root.path[0]})")
+        if w.captured[fold(root.path[0])]:
+            refuse(f"a local function that changes variables of the program round it ({root.path[0]})")
+        w.after.append("PERFORM sys.changed()")  # a failure of this procedure would undo it
 
 
 def _root(node: Node) -> Node:

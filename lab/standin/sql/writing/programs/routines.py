@@ -125,7 +125,7 @@ def definition(w: ProgramWriter, node: Routine, full: str, path: tuple[str, ...]
             stepping.program(w, plain)  # what the server will run: it is checked now
             text = function(_entered(node, head, [autonomous(head, [w.owner, *path], node.start)]), [])
         else:
-            with w.having(captured=frozenset(known) if is_function else frozenset()):
+            with w.having(captured=dict.fromkeys(known, is_function)):
                 text = _text(w, plain, head, _in_steps(plain, head, [w.owner, *path]) if path else [])
     result = 1 if head.by_result else 0
     taken = [ParameterShape(item, shape.pg, "IN" if is_function else "INOUT") for item, shape in known.items()]

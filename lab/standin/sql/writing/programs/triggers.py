@@ -76,8 +76,10 @@ def column(w: ProgramWriter, node: tree.Node) -> str:
 
 def updating(w: ProgramWriter, node: tree.Call) -> str:
     """UPDATING('column'); "" for anything else"""
-    if not (w.trigger and node.path == ("UPDATING",) and len(node.arguments) == 1):
+    if node.path != ("UPDATING",) or len(node.arguments) != 1:
         return ""
+    if not w.trigger:
+        refuse("UPDATING outside the trigger itself", node.start)
     (name,) = node.arguments
     w.made.append(
         call("watch_columns", w.trigger.table, [name.value.lower()] if isinstance(name, tree.StringLiteral) else None)

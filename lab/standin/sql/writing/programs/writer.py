@@ -21,7 +21,7 @@ from lab.standin.sql.writing.arguments import late, surplus
 from lab.standin.sql.writing.calls import arguments
 from lab.standin.sql.writing.programs import cursors, names, routines, stepping, triggers
 from lab.standin.sql.writing.programs.bulk import gathered, target_text
-from lab.standin.sql.writing.programs.handlers import guarded, handling
+from lab.standin.sql.writing.programs.handlers import guarded, handling, noted_change
 from lab.standin.sql.writing.programs.layout import NEW_MOMENT, OWN_MOMENT
 from lab.standin.sql.writing.programs.places import Place
 from lab.standin.sql.writing.programs.statements import CAREFUL, SIMPLE
@@ -39,9 +39,10 @@ class ProgramWriter(Writer):
     Of the block at hand: variables, types, cursors.
     Of routines by name: routines, what PostgreSQL calls them; modes; captures, what they are given besides.
     Of the function at hand: lines, its hidden variables; returning, what holds its result; piped, that of a pipelined
-    one; captured, what it may not change; last, the statements at its end; depth, how many are round it. failure: what
-    holds the exception that is handled; raised_here: PL/pgSQL's own RAISE can raise it again; guard: of the block whose
-    handlers keep its changes; looping: the cursors of the FOR loops round the statement.
+    one; captured, the outer variables, True where it may not change them; last, the statements at its end; depth, how
+    many are round it. failure: what holds the exception that is handled; raised_here: PL/pgSQL's own RAISE can raise it
+    again; guard: of the block whose handlers keep its changes; looping: the cursors of the FOR loops round the
+    statement.
     Of the statement at hand: before, after, what comes round it; collecting: its BULK COLLECT; gathering: what a FORALL
     collects, and where; named: the variables of the phrase.
     Where steps are written (stepping): programs, the block's routines; local: the names of all procedures known;
@@ -71,7 +72,7 @@ class ProgramWriter(Writer):
         self.lines: list[Declared] = []
         self.returning = self.piped = self.failure = self.guard = ""
         self.raised_here = self.stepping = False
-        self.captured: frozenset[str] = frozenset()
+        self.captured: dict[str, bool] = {}
         self.last: Statements = ()
         self.depth = self.failures = 0
         self.before: list[str] = []
@@ -104,7 +105,7 @@ class ProgramWriter(Writer):
         """Inside another function, which knows these variables of those round it."""
         with (
             self.having(variables=variables, types=dict(self.types), cursors={}, lines=[], depth=self.depth + 1),
-            self.having(returning="", piped="", failure="", guard="", captured=frozenset(), last=(), stepping=False),
+            self.having(returning="", piped="", failure="", guard="", captured={}, last=(), stepping=False),
         ):
             yield
 
@@ -176,6 +177,10 @@ class ProgramWriter(Writer):
         self.named |= named
         return Phrase(text, named)
 
+    def line(self, node: Node) -> int:
+        """As Oracle counts them."""
+        return bisect(self.breaks, node.start) + 1
+
     def count_rows(self) -> str:
         return f"GET DIAGNOSTICS {self.own('sql$rowcount')} = ROW_COUNT"
 
@@ -184,8 +189,7 @@ class ProgramWriter(Writer):
         """A statement without what comes round it."""
         self._begin()
         write = SIMPLE.get(type(node)) or CAREFUL[type(node)]
-        counted = f"IF {self.own('sql$rowcount')} > 0 THEN PERFORM sys.changed(); END IF" if is_change(node) else ""
-        return [*write(self, node), *filter(None, [counted])]
+        return write(self, node) + (noted_change(self) if is_change(node) else [])
 
     def statement(self, node: Statement) -> list[str]:
         with self.having(before=[], after=[]):
@@ -201,7 +205,7 @@ class ProgramWriter(Writer):
         lines: list[str] = []
         for node in nodes:
             written = self.statement(node)
-            written[0] = f"/*line {bisect(self.breaks, node.start) + 1}*/{written[0]}"
+            written[0] = f"/*line {self.line(node)}*/{written[0]}"
             lines += guarded(self, written) if type(node) in SIMPLE else written
         return lines
 
