@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from lab.standin.pg.session import PgSession
 
 _SYNTAX = frozenset({900, 902, 903, 904, 905, 906, 907, 908, 911, 917, 920, 923, 925, 926, 928, 933, 936, 1740, 1756})
-_NAMES = frozenset({201, 942, 947, 2289, 4063, 6550})
+_NAMES = frozenset({201, 942, 947, 984, 2289, 4063, 6550})
 _PASSING = frozenset({54, 60, 1013, 1092, 1653, 3113, 4030})  # no fault of the text
 
 

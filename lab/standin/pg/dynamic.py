@@ -124,7 +124,8 @@ class DynamicStatements:
         self._session.catalog = await self._session.database.current_catalog()
         parsed = parse_statement(text)
         if parsed.kind in (StatementKind.QUERY, StatementKind.DML):
-            translated = await informed(self._session, lambda known: translate(text, question.schema, known, True))
+            write = partial(translate, text, question.schema, dynamic=True, definer=question.definer or "")
+            translated = await informed(self._session, write)
             if question.definer and (tables := translated.of_others(question.definer)):
                 await self._session.database.admin.text(call("require_direct", question.definer, tables, "dynamic"))
             return _statement(translated, parsed, question)

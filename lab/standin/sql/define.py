@@ -116,6 +116,7 @@ def _with_source(
         stored = stored_text(sql.rstrip(), node, schema, {"signatures": writer.published()})
         made.append(call("give_routines", owner, name, node.kind))
         probes.append(call("require_direct", owner, sorted(writer.tables), "sql 0"))
+        probes.append(call("require_executable", owner, sorted(writer.called)))
     every = [_look_in(owner), stored[0], *made, call("attach_views"), stored[1]]
     return Defined(every, frozenset(writer.sequences), (*probes, last))
 

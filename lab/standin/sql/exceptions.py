@@ -30,35 +30,7 @@ _ROWS = [
 ]
 PREDEFINED = {name: code for code, name, _ in _ROWS}
 _MESSAGES = {-int(code): message for code, _, message in _ROWS}
-_STATES = [
-    "1",
-    "23505",
-    "54",
-    "55P03",
-    "60",
-    "40P01",
-    "1400",
-    "23502",
-    "1403",
-    "P0002",
-    "1422",
-    "P0003",
-    "1476",
-    "22012",
-    "1722",
-    "22P02",
-    "2290",
-    "23514",
-    "2291",
-    "23503",
-    "2292",
-    "23503",
-    "12899",
-    "22001",
-    "30006",
-    "55P03",
-]
-_KNOWN = dict(zip(map(int, _STATES[::2]), _STATES[1::2], strict=True))  # PostgreSQL's own
+_KNOWN = {1403: "P0002", 1422: "P0003"}  # PostgreSQL's own; its others stand for several of Oracle's errors
 _DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 

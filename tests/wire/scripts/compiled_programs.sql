@@ -272,3 +272,12 @@ select k.price('ICU') from dual
 create procedure p is begin\ndbms_output.put_line($$plsql_unit || $$plsql_line); end;
 begin p; end;
 --= P2
+
+## nothing runs of a block that calls an invalid procedure; INSERT ALL runs in one
+create table t (a number)
+create procedure p is begin update t set b = 1; end;
+--? ORA-00904
+begin insert into t values (1); commit; p; exception when others then null; end;
+--! PLS-00905
+begin insert all into t values (n) into t values (n) select 1 as n from dual; dbms_output.put_line(sql%rowcount); end;
+--= 2

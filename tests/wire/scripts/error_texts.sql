@@ -282,3 +282,14 @@ begin execute immediate 'alter table t add constraint c check (a > 0)'; exceptio
 --= ORA-02293: cannot validate (ZZ_OWNER.C) - check constraint violated
 begin delete from t; exception when others then dbms_output.put_line(regexp_substr(dbms_utility.format_error_stack, 'ORA-04088.*')); end;
 --= ORA-04088: error during execution of trigger 'ZZ_OWNER.G'
+
+## RAISE gives the number of its exception; SQL takes neither SQLERRM nor a text of more than 4,000 bytes
+create table t (s varchar2(99))
+declare e exception; pragma exception_init(e, -2292); begin begin raise e; exception when others then dbms_output.put_line(sqlcode); end; raise invalid_number; exception when others then dbms_output.put_line(sqlcode); end;
+--= -2292
+--= -1722
+create procedure p is begin null; exception when others then insert into t values (sqlerrm); end;
+--? ORA-00984
+create function f return varchar2 is s varchar2(5000) := rpad('x', 4000); begin return s || 'x'; end;
+select f from dual
+--! ORA-06502

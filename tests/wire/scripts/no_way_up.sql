@@ -212,3 +212,34 @@ create function f return varchar2 is begin return who; end;
 @zz_chief
 begin dbms_output.put_line(zz_owner.f || ' ' || zz_owner.who); end;
 --= ZZ_OWNER ZZ_CHIEF
+
+## a definer's cursor lends no invoker the rights of whoever reads it
+create function who return varchar2 authid current_user is begin return sys_context('userenv', 'current_user'); end;
+create procedure looped is begin for r in (select who as w, (select count(*) from user_source) as n from dual) loop commit; dbms_output.put_line(r.w || sign(r.n)); end loop; end;
+create function opened return sys_refcursor is c sys_refcursor; begin open c for select who from dual; return c; end;
+@zz_chief
+begin zz_owner.looped; end;
+--= ZZ_OWNER1
+declare c sys_refcursor := zz_owner.opened; s varchar2(30); begin fetch c into s; end;
+--! ORA-03001.*a definer's cursor that another user reads
+
+## a program needs EXECUTE on what it calls, and not through a role
+create function f return number is begin return 1; end;
+@zz_chief
+create function g return number is begin return zz_owner.f; end;
+--? PLS-00201: identifier 'ZZ_OWNER.F'
+grant execute on zz_owner.f to public
+select g from dual
+--> [(1,)]
+
+## REVOKE REFERENCES takes foreign keys along only if it says so
+create table t (a number primary key)
+grant references on t to zz_other
+@zz_other
+create table u (a number references zz_owner.t)
+@zz_owner
+revoke references on t from zz_other
+--! ORA-01981
+revoke references on t from zz_other cascade constraints
+@zz_other
+insert into u values (1)

@@ -54,6 +54,8 @@ BEGIN
   ELSIF f.state IN ('23503', '23514') AND f.context ~ '^SQL statement "ALTER TABLE' THEN
     f.message := format('cannot validate (%s.%s) - %s', sys.ora_name(f.schema_name), sys.ora_name(f.constraint_name), CASE f.state WHEN '23503' THEN 'parent keys not found' ELSE 'check constraint violated' END);
     f.state := CASE f.state WHEN '23503' THEN 'O2298' ELSE 'O2293' END;
+  ELSIF f.message ~ '^permission denied for function' AND NOT sys.in_statement(f.context) THEN
+    f.message := pg_catalog.replace(f.message, 'function', 'procedure');
   ELSIF f.state = '54001' AND strpos(f.context, 'trg$') > 0 THEN
     f := ROW('O0036', NULL, 'maximum number of recursive SQL levels (50) exceeded', f.context, '', '', '', '', '');
   END IF;

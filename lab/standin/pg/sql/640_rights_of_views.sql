@@ -33,3 +33,15 @@ CREATE FUNCTION require_grantable(what text) RETURNS void LANGUAGE sql STABLE SE
 SELECT sys.require_admin_option(what);
 SELECT sys.fail('O1031', 'insufficient privileges') WHERE sys.definer() IS NOT NULL AND NOT EXISTS (SELECT FROM sys.sysauth$ WHERE grantee = sys.ora_user() AND privilege = what AND admin)
   AND NOT sys.holds_directly(sys.ora_user(), CASE WHEN EXISTS (SELECT FROM sys.role$ WHERE name = what) THEN 'GRANT ANY ROLE' ELSE 'GRANT ANY PRIVILEGE' END)$$;
+
+-- A cursor's query runs when its rows are read, perhaps by another user than the definer who opened it. An invoker's function must not get that user's rights.
+CREATE FUNCTION before_call(definer text) RETURNS boolean LANGUAGE sql AS $$SELECT set_config('ora.asker', $1, true) IS NOT NULL AND sys.before_call()$$;
+CREATE FUNCTION require_asker() RETURNS void LANGUAGE sql STABLE AS $$
+SELECT sys.fail('O3001', 'unimplemented feature: a function with AUTHID CURRENT_USER in a definer''s cursor that another user reads')
+  WHERE pg_catalog.right(current_setting('ora.asking'), 1) = 'q' AND current_setting('ora.asker', true) NOT IN ('', current_user)$$;
+-- What a program calls of others must have been granted to its owner itself.
+CREATE FUNCTION require_executable(owner text, routines text[]) RETURNS void LANGUAGE sql STABLE AS $$
+SELECT sys.fail('O6550', format('PLS-00201: identifier ''%s'' must be declared', sys.ora_name(format('%s.%s', path[1], split_part(path[2], '.', 1)))))
+  FROM unnest(routines) AS routine, parse_ident(routine) AS path JOIN pg_proc p ON p.pronamespace = to_regnamespace(quote_ident(path[1])) AND p.proname = path[2]::name
+  WHERE path[1] NOT IN (owner, 'sys') AND NOT sys.holds_directly(sys.ora_name(owner), 'EXECUTE ANY PROCEDURE')
+    AND NOT EXISTS (SELECT FROM aclexplode(coalesce(proacl, acldefault('f', proowner))) WHERE grantee IN (0, to_regrole(quote_ident(owner))))$$;

@@ -14,11 +14,24 @@ BEGIN
   END LOOP;
 END $$;
 
--- A column as errors name it; for a view's, the table's that it shows.
+-- The table's column that a view's shows; any other column itself.
+CREATE FUNCTION stored_place(INOUT relation oid, INOUT place int) LANGUAGE plpgsql STABLE AS $$
+DECLARE shown text[] := (SELECT m FROM pg_rewrite, regexp_matches(ev_action::text, ':resno (\d+) :resname \S+ :ressortgroupref \d+ :resorigtbl (\d+) :resorigcol (\d+)', 'g') WITH ORDINALITY AS f(m, n)
+  WHERE ev_class = relation AND m[1]::int = place ORDER BY n DESC LIMIT 1);
+BEGIN
+  IF shown[2] <> '0' THEN SELECT * INTO relation, place FROM sys.stored_place(shown[2]::oid, shown[3]::int); END IF;
+END $$;
+-- the same as errors name it
 CREATE FUNCTION stored_column(target regclass, name name) RETURNS text LANGUAGE sql STABLE AS $$
-SELECT coalesce((SELECT sys.stored_column(attrelid, attname) FROM pg_rewrite, regexp_matches(ev_action::text, ':resno (\d+) :resname \S+ :ressortgroupref \d+ :resorigtbl (\d+) :resorigcol (\d+)', 'g') WITH ORDINALITY AS f(m, n), pg_attribute
-    WHERE ev_class = c.oid AND m[1]::int = a.attnum AND (attrelid, attnum) = (m[2]::oid, m[3]::int) ORDER BY n DESC LIMIT 1), format('"%s"."%s"."%s"', sys.ora_name(s.nspname), sys.ora_name(c.relname), sys.ora_name(name)))
-  FROM pg_class c JOIN pg_namespace s ON s.oid = c.relnamespace JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = name WHERE c.oid = target$$;
+SELECT format('"%s"."%s"."%s"', sys.ora_name(nspname), sys.ora_name(relname), sys.ora_name(b.attname)) FROM pg_attribute a, sys.stored_place(a.attrelid, a.attnum)
+  JOIN pg_attribute b ON (b.attrelid, b.attnum) = (relation, place) JOIN pg_class c ON c.oid = relation JOIN pg_namespace s ON s.oid = relnamespace WHERE a.attrelid = target AND a.attname = name$$;
+CREATE OR REPLACE FUNCTION columns_of(in_schema text, names text[]) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+BEGIN
+  RETURN jsonb_object_agg(c.relname, ARRAY(SELECT jsonb_build_array(attname, CASE WHEN atttypid IN (1042, 1043) AND atttypmod > 4 THEN atttypmod - 4 END,
+      atttypid IN (1042, 1043) AND EXISTS (SELECT FROM sys.stored_place(c.oid, attnum) JOIN pg_constraint ON conrelid = relation AND conkey = ARRAY[place::int2] AND starts_with(conname, 'bytes$')))
+    FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attstattarget <> 101 ORDER BY attnum))
+    FROM pg_class c WHERE c.relname = ANY (names::name[]) AND c.relnamespace = to_regnamespace(quote_ident(in_schema));
+END $$;
 CREATE OR REPLACE FUNCTION fitted(value varchar, most int, in_bytes boolean, target text, name text) RETURNS varchar LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE actual int := CASE WHEN in_bytes THEN sys.bytes$(value) ELSE char_length(value) END;
 BEGIN
@@ -54,3 +67,12 @@ SELECT pg_catalog.concat(sys.text_of(f), (SELECT string_agg(format(E'\n%s\nORA-0
 CREATE FUNCTION require_same_table(in_schema text, object text, target regclass) RETURNS void LANGUAGE sql AS $$
 SELECT sys.raise_ora(4095, format('trigger ''%s'' already exists on another table, cannot replace it', sys.ora_name(object))) FROM pg_trigger
   WHERE tgname = object AND tgrelid <> target AND tgrelid NOT IN (SELECT oid FROM pg_class WHERE relpersistence = 't') AND tgfoid IN (SELECT sys.routines_of(in_schema, object, 'TRIGGER'))$$;
+-- SQL takes no longer VARCHAR2 from a function than from anywhere else.
+CREATE OR REPLACE FUNCTION after_call(result anyelement) RETURNS anyelement LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM set_config('ora.asking', pg_catalog.left(current_setting('ora.asking'), -1), true);
+  IF pg_typeof(result) = 'varchar'::regtype AND octet_length(result::text) > 4000 AND sys.bytes$(result::text) > 4000 THEN
+    PERFORM sys.raise_ora(6502, 'PL/SQL: numeric or value error: character string buffer too small');
+  END IF;
+  RETURN result;
+END $$;

@@ -11,7 +11,11 @@ from typing import TYPE_CHECKING
 from psycopg import pq
 
 from lab.standin.interface import OraError
+from lab.standin.pg.stepping.leaves import run_leaf
+from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.sql.names import dollar_quoted, literal, quote
+from lab.standin.sql.shapes import Shape
+from lab.standin.sql.steps import Phrase
 from lab.standin.sql.writing.programs.layout import block
 
 if TYPE_CHECKING:
@@ -21,28 +25,38 @@ _LOCKING = "statement LIKE '% FOR UPDATE%'"
 OF_PACKAGES = "name LIKE '%.%'"
 
 
-async def loop_rows(session: PgSession, portal: str) -> AsyncGenerator[tuple[str, str, bytes], None]:
-    """The rows of a FOR loop, each as its type, the statement that makes this type, and its text. A cursor FOR UPDATE
-    is read row by row, for WHERE CURRENT OF, and ends with its transaction (ORA-01002)."""
-    name, locking = quote(portal), _named(f"name = {literal(portal)} AND {_LOCKING}")
-    one_by_one = bool((await session.statements.text(locking)).ntuples)
-    result = await (_fetch(session, name, "1") if one_by_one else _rest(session, name))
+async def loop_rows(session: PgSession, portal: str, owner: str) -> AsyncGenerator[ScopedVariable, None]:
+    """The records of a FOR loop, read with this owner's rights. A cursor FOR UPDATE is read row by row, for WHERE
+    CURRENT OF, and ends with its transaction (ORA-01002)."""
+    itself = _named(f"name = {literal(portal)}")
+    one_by_one = bool((await session.statements.text(f"{itself} AND {_LOCKING}")).ntuples)
+    result = await _fetch(session, quote(portal), "0")
     names = [quote((result.fname(index) or b"").decode()) for index in range(result.nfields)]
     fields = ", ".join(f"{field} {kind}" for field, kind in zip(names, await _kinds(session, result), strict=True))
     kind = f'pg_temp."row${zlib.crc32(fields.encode()):08x}"'
     made = "DO " + dollar_quoted(block([f"CREATE TYPE {kind} AS ({fields})"], handler="NULL;", of="duplicate_object"))
     try:
-        while result.ntuples:
-            for number in range(result.ntuples):
-                yield kind, made, _row(result, number)
+        while rows := await _next_rows(session, portal, owner, one_by_one):
+            for row in rows:
+                yield ScopedVariable(Shape(kind), made=made, value=row.encode())
             if not one_by_one:
                 return
-            if not (await session.statements.text(locking)).ntuples:
+            if not (await session.statements.text(itself)).ntuples:
                 raise OraError(1002, "fetch out of sequence")
-            result = await _fetch(session, name, "1")
     finally:
-        if one_by_one:
-            await _close(session, locking)
+        await _close(session, itself)
+
+
+async def _next_rows(session: PgSession, portal: str, owner: str, only_one: bool) -> list[str]:
+    """Each as a record's text; after the last, the cursor is closed."""
+    variables = {"c": ScopedVariable(Shape("refcursor"), value=portal.encode()), "v": ScopedVariable(Shape("text"))}
+    loop = f"LOOP FETCH c INTO r; EXIT WHEN NOT FOUND; a := array_append(a, r::text); EXIT WHEN {only_one}; END LOOP"
+    text = (
+        f"DECLARE r record; a text[] := '{{}}'; BEGIN {loop}; v := to_json(a); IF NOT FOUND THEN CLOSE c; END IF; END"
+    )
+    await run_leaf(session, ProgramScope(None, owner, variables), Phrase(text, frozenset(variables)))
+    rows: list[str] = json.loads(variables["v"].value or b"[]")
+    return rows
 
 
 @asynccontextmanager
@@ -94,14 +108,3 @@ async def _kinds(session: PgSession, result: pq.abc.PGresult) -> list[str]:
     pairs = [f"format_type({result.ftype(index)}, {result.fmod(index)})" for index in range(result.nfields)]
     kinds = await session.statements.text(f"SELECT {', '.join(pairs)}")
     return [(kinds.get_value(0, index) or b"").decode() for index in range(kinds.nfields)]
-
-
-def _row(result: pq.abc.PGresult, number: int) -> bytes:
-    """One row as the text of a composite value."""
-    return b"(" + b",".join(_field(result.get_value(number, index)) for index in range(result.nfields)) + b")"
-
-
-def _field(value: bytes | None) -> bytes:
-    if value is None:
-        return b""
-    return b'"' + value.replace(b"\\", b"\\\\").replace(b'"', b'""') + b'"'

@@ -208,14 +208,13 @@ class Runner:
         cursor, count = scope.find(node.cursor), 0
         if cursor is None or cursor.value is None:
             raise OraError(1001, "invalid cursor")
-        async with aclosing(loop_rows(self.session, cursor.value.decode())) as rows:
-            async for kind, made, row in rows:
+        async with aclosing(loop_rows(self.session, cursor.value.decode(), scope.owner)) as records:
+            async for record in records:
                 count += 1
                 for name, value in ((f"{node.cursor}$count", str(count)), (f"{node.cursor}$found", "true")):
                     if attribute := scope.find(name):
                         attribute.value = value.encode()
-                record = {fold(node.name): ScopedVariable(Shape(kind), made=made, value=row)}
-                if not await self._round(node, ProgramScope(scope, scope.owner, record)):
+                if not await self._round(node, ProgramScope(scope, scope.owner, {fold(node.name): record})):
                     return
 
     async def _exit(self, node: plsql.Exit, scope: ProgramScope) -> None:

@@ -97,6 +97,7 @@ def standalone(w: Writer, node: tree.Call | tree.Name) -> str:
 def stored(w: Writer, routine: str, node: tree.Call | tree.Name, first: Sequence[str] = ()) -> str:
     """The call of a stored function, which can see that SQL calls it. first: arguments before its own."""
     given = [w.text(whole(w, item)) for item in arranged(w, routine, node)]
+    w.called.add(routine)
     if w.lent is not None:
         own = routine.rpartition(".")[2].strip('"')
         w.lent[name := f"${zlib.crc32(routine.encode()):08x}.{own}"] = routine
@@ -105,7 +106,7 @@ def stored(w: Writer, routine: str, node: tree.Call | tree.Name, first: Sequence
     if w.changes:
         table = literal(w.mutating) if w.mutating else "NULL"
         return f"sys.after_change(CASE WHEN sys.before_change({table}) THEN {text} END)"
-    return f"sys.after_call(CASE WHEN sys.before_call() THEN {text} END)" if w.asks else text
+    return f"sys.after_call(CASE WHEN sys.before_call({literal(w.definer)}) THEN {text} END)" if w.asks else text
 
 
 def construct(w: Writer, shape: Shape, node: tree.Call) -> str:

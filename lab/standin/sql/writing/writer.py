@@ -38,12 +38,13 @@ _WRITERS: Writers = {
 
 
 class Writer:
-    """Of one statement. sequences, tables: those that it names. scope: of the query at hand. changes: it changes
+    """Of one statement. sequences, tables, called: what it names. scope: of the query at hand. changes: it changes
     something. PL/SQL, in which names mean other things, has its own methods for them."""
 
     in_program = False
     dynamic = False  # a statement of EXECUTE IMMEDIATE
     changes = in_view = False
+    definer = ""  # whose rights a query must keep, whoever reads its rows
     mutating = ""  # the table that functions may not see during the change
     lent: dict[str, str] | None = None  # in a view: the functions that it calls, by the names of their stand-ins
 
@@ -51,6 +52,7 @@ class Writer:
         self.catalog, self.names = catalog, Names(schema, catalog)
         self.sequences: set[str] = set()
         self.tables: set[str] = set()
+        self.called: set[str] = set()
         self.signatures: dict[str, tuple[ParameterShape, ...]] = {}  # of the routines that are written
         self.loop_fields: dict[Path, tuple[str, ...]] = {}  # of the records of the loops round the statement
         self.scope = Scope()

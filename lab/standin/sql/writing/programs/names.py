@@ -107,6 +107,8 @@ def value(w: ProgramWriter, node: Node) -> str:
 def special(w: ProgramWriter, node: tree.Name) -> str:
     """Of a word that only PL/SQL knows."""
     match node.path, w.failure and w.own(w.failure):
+        case ("SQLCODE" | "SQLERRM",), _ if w.changes and not is_column(w, fold(node.path[0])):
+            raise OraError(984, "column not allowed here", node.start)
         case ("SQLCODE",), failure:
             return f"{failure}.code" if failure else "coalesce((sys.handling()).code, 0)"
         case ("SQLERRM",), failure:
@@ -160,7 +162,11 @@ def routine_name(w: ProgramWriter, node: Called) -> str:
     names = w.names.resolved(list(map(fold, node.path)))
     if "." in names[-1]:  # a part of another program
         raise OraError(6550, f"line 1, column 1:\nPLS-00201: identifier '{node.path[-1]}' must be declared", node.start)
-    return routine_of(w, node) or ".".join(map(quote, names if names[1:] else [w.schema, *names]))
+    names = names if names[1:] else [w.schema, *names]
+    if not (known := routine_of(w, node)) and w.owner == "pg_temp" and tuple(names) in w.catalog.invalid:
+        raise OraError(6550, f"line 1, column 7:\nPLS-00905: object {unfold('.'.join(names))} is invalid", node.start)
+    w.called.add(routine := known or ".".join(map(quote, names)))
+    return routine
 
 
 # ---- what is assigned to

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 _MODES = {"IN": "i", "OUT": "o", "INOUT": "b"}
 _STATE = ("ora.user", "ora.state", "ora.output", "ora.output_enabled", "ora.handling")  # for an autonomous program
+_ASKED_AS = 'IF "by sql$" THEN PERFORM sys.require_asker(); END IF'  # of an invoker's function
 _ANSWER = Declared("answer$", Shape("jsonb"))
 
 
@@ -123,7 +124,7 @@ def definition(w: ProgramWriter, node: Routine, full: str, path: tuple[str, ...]
             text = block([f"PERFORM sys.raise_ora(4067, {literal(why)})"])
         elif is_autonomous:
             stepping.program(w, plain)  # what the server will run: it is checked now
-            text = function(_entered(node, head, [autonomous(head, [w.owner, *path], node.start)]), [])
+            text = function(_entered(w, node, head, [autonomous(head, [w.owner, *path], node.start)]), [])
         else:
             with w.having(captured=dict.fromkeys(known, is_function)):
                 text = _text(w, plain, head, _in_steps(plain, head, [w.owner, *path]) if path else [])
@@ -148,10 +149,10 @@ def _text(w: ProgramWriter, node: Routine, head: Head, first: list[str]) -> str:
     last = [f"RETURN {head.piped}"] if head.element else []
     statements = [*first, *w.callers_names(), *w.prologue, *w.program(body_of(node)), *last]
     beside = [line for item in head.parameters if item.pg == "refcursor" for line in attributes(item.name)]
-    return function(_entered(node, head, statements), [*beside, *w.lines])
+    return function(_entered(w, node, head, statements), [*beside, *w.lines])
 
 
-def _entered(node: Routine, head: Head, statements: list[str]) -> list[str]:
+def _entered(w: ProgramWriter, node: Routine, head: Head, statements: list[str]) -> list[str]:
     """The statements with what a routine needs round them: its parameters as Oracle has them, and in a function the
     end of NO_DATA_FOUND where SQL has called it."""
     statements = [*(f"{quote(item.name)} := NULL" for item in late(head.parameters) if item.mode == "OUT"), *statements]
@@ -167,7 +168,7 @@ def _entered(node: Routine, head: Head, statements: list[str]) -> list[str]:
         return statements
     ended = f'IF "by sql$" THEN PERFORM sys.recall(); RETURN {head.piped or "NULL"}; END IF; RAISE;'
     asked = Declared("by sql$", Shape("boolean"), "sys.called_by_sql()")
-    return [block(statements, [asked], ended, "no_data_found OR SQLSTATE 'O1403'")]
+    return [block([_ASKED_AS] * w.invoker + statements, [asked], ended, "no_data_found OR SQLSTATE 'O1403'")]
 
 
 def _unpacked(item: ParameterShape) -> str:

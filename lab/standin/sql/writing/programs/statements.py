@@ -128,7 +128,7 @@ def _sql(w: ProgramWriter, node: plsql.Sql) -> list[str]:
         places = w.collecting
     rows = w.own("sql$rowcount")
     if written.counted:
-        return [f"{rows} := ({written.text})"]
+        return [f"{written.text} INTO {rows}"]
     if written.summed:
         return [written.text]
     done = collect(w, written.text, places, not is_query) if places else [written.text, w.count_rows()]

@@ -167,6 +167,7 @@ class ProgramWriter(Writer):
         return self.query_text(query)
 
     def _begin(self) -> None:
+        self.definer = "" if self.invoker or self.owner == "pg_temp" else self.owner
         self.scope = Scope()
         self.names.factored.clear()
 
