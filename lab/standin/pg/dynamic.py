@@ -28,7 +28,7 @@ from lab.standin.sql.cursor import TokenCursor
 from lab.standin.sql.define import define_in_program
 from lab.standin.sql.definitions import Action, User
 from lab.standin.sql.exceptions import own_state
-from lab.standin.sql.names import dollar_quoted, literal, quote
+from lab.standin.sql.names import dollar_quoted, fold, literal, quote
 from lab.standin.sql.reading.definitions import read_definition
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.statements import parse_statement
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
 _ASKING, _OPENING = "OD001", "OD003"
 _BY_NAME = -1  # parameters of DBMS_SQL, which are bound later
-Done = list[tuple[object, dict[str, Any]]]  # what was asked for, and the answer
+Done = list[tuple[object, dict[str, Any] | OraError]]  # what was asked for, and the answer
 
 
 @dataclass(frozen=True)
@@ -87,9 +87,15 @@ class DynamicStatements:
         self._earlier[:0] = done
 
     async def _once(self, what: object, do: Callable[[], Awaitable[Any]]) -> dict[str, Any]:
-        known = self._earlier and self._earlier[0][0] == what
-        self._done.append(self._earlier.pop(0) if known else (what, await do() or {}))
-        return self._done[-1][1]
+        answer: dict[str, Any] | OraError
+        try:
+            answer = self._earlier.pop(0)[1] if self._earlier and self._earlier[0][0] == what else await do() or {}
+        except OraError as error:
+            answer = error
+        self._done.append((what, answer))
+        if isinstance(answer, OraError):
+            raise answer
+        return answer
 
     async def _aside(self, statement: str, user: str) -> None:
         """One of PostgreSQL's statements, in a transaction of its own."""
@@ -124,8 +130,10 @@ class DynamicStatements:
         self._session.catalog = await self._session.database.current_catalog()
         parsed = parse_statement(text)
         if parsed.kind in (StatementKind.QUERY, StatementKind.DML):
-            write = partial(translate, text, question.schema, dynamic=True, definer=question.definer or "")
-            translated = await informed(self._session, write)
+            user = question.definer or fold(self._session.identity.user.upper())
+            translated = await informed(
+                self._session, lambda known: translate(text, question.schema, known, True, user)
+            )
             if question.definer and (tables := translated.of_others(question.definer)):
                 await self._session.database.admin.text(call("require_direct", question.definer, tables, "dynamic"))
             return _statement(translated, parsed, question)

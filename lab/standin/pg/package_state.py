@@ -16,6 +16,11 @@ async def kept_state(statements: Statements) -> tuple[str, str]:
     return (result.get_value(0, 0) or b"").decode(), (result.get_value(0, 1) or b"").decode()
 
 
+async def variables(statements: Statements) -> str:
+    """Those of all packages, as JSON."""
+    return ((await statements.text(_READ)).get_value(0, 0) or b"").decode()
+
+
 async def put_back(statements: Statements, kept: tuple[str, str]) -> None:
     """Set it again after the rollback."""
     state, output = kept

@@ -14,7 +14,6 @@ from lab.standin.identity import SessionIdentity
 from lab.standin.interface import OraError
 from lab.standin.pg.compiling import compile_source
 from lab.standin.sql.define import redefine
-from lab.standin.sql.definitions import Action, View
 from lab.standin.sql.names import unfold
 from lab.standin.sql.reading.definitions import read_definition
 from lab.standin.sql.writing.dictionary import call
@@ -78,9 +77,7 @@ async def _compiled(session: PgSession, row: dict[str, Any]) -> bool:
     claim = call("claim_source", row["owner"], row["name"], row["type"], sql)
     session.catalog = await session.database.current_catalog()
     try:
-        node = read_definition(sql)
-        assert isinstance(node, Action | View)
-        node = replace(node, path=path, options=("OR REPLACE", *(one for one in node.options if one != "FORCE")))
+        node = replace(read_definition(sql), path=path, options=("OR REPLACE",))  # type: ignore[call-arg]
         await compile_source(session, sql, node, lambda known: redefine(sql, node, known, table), [claim], again=True)
     except OraError as error:
         log.warning("%s is compiled later: ORA-%05d", ".".join(path), error.code)

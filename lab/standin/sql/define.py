@@ -29,6 +29,7 @@ from lab.standin.sql.names import copy_name, fold, literal, names_in, owned, quo
 from lab.standin.sql.rewriting.constraint_names import named
 from lab.standin.sql.writing.definitions import statements
 from lab.standin.sql.writing.dictionary import call
+from lab.standin.sql.writing.programs.routines import published
 from lab.standin.sql.writing.views import spelt_out
 from lab.standin.sql.writing.writer import Writer
 
@@ -113,7 +114,7 @@ def _with_source(
         writer, made, probes = create_program(
             sql.rstrip(), (owner, name), catalog, "OR REPLACE" in node.options, fires_on
         )
-        stored = stored_text(sql.rstrip(), node, schema, {"signatures": writer.published()})
+        stored = stored_text(sql.rstrip(), node, schema, {"signatures": published(writer)})
         made.append(call("give_routines", owner, name, node.kind))
         probes.append(call("require_direct", owner, sorted(writer.tables), "sql 0"))
         probes.append(call("require_executable", owner, sorted(writer.called)))

@@ -58,7 +58,7 @@ class DynamicStep(Statement):
     """EXECUTE IMMEDIATE. plain: as PostgreSQL runs it. given: of USING, with modes for names; types: theirs."""
 
     plain: Phrase
-    text: Phrase
+    text: Given
     given: tuple[Given, ...]
     types: tuple[Phrase, ...]
 

@@ -40,13 +40,12 @@ class Translated(Written):
 @lru_cache(maxsize=4096)
 @bounded
 def translate(
-    sql: str, schema: str = "", catalog: Catalog = EMPTY, dynamic: bool = False, definer: str = ""
+    sql: str, schema: str = "", catalog: Catalog = EMPTY, dynamic: bool = False, user: str = ""
 ) -> Translated:
-    """dynamic: a program runs it, perhaps with a definer's rights. Raises OraError with the position of what is wrong
-    or refused."""
+    """dynamic: a program runs it, as `user`. Raises OraError with the position of what is wrong or refused."""
     node, binds = read(sql)
     writer = Writer(schema, catalog)
-    writer.dynamic, writer.definer = dynamic, definer
+    writer.dynamic, writer.user = dynamic, user
     written = Written(writer.query_text(node)) if isinstance(node, tree.Query) else change(writer, node)
     lock = node.lock if isinstance(node, tree.Query) else None
     seconds = lock.wait if lock and lock.wait[:1].isdigit() else None

@@ -222,6 +222,14 @@ begin zz_owner.looped; end;
 --= ZZ_OWNER1
 declare c sys_refcursor := zz_owner.opened; s varchar2(30); begin fetch c into s; end;
 --! ORA-03001.*a definer's cursor that another user reads
+@zz_owner
+create function one return number is n number; begin select length(who) into n from dual; return n; end;
+create function taker (n number) return varchar2 authid current_user is begin return sys_context('userenv', 'current_user'); end;
+create procedure opens (c out sys_refcursor) authid current_user is begin open c for select taker(one) from dual; end;
+create procedure drained is c sys_refcursor; s varchar2(30); begin opens(c); commit; fetch c into s; end;
+@zz_chief
+begin zz_owner.drained; end;
+--! ORA-03001.*a definer's cursor that another user reads
 
 ## a program needs EXECUTE on what it calls, and not through a role
 create function f return number is begin return 1; end;

@@ -182,3 +182,45 @@ select count(*) from v
 ## what a local procedure has assigned before it failed stays assigned
 declare n number := 0; procedure p is begin n := n + 1; raise no_data_found; end; begin p; exception when no_data_found then dbms_output.put_line(n); end;
 --= 1
+
+## no row is fetched twice or skipped when an attempt is undone
+create table t (a number)
+create function f (n number) return number is begin insert into t values (n); commit; return n; end;
+create package k is cursor c is select level + 2 from dual connect by level <= 2; end;
+declare cursor c is select level from dual connect by level <= 2; n number; begin commit; open c; loop fetch c into n; exit when c%notfound; n := f(n); end loop; open k.c; end;
+declare n number; begin fetch k.c into n; n := f(n); end;
+select a from t order by a
+--> [(1,), (2,), (3,)]
+
+## a statement that is run again for its function sees variables and sequences as it did at first
+create sequence s
+create package k is g number := 0; end;
+create function f (n number) return number is begin k.g := k.g + 1; commit; return n; end;
+declare n number; begin n := case when k.g = 0 then f(s.nextval) end; dbms_output.put_line((n - s.currval) || k.g); end;
+--= 01
+begin execute immediate 'create table x' || f(k.g) || ' (a number)'; end;
+select table_name from user_tables
+--> [('X1',)]
+
+## an autonomous program is called once, failing or not, and with the number that its caller keeps
+create table t (a number)
+create table logged (a number)
+create sequence s
+create procedure log (n number) is pragma autonomous_transaction; begin insert into logged values (n); commit; raise no_data_found; end;
+create procedure p (n number) is begin insert into t values (n); raise no_data_found; end;
+declare n number := s.nextval; begin begin log(n); exception when others then null; end; p(n); exception when others then null; end;
+begin begin log(0); exception when others then null; end; p(0); exception when others then null; end;
+select count(*), count(t.a) from logged l left join t on t.a = l.a
+--> [(2, 2)]
+
+## a dynamic block that fails is undone, in steps too
+create table t (a number)
+begin execute immediate 'begin commit; insert into t values (1); raise no_data_found; end;'; exception when others then null; end;
+select count(*) from t
+--> [(0,)]
+
+## a row that would fail does not stop a COMMIT
+create package k is cursor c is select 1 / (2 - level) from dual connect by level <= 2; end;
+begin open k.c; end;
+commit
+rollback

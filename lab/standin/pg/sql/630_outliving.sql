@@ -102,6 +102,14 @@ END $$;
 CREATE FUNCTION may_step() RETURNS boolean LANGUAGE sql STABLE AS $$
 SELECT coalesce(current_setting('ora.may_step', true), '') = 'on' AND coalesce(current_setting('ora.answers', true), '') = '' AND sys.outside_sql()$$;
 CREATE OR REPLACE FUNCTION ask(statement text, question jsonb) RETURNS jsonb LANGUAGE sql AS $$SELECT sys.ask_server($1, $2 || jsonb_build_object('definer', sys.definer(), 'may_step', sys.may_step()))$$;
+-- What cannot be undone must not be followed by a second attempt: a FETCH from a cursor of an earlier statement, and an autonomous call that may be given a
+-- sequence's number, where the second attempt would have another.
+CREATE FUNCTION before_fetch(portal refcursor) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM sys.step_needed('FETCH') FROM pg_cursors WHERE sys.may_step() AND name = portal::text AND creation_time < statement_timestamp();
+END $$;
+CREATE FUNCTION before_autonomous() RETURNS void LANGUAGE sql AS $$
+SELECT sys.step_needed('COMMIT') FROM pg_locks JOIN pg_class c ON c.oid = relation WHERE sys.may_step() AND pid = pg_backend_pid() AND relkind = 'S' AND relnamespace <> 'sys'::regnamespace$$;
 -- the result of a function that has been stepped through; NULL where it is to run by itself
 CREATE FUNCTION answered(question jsonb) RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE answers jsonb := current_setting('ora.answers');
@@ -112,8 +120,12 @@ BEGIN
     RAISE SQLSTATE 'OD002' USING MESSAGE = 'FUNCTION', DETAIL = (question || jsonb_build_object('definer', sys.definer()))::text;
   END IF;
   PERFORM set_config('ora.answers', (answers - 0)::text, true);
+  PERFORM set_config('ora.state', answers -> 0 ->> 'state', false);
   RETURN answers -> 0;
 END $$;
+-- NEXTVAL in a step's expression: the server draws it once for all attempts
+CREATE FUNCTION drawn(sequence text) RETURNS numeric LANGUAGE sql AS $$
+SELECT coalesce(CASE WHEN current_setting('ora.answers', true) <> '' THEN (sys.answered(jsonb_build_object('sequence', $1)) ->> 'result')::numeric END, nextval($1))$$;
 
 -- Before a package's cursor is opened. A FOR loop that was left early has not closed it; after an OPEN the server must keep it beyond the transaction.
 CREATE FUNCTION opening(portal refcursor, looping boolean) RETURNS void LANGUAGE plpgsql SET client_min_messages = notice AS $$

@@ -35,10 +35,11 @@ SELECT sys.fail('O1031', 'insufficient privileges') WHERE sys.definer() IS NOT N
   AND NOT sys.holds_directly(sys.ora_user(), CASE WHEN EXISTS (SELECT FROM sys.role$ WHERE name = what) THEN 'GRANT ANY ROLE' ELSE 'GRANT ANY PRIVILEGE' END)$$;
 
 -- A cursor's query runs when its rows are read, perhaps by another user than the definer who opened it. An invoker's function must not get that user's rights.
-CREATE FUNCTION before_call(definer text) RETURNS boolean LANGUAGE sql AS $$SELECT set_config('ora.asker', $1, true) IS NOT NULL AND sys.before_call()$$;
-CREATE FUNCTION require_asker() RETURNS void LANGUAGE sql STABLE AS $$
-SELECT sys.fail('O3001', 'unimplemented feature: a function with AUTHID CURRENT_USER in a definer''s cursor that another user reads')
-  WHERE pg_catalog.right(current_setting('ora.asking'), 1) = 'q' AND current_setting('ora.asker', true) NOT IN ('', current_user)$$;
+-- Its mark in ora.asking (501_calls_in_statements.sql) then has a tilde before it.
+CREATE FUNCTION before_call(opener text) RETURNS boolean LANGUAGE sql AS $$
+SELECT set_config('ora.asking', pg_catalog.concat(current_setting('ora.asking', true), CASE WHEN $1 <> current_user::text THEN '~' END, '?'), true) <> ''$$;
+CREATE FUNCTION require_opener() RETURNS void LANGUAGE sql STABLE AS $$
+SELECT sys.fail('O3001', 'unimplemented feature: a function with AUTHID CURRENT_USER in a definer''s cursor that another user reads') WHERE current_setting('ora.asking') LIKE '%~q'$$;
 -- What a program calls of others must have been granted to its owner itself.
 CREATE FUNCTION require_executable(owner text, routines text[]) RETURNS void LANGUAGE sql STABLE AS $$
 SELECT sys.fail('O6550', format('PLS-00201: identifier ''%s'' must be declared', sys.ora_name(format('%s.%s', path[1], split_part(path[2], '.', 1)))))

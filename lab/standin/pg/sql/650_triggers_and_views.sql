@@ -70,7 +70,7 @@ SELECT sys.raise_ora(4095, format('trigger ''%s'' already exists on another tabl
 -- SQL takes no longer VARCHAR2 from a function than from anywhere else.
 CREATE OR REPLACE FUNCTION after_call(result anyelement) RETURNS anyelement LANGUAGE plpgsql AS $$
 BEGIN
-  PERFORM set_config('ora.asking', pg_catalog.left(current_setting('ora.asking'), -1), true);
+  PERFORM set_config('ora.asking', pg_catalog.rtrim(pg_catalog.left(current_setting('ora.asking'), -1), '~'), true);
   IF pg_typeof(result) = 'varchar'::regtype AND octet_length(result::text) > 4000 AND sys.bytes$(result::text) > 4000 THEN
     PERFORM sys.raise_ora(6502, 'PL/SQL: numeric or value error: character string buffer too small');
   END IF;

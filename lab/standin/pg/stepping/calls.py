@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from lab.standin.interface import OraError, StatementKind
 from lab.standin.pg.compiling import compiles
 from lab.standin.pg.lookups import informed
+from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.leaves import NOTHING, ensure
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.pg.stepping.sources import programs_of
@@ -107,6 +109,22 @@ async def run(runner: Runner, program: Program, frame: ProgramScope) -> bytes | 
         runner.depth -= 1
 
 
+async def run_block(runner: Runner, program: Program, binds: ProgramScope) -> None:
+    """An anonymous one: if it fails, its changes since its last COMMIT are undone."""
+    session, start, ends, savepoints = runner.session, f'"step${runner.depth}"', runner.ends, runner.savepoints
+    await session.statements.begin()
+    await session.statements.savepoint(f"SAVEPOINT {start}")
+    try:
+        await run(runner, program, await enter(runner, program, {}, binds))
+    except (Failure, OraError):
+        with suppress(OraError):  # it has gone back to an earlier savepoint
+            await (session.rollback_to(start) if runner.ends == ends else session.rollback())
+        raise
+    finally:
+        if (runner.ends, runner.savepoints) == (ends, savepoints):  # its own savepoints would go too
+            await session.statements.savepoint(f"RELEASE SAVEPOINT {start}")
+
+
 async def answer(runner: Runner, question: dict[str, Any], caller: str = "") -> dict[str, Any]:
     """Run the stored program that PostgreSQL asks for, by `path` (its owner first), `start` (its place in the source)
     and `arguments` as texts. The answer has its parameters and a function's result. caller: whose rights an
@@ -127,9 +145,9 @@ async def answer(runner: Runner, question: dict[str, Any], caller: str = "") -> 
 # ---- EXECUTE IMMEDIATE
 async def execute(runner: Runner, node: steps.DynamicStep, scope: ProgramScope) -> None:
     """What PostgreSQL cannot run by itself is a definition, a block, or a statement of control."""
+    session, text = runner.session, ((await _given(runner, [("", "IN", node.text)], scope))[""] or b"").decode()
     if await runner.attempt(node.plain, scope):
         return
-    session, text = runner.session, (await runner.value(node.text, scope) or b"").decode()
     kind, schema, words = parse_statement(text).kind, scope.owner or session.schema, TokenCursor(text)
     if kind is StatementKind.DDL:
         await runner.end(session.commit)
@@ -155,5 +173,5 @@ async def _block(runner: Runner, node: steps.DynamicStep, text: str, scope: Prog
     for name, kind in zip(names, node.types, strict=True):
         written = (await runner.value(kind, scope) or b"").decode().replace("unknown", "text")
         binds.variables[name] = ScopedVariable(Shape(written), value=given[name])
-    await run(runner, program, await enter(runner, program, {}, binds))
+    await run_block(runner, program, binds)
     await _take_back(runner, arguments, binds, scope)

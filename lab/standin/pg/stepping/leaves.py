@@ -64,10 +64,15 @@ def _function(
 
 
 async def run_leaf(
-    session: PgSession, scope: ProgramScope, phrase: Phrase, lines: tuple[Declared, ...] = (), **settings: str
+    session: PgSession,
+    scope: ProgramScope,
+    phrase: Phrase,
+    lines: tuple[Declared, ...] = (),
+    state: str | None = None,
+    **settings: str,
 ) -> None:
-    """Run statements; with lines also declare variables, which become the scope's. settings: ora.NAME while it runs
-    (sql/630_outliving.sql). Raises Failure."""
+    """Run statements; with lines also declare variables, which become the scope's. state: the variables of packages
+    as it is to find them. settings: ora.NAME while it runs (sql/630_outliving.sql). Raises Failure."""
     fresh = {line.name for line in lines}
     named = phrase.named.union(*(line.named for line in lines)) - fresh
     known = list(dict(scope.known(named)).items())
@@ -84,7 +89,7 @@ async def run_leaf(
     marks = ", ".join(f"${number + 1}" for number in range(count))
     query = f"SELECT unnest({name}(ARRAY[{marks}]::text[]))"
     settings = {f"ora.{name}": value for name, value in settings.items() if value}
-    setup = _setting(settings)
+    setup = _setting(settings) + ("" if state is None else f", set_config('ora.state', {literal(state)}, false)")
     result = (await session.statements.execute(query, (_TEXT,) * count, [values], [0] * count, True, setup))[0]
     if settings:
         await session.statements.text(_setting(dict.fromkeys(settings, "")))

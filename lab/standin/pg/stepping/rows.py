@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from psycopg import pq
 
 from lab.standin.interface import OraError
+from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping.leaves import run_leaf
 from lab.standin.pg.stepping.scopes import ProgramScope, ScopedVariable
 from lab.standin.sql.names import dollar_quoted, literal, quote
@@ -67,7 +68,14 @@ async def holding(session: PgSession, which: str = "true") -> AsyncIterator[None
     held = {}
     for number in range(portals.ntuples):
         name = quote((portals.get_value(number, 0) or b"").decode())
-        result = await _rest(session, name)
+        try:
+            result = await _fetch(session, name, "ALL")
+        except Failure as failure:  # of a row that nobody has asked for; the next FETCH will find the cursor closed
+            if failure.state == b"O3001" and which != OF_PACKAGES:
+                raise
+            continue
+        finally:
+            await session.statements.text(f"CLOSE {name}")
         fields = ", ".join(f'"{place}" {kind}' for place, kind in enumerate(await _kinds(session, result)))
         rows = [{at: result.get_value(row, at) for at in range(result.nfields)} for row in range(result.ntuples)]
         held[name] = f"json_to_recordset({literal(json.dumps(rows, default=bytes.decode))}) AS q({fields})"
@@ -96,12 +104,6 @@ async def _close(session: PgSession, query: str) -> None:
 
 async def _fetch(session: PgSession, name: str, count: str) -> pq.abc.PGresult:
     return (await session.statements.execute(f"FETCH {count} FROM {name}", (), [()], (), True))[0]
-
-
-async def _rest(session: PgSession, name: str) -> pq.abc.PGresult:
-    result = await _fetch(session, name, "ALL")
-    await session.statements.text(f"CLOSE {name}")
-    return result
 
 
 async def _kinds(session: PgSession, result: pq.abc.PGresult) -> list[str]:

@@ -12,6 +12,7 @@ from psycopg import pq
 
 from lab.standin.interface import OraError
 from lab.standin.pg.errors import no_savepoint
+from lab.standin.pg.package_state import variables
 from lab.standin.pg.statements import Failure
 from lab.standin.pg.stepping import calls
 from lab.standin.pg.stepping.leaves import NOTHING, STEPS, as_caught, run_leaf
@@ -54,12 +55,12 @@ class Returned(Exception):
 
 
 class Runner:
-    """Steps through programs of one session. undone: the transaction the call began with is over. depth: of calls.
-    handling: the failure whose handler runs, as text."""
+    """Steps through programs of one session. ends, savepoints: how many transactions they have ended, and
+    savepoints named. depth: of calls. handling: the failure whose handler runs, as text."""
 
     def __init__(self, session: PgSession, handling: str = "") -> None:
         self.session = session
-        self.undone = False
+        self.ends = self.savepoints = 0
         self.depth = 0
         self.handling = handling
         self._does: dict[type, Callable[[Any, ProgramScope], Awaitable[None]]] = {
@@ -121,21 +122,28 @@ class Runner:
         if not again and await self.attempt(node, scope, lines):
             return
         answers: list[dict[str, Any]] | None = [] if functions else None
+        first = await variables(self.session.statements)  # as it sees them until it has called a function
         while True:
-            mark = self.session.dynamic.mark()
+            mark, settings = self.session.dynamic.mark(), {"answers": json.dumps(answers), "handling": self.handling}
             try:
-                return await run_leaf(
-                    self.session, scope, node, lines, answers=json.dumps(answers), handling=self.handling
-                )
+                return await run_leaf(self.session, scope, node, lines, first if answers else None, **settings)
             except Failure as failure:
                 asked = failure.result.error_field(pq.DiagnosticField.MESSAGE_DETAIL)
                 if failure.state != STEPS or not asked or answers is None:
                     raise
-                done, question = await self.session.dynamic.undo(mark), json.loads(asked)
-                answers.append(await calls.answer(self, question, question["definer"] or ""))
+                done = await self.session.dynamic.undo(mark)
+                answers.append(
+                    {**await self._answer(json.loads(asked), scope), "state": await variables(self.session.statements)}
+                )
                 self.session.dynamic.redo(done)
             finally:
                 await self._settle()
+
+    async def _answer(self, question: dict[str, Any], scope: ProgramScope) -> dict[str, Any]:
+        if "sequence" in question:
+            number = await self.value(Phrase(f"nextval({literal(question['sequence'])})"), scope)
+            return {"result": (number or b"").decode()}
+        return await calls.answer(self, question, question["definer"] or "")
 
     async def attempt(self, node: Phrase, scope: ProgramScope, lines: tuple[Declared, ...] = ()) -> bool:
         """As run_leaf; False if it needs steps, and nothing was done."""
@@ -270,6 +278,7 @@ class Runner:
     # ---- transactions
     async def _transaction(self, node: plsql.Transaction, scope: ProgramScope) -> None:
         savepoint = quote(fold(node.savepoint))
+        self.savepoints += bool(node.savepoint)
         if node.word == "SAVEPOINT":
             await self.session.statements.begin()
             await self.session.statements.savepoint(f"SAVEPOINT {savepoint}")
@@ -282,7 +291,7 @@ class Runner:
 
     async def end(self, end: Callable[[], Awaitable[None]]) -> None:
         """Commit or roll back; open cursors go on."""
-        self.undone = True
+        self.ends += 1
         async with holding(self.session):
             try:
                 await end()

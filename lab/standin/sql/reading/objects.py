@@ -26,16 +26,17 @@ _METHODS = {"MEMBER", "STATIC", "CONSTRUCTOR", "MAP", "ORDER", "FINAL", "INSTANT
 
 
 def read_view(reader: QueryReader, head: Action) -> View:
-    """[(column, …)] [BEQUEATH …] AS query [WITH {CHECK OPTION | READ ONLY} [CONSTRAINT name]]"""
+    """[(column, …)] [BEQUEATH DEFINER] AS query [WITH {CHECK OPTION | READ ONLY} [CONSTRAINT name]]"""
     columns = reader.words() if reader.at_op("(") else ()
-    options = (*head.options, *filter(None, [reader.one_of(("BEQUEATH CURRENT_USER", "BEQUEATH DEFINER"))]))
+    if reader.accept("BEQUEATH") and not reader.accept("DEFINER"):
+        refuse("BEQUEATH CURRENT_USER", reader.token.start)
     reader.expect("AS")
     at, query, restriction = reader.token.start, reader.query(), ""
     if reader.accept("WITH"):
         restriction = reader.one_of(("CHECK OPTION", "READ ONLY"))
         if reader.accept("CONSTRAINT"):
             reader.word()
-    return View(head.verb, head.kind, head.path, columns, query, restriction, options, at, start=head.start)
+    return View(head.verb, head.kind, head.path, columns, query, restriction, head.options, at, start=head.start)
 
 
 def read_materialized(reader: QueryReader, head: Action) -> View:

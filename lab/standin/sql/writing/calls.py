@@ -106,7 +106,7 @@ def stored(w: Writer, routine: str, node: tree.Call | tree.Name, first: Sequence
     if w.changes:
         table = literal(w.mutating) if w.mutating else "NULL"
         return f"sys.after_change(CASE WHEN sys.before_change({table}) THEN {text} END)"
-    return f"sys.after_call(CASE WHEN sys.before_call({literal(w.definer)}) THEN {text} END)" if w.asks else text
+    return f"sys.after_call(CASE WHEN sys.before_call({w.opener}) THEN {text} END)" if w.asks else text
 
 
 def construct(w: Writer, shape: Shape, node: tree.Call) -> str:

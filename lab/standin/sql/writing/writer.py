@@ -9,7 +9,7 @@ from lab.standin.interface import OraError
 from lab.standin.sql import tree
 from lab.standin.sql.catalog import EMPTY, Catalog, Shape
 from lab.standin.sql.checking.names import Columns, Names
-from lab.standin.sql.names import fold, quote, unfold
+from lab.standin.sql.names import fold, literal, quote, unfold
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.rewriting.pivots import pivoted, unpivoted
 from lab.standin.sql.shapes import ParameterShape
@@ -44,7 +44,7 @@ class Writer:
     in_program = False
     dynamic = False  # a statement of EXECUTE IMMEDIATE
     changes = in_view = False
-    definer = ""  # whose rights a query must keep, whoever reads its rows
+    user = ""  # with whose rights a statement of EXECUTE IMMEDIATE or OPEN runs
     mutating = ""  # the table that functions may not see during the change
     lent: dict[str, str] | None = None  # in a view: the functions that it calls, by the names of their stand-ins
 
@@ -70,6 +70,11 @@ class Writer:
     def asks(self) -> bool:
         """Whether a query is written that is no part of a change."""
         return not self.changes and self.scope.outer is not None
+
+    @property
+    def opener(self) -> str:
+        """The expression for the user whose rights a query must keep, whoever reads its rows."""
+        return literal(self.user) if self.user else "NULL"
 
     def text(self, node: Node) -> str:
         return _WRITERS[type(node)](self, node)

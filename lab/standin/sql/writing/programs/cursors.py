@@ -145,8 +145,10 @@ def fetch_text(w: ProgramWriter, node: plsql.FetchStatement) -> list[str]:
     if "." in name:
         noted = f"PERFORM sys.note_fetched({literal(name)}, {count}, {found})"
         lines = [f"{count} := {_noted(w, name, 'count')}", *lines, noted]
+    if not w.stepping:
+        return [f"PERFORM sys.before_fetch({w.own(name)})"] * (name not in w.cursors) + lines
     lost = f"{_noted(w, name, 'found')} IS NOT NULL AND NOT sys.is_open({w.own(name)})"
-    return [f"PERFORM sys.raise_ora(1002, 'fetch out of sequence') WHERE {lost}"] * w.stepping + lines
+    return [f"PERFORM sys.raise_ora(1002, 'fetch out of sequence') WHERE {lost}", *lines]
 
 
 def _fetch(w: ProgramWriter, node: plsql.FetchStatement, name: str) -> list[str]:

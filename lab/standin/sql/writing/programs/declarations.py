@@ -19,7 +19,7 @@ from lab.standin.sql.tree import Node
 from lab.standin.sql.writing.columns import titles
 from lab.standin.sql.writing.dictionary import call
 from lab.standin.sql.writing.programs.cursors import attributes
-from lab.standin.sql.writing.programs.layout import COLUMN_FIRST, block
+from lab.standin.sql.writing.programs.layout import COLUMN_FIRST, USER, block
 from lab.standin.sql.writing.types import type_text
 
 if TYPE_CHECKING:
@@ -208,7 +208,9 @@ def cursor_of(w: ProgramWriter, node: plsql.CursorDeclaration) -> tuple[Declared
     if node.query is None:
         return DeclaredCursor(parameters, shape=shape), frozenset()
     query = w.phrase(w.rows, node.query)
-    named = [Declared(name, w.variables.get(name, RECORD)) for name in sorted(query.named)]
+    named = [
+        USER if name == USER.name else Declared(name, w.variables.get(name, RECORD)) for name in sorted(query.named)
+    ]
     named += [Declared(row, Shape(w.trigger.table)) for row in ("new", "old")] if w.trigger else []
     describing = _describing(query.text, named)
     possible = all(item.shape != RECORD for item in named) and _stands_alone(w, node.query)

@@ -14,7 +14,9 @@ OWN_MOMENT = "SET ora.moment = ''"  # a clause of every function; see pg/sql/025
 STEPPABLE = f"{OWN_MOMENT} SET ora.may_step = on"  # the clauses of a call that can be run again in steps
 NEW_MOMENT = "PERFORM set_config('ora.moment', clock_timestamp()::text, true)"
 _PIECES = re.compile(r"""'[^']*'|"[^"]*"|/\*line (\d+)\*/|\n""")
+USER = Declared("user$", Shape("text"), "current_user")
 HIDDEN = (  # variables of every function
+    USER,
     Declared("sql$rowcount", Shape("bigint"), "0"),
     Declared("loop$more", Shape("boolean")),
     Declared("sql$counts", Shape("jsonb")),

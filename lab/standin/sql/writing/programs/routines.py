@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass, replace
+from dataclasses import astuple, dataclass, replace
 from typing import TYPE_CHECKING
 
 from lab.standin.interface import OraError
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 _MODES = {"IN": "i", "OUT": "o", "INOUT": "b"}
 _STATE = ("ora.user", "ora.state", "ora.output", "ora.output_enabled", "ora.handling")  # for an autonomous program
-_ASKED_AS = 'IF "by sql$" THEN PERFORM sys.require_asker(); END IF'  # of an invoker's function
+_ASKED_AS = 'IF "by sql$" THEN PERFORM sys.require_opener(); END IF'  # of an invoker's function
 _ANSWER = Declared("answer$", Shape("jsonb"))
 
 
@@ -99,6 +99,13 @@ def _noted(
             refuse("an overloaded routine with more than 98 parameters", node.start)
         w.signatures[full] = parameters if before == parameters else ()
     return parameters
+
+
+def published(w: ProgramWriter) -> dict[str, list[tuple[str, ...]]]:
+    """The parameters that a unit's callers must know, by routine."""
+    names = [f"{w.inside}.{name}" for name in w.routines] if w.specifies else [w.inside]
+    lists = {name: w.signatures.get(f"{quote(w.owner)}.{quote(name)}", ()) for name in names}
+    return {name: list(map(astuple, items)) for name, items in lists.items() if late(items) or surplus(items)}
 
 
 def _pragma(node: Routine) -> tuple[Routine, bool]:
@@ -206,7 +213,7 @@ def autonomous(head: Head, path: list[str], start: int = 0) -> str:
     settings = ", ".join(f"'{name}', current_setting('{name}', true)" for name in _STATE)
     question = _question(head, path, start, "'as', current_user", f"'settings', jsonb_build_object({settings})")
     asked = [f"\"answer$\" := sys.ask('', {question})", "PERFORM sys.take_settings(\"answer$\" -> 'settings')"]
-    return block([*asked, *_taken(head)], [_ANSWER])
+    return block(["PERFORM sys.before_autonomous()", *asked, *_taken(head)], [_ANSWER])
 
 
 def _question(head: Head, path: list[str], start: int, *more: str) -> str:

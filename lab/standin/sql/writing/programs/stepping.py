@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from lab.standin.sql import plsql, steps, tree
 from lab.standin.sql.checking.programs import runs_whole
-from lab.standin.sql.names import fold, quote
+from lab.standin.sql.names import fold, quote, unfold
 from lab.standin.sql.packages import PACKAGES
 from lab.standin.sql.plsql import Routine, Statement, Statements
 from lab.standin.sql.shapes import Declared, Shape
@@ -51,8 +51,11 @@ def _whole(w: ProgramWriter, node: Statement, step: Statement) -> Statement:
         return step
     failure = new_failure(w)
     w.lines.append(Declared(failure, FAILURE))
-    with w.having(stepping=False, raised_here=False):
+    with w.having(stepping=False, raised_here=False, called=set()):
         plain = w.phrase(lambda: ";\n".join(guarded_body(w, (node,), failure)))
+        may_be_undone = bool(w.called)
+    if may_be_undone and any(isinstance(one, plsql.FetchStatement) for one in tree.walk(node)):  # a FETCH cannot
+        return step
     failed = f"IF {quote(failure)}.state IS NOT NULL THEN PERFORM sys.raise_again({quote(failure)}); END IF"
     return steps.WholeStep(plain, Phrase(failed, frozenset({failure})), step, labels=node.labels)
 
@@ -86,9 +89,7 @@ def _step(w: ProgramWriter, node: Statement) -> Statement:
         case plsql.Invoke():
             return _call(w, node)
         case plsql.ExecuteImmediate(into=None):
-            given = tuple(replace(_given(w, item.value), name=item.mode) for item in node.using)
-            types = tuple(w.phrase(lambda one: f"pg_typeof({w.value(one)})", item.value) for item in node.using)
-            return steps.DynamicStep(_leaf(w, node), w.phrase(w.value, node.text), given, types)
+            return _dynamic(w, node)
     return _leaf(w, node)
 
 
@@ -146,6 +147,15 @@ def _call(w: ProgramWriter, node: plsql.Invoke) -> Statement:
         return steps.CallStep("", package.owner, (package.name, names[-1]), given, plain)
     owner, target = w.catalog.resolve(w.schema, names)
     return steps.CallStep("", owner, (target,), given, plain)
+
+
+def _dynamic(w: ProgramWriter, node: plsql.ExecuteImmediate) -> steps.DynamicStep:
+    text = _given(w, node.text)
+    given = tuple(replace(_given(w, item.value), name=item.mode) for item in node.using)
+    types = tuple(w.phrase(lambda one: f"pg_typeof({w.value(one)})", item.value) for item in node.using)
+    known = node.text if isinstance(node.text, tree.StringLiteral) else tree.Name((unfold(text.variable),))
+    with w.inner_names(text.variable, Shape("text")):
+        return steps.DynamicStep(_leaf(w, replace(node, text=known)), text, given, types)
 
 
 def _given(w: ProgramWriter, node: Node) -> steps.Given:

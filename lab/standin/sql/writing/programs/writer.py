@@ -6,7 +6,6 @@ import zlib
 from bisect import bisect
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import astuple
 from functools import cached_property
 
 from lab.standin.sql import plsql, tree
@@ -17,12 +16,11 @@ from lab.standin.sql.plsql import Block, Routine, Statement, Statements
 from lab.standin.sql.shapes import RECORD, Declared, DeclaredCursor, Shape
 from lab.standin.sql.steps import Phrase, Program
 from lab.standin.sql.tree import Node, Path
-from lab.standin.sql.writing.arguments import late, surplus
 from lab.standin.sql.writing.calls import arguments
 from lab.standin.sql.writing.programs import cursors, names, routines, stepping, triggers
 from lab.standin.sql.writing.programs.bulk import gathered, target_text
 from lab.standin.sql.writing.programs.handlers import guarded, handling, noted_change
-from lab.standin.sql.writing.programs.layout import NEW_MOMENT, OWN_MOMENT
+from lab.standin.sql.writing.programs.layout import NEW_MOMENT, OWN_MOMENT, USER
 from lab.standin.sql.writing.programs.places import Place
 from lab.standin.sql.writing.programs.statements import CAREFUL, SIMPLE
 from lab.standin.sql.writing.scope import Scope
@@ -150,6 +148,10 @@ class ProgramWriter(Writer):
         rights = self.unit.routine if isinstance(self.unit, plsql.Stored) else self.package
         return bool(rights and rights.invoker)
 
+    @property
+    def opener(self) -> str:
+        return self.own(USER.name)
+
     def callers_names(self) -> list[str]:
         """What such a program does first. Its types are still found among its owner's names, which come second."""
         path = "format('%I, %s', current_user, current_setting('search_path'))"
@@ -167,7 +169,6 @@ class ProgramWriter(Writer):
         return self.query_text(query)
 
     def _begin(self) -> None:
-        self.definer = "" if self.invoker or self.owner == "pg_temp" else self.owner
         self.scope = Scope()
         self.names.factored.clear()
 
@@ -232,12 +233,6 @@ class ProgramWriter(Writer):
         """Whether it is a package's specification."""
         return isinstance(self.unit, plsql.Package) and not self.unit.is_body
 
-    def published(self) -> dict[str, list[tuple[str, ...]]]:
-        """The parameters that callers must know, by routine."""
-        names = [f"{self.inside}.{name}" for name in self.routines] if self.specifies else [self.inside]
-        lists = {name: self.signatures.get(f"{quote(self.owner)}.{quote(name)}", ()) for name in names}
-        return {name: list(map(astuple, items)) for name, items in lists.items() if late(items) or surplus(items)}
-
     @cached_property
     def counts_each(self) -> bool:
         """Whether SQL%BULK_ROWCOUNT is asked for."""
@@ -256,7 +251,9 @@ class ProgramWriter(Writer):
         return self.own("b$" + node.name.lower())
 
     def name_text(self, node: tree.Name) -> str:
-        return names.special(self, node) or names.value(self, node) or super().name_text(node)
+        text = names.special(self, node) or names.value(self, node) or super().name_text(node)
+        drawn = self.stepping and text.startswith("nextval(") and not (self.asks or self.changes)
+        return text.replace("nextval", "sys.drawn", 1) if drawn else text
 
     def call_text(self, node: tree.Call) -> str:
         if node.path == ("SQLERRM",):
