@@ -47,11 +47,11 @@ class KeptMirror(Mirror):
             say(f"{len(regions)} regions synchronised")
 
     async def _equal(self, begin: int, end: int) -> None:
-        """What is corrupt everywhere stays so: reading it gives an error."""
+        """What is corrupt everywhere stays so: reading it gives an error. A disk that fails is rebuilt whole later."""
         try:
             await self._copy(begin, end, lambda: self.current[1:])
         except ArrayError as error:
-            if error.code is not Code.CORRUPT:
+            if self.ended:
                 raise
             say(str(error))
 
