@@ -151,7 +151,9 @@ class DynamicStatements:
         _check(question.parameters, 0)
         if question.may_step:
             return {"statements": [call("step_needed", "DDL")], "commits": True}
-        statements = await informed(session, lambda known: define_in_program(text, node, schema, known), text)
+        statements = await informed(
+            session, partial(define_in_program, text, node, schema, definer=question.definer or ""), text
+        )
         if isinstance(node, User | Action) and node.kind == "USER":
             await self._once(text, partial(change_user, session, node, question.definer))
         session.redefined = True

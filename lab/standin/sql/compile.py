@@ -94,7 +94,7 @@ def create_program(
             statements = packages.create_package(w, unit, replaced)
         case plsql.Stored(routine=routine):
             statements = _routine(w, routine, f"{literal(owner)}, {literal(name)}", replaced)
-    return w, [*statements, *w.made_last], Prober(unit, "", owner, catalog, owner, name).probes()
+    return w, [*statements, *w.made_last, *w.lending.values()], Prober(unit, "", owner, catalog, owner, name).probes()
 
 
 def _routine(w: ProgramWriter, node: plsql.Routine, names: str, replaced: bool) -> list[str]:

@@ -50,9 +50,11 @@ class Defined:
 
 
 @bounded
-def define(sql: str, node: Definition, schema: str, catalog: Catalog = EMPTY, settled: bool = True) -> Defined:
+def define(
+    sql: str, node: Definition, schema: str, catalog: Catalog = EMPTY, settled: bool = True, definer: str = ""
+) -> Defined:
     """node: what was read of the text. schema: the session's, PostgreSQL's spelling. settled: the catalog knows all
-    earlier DDL. Raises OraError."""
+    earlier DDL. definer: of the program that runs it, to whom roles give nothing. Raises OraError."""
     check_definition(node)
     outdating = [call("outdate", *name) for name in _changed(node, schema)]
     if is_program(node) or isinstance(node, View):
@@ -62,8 +64,9 @@ def define(sql: str, node: Definition, schema: str, catalog: Catalog = EMPTY, se
     writer = Writer(schema, catalog)
     writer.changes = True
     made = statements(writer, named(node, schema))
+    direct = [call("require_direct", definer, sorted(writer.tables), "dynamic")] if definer else []
     attach = [call("attach_views")] if outdating and node.verb != "CREATE" else []
-    return Defined([*_unused(node, schema, catalog), *made, *attach, *outdating], frozenset(writer.sequences))
+    return Defined([*direct, *_unused(node, schema, catalog), *made, *attach, *outdating], frozenset(writer.sequences))
 
 
 def _unused(node: Definition, schema: str, catalog: Catalog) -> list[str]:
@@ -74,11 +77,11 @@ def _unused(node: Definition, schema: str, catalog: Catalog) -> list[str]:
     return [call("require_unused", copy, isinstance(node, Altered))] if table in catalog.temporary else []
 
 
-def define_in_program(sql: str, node: Definition, schema: str, catalog: Catalog) -> list[str]:
+def define_in_program(sql: str, node: Definition, schema: str, catalog: Catalog, definer: str) -> list[str]:
     """The statements for EXECUTE IMMEDIATE. The catalog does not know what the same call has defined, so a program or
     view is compiled once more after the call. One that does not compile now is only stored."""
     if not (is_program(node) or isinstance(node, View)):
-        return define(sql, node, schema, catalog).statements
+        return define(sql, node, schema, catalog, definer=definer).statements
     owner, name = owned(node.path, schema)
     made = [call("require_schema", owner), *stored_text(sql, node, schema)]
     try:

@@ -251,3 +251,22 @@ revoke references on t from zz_other
 revoke references on t from zz_other cascade constraints
 @zz_other
 insert into u values (1)
+
+## an invoker's program calls its owner's helpers, which its user still may not
+create function one return number is begin return 1; end;
+create procedure twice (n in out number) is begin n := 2 * n; end;
+create procedure p authid current_user is n number := one; begin twice(n); dbms_output.put(n); dbms_output.new_line; end;
+grant execute on p to zz_other
+@zz_other
+begin zz_owner.p; end;
+--= 2
+select zz_owner.one from dual
+--! ORA-00904
+
+## a definer copies no table that it may read only through a role
+create table t (a number)
+@zz_chief
+grant create table to zz_chief
+create procedure p is begin execute immediate 'create table u as select * from zz_owner.t'; end;
+begin p; end;
+--! ORA-00942

@@ -37,6 +37,7 @@ BEGIN
     PERFORM sys.keep('ora.output', pg_catalog.concat(current_setting('ora.output', true), $1));
   END IF;
 END $$;
+CREATE FUNCTION dbms_output.put(numeric) RETURNS void LANGUAGE sql AS $$SELECT dbms_output.put(sys.number_text($1))$$;
 CREATE OR REPLACE FUNCTION dbms_output.put_line(text) RETURNS void LANGUAGE sql AS $$SELECT dbms_output.put(pg_catalog.concat($1, chr(10)))$$;
 CREATE OR REPLACE FUNCTION dbms_output.disable() RETURNS void LANGUAGE sql AS $$SELECT set_config('ora.output_enabled', 'off', false); SELECT sys.keep('ora.output', '')$$;
 CREATE OR REPLACE PROCEDURE dbms_output.get_line(INOUT line varchar, INOUT status numeric) LANGUAGE plpgsql AS $$
@@ -56,6 +57,8 @@ BEGIN
     f.state := CASE f.state WHEN '23503' THEN 'O2298' ELSE 'O2293' END;
   ELSIF f.message ~ '^permission denied for function' AND NOT sys.in_statement(f.context) THEN
     f.message := pg_catalog.replace(f.message, 'function', 'procedure');
+  ELSIF f.state = '42883' AND starts_with(f.message, 'procedure ') THEN
+    f := ROW('O6550', NULL, 'PLS-00306: wrong number or types of arguments in call', f.context, '', '', '', '', '');
   ELSIF f.state = '54001' AND strpos(f.context, 'trg$') > 0 THEN
     f := ROW('O0036', NULL, 'maximum number of recursive SQL levels (50) exceeded', f.context, '', '', '', '', '');
   END IF;

@@ -1,16 +1,20 @@
--- A view calls functions with its owner's rights, where PostgreSQL would use the reader's. So it calls a stand-in of the owner's for each, whose name begins with $.
+-- Whose rights apply in views, cursors and grants.
 SET search_path TO sys, pg_catalog;
--- routine: as the view would call it; all that have this name get one
-CREATE FUNCTION lend_routine(owner text, name text, routine text) RETURNS void LANGUAGE plpgsql AS $$
-DECLARE path text[] := parse_ident(routine); item record;
+-- A view or an invoker's program calls a routine by its owner's right, where PostgreSQL would ask for the user's. So it calls a stand-in of the owner's, whose name
+-- begins with $, one for each overload. as_owner: a routine with its invoker's rights gets the owner's too.
+CREATE FUNCTION lend_routine(owner text, name text, routine text, as_owner boolean) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE path text[] := parse_ident(routine); item record; head text;
 BEGIN
   PERFORM sys.drop_routine(l.oid) FROM pg_proc l WHERE l.pronamespace = to_regnamespace(quote_ident(owner)) AND l.proname = name::name AND NOT EXISTS (SELECT FROM pg_proc p
-    WHERE p.pronamespace = to_regnamespace(quote_ident(path[1])) AND p.proname = path[2]::name AND (pg_get_function_arguments(p.oid), p.prorettype) = (pg_get_function_arguments(l.oid), l.prorettype));
-  FOR item IN SELECT oid, prorettype::regtype AS result, pronargs FROM pg_proc p WHERE pronamespace = to_regnamespace(quote_ident(path[1])) AND proname = path[2]::name AND prokind = 'f' LOOP
+    WHERE p.pronamespace = to_regnamespace(quote_ident(path[1])) AND p.proname = path[2]::name AND (pg_get_function_arguments(p.oid), p.prorettype, p.prokind) = (pg_get_function_arguments(l.oid), l.prorettype, l.prokind));
+  FOR item IN SELECT oid, prokind = 'f' AS gives, prosecdef OR as_owner AS owned, prorettype::regtype AS result, (SELECT string_agg(format('$%s', n), ', ') FROM generate_series(1, coalesce(cardinality(proallargtypes), pronargs)) AS n) AS given
+      FROM pg_proc WHERE pronamespace = to_regnamespace(quote_ident(path[1])) AND proname = path[2]::name LOOP
     IF NOT has_function_privilege(owner, item.oid, 'EXECUTE') THEN RAISE undefined_function USING MESSAGE = format('function %s() does not exist', routine); END IF;
-    EXECUTE format('CREATE OR REPLACE FUNCTION %1$I.%2$I(%3$s) RETURNS %4$s LANGUAGE plpgsql SECURITY DEFINER SET search_path = %1$I, sys, pg_catalog, pg_temp SET ora.definer = %1$L AS %5$L', owner, name,
-      pg_get_function_arguments(item.oid), item.result, format('BEGIN RETURN %s(%s); END', routine, (SELECT string_agg(format('$%s', n), ', ') FROM generate_series(1, item.pronargs) AS n)));
-    EXECUTE format('ALTER FUNCTION %1$I.%2$I(%3$s) OWNER TO %1$I; GRANT EXECUTE ON FUNCTION %1$I.%2$I(%3$s) TO PUBLIC', owner, name, pg_get_function_identity_arguments(item.oid));
+    EXECUTE format('CREATE OR REPLACE %s %I.%I(%s) %s LANGUAGE plpgsql %s AS %L', CASE WHEN item.gives THEN 'FUNCTION' ELSE 'PROCEDURE' END, owner, name, pg_get_function_arguments(item.oid),
+      CASE WHEN item.gives THEN format('RETURNS %s', item.result) END, CASE WHEN item.owned THEN format('SECURITY DEFINER SET search_path = %1$I, sys, pg_catalog, pg_temp SET ora.definer = %1$L', owner) END,
+      format('BEGIN %s %s(%s); END', CASE WHEN item.gives THEN 'RETURN' ELSE 'CALL' END, routine, item.given));
+    head := format('%I.%I(%s)', owner, name, pg_get_function_identity_arguments(item.oid));
+    EXECUTE format('ALTER ROUTINE %1$s OWNER TO %2$I; GRANT EXECUTE ON ROUTINE %1$s TO PUBLIC', head, owner);
   END LOOP;
 END $$;
 DO $$

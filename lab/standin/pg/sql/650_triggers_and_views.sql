@@ -59,10 +59,11 @@ BEGIN
   END LOOP;
 END $$;
 -- The stack of an error that a handler has caught names the triggers that it came through.
-CREATE OR REPLACE FUNCTION dbms_utility.format_error_stack() RETURNS varchar LANGUAGE sql AS $$
-SELECT pg_catalog.concat(sys.text_of(f), (SELECT string_agg(format(E'\n%s\nORA-04088: error during execution of trigger ''%s''', line, split_part(line, '"', 2)), '')
-    FROM string_to_table(sys.backtrace(f.context), E'\n') AS line WHERE strpos(f.context, pg_catalog.concat('trg$', sys.ora_name(split_part(split_part(line, '"', 2), '.', 2)))) > 0 AND strpos(line, '"') > 0))::varchar
-  FROM unnest(ARRAY[nullif(current_setting('ora.failure', true), '')::sys.failure]) AS f WHERE f.state IS NOT NULL$$;
+CREATE OR REPLACE FUNCTION failure_text(f failure) RETURNS varchar LANGUAGE sql STABLE AS $$
+SELECT (sys.text_of($1) OPERATOR(pg_catalog.||) CASE WHEN strpos(($1).context, 'trg$') > 0 THEN coalesce((SELECT string_agg(format(E'\n%s\nORA-04088: error during execution of trigger %L', line, split_part(line, '"', 2)), '')
+  FROM string_to_table(sys.backtrace(($1).context), E'\n') AS line WHERE strpos(line, '"') > 0 AND strpos(($1).context, pg_catalog.concat('trg$', sys.ora_name(split_part(split_part(line, '"', 2), '.', 2)))) > 0
+    AND ($1).state !~ '^EU' AND pg_trigger_depth() = 0), '') ELSE '' END)::varchar$$;
+CREATE OR REPLACE FUNCTION dbms_utility.format_error_stack() RETURNS varchar LANGUAGE sql AS $$SELECT sys.failure_text(nullif(current_setting('ora.failure', true), '')::sys.failure)$$;
 -- CREATE OR REPLACE TRIGGER cannot move it.
 CREATE FUNCTION require_same_table(in_schema text, object text, target regclass) RETURNS void LANGUAGE sql AS $$
 SELECT sys.raise_ora(4095, format('trigger ''%s'' already exists on another table, cannot replace it', sys.ora_name(object))) FROM pg_trigger

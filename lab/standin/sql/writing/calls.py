@@ -15,6 +15,7 @@ from lab.standin.sql.packages import PACKAGES
 from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import Shape
 from lab.standin.sql.writing.arguments import arranged, whole
+from lab.standin.sql.writing.dictionary import call as call_of
 from lab.standin.sql.writing.literals import alike, is_null, is_number, is_text, typed
 from lab.standin.sql.writing.types import assigned
 from lab.standin.sql.writing.xml import XML_CALLS, is_xml_method, xml_method
@@ -97,16 +98,22 @@ def standalone(w: Writer, node: tree.Call | tree.Name) -> str:
 def stored(w: Writer, routine: str, node: tree.Call | tree.Name, first: Sequence[str] = ()) -> str:
     """The call of a stored function, which can see that SQL calls it. first: arguments before its own."""
     given = [w.text(whole(w, item)) for item in arranged(w, routine, node)]
-    w.called.add(routine)
-    if w.lent is not None:
-        own = routine.rpartition(".")[2].strip('"')
-        w.lent[name := f"${zlib.crc32(routine.encode()):08x}.{own}"] = routine
-        routine = f"{quote(w.schema)}.{quote(name)}"
-    text = f"{routine}({', '.join([*first, *given])})"
+    text = f"{borrowed(w, routine)}({', '.join([*first, *given])})"
     if w.changes:
         table = literal(w.mutating) if w.mutating else "NULL"
         return f"sys.after_change(CASE WHEN sys.before_change({table}) THEN {text} END)"
     return f"sys.after_call(CASE WHEN sys.before_call({w.opener}) THEN {text} END)" if w.asks else text
+
+
+def borrowed(w: Writer, routine: str) -> str:
+    """What is called for a routine: where the owner's right to execute it counts, and not the user's, a stand-in of
+    the owner's (pg/sql/640_rights_of_views.sql)."""
+    w.called.add(routine)
+    if not w.borrows(routine):
+        return routine
+    name = f"${zlib.crc32((routine + str(w.in_view)).encode()):08x}." + routine.rpartition(".")[2].strip('"')
+    w.lending[name] = call_of("lend_routine", w.schema, name, routine, w.in_view)
+    return f"{quote(w.schema)}.{quote(name)}"
 
 
 def construct(w: Writer, shape: Shape, node: tree.Call) -> str:

@@ -23,15 +23,15 @@ def view(w: Writer, node: View) -> list[str]:
     name = ".".join(map(quote, place))
     w.in_view = True
     if node.kind == "MATERIALIZED VIEW":
-        return [call("materialize", name, _query(w, node), "BUILD DEFERRED" not in node.options)]
-    w.lent = {}
+        query = _query(w, node)
+        return [*w.lending.values(), call("materialize", name, query, "BUILD DEFERRED" not in node.options)]
     try:
         definition = f"{name}{f' ({quoted(node.columns)})' if node.columns else ''} AS {_query(w, node)}"
     except OraError as error:
         if "FORCE" not in node.options or error.code == 3001:
             raise
         definition = None
-    lent = [call("lend_routine", place[0], *names) for names in w.lent.items()]
+    lent = w.lending.values()
     if "FORCE" in node.options:
         return [*lent, call("force_view", *place, definition, replaced)]
     return [*lent, call("replace_view", name, definition) if replaced else f"CREATE VIEW {definition}"]

@@ -46,13 +46,13 @@ class Writer:
     changes = in_view = False
     user = ""  # with whose rights a statement of EXECUTE IMMEDIATE or OPEN runs
     mutating = ""  # the table that functions may not see during the change
-    lent: dict[str, str] | None = None  # in a view: the functions that it calls, by the names of their stand-ins
 
     def __init__(self, schema: str = "", catalog: Catalog = EMPTY) -> None:
         self.catalog, self.names = catalog, Names(schema, catalog)
         self.sequences: set[str] = set()
         self.tables: set[str] = set()
         self.called: set[str] = set()
+        self.lending: dict[str, str] = {}  # the statements that make the stand-ins of routines, by name
         self.signatures: dict[str, tuple[ParameterShape, ...]] = {}  # of the routines that are written
         self.loop_fields: dict[Path, tuple[str, ...]] = {}  # of the records of the loops round the statement
         self.scope = Scope()
@@ -75,6 +75,10 @@ class Writer:
     def opener(self) -> str:
         """The expression for the user whose rights a query must keep, whoever reads its rows."""
         return literal(self.user) if self.user else "NULL"
+
+    def borrows(self, routine: str) -> bool:
+        """Whether it is called by the owner's right to execute it."""
+        return self.in_view
 
     def text(self, node: Node) -> str:
         return _WRITERS[type(node)](self, node)

@@ -13,7 +13,7 @@ from lab.standin.sql.refusal import refuse
 from lab.standin.sql.shapes import Shape
 from lab.standin.sql.tree import Node, Path
 from lab.standin.sql.writing.arguments import arranged, whole
-from lab.standin.sql.writing.calls import package_member
+from lab.standin.sql.writing.calls import borrowed, package_member
 from lab.standin.sql.writing.programs.names import (
     Called,
     changed_place,
@@ -68,7 +68,7 @@ def call_text(w: ProgramWriter, node: plsql.Invoke) -> list[str]:
         if path[0] == "DBMS_LOB" and path[1] in LOB_CHANGES and w.holds_columns:
             refuse(f"DBMS_LOB.{path[1]} of a LOB that is in a table", node.start)
         return [f"{'CALL' if path in PACKAGE_OUTS else 'PERFORM'} {name}({arguments})"]
-    made = f"CALL {routine_name(w, call)}({arguments})"
+    made = f"CALL {borrowed(w, routine_name(w, call))}({arguments})"
     return [made] if w.is_last(node) else [made, "PERFORM sys.no_commit_yet()"]
 
 
@@ -81,7 +81,7 @@ def assign_text(w: ProgramWriter, node: plsql.Assign) -> list[str]:
     modes = modes_of(w, call.path)
     copy = _returned(w, node.target, "o", modes[0][2] if modes else "")
     arguments = [copy, *given_first(w, call), *_arguments(w, call, 1)]
-    return [f"CALL {routine_name(w, call)}({', '.join(arguments)})"]
+    return [f"CALL {borrowed(w, routine_name(w, call))}({', '.join(arguments)})"]
 
 
 def modes_of(w: ProgramWriter, path: Path) -> Modes:

@@ -165,8 +165,7 @@ def routine_name(w: ProgramWriter, node: Called) -> str:
     names = names if names[1:] else [w.schema, *names]
     if not (known := routine_of(w, node)) and w.owner == "pg_temp" and tuple(names) in w.catalog.invalid:
         raise OraError(6550, f"line 1, column 7:\nPLS-00905: object {unfold('.'.join(names))} is invalid", node.start)
-    w.called.add(routine := known or ".".join(map(quote, names)))
-    return routine
+    return known or ".".join(map(quote, names))
 
 
 # ---- what is assigned to

@@ -152,6 +152,10 @@ class ProgramWriter(Writer):
     def opener(self) -> str:
         return self.own(USER.name)
 
+    def borrows(self, routine: str) -> bool:
+        itself = f"{quote(self.owner)}.{quote(self.inside)}"
+        return self.invoker and routine != itself and not routine.startswith(f"{itself[:-1]}.")
+
     def callers_names(self) -> list[str]:
         """What such a program does first. Its types are still found among its owner's names, which come second."""
         path = "format('%I, %s', current_user, current_setting('search_path'))"
