@@ -27,6 +27,7 @@ class PackageSpecification:
     defaults: dict[str, list[str | None]] = field(default_factory=dict)  # by routine and its parameters' names
     invoker: bool = False  # AUTHID CURRENT_USER
     results: dict[str, Shape] = field(default_factory=dict)  # of the functions that give a package's nested table
+    constants: list[str] = field(default_factory=list)  # among its variables
 
     def routine(self, name: str) -> str:
         """PostgreSQL's name of a member."""
@@ -54,6 +55,7 @@ def package_of(owner: str, name: str, item: Mapping[str, Any]) -> PackageSpecifi
         item.get("defaults", {}),
         item.get("invoker", False),
         {key: shape_of(value) for key, value in item.get("results", {}).items()},
+        item.get("constants", []),
     )
 
 

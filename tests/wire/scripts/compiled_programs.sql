@@ -281,3 +281,10 @@ begin insert into t values (1); commit; p; exception when others then null; end;
 --! PLS-00905
 begin insert all into t values (n) into t values (n) select 1 as n from dual; dbms_output.put_line(sql%rowcount); end;
 --= 2
+
+## a package's constant cannot be changed, and DECODE is SQL's alone
+create package k is c constant number := 1; end;
+begin k.c := 2; end;
+--! PLS-00363
+declare n number := decode(1, 1, 2); begin null; end;
+--! PLS-00204

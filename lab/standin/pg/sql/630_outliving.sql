@@ -59,6 +59,8 @@ BEGIN
     f.message := pg_catalog.replace(f.message, 'function', 'procedure');
   ELSIF f.state = '42883' AND starts_with(f.message, 'procedure ') THEN
     f := ROW('O6550', NULL, 'PLS-00306: wrong number or types of arguments in call', f.context, '', '', '', '', '');
+  ELSIF f.state = '55000' AND EXISTS (SELECT FROM pg_class WHERE relname = substring(f.message FROM '^cannot .* view "(.*)"$') AND strpos(pg_get_viewdef(oid), '"read only$"') > 0) THEN
+    f := ROW(sys.state_of(42399), NULL, 'cannot perform a DML operation on a read-only view', f.context, '', '', '', '', '');
   ELSIF f.state = '54001' AND strpos(f.context, 'trg$') > 0 THEN
     f := ROW('O0036', NULL, 'maximum number of recursive SQL levels (50) exceeded', f.context, '', '', '', '', '');
   END IF;

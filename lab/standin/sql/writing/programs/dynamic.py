@@ -51,8 +51,9 @@ def execute_text(w: ProgramWriter, node: plsql.ExecuteImmediate) -> list[str]:
 
 
 def _known(w: ProgramWriter, node: plsql.ExecuteImmediate) -> Translated | None:
-    """The translation of a literal that is a query or a change, and needs no grant."""
-    if not isinstance(node.text, tree.StringLiteral) or any(item.mode != "IN" for item in node.using):
+    """The translation of a literal that is a query or a change, and needs no grant; an invoker's names are its
+    caller's."""
+    if w.invoker or not isinstance(node.text, tree.StringLiteral) or any(item.mode != "IN" for item in node.using):
         return None
     parsed = parse_statement(node.text.value)
     if parsed.kind not in (StatementKind.QUERY, StatementKind.DML) or any(bind.returning for bind in parsed.binds):

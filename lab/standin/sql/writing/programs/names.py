@@ -89,6 +89,9 @@ def value(w: ProgramWriter, node: Node) -> str:
     found = meant(w, node)
     if found is not None or not isinstance(node, Called):
         return read_place(w, found) if found else ""
+    if node.path == ("DECODE",) and not (w.asks or w.changes or w.trigger):
+        text = "PLS-00204: function or pseudo-column 'DECODE' may be used inside a SQL statement only"
+        raise OraError(6550, f"line 1, column 1:\n{text}", node.start)
     routine = routine_of(w, node)
     name, own = fold(node.path[-1]), w.package
     if routine and routine == w.routines.get(name) and (w.asks or w.changes) and not (own and name in own.routines):
@@ -191,10 +194,19 @@ def note_changed(w: ProgramWriter, node: Node) -> None:
         if w.trigger:
             w.trigger.check_changed(root)
         w.written.add(root.name)
+    elif isinstance(root, Called) and _is_constant(w, list(map(fold, root.path))):
+        text = f"PLS-00363: expression '{'.'.join(root.path)}' cannot be used as an assignment target"
+        raise OraError(6550, f"line 1, column 1:\n{text}", root.start)
     elif isinstance(root, Called) and fold(root.path[0]) in w.captured:
         if w.captured[fold(root.path[0])]:
             refuse(f"a local function that changes variables of the program round it ({root.path[0]})")
         w.after.append("PERFORM sys.changed()")  # a failure of this procedure would undo it
+
+
+def _is_constant(w: ProgramWriter, names: list[str]) -> bool:
+    """Of a package."""
+    package = w.catalog.package(w.schema, names[:-1]) if names[1:] else w.package
+    return names[0] not in w.variables and package is not None and names[-1] in package.constants
 
 
 def _root(node: Node) -> Node:

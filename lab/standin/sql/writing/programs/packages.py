@@ -89,6 +89,7 @@ def _variable(w: ProgramWriter, node: plsql.Variable) -> list[Declared]:
     shape = castable(w, shape_of(w, node.type), f"{name}.$type")
     value = first_value(w, node, shape) or "NULL"
     package.variables[name] = shape
+    package.constants.extend([name] * node.constant)
     package.initial.append(f"PERFORM sys.state_set({literal(package.key(name))}, ({assigned(value, shape.pg)})::text)")
     return []
 
