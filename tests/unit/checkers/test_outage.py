@@ -81,3 +81,13 @@ def test_a_refusal_by_a_rule_is_no_failure_and_an_unanswered_attempt_is() -> Non
     refused = Record(1.1, Phase.FAIL, "d", "dispense", "k", 1, "s", error="409 out of stock")
     assert [a.bad for a in attempts([sent, refused])] == [False]
     assert [a.bad for a in attempts([sent])] == [True]
+
+
+def test_a_lull_before_the_fault_is_no_part_of_the_outage_after_it() -> None:
+    run = sound_run()
+    fault = run.faults[0].time
+    early = {record.key for record in run.history if fault - 2 < record.time < fault}
+    quiet = replace(run, history=tuple(record for record in run.history if record.key not in early))
+    busy, lulled = check(run).figures, check(quiet).figures
+    assert lulled["outage_s"] > busy["outage_s"] + 1
+    assert lulled["after_fault_s"] == busy["after_fault_s"] <= busy["outage_s"]
