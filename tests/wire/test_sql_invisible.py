@@ -88,5 +88,5 @@ def test_a_block_reads_what_is_visible(cursor: oracledb.Cursor) -> None:
     out = cursor.var(int)
     cursor.execute("begin for r in (select * from zz_half) loop :1 := r.a + r.b; end loop; end;", [out])
     assert out.getvalue() == 3
-    with pytest.raises(oracledb.DatabaseError, match="ORA-03001.*ROWTYPE of a table with INVISIBLE columns"):
-        cursor.execute("declare r zz_half%rowtype; begin select * into r from zz_half; end;")
+    cursor.execute("declare r zz_half%rowtype; begin select * into r from zz_half; :1 := r.b; end;", [out])
+    assert out.getvalue() == 2
