@@ -261,3 +261,14 @@ create table t (a number)
 begin for r in (select level n from dual connect by level <= 4) loop savepoint s; insert into t values (r.n); if mod(r.n, 2) = 0 then rollback to s; else commit; end if; end loop; end;
 select a from t order by a
 --> [(1,), (3,)]
+
+## a cursor keeps its moment while the program runs other statements
+declare cursor c is select systimestamp as at from dual connect by level <= 99; a timestamp with time zone; b a%type; n number; begin open c; fetch c into a; select 1 into n from dual; fetch c into b; close c; if a <> b then raise value_error; end if; a := null; for r in c loop a := nvl(a, r.at); select 1 into n from dual; if a <> r.at then raise zero_divide; end if; end loop; end;
+
+## a handler hears that a change through a join is missing here, and that a read-only view refuses one
+create table t (a number primary key, b number)
+create view j as select t.b from t join t u on u.a = t.a
+create view r as select b from t with read only
+begin update j set b = 1; exception when others then dbms_output.put_line(sqlcode); begin update r set b = 1; exception when others then dbms_output.put_line(sqlcode); end; end;
+--= -3001
+--= -42399

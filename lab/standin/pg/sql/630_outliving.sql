@@ -61,6 +61,8 @@ BEGIN
     f := ROW('O6550', NULL, 'PLS-00306: wrong number or types of arguments in call', f.context, '', '', '', '', '');
   ELSIF f.state = '55000' AND EXISTS (SELECT FROM pg_class WHERE relname = substring(f.message FROM '^cannot .* view "(.*)"$') AND strpos(pg_get_viewdef(oid), '"read only$"') > 0) THEN
     f := ROW(sys.state_of(42399), NULL, 'cannot perform a DML operation on a read-only view', f.context, '', '', '', '', '');
+  ELSIF f.state = '55000' AND EXISTS (SELECT FROM pg_class, pg_get_viewdef(oid) AS query WHERE relname = substring(f.message FROM '^cannot .* view "(.*)"$') AND query ~ 'JOIN|rows_of_copy' AND query !~ 'GROUP BY|DISTINCT|UNION') THEN
+    f := ROW('O3001', NULL, 'unimplemented feature: a change through a view of a join or a temporary table', f.context, '', '', '', '', '');
   ELSIF f.state = '54001' AND strpos(f.context, 'trg$') > 0 THEN
     f := ROW('O0036', NULL, 'maximum number of recursive SQL levels (50) exceeded', f.context, '', '', '', '', '');
   END IF;

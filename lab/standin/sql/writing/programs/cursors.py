@@ -1,5 +1,6 @@
-"""Cursors: OPEN, FETCH, CLOSE and attributes. A cursor is a refcursor variable NAME with NAME$found and NAME$count
-beside it; a package's is a portal of a fixed name, whose attributes are in the session's state."""
+"""Cursors: OPEN, FETCH, CLOSE and attributes. A cursor is a refcursor variable NAME with NAME$found, NAME$count and
+NAME$moment, its SYSDATE, beside it; a package's is a portal of a fixed name, whose
+attributes are in the session's state."""
 
 from __future__ import annotations
 
@@ -14,7 +15,7 @@ from lab.standin.sql.shapes import Declared, DeclaredCursor, Shape
 from lab.standin.sql.tree import Node, Path
 from lab.standin.sql.writing.programs.bulk import gathered, stored, target_text
 from lab.standin.sql.writing.programs.dynamic import open_for_text
-from lab.standin.sql.writing.programs.layout import sequence
+from lab.standin.sql.writing.programs.layout import AT_MOMENT, MOMENT, sequence
 from lab.standin.sql.writing.programs.names import Called, changed_place
 
 if TYPE_CHECKING:
@@ -41,7 +42,8 @@ class Meant:
 
 def attributes(name: str) -> list[Declared]:
     """The variables beside a cursor."""
-    return [Declared(f"{name}$found", Shape("boolean")), Declared(f"{name}$count", Shape("numeric"), "0")]
+    kinds = (("found", "boolean", ""), ("count", "numeric", "0"), ("moment", "text", ""))
+    return [Declared(f"{name}${what}", Shape(kind), first) for what, kind, first in kinds]
 
 
 # ---- which one is meant
@@ -94,7 +96,8 @@ def variable_of(w: ProgramWriter, node: Node) -> str:
 
 # ---- statements
 def _fresh(w: ProgramWriter, name: str) -> list[str]:
-    return [f"{w.own(f'{name}$found')} := NULL", f"{w.own(f'{name}$count')} := 0"] if name else []
+    values = {"found": "NULL", "count": "0", "moment": MOMENT}
+    return [f"{w.own(f'{name}${what}')} := {value}" for what, value in values.items() if name]
 
 
 def opened(w: ProgramWriter, meant: Meant, looping: bool = False) -> list[str]:
@@ -141,7 +144,13 @@ def _fetched(w: ProgramWriter, node: Node) -> str:
 def fetch_text(w: ProgramWriter, node: plsql.FetchStatement) -> list[str]:
     """FETCH cursor [BULK COLLECT] INTO … [LIMIT n]. A cursor FOR UPDATE ends with its transaction."""
     name = _fetched(w, node.cursor)
-    lines, count, found = _fetch(w, node, name), w.own(f"{name}$count"), w.own(f"{name}$found")
+    count, found, moment = (w.own(f"{name}${what}") for what in ("count", "found", "moment"))
+    lines = [
+        f"{moment} := coalesce({moment}, clock_timestamp()::text)",
+        AT_MOMENT.format(moment),
+        *_fetch(w, node, name),
+    ]
+    w.after += [AT_MOMENT.format(w.moment)] * bool(w.moment)
     if "." in name:
         noted = f"PERFORM sys.note_fetched({literal(name)}, {count}, {found})"
         lines = [f"{count} := {_noted(w, name, 'count')}", *lines, noted]

@@ -12,7 +12,9 @@ from lab.standin.sql.shapes import Declared, Shape
 COLUMN_FIRST = "#variable_conflict use_column\n"  # where a variable has the name of a column, as in Oracle
 OWN_MOMENT = "SET ora.moment = ''"  # a clause of every function; see pg/sql/025_clocks.sql
 STEPPABLE = f"{OWN_MOMENT} SET ora.may_step = on"  # the clauses of a call that can be run again in steps
-NEW_MOMENT = "PERFORM set_config('ora.moment', clock_timestamp()::text, true)"
+AT_MOMENT = "PERFORM set_config('ora.moment', {}, true)"
+NEW_MOMENT = AT_MOMENT.format("clock_timestamp()::text")
+MOMENT = "nullif(current_setting('ora.moment', true), '')"
 _PIECES = re.compile(r"""'[^']*'|"[^"]*"|/\*line (\d+)\*/|\n""")
 USER = Declared("user$", Shape("text"), "current_user")
 HIDDEN = (  # variables of every function

@@ -19,7 +19,7 @@ from lab.standin.sql.writing.programs.cursors import close_text, declared_cursor
 from lab.standin.sql.writing.programs.declarations import declarations
 from lab.standin.sql.writing.programs.dynamic import execute_text
 from lab.standin.sql.writing.programs.handlers import MARK, caught, guarded, guarded_body, handled, new_failure, raised
-from lab.standin.sql.writing.programs.layout import block, labelled, sequence
+from lab.standin.sql.writing.programs.layout import MOMENT, block, labelled, sequence
 from lab.standin.sql.writing.statements import change
 
 if TYPE_CHECKING:
@@ -104,8 +104,14 @@ def rows_text(w: ProgramWriter, node: plsql.CursorLoop) -> list[str]:
         more = w.own("loop$more")
         fetch = [f"FETCH {cursor} INTO {quote(name)}", f"{more} := FOUND", *step]
         step = [*guarded(w, fetch), f"EXIT WHEN NOT {more}"]
-    with w.inner_names(name), w.having(loop_fields={**w.loop_fields, (node.name,): fields}, looping=looping):
-        return [block([*guarded(w, first), _rounds(w, node, head, step), *last], [Declared(name, RECORD)])]
+    moment, known = w.temporary(Shape("text")), {**w.loop_fields, (node.name,): fields}
+    with w.inner_names(name), w.having(loop_fields=known, looping=looping, moment=moment):
+        return [
+            block(
+                [f"{moment} := {MOMENT}", *guarded(w, first), _rounds(w, node, head, step), *last],
+                [Declared(name, RECORD)],
+            )
+        ]
 
 
 def exit_text(w: ProgramWriter, node: plsql.Exit) -> list[str]:

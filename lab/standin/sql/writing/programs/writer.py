@@ -20,7 +20,7 @@ from lab.standin.sql.writing.calls import arguments
 from lab.standin.sql.writing.programs import cursors, names, routines, stepping, triggers
 from lab.standin.sql.writing.programs.bulk import gathered, target_text
 from lab.standin.sql.writing.programs.handlers import guarded, handling, noted_change
-from lab.standin.sql.writing.programs.layout import NEW_MOMENT, OWN_MOMENT, USER
+from lab.standin.sql.writing.programs.layout import AT_MOMENT, NEW_MOMENT, OWN_MOMENT, USER
 from lab.standin.sql.writing.programs.places import Place
 from lab.standin.sql.writing.programs.statements import CAREFUL, SIMPLE
 from lab.standin.sql.writing.scope import Scope
@@ -40,7 +40,7 @@ class ProgramWriter(Writer):
     one; captured, the outer variables, True where it may not change them; last, the statements at its end; depth, how
     many are round it. failure: what holds the exception that is handled; raised_here: PL/pgSQL's own RAISE can raise it
     again; guard: of the block whose handlers keep its changes; looping: the cursors of the FOR loops round the
-    statement.
+    statement; moment: what holds the innermost one's SYSDATE.
     Of the statement at hand: before, after, what comes round it; collecting: its BULK COLLECT; gathering: what a FORALL
     collects, and where; named: the variables of the phrase.
     Where steps are written (stepping): programs, the block's routines; local: the names of all procedures known;
@@ -68,7 +68,7 @@ class ProgramWriter(Writer):
         self.modes: dict[str, Modes] = {}
         self.captures: dict[str, frozenset[str]] = {}
         self.lines: list[Declared] = []
-        self.returning = self.piped = self.failure = self.guard = ""
+        self.returning = self.piped = self.failure = self.guard = self.moment = ""
         self.raised_here = self.stepping = False
         self.captured: dict[str, bool] = {}
         self.last: Statements = ()
@@ -103,6 +103,7 @@ class ProgramWriter(Writer):
         """Inside another function, which knows these variables of those round it."""
         with (
             self.having(variables=variables, types=dict(self.types), cursors={}, lines=[], depth=self.depth + 1),
+            self.having(moment=""),
             self.having(returning="", piped="", failure="", guard="", captured={}, last=(), stepping=False),
         ):
             yield
@@ -205,7 +206,10 @@ class ProgramWriter(Writer):
             )
             if self.failure and not self.stepping and isinstance(node, plsql.Invoke | plsql.Assign):
                 lines = handling(self, lines)
-            return [*([NEW_MOMENT] if runs_sql and not self.stepping else []), *self.before, *lines, *self.after]
+            if runs_sql and not self.stepping:
+                self.before.insert(0, NEW_MOMENT)
+                self.after += [AT_MOMENT.format(self.moment)] * bool(self.moment)
+            return [*self.before, *lines, *self.after]
 
     def statements(self, nodes: Statements) -> list[str]:
         lines: list[str] = []
