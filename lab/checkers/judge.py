@@ -10,6 +10,7 @@ from typing import Any
 
 import lab.checkers
 from lab.checkers.checker import Check, Checker, has_states
+from lab.checkers.no_failures import given_up_early
 from lab.errors import BadInput, CannotJudge, one_of
 from lab.evidence import Evidence
 from lab.history import acknowledged
@@ -88,6 +89,8 @@ def _starved(evidence: Evidence, findings: Sequence[Finding], figures: Mapping[s
     if not failed or set(failed) - CHECKERS.keys() or (figures["cpu_pressure"] or 0) < OVERLOADED:
         return False
     longer = {name: getattr(evidence.limits, name) * SLOWER for name in STRETCHED}
+    if "no-failures" in failed:
+        longer["failed_attempts"] = (evidence.limits.failed_attempts or 0) + given_up_early(evidence, SLOWER)
     patient = replace(evidence, limits=replace(evidence.limits, **longer))
     return all(run_checker(name, CHECKERS[name], patient).verdict is Outcome.PASS for name in failed)
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from lab.checkers.attempts import attempts
+from math import inf
+
+from lab.checkers.attempts import Attempt, attempts
 from lab.checkers.checker import (
     Checker,
 )
@@ -15,13 +17,7 @@ from lab.verdict import Finding, Outcome
 
 def check(evidence: Evidence) -> Finding:
     """Fails where more than `failed_attempts` of the attempts between a fault and the next planned stop failed."""
-    limit = evidence.limits.failed_attempts
-    spans = windows(evidence)
-    hit = [
-        attempt
-        for attempt in attempts(evidence.history)
-        if attempt.bad and any(span.start <= attempt.ended and attempt.invoked < span.end for span in spans)
-    ]
+    limit, hit = evidence.limits.failed_attempts, _failed(evidence)
     figures = {"failed_attempts": len(hit)}
     details = tuple(
         f"{a.invoked:.3f} s {a.server} {a.operation} {a.key}: {error_code(a.error) or 'no answer'}" for a in hit[:20]
@@ -47,6 +43,25 @@ def check(evidence: Evidence) -> Finding:
         figures,
         details,
     )
+
+
+def given_up_early(evidence: Evidence, patience: float) -> int:
+    """How many of the failed attempts were merely slow: their request was served within `patience` times the time
+    after which they were given up. An error that came at once is never one of them."""
+    served = {one.key: one.ended for one in reversed(attempts(evidence.history)) if not one.bad}
+    return sum(
+        one.key in served and served[one.key] - one.invoked <= patience * (one.ended - one.invoked) < inf
+        for one in _failed(evidence)
+    )
+
+
+def _failed(evidence: Evidence) -> list[Attempt]:
+    spans = windows(evidence)
+    return [
+        attempt
+        for attempt in attempts(evidence.history)
+        if attempt.bad and any(span.start <= attempt.ended and attempt.invoked < span.end for span in spans)
+    ]
 
 
 CHECKER = Checker(check, Text("Did no more requests fail than allowed?", "失败的请求是否未超过限额？"), timed=True)

@@ -10,9 +10,10 @@ from lab.checkers import judge as judging
 from lab.checkers.judge import checkers_of, judge
 from lab.errors import BadInput
 from lab.evidence import Evidence
+from lab.history import Phase
 from lab.verdict import Finding, Outcome, read_verdict, worst
 from tests.mutants.planting import changed_mark, with_rows
-from tests.unit.checkers.story import LIMITS, sound_run
+from tests.unit.checkers.story import BACK_AT, LIMITS, failed, sound_run
 
 
 def test_a_sound_run_passes_every_checker() -> None:
@@ -110,6 +111,26 @@ def test_only_an_overloaded_machine_excuses_a_narrow_miss(pressure: float, rto_s
     verdict = judge(run, limits)
     assert (verdict.verdict, verdict.as_measured) == (expected, Outcome.FAIL)
     assert judge(with_rows(run, "triages", ()), limits).verdict is Outcome.FAIL, "but never a loss"
+
+
+@pytest.mark.parametrize(
+    ("pressure", "given_up", "served", "expected"),
+    [
+        (0.9, 2.0, 2.7, Outcome.UNKNOWN),
+        (0.2, 2.0, 2.7, Outcome.FAIL),
+        (0.9, 2.0, 4.5, Outcome.FAIL),
+        (0.9, 0.05, 0.3, Outcome.FAIL),
+    ],
+)
+def test_an_overloaded_machine_excuses_a_request_that_timed_out_narrowly_but_no_error(
+    pressure: float, given_up: float, served: float, expected: Outcome
+) -> None:
+    run = changed_mark(sound_run(), sound_run().marks("workload")[0], cpu_pressure=pressure)
+    answer = next(one for one in run.history if one.phase is Phase.OK and one.time > BACK_AT + 1)
+    first = [replace(one, key=answer.key, attempt=0) for one in failed(1, answer.time - served, "", lasting=given_up)]
+    sound = [one for one in run.history if "-down-" not in one.key]
+    run = replace(run, history=tuple(sorted([*sound, *first], key=lambda one: one.time)))
+    assert judge(run, replace(run.limits, failed_attempts=0), ["no-failures"]).verdict is expected
 
 
 def test_limits_that_differ_from_the_plans_are_named() -> None:
