@@ -11,13 +11,16 @@ from typing import Any
 
 from lab.errors import BadInput, CannotJudge
 from lab.evidence import load_evidence
+from lab.faults import registry
 from lab.limits import Takeover
 from lab.provision import Lab
 from lab.rehearsals.runner import rehearse
+from lab.rehearsals.steady import STEADY_SECONDS
 from lab.report.phases import first_moments
 from lab.suites.marks import Rehearsal
 from lab.suites.session import rehearsals
 from lab.text import Say
+from lab.waiting import wait_until
 from tests.bench.figures import two_digits
 
 BUDGET_MEDIAN_S = 3.5
@@ -67,6 +70,16 @@ def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
     raise BadInput("No rehearsal fits", where=trigger or "", todo="`lab rehearse --list --all` names them")
 
 
+def seat_coordinator(lab: Lab, *, on_standby: bool) -> None:
+    """Move the database, if need be, so that the cluster's coordinator is the standby or is not. A takeover runs
+    differently in the two cases, and left to itself, every run would strike the coordinator. Raises TimedOut."""
+    active = wait_until(lab.active, STEADY_SECONDS, "one node to have the service")
+    if (lab.exec(active, ["crmadmin", "--dc_lookup", "--quiet"]).stdout.strip() != active) != on_standby:
+        registry.inject(lab, "switchover", active)
+        wait_until(lambda: lab.active() not in (None, active), STEADY_SECONDS, "the database to move")
+        registry.heal(lab, "switchover", active)
+
+
 def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
     """Perform one scenario so many times. Each starts from a steady state, with the data of the one before."""
     outages: list[float | None] = []
@@ -74,6 +87,7 @@ def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
     verdicts, paths = [], []
     for number in range(1, runs + 1):
         say(f"{scenario.trigger}, run {number} of {runs}")
+        seat_coordinator(lab, on_standby=number % 2 == 0)
         done = rehearse(lab, scenario, scenario.story, say)
         outages.append(done.verdict.figures.get("outage_s"))
         verdicts.append(str(done.verdict.verdict))
