@@ -234,11 +234,12 @@ class Controller:
         return {"role": self.role}
 
     async def _reserve(self, asked: Values) -> Values:
+        """Refused while another holder's lease runs; `lease` asks for a shorter one, `preempt` for none."""
         mirror, who = self._owned(), str(asked["initiator"])
-        holder = mirror.state.reserved_by
+        holder, lease = mirror.state.reserved_by, self.settings.timing.lease
         if holder not in ("", who):
             silent = time.monotonic() - self._seen.get(holder, 0.0)
-            if not asked.get("preempt") and (self._logged_in(holder) or silent < self.settings.timing.lease):
+            if not asked.get("preempt") and silent < min(lease, float(asked.get("lease", lease))):
                 raise ArrayError(Code.RESERVED, f"reserved by {holder}, seen {silent:.1f} s ago")
         if holder != who:
             await mirror.change(reserved_by=who)
@@ -253,11 +254,6 @@ class Controller:
             await mirror.change(reserved_by="")
             await self._end_sessions(lambda _: True)
         return {"reserved_by": mirror.state.reserved_by}
-
-    def _logged_in(self, initiator: str) -> bool:
-        seen = self._seen.get(initiator, 0.0)
-        recent = time.monotonic() - seen < self.settings.timing.lease
-        return recent and any(session.granted.get("initiator") == initiator for session in self.sessions)
 
     async def _end_sessions(self, ends: Callable[[ServedConnection], bool]) -> None:
         """Log out every session that is to end, and wait until nothing that it sent is under way any more: also of one

@@ -397,6 +397,16 @@ def test_a_reservation_outlives_its_controller_and_is_free_when_its_holder_is_go
     asyncio.run(story())
 
 
+def test_a_claim_waits_for_less_silence_than_the_lease_and_spares_a_holder_at_work(array: Array) -> None:
+    async def story() -> None:
+        async with server(array, "a"):
+            with pytest.raises(ArrayError, match="reserved by a"):
+                await array.ask("reserve", initiator="b", lease=0.9)
+            assert (await array.ask("reserve", initiator="b", lease=0))["before"] == "a"
+
+    asyncio.run(story())
+
+
 @pytest.mark.thorough
 def test_a_second_disk_fails_during_the_rebuild(array: Array) -> None:
     """The one that is rebuilt is not current: the array stands still until the other one is back."""
