@@ -187,6 +187,7 @@ FAULTS = (
         name="timer-off",
         en="the timer of the nightly copy is disabled",
         zh="夜间拷贝的定时器被禁用",
+        symptom=f"{TIMER} does not start at boot",
         fits=("emergency",),
         clauses=("3.2.1-D",),
         inject=f"systemctl disable --now {TIMER}",

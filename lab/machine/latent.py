@@ -12,7 +12,7 @@ from lab.topology import Host
 
 UNITS = """
 cd /etc/systemd/system
-units=$({ find multi-user.target.wants sockets.target.wants timers.target.wants ! -name $0 -type l -printf '%f\\n'
+units=$({ find multi-user.target.wants sockets.target.wants timers.target.wants -type l -printf '%f\\n'; ls $0
   systemctl list-units --state=running,exited --plain --no-legend | cut -d' ' -f1; } | sort -u)
 systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID $units
 echo; echo "Stopped=$(pgrep -d' ' --runstates T)"
@@ -24,7 +24,7 @@ user=$(value username) || exit 0  # the cluster is stopped
 printf 'user = "%s:%s"' "$user" "$(bmc-password $0)" | curl --config - --fail --silent --connect-timeout 3 \\
   --cacert /etc/pacemaker/bmc-authority.pem "https://$(value ip)/redfish/v1/Systems/$0"
 """
-HELD = "emergency-nightly.timer"  # stopped during every rehearsal; a missed night shows in the age of the copy
+HELD = "emergency-nightly.timer"  # stopped during every rehearsal, but never disabled
 OWN = ("/etc/array/host.json", "/etc/haproxy/haproxy.cfg")  # these name the server itself
 # XPath in Pacemaker's configuration -> what it means, with the attributes of the element that is found.
 CLUSTER = {
@@ -55,9 +55,9 @@ def read_units(said: str) -> Iterator[str]:
         state = unit["UnitFileState"], unit["ActiveState"]
         if (unit.get("Type"), unit.get("RemainAfterExit")) == ("oneshot", "no"):
             continue
-        if state == ("enabled", "inactive"):
+        if state == ("enabled", "inactive") and unit["Id"] != HELD:
             yield Text("{} is stopped", "{} 已停止").format(unit["Id"])
-        if state == ("disabled", "active"):
+        if state == ("disabled", "active") or (state[0], unit["Id"]) == ("disabled", HELD):
             yield Text("{} does not start at boot", "{} 不会随开机启动").format(unit["Id"])
         if unit.get("MainPID") in rest["Stopped"].split():
             yield Text("{} hangs", "{} 已卡死").format(unit["Id"])

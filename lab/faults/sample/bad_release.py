@@ -17,12 +17,14 @@ cp -a "$current" "$1"
 touch -d @0 "$1"
 basename "$current" > "$1/.before"
 echo 'raise RuntimeError("this release is broken on purpose")' >> "$1/lab/dbclient/operations.py"
-/opt/his/release use "${1##*/}" || [ $? = 2 ]
+basename "$1" > "$1/../.latest"
+/opt/his/release use latest || [ $? = 2 ]
 """
 UNDO = r"""
 set -e
 before=$(cat "$1/.before")
-/opt/his/release use "$before"
+echo "$before" > "$1/../.latest"
+/opt/his/release use latest
 rm -rf "$1"
 """
 

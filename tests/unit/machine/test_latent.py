@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab.machine.latent import read_units
+from lab.machine.latent import HELD, read_units
 
 WELL = {"Type": "simple", "RemainAfterExit": "no", "ActiveState": "active", "UnitFileState": "enabled", "MainPID": "41"}
 
@@ -17,6 +17,8 @@ WELL = {"Type": "simple", "RemainAfterExit": "no", "ActiveState": "active", "Uni
         ({"MainPID": "412"}, ["a.service hangs"]),
         ({"Type": "oneshot", "ActiveState": "inactive"}, []),
         ({"Type": "oneshot", "RemainAfterExit": "yes", "ActiveState": "inactive"}, ["a.service is stopped"]),
+        ({"Id": HELD, "ActiveState": "inactive"}, []),
+        ({"Id": HELD, "ActiveState": "inactive", "UnitFileState": "disabled"}, [f"{HELD} does not start at boot"]),
     ],
 )
 def test_a_unit_is_named_only_if_it_is_not_as_it_should_be(changed: dict[str, str], said: list[str]) -> None:
