@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from statistics import median
 from typing import Any
 
@@ -14,17 +15,19 @@ from lab.evidence import load_evidence
 from lab.faults import registry
 from lab.limits import Takeover
 from lab.provision import Lab
+from lab.rehearsals.hospital import Hospital
 from lab.rehearsals.runner import rehearse
 from lab.rehearsals.steady import STEADY_SECONDS
 from lab.report.phases import first_moments
 from lab.suites.marks import Rehearsal
 from lab.suites.session import rehearsals
 from lab.text import Say
-from lab.waiting import wait_until
+from lab.waiting import pace, wait_until
 from tests.bench.figures import two_digits
 
 BUDGET_MEDIAN_S = 3.5
 BUDGET_WORST_S = 5.0
+PROBE_S = 2.0  # between two of the cluster's looks at the database, at most
 
 
 @dataclass(frozen=True)
@@ -81,14 +84,20 @@ def seat_coordinator(lab: Lab, *, on_standby: bool) -> None:
 
 
 def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
-    """Perform one scenario so many times. Each starts from a steady state, with the data of the one before."""
+    """Perform one scenario so many times. Each starts from a steady state, with the data of the one before, and strikes
+    a little later, so that the faults do not all fall at the same moment between two probes."""
+
+    def story(later: float, hospital: Hospital) -> None:
+        pace(later)
+        scenario.story(hospital)
+
     outages: list[float | None] = []
     moments: dict[str, list[float]] = defaultdict(list)
     verdicts, paths = [], []
     for number in range(1, runs + 1):
         say(f"{scenario.trigger}, run {number} of {runs}")
         seat_coordinator(lab, on_standby=number % 2 == 0)
-        done = rehearse(lab, scenario, scenario.story, say)
+        done = rehearse(lab, scenario, partial(story, PROBE_S * (number - 1) / runs), say)
         outages.append(done.verdict.figures.get("outage_s"))
         verdicts.append(str(done.verdict.verdict))
         paths.append(str(done.path))
