@@ -76,7 +76,7 @@ def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
 def seat_coordinator(lab: Lab, *, on_standby: bool) -> None:
     """Move the database, if need be, so that the cluster's coordinator is the standby or is not. A takeover runs
     differently in the two cases, and left to itself, every run would strike the coordinator. Raises TimedOut."""
-    active = wait_until(lab.active, STEADY_SECONDS, "one node to have the service")
+    active = wait_until(lambda: lab.active() or "", STEADY_SECONDS, "one node to have the service")
     if (lab.exec(active, ["crmadmin", "--dc_lookup", "--quiet"]).stdout.strip() != active) != on_standby:
         registry.inject(lab, "switchover", active)
         wait_until(lambda: lab.active() not in (None, active), STEADY_SECONDS, "the database to move")
