@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import httpx
 import pytest
 
-from lab.faults.sample.bad_release import BROKEN, DEPLOY
+from lab.faults.sample.bad_release import BROKEN, DEPLOY, UNDO
 from lab.provision import Lab
 from lab.settings import ANSIBLE
 from lab.waiting import wait_until
@@ -94,7 +94,7 @@ def test_a_release_that_does_not_work_is_taken_back(lab: Lab, desk: httpx.Client
     try:
         answers = during(lab, desk, ["bash", "-c", DEPLOY, "deploy", BROKEN])
     finally:
-        lab.exec(SERVER, ["rm", "-rf", BROKEN])
+        lab.exec(SERVER, ["bash", "-c", UNDO, "undo", BROKEN], timeout=180)
     assert not_done(answers) in AT_MOST_ONE
     assert json.loads(lab.exec(SERVER, ["/opt/his/release", "status"]).stdout) == status
 
