@@ -22,6 +22,11 @@ class Attempt:
     error: str
 
     @property
+    def seconds(self) -> float:
+        """How long the client waited for the outcome."""
+        return self.ended - self.invoked
+
+    @property
     def refused(self) -> bool:
         """Answered with a 4xx: the service works, and a business rule refused the request."""
         return self.phase is Phase.FAIL and self.error.startswith("4")

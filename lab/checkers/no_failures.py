@@ -50,8 +50,7 @@ def given_up_early(evidence: Evidence, patience: float) -> int:
     after which they were given up. An error that came at once is never one of them."""
     served = {one.key: one.ended for one in reversed(attempts(evidence.history)) if not one.bad}
     return sum(
-        one.key in served and served[one.key] - one.invoked <= patience * (one.ended - one.invoked) < inf
-        for one in _failed(evidence)
+        one.key in served and served[one.key] - one.invoked <= patience * one.seconds < inf for one in _failed(evidence)
     )
 
 

@@ -55,5 +55,5 @@ def _answers(evidence: Evidence) -> dict[str, list[float]]:
     times: dict[str, list[float]] = defaultdict(list)
     for attempt in attempts(evidence.history):
         if not attempt.bad:
-            times[attempt.operation].append(attempt.ended - attempt.invoked)
+            times[attempt.operation].append(attempt.seconds)
     return times

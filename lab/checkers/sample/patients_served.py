@@ -17,6 +17,7 @@ from lab.verdict import Finding, Outcome
 # The desks ask only for what can be done. These refusals they cannot foresee: a full queue, a stay that began just
 # before they opened, and a settlement after midnight.
 FAIR = {("register", "queue_full"), ("admit", "already_admitted"), ("settle", "not_charged")}
+TOO_SLOW = "408"  # without a code: the load balancer gave up on a request that came slowly
 FEW = 10  # patients; of fewer, a share says nothing
 FAIR_SHARE = 0.25  # of a kind of operation, at most
 THROUGH_SHARE = 0.4  # at least; every third patient is examined first, and so overtaken
@@ -40,10 +41,10 @@ def check(evidence: Evidence) -> Finding:
 def _refused(evidence: Evidence) -> Iterator[str]:
     answered = [one for one in attempts(evidence.history) if not one.bad]
     asked = Counter(one.operation for one in answered)
-    # Without a code it is the HTTP server that gave up on a slow request.
-    reasons = Counter((one.operation, code) for one in answered if one.refused for code in one.error.split()[1:2])
+    reasons = Counter((one.operation, one.error.split()[:2][-1]) for one in answered if one.refused)
     for (operation, code), times in reasons.items():
-        if (operation, code) not in FAIR or times > max(FEW, FAIR_SHARE * asked[operation]):
+        fair = (operation, code) in FAIR or code == TOO_SLOW
+        if not fair or times > max(FEW, FAIR_SHARE * asked[operation]):
             yield Text("{}: {} of {} were refused with {}", "{0}：{2} 笔中有 {1} 笔因 {3} 被拒绝").format(
                 operation, times, asked[operation], code
             )

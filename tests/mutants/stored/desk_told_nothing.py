@@ -1,4 +1,4 @@
-"""A desk of the server that failed never hears of the other one."""
+"""A desk of the server that failed hears of the other one too late."""
 
 from __future__ import annotations
 
@@ -12,7 +12,8 @@ def plant(run: Evidence) -> Evidence:
     notice = last(run.marks("address_change"))
     home = f"{notice.detail['desks_of']} "
     deaf = last([r.desk for r in run.history if r.desk.startswith(home) and r.time > notice.time])
-    unanswered = (r.desk == deaf and r.time > notice.time and r.phase is Phase.OK for r in run.history)
+    until = notice.time + run.limits.move_s + 1
+    unanswered = (r.desk == deaf and notice.time < r.time < until and r.phase is Phase.OK for r in run.history)
     return with_records(run, (r for r, gone in zip(run.history, unanswered, strict=True) if not gone))
 
 

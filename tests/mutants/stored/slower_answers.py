@@ -12,7 +12,7 @@ from tests.mutants.planting import with_records
 
 def plant(run: Evidence) -> Evidence:
     fault, more = run.faults[0].time, run.limits.added_latency_s + 1
-    late = set([id(r) for r in run.history if r.phase is Phase.OK and fault < r.time < fault + 10][::5])
+    late = set([id(r) for r in run.history if r.phase is Phase.OK and fault < r.time < fault + 10][::10])
     return with_records(run, (replace(r, time=r.time + more) if id(r) in late else r for r in run.history))
 
 

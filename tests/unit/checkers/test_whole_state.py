@@ -14,7 +14,7 @@ import pytest
 
 from lab.checkers.judge import CHECKERS, judge, run_checker
 from lab.evidence import FILES, Evidence, Mark, Row, load_evidence
-from lab.history import Phase
+from lab.history import Phase, Record
 from lab.verdict import Outcome
 from tests.mutants.generated import random_changes
 from tests.mutants.planting import changed_data, data, told_data, with_data, with_records, with_state
@@ -74,11 +74,27 @@ def old_spare(run: Evidence) -> Evidence:
     return replace(run, timeline=(*run.timeline, move))
 
 
-def slower(run: Evidence) -> Evidence:
-    late = (
-        replace(r, time=r.time + 2) if r.phase is Phase.OK and r.time > run.faults[0].time else r for r in run.history
-    )
-    return replace(with_records(run, late), limits=replace(run.limits, added_latency_s=1.0))
+def answers(change: Callable[[Record], Record], which: Callable[[Record], bool] = lambda one: True) -> Spoil:
+    """These answers after the fault are others."""
+
+    def spoil(run: Evidence) -> Evidence:
+        fault = run.faults[0].time
+        records = (change(r) if r.phase is Phase.OK and r.time > fault and which(r) else r for r in run.history)
+        return replace(with_records(run, records), limits=replace(run.limits, added_latency_s=1.0))
+
+    return spoil
+
+
+def later(answer: Record) -> Record:
+    return replace(answer, time=answer.time + 2)
+
+
+def timed_out(answer: Record) -> Record:
+    return replace(answer, phase=Phase.INFO, response=None, error="timeout")
+
+
+def forbidden(answer: Record) -> Record:
+    return replace(answer, phase=Phase.FAIL, response=None, error="403")
 
 
 # checker, what it says, words of its reason, how the run is spoilt
@@ -101,8 +117,12 @@ STATE_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("right-data", FAIL, "final reads", lambda run: replace(run, final=recorded("desktop").final)),
     ("right-data", UNKNOWN, "no record", no_state),
     ("patients-served", FAIL, "patients came through", few_come_through),
+    ("patients-served", FAIL, "refused with 403", answers(forbidden, lambda one: one.operation == "register")),
     ("patients-served", UNKNOWN, "empty", lambda run: replace(run, history=())),
-    ("speed-restored", FAIL, "at the end", slower),
+    ("speed-restored", FAIL, "answers after", answers(later)),
+    ("speed-restored", FAIL, "answers register after", answers(later, lambda one: one.operation == "register")),
+    ("speed-restored", FAIL, "of the last 30 answers", answers(later, lambda one: "CE00" in str(one.response))),
+    ("speed-restored", FAIL, "not answer dispense", answers(timed_out, lambda one: one.operation == "dispense")),
     ("speed-restored", UNKNOWN, "no fault", lambda run: replace(run, timeline=())),
     ("as-before", FAIL, "is gone", fact("dbserver-a", "/etc/array/", None)),
     ("as-before", FAIL, "array: path by", fact("array", "path", None)),
@@ -135,6 +155,14 @@ def test_a_recorded_run_passes(name: str) -> None:
 def test_the_checker_says_why(checker: str, says: Outcome, why: str, spoil: Spoil) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(recorded()))
     assert finding.verdict is says and why in " ".join((finding.summary, *finding.details)), finding
+
+
+def test_a_desk_that_gave_up_during_the_outage_is_not_unanswered_at_the_end() -> None:
+    run = recorded()
+    asked = Record(run.faults[0].time + 0.1, Phase.INVOKE, "a desk", "rare", "key", 1, "appserver-1")
+    tries = [replace(asked, attempt=n, time=asked.time + n / 10) for n in (1, 2, 3)]
+    in_vain = with_records(run, (*run.history, *tries, *map(timed_out, tries)))
+    assert CHECKERS["speed-restored"](in_vain).verdict is Outcome.PASS
 
 
 def test_the_patient_who_is_wronged_is_named() -> None:
