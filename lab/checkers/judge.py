@@ -92,7 +92,7 @@ def _starved(evidence: Evidence, findings: Sequence[Finding], figures: Mapping[s
     if "no-failures" in failed:
         longer["failed_attempts"] = (evidence.limits.failed_attempts or 0) + given_up_early(evidence, SLOWER)
     patient = replace(evidence, limits=replace(evidence.limits, **longer))
-    return all(run_checker(name, CHECKERS[name], patient).verdict is Outcome.PASS for name in failed)
+    return all(run_checker(name, CHECKERS[name], patient).verdict is not Outcome.FAIL for name in failed)
 
 
 def _caveats(evidence: Evidence) -> Iterator[str]:

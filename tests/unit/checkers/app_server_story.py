@@ -70,6 +70,20 @@ def moved_back_unseen(run: Evidence) -> Evidence:
     return moved_back(replace(run, history=tuple(meanwhile)))
 
 
+def unserved_until_moved_back(run: Evidence) -> Evidence:
+    """The new server lets every request of one desk time out."""
+    back = moved_back(run)
+    stuck = [
+        r for r in back.history if (r.desk, r.server, r.phase) == ("appserver-1 desk-charge", "appserver-2", Phase.OK)
+    ]
+    in_vain = (replace(r, phase=Phase.INFO, response=None, error="504") if r in stuck else r for r in back.history)
+    return replace(back, history=tuple(in_vain))
+
+
+def unserved_for_too_long(run: Evidence) -> Evidence:
+    return replace(unserved_until_moved_back(run), limits=replace(run.limits, move_s=8.0))
+
+
 def no_notice(run: Evidence) -> Evidence:
     return replace(run, timeline=tuple(mark for mark in run.timeline if mark.kind != "address_change"))
 
@@ -106,6 +120,8 @@ APP_SERVER_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("desks-moved", PASS, "a desk whose last patient was being served", last_patient),
     ("desks-moved", PASS, "and nobody came before it was moved back", moved_back_unseen),
     ("desks-moved", FAIL, "a desk that never heard, though it was moved back", lambda run: moved_back(deaf_desk(run))),
+    ("desks-moved", FAIL, "a desk that asked in vain until its time was up", unserved_for_too_long),
+    ("desks-moved", UNKNOWN, "one that was moved back before that", unserved_until_moved_back),
     ("desks-moved", UNKNOWN, "no notice", no_notice),
     ("desks-moved", UNKNOWN, "no desks", no_desks),
     ("added-latency", FAIL, "everybody waits two seconds more", slow),

@@ -13,6 +13,7 @@ from lab.evidence import Evidence
 from lab.history import Phase
 from lab.verdict import Finding, Outcome, read_verdict, worst
 from tests.mutants.planting import changed_mark, with_rows
+from tests.unit.checkers.app_server_story import told_run, unserved_for_too_long
 from tests.unit.checkers.story import BACK_AT, LIMITS, failed, sound_run
 
 
@@ -131,6 +132,15 @@ def test_an_overloaded_machine_excuses_a_request_that_timed_out_narrowly_but_no_
     sound = [one for one in run.history if "-down-" not in one.key]
     run = replace(run, history=tuple(sorted([*sound, *first], key=lambda one: one.time)))
     assert judge(run, replace(run.limits, failed_attempts=0), ["no-failures"]).verdict is expected
+
+
+@pytest.mark.parametrize(("pressure", "expected"), [(0.9, Outcome.UNKNOWN), (0.2, Outcome.FAIL)])
+def test_an_overloaded_machine_excuses_a_desk_that_was_moved_back_within_twice_its_time(
+    pressure: float, expected: Outcome
+) -> None:
+    run = unserved_for_too_long(told_run())
+    run = changed_mark(run, run.marks("workload")[0], cpu_pressure=pressure)
+    assert judge(run, checkers=["desks-moved"]).verdict is expected
 
 
 def test_limits_that_differ_from_the_plans_are_named() -> None:
