@@ -21,7 +21,8 @@ TELLING = {"id", "kind"}  # a row without either cannot be told from the others 
 
 def check(evidence: Evidence) -> Finding:
     """Fails where a row that the main database had when it came back is gone, or has changed in a column that must stay
-    as it was. Unknown where the database was not read before the merge."""
+    as it was. Business from before the run is left to `right-data`. Unknown where the database was not read before
+    the merge."""
     looked = (evidence.final or {}).get(BEFORE)
     if not looked:
         raise CannotJudge(Text("The main database was not read before the merge", "回并前没有读取主数据库"))

@@ -6,11 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from lab.snapshot import NO_TABLE, Snapshot, Values
+from lab.snapshot import NO_TABLE, Snapshot, TableSnapshot, Values
 from lab.store import digest
 
 Row = dict[str, Any]
 IDENTITY = ("id", "op_key", "line_no", "source", "kind", "total")
+MONEY = ("invoices", "refunds")
 CASH = ("invoice_no", "roll_id", "cashier_id", "insurance_share", "patient_share", "created_at")
 CALLED = {"roll_id": "roll", "cashier_id": "cashier", "created_at": "taken_at"}
 WHOLE = ("departments", "insurance_rules")
@@ -33,23 +34,28 @@ RESTS_ON = (
 )
 
 
-def final_rows(snapshot: Snapshot) -> dict[str, list[Row]]:
-    """The tables of `final.json`: the IDENTITY of every row that an operation made, and the cashiers' money."""
+def final_rows(snapshot: Snapshot, since: Snapshot) -> dict[str, list[Row]]:
+    """The tables of `final.json`: the IDENTITY of every row that an operation has made or changed since an earlier
+    snapshot, and all of the cashiers' money, since invoice numbers and takings reach back further."""
     final = {}
     for name, table in snapshot.items():
-        if name in ("invoices", "refunds"):
-            rows = table.plain(table.rows.elements(), (*IDENTITY, *CASH))
-            final[name] = [{CALLED.get(column, column): value for column, value in row.items()} for row in rows]
+        if name in MONEY:
+            final[name] = _money(table)
         elif "op_key" in table.scales and name != "merged_operations":
-            final[name] = table.plain(table.rows.elements(), IDENTITY)
+            final[name] = table.plain((table.rows - since.get(name, NO_TABLE).rows).elements(), IDENTITY)
     days = [row for row in final.get("daily_charges", ()) if row["line_no"] == 1]  # one row an operation
     return {**final, "daily_charges": days}
 
 
+def _money(table: TableSnapshot) -> list[Row]:
+    rows = table.plain(table.rows.elements(), (*IDENTITY, *CASH))
+    return [{CALLED.get(column, column): value for column, value in row.items()} for row in rows]
+
+
 def changes(before: Snapshot, after: Snapshot, requests: Iterable[Mapping[str, Any]]) -> dict[str, Row]:
     """Table -> its rows `before` and `after`, with all columns: those that differ, and those on which they or the
-    requests rest. All others are equal, and only counted as `unchanged`; their `checksum` is of the
-    beginning, and must hold for `final_rows` at the end."""
+    requests rest. All others are equal, and only counted as `unchanged`; in the tables of MONEY, their `checksum` is of
+    the beginning, and must hold for `final_rows` at the end."""
     tables: dict[str, Row] = {}
     same: dict[str, set[Values]] = defaultdict(set)
     for name in sorted(before.keys() | after.keys()):
@@ -65,9 +71,8 @@ def changes(before: Snapshot, after: Snapshot, requests: Iterable[Mapping[str, A
             rows = after[name].plain(needed)
             mentioned |= _mentions(rows)
             tables[name] = {side: [*kept, *rows] for side, kept in tables[name].items()}
-    for name, rows in final_rows(before).items():
-        if name in tables:
-            tables[name]["checksum"] = checksum(rows, but=tables[name]["before"])
+    for name in before.keys() & MONEY:
+        tables[name]["checksum"] = checksum(_money(before[name]), but=tables[name]["before"])
     return {name: {**sides, "unchanged": len(same[name])} for name, sides in tables.items()}
 
 

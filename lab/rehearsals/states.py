@@ -67,7 +67,16 @@ class States:
             "servers": {"before": before.servers, "after": after.servers},
         }
         folder.write("state.json", state, indent=None)
-        return hospital.final_rows(after.data)
+        return hospital.final_rows(before.data, after.data)
+
+    def so_far(self) -> Rows:
+        """What the final reads would be now. Raises TimedOut, StepFailed."""
+        before = self.before
+        assert before is not None, "begin() comes first"
+        what = Text("the final reads", "读取最终数据")
+        return wait_until(
+            lambda: self.lab.hospital.final_rows(before.data, self._data()[0]), PATIENCE, what, interval=1
+        )
 
     def _look(self, expected: Facts) -> ReplicaState:
         with ThreadPoolExecutor(max_workers=1) as pool:

@@ -57,13 +57,9 @@ class SampleDatabase:
         """The rows that the reference model needs."""
         return changes(before, after, requests)
 
-    def final_rows(self, snapshot: Snapshot | None = None) -> Mapping[str, Sequence[Row]]:
-        """Table -> rows. Raises oracledb.Error."""
-        if snapshot:
-            return final_rows(snapshot)
-        user, password = self.account
-        with oracledb.connect(user=user, password=password, dsn=self.dsn, tcp_connect_timeout=3) as connection:
-            return final_rows(read_snapshot(connection))
+    def final_rows(self, before: Snapshot, after: Snapshot) -> Mapping[str, Sequence[Row]]:
+        """The business that was done in between, and the cashiers' money."""
+        return final_rows(after, since=before)
 
 
 def sample_database(lab: Replica, site: Site, dsn: str, addresses: Mapping[str, str]) -> SampleDatabase:

@@ -282,7 +282,7 @@ class SiteDatabase:
         with self.connect() as connection:
             return changes(before, after, read_reach(connection, self.site.operations))
 
-    def final_rows(self, snapshot: Snapshot | None = None) -> dict[str, list[Mapping[str, Any]]]:
+    def final_rows(self, before: Snapshot, after: Snapshot) -> dict[str, list[Mapping[str, Any]]]:
         """What a run is judged by: the ledger and what the application kept as `operations`, and `questions`."""
         with self.connect() as connection, connection.cursor() as cursor:
             cursor.arraysize = cursor.prefetchrows = 2_000

@@ -57,9 +57,9 @@ class HospitalDatabase(Protocol):
     def changes(self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
         """`tables` of state.json. requests: what the clients asked for in between. Raises StepFailed."""
 
-    def final_rows(self, snapshot: Snapshot | None = None) -> Mapping[str, Sequence[Mapping[str, Any]]]:
-        """Table -> rows, to compare with the clients' ledger. snapshot: one just taken, which may spare a second
-        read. Raises StepFailed, oracledb.Error."""
+    def final_rows(self, before: Snapshot, after: Snapshot) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+        """Table -> rows, to compare with the clients' ledger; rows from before may be left out. after: a snapshot
+        just taken. Raises StepFailed, oracledb.Error."""
 
 
 def hospital_of(lab: Replica) -> HospitalDatabase:

@@ -47,7 +47,7 @@ class Day:
         answers = [Record(r.time + 0.5, Phase.OK, "desk", r.operation, r.key, 1, SYSTEM, response={}) for r in records]
         self.history = tuple(records + answers)
         with main.connect() as connection:
-            self.before = main_untouched.rows_before(final_rows(read_snapshot(connection)))
+            self.before = main_untouched.rows_before(final_rows(read_snapshot(connection), {}))
 
     def red(self) -> set[str]:
         """Merge twice, judge, and take the batch out again: who says no."""
@@ -58,7 +58,7 @@ class Day:
     def judged(self, again: dict[str, Any]) -> set[str]:
         with self.main.connect() as connection:
             final: dict[str, Any] = {
-                table: tuple(rows) for table, rows in final_rows(read_snapshot(connection)).items()
+                table: tuple(rows) for table, rows in final_rows(read_snapshot(connection), {}).items()
             }
         final |= {"emergency": (again,), main_untouched.BEFORE: tuple(self.before)}
         evidence = Evidence({}, Limits(), self.history, final=final)

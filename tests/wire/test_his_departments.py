@@ -97,7 +97,7 @@ def judged(hospital: Hospital, before: Snapshot, history: list[Record], forged: 
         ((clock,),) = session.cursor().execute("SELECT SYSDATE FROM dual")
         now = time.time()
         after = read_snapshot(session)
-    tables, final = changes(before, after, [record.request for record in history]), final_rows(after)
+    tables, final = changes(before, after, [record.request for record in history]), final_rows(after, before)
     if forged:
         min(final[forged], key=lambda row: row["id"])["source"] = "forged"
     zone = round((clock.replace(tzinfo=UTC).timestamp() - now) / 900) * 900
@@ -120,7 +120,17 @@ def test_the_application_and_the_reference_model_agree(
 def test_the_final_reads_are_bound_to_the_rows_from_before(
     hospital: Hospital, before: Snapshot, history: list[Record]
 ) -> None:
-    assert "earlier rows in the final reads of registrations" in judged(hospital, before, history, "registrations")
+    assert "earlier rows in the final reads of invoices" in judged(hospital, before, history, "invoices")
+    assert "the final reads of triages are not of this run" in judged(hospital, before, history, "triages")
+
+
+def test_the_final_reads_do_not_grow_with_earlier_business(
+    hospital: Hospital, before: Snapshot, history: list[Record]
+) -> None:
+    with hospital.connect() as session:
+        now = read_snapshot(session)
+    assert {row["op_key"] for row in final_rows(now, before)["operations"]} == {one.key for one in history}
+    assert {name for name, rows in final_rows(now, now).items() if rows} == {"invoices", "refunds"}
 
 
 @pytest.mark.thorough

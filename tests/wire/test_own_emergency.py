@@ -105,7 +105,7 @@ def test_a_day_at_the_copy_arrives_whole_and_once(main: SiteDatabase, copy: Site
     done = worked(main, tmp_path)
     first, again = merged(copy, main), merged(copy, main)
     assert first.conflicts == () and first.new == again.already >= len(done) >= 2 * ENOUGH and again.new == 0
-    there = {row["op_key"] for row in main.final_rows()["operations"]}
+    there = {row["op_key"] for row in main.final_rows({}, {})["operations"]}
     assert {record.key for record in done} <= there
     assert asked(main, "SELECT COUNT(*) FROM postings WHERE file_no <> 'initial'") == [(first.new,)]
 

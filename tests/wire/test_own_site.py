@@ -136,7 +136,7 @@ def test_every_acknowledged_operation_is_in_the_ledger_and_in_the_tables(
         wait_until(lambda: all(clients.acknowledged()[one] >= 5 for one in wanted), LONG, "five of each")
     history = read_history(tmp_path / "history.jsonl")
     assert {record.phase for record in history} == {Phase.INVOKE, Phase.OK}
-    done, final = {(record.key, record.operation) for record in acknowledged(history)}, database.final_rows()
+    done, final = {(record.key, record.operation) for record in acknowledged(history)}, database.final_rows({}, {})
     assert {(row["op_key"], row["kind"]) for row in final["operations"]} == done
     assert [row["rows"] for row in final["questions"]] == [0, 0]
     assert count(database, "postings") == 200 + len(done)
@@ -148,7 +148,7 @@ def test_what_was_on_paper_is_entered_once(database: SiteDatabase) -> None:
     with pytest.raises(StepFailed, match="ORA-00001"):
         database.enter("hire", "paper-A01000001-hire", {"name": "Chen Min", "department": 3})
     assert count(database, "employees") == 201
-    assert [row["op_key"] for row in database.final_rows()["operations"]] == ["paper-A01000001-hire"]
+    assert [row["op_key"] for row in database.final_rows({}, {})["operations"]] == ["paper-A01000001-hire"]
 
 
 @pytest.mark.thorough

@@ -41,7 +41,7 @@ def check(evidence: Evidence) -> Finding:
             name for name in list(books.rows) if name not in NOT_COMPARED and (name in MASTER_DATA or books.rows[name])
         ]
         wrong = [*refuted, *(text for name in known for text in _table(name, books, stored)), *_shelves(before, stored)]
-        wrong += _final_reads(evidence, stored)
+        wrong += _final_reads(evidence)
     rows = sum(len(table["after"]) + table["unchanged"] for table in tables.values())
     return Finding(
         "right-data",
@@ -141,7 +141,7 @@ def _shelves(before: Tables, stored: Tables) -> Iterator[str]:
             ).format(_called("stock", old, before))
 
 
-def _final_reads(evidence: Evidence, stored: Tables) -> Iterator[str]:
+def _final_reads(evidence: Evidence) -> Iterator[str]:
     """The other checkers read final.json, which must be of the same database at the same moment."""
     for name, table in evidence.states["tables"].items():
         if name not in (evidence.final or {}):
@@ -152,8 +152,11 @@ def _final_reads(evidence: Evidence, stored: Tables) -> Iterator[str]:
             ).format(name)
         if name != "daily_charges":  # of which it has only the first lines
             rows = {_key(name, row): row for row in evidence.rows(name)}
-            same = len(evidence.rows(name)) == len(table["after"]) + table["unchanged"]
-            pairs = ((row, rows.get(_key(name, row))) for row in stored.rows[name])
+            whole = len(evidence.rows(name)) == len(table["after"]) + table["unchanged"]  # money, and in older runs
+            earlier = {_key(name, row): row for row in table["before"]}
+            due = [row for row in table["after"] if whole or earlier.get(_key(name, row)) != row]
+            same = whole or len(evidence.rows(name)) == len(due)
+            pairs = ((row, rows.get(_key(name, row))) for row in due)
             if not same or any(final is None or any(_cells(final, row)) for row, final in pairs):
                 yield Text(
                     "the final reads of {} are not of this run's end", "{} 的最终数据不是本次演练结束时读取的"

@@ -16,7 +16,7 @@ from lab.errors import LabError, StepFailed
 from lab.provision import Lab
 from lab.rehearsals.emergency.opened_copy import OpenedCopy, copy_address, look
 from lab.rehearsals.emergency.server import EmergencyServer
-from lab.rehearsals.final_reads import Rows, connect, read_final
+from lab.rehearsals.final_reads import Rows, connect
 from lab.rehearsals.stage import Stage, Step, Steps
 from lab.rehearsals.steady import forget_failures
 from lab.text import Text
@@ -160,7 +160,7 @@ class EmergencyDay:
         for host in self.stage.lab.topology.group("dbservers"):
             self.stage.lab.container(host.name).start()
         await_database(self.stage.lab)
-        self.main_rows = rows_before(read_final(self.stage.lab))
+        self.main_rows = rows_before(self.stage.states.so_far())
         return Text("the database servers are repaired and the database answers", "数据库服务器已修复，数据库有应答")
 
     def _merge_again(self) -> None:
