@@ -128,7 +128,8 @@ def test_a_data_pump_file_is_a_schema_too_and_no_copy_of_it_stays(
     lab.exec(server, ["expdp", *words], timeout=300)
     chunks, _ = lab.container(server).get_archive(f"{PLACE}/real.dmp")
     with tarfile.open(fileobj=io.BytesIO(b"".join(chunks))) as archive:
-        archive.extractall(folder / "schema", filter="data")
+        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python has none
+        archive.extractall(folder / "schema")
     subprocess.run([*CIPHER, "-in", "real.dmp", "-out", "real.dmp.enc"], cwd=folder / "schema", check=True)
     (folder / "schema" / "real.dmp").unlink()
     lab.exec(server, ["rm", f"{PLACE}/real.dmp"])

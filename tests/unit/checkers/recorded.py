@@ -17,7 +17,8 @@ from lab.evidence import Evidence, load_evidence
 def unpack(name: str, folder: Path) -> Path:
     """name: `takeover` (3.1-one-node, the database killed) or `desktop` (3.3.1-desktop)."""
     with tarfile.open(Path(__file__).with_name(f"{name}.tar.xz")) as archive:
-        archive.extractall(folder, filter="data")
+        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python has none
+        archive.extractall(folder)
     return folder
 
 

@@ -55,8 +55,9 @@ def _download(entry: str, folder: Path) -> None:
 def _unpack(archive: Path, place: Path) -> None:
     place.mkdir(parents=True, exist_ok=True)
     with tarfile.open(archive) as tar:
+        tar.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python has none
         for member in tar.getmembers():
             _, _, inside = member.name.partition("/")
             if inside.startswith("tests/") and member.isfile():
                 member.name = inside
-                tar.extract(member, place, filter="data")
+                tar.extract(member, place)
