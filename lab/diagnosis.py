@@ -14,15 +14,16 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from itertools import permutations
+from itertools import permutations, product
 from statistics import median
 
 import oracledb
 
 from lab.errors import LabError
+from lab.faults.application_programs import PROGRAMS
 from lab.machine import latent
 from lab.machine.containers import RUNNING
-from lab.machine.health import LabStatus, commits
+from lab.machine.health import LabStatus, commits, quickest_answer
 from lab.provision import Lab
 from lab.store import write_whole
 from lab.text import Text, labelled
@@ -81,6 +82,10 @@ def _latent(lab: Lab, running: list[Host]) -> Iterator[Question]:
 def _business(lab: Lab, status: LabStatus) -> Iterator[str]:
     if status.serving:
         yield from _speed(lab, status.serving[0])
+    for server, program in product(status.serving, PROGRAMS):
+        if (seconds := quickest_answer(lab.topology, server, program) or 0) > SLOW_S:
+            words = Text("{} is slow: each operation takes {:.1f} s or more", "{} 缓慢：每笔业务至少需要 {:.1f} 秒")
+            yield labelled(server, words.format(program, seconds))
     if status.active:
         with suppress(LabError):
             if lab.exec(status.active, ["lab-engine", "probe"], check=False).status == 3:

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from lab.faults import processes
 from lab.faults.fault import Fault, Mender, Replica
-from lab.faults.processes import PROC, command_line, exists, first_process, namespace_of, processes_in
+from lab.faults.processes import PROC, command_line, exists, first_process, is_running, namespace_of, processes_in
 from lab.text import Text
 
 PROGRAMS = ("CE00", "CE01")
@@ -24,12 +24,20 @@ class ProgramFault(Fault):
     fits: tuple[str, ...] = ("appserver",)
     clauses: tuple[str, ...] = ("3.1.2-trigger-program",)
 
+    @property
+    def unit(self) -> str:
+        """The program's systemd unit."""
+        return unit_of(self.instance)
+
 
 class KillProgram(ProgramFault):
     """SIGKILL to the program, which systemd then restarts."""
 
     def inject(self, lab: Replica, host: str) -> str:
         return processes.kill(program_processes(lab, host, self.instance), self.instance)
+
+    def heal(self, lab: Replica, host: str) -> None:
+        _forget_crash(lab, host, self.unit)
 
 
 class HangProgram(ProgramFault):
@@ -52,6 +60,9 @@ class KillHttpServer(Fault):
         pids = [pid for pid in _processes(lab, host) if command_line(pid).startswith("/usr/sbin/haproxy ")]
         return processes.kill(pids, Text("the HttpServer", "HttpServer 服务"))
 
+    def heal(self, lab: Replica, host: str) -> None:
+        _forget_crash(lab, host, HTTP_SERVER)
+
 
 class DeadHttpServer(KillHttpServer):
     """The same with its unit masked, so that systemd cannot restart it."""
@@ -68,6 +79,16 @@ class DeadHttpServer(KillHttpServer):
 
     def shows(self, lab: Replica, host: str) -> str:
         return Text("{} is masked", "{} 已被屏蔽").format(HTTP_SERVER) if exists(lab, host, MASK) else ""
+
+
+def unit_of(program: str) -> str:
+    """`ce@00.service` for CE00."""
+    return f"ce@{program[2:]}.service"
+
+
+def _forget_crash(lab: Replica, host: str, unit: str) -> None:
+    if is_running(lab, host):
+        lab.exec(host, ["systemctl", "reset-failed", unit], check=False)
 
 
 def program_processes(lab: Replica, host: str, instance: str) -> list[int]:
@@ -91,7 +112,12 @@ def _processes(lab: Replica, host: str) -> list[int]:
 FAULTS = (
     *(
         KillProgram(
-            name=f"kill-{ce.lower()}", en=f"{ce} crashes", zh=f"{ce} 崩溃", mended_by=Mender.SYSTEM, instance=ce
+            name=f"kill-{ce.lower()}",
+            en=f"{ce} crashes",
+            zh=f"{ce} 崩溃",
+            symptom=f"{unit_of(ce)} crashed",
+            mended_by=Mender.SYSTEM,
+            instance=ce,
         )
         for ce in PROGRAMS
     ),
@@ -100,7 +126,7 @@ FAULTS = (
             name=f"hang-{ce.lower()}",
             en=f"{ce} hangs and answers nothing",
             zh=f"{ce} 卡死",
-            symptom=f"ce@{ce[2:]}.service hangs",
+            symptom=f"{unit_of(ce)} hangs",
             instance=ce,
         )
         for ce in PROGRAMS
@@ -109,6 +135,7 @@ FAULTS = (
         name="kill-httpserver",
         en="the HttpServer crashes and is restarted",
         zh="HttpServer 崩溃后自动重启",
+        symptom=f"{HTTP_SERVER} crashed",
         fits=("appserver",),
         mended_by=Mender.SYSTEM,
     ),

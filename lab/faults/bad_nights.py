@@ -126,6 +126,7 @@ FAULTS = (
         name="export-fails",
         en="the main database cannot write its export",
         zh="主数据库无法写入导出文件",
+        symptom="ended at export",
         fits=("dbserver",),
         clauses=EXPORT,
         inject=f". {SOURCE_SETTINGS}; [ -e $DIRECTORY.mode ] || stat -c %a $DIRECTORY >$DIRECTORY.mode\n"
@@ -139,12 +140,14 @@ FAULTS = (
         name="dump-truncated",
         en="the dump is cut off a kilobyte before its end",
         zh="导出文件缺少最后 1 KB",
+        symptom="dump arrived truncated",
     ),
     _at_source(
         '{ head -c 20000; head -c 1 | tr "\\000-\\377" "\\001-\\377\\000"; cat; } < <($real "$@")',
         name="dump-damaged",
         en="one byte in the middle of the dump is changed",
         zh="导出文件中间有一个字节被改动",
+        symptom="dump arrived damaged",
     ),
     _in_place_of(
         "ssh",
@@ -153,6 +156,7 @@ FAULTS = (
         name="cut-in-copy",
         en="the emergency server's cable is pulled while the dump is being copied",
         zh="复制导出文件时，应急服务器的网线被拔出",
+        symptom="ended at copy",
         mended_by=Mender.ENGINEER,
         clauses=TRANSFER,
     ),
@@ -163,6 +167,7 @@ FAULTS = (
         name="import-fails",
         en="the emergency server's database crashes when the import begins",
         zh="导入开始时，应急服务器的数据库崩溃",
+        symptom="ended at import",
         clauses=IMPORT,
     ),
     _in_place_of(
@@ -174,12 +179,14 @@ FAULTS = (
         name="import-hangs",
         en=f"the import hangs, and the copy must be ready in {SECONDS_LEFT} s",
         zh=f"导入卡住，而拷贝必须在 {SECONDS_LEFT} 秒内完成",
+        symptom="ended at import.*in time",
         clauses=IMPORT,
     ),
     FullDumps(
         name="dumps-full",
         en="the emergency server's disk has no room for a dump",
         zh="应急服务器的磁盘放不下导出文件",
+        symptom="disk is too full",
         fits=("emergency",),
         clauses=TRANSFER,
     ),

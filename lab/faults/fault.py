@@ -51,7 +51,7 @@ class Fault(ABC):
     can have it (`server_class` in the inventory); empty for all. clauses: those of the plan that it triggers or
     disturbs; empty if the plan does not foresee it. sample_only: it needs the sample hospital's programs or tables.
     needs_work: it takes effect only after the desks have done some work; see `effect`. symptom: a regular expression
-    for the words, in English, in which `lab status` names it; empty if only a night, a restart or the ledger shows it.
+    for the words, in English, in which `lab status` names it, after some work or a nightly copy if it needs one.
     """
 
     name: str

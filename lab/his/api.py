@@ -84,6 +84,13 @@ async def health_of_logons(http: Request) -> dict[str, str]:
     return {"status": "ok", "instance": http.app.state.settings.instance}
 
 
+@router.get("/health/business")
+async def health_of_business(http: Request) -> dict[str, Any]:
+    """How quickly this process has answered its latest operations; a health check takes another way through it."""
+    vitality: Vitality = http.app.state.vitality
+    return {"quickest_s": vitality.quickest_s, "instance": http.app.state.settings.instance}
+
+
 @router.get("/api/desks")
 async def desks(http: Request) -> dict[str, Any]:
     """What a desk needs to begin its day."""

@@ -11,6 +11,7 @@ import logging
 import os
 import signal
 import time
+from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -21,6 +22,7 @@ OWN_ERROR = 500
 DIFFERENT = 2  # operations
 KEY = b"idempotency-key"
 LEAST_REST, LONGEST_REST = 5.0, 60.0
+LATEST, LATELY = 5, 30.0  # so many answers, within so many seconds, tell how quick it is
 log = logging.getLogger("his")
 
 
@@ -42,6 +44,7 @@ class Vitality:
     ) -> None:
         self._limit, self._memory, self._end, self._now = limit, memory, end, now
         self._errors, self._failed = 0, set[str]()
+        self._answers: deque[tuple[float, float]] = deque(maxlen=LATEST)
         self._ends = self._remembered()
         rest = min(LONGEST_REST, LEAST_REST * 2 ** (self._ends - 1)) if self._ends else 0.0
         self._rested_at = now() + rest
@@ -54,11 +57,17 @@ class Vitality:
         return not self._ending and self._now() >= self._rested_at
 
     @property
+    def quickest_s(self) -> float | None:
+        """What the quickest of its latest answers took; None where it has had too little to do lately."""
+        lately = [seconds for moment, seconds in self._answers if self._now() - moment <= LATELY]
+        return min(lately) if len(lately) == LATEST else None
+
+    @property
     def _ending(self) -> bool:
         return self._errors >= self._limit and len(self._failed) >= DIFFERENT
 
-    def note(self, status: int, operation: str) -> None:
-        """This operation, by its idempotency key, was answered with this HTTP status."""
+    def note(self, status: int, operation: str, seconds: float = 0.0) -> None:
+        """This operation, by its idempotency key, was answered with this HTTP status, after so many seconds."""
         if self._ending:
             return
         if status == OWN_ERROR:
@@ -69,6 +78,7 @@ class Vitality:
                 self._remember(self._ends + 1)
                 self._end()
         elif status < OWN_ERROR:
+            self._answers.append((self._now(), seconds))
             self._errors = 0
             self._failed.clear()
             if self._ends:
@@ -97,10 +107,10 @@ class Watched:
 
         async def noting(message: Message) -> None:
             if message["type"] == "http.response.start":
-                self._vitality.note(message["status"], key)
+                self._vitality.note(message["status"], key, time.monotonic() - begin)
             await send(message)
 
-        key = _key(scope)
+        key, begin = _key(scope), time.monotonic()
         await self._app(scope, receive, noting if key else send)
 
 

@@ -176,6 +176,16 @@ def commits(topology: Topology, appserver: str) -> bool:
     return _answer(topology, appserver, "/health")[0] == HTTPStatus.OK
 
 
+def quickest_answer(topology: Topology, appserver: str, program: str) -> float | None:
+    """Seconds that the quickest of a program's latest operations took; None where it is idle or away, or does not say,
+    as your application."""
+    _, answer = _answer(topology, appserver, "/health/business", Cookie=f"HIS_CE={program.lower()}")
+    with suppress(ValueError, LookupError, TypeError):
+        said = json.loads(answer)
+        return float(said["quickest_s"]) if said["instance"] == program else None
+    return None
+
+
 def _refused_logon(topology: Topology, appserver: str) -> str:
     """Why it could not log on to the database anew; empty where it could, or does not say, as your application."""
     status, answer = _answer(topology, appserver, "/health/logon")
@@ -186,13 +196,13 @@ def _refused_logon(topology: Topology, appserver: str) -> str:
     return ""
 
 
-def _answer(topology: Topology, appserver: str, path: str) -> tuple[int, bytes]:
+def _answer(topology: Topology, appserver: str, path: str, **headers: str) -> tuple[int, bytes]:
     """HTTP status and text; 0 where there was no answer."""
     with closing(HTTPConnection(topology.host(appserver).addresses["lan"], timeout=CONNECT_SECONDS)) as connection:
         try:
             connection.connect()
             connection.sock.settimeout(ANSWER_SECONDS)
-            connection.request("GET", path)
+            connection.request("GET", path, headers=headers)
             response = connection.getresponse()
             return response.status, response.read()
         except (OSError, HTTPException):

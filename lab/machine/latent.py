@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator, Sequence
 from xml.etree import ElementTree as ET
 
@@ -14,7 +15,8 @@ UNITS = """
 cd /etc/systemd/system
 units=$({ find multi-user.target.wants sockets.target.wants timers.target.wants -type l -printf '%f\\n'; ls $0
   systemctl list-units --state=running,exited --plain --no-legend | cut -d' ' -f1; } | sort -u)
-systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID $units
+systemctl show $units -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID \\
+  -p NRestarts,InactiveExitTimestampMonotonic
 echo; echo "Stopped=$(pgrep -d' ' --runstates T)"
 """
 # What the fence agent would do first. `stonith_admin --query` exits with 0 even if the agent fails (Pacemaker 2.1.5).
@@ -24,6 +26,9 @@ user=$(value username) || exit 0  # the cluster is stopped
 printf 'user = "%s:%s"' "$user" "$(bmc-password $0)" | curl --config - --fail --silent --connect-timeout 3 \\
   --cacert /etc/pacemaker/bmc-authority.pem "https://$(value ip)/redfish/v1/Systems/$0"
 """
+# systemd restarts these unaided, so that nothing else shows a crash. It is named until `systemctl reset-failed`, or for
+# CRASH_NAMED_S at most.
+RESTARTED, CRASH_NAMED_S = ("ce@", "haproxy."), 600
 HELD = "emergency-nightly.timer"  # stopped during every rehearsal, but never disabled
 OWN = ("/etc/array/host.json", "/etc/haproxy/haproxy.cfg")  # these name the server itself
 # XPath in Pacemaker's configuration -> what it means, with the attributes of the element that is found.
@@ -43,7 +48,8 @@ CLUSTER = {
 
 
 def unit_concerns(host: Host) -> Iterator[str]:
-    """Units that should run and do not, or that run and would not after a reboot. Raises LabError."""
+    """Units that should run and do not, that have just crashed, or that would not run after a reboot. Raises
+    LabError."""
     said = run_in_container(host.container, ["sh", "-c", UNITS, HELD], timeout=15).stdout
     return (labelled(host.name, text) for text in read_units(said))
 
@@ -61,6 +67,13 @@ def read_units(said: str) -> Iterator[str]:
             yield Text("{} does not start at boot", "{} 不会随开机启动").format(unit["Id"])
         if unit.get("MainPID") in rest["Stopped"].split():
             yield Text("{} hangs", "{} 已卡死").format(unit["Id"])
+        if unit["Id"].startswith(RESTARTED) and int(unit["NRestarts"]):
+            ago = time.monotonic() - int(unit["InactiveExitTimestampMonotonic"]) / 1e6  # containers have our clock
+            if ago < CRASH_NAMED_S:
+                yield Text(
+                    "{} crashed {:.0f} s ago, and was restarted (restarts: {})",
+                    "{} 在 {:.0f} 秒前崩溃，已自动重启（共 {} 次）",
+                ).format(unit["Id"], ago, unit["NRestarts"])
 
 
 def drift(twins: Sequence[Host]) -> Iterator[str]:

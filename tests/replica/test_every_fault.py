@@ -5,21 +5,29 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from uuid import uuid4
 
+import httpx
 import pytest
 
 from lab.commands.status import problems_of
 from lab.diagnosis import diagnosed
 from lab.faults import registry
+from lab.faults.application_programs import ProgramFault
 from lab.faults.catalogue import read_faults
 from lab.faults.fault import Fault
+from lab.his.vitality import LATEST
 from lab.provision import Lab
+from lab.rehearsals.emergency.server import UNIT
 from lab.rehearsals.steady import forget_failures, wait_steady
+from lab.topology import LAN
 from lab.waiting import wait_until
+from lab.workload.areas import PATHS
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 # These wait there for a takeover. The database has the port on the other node, and its agents are in use.
 ON_THE_STANDBY = ("port-taken", "oracle-home-moved", "agent-missing", "agent-not-executable", "mount-type-wrong")
+NIGHTLY = {"3.2.1-A", "3.2.1-B", "3.2.1-C"}  # the clauses of faults that lie in wait for the nightly copy
 
 
 def victim(lab: Lab, fault: Fault) -> str:
@@ -37,15 +45,38 @@ def test_it_proves_itself_and_leaves_nothing_behind(replica: Lab, fault: Fault) 
     try:
         proof = registry.inject(replica, fault.name, host)
         print(f"{fault.name} on {host}: {proof}")
+        if fault.needs_work:
+            work_for(replica, fault, host)
+        night_for(replica, fault)
         if fault.symptom:
             await_status(replica, lambda said: re.search(fault.symptom, said), f"to say {fault.symptom!r}")
     finally:
         registry.heal(replica, fault.name, host)
         registry.heal(replica, fault.name, host)
+        night_for(replica, fault)
         unsteady = recover(replica)
     assert proof and not unsteady
     assert registry.left(replica) == []
     await_status(replica, lambda said: not said, "to find nothing wrong")
+
+
+def work_for(lab: Lab, fault: Fault, host: str) -> None:
+    """Operations that the broken program must refuse, so that they leave nothing behind."""
+    assert isinstance(fault, ProgramFault)
+    url = f"http://{lab.topology.host(host).addresses[LAN]}{PATHS['charge']}"
+
+    def took_effect() -> str:
+        for _ in range(LATEST):
+            headers = {"Idempotency-Key": uuid4().hex, "Cookie": f"HIS_CE={fault.instance.lower()}"}
+            httpx.post(url, json={"prescription_id": 999_999_999, "cashier_id": 1}, headers=headers)
+        return fault.effect(lab, host)
+
+    wait_until(took_effect, 60, f"{fault.name} to take effect")
+
+
+def night_for(lab: Lab, fault: Fault) -> None:
+    if NIGHTLY.intersection(fault.clauses):
+        lab.exec(lab.topology.group("emergency")[0].name, ["systemctl", "start", UNIT], timeout=300, check=False)
 
 
 def await_status(lab: Lab, wanted: Callable[[str], object], what: str) -> None:

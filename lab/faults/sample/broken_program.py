@@ -6,7 +6,7 @@ import zlib
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab.faults.application_programs import PROGRAMS, ProgramFault, environment, program_processes
+from lab.faults.application_programs import PROGRAMS, ProgramFault, environment, program_processes, unit_of
 from lab.faults.fault import Replica
 from lab.faults.processes import exists
 from lab.text import Text
@@ -50,13 +50,13 @@ class BreakProgram(ProgramFault):
     def inject(self, lab: Replica, host: str) -> None:
         text = (PATCHES / f"{self.patch}.py").read_text(encoding="utf-8")
         (other,) = set(PROGRAMS) - {self.instance}
-        words = [self._unit, self._place, text, _unit(other)]
+        words = [self.unit, self._place, text, unit_of(other)]
         lab.exec(host, ["bash", "-c", START, "break", *words], timeout=60)
 
     def heal(self, lab: Replica, host: str) -> None:
         if self._is_broken(lab, host):
             memory = f"/run/his-{self.instance[2:]}/ends"
-            lab.exec(host, ["bash", "-c", STOP, "mend", self._unit, self._place, memory], timeout=60)
+            lab.exec(host, ["bash", "-c", STOP, "mend", self.unit, self._place, memory], timeout=60)
 
     def shows(self, lab: Replica, host: str) -> str:
         pids = program_processes(lab, host, self.instance) if exists(lab, host, f"{self._place}/now") else []
@@ -70,7 +70,7 @@ class BreakProgram(ProgramFault):
     def effect(self, lab: Replica, host: str) -> str:
         if not self.ends:
             return self.shows(lab, host)
-        done = lab.exec(host, ["systemctl", "show", "-p", "NRestarts", "--value", self._unit], timeout=10, check=False)
+        done = lab.exec(host, ["systemctl", "show", "-p", "NRestarts", "--value", self.unit], timeout=10, check=False)
         restarts = int(done.stdout.strip() or 0)
         return (
             Text(
@@ -85,10 +85,6 @@ class BreakProgram(ProgramFault):
         return [host for host in self.hosts(lab.topology) if self._is_broken(lab, host)]
 
     @property
-    def _unit(self) -> str:
-        return _unit(self.instance)
-
-    @property
     def _place(self) -> str:
         return f"{PLACE}/{self.instance}-{zlib.crc32(self.patch.encode()) % 1000}"
 
@@ -96,12 +92,16 @@ class BreakProgram(ProgramFault):
         return exists(lab, host, self._place)
 
 
-def _unit(instance: str) -> str:
-    return f"ce@{instance[2:]}.service"
-
-
 FAULTS = [
-    BreakProgram(name=f"{kind}-{ce.lower()}", en=f"{ce} {en}", zh=f"{ce} {zh}", instance=ce, patch=patch, ends=ends)
+    BreakProgram(
+        name=f"{kind}-{ce.lower()}",
+        en=f"{ce} {en}",
+        zh=f"{ce} {zh}",
+        symptom=f"{unit_of(ce)} crashed" if ends else f"{ce} is slow",
+        instance=ce,
+        patch=patch,
+        ends=ends,
+    )
     for kind, en, zh, patch, ends in (
         ("error", "answers with errors only", "对所有请求都报错", "errors", True),
         ("slow", "takes half a second longer for each answer", "每次应答慢半秒", "slow", False),

@@ -128,6 +128,7 @@ FAULTS = (
         name="text-too-long",
         en="the main database uses GBK, so that some of its texts are too long for the copy's columns",
         zh="主数据库使用 GBK，部分文本超出了拷贝中的列宽",
+        symptom="ORA-12899",
         clauses=("3.2.1-C",),
         inject=GBK,
         heal=GBK_BACK,

@@ -9,7 +9,7 @@ from starlette.testclient import TestClient
 
 from lab.dbclient.settings import HisSettings
 from lab.his.app import make_app
-from lab.his.vitality import Vitality, Watched
+from lab.his.vitality import LATELY, Vitality, Watched
 
 
 class Clock:
@@ -91,6 +91,16 @@ def test_it_rests_longer_each_time_and_a_success_forgets_all(program: Program) -
     assert rests == [5, 10, 20, 40, 60, 60]
     program.vitality.note(201, "good")
     assert program.begin().fit
+
+
+def test_it_is_only_as_slow_as_the_quickest_of_its_latest_answers(program: Program) -> None:
+    vitality, seen = program.vitality, []
+    for status, seconds in ((201, 0.01), (201, 0.9), (504, 2.0), (409, 0.5), (201, 0.6), (201, 0.7), (201, 0.8)):
+        vitality.note(status, "any", seconds)
+        seen.append(vitality.quickest_s)
+    assert seen == [None, None, None, None, None, 0.01, 0.5]
+    program.clock.time += LATELY + 1
+    assert vitality.quickest_s is None
 
 
 @pytest.mark.parametrize("text", ["", "many", "-4"])
