@@ -30,7 +30,7 @@ S = TypeVar("S", bound=Scenario)
 SIDES = (Text("before", "变更前"), Text("after", "变更后"))
 # Production's cluster probes the database this often (role db_cluster, probe_interval). Without a random delay, faults
 # could strike one side just before a probe and the other side just after, pair after pair.
-PROBE_S = 2.0
+PROBE_S = 1.0
 NICENESS = 10
 LOAD = 0.4  # of the usual patients: with all of them, two replicas on two cores fall behind and never catch up
 

@@ -27,7 +27,7 @@ from tests.bench.figures import two_digits
 
 BUDGET_MEDIAN_S = 3.5
 BUDGET_WORST_S = 5.0
-PROBE_S = 2.0  # between two of the cluster's looks at the database, at most
+PROBE_S = 1.0  # between two of the cluster's looks at the database, at most
 
 
 @dataclass(frozen=True)

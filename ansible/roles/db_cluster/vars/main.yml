@@ -25,7 +25,7 @@ __db_cluster_timings:
     consensus: 500
     partner_patience: 600
     dc_deadtime: 20
-    probe_interval: 2
+    probe_interval: 1
     reach_interval: 2
     fence_monitor: 60
     failure_timeout: 30
