@@ -11,7 +11,7 @@ from datetime import datetime
 from lab.checkers.as_before import DOWN, differences
 from lab.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.errors import TimedOut
-from lab.history import read_history
+from lab.history import Phase, read_history
 from lab.machine.facts import Facts, read_facts
 from lab.provision import Lab
 from lab.rehearsals.final_reads import Rows, connect
@@ -57,17 +57,19 @@ class States:
         compared = {} if folder.run.get("purpose") in (CHANGE, *WITH_PEOPLE) else before.servers
         self.after = after = self._look(compared)
         now, wall = self.record.now(), time.time()
-        requests = [record.request for record in read_history(folder.history)]
+        history = read_history(folder.history)
         state = {
             "run": folder.run["parameters"]["run"],
             "time": round(now, 3),
             "unix": round(wall, 3),
             "zone": before.zone,
-            "tables": hospital.changes(before.data, after.data, requests),
+            "tables": hospital.changes(before.data, after.data, [record.request for record in history]),
             "servers": {"before": before.servers, "after": after.servers},
         }
         folder.write("state.json", state, indent=None)
-        return hospital.final_rows(before.data, after.data)
+        # A late answer to the rehearsal before may be of a row that was there already, and would pass for lost.
+        late = {record.key for record in history} - {record.key for record in history if record.phase is Phase.INVOKE}
+        return hospital.final_rows({} if late else before.data, after.data)
 
     def so_far(self) -> Rows:
         """What the final reads would be now. Raises TimedOut, StepFailed."""

@@ -1,0 +1,31 @@
+"""What the final reads keep of earlier business. tests/wire/test_his_departments.py does it with a database."""
+
+from collections import Counter
+from contextlib import closing
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+
+from lab.his.audit import final_rows
+from lab.history import HistoryWriter, Phase, Record
+from lab.rehearsals.states import ReplicaState, States
+from lab.snapshot import TableSnapshot
+
+
+def state(*keys: str) -> ReplicaState:
+    return ReplicaState({"operations": TableSnapshot({"op_key": 0}, Counter((key,) for key in keys))}, {}, 0)
+
+
+@pytest.mark.parametrize("answered", [["new"], ["old", "new"]])
+def test_the_final_reads_have_every_operation_that_the_ledger_knows(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, answered: list[str]
+) -> None:
+    record, lab = Mock(now=lambda: 9.0), Mock()
+    record.folder.run, record.folder.history = {"parameters": {"run": "run"}}, tmp_path / "history.jsonl"
+    lab.hospital.final_rows = lambda before, after: final_rows(after, before)
+    with closing(HistoryWriter(record.folder.history)) as ledger:
+        for phase, key in [(Phase.INVOKE, "new"), *((Phase.OK, key) for key in answered)]:
+            ledger.append(Record(1.0, phase, "desk", "register", key, 1, "appserver-1"))
+    monkeypatch.setattr(States, "_look", lambda *_: state("old", "new"))
+    assert [row["op_key"] for row in States(lab, record, state("old")).end()["operations"]] == answered
