@@ -21,15 +21,23 @@ IN_SYNC = "in sync"
 
 def check(evidence: Evidence) -> Finding:
     """Fails where the array was not redundant before the fault or at the end, did not detect the fault, or was not
-    rebuilding when a second fault struck. Unknown where one of the three looks at it is missing."""
+    rebuilding when a second fault struck. Unknown where one of the three looks at it is missing, unless the first one
+    has shown enough."""
     looks = {mark.name: mark for mark in evidence.marks("array")}
     missing = [name for name in ("before", "failed", "after") if name not in looks]
+    early = (
+        [Text("before: {}", "演练前：{}").format(text) for text in _lacking(looks["before"])]
+        if "before" in looks
+        else []
+    )
+    if missing and early:  # which may be why the story broke off
+        return Finding("array-redundancy", Outcome.FAIL, SEMICOLON.join(early), {"rebuild_s": None}, tuple(early))
     if missing:
         raise CannotJudge(
             Text("The state of the array is not on record: {}", "缺少磁盘阵列的状态记录：{}").format(", ".join(missing))
         )
     wrong = [
-        *(Text("before: {}", "演练前：{}").format(text) for text in _lacking(looks["before"])),
+        *early,
         *(
             []
             if looks["failed"].detail["concerns"]

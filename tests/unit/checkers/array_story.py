@@ -69,5 +69,11 @@ ARRAY_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("copies-equal", FAIL, "nothing compared", look("scrub", read=0)),
     ("array-redundancy", FAIL, "the rebuild was over already", second_fault("healthy")),
     ("array-redundancy", UNKNOWN, "nobody looked afterwards", without("after")),
+    (
+        "array-redundancy",
+        FAIL,
+        "no path, and the story broke off",
+        lambda run: without("after")(look("before", paths={})(run)),
+    ),
     ("copies-equal", UNKNOWN, "no scrub", without("scrub")),
 ]
