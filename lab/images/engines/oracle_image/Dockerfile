@@ -8,6 +8,6 @@ FROM ${PUBLISHED} AS published
 FROM ${BASE_IMAGE}
 COPY --from=published / /oracle/
 COPY bin image.env /usr/local/lib/lab-oracle/
-RUN /usr/local/lib/lab-oracle/adopt
+RUN cd /usr/local/lib/lab-oracle && chmod 0755 -- * && ln -s expdp impdp && ./adopt
 HEALTHCHECK NONE
 CMD ["/sbin/init"]
