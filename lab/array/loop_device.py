@@ -10,7 +10,9 @@ from lab.array.wire import ArrayError
 
 # The device goes with its last user. Until it is mounted, and as long as the LUN is exported, that is the sleeper, so a
 # server that is killed at any moment leaves nothing on the machine.
+# Before Linux 6.17 the loop driver takes a FUSE file's cached size, which is 0 until `stat` has asked for it.
 HOLD = """
+stat "$1" >/dev/null || exit
 device=$(losetup --find --show --direct-io=on --sector-size 4096 "$1") || exit
 exec 3<"$device"
 losetup --detach "$device"

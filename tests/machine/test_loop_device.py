@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import asyncio
+import os
+import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 from lab.array.loop_device import hold
 from lab.array.wire import ArrayError
+from lab.settings import PROJECT
 from lab.waiting import wait_until
 
 pytestmark = pytest.mark.machine
@@ -37,3 +41,13 @@ def test_a_server_that_is_killed_before_it_mounts_the_lun_leaves_no_device(tmp_p
 def test_without_a_device_there_is_a_reason(tmp_path: Path) -> None:
     with pytest.raises(ArrayError, match="no loop device: .*nowhere"):
         asyncio.run(hold(tmp_path / "nowhere"))
+
+
+def test_the_lun_can_be_mounted_where_the_loop_driver_takes_the_cached_size(tmp_path: Path) -> None:
+    """This `losetup` behaves like the kernels before 6.17; `make test-vm` tries the real ones."""
+    script = f'[ $1 != --find ] || [ $(stat --cached=always -c %s $6) != 0 ] && exec {shutil.which("losetup")} "$@"'
+    (tmp_path / "losetup").write_text(f"#!/bin/sh\n{script}\n")
+    (tmp_path / "losetup").chmod(0o755)
+    command = [sys.executable, "-m", "tests.vm.mounted_array"]
+    environment = os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
+    subprocess.run(["unshare", "--mount", *command], env=environment, cwd=PROJECT, check=True)
