@@ -28,6 +28,7 @@ vars(textsplit)["ALL_CANNOT_START"] += "，；：？"  # reportlab knows only th
 
 def convert(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapping[str, str]) -> bool:
     """Whether LibreOffice made the PDF. It gets a profile of its own, so that one that is open does not interfere."""
+    typeface()  # warns if there is no Chinese font, which LibreOffice needs too
     with tempfile.TemporaryDirectory() as scratch, suppress(OSError, subprocess.SubprocessError):
         write_word(Path(scratch, "all.docx"), forms, letterhead, values)
         command = ["soffice", f"-env:UserInstallation={Path(scratch).as_uri()}", "--convert-to", "pdf", "all.docx"]
