@@ -75,7 +75,7 @@ def _download(source: str) -> bytes:
     import httpx  # slow to load, and most log-ons on the day have no network
 
     try:
-        answer = httpx.get(source, timeout=httpx.Timeout(20, connect=PATIENCE))
+        answer = httpx.get(source, timeout=httpx.Timeout(20, connect=PATIENCE), trust_env=False)
         answer.raise_for_status()
     except httpx.HTTPError as error:
         raise BadInput("No newer base data can be had", where=f"{source}: {error}") from None

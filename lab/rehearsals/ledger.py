@@ -56,7 +56,9 @@ class PeoplesLedger:
 
         def ask() -> RequestOutcome:
             try:
-                answer = httpx.post(url + PATHS[operation], json=body, headers={"Idempotency-Key": key}, timeout=10)
+                answer = httpx.post(
+                    url + PATHS[operation], json=body, headers={"Idempotency-Key": key}, timeout=10, trust_env=False
+                )
                 return of_answer(answer.status_code, answer.json())
             except (httpx.HTTPError, ValueError) as error:
                 return of_error(error)

@@ -70,7 +70,7 @@ class HospitalOnPaper:
 
     def before(self) -> str:
         """While the system still runs: a patient has a prescription printed, and has not paid."""
-        self._desks = httpx.get(f"{self.url}/api/desks", timeout=10).raise_for_status().json()
+        self._desks = httpx.get(f"{self.url}/api/desks", timeout=10, trust_env=False).raise_for_status().json()
         patient = self.patients[-1]
         visit = self._post("register", f"before-{self.first}", self._registration(patient))
         drugs = self._drugs(2)

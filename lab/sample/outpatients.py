@@ -80,7 +80,7 @@ class OutpatientActors:
         ).format(len(self.waiting), len(self.printed), len(self.paid))
 
     def _ask_for_desks(self) -> Answer:
-        desks: Answer = httpx.get(f"{self.main[1]}/api/desks", timeout=10).raise_for_status().json()
+        desks: Answer = httpx.get(f"{self.main[1]}/api/desks", timeout=10, trust_env=False).raise_for_status().json()
         return desks
 
     def register(self) -> str:
@@ -116,14 +116,16 @@ class OutpatientActors:
         """A ward asks the emergency system, which refuses: inpatients wait for the recovery."""
         body = {"ward_id": 1, "clerk_id": self.desks["registrars"][0], "patient_id": self.desks["patients"][0]}
         headers = {"Idempotency-Key": f"{self.run}-ward"}
-        answer = httpx.post(f"{self.emergency[1]}/api/admissions", json=body, headers=headers, timeout=10)
+        answer = httpx.post(
+            f"{self.emergency[1]}/api/admissions", json=body, headers=headers, timeout=10, trust_env=False
+        )
         code = str(answer.json().get("error", {}).get("code", "")) if answer.is_error else "accepted"
         self.refused.append(code)
         return Text("an admission: {}", "试办入院：{}").format(code)
 
     def look_at_pages(self) -> str:
         """What stands over each desk's page of the emergency system: the moment of its data, and nothing elsewhere."""
-        with httpx.Client(base_url=self.emergency[1], timeout=10) as desk:
+        with httpx.Client(base_url=self.emergency[1], timeout=10, trust_env=False) as desk:
             paths = PAGE.findall(desk.get("/").raise_for_status().text)
             for path in ["/", *dict.fromkeys(paths)]:
                 banner = BANNER.search(desk.get(path).raise_for_status().text)

@@ -33,7 +33,7 @@ class CashierProgram:
             raise StepFailed(
                 Text("A cashier's program does not start", "收费程序无法启动"), where=self._errors.read().strip()[-500:]
             )
-        self.page = httpx.Client(base_url=line.split()[1], timeout=60)
+        self.page = httpx.Client(base_url=line.split()[1], timeout=60, trust_env=False)
         return self
 
     def kill(self) -> None:

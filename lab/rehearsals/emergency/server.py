@@ -160,7 +160,7 @@ class EmergencyServer:
     def answers(self) -> bool:
         """Whether its application can commit."""
         with suppress(httpx.HTTPError):
-            return httpx.get(f"{self.url}/health", timeout=5).is_success
+            return httpx.get(f"{self.url}/health", timeout=5, trust_env=False).is_success
         return False
 
     def stop_programs(self) -> None:

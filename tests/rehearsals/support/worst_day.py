@@ -161,7 +161,7 @@ class WorstDay:
 
     def _emergency_answers(self) -> str:
         try:
-            httpx.get(f"{self.emergency.server.url}/health", timeout=10).raise_for_status()
+            httpx.get(f"{self.emergency.server.url}/health", timeout=10, trust_env=False).raise_for_status()
         except httpx.HTTPError as error:
             raise StepFailed("The emergency server does not answer", where=str(error)) from None
         return "the emergency system answers"
