@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Make or mend the Python environment in $1 from the lock file $2. Safe to run again after any interruption.
+# Make or repair the Python environment in $1 from the lock file $2. Safe to run again after any interruption.
 set -euo pipefail
 venv=${1:-.venv}
 lock=${2:-requirements.lock}
@@ -15,28 +15,31 @@ command -v "$python" >/dev/null || die "no $python found. Install Python 3.11 or
 # Its being there means that an installation was cut off: what that left cannot be trusted.
 unfinished=$venv/.unfinished
 
+apt_install() {
+  [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || return 1
+  echo "setup: installing $1 with apt"
+  apt-get update -qq >/dev/null || true # may fail because of an unrelated source; the installation decides
+  DEBIAN_FRONTEND=noninteractive apt-get install -qq -y -o DPkg::Lock::Timeout=300 "$1" >/dev/null
+}
+
 make_venv() { "$python" -m venv --clear "$venv" >/dev/null 2>&1; }
 
 if [ -e "$unfinished" ] || ! "$venv/bin/python" -m pip --version >/dev/null 2>&1; then
   echo "setup: making the Python environment in $venv"
   if ! make_venv; then
-    [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null ||
-      die "$python cannot make virtual environments. Install python3-venv"
-    echo "setup: installing python3-venv"
-    { apt-get update -qq && apt-get install -qq -y python3-venv; } >/dev/null || die "python3-venv could not be installed"
+    apt_install python3-venv || die "$python cannot make virtual environments. Run this with sudo, or install python3-venv"
     make_venv || die "$python still cannot make virtual environments. Set PYTHON to one that can"
   fi
 fi
 touch "$unfinished"
 
-pip_install() { "$venv/bin/python" -m pip install -qq --disable-pip-version-check "$@"; }
-
-# uv is ten times as fast; pip, which may know an index that uv does not, is the way where uv finds none.
-install() { "$venv/bin/uv" pip install -q --python "$venv/bin/python" "$@" 2>/dev/null || pip_install "$@"; }
+install() { "$venv/bin/python" -P lab/images/installer.py "$@"; }
 
 echo "setup: installing the packages of $lock"
-uv_alone=$(awk '/^uv==/ { found = 1 } found { print } found && !/\\$/ { exit }' requirements.lock)
-pip_install --require-hashes -r <(echo "$uv_alone") || die "uv could not be installed. See pip's message above"
+awk '/^uv==/ { found = 1 } found { print } found && !/\\$/ { exit }' requirements.lock >"$venv/uv.lock"
+install --require-hashes -r "$venv/uv.lock" || die "uv could not be installed. See pip's message above"
 install --require-hashes -r "$lock" || die "the locked packages could not be installed. See pip's message above"
 install --no-deps --no-build-isolation -e . || die "the lab itself could not be installed. See pip's message above"
+# Without a Chinese font the lab still works, and warns when it writes a PDF.
+"$venv/bin/python" -m lab.typeface 2>/dev/null || apt_install fonts-wqy-microhei || true
 rm -f "$unfinished" # another `make` may have been quicker

@@ -53,6 +53,10 @@ class StepFailed(LabError):
     """A playbook, an image build or a command on a host failed. The line names the log to read."""
 
 
+class FinalFailure(StepFailed):
+    """A resource or unit has failed for good, so `wait_until` stops waiting. The log lines show the cause."""
+
+
 class CannotJudge(LabError):
     """A stored run lacks what a verdict needs (history, timeline, final reads). Rehearse again."""
 

@@ -17,7 +17,6 @@ from docker.errors import DockerException
 from docker.models.containers import Container
 
 from lab import settings as lab_settings
-from lab.capabilities import CAPABILITIES
 from lab.errors import LabNotRunning, MachineNotReady
 from lab.faults import registry
 from lab.faults.cables import unplugged
@@ -37,18 +36,13 @@ from lab.machine.networks import check_subnet, ensure_networks, used_subnets
 from lab.machine.orphans import remove_orphans
 from lab.machine.secrets import ensure_secrets, read_secrets
 from lab.machine.servers import COPIES, Rack, volumes_of_class
+from lab.machine.startup import StartupWatch
 from lab.machine.volume import ensure_disks, ensure_volume, filled_from, forget_fill
 from lab.playbook import PlaybookResult, run_playbook
 from lab.settings import LabSettings, Variables
 from lab.site.hospital import HospitalDatabase, hospital_of
 from lab.text import Say, Text
 from lab.topology import Topology, read_topology
-from lab.waiting import wait_until
-
-WAY_OUT = Text(
-    "`lab status` says what is wrong, and `lab reset` restores the hospital's initial data",
-    "可用 `lab status` 查看问题，用 `lab reset` 恢复医院的初始数据",
-)
 
 
 def silent(_: str) -> None:
@@ -100,6 +94,7 @@ class Lab:
                 self._prepare(progress)
             with self._phase("images"):
                 images = self.images(progress).ensure()
+            watch = StartupWatch(self.topology, progress)
             with self._phase("start"):
                 progress(Text("starting the servers", "正在启动服务器"))
                 ensure_networks(self.client, self.topology)
@@ -107,16 +102,17 @@ class Lab:
                 started = self._start(images.hosts)
                 self._keep_record(images)
             with self._phase("serve"):
-                self._wait_ready(progress, new_data=new_data)
+                self._wait_ready(watch, new_data=new_data)
         return UpReport(started, self._seconds)
 
     def _prepare(self, progress: Say) -> None:
         running = sum(c.status == RUNNING for c in sweep.containers_of(self.client, self.settings, "server"))
+        preflight.prepare(progress)
         if missing := len(self.topology.manned) - running:
             self._look_at_the_machine(progress, missing)
         sweep.remove_leftovers(self.client, self.settings)
         lab_settings.save(self.settings)
-        for warning in CAPABILITIES[self.settings.engine].warnings:
+        for warning in self.topology.warnings:
             progress(Text("warning: {}", "警告：{}").format(warning))
         for fault in registry.heal_all(self, look=False):
             progress(
@@ -130,8 +126,7 @@ class Lab:
             progress(Text("removed {} leftovers of deleted checkouts", "已清理残留 {} 项").format(gone))
         preflight.check_no_namesake(self.client, self.settings)
         check_subnet(self.settings, used_subnets(self.client, self.settings))
-        sealed = any(host.sealed_in for host in self.topology.hosts.values())
-        preflight.check(preflight.look(self.client), self.settings, missing, sealed)
+        preflight.check(preflight.look(self.client), self.settings, missing)
 
     def images(self, progress: Say = silent) -> ImageStore:
         """The images of this lab, whose secrets and inventory are written for them."""
@@ -213,14 +208,14 @@ class Lab:
         containers = (self.topology.host(host).container for host in hosts)
         start_services(containers, engine(self.settings.engine).seconds["start"])
 
-    def _wait_ready(self, progress: Say, *, new_data: bool = True) -> None:
+    def _wait_ready(self, watch: StartupWatch, *, new_data: bool = True) -> None:
+        progress = watch.say
         progress(Text("waiting for the servers to boot", "正在等待服务器启动"))
         self.await_boot(*(host.name for host in self.topology.manned))
-        wait_until(
+        watch.wait(
             lambda: console_status(self.topology).owner,
             60,
             Text("a controller to own the disk array", "控制器接管磁盘阵列"),
-            interval=0.1,
         )
         for slot in replace_failed(self.topology):
             progress(
@@ -228,15 +223,13 @@ class Lab:
                     "disk {} of the array had failed and is being rebuilt", "磁盘阵列的 {} 号盘曾经失效，正在重建"
                 ).format(slot + 1)
             )
+        progress(Text("waiting for the cluster to start the database", "正在等待集群启动数据库"))
+        timeout_s = 60 + max(60, engine(self.settings.engine).seconds["start"])
+        watch.wait(self.active, timeout_s, Text("the cluster to start the database", "集群启动数据库"))
         self.hospital.prepare(progress, anew=new_data)
         for name in self._should_serve():
             progress(Text("waiting for a commit through {}", "正在等待 {} 恢复业务").format(name))
-            wait_until(
-                partial(commits, self.topology, name),
-                120,
-                Text("{} to commit", "{} 恢复业务").format(name),
-                context=lambda: WAY_OUT,
-            )
+            watch.wait(partial(commits, self.topology, name), 120, Text("{} to commit", "{} 恢复业务").format(name))
         self.hospital.try_out(progress)
 
     def _should_serve(self) -> tuple[str, ...]:
@@ -254,10 +247,11 @@ class Lab:
                 self._forget_copies()
                 forget_fill(self.settings)
                 self._storage(golden, progress)
+            watch = StartupWatch(self.topology, progress)
             with self._phase("start"):
                 started = self._start(images)
             with self._phase("serve"):
-                self._wait_ready(progress)
+                self._wait_ready(watch)
         return UpReport(started, self._seconds)
 
     def status(self, *, ask_servers: bool = True) -> LabStatus:

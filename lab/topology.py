@@ -18,6 +18,17 @@ from lab.text import Text
 
 SOURCE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
 LAN = "lan"
+EXT4_FEATURES = Path("/sys/fs/ext4/features")  # there once the kernel has loaded ext4
+NO_ENCRYPTION = Text(
+    "this kernel has no file-system encryption (CONFIG_FS_ENCRYPTION), so the emergency server's copies are stored "
+    "unencrypted",
+    "本机内核不支持文件系统加密（CONFIG_FS_ENCRYPTION），应急服务器上的数据拷贝不加密存放",
+)
+
+
+def kernel_encrypts() -> bool:
+    """Tell whether this kernel can encrypt files on ext4. WSL2's cannot."""
+    return not EXT4_FEATURES.exists() or (EXT4_FEATURES / "encryption").exists()
 
 
 @dataclass(frozen=True)
@@ -85,6 +96,11 @@ class Topology:
         return self.hosts[name]
 
     @property
+    def warnings(self) -> list[str]:
+        """What this replica lacks because of its database engine or this machine's kernel."""
+        return [*CAPABILITIES[self.settings.engine].warnings, *([] if kernel_encrypts() else [NO_ENCRYPTION])]
+
+    @property
     def lun_bytes(self) -> int:
         """What the disk array shows to the database servers."""
         empty = self.raw["vars"]["lab_empty_gib"].get(self.settings.engine, 0)
@@ -145,6 +161,8 @@ def read_topology(settings: LabSettings, source: Path = SOURCE) -> Topology:
     for group, values in settings.variables.items():
         node = raw["children"][group]
         node["vars"] = {**node.get("vars", {}), **values}
+    if not kernel_encrypts() and "emergency" in raw["children"]:
+        raw["children"]["emergency"]["vars"]["emergency_server_sealed"] = False
     _renumber(raw, settings.addresses)
     networks = _networks(raw, settings, source)
     hosts = {host.name: host for host in _hosts(raw, settings, networks, source)}

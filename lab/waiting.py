@@ -7,7 +7,7 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
-from lab.errors import StepFailed, TimedOut
+from lab.errors import FinalFailure, StepFailed, TimedOut
 from lab.interruption import broken_off
 from lab.text import SEMICOLON, Text, labelled
 
@@ -22,7 +22,7 @@ def wait_until(
 
     deadline: seconds from now, on the monotonic clock. what: the condition in words, for the failure text.
     context: called once on failure; its text (state of the host, last log lines, a hint) is added.
-    An exception of the probe counts as "not yet" and is shown as the last value seen.
+    An exception of the probe counts as "not yet" and is shown as the last value seen; FinalFailure ends the wait.
     Raises TimedOut; StepFailed where Ctrl-C ended the work that this thread belongs to.
     """
     end = time.monotonic() + deadline
@@ -49,6 +49,8 @@ async def wait_until_async(
         try:
             value = await probe()
             seen: object = value
+        except FinalFailure:
+            raise
         except Exception as error:
             value, seen = None, error
         if value:
@@ -77,6 +79,8 @@ def _try(probe: Callable[[], T]) -> tuple[T | None, object]:
     try:
         value = probe()
         return value, value
+    except FinalFailure:
+        raise
     except Exception as error:
         return None, error
 

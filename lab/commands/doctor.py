@@ -4,26 +4,30 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from contextlib import suppress
+from datetime import datetime
 from functools import partial
 from typing import Any
 
 import click
 
-from lab.commands.bilingual import echo, option
+from lab.commands.bilingual import option
 from lab.commands.lab_options import Options, lab_options
 from lab.commands.progress import progress
 from lab.emergency.datapump import errors
 from lab.errors import BadInput, LabError
+from lab.images.abilities import missing_abilities
 from lab.images.engines.oracle import digest_of, obtainable, unobtainable
 from lab.images.engines.registry import engine
 from lab.images.trial import Trial
 from lab.machine import preflight, sweep
+from lab.machine.bug_report import write_bug_report
 from lab.machine.containers import RUNNING
 from lab.machine.engine import connect
 from lab.machine.lock import lab_lock
 from lab.machine.networks import check_subnet, used_subnets
 from lab.provision import Lab, engine_errors
-from lab.store import write_whole
+from lab.store import private_runs, write_whole
 from lab.text import NEWLINE, Say, Text
 
 REPORT, ALERT_LOG = "doctor.json", "logs/doctor-alert.log"
@@ -33,11 +37,14 @@ GROUPS = ("dbservers", "emergency")  # whose servers have a database
 @click.command(
     help=Text(
         "Tell whether the lab can run on this machine, and what to do if it cannot.\n\n"
-        "With an Oracle engine, a throwaway server then rehearses the engine: start, status, probe, the nightly "
+        "A throwaway server is booted, entered and reached at its address, and mounts a loop device over FUSE. "
+        "The first time, this builds the base image, which takes a minute or two.\n\n"
+        "With an Oracle engine, another server then rehearses the engine: start, status, probe, the nightly "
         "copy's export and import, crash, recovery, shutdown. All problems go into one report, and time-outs are "
         "set to what this machine needs. That takes minutes; `lab up` uses what is built for it.\n\n"
         "Exit status: 0 yes, 1 no.",
         "检查本机能否运行演练环境，不能时给出解决办法。\n\n"
+        "会启动一台临时服务器，尝试登录、访问其地址，并挂载基于 FUSE 的回环设备。首次运行需要一两分钟构建基础镜像。\n\n"
         "使用 Oracle 引擎时，还会在一台临时服务器上试运行：启动、探测、导出导入、崩溃恢复和关闭。"
         "所有问题汇总成一份报告，超时时间按本机的实测值设定。这需要几分钟；构建的内容 `lab up` 会继续使用。\n\n"
         "退出码：0 可以运行，1 不能运行。",
@@ -45,18 +52,32 @@ GROUPS = ("dbservers", "emergency")  # whose servers have a database
     epilog="Example: lab doctor --engine oracle-xe",
 )
 @option("--quick", is_flag=True, help=Text("Check this machine only.", "只检查本机。"))
+@option(
+    "--bug-report",
+    is_flag=True,
+    help=Text("Check nothing; pack the lab's logs, without secrets.", "不做检查，只把日志打包（不含密码和密钥）。"),
+)
 @lab_options("new", "json")
-def command(options: Options, quick: bool) -> int:
+def command(options: Options, quick: bool, bug_report: bool) -> int:
     lab = Lab(options.new_settings())
-    wanted, problems = engine(lab.settings.engine), [error.line() for error in _problems(lab)]
-    report: dict[str, Any] = {"engine": wanted.name, "problems": problems, "warnings": wanted.can.warnings}
-    if wanted.references and not quick and not problems:
-        with progress(quiet=options.json) as say:
+    wanted = engine(lab.settings.engine)
+    if bug_report:
+        path = private_runs() / f"bug-report-{datetime.now():%Y%m%d-%H%M%S}.zip"
+        write_bug_report(path, lab.topology, wanted.verbs["log"])
+        line = Text("The logs are in {}. Read them before you send them", "日志已打包到 {}，发送前请先过目")
+        options.show({"path": str(path)}, line.format(path))
+        return 0
+    with progress(quiet=options.json) as say:
+        problems = [error.line() for error in list(_problems(lab, say)) or _abilities(lab, say)]
+        report: dict[str, Any] = {"engine": wanted.name, "problems": problems, "warnings": lab.topology.warnings}
+        if wanted.references and not quick and not problems:
             _try(lab, say, report)
     report["ready"] = not report["problems"]
     lines = list(_lines(report))
-    if "image" in report:
+    with suppress(PermissionError):  # the report already says that root is needed
+        lab.settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
         write_whole(lab.settings.state / REPORT, json.dumps(report, indent=1) + "\n")
+    if "image" in report:
         lines.append(
             Text(
                 "We know little of how Oracle's own images behave: please send us {}",
@@ -127,18 +148,26 @@ def _keep(lab: Lab, trial: Trial, report: dict[str, Any]) -> None:
         lab.reconfigure({**known, **{group: {**known.get(group, {}), **timeouts} for group in GROUPS}})
 
 
-def _problems(lab: Lab) -> Iterator[LabError]:
+def _abilities(lab: Lab, say: Say) -> Iterator[LabError]:
+    try:
+        with engine_errors():
+            yield from missing_abilities(lab.client, lab, say)
+    except LabError as error:
+        yield error
+
+
+def _problems(lab: Lab, say: Say) -> Iterator[LabError]:
     """Everything that would stop `lab up`, not only the first."""
     try:
-        client = connect(lambda text: echo(text, err=True))
+        client = connect(say)
+        preflight.prepare(say)
     except LabError as error:
         yield error
         return
     running = sum(one.status == RUNNING for one in sweep.containers_of(client, lab.settings, "server"))
-    sealed = any(host.sealed_in for host in lab.topology.hosts.values())
     missing = len(lab.topology.manned) - running
     if missing:
-        yield from preflight.shortages(preflight.look(client), lab.settings, missing, sealed)
+        yield from preflight.shortages(preflight.look(client), lab.settings, missing)
     for check in (
         partial(preflight.check_no_namesake, client, lab.settings),
         partial(check_subnet, lab.settings, used_subnets(client, lab.settings)),

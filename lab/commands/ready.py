@@ -10,6 +10,7 @@ from rich.console import Console
 from lab.commands.bilingual import echo, option
 from lab.commands.lab_options import Options, lab_options
 from lab.errors import BadInput, LabNotRunning
+from lab.machine import programs
 from lab.provision import Lab
 from lab.ready import targets
 from lab.ready.report import Readiness
@@ -43,6 +44,7 @@ from lab.text import NEWLINE, Text
 )
 @lab_options("inventory", "lang", "json")
 def command(options: Options, replica: bool, metrics: bool) -> int:
+    programs.require("docker" if replica or options.lab else "ssh")
     with nullcontext(_replica(options)) if replica or options.lab else targets.production(options.inventory) as servers:
         readiness = Readiness(run(servers), max(", ".join(one.holders) for one in servers), servers[0].rehearsed)
     if metrics:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import click
 
-from lab.capabilities import CAPABILITIES
 from lab.commands.lab_options import Options, lab_options
 from lab.commands.progress import progress
 from lab.provision import Lab
@@ -23,7 +22,7 @@ def command(options: Options) -> None:
     lab = Lab(options.new_settings())
     with progress(quiet=options.json, language=options.language) as say:
         report = lab.up(say)
-    warnings = CAPABILITIES[lab.settings.engine].warnings
+    warnings = lab.topology.warnings
     options.show(
         {"lab": lab.settings.name, "started": report.started, "seconds": report.seconds, "warnings": warnings},
         Text(

@@ -6,21 +6,26 @@ import hashlib
 import json
 import os
 import shlex
-import shutil
 import subprocess
 import tempfile
-from pathlib import Path
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from typing import Any
 
 import docker
 from docker.errors import DockerException, ImageNotFound
+from docker.models.containers import Container
 
 from lab.errors import BadInput, LabError, MachineNotReady, StepFailed
-from lab.machine.engine import apt_install
+from lab.images.apt import FORGET_CONFIG, SUITE, apt_config
+from lab.images.content import digest
+from lab.machine import programs
+from lab.machine.containers import find, remove_all
 from lab.machine.labels import of_cache
+from lab.settings import state_root
 from lab.text import SEMICOLON, Say, Text, labelled
 
-SUITE = "bookworm"
-REFERENCE = "debian:bookworm-slim"
+REFERENCE = f"debian:{SUITE}-slim"
 PULL_SECONDS = 60
 PACKAGES = (
     # What makes it a server that Ansible can configure.
@@ -84,6 +89,7 @@ SERVICES = ("corosync", "corosync-qdevice", "corosync-qnetd", "haproxy", "logd",
 # Before the packages come, and after; $ROOT: where the image's files lie. Databases are made by the engine. Python is
 # compiled once, not package by package; uncompiled, what a takeover starts would take twice as long.
 BEFORE = (
+    "set -e; "
     f"printf '%s\\n' {' '.join(map(shlex.quote, DPKG))} >\"$ROOT/etc/dpkg/dpkg.cfg.d/lab\"; "
     f'for key in {" ".join(KEYS)}; do install -D /dev/null "$ROOT$key"; done; '
     'mkdir -p "$ROOT/etc/postgresql-common"; '
@@ -92,10 +98,26 @@ BEFORE = (
     'ln -s /bin/true "$ROOT/usr/bin/py3compile"'
 )
 AFTER = (
+    "set -e; "
     f'chroot "$ROOT/" systemctl --quiet disable {" ".join(SERVICES)}; '
     f'for key in {" ".join(KEYS)}; do rm "$ROOT$key"; done; rm "$ROOT/usr/bin/py3compile"; '
     'chroot "$ROOT/" dpkg-divert --quiet --local --rename --remove /usr/bin/py3compile; '
-    'chroot "$ROOT/" python3 -m compileall -q -j 0 /usr/lib/python3 /usr/share/fence || true'
+    'chroot "$ROOT/" python3 -m compileall -q -j 0 /usr/lib/python3 /usr/share/fence'
+)
+INSTALL = (
+    f"{BEFORE}; apt-get update -qq --error-on=any; "
+    f"DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends {' '.join(PACKAGES)}; "
+    f"{AFTER}; rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin"
+)
+INSPECT = (
+    f"for name in {' '.join(PACKAGES)}; do "
+    """[ "$(dpkg-query -W -f '${db:Status-Status}' $name)" = installed ] || { echo "no $name" >&2; exit 1; }; done; """
+    "ls -L /sbin/init; python3 -c 'import apt'"
+)
+# mmdebstrap copies its options and sources into the image, and both may hold passwords.
+FORGET_PASSWORDS = (
+    'set -e; rm "$1/etc/apt/apt.conf.d/99mmdebstrap"; '
+    """find "$1/etc/apt" -name '*.list' -exec sed -i 's|://[^/]*@|://|' {} +"""
 )
 # Unpacked in memory, the packages are installed in five sixths of the time. What is mounted goes with the process.
 IN_MEMORY = (
@@ -106,7 +128,7 @@ IN_MEMORY = (
     'mount -t tmpfs -o mode=1777 lab-base /tmp && export TMPDIR=/tmp && exec "$@"',
     "sh",
 )
-RECIPE_VERSION = 3
+RECIPE_VERSION = 4
 
 
 def recipe_hash() -> str:
@@ -116,101 +138,136 @@ def recipe_hash() -> str:
 
 
 def ensure_base(client: docker.DockerClient, say: Say) -> str:
-    """The base image's name, made if need be (design 6 gives the order). Raises BadInput or MachineNotReady."""
+    """Return the base image's tag, and build the image first if it is missing.
+
+    It is built from $LAB_BASE_IMAGE if that is set, else from Debian's published image, else with mmdebstrap.
+
+    Raises:
+        BadInput: $LAB_BASE_IMAGE is not on this machine.
+        MachineNotReady: No method gave a complete image. Nothing is cached.
+    """
     named = os.environ.get("LAB_BASE_IMAGE")
-    if named:
-        return _named(client, named)
-    tag = f"lab-base:{recipe_hash()}"
+    tag = f"lab-base:{recipe_hash()}" + (f"-{_image_id(client, named)[-12:]}" if named else "")
     if client.images.list(name=tag):
         return tag
+    methods: dict[str, Callable[[], str]] = (
+        {named: lambda: _from_image(client, named)}
+        if named
+        else {
+            REFERENCE: lambda: _from_image(client, _pull()),
+            "mmdebstrap": lambda: from_packages(PACKAGES, say, BEFORE, AFTER),
+        }
+    )
     failures = []
-    for way in (_from_registry, _from_mmdebstrap):
+    for name, build in methods.items():
+        say(Text("building the base image with {}", "正在用 {} 构建基础镜像").format(name))
         try:
-            say(Text("base image: {}", "正在准备基础镜像").format((way.__doc__ or "").strip()))
-            way(client, tag)
+            _tag_if_complete(client, build(), tag)
             return tag
         except (LabError, DockerException, OSError, subprocess.SubprocessError) as error:
-            failures.append(labelled(way.__name__.removeprefix("_from_"), _last_line(str(error))))
+            failures.append(labelled(name, error))
     raise MachineNotReady(
         Text("The base image cannot be built", "基础镜像构建失败"),
         where=SEMICOLON.join(failures),
-        todo=Text("Set LAB_BASE_IMAGE", "请设置 LAB_BASE_IMAGE"),
+        todo=Text(
+            "Check apt's mirror and proxy, or set LAB_APT_MIRROR; see docs/machines.md",
+            "请检查 apt 的镜像源和代理，或设置 LAB_APT_MIRROR；详见 docs/machines.md",
+        ),
     )
 
 
-def _last_line(text: str) -> str:
-    return (text.strip().splitlines() or ["failed"])[-1][:160]
-
-
-def _named(client: docker.DockerClient, name: str) -> str:
+def _image_id(client: docker.DockerClient, name: str) -> str:
     try:
-        client.images.get(name)
+        return str(client.images.get(name).id)
     except ImageNotFound:
         raise BadInput(
             Text(f"LAB_BASE_IMAGE {name!r} is not on this machine", f"本机没有 LAB_BASE_IMAGE 指定的镜像 {name!r}"),
             todo=Text("Pull or build it, or unset it", "请下载或构建它，或取消该变量"),
         ) from None
-    return name
 
 
-def _from_registry(client: docker.DockerClient, tag: str) -> None:
-    """pulling debian:bookworm-slim"""
-    done = subprocess.run(["docker", "pull", "-q", REFERENCE], capture_output=True, text=True, timeout=PULL_SECONDS)
-    if done.returncode:
-        raise StepFailed(Text("docker pull failed", "docker pull 执行失败"), where=_last_line(done.stderr))
-    dockerfile = (
-        f"FROM {REFERENCE}\n"
-        f"RUN {BEFORE}; apt-get update -qq"
-        f" && DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends {' '.join(PACKAGES)}"
-        f" && {AFTER} && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin\n"
+def _tag_if_complete(client: docker.DockerClient, image: str, tag: str) -> None:
+    try:
+        with _after_script(client, image, INSPECT):
+            client.images.get(image).tag(*tag.split(":"))
+    except BaseException:
+        client.images.remove(image, force=True)
+        raise
+
+
+def _pull() -> str:
+    result = subprocess.run(["docker", "pull", "-q", REFERENCE], capture_output=True, text=True, timeout=PULL_SECONDS)
+    if result.returncode:
+        raise StepFailed(_cause(result.stderr))
+    return REFERENCE
+
+
+def _from_image(client: docker.DockerClient, source: str) -> str:
+    """Install the packages on top of a Debian 12 image, unless it has them, and return the new image's id."""
+    script = f"if sh -ec {shlex.quote(INSPECT)} 2>/dev/null; then exit; fi; {INSTALL}"
+    with (
+        apt_config() as apt,
+        _after_script(client, source, script, volumes=[*apt.binds], environment=apt.environment) as container,
+    ):
+        return str(container.commit(changes=[*_metadata(), FORGET_CONFIG]).id)
+
+
+def from_packages(packages: Sequence[str], say: Say, before: str = ":", after: str = ":") -> str:
+    """Build a minimal Debian 12 with these packages, without a registry, and return the image's id.
+
+    `before` and `after` are shell scripts around the installation, which find the image's files in $ROOT.
+    """
+    programs.install("mmdebstrap", "unshare", programs.DEBIAN_KEYRING, say=say)
+    with apt_config() as apt, tempfile.TemporaryFile("w+") as log:
+        command = [
+            *IN_MEMORY,
+            "mmdebstrap",
+            "--variant=minbase",
+            f"--include={','.join(packages)}",
+            f"--aptopt={apt.options}",
+            f"--essential-hook=ROOT=$1; {before}",
+            f"--customize-hook=ROOT=$1; {after}",
+            f"--customize-hook={FORGET_PASSWORDS}",
+            SUITE,
+            "-",
+            *([str(apt.sources)] if apt.sources else []),
+        ]
+        load = ["docker", "import", *(f"--change={change}" for change in _metadata()), "-"]
+        with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log) as builder:
+            imported = subprocess.run(load, stdin=builder.stdout, capture_output=True, text=True)
+        if builder.returncode or imported.returncode:
+            subprocess.run(["docker", "rmi", imported.stdout.strip()], capture_output=True)
+            log.seek(0)
+            raise StepFailed(_cause(imported.stderr or log.read()))
+    return imported.stdout.strip()
+
+
+def _metadata() -> list[str]:
+    labels = of_cache("base", recipe_hash())
+    return [*(f"LABEL {key}={json.dumps(value)}" for key, value in labels.items()), 'CMD ["/sbin/init"]']
+
+
+@contextmanager
+def _after_script(client: docker.DockerClient, image: str, script: str, **options: Any) -> Iterator[Container]:
+    """Run a script in a temporary container, and yield the container. Raises StepFailed if any step fails.
+
+    It uses this machine's network, so that it reaches a proxy on the loopback interface.
+    """
+    name = f"lab-base-{digest(state_root())}"  # fixed, so that the next build removes what a killed one left
+    remove_all(client, filter(None, [find(client, name)]))
+    container = client.containers.create(
+        image, ["sh", "-ec", script], name=name, network_mode="host", use_config_proxy=False, **options
     )
-    command = ["docker", "build", "-q", "-t", tag]
-    for key, value in of_cache("base", recipe_hash()).items():
-        command += ["--label", f"{key}={value}"]
-    built = subprocess.run([*command, "-"], input=dockerfile, capture_output=True, text=True)
-    if built.returncode:
-        raise StepFailed(Text("docker build failed", "docker build 执行失败"), where=_last_line(built.stderr))
+    try:
+        container.start()
+        if container.wait()["StatusCode"]:
+            raise StepFailed(_cause(container.logs(tail=200).decode(errors="replace")))
+        yield container
+    finally:
+        container.remove(force=True, v=True)
 
 
-def _from_mmdebstrap(client: docker.DockerClient, tag: str) -> None:
-    """building it with mmdebstrap"""
-    _tool("mmdebstrap")
-    sources = _debian_sources()
-    command = [
-        *IN_MEMORY,
-        "mmdebstrap",
-        "--quiet",
-        "--variant=minbase",
-        f"--include={','.join(PACKAGES)}",
-        "--aptopt=Apt::Install-Recommends false",
-        f"--essential-hook=ROOT=$1; {BEFORE}",
-        f"--customize-hook=ROOT=$1; {AFTER}",
-        SUITE,
-        "-",
-        *([str(sources)] if sources else []),
-    ]
-    labels = [f"LABEL {key}={json.dumps(value)}" for key, value in of_cache("base", recipe_hash()).items()]
-    changes = [item for change in (*labels, 'CMD ["/sbin/init"]') for item in ("--change", change)]
-    with tempfile.TemporaryFile("w+") as said, subprocess.Popen(command, stdout=subprocess.PIPE, stderr=said) as maker:
-        imported = subprocess.run(
-            ["docker", "import", *changes, "-"], stdin=maker.stdout, capture_output=True, text=True
-        )
-        if maker.wait() or imported.returncode:
-            said.seek(0)
-            raise StepFailed(
-                Text("mmdebstrap failed", "mmdebstrap 执行失败"), where=_last_line(said.read() or imported.stderr)
-            )
-    client.images.get(imported.stdout.strip()).tag(*tag.split(":"))
-
-
-def _tool(name: str) -> None:
-    if os.geteuid() != 0:
-        raise MachineNotReady(Text("{} needs root", "{} 需要 root 权限").format(name))
-    if shutil.which(name) is None:
-        apt_install(name)
-
-
-def _debian_sources() -> Path | None:
-    """This machine's own Debian sources, which are known to be reachable; None: the tool's default."""
-    path = Path("/etc/apt/sources.list.d/debian.sources")
-    return path if path.exists() and SUITE in path.read_text() else None
+def _cause(log: str) -> str:
+    """Return apt's first error, or else the last line."""
+    lines = log.strip().splitlines() or ["failed"]
+    return next((line for line in lines if line.startswith("E: ")), lines[-1])[:200]

@@ -14,6 +14,7 @@ import docker
 import yaml
 from docker.models.containers import Container
 
+from lab.images.apt import FORGET_CONFIG, AptConfig
 from lab.machine.booting import wait_booted
 from lab.machine.containers import ContainerSpec, find, make, remove_all
 from lab.machine.execution import run_in_container
@@ -60,16 +61,16 @@ def build_images(
     inventory: Mapping[str, Any],
     tag: str,
     extra_vars: Mapping[str, Any] | None = None,
-    network: str = "bridge",
+    apt: AptConfig | None = None,
 ) -> None:
     """Run the playbook's tasks of this tag on a container for each plan, and keep the containers as images.
 
-    inventory: the servers' own; the containers take their places. Raises StepFailed; no container is left either way.
+    inventory: the servers' own; the containers take their places. apt: with it, they can download packages through
+    this machine's network; otherwise they have no network. Raises StepFailed; no container is left either way.
     """
-    specs = {
-        plan.host: _spec(lab, plan.host, plan.source, IDLE, networks=((network, ""),), environment={OFFLINE: "1"})
-        for plan in plans
-    }
+    access: dict[str, Any] = {"networks": (("host" if apt else "none", ""),), "binds": apt.binds if apt else ()}
+    access["environment"] = {OFFLINE: "1", **(apt.environment if apt else {})}
+    specs = {plan.host: _spec(lab, plan.host, plan.source, IDLE, capabilities=(), **access) for plan in plans}
     name = f"{tag}-{plans[0].host}"
     with _temporary(client, specs) as containers:
         run_playbook(
@@ -127,10 +128,10 @@ def _start(client: docker.DockerClient, spec: ContainerSpec) -> Container:
 
 def _keep(container: Container, tag: str, labels: Mapping[str, str]) -> None:
     """Keep the container's files as an image that boots."""
-    run_in_container(str(container.name), ["sh", "-c", TIDY])
+    run_in_container(str(container.name), ["sh", "-ec", TIDY])
     repository, version = tag.rsplit(":", 1)
     changes = [f'LABEL {key}="{value}"' for key, value in labels.items()]
-    container.commit(repository, version, changes=[*changes, 'CMD ["/sbin/init"]', f"ENV {OFFLINE}=0"])
+    container.commit(repository, version, changes=[*changes, 'CMD ["/sbin/init"]', f"ENV {OFFLINE}=0", FORGET_CONFIG])
 
 
 def _write_inventory(lab: HasSettings, plans: Sequence[ImageRecipe], inventory: Mapping[str, Any], name: str) -> Path:

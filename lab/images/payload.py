@@ -9,8 +9,6 @@ import gzip
 import io
 import json
 import platform
-import subprocess
-import sys
 import tarfile
 import tempfile
 import threading
@@ -20,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.errors import StepFailed
+from lab.images import installer
 from lab.images.content import digest, source_files, tree_digest
 from lab.settings import PROJECT, state_root
 from lab.text import Text
@@ -34,9 +33,7 @@ PACKAGES = {
     "disk_array": "array",
 }
 BESIDE = {"emergency": ("errors.py", "text.py"), "his": ("dbclient/*.py",)}  # what a package imports beside itself
-# The Python of the servers (Debian 12), whatever Python this machine has: for uv, and for pip.
-UV = ("pip", "install", "-q")
-PIP = ("-m", "pip", "install", "-q", "--disable-pip-version-check", "--no-compile")
+# The Python of the servers (Debian 12), whatever Python this machine has.
 PIP_PLATFORMS = ("manylinux_2_28", "manylinux_2_17", "manylinux2014")
 LOCKED = ("--python-version", "3.11", "--only-binary", ":all:", "--no-deps", "--require-hashes")
 TARBALLS = (".tar", ".tar.gz", ".tgz", ".tar.xz", ".tar.bz2")
@@ -118,20 +115,19 @@ def business_file(business: Mapping[str, Any]) -> Path:
 
 
 def _install(lock: Path, directory: Path) -> None:
-    """By uv, which is ten times as fast, or by pip, which may know an index that uv does not."""
     platforms = [item for name in PIP_PLATFORMS for item in ("--platform", f"{name}_{PROCESSOR}")]
-    what = [*LOCKED, "--target", str(directory), "-r", str(lock)]
-    uv = [str(Path(sys.executable).with_name("uv")), *UV, "--python-platform", f"{PROCESSOR}-manylinux_2_28", *what]
-    if not Path(uv[0]).exists() or subprocess.run(uv, capture_output=True).returncode:
-        pip = [sys.executable, *PIP, *platforms, *what]
-        done = subprocess.run(pip, stdin=subprocess.DEVNULL, capture_output=True, text=True)
-        if done.returncode:
-            last = (done.stderr.strip().splitlines() or [Text("no output", "没有输出")])[-1]
-            raise StepFailed(
-                Text("pip could not install the locked packages", "pip 无法安装所需的软件包"),
-                where=f"{lock}: {last}",
-                todo=Text("Check pip's index", "请检查 pip 的软件源"),
-            )
+    result = installer.install(
+        [*LOCKED, "--target", str(directory), "-r", str(lock)],
+        for_uv=["--python-platform", f"{PROCESSOR}-manylinux_2_28"],
+        for_pip=["--no-compile", *platforms],
+    )
+    if result.returncode:
+        last = (result.stderr.strip().splitlines() or [Text("no output", "没有输出")])[-1]
+        raise StepFailed(
+            Text("pip could not install the locked packages", "pip 无法安装所需的软件包"),
+            where=f"{lock}: {last}",
+            todo=Text("Check pip's index", "请检查 pip 的软件源"),
+        )
 
 
 def _cache(kind: str) -> Path:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
 from dataclasses import dataclass, replace
 from typing import Any
 
 import docker
 
+from lab.images.apt import apt_config
 from lab.images.base import ensure_base
 from lab.images.building import BUILDING_VERSION, ImageRecipe, build_images
 from lab.images.content import digest, roles_digest, roles_of
@@ -102,9 +104,7 @@ class ImageStore:
                 ImageRecipe(host.name, shared, tag, _labels(self.lab, "host", tag), host.groups[0])
                 for tag, host in missing.items()
             ]
-            build_images(
-                self.client, self.lab, SITE, plans, inventory=self.topology.inventory, tag="configure", network="none"
-            )
+            build_images(self.client, self.lab, SITE, plans, inventory=self.topology.inventory, tag="configure")
         return tags
 
     def _shared_tag(self, kind: str, source: str) -> str:
@@ -129,7 +129,10 @@ class ImageStore:
         children: dict[str, Any] = {kind: {"hosts": {plan.host: {}}}}
         inventory = {"all": {"vars": self.topology.inventory["all"]["vars"], "children": children}}
         variables = {**payload_variables(roles_of(BAKE, kind)), "app_server_own_packages": self._packages(kind)}
-        build_images(self.client, self.lab, BAKE, [plan], inventory=inventory, tag="bake", extra_vars=variables)
+        with apt_config() if self._packages(kind) else nullcontext() as apt:
+            build_images(
+                self.client, self.lab, BAKE, [plan], inventory=inventory, tag="bake", extra_vars=variables, apt=apt
+            )
 
     def _host_tags(self, hosts: list[Host], shared: str) -> dict[str, str]:
         """Host -> the name of its image, which changes with everything that is configured. Hosts that differ in name

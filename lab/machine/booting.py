@@ -13,6 +13,9 @@ from lab.waiting import wait_until
 STATE = "{ systemctl is-system-running --wait 2>/dev/null || systemctl is-system-running; } | tail -n 1"
 BOOTED = ("running", "degraded")
 START = "systemctl start --no-block default.target"
+# The units that hold up the boot, each with its last log lines.
+PENDING = """for unit in $(systemctl list-jobs --no-legend | awk '$4 == "running" { print $2 }'); do
+  echo "$unit:"; journalctl --no-pager --output=cat --lines=3 --unit="$unit"; done"""
 AT_ONCE = 4
 
 
@@ -24,7 +27,11 @@ def wait_booted(container: str, deadline: float = 60, *, then: str = "") -> None
     def booted() -> bool:
         return run_in_container(container, ["sh", "-c", script], check=False, timeout=deadline).status == 0
 
-    wait_until(booted, deadline, Text(f"{container} to boot", f"{container} 启动"), interval=0.1)
+    def pending() -> str:
+        result = run_in_container(container, ["sh", "-c", PENDING], check=False, timeout=10)
+        return result.stdout or result.stderr
+
+    wait_until(booted, deadline, Text(f"{container} to boot", f"{container} 启动"), interval=0.1, context=pending)
 
 
 def start_services(containers: Iterable[str], database_seconds: float) -> None:

@@ -97,6 +97,7 @@ def make(client: docker.DockerClient, spec: ContainerSpec) -> Container:
         tmpfs=TMPFS | _scratch(spec.scratch_mib),
         network=first[0],
         networking_config={first[0]: _endpoint(client, first[1])} if first[1] else None,
+        use_config_proxy=False,  # the servers talk only to each other
         **SYSTEMD,
     )
     for network, address in others:

@@ -3,67 +3,105 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import os
-import shutil
 import signal
 import subprocess
+from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
 import docker
 from docker.errors import DockerException
 
 from lab.errors import MachineNotReady
-from lab.text import Say, Text
+from lab.machine import programs
+from lab.text import Say, Text, labelled
 from lab.waiting import wait_until
 
 LOG = Path("/var/log/dockerd-lab.log")
 # The number of the engine's process, where it was the lab that started it.
 PID_FILE = Path("/run/dockerd-lab.pid")
-# Makes the servers' base image where no registry answers: in the same call, it takes a second.
-WITH_IT = ("mmdebstrap",)
+DEFAULT_ENDPOINT = "unix:///var/run/docker.sock"
+APPARMOR = Path("/sys/module/apparmor/parameters/enabled")
 PROC = Path("/proc")
 STOP_SECONDS = 30.0
 # All containers together get as much of the processors as one process outside of them, if nothing is said: beside busy
 # programs a whole hospital would stand still. The kernel's usual weights are 1024 and 100, for cgroup v1 and v2.
 CPU_WEIGHTS = {Path("/sys/fs/cgroup/cpu/docker/cpu.shares"): 4_096, Path("/sys/fs/cgroup/docker/cpu.weight"): 400}
-TODO = Text(
-    "Install Docker (Debian, Ubuntu: apt install docker.io) and start it, or run this as root",
-    "请安装并启动 Docker（Debian、Ubuntu：apt install docker.io），或以 root 身份运行",
+USE_A_VM = Text(
+    "Use Docker Engine on this Linux machine, or the virtual machine: `vagrant up`",
+    "请使用本机（Linux）上的 Docker Engine，或改用虚拟机：`vagrant up`",
+)
+USE_SUDO = Text(
+    "Run it with sudo, or in the virtual machine: `vagrant up`", "请用 sudo 运行，或改用虚拟机：`vagrant up`"
 )
 
 
 def connect(say: Say = print) -> docker.DockerClient:
-    """The Docker engine of this machine.
+    """Connect to this machine's Docker engine. If none answers, root installs and starts one.
 
-    If none answers and this runs as root, it is installed (apt) and started, and `say` reports it. Raises
-    MachineNotReady.
+    Raises:
+        MachineNotReady: No engine answers, or the selected one cannot run a replica.
     """
+    endpoint = f"unix://{socket_path()}"
     client, reason = _try_connect()
-    if client is not None:
-        return client
-    if os.environ.get("DOCKER_HOST") or os.geteuid() != 0:
-        raise MachineNotReady(Text("No Docker engine answers", "Docker 没有应答"), where=reason, todo=TODO)
-    if shutil.which("dockerd") is None:
-        _install(say)
-    _start(say)
-    return _wait_for_engine()
+    if client is None:
+        if endpoint != DEFAULT_ENDPOINT or os.geteuid() != 0:
+            todo = USE_SUDO if endpoint == DEFAULT_ENDPOINT else USE_A_VM
+            raise MachineNotReady(
+                Text("No Docker engine answers", "Docker 没有应答"), where=labelled(endpoint, reason), todo=todo
+            )
+        client = _install_and_start(say)
+    if kind := unsupported_kind(client.info(), client.version()):
+        raise MachineNotReady(Text("The lab cannot run on {}", "本环境不能运行在{}上").format(kind), todo=USE_A_VM)
+    return client
 
 
-def socket_path(client: docker.DockerClient) -> str:
-    """The engine's socket on this machine, for the BMCs. Raises MachineNotReady for an engine elsewhere."""
-    host = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")
-    if not host.startswith("unix://"):
-        raise MachineNotReady(
-            Text("The Docker engine is on another machine", "Docker 在另一台机器上"),
-            where=host,
-            todo=Text("Unset DOCKER_HOST", "请取消 DOCKER_HOST"),
-        )
-    return host.removeprefix("unix://")
+def socket_path() -> str:
+    """Return the socket that $DOCKER_HOST or the Docker context selects, without connecting to it.
+
+    Raises:
+        MachineNotReady: The context does not exist, or one of the two selects an engine on another machine.
+    """
+    host, name = os.environ.get("DOCKER_HOST"), os.environ.get("DOCKER_CONTEXT")
+    # If both variables are set, both are checked: versions of the `docker` command differ in which one wins.
+    endpoints = [host] if host else []
+    if name or not host:
+        context = docker.ContextAPI.get_context(name)
+        endpoints.append(str(context.Host).removeprefix("http+") if context else "unknown context")
+    for endpoint in endpoints:
+        if not endpoint.startswith("unix://"):
+            raise MachineNotReady(
+                Text("The selected Docker engine is not on this machine", "所选的 Docker 不在本机"),
+                where=endpoint,
+                todo=Text(
+                    "Unset DOCKER_HOST and DOCKER_CONTEXT and run `docker context use default`, or use the virtual "
+                    "machine: `vagrant up`",
+                    "请取消 DOCKER_HOST 和 DOCKER_CONTEXT 并运行 `docker context use default`，"
+                    "或改用虚拟机：`vagrant up`",
+                ),
+            )
+    return endpoints[0].removeprefix("unix://")
+
+
+def unsupported_kind(info: Mapping[str, Any], version: Mapping[str, Any]) -> str:
+    """Name the kind of engine if it cannot run a replica, from its `docker info` and `docker version`; else ""."""
+    security = str(info.get("SecurityOptions"))
+    if "podman" in str(version.get("Components")).lower():
+        return Text("Podman", " Podman ")
+    if "Docker Desktop" in info.get("OperatingSystem", ""):
+        return Text("Docker Desktop", " Docker Desktop ")
+    if "name=rootless" in security or "name=userns" in security:
+        return Text("a rootless or user-remapped Docker engine", "无 root 权限或重映射用户的 Docker ")
+    if (info.get("Name"), info.get("KernelVersion")) != (os.uname().nodename, os.uname().release):  # a forwarded socket
+        return Text("the Docker engine of another machine, {}", "另一台机器 {} 的 Docker ").format(info.get("Name"))
+    return ""
 
 
 def _try_connect() -> tuple[docker.DockerClient | None, str]:
     try:
-        client = docker.from_env(timeout=180, max_pool_size=32)
+        client = docker.DockerClient(f"unix://{socket_path()}", timeout=180, max_pool_size=32)
         client.ping()
     except DockerException as error:
         return None, _short(error)
@@ -84,29 +122,14 @@ def _short(error: Exception) -> str:
     return text[:120]
 
 
-def _install(say: Say) -> None:
-    if shutil.which("apt-get") is None:
-        raise MachineNotReady(
-            Text("Docker is not installed", "没有安装 Docker"),
-            where=Text("and apt-get is missing", "也没有 apt-get"),
-            todo=TODO,
-        )
-    say(Text("installing docker.io with apt", "正在用 apt 安装 docker.io"))
-    apt_install("docker.io", *WITH_IT)
-
-
-def apt_install(*packages: str) -> None:
-    """Install Debian packages on this machine, as root. Raises MachineNotReady with apt's last line."""
-    environment = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
-    for arguments in (["update", "-qq"], ["install", "-qq", "-y", "--no-install-recommends", *packages]):
-        done = subprocess.run(["apt-get", *arguments], env=environment, capture_output=True, text=True)
-        if done.returncode:
-            last = (done.stderr.strip() or done.stdout.strip() or "no output").splitlines()[-1]
-            raise MachineNotReady(
-                Text("apt-get {} failed", "apt-get {} 执行失败").format(arguments[0]),
-                where=last,
-                todo=Text("Install {}", "请安装 {}").format(" ".join(packages)),
-            )
+def _install_and_start(say: Say) -> docker.DockerClient:
+    apparmor = APPARMOR.exists() and APPARMOR.read_text().strip() == "Y"  # then no container starts without its parser
+    programs.install("dockerd", *programs.FOR_EVERY_REPLICA, *["apparmor_parser"] * apparmor, say=say)
+    with PID_FILE.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # another lab may be starting it
+        if _try_connect()[0] is None:
+            _start(say)
+        return _wait_for_engine()
 
 
 def _start(say: Say) -> None:

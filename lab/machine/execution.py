@@ -18,6 +18,7 @@ import docker
 from docker.errors import DockerException
 
 from lab.errors import StepFailed, TimedOut
+from lab.machine.engine import socket_path
 from lab.text import Text
 
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"  # the engine's, for a container without one
@@ -49,6 +50,7 @@ def run_in_container(
     command's standard input; secrets go this way, never in `argv`. Raises TimedOut, and StepFailed where `check` and
     the status is not 0.
     """
+    socket_path()  # refuses an engine on another machine, which `docker exec` would use
     by_engine = (["docker", "exec", "-i", *(["-u", user] if user else []), container], None)
     way, environment = (None if user else _directly(container)) or by_engine
     command = [*way, "timeout", "-s", "KILL", f"{timeout:g}", *argv]
@@ -122,7 +124,7 @@ def _members(pid: int) -> Path | None:
 @cache
 def _engine() -> docker.DockerClient:
     """Asked for a moment only: it is silent on a container that it starts."""
-    return docker.from_env(timeout=5, max_pool_size=32)
+    return docker.DockerClient(f"unix://{socket_path()}", timeout=5, max_pool_size=32)
 
 
 def _timed_out(container: str, argv: Sequence[str], timeout: float) -> TimedOut:

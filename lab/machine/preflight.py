@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 import docker
 
 from lab.errors import MachineNotReady
+from lab.machine import programs
+from lab.machine.engine import USE_SUDO
 from lab.machine.labels import NAME, ROOT
 from lab.settings import PROJECT, LabSettings
-from lab.text import Text
+from lab.text import Say, Text
 
 GIB = 1 << 30
 # Images of a whole cold build plus a rehearsal's writes, measured with the stand-in; the Oracle images are larger.
 DISK_NEEDED = {"standin": 4 * GIB, "oracle-xe": 20 * GIB, "oracle-free": 20 * GIB}
 INOTIFY_PER_SERVER = 5  # systemd's own and its managers', measured on a booted server
-EXT4_FEATURES = Path("/sys/fs/ext4/features")  # there once the kernel has loaded ext4
+INOTIFY_LIMIT = Path("/proc/sys/fs/inotify/max_user_instances")
+INOTIFY_WANTED = 1024  # the default, 128, is too low for two replicas
 ARRAY_DEVICES = ("/dev/fuse", "/dev/loop-control")
 MEMORY_NEEDED = {"standin": 2 * GIB, "oracle-xe": 6 * GIB, "oracle-free": 6 * GIB}
 
@@ -27,7 +32,7 @@ MEMORY_NEEDED = {"standin": 2 * GIB, "oracle-xe": 6 * GIB, "oracle-free": 6 * GI
 class Machine:
     """The machine's resources. disk, memory: free bytes where Docker keeps its data, and available memory. inotify:
     instances that root may still open; None if the kernel does not say. lacking: missing devices that the disk array
-    needs. encrypts: whether the kernel can encrypt files on ext4; also true if the kernel does not say."""
+    needs."""
 
     disk: int
     disk_place: str
@@ -35,7 +40,21 @@ class Machine:
     cgroups: bool
     inotify: int | None = None
     lacking: tuple[str, ...] = ()
-    encrypts: bool = True
+
+
+def prepare(say: Say) -> None:
+    """Install the programs that every replica needs, and raise the kernel's inotify limit until the next boot.
+
+    Raises:
+        MachineNotReady: This process has no root rights, or a program cannot be installed.
+    """
+    if os.geteuid() != 0:
+        raise MachineNotReady(Text("The lab needs root rights", "本环境需要 root 权限"), todo=USE_SUDO)
+    programs.install(*programs.FOR_EVERY_REPLICA, say=say)
+    with suppress(OSError):  # `shortages` reports a limit that stays too low
+        if int(INOTIFY_LIMIT.read_text()) < INOTIFY_WANTED:
+            INOTIFY_LIMIT.write_text(str(INOTIFY_WANTED))
+            say(Text("set {} until the next boot", "已设置 {}，重启后失效").format(f"{INOTIFY_LIMIT}={INOTIFY_WANTED}"))
 
 
 def look(client: docker.DockerClient) -> Machine:
@@ -43,24 +62,19 @@ def look(client: docker.DockerClient) -> Machine:
     place = str(client.info().get("DockerRootDir") or "/var/lib/docker")
     existing = place if Path(place).exists() else "/"
     cgroups = Path("/sys/fs/cgroup/cgroup.controllers").exists() or Path("/sys/fs/cgroup/systemd").is_dir()
-    here = Path(place).exists()  # an engine in a machine of its own has devices of its own
-    lacking = tuple(device for device in ARRAY_DEVICES if here and not Path(device).exists())
-    encrypts = not here or not EXT4_FEATURES.exists() or (EXT4_FEATURES / "encryption").exists()
+    lacking = tuple(device for device in ARRAY_DEVICES if not Path(device).exists())
     free = shutil.disk_usage(existing).free
-    return Machine(free, existing, _available_memory(), cgroups, inotify_left(), lacking, encrypts)
+    return Machine(free, existing, _available_memory(), cgroups, inotify_left(), lacking)
 
 
-def check(machine: Machine, settings: LabSettings, servers: int = 0, sealed: bool = False) -> None:
+def check(machine: Machine, settings: LabSettings, servers: int = 0) -> None:
     """Raises the first of the `shortages`."""
-    for shortage in shortages(machine, settings, servers, sealed):
+    for shortage in shortages(machine, settings, servers):
         raise shortage
 
 
-def shortages(
-    machine: Machine, settings: LabSettings, servers: int = 0, sealed: bool = False
-) -> Iterator[MachineNotReady]:
-    """What is short, where, how much is needed, and what to do. servers: how many are to be started; sealed: one of
-    them keeps its files encrypted."""
+def shortages(machine: Machine, settings: LabSettings, servers: int = 0) -> Iterator[MachineNotReady]:
+    """What is short, where, how much is needed, and what to do. servers: how many are to be started."""
     disk, memory = DISK_NEEDED[settings.engine], MEMORY_NEEDED[settings.engine]
     if machine.disk < disk:
         yield MachineNotReady(
@@ -102,15 +116,6 @@ def shortages(
                 "请运行 `modprobe -a fuse loop`，或换用内核带这些模块的机器",
             ),
         )
-    if sealed and not machine.encrypts:
-        yield MachineNotReady(
-            Text("The kernel cannot encrypt the emergency server's data", "内核无法加密应急服务器的数据"),
-            where=Text("{}/encryption is missing", "缺少 {}/encryption").format(EXT4_FEATURES),
-            todo=Text(
-                "Use a kernel with CONFIG_FS_ENCRYPTION, or set emergency_server_sealed to false in the inventory",
-                "请换用带 CONFIG_FS_ENCRYPTION 的内核，或在主机清单中把 emergency_server_sealed 设为 false",
-            ),
-        )
     if not machine.cgroups:
         yield MachineNotReady(
             Text("The kernel provides no cgroups for systemd", "内核没有提供 systemd 所需的 cgroup"),
@@ -142,7 +147,7 @@ def check_no_namesake(client: docker.DockerClient, settings: LabSettings) -> Non
 def inotify_left() -> int | None:
     """Root in a container is root on this machine, so all containers share one limit."""
     try:
-        limit = int(Path("/proc/sys/fs/inotify/max_user_instances").read_text())
+        limit = int(INOTIFY_LIMIT.read_text())
     except (OSError, ValueError):
         return None
     return limit - sum(_inotify_of(process) for process in Path("/proc").glob("[0-9]*"))

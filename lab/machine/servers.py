@@ -88,7 +88,7 @@ class Rack:
             labels=of_lab(settings, "proxy"),
             networks=(("none", ""),),
             binds=(
-                f"{socket_path(self.client)}:{ENGINE}:rw",
+                f"{socket_path()}:{ENGINE}:rw",
                 *(f"{volume}:{PROXIED}/{container}:rw" for volume, container in places.items()),
             ),
             command=("python3", "-m", "lab.bmc.proxy", ENGINE, PROXIED),

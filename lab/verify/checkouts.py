@@ -16,6 +16,7 @@ from typing import Any
 from lab.checkers.judge import judge
 from lab.errors import BadInput, StepFailed
 from lab.evidence import load_evidence
+from lab.machine import programs
 from lab.rehearsals.runner import Rehearsed
 from lab.settings import PROJECT, LabSettings, state_root
 from lab.suites.marks import Rehearsal
@@ -121,6 +122,7 @@ def two_commits(commit: str, settings: LabSettings, runs: Path, say: Say, *, kee
 
 
 def _git(*words: str, folder: Path = PROJECT) -> subprocess.CompletedProcess[str]:
+    programs.require("git")
     return subprocess.run(["git", "-C", str(folder), *words], capture_output=True, text=True)
 
 

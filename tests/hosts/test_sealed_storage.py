@@ -7,7 +7,9 @@ from collections.abc import Callable, Iterator
 import pytest
 from testinfra.backend.base import CommandResult
 
-pytestmark = pytest.mark.lab
+from lab.topology import NO_ENCRYPTION, kernel_encrypts
+
+pytestmark = [pytest.mark.lab, pytest.mark.skipif(not kernel_encrypts(), reason=NO_ENCRYPTION.en)]
 testinfra_hosts = ["lab://emergency"]
 IMAGE, KEPT, BESIDE = "/opt/oracle/sealed/sealed.img", "/opt/oracle/oradata", "/run/lab-seal"
 # The block of the image that the file's first one is in; sealed.img is a file system from its first byte on.

@@ -17,14 +17,14 @@ import docker
 import yaml
 
 from lab.bmc.server import make_tls
-from lab.images.base import SUITE, _debian_sources, _tool
+from lab.images.apt import SUITE
+from lab.images.base import from_packages
 from lab.images.building import RIGHTS
 from lab.images.content import digest
 from lab.machine.booting import wait_booted
 from lab.machine.containers import CGROUP_BIND, ENVIRONMENT, SYSTEMD, TMPFS
 from lab.machine.execution import run_in_container
 from lab.machine.keys import Authority, ssh_key
-from lab.machine.labels import of_cache
 from lab.plan.production import EXAMPLE
 from lab.settings import PROJECT
 from lab.waiting import wait_until
@@ -91,13 +91,7 @@ class Hospital:
 def debian(client: docker.DockerClient) -> str:
     tag = f"lab-test-debian:{digest(SUITE, PACKAGES)}"
     if not client.images.list(name=tag):
-        _tool("mmdebstrap")
-        make = ["mmdebstrap", "-q", "--variant=minbase", f"--include={PACKAGES}", "--dpkgopt=force-unsafe-io"]
-        labels = [f'--change=LABEL {key}="{value}"' for key, value in of_cache("test", "debian").items()]
-        with subprocess.Popen([*make, SUITE, "-", *filter(None, [_debian_sources()])], stdout=subprocess.PIPE) as tar:
-            image = subprocess.check_output(["docker", "import", *labels, "-"], stdin=tar.stdout, text=True)
-        assert tar.returncode == 0
-        client.images.get(image.strip()).tag(*tag.split(":"))
+        client.images.get(from_packages(PACKAGES.split(","), print)).tag(*tag.split(":"))
     return tag
 
 

@@ -129,7 +129,7 @@ all:
         emergency_server_password: "{{ his_password }}"
         emergency_server_key: "{{ dump_source_client_key }}"
         emergency_server_encryption_password: "{{ lab_dump_password }}"
-        # The copies are encrypted at rest; false where the kernel cannot (CONFIG_FS_ENCRYPTION). A lab that is up: `lab down` first.
+        # The copies are encrypted at rest if the kernel can (CONFIG_FS_ENCRYPTION). Run `lab down` before you change this.
         emergency_server_sealed: true
         emergency_server_rooms: "{{ [sealed_storage_path] + ([sealed_storage_place] if emergency_server_sealed else []) }}"
         sealed_storage_path: /opt/oracle/oradata

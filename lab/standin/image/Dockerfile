@@ -1,21 +1,17 @@
 # The stand-in: PostgreSQL behind our TNS/TTC server, with the container contract of gvenzl/oracle-xe.
 # Context (made by lab/images/standin.py): libraries.tar.gz (the locked ones), lab/, files/
+# The base image (lab/images/base.py) has PostgreSQL and Python.
 ARG BASE_IMAGE
 FROM ${BASE_IMAGE}
 RUN groupadd --gid 54321 oinstall && useradd --uid 54321 --gid oinstall --home-dir /opt/oracle --shell /bin/bash oracle \
- && mkdir -p /etc/postgresql-common && echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.conf \
- && { dpkg --status postgresql-15 python3 locales >/dev/null 2>&1 || { apt-get update -qq \
- && DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends postgresql-15 python3 locales; }; } \
- && sed -i 's/^# *\(en_US.UTF-8\)/\1/' /etc/locale.gen && locale-gen >/dev/null \
- && { systemctl disable postgresql.service || true; systemctl mask postgresql.service || true; } 2>/dev/null \
- && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
+ && sed -i 's/^# *\(en_US.UTF-8\)/\1/' /etc/locale.gen && locale-gen >/dev/null && systemctl mask postgresql.service
 ADD libraries.tar.gz /opt/oracle/standin/lib
 COPY lab /opt/oracle/standin/lib/lab
 COPY files/bin /opt/oracle/bin
 COPY files/etc /opt/oracle/standin/etc
 RUN chmod 0755 /opt/oracle/bin/* /opt/oracle/standin/lib/lab/standin/tools/probe.py \
  && ln -s ../standin/lib/lab/standin/tools/probe.py /opt/oracle/bin/dbprobe && python3 -m compileall -q /opt/oracle/standin/lib \
- && for name in expdp impdp lab-dumpcheck sqlplus healthcheck.sh; do ln -sf /opt/oracle/bin/$name /usr/local/bin/$name; done \
+ && for name in expdp impdp lab-dumpcheck sqlplus healthcheck.sh; do ln -sf /opt/oracle/bin/$name /usr/local/bin/$name || exit; done \
  && ln -sf /opt/oracle/bin/container-entrypoint.sh /opt/oracle/bin/healthcheck.sh /opt/oracle/ \
  && mkdir -p /opt/oracle/oradata /opt/oracle/admin/dpdump /container-entrypoint-initdb.d /container-entrypoint-startdb.d \
  && chown -R oracle:oinstall /opt/oracle/standin/etc \

@@ -72,7 +72,8 @@ def test_without_a_database_nothing_else_is_tried(broken: Trial) -> None:
 
 
 def test_a_lab_that_exists_keeps_its_settings(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(doctor, "_problems", lambda _: iter(()))
+    monkeypatch.setattr(doctor, "_problems", lambda *_: iter(()))
+    monkeypatch.setattr(doctor, "_abilities", lambda *_: iter(()))
     monkeypatch.setattr(Lab, "client", None)
     monkeypatch.setattr(sweep, "containers_of", lambda *_: ["a server"])
     result = CliRunner().invoke(cli, ["doctor", "--engine", "oracle-xe", "--lab", "elsewhere"])

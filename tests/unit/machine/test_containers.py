@@ -24,14 +24,14 @@ def test_no_container_is_privileged_or_has_a_cgroup_namespace_of_its_own() -> No
 
 
 def test_no_server_has_the_engines_socket_and_who_has_it_has_no_network(monkeypatch) -> None:
-    monkeypatch.setattr(servers, "socket_path", lambda _: "/run/docker.sock")
+    monkeypatch.setattr(servers, "socket_path", lambda: "/run/docker.sock")
     proxy = RACK.engine_proxy()
     holders = {one.name for one in (*RACK.specs(), proxy) if any("docker.sock" in bind for bind in one.binds)}
     assert (holders, proxy.networks) == ({proxy.name}, (("none", ""),))
 
 
 def test_each_bmc_reaches_its_own_server_alone(monkeypatch) -> None:
-    monkeypatch.setattr(servers, "socket_path", lambda _: "/run/docker.sock")
+    monkeypatch.setattr(servers, "socket_path", lambda: "/run/docker.sock")
     reached = dict(bind.split(":")[:2] for bind in RACK.engine_proxy().binds[1:])
     for bmc in TOPOLOGY.group("bmcs"):
         [own] = (bind.split(":")[0] for bind in RACK.spec(bmc).binds)

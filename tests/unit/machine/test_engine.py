@@ -1,16 +1,21 @@
 """Finding the Docker engine."""
 
 import os
+import re
+import select
 import shutil
 import signal
+import socket
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
+import docker
 import pytest
 
 from lab.errors import MachineNotReady
 from lab.machine import engine
+from lab.machine.execution import run_in_container
 
 
 @pytest.fixture
@@ -26,8 +31,7 @@ def test_without_an_engine_and_without_root_one_line_says_what_to_do(nowhere, mo
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
     with pytest.raises(MachineNotReady) as caught:
         engine.connect()
-    assert "No Docker engine answers (no socket)" in caught.value.line()
-    assert "apt install docker.io" in caught.value.line()
+    assert "no socket" in caught.value.where and "sudo" in caught.value.todo and "vagrant up" in caught.value.todo
     assert "\n" not in caught.value.line()
 
 
@@ -52,10 +56,36 @@ def test_root_without_apt_is_told_to_install(nowhere, monkeypatch) -> None:
         engine.connect()
 
 
-def test_bmcs_cannot_use_an_engine_elsewhere(monkeypatch) -> None:
-    monkeypatch.setenv("DOCKER_HOST", "tcp://10.0.0.1:2375")
-    with pytest.raises(MachineNotReady, match="another machine"):
-        engine.socket_path(None)
+@pytest.mark.parametrize("selection", ["docker context use", "DOCKER_CONTEXT", "DOCKER_HOST"])
+def test_a_remote_engine_is_refused_without_contacting_it(selection: str, tmp_path: Path, monkeypatch) -> None:
+    (tmp_path / "config.json").write_text("{}")
+    monkeypatch.setenv("DOCKER_CONFIG", str(tmp_path))
+    with socket.create_server(("127.0.0.1", 0)) as production:
+        address = f"tcp://127.0.0.1:{production.getsockname()[1]}"
+        docker.ContextAPI.create_context("production", host=address)
+        if selection == "docker context use":
+            docker.ContextAPI.set_current_context("production")
+        else:
+            monkeypatch.setenv(selection, address if selection == "DOCKER_HOST" else "production")
+        for action in (engine.connect, lambda: run_in_container("any", ["true"], user="root")):
+            with pytest.raises(MachineNotReady, match="not on this machine"):
+                action()
+        assert not select.select([production], [], [], 0)[0]
+
+
+@pytest.mark.parametrize(
+    ("info", "component", "named"),
+    [
+        ({}, "Engine", "^$"),
+        ({}, "Podman Engine", "Podman"),
+        ({"OperatingSystem": "Docker Desktop"}, "Engine", "Desktop"),
+        ({"SecurityOptions": ["name=seccomp", "name=rootless"]}, "Engine", "rootless"),
+        ({"Name": "behind-a-forwarded-socket"}, "Engine", "another machine"),
+    ],
+)
+def test_an_unsupported_engine_is_named(info: dict, component: str, named: str) -> None:
+    here = {"Name": os.uname().nodename, "KernelVersion": os.uname().release}
+    assert re.search(named, engine.unsupported_kind(here | info, {"Components": [{"Name": component}]}))
 
 
 @pytest.fixture

@@ -6,8 +6,6 @@
 - name: Install the administrators' tools
   ansible.builtin.apt:
     name: "{{ common_tools }}"
-    update_cache: true
-    cache_valid_time: 86400
     install_recommends: false
   when: common_tools | length > 0
 

@@ -2,8 +2,6 @@
   ansible.builtin.apt:
     name: "{{ __db_cluster_packages }}"
     install_recommends: false
-    update_cache: true
-    cache_valid_time: 86400
     policy_rc_d: 101
 
 - name: Create the directory of our resource agents
