@@ -7,14 +7,16 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
+from unittest.mock import patch
 
 import oracledb
 import pytest
 
 from lab.standin.config import ServerLimits, Settings
+from lab.standin.datapump import definitions
 
 from .fake_database import FakeDatabase
-from .postgres import running_postgres
+from .postgres import binaries, running_postgres
 from .server_thread import ServerThread
 
 StartServer = Callable[..., ServerThread]
@@ -84,7 +86,7 @@ def postgres_dsn() -> Iterator[str]:
 
     from lab.standin.pg.bootstrap import bootstrap, create_user
 
-    with running_postgres() as dsn:
+    with running_postgres() as dsn, patch.object(definitions, "PG_DUMP", str(binaries() / "pg_dump")):
         bootstrap(dsn, "manager")
         with psycopg.connect(dsn, autocommit=True) as connection:
             create_user(connection, "HIS", "secret")

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import atexit
 import os
-import pwd
 import shutil
 import subprocess
 import tempfile
@@ -13,33 +12,43 @@ from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 
-_PLACES = ("/usr/lib/postgresql/15/bin", "/usr/local/bin", "/usr/bin")
+from lab.images.base import ensure_base
+from lab.machine.engine import connect
+from lab.machine.lock import build_lock
+from lab.standin.datapump.definitions import PG_DUMP
+
 _CHEAP = "-c fsync=off -c full_page_writes=off -c max_connections=200 -c shared_buffers=64MB"
-_USER = "postgres"
+_UID = 65534  # PostgreSQL refuses root
+_IN_THE_IMAGE = Path(PG_DUMP).parent
 
 
+@cache
 def binaries() -> Path:
-    """Where initdb is; installed with apt when it is not there and we may."""
-    for place in _PLACES:
-        if Path(place, "initdb").exists():
-            return Path(place)
-    if os.geteuid() == 0 and shutil.which("apt-get"):
-        command = ["apt-get", "install", "-qq", "-y", "--no-install-recommends", "postgresql-15"]
-        subprocess.run(
-            command, check=True, capture_output=True, env={**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
+    """Return a folder with `initdb`, `pg_ctl` and `pg_dump` of the PostgreSQL that the lab ships.
+
+    They run as processes of this machine, but see the base image's files and this machine's temporary folder. The
+    container that provides those files ends with this process.
+    """
+    client, temporary = connect(), tempfile.gettempdir()
+    with build_lock(print):
+        container = client.containers.run(
+            ensure_base(client, print),
+            ["tail", f"--pid={os.getpid()}", "-f", os.devnull],
+            pid_mode="host",
+            network_mode="none",
+            volumes=[f"{temporary}:{temporary}"],
+            shm_size="1g",
+            detach=True,
+            auto_remove=True,
         )
-    return Path(_PLACES[0])
-
-
-def _as_user() -> str | None:
-    """PostgreSQL refuses root: another account then."""
-    if os.geteuid() != 0:
-        return None
-    try:
-        pwd.getpwnam(_USER)
-        return _USER
-    except KeyError:
-        return "nobody"
+    container.reload()
+    folder = Path(tempfile.mkdtemp(prefix="wire-pg-bin-"))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    enter = f"nsenter --target {container.attrs['State']['Pid']} --mount --setuid {_UID} --setgid {_UID}"
+    for name in ("initdb", "pg_ctl", "pg_dump"):
+        (folder / name).write_text(f'#!/bin/sh\nLC_ALL=C.UTF-8 exec {enter} {_IN_THE_IMAGE / name} "$@"\n')
+        (folder / name).chmod(0o755)
+    return folder
 
 
 class PrivatePostgres:
@@ -47,26 +56,25 @@ class PrivatePostgres:
 
     def __init__(self, root: Path, options: str = "") -> None:
         self.root, self._options = root, options
-        self._root, self._programs, self._user = root, binaries(), _as_user()
-        if self._user:
-            shutil.chown(root, self._user)
+        os.chown(root, _UID, _UID)
         self.dsn = f"host={root} user=oracle dbname=postgres"
 
     def _run(self, program: str, *arguments: str) -> None:
-        command = [str(self._programs / program), "-D", str(self._root / "data"), *arguments]
-        subprocess.run(command, check=True, capture_output=True, user=self._user, cwd=self._root, timeout=60)
+        command = [str(binaries() / program), "-D", str(self.root / "data"), *arguments]
+        result = subprocess.run(command, capture_output=True, text=True, timeout=60)
+        assert result.returncode == 0, result.stderr
 
     def create(self, like: Path | None = None) -> None:
         """An empty cluster, or a copy of the stopped one in this folder."""
         if like is not None:
-            subprocess.run(["cp", "-a", "--reflink=auto", like / "data", self._root], check=True)
+            subprocess.run(["cp", "-a", "--reflink=auto", like / "data", self.root], check=True)
             return
         self._run("initdb", "-U", "oracle", "-A", "trust", "-E", "UTF8", "--locale=C.UTF-8", "--no-sync")
 
     def start(self) -> None:
         """Start and wait."""
-        options = f"{_CHEAP} {self._options} -c listen_addresses= -k {self._root}"
-        self._run("pg_ctl", "-w", "-l", str(self._root / "log"), "-o", options, "start")
+        options = f"{_CHEAP} {self._options} -c listen_addresses= -k {self.root}"
+        self._run("pg_ctl", "-w", "-l", str(self.root / "log"), "-o", options, "start")
 
     def crash(self) -> None:
         """Stop without a checkpoint."""

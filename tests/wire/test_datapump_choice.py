@@ -9,13 +9,10 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.standin.datapump import definitions
 from lab.standin.datapump.export import Export
 from lab.standin.datapump.imports import Import
 from lab.standin.datapump.messages import JobFailed, Log
 from lab.standin.datapump.parameters import parse
-
-from .postgres import binaries
 
 pytestmark = pytest.mark.thorough
 
@@ -67,10 +64,8 @@ LOOKS = [
 
 
 @pytest.fixture
-def admin(his: oracledb.Connection, monkeypatch: pytest.MonkeyPatch) -> Iterator[oracledb.Cursor]:
+def admin(his: oracledb.Connection) -> Iterator[oracledb.Cursor]:
     """SYSTEM, and schema CHOICE_A; CHOICE_B is not there yet."""
-    if (program := binaries() / "pg_dump").exists():
-        monkeypatch.setattr(definitions, "PG_DUMP", str(program))
     with oracledb.connect(user="system", password="manager", dsn=his.dsn) as connection:
         cursor = connection.cursor()
         forget(cursor)

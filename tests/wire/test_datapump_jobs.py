@@ -17,8 +17,6 @@ from lab.standin.datapump.jobs import announce, name_of, permit
 from lab.standin.datapump.messages import JobFailed, Log
 from lab.standin.datapump.parameters import Parameters, parse
 
-from .postgres import binaries
-
 MADE = [
     "create table beds (id number(9) primary key, ward varchar2(20), at date)",
     "create synonym places for beds",
@@ -33,10 +31,7 @@ MADE = [
 
 
 @pytest.fixture
-def source(his: oracledb.Connection, monkeypatch: pytest.MonkeyPatch) -> oracledb.Connection:
-    monkeypatch.setattr(definitions, "PG_DUMP", str(binaries() / "pg_dump"))
-    if not Path(definitions.PG_DUMP).exists():
-        monkeypatch.setattr(definitions, "PG_DUMP", "/usr/lib/postgresql/15/bin/pg_dump")
+def source(his: oracledb.Connection) -> oracledb.Connection:
     with oracledb.connect(user="system", password="manager", dsn=his.dsn) as admin:
         for text in ("create user pump_from identified by x", "grant connect, resource, dba to pump_from"):
             admin.cursor().execute(text)

@@ -12,13 +12,11 @@ import oracledb
 import psycopg
 import pytest
 
-from lab.standin.datapump import definitions, export
+from lab.standin.datapump import export
 from lab.standin.datapump.export import Export
 from lab.standin.datapump.imports import Import
 from lab.standin.datapump.messages import Log
 from lab.standin.datapump.parameters import Parameters, parse
-
-from .postgres import binaries
 
 TABLES = ("ledger_a", "filler_b", "filler_c", "ledger_d")
 ROWS, WORTH = 4_000, 1_000_000
@@ -27,10 +25,9 @@ COUNTS = "select (select count(*) from {0}.ledger_a), (select count(*) from {0}.
 
 
 @pytest.fixture
-def owner(his: oracledb.Connection, monkeypatch: pytest.MonkeyPatch) -> Iterator[oracledb.Connection]:
+def owner(his: oracledb.Connection) -> Iterator[oracledb.Connection]:
     """A schema of four tables. Two are ledgers: what one loses the other gets, and each row of one has its own in the
     other."""
-    monkeypatch.setattr(definitions, "PG_DUMP", str(binaries() / "pg_dump"))
     with oracledb.connect(user="system", password="manager", dsn=his.dsn) as admin:
         for text in ("create user moment identified by x", "grant connect, resource, dba to moment"):
             admin.cursor().execute(text)

@@ -9,13 +9,11 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.standin.datapump import definitions
 from lab.standin.datapump.export import Export
 from lab.standin.datapump.imports import Import
 from lab.standin.datapump.messages import Log
 from lab.standin.datapump.parameters import parse
 
-from .postgres import binaries
 from .server_thread import ServerThread
 
 MADE = (
@@ -49,9 +47,7 @@ def test_a_table_brings_its_trigger_and_no_other_program(
     system: oracledb.Connection,
     postgres_dsn: str,
     tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(definitions, "PG_DUMP", str(binaries() / "pg_dump"))
     words = [f"directory={tmp_path}", "nologfile=y", "dumpfile=letters.dmp", "tables=HIS.LETTERS"]
     Export(postgres_dsn, parse(words, "x.log"), Log(), "SYS").run()
     log = Log()
@@ -67,9 +63,7 @@ def test_rows_come_after_the_right_to_store_them(
     standin: ServerThread,
     postgres_dsn: str,
     tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(definitions, "PG_DUMP", str(binaries() / "pg_dump"))
     admin = system.cursor()
     admin.execute("create user sender identified by sesame")
     admin.execute("create user elsewhere identified by sesame")

@@ -9,12 +9,10 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.standin.datapump import definitions
 from lab.standin.datapump.export import Export
 from lab.standin.datapump.imports import Import
 from lab.standin.datapump.messages import Log
 
-from .postgres import binaries
 from .test_datapump_jobs import job
 
 _MADE = (
@@ -38,9 +36,8 @@ _MADE = (
 
 
 @pytest.fixture
-def owner(his: oracledb.Connection, monkeypatch: pytest.MonkeyPatch) -> Iterator[oracledb.Connection]:
+def owner(his: oracledb.Connection) -> Iterator[oracledb.Connection]:
     """A session of the schema that is exported; both schemas are gone afterwards."""
-    monkeypatch.setattr(definitions, "PG_DUMP", str(binaries() / "pg_dump"))
     with oracledb.connect(user="system", password="manager", dsn=his.dsn) as admin:
         admin.cursor().execute("create user kinds_from identified by x")
         admin.cursor().execute("grant connect, resource, dba to kinds_from")

@@ -8,13 +8,10 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.standin.datapump import definitions
 from lab.standin.datapump.export import Export
 from lab.standin.datapump.imports import Import
 from lab.standin.datapump.messages import Log
 from lab.standin.datapump.parameters import parse
-
-from .postgres import binaries
 
 TEN = "应急服务器夜间拷贝一"  # 20 bytes in GBK, 30 in UTF-8
 
@@ -89,10 +86,8 @@ def test_what_fits_in_gbk_and_not_here_is_an_error_of_the_import(
     system: oracledb.Connection,
     postgres_dsn: str,
     tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    monkeypatch.setattr(definitions, "PG_DUMP", str(binaries() / "pg_dump"))
     system.cursor().execute("alter database character set ZHS16GBK")
     table.execute("insert into narrow (id, note) values (1, :1)", [TEN])
     table.connection.commit()
