@@ -13,7 +13,7 @@ ARGS ?=
 unexport PYTHONDONTWRITEBYTECODE
 COMPILE = $(BIN)/uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-emit-index-url --no-header
 
-.PHONY: schemas help setup environment rehearse test test-unit test-clients test-containers test-replica test-standin test-all lint bench lock clean
+.PHONY: schemas help setup environment rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
@@ -21,17 +21,25 @@ help: ## Show this list
 setup: $(DEVELOPS) ## Make the Python environment (.venv), with what tests and linters need
 
 $(READY): requirements.lock pyproject.toml setup.sh
-	@PYTHON=$(PYTHON) ./setup.sh $(VENV)
+	@PYTHON=$(PYTHON) bash setup.sh $(VENV)
 	@touch $@
 
 $(DEVELOPS): requirements-dev.lock $(READY)
-	@PYTHON=$(PYTHON) ./setup.sh $(VENV) requirements-dev.lock
+	@PYTHON=$(PYTHON) bash setup.sh $(VENV) requirements-dev.lock
 	@touch $@
 
 environment: $(READY) ## Make the Python environment (.venv) with only what the lab needs
 
 rehearse: $(READY) ## Build the replica, rehearse the plan on it, print the verdicts
 	@$(BIN)/lab rehearse $(ARGS)
+
+ENGINE ?= oracle-xe
+rehearse-oracle: export LAB_NAME = suite-$(ENGINE)
+rehearse-oracle: $(READY) ## The same on Oracle XE (or ENGINE=oracle-free); if it fails, pack the logs for a bug report
+	@trap '$(BIN)/lab down' EXIT; \
+	$(BIN)/lab down >/dev/null && $(BIN)/lab doctor --engine $(ENGINE) --size tiny && \
+	$(BIN)/lab rehearse --engine $(ENGINE) --size tiny $(ARGS) || \
+	{ status=$$?; $(BIN)/lab doctor --engine $(ENGINE) --bug-report; exit $$status; }
 
 # The gate's stages in their order: what is red soonest comes first. Beside them a replica is built and rehearsed on, which
 # takes as long as all of them, and spends a part of its time waiting.
@@ -72,6 +80,9 @@ test-replica: $(DEVELOPS) ## A replica's servers, each as its role has made it, 
 test-standin: $(DEVELOPS) ## All of the stand-in's tests, the drivers' own whole; before a change of lab/standin is done
 	@$(BIN)/pytest -m "" $(SIDE_BY_SIDE) tests/wire tests/unit/standin_sql
 	@$(BIN)/pytest -m "" tests/machine/test_standin_*.py
+
+test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "array trixie" or "kernel bookworm"
+	@bash tests/vm/run $(or $(ARGS),programs trixie)
 
 test-all: $(DEVELOPS) lint ## Everything: every test, rehearsal and mutant; about 2½ hours; goes on where it was stopped
 	@green=$(GREEN); parts() { $(MAKE) --no-print-directory --keep-going GREEN=$$green "$$@" || red=yes; }; \

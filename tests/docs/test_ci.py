@@ -30,6 +30,12 @@ def test_every_action_is_pinned_by_commit() -> None:
     assert actions and [action for action in actions if not re.search(r"@[0-9a-f]{40}$", action)] == []
 
 
+def test_a_workflow_runs_the_readmes_two_commands_word_for_word() -> None:
+    commands = re.findall(r"^(.+?) +#", (PROJECT / "README.md").read_text().split("```")[1], re.MULTILINE)
+    workflow = (PROJECT / ".github/workflows/readme.yml").read_text()
+    assert len(commands) == 2 and re.findall(r"- run: (.+)", workflow) == commands
+
+
 @pytest.mark.thorough
 @pytest.mark.skipif(not shutil.which("actionlint"), reason="needs actionlint, which conda-forge has")
 def test_actionlint_has_no_objection() -> None:

@@ -1,0 +1,3 @@
+# GitHub's own images, which are newer than actionlint's list.
+self-hosted-runner:
+  labels: [ubuntu-26.04, ubuntu-26.04-arm]
