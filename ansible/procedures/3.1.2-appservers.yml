@@ -43,6 +43,28 @@
   roles:
     - role: server_power
       server_power_state: "Off"
+  post_tasks:
+    # Ours, not the plan's. A server without power closes no connection, so its open transactions keep their row locks.
+    - name: End its sessions in the database
+      ansible.builtin.shell: # no module reaches the database as its administrator
+        cmd: if lab-engine status; then sqlplus -s / as sysdba; fi
+        stdin: |
+          WHENEVER SQLERROR EXIT FAILURE
+          BEGIN
+            FOR s IN (SELECT sid, serial# FROM v$session WHERE machine IN ('{{ ansible_play_hosts | join("', '") }}')) LOOP
+              BEGIN
+                EXECUTE IMMEDIATE 'ALTER SYSTEM KILL SESSION ''' || s.sid || ',' || s.serial# || ''' IMMEDIATE';
+              EXCEPTION WHEN OTHERS THEN
+                IF SQLCODE NOT IN (-30, -31) THEN RAISE; END IF; -- it has ended already, or is marked for kill
+              END;
+            END LOOP;
+          END;
+          /
+      changed_when: true
+      delegate_to: "{{ item }}"
+      loop: "{{ groups['dbservers'] }}"
+      ignore_unreachable: true
+      run_once: true
 
 - name: 3.1.2-B tell every unit the other server's address
   hosts: localhost

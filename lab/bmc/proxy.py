@@ -13,11 +13,13 @@ import signal
 import socketserver
 import sys
 import threading
+from contextlib import closing
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from urllib.parse import quote
 
 from lab.bmc.engine import API, UnixConnection
+from lab.bmc.silence import silence
 
 SOCKET = "engine"
 POWER = re.compile(r"GET /json|POST /(kill\?signal=KILL|wait\?condition=not-running|start|stop\?t=\d{1,4})", re.ASCII)
@@ -51,6 +53,8 @@ class _ProxyHandler(BaseHTTPRequestHandler):
             log.warning("refused: %s %s", self.command, self.path)
             self._answer(403, {"message": "a BMC may only switch its own server"})
             return
+        if call.startswith("/kill"):
+            self._silence()
         connection = UnixConnection(self.server.engine, PATIENCE)
         try:
             connection.request(self.command, self.server.prefix + call)
@@ -62,6 +66,15 @@ class _ProxyHandler(BaseHTTPRequestHandler):
             connection.close()
 
     do_GET = do_POST = _pass_on  # noqa: N815 - names set by http.server
+
+    def _silence(self) -> None:
+        """Drop the server's packets. If that fails, it is fenced all the same."""
+        with closing(UnixConnection(self.server.engine, PATIENCE)) as connection:
+            try:
+                connection.request("GET", f"{self.server.prefix}/json")
+                silence(json.load(connection.getresponse())["State"]["Pid"])
+            except (OSError, ValueError, KeyError) as error:
+                log.error("not silenced, so its peers will see its sockets close: %s: %s", self.server.prefix, error)
 
     def _answer(self, status: int, document: dict[str, object]) -> None:
         body = b"" if status in (204, 304) else json.dumps(document).encode()

@@ -89,5 +89,5 @@ FAULT = DisksLost(
     symptom="array: disk",
     fits=("disk",),
     mended_by=Mender.ENGINEER,
-    clauses=("3.1.1-L",),
+    clauses=("3.1.1-L", "3.2.1-trigger"),
 )

@@ -64,6 +64,9 @@ class Fault(ABC):
     needs_work: bool = False
     symptom: str = ""
 
+    def begin(self, lab: Replica, host: str) -> None:  # noqa: B027 - most faults are injected quickly enough
+        """Do the quick part of a slow `inject` ahead, so that several servers fail at the same moment."""
+
     @abstractmethod
     def inject(self, lab: Replica, host: str) -> str | None:
         """Cause the fault. Returns None to be proved by `shows`. A fault that may be over a moment later, such as a

@@ -61,5 +61,12 @@ FAULT = Freeze(
     zh="服务器死机（蓝屏）：电源开着，但毫无反应",
     symptom="is (paused|exited)",
     mended_by=Mender.ENGINEER,
-    clauses=("3.1-one-trigger-crash", "3.1-one-trigger-bluescreen", "3.1-both-trigger", "3.1.2-trigger-server"),
+    clauses=(
+        "3.1-one-trigger-crash",
+        "3.1-one-trigger-bluescreen",
+        "3.1-both-trigger",
+        "3.1.1-trigger-disk",
+        "3.1.1-trigger-controller",
+        "3.1.2-trigger-server",
+    ),
 )

@@ -1,16 +1,28 @@
-"""The server loses power: everything on it ends at once, and nothing is written back."""
+"""The server loses power: everything on it ends at once, and it sends no further packet."""
 
 from __future__ import annotations
 
 from docker.errors import APIError
 
+from lab.bmc.silence import silence, unsilence
 from lab.faults.fault import Fault, Mender, Replica
 from lab.faults.processes import first_process, has_ended, soon
 from lab.machine.containers import OFF
 from lab.text import Text
 
 
-class PowerLoss(Fault):
+class CutsPower(Fault):
+    """A fault that calls `cut_power`."""
+
+    def begin(self, lab: Replica, host: str) -> None:
+        silence(first_process(lab, host))
+
+    def heal(self, lab: Replica, host: str) -> None:
+        """Reconnect a server that was silenced, if the lab was stopped before it cut the power."""
+        unsilence(first_process(lab, host))
+
+
+class PowerLoss(CutsPower):
     """When it is healed the power is back, but an operator has to press the button."""
 
     def inject(self, lab: Replica, host: str) -> str:
@@ -25,10 +37,11 @@ class PowerLoss(Fault):
 
 
 def cut_power(lab: Replica, host: str) -> str:
-    """SIGKILL to every process of the server. Returns the proof, which holds even if the server is switched on again at
+    """Silence the server, then kill its processes. Returns the proof, which holds even if it is switched on again at
     once: its first process has ended. Empty if it has not."""
     container = lab.container(host)
     first = int(container.attrs["State"]["Pid"])
+    silence(first)
     try:
         container.kill()
     except APIError as error:

@@ -5,9 +5,10 @@ The classic weakness of fencing by a BMC that has the server's own power supply:
 
 from __future__ import annotations
 
+from lab.bmc.silence import silence, unsilence
 from lab.faults.fault import Fault, Mender, Replica
 from lab.faults.power_loss import cut_power
-from lab.faults.processes import is_off
+from lab.faults.processes import first_process, is_off
 from lab.text import Text
 from lab.topology import Host
 
@@ -24,6 +25,8 @@ class BmcDead(Fault):
 
     def heal(self, lab: Replica, host: str) -> None:
         """Where there is power, a BMC starts by itself."""
+        for name in (host, _bmc(lab, host)):
+            unsilence(first_process(lab, name))
         lab.container(_bmc(lab, host)).start()
 
     def shows(self, lab: Replica, host: str) -> str:
@@ -31,9 +34,10 @@ class BmcDead(Fault):
 
 
 class PowerSupply(BmcDead):
-    """Both containers are killed, the BMC first."""
+    """The server falls silent, and both containers are killed."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        silence(first_process(lab, host))
         bmc, server = super().inject(lab, host), cut_power(lab, host)
         return f"{server}, {bmc}" if bmc and server else ""
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 from lab.errors import BadInput, LabError, StepFailed, TimedOut, one_of
@@ -27,6 +29,15 @@ def fault_named(name: str, site: Path | str | None = None) -> Fault:
     if name not in known:
         raise BadInput(Text(f"Unknown fault {name!r}", f"没有故障 {name!r}"), todo=one_of(known))
     return known[name]
+
+
+def begin(lab: Replica, name: str, hosts: Sequence[str]) -> None:
+    """Let a fault begin on several servers at once; `inject` must follow for each. It is recorded first."""
+    fault = fault_named(name, lab.settings.site)
+    if len(hosts) > 1 and set(hosts) <= set(fault.hosts(lab.topology)):
+        _write(lab, {*recorded(lab), *((name, host) for host in hosts)})
+        with ThreadPoolExecutor(len(hosts)) as pool:
+            list(pool.map(partial(fault.begin, lab), hosts))
 
 
 def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> str:

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from lab.faults.cables import Cable, any_pulled, cables, plug, pull
-from lab.faults.fault import Fault, Mender, Replica
-from lab.faults.power_loss import cut_power
+from lab.faults.fault import Mender, Replica
+from lab.faults.power_loss import CutsPower, cut_power
 from lab.text import Text
 
 
-class StorageLost(Fault):
+class StorageLost(CutsPower):
     """The controllers lose all disks, and no longer present a LUN. The data stay intact. The server that had the
     database open loses power."""
 
@@ -20,6 +20,7 @@ class StorageLost(Fault):
         return f"{off}, {out}" if off and out else ""
 
     def heal(self, lab: Replica, host: str) -> None:
+        super().heal(lab, host)
         for cable in _disk_cables(lab):
             if not cable.plugged:
                 plug(cable)
@@ -41,5 +42,5 @@ FAULT = StorageLost(
     symptom="does not commit",
     fits=("dbserver",),
     mended_by=Mender.ENGINEER,
-    clauses=("3.1-both-trigger", "3.3.1-trigger-storage"),
+    clauses=("3.1-both-trigger", "3.2.1-trigger", "3.3.1-trigger-storage"),
 )

@@ -10,6 +10,7 @@ import docker
 from docker.errors import DockerException
 from docker.models.containers import Container
 
+from lab.bmc.silence import silence
 from lab.errors import LabError, MachineNotReady
 from lab.images.base import ensure_base
 from lab.images.building import booted_container
@@ -86,8 +87,7 @@ def _reach(server: Container) -> None:
 
 
 def _filter(server: Container) -> None:
-    rules = "table inet doctor { chain c { type filter hook input priority 0; udp dport 9 drop; }; }"
-    run_in_container(str(server.name), ["nft", rules], user="root")
+    silence(server.attrs["State"]["Pid"])
 
 
 def _mount(server: Container) -> None:

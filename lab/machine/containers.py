@@ -55,7 +55,8 @@ class ContainerSpec:
     networks: (Docker network, address) in order; an empty address lets Docker choose. binds: `source:target:mode`.
     hosts: name -> address for its /etc/hosts. cold: it is off until it is switched on. mounts: it may mount file
     systems, by loop devices and, with fuse, by FUSE. scratch_mib: size of each file system of its own for logs and
-    temporary files; 0: it has none. environment: variables for all of its processes.
+    temporary files; 0: it has none. environment: variables for all of its processes. enters_servers: it sees this
+    machine's processes, and may enter their namespaces.
     """
 
     name: str
@@ -72,6 +73,7 @@ class ContainerSpec:
     fuse: bool = True
     scratch_mib: int = 0
     environment: dict[str, str] = field(default_factory=dict)
+    enters_servers: bool = False
 
     def digest(self, image_id: str) -> str:
         """A hash by which a container with another description is recognised."""
@@ -93,7 +95,7 @@ def make(client: docker.DockerClient, spec: ContainerSpec) -> Container:
         volumes=[CGROUP_BIND, *spec.binds] if spec.command[0] == INIT else list(spec.binds),
         cap_add=list(spec.capabilities),
         extra_hosts=spec.hosts,
-        **(MOUNTING | {"devices": [LOOPS, FUSE] if spec.fuse else [LOOPS]} if spec.mounts else CONFINED),
+        **_confinement(spec),
         tmpfs=TMPFS | _scratch(spec.scratch_mib),
         network=first[0],
         networking_config={first[0]: _endpoint(client, first[1])} if first[1] else None,
@@ -103,6 +105,12 @@ def make(client: docker.DockerClient, spec: ContainerSpec) -> Container:
     for network, address in others:
         client.networks.get(network).connect(container, ipv4_address=address or None)
     return container
+
+
+def _confinement(spec: ContainerSpec) -> dict[str, Any]:
+    if spec.enters_servers:
+        return {"pid_mode": "host", "security_opt": ["apparmor=unconfined"]}
+    return MOUNTING | {"devices": [LOOPS, FUSE] if spec.fuse else [LOOPS]} if spec.mounts else CONFINED
 
 
 def _scratch(size_mib: int) -> dict[str, str]:

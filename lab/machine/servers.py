@@ -91,6 +91,8 @@ class Rack:
                 f"{socket_path()}:{ENGINE}:rw",
                 *(f"{volume}:{PROXIED}/{container}:rw" for volume, container in places.items()),
             ),
+            capabilities=("NET_ADMIN", "SYS_ADMIN", "SYS_PTRACE"),  # to silence a server before it is switched off
+            enters_servers=True,
             command=("python3", "-m", "lab.bmc.proxy", ENGINE, PROXIED),
             environment={"PYTHONPATH": "/opt/bmc", "PYTHONDONTWRITEBYTECODE": "1"},
         )

@@ -1,0 +1,47 @@
+"""Make a server silent before it loses power.
+
+When a container is killed, the kernel closes its sockets, and every peer learns of it at once. A real server without
+power sends nothing, so its clients wait until their own time-outs end.
+"""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from pathlib import Path
+
+REMOVE = "".join(f"add table {family} no_power; delete table {family} no_power\n" for family in ("inet", "netdev"))
+OUTGOING = "table inet no_power { chain out { type filter hook output priority -500; oif != lo drop; }; }\n"
+INCOMING = "table netdev no_power {{ chain {0} {{ type filter hook ingress device {0} priority -500; drop; }}; }}\n"
+
+
+def silence(pid: int) -> None:
+    """Drop all packets of a server, ARP included, in one step. The rules end with the server.
+
+    Args:
+        pid: Its first process, as this machine sees it. The server may be frozen, or off already.
+
+    Raises:
+        OSError: The server runs, and the rules could not be set.
+    """
+    _apply(pid, REMOVE + OUTGOING + "".join(map(INCOMING.format, _interfaces(pid))))
+
+
+def unsilence(pid: int) -> None:
+    """Undo `silence` on a server that has not lost its power after all. Raises OSError."""
+    _apply(pid, REMOVE)
+
+
+def _interfaces(pid: int) -> list[str]:
+    try:
+        return re.findall(r"\b(eth\d+):", Path(f"/proc/{pid}/net/dev").read_text())
+    except OSError:  # it is off
+        return []
+
+
+def _apply(pid: int, rules: str) -> None:
+    if _interfaces(pid):
+        command = ["nsenter", "--target", str(pid), "--net", "--mount", "/usr/sbin/nft", rules]
+        result = subprocess.run(command, capture_output=True, text=True)
+        if result.returncode and _interfaces(pid):
+            raise OSError(result.stderr.strip().partition("\n")[0])
