@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from lab.errors import CannotJudge
-from lab.history import Record, read_history, records_written
+from lab.history import PROBE, Record, business, read_ledger, records_written
 from lab.limits import Limits, read_limits
 from lab.text import Text, restored
 
@@ -61,7 +61,8 @@ class Owed(NamedTuple):
 class Evidence:
     """Everything that a run left behind. final: None where the final reads never happened. written: the number of
     records that the ledger's writers say they wrote; None where none of them closed it. state: the data and the
-    servers before and after. altered: the files, and the values of run.json, that no longer match their digests."""
+    servers before and after. altered: the files, and the values of run.json, that no longer match their digests.
+    history, probes: the ledger's records of business, and of the availability probe."""
 
     run: Mapping[str, Any]
     limits: Limits
@@ -72,6 +73,7 @@ class Evidence:
     written: int | None = None
     state: Mapping[str, Any] | None = None
     altered: tuple[str, ...] = ()
+    probes: tuple[Record, ...] = ()
 
     @property
     def states(self) -> Mapping[str, Any]:
@@ -125,10 +127,12 @@ def load_evidence(directory: Path) -> Evidence:
         )
     final, chinese = _json(directory / "final.json"), run.get("zh") or {}
     limits = {name: value for name, value in (run.get("limits") or {}).items() if name not in Owed._fields}
+    ledger = read_ledger(directory / "history.jsonl")
     return Evidence(
         run=restored(run, chinese),
         limits=read_limits(limits, str(directory / "run.json")),
-        history=tuple(read_history(directory / "history.jsonl")),
+        history=tuple(business(ledger)),
+        probes=tuple(record for record in ledger if record.operation == PROBE),
         timeline=_marks(directory / "timeline.json", chinese),
         samples=_samples(directory / "samples.jsonl"),
         final=None if final is None else {table: tuple(rows) for table, rows in final.items()},

@@ -25,6 +25,7 @@ from lab.errors import CannotJudge
 from lab.text import Text
 
 END, CHAIN = "end", "chain"
+PROBE = "(probe)"  # the operation of the availability probe, which is no business
 LINK = re.compile(r'"((\w+):\w+)"}')
 
 
@@ -110,18 +111,28 @@ class GrowingHistory:
 
     @property
     def records(self) -> list[Record]:
-        """All that was written so far; none where the file does not exist yet. Raises CannotJudge."""
+        """The business records so far; none where the file does not exist yet. Raises CannotJudge."""
         with self._lock, suppress(FileNotFoundError), self.path.open("rb") as file:
             file.seek(self._read)
             text = file.read()
             whole = text[: text.rfind(b"\n") + 1]
-            self._records += list(_parse(whole.decode().splitlines(), self.path))  # all of them or none
+            self._records += business(_parse(whole.decode().splitlines(), self.path))  # all of them or none
             self._read += len(whole)
         return self._records
 
 
+def business(records: Iterable[Record]) -> list[Record]:
+    """Return the records without the probe's."""
+    return [record for record in records if record.operation != PROBE]
+
+
 def read_history(path: Path) -> list[Record]:
-    """All records of a stored run; a half-written last line (a killed run) is left out. Raises CannotJudge."""
+    """Read the business records of a stored run. Raises CannotJudge."""
+    return business(read_ledger(path))
+
+
+def read_ledger(path: Path) -> list[Record]:
+    """Read all records of a stored run; a half-written last line (a killed run) is left out. Raises CannotJudge."""
     return list(_parse(_lines(path), path))
 
 

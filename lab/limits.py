@@ -25,7 +25,8 @@ class Takeover(StrEnum):
 class Limits:
     """The limits of one rehearsal. Only the judge reads them: changing one never changes what is done.
 
-    rto_s: longest outage of any application server after a fault, seconds (design section 10: never > 10 s).
+    rto_s: longest unplanned outage of any group of clients, seconds. wait_s: the same for a group that the plan lets
+    wait while others use a fallback (3.2.1-R, 4.2.10).
     undisturbed_s: longest outage after a planned stop, where nothing is the matter; planned_stop_s: longest such stop,
     both in seconds.
     sustained_s: how long answers must keep coming for the service to count as back, seconds.
@@ -46,6 +47,7 @@ class Limits:
     """
 
     rto_s: float = 10.0
+    wait_s: float = 3_600.0
     undisturbed_s: float = 10.0
     planned_stop_s: float = 60.0
     sustained_s: float = 1.0
@@ -74,6 +76,28 @@ class Limits:
     def with_(self, values: Mapping[str, Any], where: str = "") -> Limits:
         """These limits with some of them replaced by plain values (YAML, JSON). Raises BadInput naming a wrong one."""
         return replace(self, **validated(LimitValues, values, where).model_dump(exclude_unset=True))
+
+    def looser_than(self, plan: Limits) -> list[str]:
+        """Name the limits by which a run could pass here and fail under the plan's."""
+        special = {
+            "sustained_s": self.sustained_s < plan.sustained_s,
+            "min_operations": self.min_operations < plan.min_operations,
+            "takeover": plan.takeover not in (Takeover.ALLOWED, self.takeover),
+            "failed_attempts": plan.failed_attempts is not None
+            and (self.failed_attempts is None or self.failed_attempts > plan.failed_attempts),
+            "operations": not set(self.operations) >= set(plan.operations),
+            "servers": not set(self.servers) >= set(plan.servers),
+            "level_changes": not set(self.level_changes) >= set(plan.level_changes),
+        }
+        return [
+            name
+            for name, value in vars(self).items()
+            if (special[name] if name in special else value > getattr(plan, name))
+        ]
+
+    def slower_by(self, opening_s: float) -> Limits:
+        """Add the seconds that a database engine needs to open to the limits of outages."""
+        return replace(self, rto_s=self.rto_s + opening_s, undisturbed_s=self.undisturbed_s + opening_s)
 
     def as_dict(self) -> dict[str, Any]:
         """Plain values for `run.json`."""

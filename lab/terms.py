@@ -16,6 +16,7 @@ TAKEOVER = {"required": "必须", "forbidden": "不得", "allowed": "可以"}
 PHASES = {"detect": "发现", "decide": "决策", "declare": "宣布", "switch": "切换", "verify": "验证"}
 PHASES |= {"announce": "通告", "return": "回切"}
 BUSINESS = {"outpatient": "门诊", "inpatient": "住院", "printed": "打印", "handwritten": "手写"}
+BUSINESS |= {"served": "正常服务", "fallback": "应急方式服务", "planned stop": "计划停机", "outage": "中断"}
 DOCKER = {"containers": "个容器", "networks": "个网络", "volumes": "个卷", "images": "个镜像"}
 TERMS = VERDICTS | STEPS | SERVERS | NODES | ARRAY | HEALTH | READINESS | TIMES | TAKEOVER | PHASES | BUSINESS | DOCKER
 

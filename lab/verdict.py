@@ -13,11 +13,13 @@ SCHEMA = 1
 
 
 class Outcome(StrEnum):
-    """pass: shown to hold. fail: shown not to hold. unknown: could not be shown."""
+    """pass: shown to hold. fail: shown not to hold. unknown: could not be shown. not checked, for a
+    finding only: there was no limit or nothing to compare; that neither fails the run nor proves a clause."""
 
     PASS = "pass"
     FAIL = "fail"
     UNKNOWN = "unknown"
+    NOT_CHECKED = "not checked"
 
 
 SEVERITY = {Outcome.PASS: 0, Outcome.UNKNOWN: 1, Outcome.FAIL: 2}
@@ -25,7 +27,7 @@ SEVERITY = {Outcome.PASS: 0, Outcome.UNKNOWN: 1, Outcome.FAIL: 2}
 
 def worst(outcomes: Iterable[Outcome]) -> Outcome:
     """The worst of these outcomes; `fail` if there are none, since a run without checks proves nothing."""
-    return max(outcomes, key=SEVERITY.__getitem__, default=Outcome.FAIL)
+    return max(filter(SEVERITY.__contains__, outcomes), key=SEVERITY.__getitem__, default=Outcome.FAIL)
 
 
 @dataclass(frozen=True)
@@ -38,11 +40,17 @@ class Finding:
     figures: Mapping[str, Any] = field(default_factory=dict)
     details: tuple[str, ...] = ()
 
+    @property
+    def red(self) -> bool:
+        """Whether it keeps the run from passing."""
+        return self.verdict in (Outcome.FAIL, Outcome.UNKNOWN)
+
 
 @dataclass(frozen=True)
 class Verdict:
     """The judgement of one run. figures: `outage_s` (RTO; None where not measured), `lost` (acknowledged operations
-    missing at the end, RPO; None where not read), `operations` (acknowledged), `lasted_s` (the whole rehearsal).
+    missing at the end, RPO; None where not read), `operations` (acknowledged), `lasted_s` (the whole rehearsal), and
+    the other figures of the checker `outage`.
     caveats: why it may prove less than the plan asks for, a line each. starved: it is unknown only because
     an overloaded machine explains its failure."""
 

@@ -20,6 +20,7 @@ class Attempt:
     ended: float
     phase: Phase
     error: str
+    desk: str = ""
 
     @property
     def seconds(self) -> float:
@@ -53,7 +54,7 @@ def attempts(history: Iterable[Record]) -> list[Attempt]:
 
 
 def _attempt(record: Record, invoked: float, ended: float, phase: Phase) -> Attempt:
-    return Attempt(record.server, record.operation, record.key, invoked, ended, phase, record.error or "")
+    return Attempt(record.server, record.operation, record.key, invoked, ended, phase, record.error or "", record.desk)
 
 
 def since_first(history: Iterable[Record]) -> Iterator[tuple[float, Attempt]]:

@@ -12,7 +12,7 @@ WORDS = {"gone": Text("are gone or changed", "丢失或被改动"), "new": Text(
 
 def check(evidence: Evidence) -> Finding:
     """Fails where a table has lost, changed or gained rows in a way that none of the site's statements can cause.
-    Unknown where the data were not compared. Where an application hides its statements, it passes and says so."""
+    Unknown where the data were not compared. Where an application hides its statements, they are not checked."""
     tables = evidence.states["tables"]
     wrong = [
         Text(
@@ -25,7 +25,7 @@ def check(evidence: Evidence) -> Finding:
     if not tables:
         return Finding(
             "data-kept",
-            Outcome.PASS,
+            Outcome.NOT_CHECKED,
             Text(
                 "not compared: the statements do not show what the operations touch",
                 "未比对：从语句看不出业务涉及哪些表",

@@ -24,7 +24,7 @@ def check(evidence: Evidence) -> Finding:
     ]
     return Finding(
         "faults-proved",
-        Outcome.UNKNOWN if missing else Outcome.PASS,
+        Outcome.UNKNOWN if missing else Outcome.PASS if proofs else Outcome.NOT_CHECKED,
         Text(
             "{} of {} injected faults were observed on their servers", "注入 {1} 个故障，其中 {0} 个已在服务器上观察到"
         ).format(len(proofs) - len(missing), len(proofs)),

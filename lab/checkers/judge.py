@@ -14,7 +14,7 @@ from lab.checkers.no_failures import given_up_early
 from lab.errors import BadInput, CannotJudge, one_of
 from lab.evidence import Evidence
 from lab.history import acknowledged
-from lab.limits import Limits
+from lab.limits import Limits, read_limits
 from lab.text import COMMA, Text
 from lab.verdict import Finding, Outcome, Verdict, worst
 
@@ -31,6 +31,7 @@ def _discover() -> dict[str, Checker]:
 CHECKERS = _discover()
 OVERLOADED = 0.8  # of the time, some program waited for a processor
 SLOWER = 2.0  # how many times as long things may take then
+OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "planned_s", "simulated")
 STRETCHED = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
 
 
@@ -64,7 +65,7 @@ def judge(evidence: Evidence, limits: Limits | None = None, checkers: Sequence[s
         figures=figures,
         limits=evidence.limits.as_dict(),
         starved=starved,
-        caveats=tuple(_caveats(evidence)),
+        caveats=tuple(_caveats(evidence, findings)),
     )
 
 
@@ -95,17 +96,21 @@ def _starved(evidence: Evidence, findings: Sequence[Finding], figures: Mapping[s
     return all(run_checker(name, CHECKERS[name], patient).verdict is not Outcome.FAIL for name in failed)
 
 
-def _caveats(evidence: Evidence) -> Iterator[str]:
+def _caveats(evidence: Evidence, findings: Sequence[Finding]) -> Iterator[str]:
     used, plan = evidence.limits.as_dict(), evidence.run.get("plan_limits", {})
     bounds = {name: value for name, value in plan.items() if not isinstance(value, list)}
     if other := [
         Text("{} {} (plan: {})", "{} {}（预案：{}）").format(name, used.get(name), value)
         for name, value in bounds.items()
-        if used.get(name) != value
+        if name in evidence.limits.looser_than(read_limits(plan))
     ]:
-        yield Text("judged by other limits than the plan's: {}", "评判所用的限值与预案不同：{}").format(
+        yield Text("judged by looser limits than the plan's: {}", "评判所用的限值比预案宽松：{}").format(
             COMMA.join(other)
         )
+    for reason, clauses in evidence.run.get("unproved", ()):
+        yield Text("no proof of {}: {}", "不能证明 {}：{}").format(", ".join(clauses), reason)
+    if any(finding.checker == "data-kept" and finding.verdict is Outcome.NOT_CHECKED for finding in findings):
+        yield Text("judged without comparing the tables with their state before", "未将数据表与演练前的状态比对")
     if not has_states(evidence):
         yield Text(
             "stored by an earlier version: the data and the servers were not compared with their state before",
@@ -153,7 +158,7 @@ def _figures(evidence: Evidence, findings: Sequence[Finding]) -> dict[str, Any]:
     by_checker: Mapping[str, Finding] = {finding.checker: finding for finding in findings}
     outage = by_checker.get("outage") or by_checker.get("departments-served")
     return {
-        "outage_s": outage.figures.get("outage_s") if outage else None,
+        **{name: outage.figures.get(name) if outage else None for name in OUTAGE_FIGURES},
         "lost": by_checker["lost-operations"].figures.get("lost") if "lost-operations" in by_checker else None,
         "operations": len(acknowledged(evidence.history)),
         "lasted_s": round(evidence.end, 1),

@@ -25,7 +25,7 @@ def check(evidence: Evidence) -> Finding:
     if limit is None:
         return Finding(
             "no-failures",
-            Outcome.PASS,
+            Outcome.NOT_CHECKED,
             Text(
                 f"{len(hit)} attempts failed after the fault, no limit is set",
                 f"故障后有 {len(hit)} 次请求失败，未设上限",

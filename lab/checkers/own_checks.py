@@ -21,7 +21,7 @@ def check(evidence: Evidence) -> Finding:
     ]
     return Finding(
         "own-checks",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if wrong else Outcome.PASS if asked else Outcome.NOT_CHECKED,
         Text(
             f"{len(asked)} statements, {len(wrong)} returned a row", f"{len(asked)} 条检查语句，{len(wrong)} 条查出问题"
         ),

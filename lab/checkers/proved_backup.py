@@ -17,7 +17,7 @@ def check(evidence: Evidence) -> Finding:
     Unknown where the step of `owed.backup` recorded no figures. Passes where the rehearsal takes no backup."""
     clause = evidence.owed.backup
     if not clause:
-        return Finding("proved-backup", Outcome.PASS, Text("this rehearsal has no backup", "本次演练不含备份"))
+        return Finding("proved-backup", Outcome.NOT_CHECKED, Text("this rehearsal has no backup", "本次演练不含备份"))
     backups = [
         mark.detail["backup"] for mark in evidence.marks("step") if mark.clause == clause and "backup" in mark.detail
     ]

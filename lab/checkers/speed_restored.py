@@ -23,7 +23,7 @@ def check(evidence: Evidence) -> Finding:
     Unknown without a fault."""
     fault, limit = evidence.faults[0].time, evidence.limits.added_latency_s
     everything = attempts(evidence.history)
-    wrong: list[str] = []
+    wrong, uncompared = list[str](), list[str]()
     for server in evidence.limits.servers:
         own = [one for one in everything if one.server == server]
         done = [one for one in own if one.phase is Phase.OK]
@@ -31,6 +31,11 @@ def check(evidence: Evidence) -> Finding:
         after = [one for one in done[-ANSWERS:] if one.invoked > fault]
         if before and after:
             wrong += [*_slower(server, before, after, limit), *_unanswered(server, own, after)]
+        else:
+            uncompared.append(server)
+    if uncompared and not wrong:
+        why = Text("not compared: {} gave no answers before or after the fault", "未比对：{} 在故障前或故障后没有应答")
+        return Finding("speed-restored", Outcome.NOT_CHECKED, why.format(", ".join(uncompared)))
     summary = (
         Text(
             f"some requests go unanswered, or take over {limit:g} s longer than before",

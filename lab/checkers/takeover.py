@@ -24,7 +24,9 @@ def check(evidence: Evidence) -> Finding:
     of a fault."""
     wanted = evidence.limits.takeover
     if wanted is Takeover.ALLOWED:
-        return Finding("takeover", Outcome.PASS, Text("the database may move or stay", "数据库可以切换，也可以不切换"))
+        return Finding(
+            "takeover", Outcome.NOT_CHECKED, Text("the database may move or stay", "数据库可以切换，也可以不切换")
+        )
     moves = [(span.fault, *_before_and_after(evidence, span)) for span in windows(evidence)]
     bad = [move for move in moves if _wrong(wanted, move[1], move[2])]
     moved = [f"{fault.name or fault.detail.get('fault')}: {old} -> {new}" for fault, old, new in moves]

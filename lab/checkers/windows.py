@@ -1,5 +1,4 @@
-"""The periods that are judged: after each fault, when the service must come back by itself, and after each planned
-stop, when nothing disturbs it."""
+"""The period after each fault, in which the service must come back by itself."""
 
 from __future__ import annotations
 
@@ -10,7 +9,7 @@ from lab.evidence import Evidence, Mark
 
 @dataclass(frozen=True)
 class Window:
-    """From a fault, or the end of a planned stop, to the next of either, or the end of the workload."""
+    """From a fault to the next fault, the next planned stop, or the end of the workload."""
 
     fault: Mark
     start: float
@@ -20,15 +19,6 @@ class Window:
 def windows(evidence: Evidence) -> list[Window]:
     """One window per fault. Raises CannotJudge where there was no fault."""
     return [Window(fault, fault.time, _next(evidence, fault.time)) for fault in evidence.faults]
-
-
-def undisturbed(evidence: Evidence) -> list[Window]:
-    """One window per planned stop, from the moment when everything served again."""
-    return [
-        Window(stop, stop.until, _next(evidence, stop.until))
-        for stop in evidence.marks("planned_stop")
-        if stop.until is not None and stop.until < workload_end(evidence)
-    ]
 
 
 def _next(evidence: Evidence, since: float) -> float:

@@ -30,7 +30,7 @@ def command(options: Options, days: int, metrics: bool, calendar: Path | None, t
         if calendar:
             _write(calendar, due.calendar(proofs, fresh.settings.name, fresh.now))
     if metrics:
-        echo("\n".join(due.metrics(proofs, fresh.settings.engine, fresh.now.date())))
+        echo("\n".join([*due.metrics(proofs, fresh.settings.engine, fresh.now.date()), *due.outage_metrics(trust)]))
     else:
         rows = {
             one.clause.id: {"due": one.why or None, "run": one.run, "until": one.until and str(one.until)}

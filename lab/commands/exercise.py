@@ -201,7 +201,7 @@ def _show(options: Options, run: Path) -> int:
             if isinstance(block, Heading | FormTable):
                 echo(block.text if isinstance(block, Heading) else table(block.head, block.rows) + "\n")
         print_verdicts([verdict])
-    further = [text for one in verdict.findings if one.verdict is not Outcome.PASS for text in one.details[1:10]]
+    further = [text for one in verdict.findings if one.red for text in one.details[1:10]]
     tried = words(f"tried.{Outcome.UNKNOWN if verdict.finding('completed') else verdict.verdict}")
     said = [*further, tried if setting.get("trial") else words("closed", shlex.quote(str(run)))]
     options.show({"run": str(run), **verdict.as_dict()}, LINES.join(said))

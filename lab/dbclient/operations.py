@@ -10,6 +10,7 @@ import asyncio
 import hashlib
 import json
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -26,8 +27,6 @@ OPERATION_KEY = "OPERATIONS_PK"
 BEGIN = "INSERT INTO {table} (op_key, kind, request_hash, instance) VALUES (:op_key, :kind, :hash, :instance)"
 FINISH = "UPDATE {table} SET answer = :answer WHERE op_key = :op_key"
 STORED = "SELECT kind, request_hash, answer FROM {table} WHERE op_key = :op_key"
-HEALTH = "UPDATE {table} SET checked_at = SYSTIMESTAMP WHERE instance = :instance"
-FIRST_HEALTH = "INSERT INTO {table} (instance) VALUES (:instance)"
 
 
 @dataclass(frozen=True)
@@ -57,6 +56,7 @@ class Operations:
     def __init__(self, connections: Connections, settings: HisSettings, table: str = "operations") -> None:
         self._connections = connections
         self._settings = settings
+        self._one_check = asyncio.Lock()
         self._begin, self._finish, self._stored = (text.format(table=table) for text in (BEGIN, FINISH, STORED))
 
     async def run(self, request: Request, work: Work) -> Answer:
@@ -125,20 +125,38 @@ class Operations:
             raise Refused(409, "key_reused", "This Idempotency-Key was used for another request")
         return {**json.loads(row[2]), "replayed": True}
 
-    async def check(self, table: str) -> None:
-        """Commit one small write to this table, on a new connection if an idle one is dead. Raises NotDone."""
-        deadline = asyncio.get_running_loop().time() + self._settings.request_timeout
-        for last in (False, True):
-            try:
-                return await self._commit_one_row(table, deadline)
-            except (oracledb.Error, OSError) as error:
-                if last or loss_of(error) is not Loss.DATABASE:
-                    raise NotDone(described(error)) from error
+    async def check(self, key: str, *statements: str) -> None:
+        """Commit one small write, on a new connection if an idle one is dead.
 
-    async def _commit_one_row(self, table: str, deadline: float) -> None:
+        Checks run one at a time, so that frequent ones cannot fill the pool. Each is a single round trip, so that a
+        server that loses power leaves no row locked.
+
+        Args:
+            key: The value of the statements' one bind variable.
+            statements: Tried in this order until one has changed a row.
+
+        Raises:
+            NotDone: Nothing was committed in time.
+        """
+        deadline = asyncio.get_running_loop().time() + self._settings.request_timeout
+        async with self._one_check:  # its holder has an earlier deadline
+            for last in (False, True):
+                try:
+                    return await self._commit_one_row(key, statements, deadline)
+                except (oracledb.Error, OSError) as error:
+                    if last or loss_of(error) is not Loss.DATABASE:
+                        raise NotDone(described(error)) from error
+
+    async def _commit_one_row(self, key: str, statements: tuple[str, ...], deadline: float) -> None:
         async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):
-            with connection.cursor() as cursor:
-                await cursor.execute(HEALTH.format(table=table), instance=self._settings.instance)
-                if not cursor.rowcount:
-                    await cursor.execute(FIRST_HEALTH.format(table=table), instance=self._settings.instance)
-            await connection.commit()
+            connection.autocommit = True
+            try:
+                with connection.cursor() as cursor:
+                    for statement in statements:
+                        await cursor.execute(statement, [key])
+                        if cursor.rowcount:
+                            return
+            finally:
+                with suppress(oracledb.Error):  # a lost connection is not used again
+                    connection.autocommit = False
+        raise NotDone("The check changed no row")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, timedelta
@@ -17,10 +18,11 @@ from lab.images.engines.registry import engine
 from lab.limits import read_limits
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Clause
+from lab.report.trend import rehearsal_of
 from lab.seal.runs import inspect
 from lab.settings import LabSettings
 from lab.site.reading import read_site
-from lab.store import FINISHED, StoredRun
+from lab.store import FINISHED, StoredRun, stored_runs
 from lab.suites.coverage import proved_coverage
 from lab.text import local
 from lab.verdict import Outcome
@@ -80,11 +82,10 @@ class Freshness:
         return "limits" if self._lenient(run) else ""
 
     def _lenient(self, run: StoredRun) -> bool:
-        """Whether it had more time than the plan, the site and the engine allow."""
-        allowed = read_site(self.settings.site).limits_for(read_limits(run.run.get("plan_limits", {}))).as_dict()
-        for name in ("rto_s", "undisturbed_s"):
-            allowed[name] += engine(self.settings.engine).can.opening_s
-        return any(run.run["limits"].get(name, 0) > most for name, most in allowed.items() if name.endswith("_s"))
+        """Whether it had looser limits than the plan, the site and the engine allow."""
+        plan = read_site(self.settings.site).limits_for(read_limits(run.run.get("plan_limits", {})))
+        allowed = plan.slower_by(engine(self.settings.engine).can.opening_s)
+        return bool(read_limits(run.run["limits"]).looser_than(allowed))
 
 
 def proved(run: StoredRun) -> set[str]:
@@ -114,6 +115,21 @@ def metrics(proofs: Sequence[Proof], engine_name: str, today: date) -> Iterator[
     yield from (
         f"{name}{labels} {((one.until or today) - today).total_seconds():.0f}" for labels, one in labelled.items()
     )
+
+
+def outage_metrics(trusted: Collection[str]) -> Iterator[str]:
+    """Yield the times of each rehearsal's last sealed run, in Prometheus' text format. Unmeasured ones are left out."""
+    last = {rehearsal_of(run): run for run in stored_runs() if run.state == FINISHED}
+    verdicts = {key: run.verdict for key, run in last.items() if run.verdict and inspect(run.path).trusted(trusted)}
+    for figure, meaning in {"outage": "Longest unplanned outage", "planned": "Sum of the planned stops"}.items():
+        name = f"lab_rehearsal_{figure}_seconds"
+        yield from (f"# HELP {name} {meaning} in the last run; people's steps are simulated.", f"# TYPE {name} gauge")
+        for key, verdict in verdicts.items():
+            labels = "procedure={},trigger={},target={},engine={}".format(
+                *(json.dumps(part, ensure_ascii=False) for part in key)
+            )
+            if (seconds := verdict.figures.get(f"{figure}_s")) is not None:
+                yield f"{name}{{{labels}}} {seconds}"
 
 
 def calendar(proofs: Sequence[Proof], lab: str, now: datetime) -> bytes:

@@ -6,7 +6,9 @@ from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
+from lab.checkers.availability import planned_stops
 from lab.checkers.level_changes import WORSE, phases_of
+from lab.checkers.outage import SIMULATED
 from lab.checkers.tables import own_tables
 from lab.dossier.scene import Scene
 from lab.dossier.words import cells, name_of, words
@@ -62,7 +64,13 @@ def figure_rows(scenes: Sequence[Scene]) -> Iterator[Sequence[object]]:
 
 
 def _figures(scene: Scene) -> Iterator[tuple[str, float | None, float | Decimal | None, str]]:
-    yield words("figure.outage"), scene.limit, scene.outage, "s"
+    name = words("figure.outage")
+    yield (
+        words("bracketed", name, SIMULATED) if scene.verdict.figures.get("simulated") else name,
+        scene.limit,
+        scene.outage,
+        "s",
+    )
     for one in phases(scene):
         name = words("figure.phase", words(f"phase.{one.phase}"))
         yield (
@@ -71,8 +79,9 @@ def _figures(scene: Scene) -> Iterator[tuple[str, float | None, float | Decimal 
             one.reached,
             "s",
         )
-    for stop in scene.evidence.marks("planned_stop"):
-        yield words("figure.stopped"), scene.evidence.limits.planned_stop_s, stop.until and stop.until - stop.time, "s"
+    if scene.stopped:  # the limit is for each stop, and the figure is their sum
+        limit = scene.evidence.limits.planned_stop_s * len(planned_stops(scene.evidence))
+        yield words("bracketed", words("figure.stopped"), SIMULATED), limit, scene.stopped, "s"
     yield words("figure.lost"), 0, scene.verdict.figures["lost"], "operations"
     yield words("figure.money"), 0, lost_money(scene), "yuan"
     ages = [mark.detail["copy_age_s"] for mark in scene.evidence.marks("decision") if mark.detail.get("copy_age_s")]

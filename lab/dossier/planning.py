@@ -147,11 +147,7 @@ def _further_limits(scene: Scene) -> Iterator[str]:
     yield from (words(f"phase.{one.phase}") + " " + seconds(one.wanted) for one in phases(scene) if one.wanted)
     if scene.drill:
         yield words("scheme.drill", f"{scene.drill.par:g}", PASS)
-    elif any(
-        scene.verdict.limits.get(name) != value
-        for name, value in scene.evidence.run.get("plan_limits", {}).items()
-        if name.endswith("_s")
-    ):
+    elif (plan := scene.evidence.run.get("plan_limits")) and scene.evidence.limits.rto_s != plan["rto_s"]:
         yield words("scheme.other", seconds(scene.evidence.run["plan_limits"]["rto_s"]))
 
 

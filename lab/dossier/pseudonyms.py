@@ -17,7 +17,7 @@ from typing import Any
 from lab.checkers.judge import judge
 from lab.errors import CannotJudge
 from lab.evidence import Evidence, digests, load_evidence
-from lab.history import HistoryWriter, read_history, records_written
+from lab.history import HistoryWriter, read_ledger, records_written
 from lab.privacy import error_code, masked, without_passwords
 from lab.seal.outline import differences, parsed
 from lab.seal.runs import DRILL, ORIGINAL, SEAL, attach_drill, seal
@@ -107,7 +107,7 @@ def copy_run(source: Path, copy: Path, key: Key) -> tuple[Evidence, Verdict]:
 def _copy_ledger(source: Path, copy: Path, names: Pseudonyms, *, own_site: bool) -> None:
     """The copy claims as many records as the original does, so a ledger that was incomplete stays so."""
     writer = HistoryWriter(copy)
-    for one in read_history(source):
+    for one in read_ledger(source):
         request, response = names.data([one.request, one.response], everything=own_site)
         writer.append(replace(one, request=request, response=response, error=one.error and error_code(one.error)))
     writer.close(records_written(source) or 0)

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from lab.checkers.attempts import attempts
 from lab.checkers.declared import DECISION
+from lab.checkers.outage import SIMULATED
 from lab.dossier import afternoon
 from lab.dossier.exercise import Exercise
 from lab.dossier.figures import change_of_level, lost_money
@@ -68,6 +69,7 @@ def _impact(scene: Scene) -> str:
         words("impact.unmeasured") if scene.outage is None else words("impact.outage", seconds(scene.outage)),
     ]
     lines += [words("impact.stopped", seconds(scene.stopped))] if scene.stopped else []
+    lines += [SIMULATED] if scene.stopped or figures.get("simulated") else []
     lines += [] if figures["lost"] is None else [words("impact.lost", figures["operations"], figures["lost"])]
     return SEMICOLON.join(lines if money is None else [*lines, words("impact.money", f"{money:.2f}")])
 

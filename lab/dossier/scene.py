@@ -107,14 +107,14 @@ class Scene:
     @property
     def limit(self) -> float | None:
         """Of the outage, seconds."""
-        return (self.drill.allowed_s if self.drill else None) if self.record else self.evidence.limits.rto_s
+        if self.record:
+            return self.drill.allowed_s if self.drill else None
+        return self.verdict.figures.get("outage_limit_s") or self.evidence.limits.rto_s
 
     @property
     def stopped(self) -> float | None:
-        """Seconds for which the procedure itself had the main system stopped."""
-        return (
-            sum((mark.until or self.evidence.end) - mark.time for mark in self.evidence.marks("planned_stop")) or None
-        )
+        """Seconds for which clients waited in planned stops; None if there was none."""
+        return self.verdict.figures.get("planned_s") or None
 
     @cached_property
     def plan(self) -> dict[str, Any]:
@@ -137,7 +137,7 @@ class Scene:
     @property
     def findings(self) -> list[tuple[str, str]]:
         """What went wrong, each with the clauses concerned."""
-        red = [one for one in self.verdict.findings if one.verdict is not Outcome.PASS]
+        red = [one for one in self.verdict.findings if one.red]
         found = [
             (
                 words("finding", question(one.checker), words(f"outcome.{one.verdict}"), self._said(one)),

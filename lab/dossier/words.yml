@@ -31,6 +31,7 @@ all: [all, 全部]
 software: [the lab, 演练软件]
 outcome.pass: [passed, 通过]
 outcome.fail: [failed, 未通过]
+outcome.not checked: [not checked, 未检查]
 outcome.unknown: [unknown, 无法判定]
 result:
   - "Overall result: {}. Runs: {}; passed {}, failed {}, unknown {}. Database: {}."

@@ -72,7 +72,11 @@ async def alive(http: Request) -> dict[str, str]:
 async def health(http: Request) -> dict[str, str]:
     """Whether this process can commit."""
     operations: Operations = http.app.state.operations
-    await operations.check("health_checks")
+    await operations.check(
+        http.app.state.settings.instance,
+        "UPDATE health_checks SET checked_at = SYSTIMESTAMP WHERE instance = :1",
+        "INSERT INTO health_checks (instance) VALUES (:1)",
+    )
     return {"status": "ok", "instance": http.app.state.settings.instance}
 
 

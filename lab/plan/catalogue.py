@@ -5,13 +5,13 @@ Your hospital has a folder like this one for what differs in its plan, and `stru
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
 
 from lab.errors import BadInput, one_of
-from lab.limits import read_limits
+from lab.limits import Limits, read_limits
 from lab.plan.clause import Clause
 from lab.plan.files import ClausesFile, ProcedureFile, RolesFile, StruckFile
 from lab.plan.procedure import NOTHING, Procedure
@@ -44,6 +44,14 @@ class Catalogue:
     def wording(self) -> dict[str, dict[str, str]]:
         """Clause -> `en`, `zh` and `who`, without those that are struck out: what a run keeps of the plan."""
         return {one.id: {**one.text.as_dict(), "who": one.who} for one in self.clauses.values() if not one.struck}
+
+    def limits(self, procedure: str, clauses: Iterable[str]) -> Limits:
+        """Return the plan's limits for a rehearsal of these clauses; the defaults for a procedure it does not have."""
+        limits = self.procedures[procedure].limits if procedure in self.procedures else Limits()
+        for clause in map(self.clause, clauses):
+            if (proof := self.procedures[clause.procedure].proofs.get(clause.id)) and proof.limits:
+                limits = limits.with_(proof.limits.model_dump(exclude_unset=True))
+        return limits
 
     def title(self, name: str) -> Text:
         """A procedure's; the name itself for rehearsals of something that the plan does not know."""
@@ -141,11 +149,11 @@ def _procedure(path: Path, clauses: dict[str, Clause], own_plan: Path | None) ->
             where=str(path),
             todo=Text("Correct its id", "请更正其 id"),
         )
-    for name in file.checks.keys() - {clause.id for clause in own}:
+    for name in {*file.checks, *file.proofs} - {clause.id for clause in own}:
         raise BadInput(
             Text(
-                f"`checks` names {name!r}, which is not a clause of this procedure",
-                f"`checks` 中的 {name!r} 不是本流程的条款",
+                f"`checks` or `proofs` names {name!r}, which is not a clause of this procedure",
+                f"`checks` 或 `proofs` 中的 {name!r} 不是本流程的条款",
             ),
             where=str(path),
         )
@@ -157,6 +165,7 @@ def _procedure(path: Path, clauses: dict[str, Clause], own_plan: Path | None) ->
         back_out=file.back_out.text if file.back_out else NOTHING,
         clauses=own,
         checks=file.checks,
+        proofs=file.proofs,
         limits=read_limits(dict(file.limits or {})),
         own=own_plan,
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, StrictInt, ValidationInfo, field_validator, model_validator
@@ -88,6 +89,14 @@ class ClausesFile(Model):
         return Clause(entry.id, *head, entry.kind, letter, order, entry.who, entry.text, hand, entry.person)
 
 
+class ProofEntry(Model):
+    """What a rehearsal needs to prove one clause."""
+
+    limits: LimitValues | None = Field(None, description="They replace the procedure's when this clause is rehearsed.")
+    faults: tuple[str, ...] = Field((), description="Of a trigger: faults that cause it, beside those that list it.")
+    hosts: tuple[re.Pattern[str], ...] = Field((), description="Of a trigger: each must match a server with the fault.")
+
+
 class ProcedureFile(Model):
     """One procedure of the plan."""
 
@@ -98,6 +107,7 @@ class ProcedureFile(Model):
     back_out: Bilingual | None = Field(None, description="What to do if the procedure fails.")
     limits: LimitValues | None = None
     checks: dict[str, tuple[str, ...]] = Field({}, description="For each clause, the checkers that judge it.")
+    proofs: dict[str, ProofEntry] = Field({}, description="For some clauses, what a rehearsal needs to prove them.")
 
     @model_validator(mode="before")
     @classmethod

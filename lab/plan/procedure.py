@@ -11,6 +11,7 @@ from typing import Any
 
 from lab.limits import Limits
 from lab.plan.clause import Clause, Kind
+from lab.plan.files import ProofEntry
 from lab.settings import ANSIBLE, PROJECT
 from lab.text import Language, Text
 from lab.yamlfile import load_yaml, validated
@@ -22,7 +23,7 @@ NOTHING = Text("", "")
 class Procedure:
     """One procedure. order: its place in the plan. checks: clause id -> names of the checkers that say whether the
     clause held. first: what to do before the first step; it may make the steps unnecessary. own: the folder in which
-    your hospital has what differs from the sample's plan."""
+    your hospital has what differs from the sample's plan. proofs: clause id -> what a rehearsal needs to prove it."""
 
     id: str
     order: int
@@ -33,6 +34,7 @@ class Procedure:
     limits: Limits = field(default_factory=Limits)
     first: Text = NOTHING
     own: Path | None = None
+    proofs: Mapping[str, ProofEntry] = field(default_factory=dict)
 
     @property
     def level(self) -> int:

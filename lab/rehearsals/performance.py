@@ -35,8 +35,8 @@ def perform(stage: Stage, story: Callable[[], object]) -> None:
         scenario.cue()
         with _checking_readiness(stage):
             warm = stage.open_desks()
-            begin, pressure = record.now(), CpuPressure()
             stage.await_service(settle=0 if warm else scenario.warm_up, patience=scenario.opening)
+        begin, pressure = record.now(), CpuPressure()
         record.mark("workload", begin, name="desks")
         problem = _attempt(stage, story)
         if problem is not None:
@@ -48,8 +48,8 @@ def perform(stage: Stage, story: Callable[[], object]) -> None:
             stage.await_every_kind()
         record.mark("sweep", record.now(), name="sweep", left=registry.left(stage.lab))
         stage.disturb()
-        stage.hours.rest(stage.desks)
         record.mark("workload", begin, name="desks", until=record.now(), cpu_pressure=pressure.share)
+        stage.hours.rest(stage.desks)
         record.say(Text("final reads", "正在读取最终数据"))
         record.folder.final({name: rows for read in stage.reads for name, rows in read().items()})
 

@@ -13,15 +13,17 @@ import pytest
 from lab.checkers.judge import judge
 from lab.configuration import configuration
 from lab.errors import LabError
-from lab.evidence import Owed, load_evidence
+from lab.evidence import Evidence, Owed, load_evidence
 from lab.images.engines.oracle import digest_of
 from lab.images.engines.registry import engine
+from lab.limits import read_limits
 from lab.machine.lock import lab_lock
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Kind
 from lab.provision import Lab
 from lab.rehearsals.hospital import Hospital, Story
 from lab.rehearsals.performance import perform
+from lab.rehearsals.proof import objections
 from lab.rehearsals.record import RunRecord
 from lab.rehearsals.scenario import Scenario
 from lab.rehearsals.stage import Stage
@@ -68,7 +70,7 @@ def rehearse_in(
     if not scenario.purpose:  # steps that a test follows without claiming them are judged all the same
         done = [mark.clause for mark in folder.timeline if mark.kind == "step" and mark.detail["status"] != "skipped"]
         folder.update(owed=owed_steps(scenario, *done)._asdict())
-    folder.update()  # with the Chinese of the whole timeline
+    folder.update(unproved=_unproved(lab, folder))  # also adds the Chinese of the whole timeline
     folder.history.touch()
     verdict = judge(load_evidence(folder.path))
     folder.finish(verdict)
@@ -87,9 +89,15 @@ def owed_steps(scenario: Scenario, *more: str) -> Owed:
     return Owed(own, [one.id for one in steps if one.id not in own], next(backups, ""))
 
 
+def _unproved(lab: Lab, folder: RunFolder) -> list[tuple[str, list[str]]]:
+    """List the reasons why the run proves less than it claims, each with its clauses."""
+    evidence = Evidence(folder.run, read_limits(folder.run["limits"]), timeline=tuple(folder.timeline))
+    reasons = objections(read_catalogue(), lab.hospital.site, evidence)
+    return [(why, [name for name in reasons if reasons[name] == why]) for why in dict.fromkeys(reasons.values())]
+
+
 def _new_run(lab: Lab, scenario: Scenario) -> RunFolder:
     own, limits = engine(lab.settings.engine), scenario.limits
-    slower = {name: getattr(limits, name) + own.can.opening_s for name in ("rto_s", "undisturbed_s")}
     optional = {"site": lab.settings.site, "purpose": scenario.purpose, "wanted": scenario.wanted}
     optional["hospital"] = lab.settings.site and lab.hospital.site.title
     return new_run(
@@ -99,7 +107,7 @@ def _new_run(lab: Lab, scenario: Scenario) -> RunFolder:
         target=scenario.target,
         engine=lab.settings.engine,
         lab=lab.settings.name,
-        limits=limits.with_(slower).as_dict(),
+        limits=limits.slower_by(own.can.opening_s).as_dict(),
         plan_limits=scenario.plan_limits.as_dict() if scenario.plan_limits else {},
         clauses=scenario.clauses,
         owed=owed_steps(scenario)._asdict(),

@@ -22,7 +22,7 @@ class Scenario:
     desks have opened and after the service is back. opening, recovery, steady: seconds to wait for the desks' first
     service, for the service after a fault, and for the steady state at the end. checks: testinfra files that must pass
     before and after. wanted: the names of all rehearsals of the same day, on whichever machine. plan_limits:
-    what the plan and the test set, before a site or a caller changed them. runs: where its run is stored, if not in
+    what the plan sets, before a test, a site or a caller changed them. runs: where its run is stored, if not in
     `runs/`. cue: called before the desks open, and before each fault and repair; a comparison keeps two replicas in
     step by it."""
 

@@ -15,6 +15,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from lab.checkers.checker import WITH_PEOPLE
 from lab.errors import LabError, StepFailed
 from lab.faults import registry
 from lab.history import HistoryWriter
@@ -153,9 +154,10 @@ class Stage:
             run=run,
             seed=self.scenario.seed,
             pace=self.scenario.pace,
+            probed=self.scenario.purpose not in WITH_PEOPLE,
             **own,
         )
-        folder.update(parameters={"run": run, "pace": vars(self.scenario.pace)})
+        folder.update(parameters={"run": run, "pace": vars(self.scenario.pace), "groups": dict(orders.areas)})
         wanted = Desks(orders, folder.logs / "desks.log", module=self.hours.module or module)
         self.desks = self.hours.open(wanted)
         return self.desks is not wanted
@@ -248,6 +250,7 @@ class Stage:
         LabBackend.close_all()  # an agent on a frozen server would keep the next question waiting
         self.scenario.cue()
         self.struck_at, proof = self.record.now(), {}
+        registry.begin(self.lab, fault, targets)
         for host in targets:
             self.struck.append((registry.fault_named(fault, self.lab.settings.site).name, host))
             proof[host] = registry.inject(self.lab, fault, host, desks_open=True)

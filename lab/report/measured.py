@@ -11,6 +11,7 @@ from lab.plan.catalogue import Catalogue
 from lab.plan.engine_note import engine_note
 from lab.plan.procedure import Procedure
 from lab.report.steps import StepRow, step_rows
+from lab.report.table import footnotes, times
 from lab.store import StoredRun
 from lab.text import Text
 from lab.verdict import Outcome, Verdict
@@ -57,13 +58,16 @@ def _newest(procedure: str, runs: Iterable[StoredRun]) -> list[tuple[StoredRun, 
 
 def _rehearsals(newest: Sequence[tuple[StoredRun, Verdict]]) -> str:
     rows = [
-        f"| {verdict.trigger} | {verdict.target or '-'} | {_number(verdict.figures.get('outage_s'))} "
+        f"| {verdict.trigger} | {verdict.target or '-'} | {' | '.join(times(verdict.figures))} "
         f"| {_number(verdict.figures.get('lost'))} | {verdict.figures.get('operations', 0)} "
         f"| {str(run.run.get('started', ''))[:10]} |"
         for run, verdict in newest
     ]
-    head = ["| trigger | target | outage, s | operations lost | operations done | date |", "|---|---|---|---|---|---|"]
-    return "\n".join([*head, *rows])
+    head = [
+        "| trigger | target | outage, s | planned stops, s | operations lost | operations done | date |",
+        "|---" * 7 + "|",
+    ]
+    return "\n".join([*head, *rows, *(f"\n\\{note}" for note in footnotes(verdict.figures for _, verdict in newest))])
 
 
 def _steps(catalogue: Catalogue, evidences: Sequence[Evidence]) -> str:

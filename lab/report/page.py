@@ -9,6 +9,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.checkers.attempts import attempts
+from lab.checkers.availability import availability
 from lab.checkers.judge import CHECKERS
 from lab.errors import CannotJudge
 from lab.evidence import Evidence, load_evidence
@@ -18,6 +19,7 @@ from lab.report.chart import draw
 from lab.report.phases import Milestone, phases
 from lab.report.span import Span
 from lab.report.steps import step_rows
+from lab.report.table import footnotes, times
 from lab.report.trend import Picture, compared_with_the_last, picture, points_of, rehearsal_of
 from lab.store import runs_below, stored_verdict, write_whole
 from lab.terms import term
@@ -25,7 +27,7 @@ from lab.text import Text, local, reader_language
 from lab.verdict import Outcome, Verdict
 
 TEMPLATES = Path(__file__).parent
-SIGNS = {Outcome.PASS: "\u2713", Outcome.FAIL: "\u2715", Outcome.UNKNOWN: "?"}
+SIGNS = {Outcome.PASS: "\u2713", Outcome.FAIL: "\u2715", Outcome.UNKNOWN: "?", Outcome.NOT_CHECKED: "\u2013"}
 BEFORE_S, AFTER_S = 4.0, 16.0
 
 
@@ -88,6 +90,8 @@ def render(
             checkers=CHECKERS,
             title=procedure.title if procedure else None,
             figures=_figures(evidence, verdict),
+            groups=availability(evidence) if verdict.finding("outage") else [],
+            footnotes=footnotes([verdict.figures]),
             charts=_charts(evidence),
             phases=_phases(evidence),
             steps=step_rows(evidence, catalogue),
@@ -113,13 +117,15 @@ def _environment() -> Environment:
 
 def _figures(evidence: Evidence, verdict: Verdict) -> list[Figure]:
     figures, limits = verdict.figures, verdict.limits
-    outage, lost = figures.get("outage_s"), figures.get("lost")
+    lost = figures.get("lost")
+    outage, planned = (cell if cell == "-" else cell + Text(" s", " 秒") for cell in times(figures))
     return [
         Figure(
-            "-" if outage is None else Text(f"{outage:.2f} s", f"{outage:.2f} 秒"),
+            outage,
             Text("longest outage (RTO)", "最长中断（RTO）"),
-            Text("limit {} s", "时限 {} 秒").format(limits.get("rto_s", "?")),
+            Text("limit {} s", "时限 {} 秒").format(figures.get("outage_limit_s") or limits.get("rto_s", "?")),
         ),
+        Figure(planned, Text("planned stops", "计划停机")),
         Figure(
             "-" if lost is None else str(lost),
             Text("acknowledged operations lost (RPO)", "已确认却丢失的业务（RPO）"),

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from lab.checkers.attempts import attempts
-from lab.checkers.windows import windows
+from lab.checkers.availability import ServiceClass, availability
+from lab.checkers.windows import windows, workload_end
 from lab.evidence import Evidence
+from lab.terms import term
 from lab.text import Text
 
 WORDS = {
@@ -29,21 +30,21 @@ class Milestone:
 
 
 def phases(evidence: Evidence) -> list[Milestone]:
-    """The moments after each fault, in order: what the cluster did, and each server's first answer to a request that
-    was sent after the fault and acknowledged after the last failure of its window."""
-    listed = []
-    tries = attempts(evidence.history)
+    """List the moments after each fault: what the cluster did, and when each group's longest outage ended."""
+    listed, groups = [], availability(evidence)
     for number, window in enumerate(windows(evidence), 1):
         moments = [
             (mark.time, WORDS[mark.kind])
             for mark in evidence.timeline
             if mark.kind in WORDS and window.start <= mark.time <= window.end
         ]
-        for server in sorted({attempt.server for attempt in tries}):
-            own = [a for a in tries if a.server == server and window.start <= a.ended <= window.end]
-            last_bad = max([a.invoked for a in own if a.bad], default=window.start)
-            answered = [a.ended for a in own if not a.bad and a.ended > last_bad]
-            moments += [(answered[0], Text(f"{server} answered again", f"{server} 恢复应答"))] if answered else []
+        for group in groups:
+            outages = [
+                gap for gap in group.periods[ServiceClass.OUTAGE] if window.start < gap.end and gap.start < window.end
+            ]
+            longest = max(outages, key=lambda gap: gap.seconds, default=None)
+            if longest and longest.end < workload_end(evidence):
+                moments.append((longest.end, Text("{} clients served again", "{}业务恢复").format(term(group.name))))
         previous = window.start
         for time, name in sorted(moments):
             listed.append(Milestone(number, name, time - window.start, time - previous))
@@ -52,9 +53,9 @@ def phases(evidence: Evidence) -> list[Milestone]:
 
 
 def first_moments(evidence: Evidence) -> dict[str, float]:
-    """Each kind of moment once, at its first: seconds after the fault. The first commit is that of the server that
-    answered first. Raises CannotJudge where there was no fault."""
-    moments = [(FIRST_COMMIT if p.name.endswith("answered again") else p.name, p.since) for p in phases(evidence)]
+    """Each kind of moment once, at its first: seconds after the fault. The first commit is that of the group that
+    was served first. Raises CannotJudge where there was no fault."""
+    moments = [(FIRST_COMMIT if p.name.endswith("served again") else p.name, p.since) for p in phases(evidence)]
     fault = evidence.faults[0].time
     moments += [
         (Text("{} started", "{} 已启动").format(m.detail.get("resource")), m.time - fault)

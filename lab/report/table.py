@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 from rich import box
 from rich.cells import cell_len
@@ -12,6 +13,7 @@ from rich.table import Table
 from rich.text import Text as Styled
 
 from lab.checkers.judge import time_may_explain
+from lab.checkers.outage import SIMULATED
 from lab.report.trend import Rehearsal, TrendPoint
 from lab.store import StoredRun
 from lab.terms import term
@@ -24,6 +26,7 @@ COLUMNS = (
     Text("trigger", "触发故障"),
     Text("verdict", "结论"),
     Text("outage s", "中断(秒)"),
+    Text("planned s", "计划(秒)"),
     Text("lost", "丢失"),
     Text("operations", "业务笔数"),
     Text("engine", "数据库引擎"),
@@ -32,20 +35,35 @@ PRESSURE = Text(
     "this machine was short of processors: some program waited for one {:.0%} of the time",
     "本机处理器过于繁忙：{:.0%} 的时间有程序在等待处理器",
 )
+FOOTNOTE = "* " + SIMULATED
 SCARCE = 0.3  # from there on it may be the cause of what has to do with time
-NUMBERS = {"outage s", "lost", "operations"}
-WIDTHS = {"verdict": 8, "outage s": 8, "lost": 4, "operations": 10, "engine": 11}
+NUMBERS = {"outage s", "planned s", "lost", "operations"}
+WIDTHS = {"verdict": 8, "outage s": 8, "planned s": 9, "lost": 4, "operations": 10, "engine": 11}
+
+
+def times(figures: Mapping[str, Any]) -> tuple[str, str]:
+    """Format a verdict's longest outage and its planned time. `*` refers to FOOTNOTE; "-" was not measured."""
+    outage, planned = figures.get("outage_s"), figures.get("planned_s")
+    return (
+        "-" if outage is None else f"{'*' if figures.get('simulated') else ''}{outage:.2f}",
+        "-" if planned is None else f"{'*' if planned else ''}{planned:.2f}",
+    )
+
+
+def footnotes(figures: Iterable[Mapping[str, Any]]) -> list[Text]:
+    """Return FOOTNOTE if the times of one of these verdicts refer to it."""
+    return [FOOTNOTE] if any("*" in cell for values in figures for cell in times(values)) else []
 
 
 def row(verdict: Verdict) -> tuple[str, ...]:
     """One verdict's cells, in the order of COLUMNS; "-" for what was not measured."""
     figures = verdict.figures
-    outage, lost = figures.get("outage_s"), figures.get("lost")
+    lost = figures.get("lost")
     return (
         verdict.procedure,
         f"{verdict.trigger}, {verdict.target}" if verdict.target else verdict.trigger,
         term(verdict.verdict),
-        "-" if outage is None else f"{outage:.2f}",
+        *times(figures),
         "-" if lost is None else str(lost),
         str(figures.get("operations", 0)),
         verdict.engine,
@@ -96,7 +114,7 @@ class GrowingTable:
 
 def reasons(verdict: Verdict) -> list[str]:
     """Why a verdict is not pass: a line for each finding, with its first detail."""
-    failures = [finding for finding in verdict.findings if finding.verdict is not Outcome.PASS]
+    failures = [finding for finding in verdict.findings if finding.red]
     lines: list[str] = [
         labelled(one.checker, one.summary) + (Text(" ({})", "（{}）").format(one.details[0]) if one.details else "")
         for one in failures
@@ -110,6 +128,7 @@ def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) 
     """Print the table and, below it, why each verdict that is not pass is so."""
     console = console or wide_console()
     console.print(verdict_table(verdicts))
+    _print_footnotes(console, (verdict.figures for verdict in verdicts))
     for verdict in verdicts:
         for text in (*reasons(verdict), *verdict.caveats):
             console.print(Styled(f"{verdict.procedure}: {row(verdict)[1]}: {local(text)}"), soft_wrap=True)
@@ -125,7 +144,9 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
         table.add_row(
             *(Styled(local(cell)) for cell in (f"{run.path.parent.name}/{run.path.name}", term(run.state), *cells))
         )
-    (console or wide_console()).print(table)
+    console = console or wide_console()
+    console.print(table)
+    _print_footnotes(console, (run.verdict.figures for run in runs if run.verdict))
 
 
 def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Console | None = None) -> None:
@@ -135,25 +156,30 @@ def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Cons
         names = list(dict.fromkeys(name for point in points for name in point.moments))
         title = f"{procedure}: {trigger}, {target} ({engine})"
         table = Table(box=box.SIMPLE_HEAD, title=title, title_justify="left", pad_edge=False)
-        for name in (Text("started", "开始时间"), Text("commit", "提交"), Text("machine", "机器"), *COLUMNS[2:4]):
+        for name in (Text("started", "开始时间"), Text("commit", "提交"), Text("machine", "机器"), *COLUMNS[2:5]):
             table.add_column(local(name), no_wrap=True)
         for moment in names:
             table.add_column(local(moment), justify="right", width=11)
         for point in points:
-            outage = "-" if point.outage_s is None else f"{point.outage_s:.2f}"
             moments = (f"{point.moments[name]:.1f}" if name in point.moments else "-" for name in names)
             table.add_row(
                 point.started[:16].replace("T", " "),
                 point.commit,
                 point.machine,
                 local(term(point.verdict)),
-                outage,
+                *times(vars(point)),
                 *moments,
             )
         console.print(table)
+        _print_footnotes(console, map(vars, points))
+
+
+def _print_footnotes(console: Console, figures: Iterable[Mapping[str, Any]]) -> None:
+    for note in footnotes(figures):
+        console.print(local(note), soft_wrap=True)
 
 
 def wide_console() -> Console:
     """A console that never squeezes the table where the output is no terminal."""
     console = Console(highlight=False)
-    return console if console.is_terminal else Console(highlight=False, width=140)
+    return console if console.is_terminal else Console(highlight=False, width=160)

@@ -21,7 +21,7 @@ WIDTH, HEIGHT, LEFT, TOP = 1120.0, 150.0, 60.0, 14.0
 
 @dataclass(frozen=True)
 class TrendPoint:
-    """One run. outage_s: None where it was not measured. moments: seconds after the first fault."""
+    """One run. outage_s, planned_s, simulated: the verdict's figures. moments: seconds after the first fault."""
 
     started: str
     commit: str
@@ -30,6 +30,8 @@ class TrendPoint:
     outage_s: float | None
     path: Path
     moments: dict[str, float] = field(default_factory=dict)
+    planned_s: float | None = None
+    simulated: bool = False
 
     def as_dict(self) -> dict[str, Any]:
         """Plain values, for --json."""
@@ -119,6 +121,8 @@ def _point(run: StoredRun, moments: bool) -> TrendPoint:
         machine=str(run.run.get("machine", "")),
         verdict=str(verdict.verdict) if verdict else "",
         outage_s=verdict.figures.get("outage_s") if verdict else None,
+        planned_s=verdict.figures.get("planned_s") if verdict else None,
+        simulated=bool(verdict and verdict.figures.get("simulated")),
         path=run.path,
         moments=_moments(run.path) if moments else {},
     )

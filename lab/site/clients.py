@@ -33,6 +33,7 @@ from lab.workload.ledger import Ledger
 from lab.workload.orders import Orders
 from lab.workload.patients import Patients
 
+PROBE_WRITE = f"UPDATE {LEDGER} SET kind = kind WHERE op_key = :1"  # a real commit that changes no value
 OWN_RULES = range(20_000, 21_000)  # errors that stored code raises: a rule of the application's says no
 
 
@@ -51,13 +52,16 @@ class Account(HisSettings):
 class Application(httpx.AsyncBaseTransport):
     """Answers requests as the sample's application does, by the statements of the site's operations."""
 
-    def __init__(self, operations: Operations, statements: Mapping[str, Any]) -> None:
-        self._operations, self._statements = operations, statements
+    def __init__(self, operations: Operations, statements: Mapping[str, Any], probed_key: str = "") -> None:
+        self._operations, self._statements, self._probed_key = operations, statements, probed_key
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         """`POST /<operation>`, with the values of its binds. 200: committed; 4xx, 503: certainly not done."""
-        operation, key = request.url.path.strip("/"), request.headers["Idempotency-Key"]
         try:
+            if request.method == "GET":
+                await self._operations.check(self._probed_key, PROBE_WRITE)
+                return httpx.Response(200, json={"status": "ok"})
+            operation, key = request.url.path.strip("/"), request.headers["Idempotency-Key"]
             return httpx.Response(200, json=await self._do(Request(operation, key, json.loads(request.content))))
         except Refused as error:
             return _refusal(error.status, error.code, error.message)
@@ -88,9 +92,11 @@ class Requests(httpx.AsyncBaseTransport):
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         """`POST /<operation>`, with the values of its binds. 2xx: committed; 4xx, 503: certainly not done."""
-        values = {**json.loads(request.content), KEY: request.headers["Idempotency-Key"]}
-        asked = self._requests[request.url.path.strip("/")].made(request.url, values, extensions=request.extensions)
-        answer = await self._line.handle_async_request(asked)
+        if request.method == "POST":  # the probe's GET goes to the application's health page as it is
+            values = {**json.loads(request.content), KEY: request.headers["Idempotency-Key"]}
+            template = self._requests[request.url.path.strip("/")]
+            request = template.made(request.url, values, extensions=request.extensions)
+        answer = await self._line.handle_async_request(request)
         said = (await answer.aread()).decode(errors="replace")
         if answer.is_success:
             return httpx.Response(200, json={"status": answer.status_code})
@@ -153,7 +159,7 @@ async def _application(orders: Orders, dsn: str, asked: Mapping[str, Any], stack
     await connections.start()
     stack.push_async_callback(connections.stop)
     statements = {kind: one["statements"] for kind, one in asked.items()}
-    return Application(Operations(connections, account, LEDGER), statements)
+    return Application(Operations(connections, account, LEDGER), statements, own["probed_key"])
 
 
 if __name__ == "__main__":

@@ -255,7 +255,12 @@ class SiteDatabase:
             }
             for one in self.site.operations
         }
-        return {"user": self.site.owner, "password": self.password, "operations": operations}
+        return {
+            "user": self.site.owner,
+            "password": self.password,
+            "operations": operations,
+            "probed_key": self._applied(),
+        }
 
     def clients(self, desks_of: Sequence[str] | None) -> tuple[str, dict[str, Any]]:
         """`lab.site.clients`, at every server that they know."""

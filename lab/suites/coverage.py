@@ -10,7 +10,10 @@ from lab.evidence import load_evidence
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Kind
 from lab.plan.procedure import Procedure
+from lab.rehearsals.proof import objections
 from lab.rehearsals.scenario import Scenario
+from lab.settings import chosen_site
+from lab.site.reading import read_site
 from lab.store import FINISHED, StoredRun
 from lab.text import Language, Text, local
 from lab.verdict import Outcome, Verdict
@@ -72,9 +75,9 @@ def _proved(catalogue: Catalogue, run: StoredRun, verdict: Verdict) -> Iterable[
         return
     evidence = load_evidence(run.path)
     performed = [mark.clause for mark in evidence.marks("step") if mark.detail.get("status") == "ok"]
-    if evidence.marks("fault"):
-        performed += [one for one in run.run["clauses"] if catalogue.clause(one).kind is not Kind.STEP]
-    for clause in performed:
+    performed += [one for one in run.run["clauses"] if catalogue.clause(one).kind is not Kind.STEP]
+    unproved = objections(catalogue, read_site(chosen_site()), evidence)
+    for clause in (clause for clause in performed if clause not in unproved):
         checkers = _checkers(catalogue.procedures[catalogue.clause(clause).procedure], clause)
         findings = [verdict.finding(name) for name in checkers]
         if checkers and all(finding and finding.verdict is Outcome.PASS for finding in findings):

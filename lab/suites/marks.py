@@ -30,7 +30,8 @@ def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
 
     clauses: ids from `lab plan list`, ranges of steps (`3.1-one-A..H`), or whole procedures; none for something that
     the plan does not know. Options:
-    within: the longest outage in seconds, short for `rto_s`; any other field of `lab.limits.Limits` by its name.
+    within: the longest outage in seconds, short for `rto_s`; any other field of `lab.limits.Limits` by its name. A
+    test may tighten the plan's limits; one that loosens them proves no clause.
     daily: whether it is part of the standard day, as a site's own are by default; "fallback": only for a hospital that
     cannot have the worst day. label: its short name in tables, by default its `fault` and `target`, or the test's name.
     needs: what a hospital must have for it, from `lab.site.site.FEATURES`. recovers: the service comes back before the
@@ -80,7 +81,7 @@ def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsa
     """What a collected test rehearses in this hospital. Raises BadInput for an unknown clause, fault or option."""
     marks = sorted(reversed([*item.iter_markers("rehearses")]), key=lambda mark: mark in _case_marks(item))
     options = {"rto_s" if name == "within" else name: value for mark in marks for name, value in mark.kwargs.items()}
-    if unknown := options.keys() - {*OPTIONS, *Limits().as_dict()}:
+    if unknown := options.keys() - {*OPTIONS, *Limits().as_dict().keys() - {"servers"}}:  # no group is left out
         raise BadInput(
             Text("Unknown option {!r}", "没有选项 {!r}").format(min(unknown)),
             todo=Text("Use {}, or a limit of lab/limits.py", "可选：{}，或 lab/limits.py 中的限值").format(
@@ -103,11 +104,12 @@ def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsa
         plan.procedures.get(name),
         "fault" not in parameters or site.can_have(str(parameters["fault"])),
     )
+    clauses = tuple(one.id for one in plan.clauses.values() if one in named and not one.struck)
     return Rehearsal(
         name,
         trigger,
         target,
-        clauses=tuple(one.id for one in plan.clauses.values() if one in named and not one.struck),
+        clauses=clauses,
         test=item.nodeid,
         function=item.obj,
         parameters=parameters,
@@ -115,8 +117,8 @@ def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsa
         recovers=options.pop("recovers", False),
         purpose=options.pop("purpose", ""),
         fits=possible and needs <= site.features and not (procedure and procedure.struck),
-        plan_limits=(limits := (procedure.limits if procedure else Limits()).with_(options)),
-        limits=site.limits_for(limits),
+        plan_limits=(limits := plan.limits(name, clauses)),
+        limits=site.limits_for(limits.with_(options)),
     )
 
 

@@ -11,7 +11,7 @@ from contextlib import contextmanager, redirect_stderr, redirect_stdout
 import pytest
 
 from lab.rehearsals.runner import Rehearsed
-from lab.report.table import GrowingTable
+from lab.report.table import GrowingTable, footnotes
 from lab.seal.runs import LIMITS_OF_A_SEAL, inspect
 from lab.settings import runs_root
 from lab.suites.day import Day
@@ -77,6 +77,7 @@ class Reporter:
             if (left := len(self._day.planned) - len(done))
             else ""
         )
+        yield from footnotes(one.verdict.figures for one in done)
         yield from self._errors
         yield Text(
             "{} of {} passed{}, in {:.0f} min {:.0f} s", "{1} 项中 {0} 项通过{2}，用时 {3:.0f} 分 {4:.0f} 秒"

@@ -47,10 +47,8 @@ class Pair(NamedTuple):
 
     @property
     def outages(self) -> tuple[float | None, float | None]:
-        """In seconds, counted from the fault; from the last answer before it where an older commit knows no other."""
-        figures = [found.figures if (found := run.verdict.finding("outage")) else {} for run in self]
-        before, after = (one.get("after_fault_s") for one in figures)
-        return (before, after) if before and after else (_outage(self.before), _outage(self.after))
+        """The longest outage without and with the change, in seconds."""
+        return _outage(self.before), _outage(self.after)
 
     @property
     def _close(self) -> bool:
@@ -174,7 +172,7 @@ def why(run: Rehearsed) -> str:
 
 
 def _red(run: Rehearsed) -> list[Finding]:
-    return [one for one in run.verdict.findings if one.verdict is not Outcome.PASS]
+    return [one for one in run.verdict.findings if one.red]
 
 
 def _slow(run: Rehearsed, findings: Sequence[Finding]) -> bool:

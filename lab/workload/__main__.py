@@ -11,15 +11,17 @@ import asyncio
 import sys
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import AsyncExitStack, suppress
+from itertools import cycle
 from random import Random
 from typing import Any
 
 import httpx
 
 from lab.errors import TimedOut
+from lab.history import PROBE
 from lab.text import Text
-from lab.waiting import wait_until_async
-from lab.workload.areas import Area
+from lab.waiting import pace_async, wait_until_async
+from lab.workload.areas import PROBE_INTERVAL_S, Area
 from lab.workload.counter import Counter
 from lab.workload.hall import Hall
 from lab.workload.inpatients import Inpatients
@@ -63,11 +65,23 @@ async def work(orders: Orders, closed: asyncio.Event, notices: asyncio.Queue[str
                 for hall in halls:
                     await opened.enter_async_context(hall.open())
                 reading = asyncio.create_task(_read_notices(halls, ledger, notices, orders.seed))
+                groups = {hall.name: hall for hall in halls if orders.probed}
+                for hall in groups.values():
+                    opened.callback(asyncio.create_task(_probe(hall, ledger)).cancel)
                 await closed.wait()
                 reading.cancel()
                 await _rest(halls, ledger)
     finally:
         ledger.close()
+
+
+async def _probe(hall: Hall, ledger: Ledger) -> None:
+    """Send probes at a fixed rate, whatever the answers. They use the clients' connections, and so their address."""
+    async with asyncio.TaskGroup() as requests:
+        for number, counter in enumerate(cycle(hall.counters)):
+            await ledger.working.wait()
+            requests.create_task(counter.probe(f"{hall.name} {PROBE}", f"{hall.run}-{hall.name}-p{number}"))
+            await pace_async(PROBE_INTERVAL_S)
 
 
 async def _read_notices(halls: Sequence[Hall], ledger: Ledger, notices: asyncio.Queue[str], seed: int) -> None:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from enum import StrEnum
 
+PROBE_PATH = "/health"  # commits one small write
+PROBE_INTERVAL_S = 0.08
 PATHS = {
     "register": "/api/registrations",
     "triage": "/api/triages",

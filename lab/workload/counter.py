@@ -5,15 +5,15 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from collections.abc import Awaitable, Mapping
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import httpx
 
-from lab.history import Phase, Record
+from lab.history import PROBE, Phase, Record
 from lab.waiting import pace_async
-from lab.workload.areas import PATHS
+from lab.workload.areas import PATHS, PROBE_PATH
 from lab.workload.ledger import Ledger
 from lab.workload.orders import Pace
 from lab.workload.outcome import RequestOutcome, of_answer, of_error
@@ -52,11 +52,21 @@ class Counter:
             if not self.ledger.working.is_set() or time.monotonic() >= deadline:
                 return None
 
+    async def probe(self, desk: str, key: str) -> None:
+        """Send one request of the availability probe, and record it. It is never repeated."""
+        record = Record(self.ledger.now(), Phase.INVOKE, desk, PROBE, key, 1, self.server)
+        self.ledger.append(record)
+        outcome = await self._outcome(self.client.get(PROBE_PATH))
+        self.ledger.append(self._answered(record, replace(outcome, response=None)))
+
     async def _ask(self, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
+        return await self._outcome(self.client.post(self.paths[operation], json=body, headers={"Idempotency-Key": key}))
+
+    async def _outcome(self, request: Awaitable[httpx.Response]) -> RequestOutcome:
         self.in_flight += 1
         try:
             async with asyncio.timeout(self.pace.request_timeout):
-                answer = await self.client.post(self.paths[operation], json=body, headers={"Idempotency-Key": key})
+                answer = await request
             return of_answer(answer.status_code, _json(answer))
         except (TimeoutError, httpx.HTTPError) as error:
             return of_error(error)

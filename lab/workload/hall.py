@@ -82,7 +82,7 @@ class Hall:
             self.waiting[self.stations[0].line].put_nowait(
                 {"visit": f"{self.run}-{self.name}-{number}", "number": number}
             )
-            await pace_async(1 / self.pace.visits_per_second)
+            await pace_async(self.patients.interval(self.pace.visits_per_second))
 
     async def _serve(self, station: Station, window: int, counter: Counter) -> None:
         """One desk: serves the next patient in the line, and sends them on to the next desk."""

@@ -16,7 +16,7 @@ from lab.workload.areas import EVERYBODY, Area
 class Pace:
     """How the desks of one application server work. Times are seconds.
 
-    visits_per_second: new patients; each becomes five operations and more. windows: desks of each department.
+    visits_per_second: new patients on average; each becomes five operations and more. windows: desks of each kind.
     request_timeout: silence after which a request counts as never answered. retry_after: pause before the same
     request is sent again. patience: how long one operation is tried at all. known_patients: share that has a card.
     """
@@ -52,7 +52,7 @@ class Orders(Message):
     areas: application server -> whose desks it serves; outpatients' where nothing is said. history: the ledger's file.
     seed: the same seed sends the same patients.
     run: makes this run's keys unlike any other's. own: what your hospital's clients are told instead of the
-    areas (`lab.site.clients`), its `operations` by name among it."""
+    areas (`lab.site.clients`), its `operations` by name among it. probed: the availability probe runs too."""
 
     servers: Mapping[str, str]
     epoch: float
@@ -62,6 +62,7 @@ class Orders(Message):
     pace: Pace = field(default_factory=Pace)
     areas: Mapping[str, Area] = field(default_factory=dict)
     own: Mapping[str, Any] = field(default_factory=dict, repr=False)  # with a password
+    probed: bool = False
 
     def area(self, server: str) -> Area:
         """Whose desks this application server serves."""

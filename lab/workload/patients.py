@@ -25,6 +25,11 @@ class Patients:
         """Who arrives from now on depends on this seed alone, not on the order in which the desks get answers."""
         self.random.seed(seed)
         self._arriving = Random(f"{seed} arriving")
+        self._intervals = Random(f"{seed} intervals")
+
+    def interval(self, per_second: float) -> float:
+        """Draw the seconds until the next patient arrives: at most twice the mean, so that no wait takes long."""
+        return self._intervals.uniform(0, 2 / per_second)
 
     def registration(self) -> dict[str, Any]:
         """A patient comes to the registration desk, with a card or for the first time."""

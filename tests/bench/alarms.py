@@ -17,7 +17,6 @@ from lab.rehearsals.hospital import Hospital
 from lab.rehearsals.runner import rehearse
 from lab.rehearsals.scenario import Scenario
 from lab.text import Say
-from lab.verdict import Outcome
 from lab.waiting import pace
 from lab.workload.orders import Pace
 
@@ -62,7 +61,7 @@ def watch(lab: Lab, minutes: float, busy: int, say: Say) -> Watch:
         alarms.extend(alarms_since(lab, since))
 
     done = rehearse(lab, Scenario("3.1-one-node", "nothing happens", limits=limits, pace=VISITS), story, say)
-    problems = [f"{one.checker}: {one.summary}" for one in done.verdict.findings if one.verdict is not Outcome.PASS]
+    problems = [f"{one.checker}: {one.summary}" for one in done.verdict.findings if one.red]
     return Watch(minutes, busy, tuple(alarms), done.verdict.figures.get("outage_s"), tuple(problems), str(done.path))
 
 

@@ -10,11 +10,7 @@ from dataclasses import asdict, dataclass, replace
 from functools import cache
 from typing import Any
 
-from lab.checkers.attempts import attempts
-from lab.checkers.outage import longest_outage
-from lab.checkers.windows import Window, workload_end
-from lab.errors import BadInput, CannotJudge, StepFailed, TimedOut
-from lab.evidence import Evidence, load_evidence
+from lab.errors import BadInput, StepFailed, TimedOut
 from lab.limits import Limits
 from lab.provision import Lab
 from lab.rehearsals.hospital import Hospital
@@ -23,7 +19,7 @@ from lab.rehearsals.scenario import Scenario
 from lab.rehearsals.steady import forget_failures, reasons
 from lab.rehearsals.targets import Strike, Target
 from lab.text import Say
-from lab.verdict import Outcome, Verdict
+from lab.verdict import Verdict
 from lab.waiting import pace
 
 # What pairs are known to meet, in bug reports, mailing lists and vendors' notes.
@@ -50,7 +46,7 @@ UNFENCED_MAY_LOSE = {"storage-lock"}
 
 @dataclass(frozen=True)
 class Endured:
-    """One pair. outage_s: the longest of the application servers; by_itself: whether it ended without anybody; needed:
+    """One pair. outage_s: the longest of the groups of clients; by_itself: whether it ended without anybody; needed:
     what `lab status` said while it did not; problems: of the judge, nothing where all is well; cause: the least that
     ends as badly."""
 
@@ -134,7 +130,7 @@ def _one(lab: Lab, strikes: Sequence[Strike], delay: float, say: Say) -> Endured
     done = rehearse(lab, scenario, story, say)
     return Endured(
         named(strikes),
-        outage_since_the_first(load_evidence(done.path)),
+        done.verdict.figures["outage_s"],
         not needed,
         tuple(filter(None, needed)),
         tuple(problems(done.verdict, strikes)),
@@ -142,27 +138,11 @@ def _one(lab: Lab, strikes: Sequence[Strike], delay: float, say: Say) -> Endured
     )
 
 
-def outage_since_the_first(evidence: Evidence) -> float | None:
-    """The longest outage of any application server, seconds; None where the desks never worked, or not again."""
-    try:
-        first = evidence.faults[0]
-    except CannotJudge:
-        return None
-    window = Window(first, first.time, workload_end(evidence))
-    tries = attempts(evidence.history)
-    outages = [
-        longest_outage([one for one in tries if one.server == server], window, evidence.limits.sustained_s)
-        for server in evidence.limits.servers
-    ]
-    known = [outage for outage in outages if outage is not None]
-    return max(known) if len(known) == len(outages) else None
-
-
 def problems(verdict: Verdict, strikes: Sequence[Strike]) -> list[str]:
     """What must not happen whichever two incidents these were, a line each."""
     faults = {strike.fault for strike in strikes}
     excused = MAY_HAPPEN | (UNFENCED_MAY_LOSE if any(some <= faults for some in UNFENCED) else set())
-    bad = [one for one in verdict.findings if one.verdict is not Outcome.PASS and one.checker not in excused]
+    bad = [one for one in verdict.findings if one.red and one.checker not in excused]
     return [f"{one.checker}: {one.summary}" for one in bad]
 
 

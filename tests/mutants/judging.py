@@ -51,7 +51,7 @@ class _Run:
     @cached_property
     def passes(self) -> set[str]:
         """The checkers of today that apply to it, and pass it as it is."""
-        return {finding.checker for finding in judge(self.evidence).findings if finding.verdict is Outcome.PASS}
+        return {finding.checker for finding in judge(self.evidence).findings if not finding.red}
 
 
 def passed_runs() -> list[Path]:
@@ -81,7 +81,7 @@ def _judged(mutant: Mutant, runs: Iterable[_Run]) -> Result:
             verdict = judge(mutant.plant(run.evidence))
         except NothingToBreak:
             continue
-        red = tuple(f.checker for f in verdict.findings if f.verdict is not Outcome.PASS and f.checker in run.passes)
+        red = tuple(f.checker for f in verdict.findings if f.red and f.checker in run.passes)
         finding = verdict.finding(mutant.checker)
         if finding is None:  # the breakage switched its checker off
             return Result(mutant, run.path, red)

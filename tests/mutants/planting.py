@@ -76,7 +76,7 @@ def with_state(run: Evidence, place: Sequence[str], value: Any) -> Evidence:
 def with_records(run: Evidence, records: Iterable[Record]) -> Evidence:
     """The ledger has these records instead, and nothing looks cut off."""
     history = tuple(sorted(records, key=lambda record: record.time))
-    return replace(run, history=history, written=len(history))
+    return replace(run, history=history, written=len(history) + len(run.probes))
 
 
 def answers_lost(run: Evidence, start: float, end: float, server: str) -> Evidence:

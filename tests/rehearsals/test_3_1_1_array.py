@@ -15,9 +15,7 @@ DISK = ("3.1.1-trigger-disk", "3.1.1-automatic")
 CONTROLLER = ("3.1.1-trigger-controller", "3.1.1-automatic")
 SWITCH = ("3.1.1-trigger-switch", "3.1.1-automatic")
 standstill = rehearses(within=60, failed_attempts=None, takeover="allowed")
-repair_fails = rehearses(
-    "3.1.1-trigger-controller", "3.1.1-A..I", "3.1.1-L", "3.2.1-F..Q", opening_s=60, planned_stop_s=900
-)
+repair_fails = rehearses("3.1.1-trigger-controller", "3.1.1-A..I", "3.1.1-L", "3.2.1-F..Q")
 
 
 @rehearses("3.1.1-A..K", recovers=True)
@@ -86,7 +84,7 @@ def test_nothing_serves_the_data_for_ten_seconds_and_nothing_is_lost(hospital: H
 
 
 @repair_fails
-@rehearses(label="power-loss, array-standby", needs="copy", daily="fallback")
+@rehearses(label="power-loss, array-standby", needs="copy", daily="fallback", failed_attempts=0)
 def test_the_repair_fails_and_outpatients_move_to_the_emergency_server(hospital: Hospital):
     def start_in_vain() -> str:
         array_power.start(hospital.lab)
@@ -103,8 +101,8 @@ def test_the_repair_fails_and_outpatients_move_to_the_emergency_server(hospital:
 @repair_fails
 @rehearses("3.2.1-trigger", "3.2.1-R", "4.2-departments", label="worst day, array-standby", needs="departments")
 @rehearses("3.3.1-trigger-network", "3.3.1-not-soon", "3.3.1-before-export", "3.3.1-before-prices", "3.3.1-A..H")
-@rehearses(daily=True, within=900, failed_attempts=None, level_changes=["3 to 2", "2 to 1", "1 to 2", "2 to 3"])
-@rehearses(detect_s=120, decide_s=30, declare_s=30, switch_s=60, verify_s=60, announce_s=60, return_s=600)
+@rehearses(daily=True, level_changes=["3 to 2", "2 to 1", "1 to 2", "2 to 3"])
+@rehearses(decide_s=30, declare_s=30, switch_s=60, verify_s=60, announce_s=60, return_s=600)
 def test_the_worst_day_goes_down_to_paper_and_back_by_way_of_the_backup(hospital: Hospital):
     with OutpatientsDay(hospital.stage) as emergency:
         desktop = DesktopDay(hospital.stage, passed_over=KNOWN)

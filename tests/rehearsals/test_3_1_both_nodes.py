@@ -42,7 +42,6 @@ def test_only_one_server_comes_back_and_starts_alone_with_the_third_vote(hospita
 
 
 @rehearses(*UNTIL_I, "3.2.1-trigger", "3.2.1-F..Q", label="storage-lost, pair", needs="copy", daily="fallback")
-@rehearses(within=900, opening_s=60)  # the pair, which starts in vain, takes half of a small machine meanwhile
 def test_the_data_stay_out_of_reach_and_outpatients_move_to_the_emergency_server(hospital: Hospital):
     with hospital.emergency_day() as day:
         hospital.strike("storage-lost", "pair")
@@ -52,7 +51,7 @@ def test_the_data_stay_out_of_reach_and_outpatients_move_to_the_emergency_server
     assert running_programs(hospital.server("emergency-server")) == ()
 
 
-@rehearses(*UNTIL_I, label="on to paper, pair", needs="paper", daily=True, within=900)
+@rehearses(*UNTIL_I, label="on to paper, pair", needs="paper", daily=True)
 @rehearses("3.3.1-trigger-storage", "3.3.1-not-soon", "3.3.1-before-export", "3.3.1-before-prices", "3.3.1-A..H")
 def test_the_data_stay_out_of_reach_and_the_hospital_goes_on_with_paper(hospital: Hospital):
     day = hospital.offline_day()

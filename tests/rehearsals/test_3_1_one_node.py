@@ -11,7 +11,7 @@ CRASH = ("3.1-one-trigger-crash", "3.1-one-trigger-bluescreen", "3.1-one-only")
 DATABASE = ("3.1-one-trigger-database", "3.1-one-only")
 
 
-@rehearses("3.1-one-automatic", takeover="required")
+@rehearses("3.1-one-automatic")
 @pytest.mark.parametrize(
     "fault, target",
     [
@@ -28,7 +28,7 @@ def test_the_database_cannot_serve_and_moves_to_the_other_server(hospital: Hospi
     assert not (server.is_on and server.mount_point(DATA).exists)
 
 
-@rehearses(*HARDWARE, "3.1-one-automatic", "3.1-one-A..H", label="power-loss, active", takeover="required", daily=True)
+@rehearses(*HARDWARE, "3.1-one-automatic", "3.1-one-A..H", label="power-loss, active", daily=True)
 def test_the_server_with_the_database_loses_its_power(hospital: Hospital):
     failed = hospital.active
     failed.strike("power-loss")
@@ -40,7 +40,7 @@ def test_the_server_with_the_database_loses_its_power(hospital: Hospital):
     assert_stands_by(successor)
 
 
-@rehearses("3.1-one-automatic", takeover="required")
+@rehearses("3.1-one-automatic")
 @pytest.mark.parametrize(
     "fault, target",
     [
@@ -96,7 +96,7 @@ def test_the_cluster_goes_on_with_one_of_its_two_rings(hospital: Hospital, serve
     assert_has_the_database(hospital.active)
 
 
-@rehearses(*DATABASE, "3.1-one-automatic", label="database, then its new node, active", takeover="required")
+@rehearses(*DATABASE, "3.1-one-automatic", label="database, then its new node, active")
 def test_the_successor_fails_before_the_first_server_was_looked_at(hospital: Hospital, active: Server):
     active.strike("kill-database")
     successor = hospital.taken_over(from_=active)

@@ -6,19 +6,25 @@ lost.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
+from lab.checkers.availability import ServiceClass, availability
+from lab.checkers.judge import judge
+from lab.evidence import load_evidence
 from lab.rehearsals.runner import Rehearsed
 from lab.store import stored_runs
 from lab.verdict import Outcome, Verdict
 from tests.mutants.judging import judge_mutants
 from tests.replica.conftest import DAY
+from tests.replica.recount import recount
 
 pytestmark = [pytest.mark.lab, pytest.mark.timeout(3600)]
 
 
 def not_passed(verdict: Verdict) -> list[str]:
-    return [f"{f.checker}: {f.summary} {f.details[:5]}" for f in verdict.findings if f.verdict is not Outcome.PASS]
+    return [f"{f.checker}: {f.summary} {f.details[:5]}" for f in verdict.findings if f.red]
 
 
 @pytest.mark.parametrize("place", range(len(DAY)), ids=DAY)
@@ -37,3 +43,14 @@ def test_no_planted_breakage_survives(bad_day: list[Rehearsed]) -> None:
     results = judge_mutants([one.path for one in bad_day if one.verdict.verdict is Outcome.PASS])
     assert [(result.mutant.name, result.red) for result in results if result.survived] == []
     assert sum(result.killed for result in results) >= 40
+
+
+@pytest.mark.parametrize("place", range(len(DAY)), ids=DAY)
+def test_the_figures_agree_with_a_recount_of_the_raw_ledger(bad_day: list[Rehearsed], place: int) -> None:
+    """The recount knows nothing of flapping service, which a busy machine causes: the lab's rule for it is off here."""
+    evidence = load_evidence(bad_day[place].path)
+    (workload,) = evidence.marks("workload")
+    for group in availability(evidence):
+        assert sum(map(group.seconds, ServiceClass)) == pytest.approx(workload.end - workload.time)
+    figures = judge(evidence, replace(evidence.limits, sustained_s=0.0), ["outage"]).figures
+    assert (figures["outage_s"], figures["planned_s"]) == pytest.approx(recount(bad_day[place].path), abs=0.3)

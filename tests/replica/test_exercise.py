@@ -72,9 +72,7 @@ def addresses(folder: Folder) -> dict[str, str]:
 def findings(lab: Lab) -> tuple[Path, dict[str, tuple[str, ...]]]:
     """The closed exercise's run, and what did not pass."""
     run = close_exercise(room_of(lab.settings), say)
-    return run, {
-        one.checker: (one.summary, *one.details) for one in stored_verdict(run).findings if one.verdict != "pass"
-    }
+    return run, {one.checker: (one.summary, *one.details) for one in stored_verdict(run).findings if one.red}
 
 
 @pytest.mark.skipif(not CHROMIUM, reason="no chromium: apt-get install chromium")

@@ -54,5 +54,5 @@ def day(engine: str, runs: Path) -> Iterator[list[Rehearsed]]:
 @pytest.mark.parametrize("place", range(len(DAY)), ids=DAY)
 def test_everything_comes_back_and_nothing_is_lost(engine: str, day: list[Rehearsed], place: int) -> None:
     verdict = day[place].verdict
-    assert verdict.verdict is Outcome.PASS, [one for one in verdict.findings if one.verdict is not Outcome.PASS]
+    assert verdict.verdict is Outcome.PASS, [one for one in verdict.findings if one.red]
     assert verdict.engine == engine

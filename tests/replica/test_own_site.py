@@ -24,7 +24,6 @@ from lab.settings import make_settings
 from lab.site.dump import CIPHER, PLACE
 from lab.site.making import make_site, proposals
 from lab.site.reading import read_site
-from lab.verdict import Outcome
 from tests.conftest import NAME, say
 from tests.mutants.catalogue import read_mutants
 from tests.mutants.judging import judge_mutants
@@ -61,7 +60,7 @@ def rehearsed(lab: Lab, procedure: str, trigger: str, target: str) -> Rehearsed:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_SITE", lab.settings.site)
         (run,) = perform(lab, f"{procedure}: {trigger}, {target}")
-    assert [(one.checker, one.summary) for one in run.verdict.findings if one.verdict is not Outcome.PASS] == []
+    assert [(one.checker, one.summary) for one in run.verdict.findings if one.red] == []
     return run
 
 

@@ -9,6 +9,9 @@ back_out:
   zh: 若步骤G后数据库仍无应答，或步骤H后应用服务器不能提交，执行步骤I：启用应急服务器（3.2.1）或桌面应急系统（3.3.1）。
 limits:
   rto_s: 300
+proofs:
+  3.1-both-trigger: {hosts: [dbserver-a, dbserver-b]}
+  3.1-both-I: {limits: {rto_s: 900, opening_s: 60}}
 checks:
   3.1-both-trigger: [workload-ran, forgotten-faults]
   3.1-both-A: [steps-in-order]

@@ -11,6 +11,10 @@ limits:
   takeover: forbidden
   failed_attempts: 0
   rto_s: 5
+proofs:
+  3.1.1-trigger-disk: {hosts: [array-disk-.]}
+  3.1.1-trigger-controller: {hosts: [array-controller-.]}
+  3.1.1-L: {limits: {rto_s: 900, opening_s: 60, detect_s: 120, failed_attempts: null}}
 checks:
   3.1.1-trigger-disk: [workload-ran, array-redundancy]
   3.1.1-trigger-controller: [workload-ran, array-redundancy]

@@ -9,6 +9,8 @@ back_out:
   zh: 步骤I之前应急系统尚未办理任何业务，可直接放弃并继续使用主系统；一旦已挂号，无论时间多短，都必须完成并库（步骤P、Q）。
 limits:
   rto_s: 900
+proofs:
+  3.2.1-trigger: {hosts: [dbserver-a|array-disk-1, dbserver-b|array-disk-2]}
 checks:
   3.2.1-trigger: [workload-ran, forgotten-faults, outage]
   3.2.1-F: [steps-in-order, emergency-opened]

@@ -9,6 +9,9 @@ back_out:
   zh: 若批准过程中系统已恢复且尚未打印任何发票，关闭各机批次，继续使用主系统；一旦打印过发票，必须完成步骤H。
 limits:
   rto_s: 900
+proofs:
+  3.3.1-trigger-room: {hosts: [dbserver-a, dbserver-b, appserver-1, appserver-2]}
+  3.3.1-trigger-network: {hosts: [appserver-1, appserver-2]}
 checks:
   3.3.1-trigger-storage: [workload-ran, forgotten-faults, steady-state]
   3.3.1-trigger-room: [workload-ran, forgotten-faults, steady-state]

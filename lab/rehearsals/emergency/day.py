@@ -149,17 +149,18 @@ class EmergencyDay:
             run=self.stage.further_keys(),
             seed=scenario.seed + 1,
             pace=scenario.pace,
+            probed=self.stage.desks.orders.probed,
             **own,
         )
         self.desks = Desks(orders, record.folder.logs / "emergency-desks.log", module=module).__enter__()
         self.stage.await_service(self.server.name, desks=self.desks)
 
     def _repair_database(self) -> str:
-        self.close_desks()
         self.stage.repair()
         for host in self.stage.lab.topology.group("dbservers"):
             self.stage.lab.container(host.name).start()
         await_database(self.stage.lab)
+        self.close_desks()
         self.main_rows = rows_before(self.stage.states.so_far())
         return Text("the database servers are repaired and the database answers", "数据库服务器已修复，数据库有应答")
 

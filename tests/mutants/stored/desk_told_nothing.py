@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from lab.evidence import Evidence
-from lab.history import Phase
 from tests.mutants.mutant import Mutant
 from tests.mutants.planting import last, with_records
 
@@ -13,8 +14,9 @@ def plant(run: Evidence) -> Evidence:
     home = f"{notice.detail['desks_of']} "
     deaf = last([r.desk for r in run.history if r.desk.startswith(home) and r.time > notice.time])
     until = notice.time + run.limits.move_s + 1
-    unanswered = (r.desk == deaf and notice.time < r.time < until and r.phase is Phase.OK for r in run.history)
-    return with_records(run, (r for r, gone in zip(run.history, unanswered, strict=True) if not gone))
+    keys = {r.key for r in run.history if r.desk == deaf and notice.time < r.time < until}
+    old = next(server for server in run.limits.servers if server != notice.detail["to"])
+    return with_records(run, (replace(r, server=old) if r.key in keys else r for r in run.history))
 
 
 MUTANT = Mutant("desks-moved", plant, "3.1.2-appservers")

@@ -11,7 +11,7 @@ from tests.mutants.planting import with_marks
 
 def plant(run: Evidence) -> Evidence:
     seconds = run.limits.planned_stop_s + 1
-    return with_marks(run, "planned_stop", lambda mark: replace(mark, time=mark.end - seconds))
+    return with_marks(run, "planned_stop", lambda mark: replace(mark, until=mark.time + seconds))
 
 
 MUTANT = Mutant("outage", plant)

@@ -171,7 +171,6 @@ class WorstDay:
     def _restore_database(self, repair: Step) -> str:
         lab, record = self.stage.lab, self.stage.record
         self._since["returning"] = record.now()
-        self.emergency.close_desks()
         disks_lost.set_up_anew(lab)
         wait_until(lambda: console_status(lab.topology).health == HEALTHY, ARRAY_SECONDS, "the new array to be healthy")
         begin, log = record.now(), f"{record.folder.path.name}-restore"

@@ -248,7 +248,7 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("faults-proved", UNKNOWN, "proved on one of two servers", fault(host="dbserver-a, dbserver-b")),
     ("faults-proved", UNKNOWN, "its target had no server", fault(host="", proof={})),
     ("faults-proved", UNKNOWN, "an unproved loss", marks(lambda m: replace(m, kind=m.kind.replace("heal", "loss")))),
-    ("faults-proved", PASS, "work in a fault's place", fault(host="", role="", proof=None)),
+    ("faults-proved", Outcome.NOT_CHECKED, "work in a fault's place", fault(host="", role="", proof=None)),
     ("forgotten-faults", UNKNOWN, "nobody looked", without("sweep")),
     (
         "forgotten-faults",

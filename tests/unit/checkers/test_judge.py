@@ -19,7 +19,7 @@ from tests.unit.checkers.story import BACK_AT, LIMITS, failed, sound_run
 
 def test_a_sound_run_passes_every_checker() -> None:
     verdict = judge(sound_run())
-    assert [(f.checker, f.summary) for f in verdict.findings if f.verdict is not Outcome.PASS] == []
+    assert [(f.checker, f.summary) for f in verdict.findings if f.red] == []
     assert verdict.verdict is Outcome.PASS
     assert verdict.figures["lost"] == 0
     assert 4.0 < verdict.figures["outage_s"] < 5.5

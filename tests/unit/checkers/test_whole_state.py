@@ -148,7 +148,7 @@ STATE_CASES: list[tuple[str, Outcome, str, Spoil]] = [
 
 @pytest.mark.parametrize("name", ["takeover", "desktop"])
 def test_a_recorded_run_passes(name: str) -> None:
-    assert [one for one in judge(recorded(name)).findings if one.verdict is not Outcome.PASS] == []
+    assert [one for one in judge(recorded(name)).findings if one.red] == []
 
 
 @pytest.mark.parametrize(("checker", "says", "why", "spoil"), STATE_CASES, ids=[f"{c[0]}: {c[2]}" for c in STATE_CASES])

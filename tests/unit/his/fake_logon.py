@@ -37,10 +37,11 @@ class FakeConnection:
     def rowcount(self) -> int:
         return 1
 
-    async def execute(self, _: str, **values: object) -> None:
+    async def execute(self, _: str, *positional: object, **values: object) -> None:
         if self.dead:
             raise ConnectionResetError
         self._database.executed.append(values)
+        self._database.commits += getattr(self, "autocommit", False)
 
     async def commit(self) -> None:
         self._database.commits += 1

@@ -127,7 +127,9 @@ async def test_an_idle_program_says_that_it_commits_after_a_takeover() -> None:
         await asyncio.gather(*(use(connections, 0.1) for _ in range(4)))
         for connection in database.made:
             connection.dead = True
-        await Operations(connections, SETTINGS).check("health_checks")
+        await Operations(connections, SETTINGS).check(
+            "CE00", "UPDATE health_checks SET checked_at = NULL WHERE instance = :1"
+        )
         assert database.commits == 1
 
 

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
-from lab.evidence import Mark
 from lab.rehearsals.targets import Strike, Target
 from lab.verdict import Finding, Outcome, Verdict
-from tests.bench.incidents import Endured, drawn, outage_since_the_first, problems, shrunk
-from tests.unit.checkers.story import sound_run
+from tests.bench.incidents import Endured, drawn, problems, shrunk
 
 POWER, FREEZE = Strike("power-loss", Target.ACTIVE), Strike("freeze", Target.ACTIVE)
 STOPPED, CUT = Strike("cluster-stopped", Target.PASSIVE), Strike("cut-all-networks", Target.ACTIVE)
@@ -49,14 +45,6 @@ def test_a_service_that_stays_away_without_a_reason_is_bad(
     by_itself: bool, needed: tuple[str, ...], wrong: tuple[str, ...], sound: bool
 ) -> None:
     assert Endured("a then b", 1.0, by_itself, needed, wrong, "").sound is sound
-
-
-def test_the_outage_goes_on_through_the_second_incident() -> None:
-    run = sound_run()
-    first, whole = run.faults[0], outage_since_the_first(run)
-    second = Mark(first.time + 1, "fault", detail=first.detail)
-    assert whole and outage_since_the_first(replace(run, timeline=(*run.timeline, second))) == whole
-    assert outage_since_the_first(replace(run, timeline=())) is None
 
 
 @pytest.mark.parametrize(

@@ -99,7 +99,11 @@ def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:
     places = ("lab/rehearsals", "lab/sample", "tests/rehearsals")
     files = [path for place in places for path in (PROJECT / place).rglob("*.py")]
     readers = {path.name for path in files if re.search(r"(?<!lab)\.limits\b", path.read_text(encoding="utf-8"))}
-    assert readers == {"runner.py", "scenario.py"}  # the one stores them for the judge, the other holds them
+    assert readers == {
+        "runner.py",
+        "scenario.py",
+        "proof.py",
+    }  # the one stores them for the judge, the other holds them
 
 
 def test_every_rehearsal_is_in_one_shard(capsys: pytest.CaptureFixture[str]) -> None:

@@ -24,7 +24,7 @@ from lab.verify import sides
 from lab.verify.applying import refusal
 from lab.verify.change import Change
 from lab.verify.decision import Report
-from lab.verify.pairs import ComparisonPlan, Pair
+from lab.verify.pairs import ComparisonPlan
 from lab.verify.sides import NICENESS, yielding
 from lab.verify.telling import lines, write_page
 
@@ -82,15 +82,6 @@ def test_the_first_line_has_the_true_reason(tmp_path: Path, before, after, first
 def test_a_slow_side_and_the_busy_machine_are_named(tmp_path: Path) -> None:
     report = compared(tmp_path, [10.2, 9, 10.1, 9, 10.3], [9.8, 9.1])
     assert "the replica without the change did not pass 3 of 5 runs on a busy machine" in report.remarks[0]
-
-
-@pytest.mark.parametrize(("second", "outages"), [({"after_fault_s": 5.1}, (5.0, 5.1)), ({}, (7.0, 7.0))])
-def test_outages_count_from_the_fault_if_both_sides_know_that(tmp_path: Path, second: dict, outages: tuple) -> None:
-    def run(figures: dict[str, float]) -> Rehearsed:
-        found = (Finding("outage", Outcome.PASS, "", figures),)
-        return Rehearsed(tmp_path, Verdict("", "", "", "standin", Outcome.PASS, found, {"outage_s": 7.0}, {}), tmp_path)
-
-    assert Pair(run({"after_fault_s": 5.0}), run(second)).outages == outages
 
 
 @pytest.mark.parametrize(("takeover", "share"), [(Takeover.REQUIRED, 0.4), (Takeover.FORBIDDEN, 1)])

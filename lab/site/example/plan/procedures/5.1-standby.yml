@@ -4,6 +4,8 @@ id: 5.1-standby
 order: 20
 title: {en: The server that stands by fails}
 limits: {takeover: forbidden, failed_attempts: 0}
+proofs:
+  5.1-standby-trigger: {faults: [power-loss, freeze], hosts: [dbserver-.]}
 checks:
   5.1-standby-trigger: [workload-ran, no-failures]
   5.1-standby-A: [steps-in-order]

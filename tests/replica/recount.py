@@ -1,0 +1,43 @@
+"""Recompute a sample hospital's outage figures from the ledger and the timeline alone, with none of the lab's code.
+
+`python -m tests.replica.recount runs/*/2*` prints them beside the stored ones.
+"""
+
+import json
+import sys
+from itertools import pairwise
+from pathlib import Path
+
+
+def recount(run: Path) -> tuple[float, float]:
+    """Return the longest unplanned outage and the planned time of the main system, in seconds.
+
+    Fallbacks are ignored: the wards have none, so the longest outage is theirs.
+    """
+    ledger = [line for line in map(json.loads, (run / "history.jsonl").read_text().splitlines()) if "key" in line]
+    marks = json.loads((run / "timeline.json").read_text())
+    ((begin, end),) = [(mark["time"], mark["until"]) for mark in marks if mark["kind"] == "workload"]
+    stops = [(mark["time"], mark["until"]) for mark in marks if mark["kind"] == "planned_stop"]
+    stops = [(a, b) for a, b in stops if not any(a < mark["time"] < b for mark in marks if mark["kind"] == "loss")]
+    good = [line for line in ledger if line["phase"] == "ok" or (line["error"] or "").startswith("4")]
+    answered = {(line["key"], line["attempt"]): line["time"] for line in good}
+    outages, planned = [0.0], []
+    for group in ("appserver-1", "appserver-2"):
+        times, failing = [], False
+        for line in (line for line in ledger if line["desk"].startswith(group)):
+            answer, probe = answered.get((line["key"], line["attempt"]), 1e9), line["operation"] == "(probe)"
+            if line["phase"] == "invoke":
+                failing |= not probe and answer > line["time"] + 1
+            elif answer == line["time"] and not (failing := failing and probe) and begin < answer < end:
+                times.append(answer)
+        gaps = [(a + 0.08, b) for a, b in pairwise([begin, *times, end]) if b - a > 0.18]
+        inside = [sum(max(0, min(b, until) - max(a, since)) for since, until in stops) for a, b in gaps]
+        outages += [b - a - part for (a, b), part in zip(gaps, inside, strict=True)]
+        planned.append(sum(inside))
+    return max(outages), max(planned)
+
+
+if __name__ == "__main__":
+    for folder in map(Path, sys.argv[1:]):
+        figures = json.loads((folder / "verdict.json").read_text())["figures"]
+        print(folder, figures["outage_s"], figures["planned_s"], "recounted: {:.3f} {:.3f}".format(*recount(folder)))

@@ -1,0 +1,74 @@
+"""Absence is never a pass: a clause is proved only by its own fault, the plan's limits, and checks that were made."""
+
+from dataclasses import replace
+
+import pytest
+
+from lab.checkers.judge import judge
+from lab.evidence import Evidence
+from lab.plan.catalogue import read_catalogue
+from lab.rehearsals.proof import LOOSER_LIMITS, NOT_TRIGGERED, objections
+from lab.sample.site import SAMPLE
+from lab.store import StoredRun
+from lab.suites import coverage
+from lab.suites.session import rehearsals
+from lab.verdict import Outcome, worst
+from tests.unit.checkers.story import sound_run
+
+HARDWARE, AUTOMATIC = "3.1-one-trigger-hardware", "3.1-one-automatic"
+PLAN = read_catalogue()
+
+
+def claiming(*clauses: str, fault: str = "power-loss", on: str = "dbserver-a", **limits: object) -> Evidence:
+    run = sound_run()
+    detail = {"host": on, "role": on, **({"proof": {on: "seen"}} if on else {})}
+    timeline = tuple(
+        replace(mark, name=fault, detail=detail) if mark.kind == "fault" else mark for mark in run.timeline
+    )
+    described = {**run.run, "clauses": clauses, "owed": {"procedure": ()}, "plan_hash": PLAN.hash}
+    return replace(run, run=described, timeline=timeline, limits=run.limits.with_(limits))
+
+
+@pytest.mark.parametrize(
+    ("change", "proves"),
+    [
+        ({}, True),
+        ({"rto_s": 8}, True),
+        ({"rto_s": 30}, False),
+        ({"takeover": "allowed"}, False),
+        ({"sustained_s": 0.001}, False),
+        ({"operations": ["register"]}, False),
+        ({"on": ""}, False),  # `hospital.disturbance("power-loss")`
+        ({"fault": "bmc-dead"}, False),
+        ({"on": "appserver-3"}, False),
+    ],
+    ids=str,
+)
+def test_a_passed_run_proves_its_clauses_only_as_the_plan_means_them(change, proves, tmp_path, monkeypatch) -> None:
+    evidence = claiming(HARDWARE, AUTOMATIC, **change)
+    monkeypatch.setattr(coverage, "load_evidence", lambda _: evidence)
+    stored = StoredRun(tmp_path, evidence.run, judge(evidence))
+    proved = {item.clause.id for item in coverage.proved_coverage(PLAN, [stored]) if item.covered}
+    assert (HARDWARE in proved, AUTOMATIC in proved) == (proves, proves)
+
+
+def test_one_failed_node_is_not_the_trigger_for_both() -> None:
+    assert objections(PLAN, SAMPLE, claiming("3.1-both-trigger")) == {"3.1-both-trigger": NOT_TRIGGERED}
+
+
+def test_a_failover_cannot_borrow_the_limit_of_another_clause() -> None:
+    assert objections(PLAN, SAMPLE, claiming(AUTOMATIC, "3.1-both-I", rto_s=900)) == {AUTOMATIC: LOOSER_LIMITS}
+
+
+def test_no_rehearsal_of_the_default_suite_loosens_a_limit() -> None:
+    assert [test.name for test in rehearsals() if test.daily and test.limits.looser_than(test.plan_limits)] == []
+
+
+@pytest.mark.parametrize(
+    "checker",
+    ["data-kept", "own-checks", "no-failures", "takeover", "proved-backup", "faults-proved", "speed-restored"],
+)
+def test_a_checker_with_nothing_to_compare_does_not_pass(checker: str) -> None:
+    evidence = replace(claiming(on="", takeover="allowed"), history=(), state={"tables": {}}, final={"questions": ()})
+    (finding,) = judge(evidence, checkers=[checker]).findings
+    assert finding.verdict is Outcome.NOT_CHECKED and worst([finding.verdict]) is not Outcome.PASS
