@@ -5,13 +5,14 @@ from __future__ import annotations
 import importlib
 import os
 import sys
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 import click
 
 from lab.commands.bilingual import HELP_OPTION, Option, echo, localised, option, speaking
-from lab.errors import LabError
+from lab.errors import LabError, unforeseen
 from lab.interruption import end_like_ctrl_c
 from lab.text import Text, local
 
@@ -99,12 +100,28 @@ def cli(site: Path | None) -> None:
 
 
 def main(argv: list[str] | None = None) -> int | Any:
-    """Entry point. Exit status: 0 done or passed; 1 a rehearsal failed or a host is unhealthy; 2 bad usage, bad input
-    or could not be judged; 130 interrupted."""
+    """Entry point. Exit status: 0 done or passed; 1 a rehearsal failed or a host is unhealthy; 2 bad usage, bad input,
+    an unforeseen error or could not be judged; 130 interrupted."""
     if argv is None:
         end_like_ctrl_c()
     with speaking(sys.argv[1:] if argv is None else argv):
-        return _run(argv)
+        try:
+            return _run(argv)
+        except Exception as error:
+            with suppress(OSError):  # standard error may be on the full disk too
+                echo("lab: " + unforeseen(error).line(), err=True)
+            return 2
+        finally:
+            _drop_unwritable_output()
+
+
+def _drop_unwritable_output() -> None:
+    """Keep Python from trying again at its exit, with a second message and another exit status."""
+    for stream in (sys.stdout, sys.stderr):
+        try:
+            stream.flush()
+        except OSError:
+            os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
 
 
 def _run(argv: list[str] | None) -> int:

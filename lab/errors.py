@@ -1,15 +1,17 @@
 """Every error that the lab raises on purpose.
 
 The command line prints such an error as one line, "what (where). To do", and ends with the error's exit status. Any
-other exception is a defect and shows its traceback.
+other exception gets one line too, and its traceback goes to a log file.
 """
 
 from __future__ import annotations
 
+import tempfile
+import traceback
 from collections.abc import Iterable
 from typing import ClassVar
 
-from lab.text import Language, Text, local
+from lab.text import Language, Text, escaped, local
 
 
 class LabError(Exception):
@@ -26,7 +28,7 @@ class LabError(Exception):
         """The whole message on one line."""
         text = Text("{} ({})", "{}（{}）").format(self.what, self.where) if self.where else self.what
         text = Text("{}. {}", "{}。{}").format(text, self.todo) if self.todo else text
-        return Text(*(" ".join(local(text, language).split()) for language in Language))
+        return escaped(Text(*(" ".join(local(text, language).split()) for language in Language)))
 
 
 class BadInput(LabError):
@@ -64,3 +66,18 @@ class CannotJudge(LabError):
 def one_of(choices: Iterable[object]) -> Text:
     """What to do about a name that is not among these."""
     return Text("Use one of {}", "可选：{}").format(", ".join(map(str, choices)))
+
+
+def unforeseen(error: Exception) -> LabError:
+    """Turn any other exception into one line, and write its traceback to a private temporary file."""
+    try:
+        with tempfile.NamedTemporaryFile(
+            "w", errors="replace", prefix="lab-error-", suffix=".log", delete=False
+        ) as log:
+            traceback.print_exception(error, file=log)
+        todo = Text("If the cause is not clear, report it with {}", "如原因不明，请附上 {} 报告此问题").format(log.name)
+    except OSError:
+        todo = Text("No log file could be written: check the free disk space", "无法写入日志文件，请检查磁盘空间")
+    return LabError(
+        Text("Unexpected error", "意外错误"), where=f"{type(error).__name__}: {str(error)[-300:]}", todo=todo
+    )

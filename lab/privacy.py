@@ -6,6 +6,8 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from lab.text import Language, Text, local
+
 HIDDEN = "***"
 # Columns that identify a person even where a schema makes them a key, in English, pinyin and Chinese.
 PERSONAL = re.compile(
@@ -17,6 +19,12 @@ OPERATION_KEY = re.compile(r"[0-9a-f]{8}-[a-z0-9-]+-\d+-[a-z0-9_-]+")
 # A resident's identity number (GB 11643), a mobile or landline number, a social security number, an e-mail address.
 NUMBERS = r"\d{17}[\dXx]|\d{15}|(?:86)?1[3-9]\d{9}|0\d{2,3}-\d{7,8}|\d{3}-\d{2,3}-\d{4}"
 IDENTIFIER = re.compile(rf"(?<![\w.])(?:{NUMBERS}|[\w.+]+@[a-z][\w-]*\.[a-z.]{{2,}})(?!\w)", re.ASCII)
+DATABASE_ERROR = re.compile(r"\b(?:ORA|DPY)-\d+")
+# The whole message of stored code, or the details of an error; a row's values; a text; a quoted word that is no name.
+QUOTED_DATA = re.compile(
+    r"(?:(?<=ORA-20\d{3}: )|(?<=ORA-0330[12]: )|(?<=row contains )|(?<=\)=)).*?(?=\s?[(（]\S+\.(?:sql|ya?ml)\b|$)"
+    r"""|'[^']*'|(?<![\w$#])"(?![A-Z][A-Z0-9_$#]*")[^"]*\""""
+)
 PASSWORD = re.compile(
     r"(?i)(passw(?:or)?d[= ]+|identified by +|(?:-u|--user) +\w+:"
     r"|\b(?:sqlplus|expdp|impdp|conn|connect)\b[^/|;]*\w/)\S+"
@@ -33,6 +41,16 @@ def keys_only(row: Mapping[str, Any], keys: Collection[str]) -> str:
 def masked(text: str) -> str:
     """Free text without identity numbers, telephone numbers and e-mail addresses. Names cannot be recognised."""
     return IDENTIFIER.sub(HIDDEN, text)
+
+
+def masked_error(text: str) -> str:
+    """Remove the data that a database error may quote; its code and the names of objects stay."""
+
+    def mask(words: str) -> str:
+        start = DATABASE_ERROR.search(words)
+        return words[: start.start()] + masked(QUOTED_DATA.sub(HIDDEN, words[start.start() :])) if start else words
+
+    return Text(*(mask(local(text, language)) for language in Language))
 
 
 def without_passwords(command: str) -> str:

@@ -84,6 +84,15 @@ def labelled(label: object, text: object) -> Text:
     return Text("{}: {}", "{}：{}").format(label, text)
 
 
+def escaped(text: str) -> Text:
+    """Write control characters as escapes, so that a stranger's text cannot redraw the terminal or add a line."""
+
+    def plain(words: str) -> str:
+        return "".join(char if char.isprintable() or char == "\u3000" else ascii(char)[1:-1] for char in words)
+
+    return Text(*(plain(local(text, language)) for language in Language))
+
+
 def translations(value: object) -> dict[str, str]:
     """English -> Chinese for every `Text` in nested dictionaries and lists: what JSON would lose."""
     if isinstance(value, Text):

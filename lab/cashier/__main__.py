@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from lab.errors import BadInput, LabError
+from lab.errors import BadInput, LabError, unforeseen
 
 if TYPE_CHECKING:  # only the server's commands need the driver
     import oracledb
@@ -275,6 +275,9 @@ def main() -> int:
         return 2
     except (click.exceptions.Abort, KeyboardInterrupt):
         return 130
+    except Exception as error:
+        click.echo(f"cashier: {unforeseen(error).line()}", err=True)
+        return 2
     return 0
 
 

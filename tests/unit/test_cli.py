@@ -67,3 +67,22 @@ def test_the_help_imports_no_command() -> None:
 def test_no_subcommands_summary_is_cut_off(group: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main([group, "--help"]) == 0
     assert "..." not in capsys.readouterr().out.partition("Commands:")[2]
+
+
+def test_an_unforeseen_error_is_one_line_and_a_private_log(tmp_path: Path, monkeypatch, capsys) -> None:
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    monkeypatch.setattr("lab.cli.cli.main", lambda *_, **__: int("two\nlines"))
+    assert main(["status"]) == 2
+    (line,), (log,) = capsys.readouterr().err.splitlines(), tmp_path.glob("*.log")
+    assert str(log) in line and "Traceback" in log.read_text() and log.stat().st_mode & 0o777 == 0o600
+
+
+def test_a_full_disk_is_not_a_failed_rehearsal() -> None:
+    with Path("/dev/full").open("w") as full:
+        done = subprocess.run([Path(sys.executable).with_name("lab"), "faults"], stdout=full, stderr=subprocess.PIPE)
+    assert (done.returncode, done.stderr.count(b"\n")) == (2, 1) and b"No space" in done.stderr
+
+
+@pytest.mark.parametrize("words", [["report", "x" * 5000], ["report", "\0"], ["site", "check", "\0"]], ids=range(3))
+def test_an_odd_argument_gets_one_line(words: list[str], capsys) -> None:
+    assert main(words) == 2 and len(capsys.readouterr().err.splitlines()) == 1
