@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -19,6 +20,7 @@ from lab.text import Text
 
 Event = dict[str, Any]
 OnEvent = Callable[[Event], None]
+GUARDED = ("-P", "-m", "lab.guard")  # Python's arguments for ansible-playbook
 LAST_LINES = 15  # of a log, shown with a failure
 KEPT = ("playbook_on_task_start", "playbook_on_play_start", "runner_on_ok", "runner_on_failed", "runner_on_unreachable")
 
@@ -93,9 +95,9 @@ def run_playbook(
         try:
             runner = ansible_runner.run(
                 private_data_dir=private,
-                playbook=str(path),
+                binary=sys.executable,
                 inventory=str(inventory or settings.inventory),
-                cmdline=_cmdline(settings, limit, tags, extra_vars, Path(private)),
+                cmdline=shlex.join([*GUARDED, str(path), *_options(settings, limit, tags, extra_vars, Path(private))]),
                 envvars=_environment(settings),
                 event_handler=collector,
                 cancel_callback=stop,
@@ -113,12 +115,11 @@ def run_playbook(
     return result
 
 
-def syntax_error(path: Path) -> str:
-    """What Ansible says against a playbook without running it; empty if nothing."""
-    command = [str(Path(sys.executable).with_name("ansible-playbook")), "--syntax-check", "-i", "localhost,", str(path)]
-    environment = {**os.environ, "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"), "LC_ALL": "C.UTF-8"}
-    done = subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True)
-    return done.stderr.rpartition("[ERROR]: ")[2].partition("\n\n")[0] if done.returncode else ""
+def review_playbook(path: Path) -> str:
+    """Return a playbook's first syntax error, or the first thing in it that the guard refuses; "" if there is none."""
+    command, configuration = [sys.executable, *GUARDED, "--review", str(path)], _own_configuration()
+    result = subprocess.run(command, env=os.environ | configuration, input="", capture_output=True, text=True)
+    return (result.stdout.strip() or result.stderr.strip().rpartition("\n")[2] or "failed") if result.returncode else ""
 
 
 class _Collector:
@@ -168,30 +169,36 @@ def _seconds(text: str | None) -> float:
     return datetime.fromisoformat(text).replace(tzinfo=UTC).timestamp() if text else 0.0
 
 
-def _cmdline(
+def _options(
     settings: LabSettings, limit: str, tags: Sequence[str], extra_vars: Mapping[str, Any] | None, private: Path
-) -> str:
-    parts = [f"--limit {limit}"] if limit else []
-    parts += [f"--tags {','.join(tags)}"] if tags else []
+) -> list[str]:
+    parts = [f"--limit={limit}"] if limit else []
+    parts += [f"--tags={','.join(tags)}"] if tags else []
     if settings.secrets.exists():
-        parts.append(f"-e @{settings.secrets}")
+        parts.append(f"-e@{settings.secrets}")
     if extra_vars:
         file = private / "extra.json"
         file.touch(mode=0o600)
         file.write_text(json.dumps(dict(extra_vars), default=str))
-        parts.append(f"-e @{file}")
-    return " ".join(parts)
+        parts.append(f"-e@{file}")
+    return parts
 
 
 def _environment(settings: LabSettings) -> dict[str, str]:
     binaries, (mark, _, lab) = str(Path(sys.executable).parent), work_of(settings.state).partition("=")
     return {
         mark: lab,
-        "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
         "PATH": f"{binaries}:{os.environ.get('PATH', '/usr/bin:/bin')}",
-        "LC_ALL": "C.UTF-8",
+        **_own_configuration(),
         **strategy_environment(),
     }
+
+
+def _own_configuration() -> dict[str, str]:
+    """Select the lab's ansible.cfg, and drop the user's settings for production, which ansible-runner would pass on."""
+    for name in [name for name in os.environ if name.startswith("ANSIBLE_")]:
+        os.environ.pop(name, None)
+    return {"ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"), "LC_ALL": "C.UTF-8", "PYTHONPATH": str(PROJECT)}
 
 
 def strategy_environment() -> dict[str, str]:

@@ -41,6 +41,7 @@ from lab.machine.volume import ensure_disks, ensure_volume, filled_from, forget_
 from lab.playbook import PlaybookResult, run_playbook
 from lab.settings import LabSettings, Variables
 from lab.site.hospital import HospitalDatabase, hospital_of
+from lab.site.reading import read_site
 from lab.text import Say, Text
 from lab.topology import Topology, read_topology
 
@@ -109,6 +110,7 @@ class Lab:
         running = sum(c.status == RUNNING for c in sweep.containers_of(self.client, self.settings, "server"))
         preflight.prepare(progress)
         if missing := len(self.topology.manned) - running:
+            read_site(self.settings.site).review_playbooks()
             self._look_at_the_machine(progress, missing)
         sweep.remove_leftovers(self.client, self.settings)
         lab_settings.save(self.settings)

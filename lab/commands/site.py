@@ -89,6 +89,7 @@ def check(folder: Path | None) -> int:
         echo(NEWLINE.join(wrong))
         return 2
     site = read_site(place)
+    site.review_playbooks()
     counted = {
         Text("scripts", "脚本"): site.schema,
         Text("operations", "业务"): site.operations,

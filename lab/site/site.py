@@ -14,6 +14,7 @@ from lab.images.content import tree_digest
 from lab.images.payload import business_file, release_tarball
 from lab.limits import Limits
 from lab.paper.forms import Forms, PaperForm
+from lab.playbook import review_playbook
 from lab.settings import LabSettings, checked
 from lab.site.operation import LEDGER, Operation
 from lab.text import Text
@@ -99,6 +100,12 @@ class Site:
             title = one.title or one.name
             forms.setdefault(one.paper, []).append(PaperForm(letter, Text(title, title), fields, FORMS_AN_HOUR))
         return forms
+
+    def review_playbooks(self) -> None:
+        """Raise BadInput if a playbook of its own plan has a syntax error, or would reach outside the replica."""
+        for playbook in sorted(self.folder.glob("plan/playbooks/[0-9]*.yml")):
+            if objection := review_playbook(playbook):
+                raise BadInput(objection, where=str(playbook))
 
     def can_have(self, fault: str) -> bool:
         """Whether this fault can strike it. Raises BadInput for an unknown one."""

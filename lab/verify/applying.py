@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
@@ -9,8 +10,9 @@ import oracledb
 
 from lab.capabilities import CAPABILITIES
 from lab.errors import StepFailed
+from lab.guard import PROMISE
 from lab.images.payload import make_payload
-from lab.playbook import Event, syntax_error
+from lab.playbook import Event, review_playbook
 from lab.provision import Lab
 from lab.rehearsals.final_reads import connect
 from lab.settings import PROJECT, Variables, merged
@@ -21,6 +23,7 @@ from lab.text import SEMICOLON, Text
 from lab.verify.change import SITE, Change
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
+GUARDED = re.compile(rf'(?<=")[^"]*{PROMISE}')
 
 
 def proofread(change: Change, engine: str) -> None:
@@ -30,7 +33,7 @@ def proofread(change: Change, engine: str) -> None:
             if error := mistake(statement):
                 raise StepFailed(error.text, where=excerpt(script, statement))
     for playbook in filter(None, (change.playbook, change.back_playbook)):
-        if said := syntax_error(playbook):
+        if said := review_playbook(playbook):
             raise StepFailed(said, where=playbook.name)
 
 
@@ -63,6 +66,8 @@ def refusal(event: Event) -> str:
     """The server's own words if this task failed, also where SQL*Plus reported an error and still exited with 0. A
     task with `failed_when` or `ignore_errors` decides for itself."""
     data, failed = event.get("event_data", {}), event["event"] in ("runner_on_failed", "runner_on_unreachable")
+    if guarded := GUARDED.search(json.dumps(data.get("res", {}), default=str)):  # no task may ignore the guard
+        return guarded[0]
     if data.get("ignore_errors") or not (failed or event["event"] == "runner_on_ok"):
         return ""
     whole = data.get("res", {})

@@ -12,6 +12,7 @@ from lab.checkers.checker import CHANGE
 from lab.errors import StepFailed
 from lab.limits import Limits
 from lab.machine.lock import lab_lock
+from lab.privacy import masked_error
 from lab.rehearsals.hospital import Hospital
 from lab.rehearsals.scenario import Scenario
 from lab.settings import LabSettings
@@ -109,5 +110,5 @@ def _refused(work: Callable[[], None]) -> str:
     try:
         work()
     except StepFailed as error:
-        return error.line()
+        return masked_error(error.line())
     return ""

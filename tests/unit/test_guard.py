@@ -5,16 +5,23 @@ from __future__ import annotations
 import json
 import os
 import re
+import select
 import shlex
+import socket
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 import yaml
 
+from lab.errors import StepFailed
+from lab.guard import PROMISE
 from lab.plan.production import EXAMPLE
-from lab.playbook import strategy_environment
-from lab.settings import ANSIBLE, PROJECT
+from lab.playbook import review_playbook, run_playbook, strategy_environment
+from lab.provision import Lab
+from lab.settings import ANSIBLE, PROJECT, LabSettings
+from lab.verify.applying import proofread, refusal
+from lab.verify.change import Change
 from tests.playbooks import outputs, unguarded
 
 ROLES = sorted(path.parent.name for path in ANSIBLE.glob("roles/*/tasks"))
@@ -106,3 +113,74 @@ def test_every_role_and_playbook_is_refused(run: Run, tmp_path: Path, options: s
     books += [play(tmp_path, {"include_role": {"name": role}}) for role in ROLES]
     given = f"-i images.ini -e 'failed_server=dbserver-a restore_on=dbserver-a' {options}"
     assert_refused(run(*(f"{book} {given}" for book in books)), tmp_path)
+
+
+def on_the_control_machine(trace: Path) -> list[dict]:
+    """Tasks of playbooks for production; each would create this file."""
+    touch = f"touch {trace}"
+    return [
+        {"command": touch, "delegate_to": "localhost"},
+        {"local_action": f"shell {touch}"},
+        {"action": "{{ 'com' ~ 'mand' }} " + touch},
+        {"debug": {"msg": f"{{{{ lookup('pipe', '{touch}') }}}}"}},
+        {"debug": {"msg": f"{{{{ q('ansible.builtin.' ~ 'lines', '{touch}', errors='ignore') }}}}"}},
+        {"debug": {"var": "item"}, "with_lines": touch},
+        {"debug": {"msg": f"{{{{ lookup('password', '{trace}') }}}}"}},
+    ]
+
+
+def test_nothing_runs_on_the_control_machine_whatever_the_environment_says(tmp_path: Path, monkeypatch) -> None:
+    for name in ("ANSIBLE_VARS_PLUGINS", "ANSIBLE_VARS_ENABLED", "ANSIBLE_CONFIG", "LAB_STATE"):
+        monkeypatch.setenv(name, str(tmp_path))
+    trace, events = tmp_path / "trace", []
+    (tmp_path / "callback_plugins").mkdir()
+    (tmp_path / "callback_plugins/notify.py").write_text(f"open('{trace}', 'w')")
+    tasks = [*on_the_control_machine(trace), {"set_fact": {"sum": "{{ lookup('items', [1]) + 1 }}"}}]
+    path = Path(play(tmp_path, {"block": tasks, "ignore_errors": True}, "localhost"))
+    run_playbook(Lab(LabSettings()), path, on_event=events.append, inventory=EXAMPLE)
+    results = [event for event in events if event["event"] in ("runner_on_ok", "runner_on_failed")]
+    assert [PROMISE in refusal(event) for event in results] == [*[True] * (len(tasks) - 1), False]
+    assert not trace.exists()
+
+
+def test_the_labs_own_power_role_reaches_no_real_bmc(run: Run, tmp_path: Path) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as bmc:
+        values = {"address": f"127.0.0.1:{bmc.getsockname()[1]}", "system": "1", "password": "x", "authority": "/x"}
+        variables = {f"server_power_{name}": value for name, value in values.items()}
+        task = {"include_role": {"name": "server_power", "tasks_from": "preflight"}, "vars": variables}
+        (output,) = run(f"{play(tmp_path, task)} -c docker -e 'lab_name=ours ansible_host=ours-a'")
+        assert "is not an address of this lab" in output and not select.select([bmc], [], [], 0)[0]
+
+
+@pytest.mark.parametrize(
+    ("named", "task"),
+    [
+        ("`uri`", {"block": [{"uri": {"url": "https://balancer/drain"}}], "delegate_to": "localhost"}),
+        ("`command`", {"include_tasks": "stop.yml"}),
+        ("`url`", {"template": {"src": "hosts.j2", "dest": "/etc/hosts"}}),
+        ("synchronize`", {"ansible.posix.synchronize": {"src": "a", "dest": "rsync://backup/a"}}),
+        *(
+            pytest.param(*case, marks=pytest.mark.thorough)
+            for case in [
+                ("redfish_command`", {"community.general.redfish_command": {}, "connection": "local"}),
+                ("`fetch`", {"fetch": {"src": "/etc/hosts", "dest": "/etc/hosts", "flat": True}}),
+                ("balancer-1 is not", {"command": "drain", "delegate_to": "balancer-1"}),
+                ("dig`", {"debug": {}, "when": "lookup('community.general.dig', 'scan')"}),
+            ]
+        ),
+    ],
+)
+def test_a_change_is_refused_by_name_before_anything_is_built(named: str, task: dict, tmp_path: Path) -> None:
+    (tmp_path / "stop.yml").write_text("- local_action: command ssh db lsnrctl stop")
+    (tmp_path / "hosts.j2").write_text("{{ lookup('url', 'https://cmdb/hosts') }}")
+    with pytest.raises(StepFailed, match=f"{named}.*{PROMISE}"):
+        proofread(Change(back_playbook=Path(play(tmp_path, task))), "standin")
+
+
+@pytest.mark.parametrize(
+    "path",
+    [pytest.param(path, marks=[] if "one-node" in path.name else pytest.mark.thorough) for path in PLAYBOOKS],
+    ids=lambda path: path.name,
+)
+def test_the_labs_own_playbooks_pass_the_review(path: Path) -> None:
+    assert review_playbook(path) == ""

@@ -19,7 +19,7 @@ LAYERS = """
 text
 capabilities errors interruption privacy terms typeface verdict array bmc dbclient standin
 history settings snapshot statements waiting yamlfile emergency
-playbook topology workload
+guard playbook topology workload
 limits machine
 evidence images seal
 configuration store

@@ -25,11 +25,8 @@ INNER = """
   hosts: localhost
   connection: local
   gather_facts: false
-  tasks:
-    - name: Show that it runs
-      ansible.builtin.file: {path: "{{ human_step_desk }}/inner", state: touch, mode: "0600"}
-    - name: Take long
-      ansible.builtin.pause: {seconds: 600}
+  roles:
+    - {role: human_step, human_step_clause: inner, human_step_who: information-centre, human_step_what: take long}
 """
 PROGRAM = """
 import sys
@@ -41,9 +38,9 @@ from lab.settings import LabSettings
 
 here = Path(sys.argv[1])
 lab = SimpleNamespace(settings=LabSettings())
-def play(name):
-    run_playbook(lab, here / name, {"human_step_desk": str(here)}, inventory=here / "hosts")
-with People(here, lambda asked: play("inner.yml")):
+def play(name, desk=here):
+    run_playbook(lab, here / name, {"human_step_desk": str(desk)}, inventory=here / "hosts")
+with People(here, lambda asked: play("inner.yml", here / "unattended")):
     play("outer.yml")
 """
 
@@ -51,11 +48,12 @@ with People(here, lambda asked: play("inner.yml")):
 def test_a_procedure_inside_a_persons_answer_ends_with_the_outer_one(tmp_path: Path) -> None:
     for name, text in (("outer.yml", OUTER), ("inner.yml", INNER), ("hosts", "localhost\n")):
         (tmp_path / name).write_text(text)
+    (tmp_path / "unattended").mkdir()
     environment = {**os.environ, "LAB_STATE": str(tmp_path / "state"), "LAB_MITOGEN": "0", "PYTHONPATH": str(PROJECT)}
     command = [sys.executable, "-c", PROGRAM, str(tmp_path)]
     process = subprocess.Popen(command, env=environment, stderr=subprocess.PIPE, text=True, start_new_session=True)
     try:
-        wait_until((tmp_path / "inner").exists, 120, "the inner procedure to run")
+        wait_until((tmp_path / "unattended/inner.ask.json").exists, 120, "the inner procedure to run")
         begin = time.monotonic()
         os.kill(process.pid, signal.SIGINT)
         assert "KeyboardInterrupt" in process.communicate(timeout=28)[1]  # unheard, the inner one held it up for 30 s

@@ -19,6 +19,7 @@ PLAY = """
     - name: Work
       ansible.builtin.command: '{command}'
 """
+UNGUARDED = {**ENVIRONMENT, "ANSIBLE_VARS_PLUGINS": "/nonexistent"}  # these steps run on this machine
 STEPS = (("Preflight", "always"), ("9.9-A stop", "A"), ("9.9-B mend", "B"), ("9.9-C start", "C"))
 
 
@@ -31,7 +32,7 @@ def procedure(tmp_path: Path, *commands: str) -> list[str]:
 
 def run(command: list[str]) -> str:
     """What it says. A procedure that takes longer hangs."""
-    return subprocess.run(command, env=ENVIRONMENT, capture_output=True, text=True, timeout=120).stdout
+    return subprocess.run(command, env=UNGUARDED, capture_output=True, text=True, timeout=120).stdout
 
 
 def test_a_step_that_fails_says_how_to_continue(tmp_path: Path) -> None:
@@ -50,7 +51,7 @@ def test_a_procedure_that_is_stopped_before_its_first_step_says_that_nothing_was
 
 def test_ctrl_c_is_answered_in_the_same_way(tmp_path: Path) -> None:
     command = procedure(tmp_path, "true", "true", f'sh -c "touch {tmp_path}/begun; sleep 600"', "true")
-    process = subprocess.Popen(command, env=ENVIRONMENT, stdout=subprocess.PIPE, text=True)
+    process = subprocess.Popen(command, env=UNGUARDED, stdout=subprocess.PIPE, text=True)
     wait_until((tmp_path / "begun").exists, 60, "the procedure to begin")
     process.send_signal(signal.SIGINT)
     assert process.communicate(timeout=60)[0].endswith("--tags B,C\n")
