@@ -16,7 +16,7 @@ from lab.drills.room import Room
 from lab.emergency.copies import AGE
 from lab.errors import LabNotRunning
 from lab.machine.array import ArrayDisk, ArrayStatus
-from lab.machine.health import EmergencyStatus, LabStatus
+from lab.machine.health import EmergencyStatus, LabStatus, emergency_status
 from lab.provision import Lab
 from lab.terms import term
 from lab.text import COMMA, NEWLINE, SEMICOLON, Text, labelled, local
@@ -49,7 +49,7 @@ def command(options: Options, metrics: bool) -> int:
             Text(f"Lab {status.lab!r} is not up", f"环境 {status.lab!r} 没有启动"),
             todo=Text("Run `lab up`", "请运行 `lab up`"),
         )
-    emergency = lab.emergency_status()
+    emergency = emergency_status(lab.topology, verify=not metrics)  # too heavy for every scrape
     problems = problems_of(status, emergency)
     if metrics:
         echo(as_metrics(status, emergency, len(problems)))

@@ -15,6 +15,7 @@ import click
 import oracledb
 
 from lab.emergency import declaring
+from lab.emergency.checksums import damage
 from lab.emergency.commands import Dump
 from lab.emergency.copies import read_copies, utc_now
 from lab.emergency.facts import connected, read_facts
@@ -32,7 +33,7 @@ from lab.emergency.takings import takings
 from lab.emergency.unmerging import has_operation
 from lab.emergency.unmerging import unmerge as unmerged
 from lab.emergency.watching import watch
-from lab.errors import BadInput, LabError
+from lab.errors import BadInput, LabError, unforeseen
 from lab.text import translations
 
 
@@ -56,13 +57,16 @@ def nightly(settings: EmergencySettings, way: str | None) -> None:
 
 
 @cli.command(epilog="Example: lab-emergency status")
+@click.option("--verify", is_flag=True, help="Also read the copy, and compare it with its checksums.")
 @click.pass_obj
-def status(settings: EmergencySettings) -> None:
+def status(settings: EmergencySettings, verify: bool) -> None:
     """The copies, the last night's alarm, and whether the system is in use, as JSON. Exit status 1: something is not as
     it should be."""
     now = utc_now()
     copies, opening = read_copies(settings.state), declaring.read_opening(settings.state)
     concerns = copies.concerns(settings, now)
+    if verify and copies.current and (opening is None or opening.merged):
+        concerns += filter(None, [damage(settings, copies.current)])
     age = round(copies.current.age(now).total_seconds(), 1) if copies.current else None
     state_of_the_day = {"age_s": age, "concerns": concerns, "opening": opening.as_dict() if opening else None}
     _print(
@@ -108,8 +112,12 @@ def facts(settings: EmergencySettings) -> None:
 @click.option("--main-is-up", is_flag=True, help="Declare it although the main database answers.")
 @click.pass_obj
 def declare(settings: EmergencySettings, who: str, accept_copy: str, main_is_up: bool) -> None:
-    """Put down who uses the emergency system, with which copy, and how old that is."""
+    """Put down who uses the emergency system, with which copy, and how old that is.
+
+    The copy is compared with its checksums first. If it was changed, the newest unchanged one is used instead."""
     opening = declaring.declare(settings, who, accept_copy=accept_copy, main_is_up=main_is_up)
+    for concern in opening.overridden:
+        click.echo(f"warning: {concern}", err=True)
     _print(opening.as_dict())
 
 
@@ -167,7 +175,7 @@ def merge(settings: EmergencySettings, batch: str, group: int, settled: bool) ->
     with (
         _named(settings),
         connected(settings.dsn, opening.schema, word) as theirs,
-        connected(source.dsn, settings.owner, word) as ours,
+        connected(source.dsn, settings.owner, settings.main_password) as ours,
     ):
         ours.call_timeout = CALL_SECONDS * 1000
         own = settings.own
@@ -188,7 +196,7 @@ def unmerge(settings: EmergencySettings, batch: str) -> None:
     Exit status 1: something stays, because later records of the main system depend on it."""
     _require_the_sample(settings)
     source, opening = settings.source, declaring.read_opening(settings.state)
-    with _named(settings), connected(source.dsn, settings.owner, settings.password) as ours:
+    with _named(settings), connected(source.dsn, settings.owner, settings.main_password) as ours:
         done = unmerged(ours, batch)
         if done.undone and opening and opening.merged:
             with connected(settings.dsn, opening.schema, settings.password) as theirs:
@@ -212,7 +220,7 @@ def money(settings: EmergencySettings) -> None:
     with (
         _named(settings),
         connected(settings.dsn, opening.schema, word) as theirs,
-        connected(source.dsn, settings.owner, word) as ours,
+        connected(source.dsn, settings.owner, settings.main_password) as ours,
     ):
         done = takings(theirs, ours, opening.declared)
     _print(asdict(done))
@@ -228,7 +236,7 @@ def pharmacy(settings: EmergencySettings, signed_by: str) -> None:
     Exit status 1: something is left to settle."""
     _require_the_sample(settings)
     lines = read_lines(sys.stdin.read())
-    with _named(settings), connected(settings.source.dsn, settings.owner, settings.password) as ours:
+    with _named(settings), connected(settings.source.dsn, settings.owner, settings.main_password) as ours:
         done = reconcile(ours, lines, settings.state, signed_by)
     _print(asdict(done))
     sys.exit(1 if done.differences else 0)
@@ -272,6 +280,9 @@ def main() -> int:
         return 2
     except (click.exceptions.Abort, KeyboardInterrupt):
         return 130
+    except Exception as error:
+        click.echo(f"lab-emergency: {unforeseen(error).line()}", err=True)
+        return 2
     return 0
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -26,7 +26,8 @@ FILE = "copies.json"
 class Copy:
     """A verified copy. schema: where it lies; moment: ISO time (UTC): what the main database had committed by then
     is in it; tables, rows: compared; scope: of it; seconds: stage -> duration; size: bytes of the dump; newest: when
-    its last operation was done, empty where it has none; warning: the errors that Data Pump completed with."""
+    its last operation was done, empty where it has none; warning: the errors that Data Pump completed with;
+    checksums: see lab/emergency/checksums.py."""
 
     schema: str
     moment: str
@@ -37,6 +38,7 @@ class Copy:
     seconds: dict[str, float]
     newest: str = ""
     warning: str = ""
+    checksums: dict[str, str] = field(default_factory=dict)
 
     def age(self, now: datetime) -> timedelta:
         """How much of the main system's business it lacks: the RPO of an opening now."""
@@ -70,6 +72,11 @@ class Copies:
     def with_new(self, copy: Copy, generations: int) -> Copies:
         """The copy in use from now on; no alarm."""
         return Copies(copy, tuple(one for one in self.all if one.schema != copy.schema)[: generations - 1])
+
+    def with_checksums(self, schema: str, checksums: dict[str, str]) -> Copies:
+        """Return the same copies, with new checksums for one that was changed on purpose."""
+        copies = [replace(copy, checksums=checksums) if copy.schema == schema else copy for copy in self.all]
+        return replace(self, current=copies[0], kept=tuple(copies[1:])) if self.current else self
 
     def with_alarm(self, alarm: Alarm) -> Copies:
         """The same copies, and an alarm."""

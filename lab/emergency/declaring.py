@@ -14,7 +14,9 @@ from typing import Any
 
 import oracledb
 
-from lab.emergency.copies import Copies, Copy, read_copies, utc_now, write_durable
+from lab.emergency.checksums import damage, read_checksums
+from lab.emergency.commands import run
+from lab.emergency.copies import Copies, Copy, read_copies, utc_now, write_copies, write_durable
 from lab.emergency.facts import connected
 from lab.emergency.opening import Opened, OpeningStep, open_emergency
 from lab.emergency.own import numbers_to_reach, open_own
@@ -81,6 +83,8 @@ def declare(settings: EmergencySettings, who: str, *, accept_copy: str = "", mai
             "The main database answers: two systems would do business at the same time",
             todo="Use the main system, or confirm that this is known (--main-is-up)",
         )
+    copy, passed_over = _first_undamaged(settings, [copy, *(copies.kept if copy == copies.current else ())])
+    concerns += passed_over
     used = _days_served(copy, before)
     opening = Opening(copy.schema, copy.moment, who, utc_now().isoformat(), overridden=tuple(concerns), used=used)
     _write(settings, opening)
@@ -123,6 +127,7 @@ def close(settings: EmergencySettings) -> Opening:
     """No business from now on: without its settings the application does not start again. Stop it first."""
     opening = _in_use(settings)
     (settings.state / APPLICATION).unlink(missing_ok=True)
+    _update_firewall(settings)
     if not opening.closed:
         opening = replace(opening, closed=utc_now().isoformat())
         _write(settings, opening)
@@ -132,6 +137,9 @@ def close(settings: EmergencySettings) -> Opening:
 def note_merged(settings: EmergencySettings, *, merged: bool = True) -> None:
     """Everything of the day is in the main system; or, after it was taken out, is not."""
     opening = _in_use(settings) if merged else read_opening(settings.state)
+    if opening and merged:  # the day has changed its copy, which may have to serve again before the next night
+        checksums = read_checksums(settings, opening.schema)
+        write_copies(settings.state, read_copies(settings.state).with_checksums(opening.schema, checksums))
     if opening:
         _write(settings, replace(opening, merged=utc_now().isoformat() if merged else ""))
 
@@ -149,6 +157,26 @@ def closed_for_merge(settings: EmergencySettings) -> Opening:
 def _let_application_start(settings: EmergencySettings, opening: Opening) -> None:
     lines = {"HIS_USER": opening.schema, "HIS_EMERGENCY_COPY": opening.moment}
     write_durable(settings.state / APPLICATION, "".join(f"{name}={value}\n" for name, value in lines.items()))
+    _update_firewall(settings)
+
+
+def _update_firewall(settings: EmergencySettings) -> None:
+    if settings.firewall:
+        run([settings.firewall], 30, "The firewall could not be changed")
+
+
+def _first_undamaged(settings: EmergencySettings, candidates: list[Copy]) -> tuple[Copy, list[str]]:
+    """Return the first copy that matches its checksums, and what is wrong with those before it. Raises BadInput."""
+    problems: list[str] = []
+    for copy in candidates:
+        if problem := damage(settings, copy):
+            problems.append(problem)
+        elif not problems:
+            return copy, []
+        elif copy.checksums:
+            return copy, [*problems, f"the older {copy.schema} of {copy.moment} is used instead"]
+    todo = "If this server's database is stopped, start it. Otherwise use another copy, or the desktop emergency system"
+    raise BadInput("The copy cannot be used", where="; ".join(problems), todo=todo)
 
 
 def _chosen(copies: Copies, name: str) -> Copy:
@@ -177,7 +205,7 @@ def _days_served(copy: Copy, before: Opening | None) -> int:
 def _concerns(settings: EmergencySettings, copies: Copies, copy: Copy) -> list[str]:
     """What speaks against opening this one."""
     if copy == copies.current:
-        return copies.concerns(settings, utc_now())
+        return copies.concerns(settings, utc_now()) + ([] if copy.checksums else ["it has no checksums"])
     return [f"{copy.schema} {'did not pass its verification' if copy == copies.rejected else 'is an older copy'}"]
 
 
@@ -194,7 +222,7 @@ async def _log_on(settings: EmergencySettings) -> None:
     async with asyncio.timeout(ANSWER_SECONDS):
         connection = await oracledb.connect_async(
             user=settings.owner,
-            password=settings.password,
+            password=settings.main_password,
             dsn=settings.source.dsn,
             tcp_connect_timeout=ANSWER_SECONDS,
         )

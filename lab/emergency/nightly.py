@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 
 import oracledb
 
+from lab.emergency.checksums import read_checksums
 from lab.emergency.commands import Deadline, DumpSource, OwnDatabase, check_space
 from lab.emergency.copies import Alarm, Copies, Copy, free_schema, read_copies, utc_now, write_copies, write_durable
 from lab.emergency.declaring import read_opening
@@ -91,9 +92,10 @@ class Night:
                 with self._stage("verify"):
                     compared = own.compare(dump_file, schema, complaint)
                     newest = self._verify(schema, main, empty)
+                    checksums = read_checksums(settings, schema)
                 with self._stage("switch"):
                     deadline.left  # noqa: B018 - raises where it is too late
-                    return self._switch(replace(copy, newest=newest), compared)
+                    return self._switch(replace(copy, newest=newest, checksums=checksums), compared)
 
     def _refuse_while_open(self) -> None:
         opening = read_opening(self.settings.state)
@@ -105,7 +107,7 @@ class Night:
 
     def _look_at_main(self) -> tuple[Facts, list[str]]:
         settings = self.settings
-        with connected(settings.source.dsn, settings.owner, settings.password) as connection:
+        with connected(settings.source.dsn, settings.owner, settings.main_password) as connection:
             facts = read_facts(connection, settings.ledger)
             return facts, [] if settings.scope == "whole" else business_tables(connection)
 

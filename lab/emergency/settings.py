@@ -35,12 +35,14 @@ class EmergencySettings:
     before anything begins. rooms: where the database's files take room; dumps: where Data Pump reads, as dump_owner;
     parfile: further parameters of its jobs, among them what the dumps are encrypted with. state: what is known of the
     copies. notice: a command that sends an alarm's text, which it reads from its standard input, to people; none where
-    it is empty. own: your hospital's business; None for the sample's."""
+    it is empty. own: your hospital's business; None for the sample's. firewall: the command that opens this
+    server's database to the LAN while the emergency system is open, and closes it otherwise."""
 
     source: Source
     dsn: str
     owner: str
     password_file: Path
+    main_password_file: Path
     scope: str
     way: str
     generations: int
@@ -54,6 +56,7 @@ class EmergencySettings:
     state: Path
     notice: tuple[str, ...]
     own: OwnBusiness | None = None
+    firewall: str = ""
 
     @property
     def ledger(self) -> str:
@@ -62,11 +65,20 @@ class EmergencySettings:
 
     @property
     def password(self) -> str:
-        """Of the owner, here and there. Raises BadInput."""
-        try:
-            return self.password_file.read_text(encoding="utf-8").strip()
-        except OSError as error:
-            raise BadInput("The password cannot be read", where=str(error), todo="Run as root") from None
+        """The password of the copies, which no other server knows. Raises BadInput."""
+        return _read_password(self.password_file)
+
+    @property
+    def main_password(self) -> str:
+        """The password of the schema's owner in the main database. Raises BadInput."""
+        return _read_password(self.main_password_file)
+
+
+def _read_password(path: Path) -> str:
+    try:
+        return path.read_text(encoding="utf-8").strip()
+    except OSError as error:
+        raise BadInput("The password cannot be read", where=str(error), todo="Run as root") from None
 
 
 def read_settings(path: Path = PATH) -> EmergencySettings:
@@ -74,7 +86,7 @@ def read_settings(path: Path = PATH) -> EmergencySettings:
     try:
         values: dict[str, Any] = json.loads(path.read_text(encoding="utf-8"))
         made = {item.name: values[item.name] for item in fields(EmergencySettings)}
-        for name in ("password_file", "dumps", "parfile", "state"):
+        for name in ("password_file", "main_password_file", "dumps", "parfile", "state"):
             made[name] = Path(made[name])
         made["rooms"] = tuple(map(Path, made["rooms"]))
         made["notice"] = tuple(map(str, made["notice"]))

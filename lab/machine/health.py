@@ -124,12 +124,13 @@ class EmergencyStatus:
     in_use: bool
 
 
-def emergency_status(topology: Topology) -> EmergencyStatus | None:
-    """What its own command reports; None where it does not answer."""
+def emergency_status(topology: Topology, *, verify: bool = False) -> EmergencyStatus | None:
+    """What its own command reports; None where it does not answer. verify: it also reads its whole copy."""
+    command = ["lab-emergency", "status", *(["--verify"] if verify else [])]
     for host in topology.hosts.values():
         if host.server_class == "emergency":
             try:
-                said = json.loads(run_in_container(host.container, ["lab-emergency", "status"], check=False).stdout)
+                said = json.loads(run_in_container(host.container, command, check=False).stdout)
             except (LabError, ValueError):
                 return None
             said = restored(said, said.get("zh", {}))

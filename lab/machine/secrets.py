@@ -21,6 +21,7 @@ OF_BMCS = {"bmc_addresses", "bmc_passwords", "bmc_tls", "bmc_authority"}
 NAMES = OF_BMCS | {
     "oracle_password",
     "his_password",
+    "copy_password",
     "corosync_authkey",
     "quorum_keys",
     "dump_password",
@@ -84,6 +85,7 @@ def _generate(bmcs: Mapping[str, str]) -> Secrets:
         "dump_source_host_public_key": host_public,
         "oracle_password": _password(),
         "his_password": _password(),
+        "copy_password": _password(),
         "bmc_addresses": dict(bmcs),
         "bmc_passwords": {server: _password() for server in bmcs},
         "bmc_tls": {server: {"key": key, "certificate": certificate} for server, (key, certificate) in issued.items()},

@@ -45,7 +45,7 @@ class SampleDatabase:
         areas = {name: Area(self.areas[name]) for name in chosen}
         return "lab.workload", {"servers": {name: self.addresses[name] for name in chosen}, "areas": areas}
 
-    def clients_of_copy(self, server: str, dsn: str, schema: str) -> tuple[str, dict[str, Any]]:
+    def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, dict[str, Any]]:
         """The outpatients' desks at the emergency server, whose programs know the schema."""
         return "lab.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
 

@@ -266,10 +266,12 @@ class SiteDatabase:
         """`lab.site.clients`, at every server that they know."""
         return "lab.site.clients", {"servers": self.servers(), "own": self.orders()}
 
-    def clients_of_copy(self, server: str, dsn: str, schema: str) -> tuple[str, dict[str, Any]]:
+    def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, dict[str, Any]]:
         """Those who use the database itself, at the emergency server, with what the copy holds."""
         direct = tuple(one for one in self.site.operations if one.statements)
-        own = replace(self, dsn=dsn, site=replace(self.site, owner=schema, operations=direct)).orders()
+        own = replace(
+            self, dsn=dsn, password=password, site=replace(self.site, owner=schema, operations=direct)
+        ).orders()
         own["operations"] = {name: {**one, "at": [server]} for name, one in own["operations"].items()}
         return "lab.site.clients", {"servers": {server: dsn}, "own": own}
 

@@ -48,7 +48,7 @@ class HospitalDatabase(Protocol):
         """The module that their process runs, and what only they are told: fields of `lab.workload.orders.Orders`.
         desks_of: the application servers that have some, None for all."""
 
-    def clients_of_copy(self, server: str, dsn: str, schema: str) -> tuple[str, Mapping[str, Any]]:
+    def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, Mapping[str, Any]]:
         """The same of clients that work with a copy of the database, on the emergency server: this schema there."""
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:

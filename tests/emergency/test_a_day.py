@@ -16,6 +16,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from lab.emergency.__main__ import cli
+from lab.emergency.checksums import read_checksums
 from lab.emergency.copies import Copies, Copy, utc_now, write_copies
 from lab.emergency.invoices import set_invoice_number
 from lab.emergency.merging import GROUP, Merged, merge
@@ -283,7 +284,7 @@ def test_the_commands_do_it_and_say_what_is_missing(emergency: Hospital, main: H
     with emergency.connect() as connection, connection.cursor() as cursor:
         cursor.execute(f'ALTER USER his IDENTIFIED BY "{main.settings.password}"')
     settings = replace(made, source=replace(made.source, dsn=main.settings.dsn))
-    copy = Copy("HIS", utc_now().isoformat(), 1, 1, "whole", 1, {})
+    copy = Copy("HIS", utc_now().isoformat(), 1, 1, "whole", 1, {}, checksums=read_checksums(settings, "HIS"))
     write_copies(settings.state, Copies(copy))
     path = tmp_path / "emergency.json"
     path.write_text(json.dumps(asdict(settings), default=str))

@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 
-from lab.emergency import commands, declaring, nightly
+from lab.emergency import checksums, commands, declaring, nightly
 from lab.emergency.commands import Deadline, Dump, DumpSource
 from lab.emergency.copies import Alarm, Copies, Copy, read_copies, utc_now, write_copies
 from lab.emergency.facts import Facts, differences
@@ -29,7 +29,8 @@ from lab.errors import BadInput, LabBusy, LabError, StepFailed
 from tests.unit.his.jumping_clock import JumpingLoop
 
 MAIN = Facts({"TABLE": 30, "VIEW": 4}, 500, "2026-11-23 00:59:58.000000", 180, {"INSURED_PERSONS": 120})
-YESTERDAY = Copy("COPY1", (utc_now() - timedelta(hours=24)).isoformat(), 30, 4_000, "whole", 1_000, {})
+SUMS = {"PATIENTS": "1"}
+YESTERDAY = Copy("COPY1", (utc_now() - timedelta(hours=24)).isoformat(), 30, 4_000, "whole", 1_000, {}, checksums=SUMS)
 EQUAL = {"tables": 30, "rows_restored": 5_000, "checksums_equal": True}
 
 
@@ -43,6 +44,7 @@ def settings_in(directory: Path, **changed: Any) -> EmergencySettings:
         dsn="127.0.0.1:1521/X",
         owner="HIS",
         password_file=directory / "password",
+        main_password_file=directory / "password",
         scope="whole",
         way="copy",
         generations=2,
@@ -64,6 +66,12 @@ def settings(tmp_path: Path) -> EmergencySettings:
     made = settings_in(tmp_path)
     write_copies(made.state, Copies(YESTERDAY))
     return made
+
+
+@pytest.fixture(autouse=True)
+def unchanged_copies(monkeypatch: pytest.MonkeyPatch) -> None:
+    for module in (checksums, declaring, nightly):
+        monkeypatch.setattr(module, "read_checksums", lambda *_: SUMS)
 
 
 class World:

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from functools import partial
 
+import oracledb
 import pytest
 
+from lab.cli import main
 from lab.machine.servers import COPIES
 from lab.provision import Lab
 
@@ -39,7 +42,7 @@ def test_nobody_looks_in_the_morning_at_a_replica_that_may_not_have_been_there(h
     assert not timer.is_running and not timer.is_enabled
 
 
-@pytest.mark.parametrize("name", ["password", "source.key", "known_hosts", "emergency.json"])
+@pytest.mark.parametrize("name", ["password", "main-password", "source.key", "known_hosts", "emergency.json"])
 def test_what_is_secret_is_roots_alone(host, name: str) -> None:
     file = host.file(f"/etc/emergency/{name}")
     assert (file.user, file.mode) == ("root", 0o600)
@@ -86,3 +89,31 @@ def test_nobody_else_is_let_in(lab: Lab) -> None:
     name = lab.topology.group("emergency")[0].name
     done = lab.exec(name, [*SSH, *KNOWN, "root@db-vip", "id"], check=False)
     assert done.status == 255 and "Permission denied" in done.stderr
+
+
+def test_no_other_server_reaches_the_closed_copies(lab: Lab) -> None:
+    def connects(address: str) -> bool:
+        connect = ["timeout", "2", "bash", "-c", f": </dev/tcp/{address}/1521"]
+        return not lab.exec("appserver-1", connect, check=False).status
+
+    assert connects("db-vip") and not any(map(connects, lab.topology.host("emergency-server").addresses.values()))
+
+
+@pytest.mark.thorough  # two nights each
+@pytest.mark.parametrize("attack", ["UPDATE patients SET name = 'x'", "CREATE VIEW ransom AS SELECT 1 n FROM dual"])
+def test_a_changed_copy_is_named_and_the_older_one_is_declared(lab: Lab, host, attack: str) -> None:
+    while not (copies := json.loads(host.run("lab-emergency status").stdout))["kept"]:
+        host.check_output("lab-emergency nightly")
+    dsn = f"{lab.topology.host('emergency-server').addresses['management']}/XEPDB1"
+    logon = partial(oracledb.connect, dsn, user=copies["current"]["schema"])
+    with pytest.raises(oracledb.Error, match="ORA-01017"):
+        logon(password=lab.secrets["his_password"])
+    try:
+        with logon(password=lab.secrets["copy_password"]) as connection:
+            connection.cursor().execute(attack)
+            connection.commit()
+        assert main(["status", "--lab", lab.settings.name]) == 1
+        opening = json.loads(host.check_output("lab-emergency declare --by Zhao --main-is-up"))
+        assert opening["schema"] == copies["kept"][0]["schema"]
+    finally:
+        host.check_output(f"rm -f {COPIES}/opening.json {COPIES}/copies.json")

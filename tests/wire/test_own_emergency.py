@@ -78,7 +78,7 @@ def merged(copy: SiteDatabase, main: SiteDatabase) -> Merged:
 
 def worked(main: SiteDatabase, folder: Path) -> list[Record]:
     """What the clients were told was done there; the main database is not asked for anything."""
-    module, own = replace(main, dsn="nowhere:1/X").clients_of_copy("emergency-server", main.dsn, COPY)
+    module, own = replace(main, dsn="nowhere:1/X").clients_of_copy("emergency-server", main.dsn, COPY, main.password)
     history = folder / "history.jsonl"
     orders = Orders(epoch=time.monotonic(), history=str(history), pace=Pace(request_timeout=10), **own)
     with Desks(orders, folder / "desks.log", module=module) as desks:

@@ -118,7 +118,7 @@ all:
         app_server_names: "{{ groups['appservers'] + groups['spares'] }}"
         his_service_url: "http://{{ app_server_address }}/health"
         app_server_database_host: 127.0.0.1
-        app_server_database_password: "{{ his_password }}"
+        app_server_database_password: "{{ copy_password }}"
         app_server_enabled: false
         emergency_server_source_host: db-vip
         # Every reset is a start, from an image that may have been made before the last night.
@@ -126,7 +126,9 @@ all:
         # A replica is not always there at night, so the morning's check is off; a rehearsal runs it itself.
         emergency_server_watched: false
         quorum_device_key: "{{ quorum_keys.server }}"
-        emergency_server_password: "{{ his_password }}"
+        emergency_server_password: "{{ copy_password }}"
+        emergency_server_main_password: "{{ his_password }}"
+        emergency_server_administrators: ["{{ lab_networks.management.subnet | replace('.0/24', '.1') }}"] # the lab's machine
         emergency_server_key: "{{ dump_source_client_key }}"
         emergency_server_encryption_password: "{{ lab_dump_password }}"
         # The copies are encrypted at rest if the kernel can (CONFIG_FS_ENCRYPTION). Run `lab down` before you change this.

@@ -142,7 +142,9 @@ class EmergencyDay:
         """Until everybody was served there."""
         scenario, record, lab = self.stage.scenario, self.stage.record, self.stage.lab
         schema = str(self.server.status()["opening"]["schema"])
-        module, own = lab.hospital.clients_of_copy(self.server.name, copy_address(lab), schema)
+        module, own = lab.hospital.clients_of_copy(
+            self.server.name, copy_address(lab), schema, lab.secrets["copy_password"]
+        )
         orders = Orders(
             epoch=record.epoch,
             history=str(record.folder.history),

@@ -43,15 +43,15 @@ def look(lab: Lab, schema: str) -> OpenedCopy:
             ) from None
 
 
-def copy_address(lab: Lab) -> str:
-    """Where the emergency server's database is reached."""
-    address = lab.topology.group("emergency")[0].addresses["lan"]
+def copy_address(lab: Lab, network: str = "lan") -> str:
+    """Return the emergency database's connect string. On the LAN, it answers only while the system is open."""
+    address = lab.topology.group("emergency")[0].addresses[network]
     return f"{address}:1521/{engine(lab.settings.engine).service}"
 
 
 def connect_to_copy(lab: Lab, schema: str) -> oracledb.Connection:
     """As the copy's owner. Raises StepFailed."""
-    dsn, word = copy_address(lab), lab.secrets["his_password"]
+    dsn, word = copy_address(lab, "management"), lab.secrets["copy_password"]
     try:
         return oracledb.connect(user=schema, password=word, dsn=dsn, tcp_connect_timeout=3)
     except oracledb.Error as error:

@@ -148,6 +148,7 @@ class EmergencyServer:
         )
         self.lab.exec(self.name, ["systemctl", "stop", *PROGRAMS])
         self.lab.exec(self.name, ["rm", "-f", f"{COPIES}/opening.json", f"{COPIES}/application.env"])
+        self.lab.exec(self.name, ["lab-emergency-firewall"])
         return True
 
     def start_programs(self) -> None:

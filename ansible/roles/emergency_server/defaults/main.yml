@@ -5,12 +5,15 @@ emergency_server_source_port: 2222
 emergency_server_source_user: oracle
 emergency_server_source_host_key: ""
 emergency_server_key: ""
-# The schema's owner in the main database, and the password that it and every copy of it have.
+# The schema's owner in the main database, and its password there.
 emergency_server_owner: HIS
+emergency_server_main_password: ""
 # The business of a hospital that does not use the sample's application: a JSON file on the control machine with its `ledger` (a table
 # with each operation's key), `operations` (their statements) and `opening` (statements that make a copy ready for a day).
 emergency_server_own: ""
+# The password of the copies, and the addresses that reach them even while the emergency system is closed.
 emergency_server_password: ""
+emergency_server_administrators: []
 emergency_server_database_port: 1521
 emergency_server_database_service: XEPDB1
 emergency_server_packages: [openssh-client, openssh-sftp-server]

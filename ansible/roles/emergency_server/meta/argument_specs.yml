@@ -12,7 +12,9 @@ argument_specs:
       emergency_server_key: {type: str, default: "", description: Private SSH key that this server accepts.}
       emergency_server_owner: {type: str, default: HIS, description: The schema's owner in the main database.}
       emergency_server_own: {type: path, default: "", description: "The business of a hospital without the sample's application: a JSON file."}
-      emergency_server_password: {type: str, default: "", description: "The owner's password, in the main database and in every copy."}
+      emergency_server_password: {type: str, default: "", description: Password of the copies. No other server may know it.}
+      emergency_server_main_password: {type: str, default: "", description: Password of the schema's owner in the main database.}
+      emergency_server_administrators: {type: list, elements: str, default: [], description: Addresses that always reach the copies.}
       emergency_server_database_port: {type: int, default: 1521, description: Port of both databases' listeners.}
       emergency_server_database_service: {type: str, default: XEPDB1, description: Service name of both databases.}
       emergency_server_packages: {type: list, elements: str, description: The SSH client and an SFTP server.}

@@ -16,6 +16,14 @@
     mode: "0600"
   when: emergency_server_own | length > 0
 
+- name: Write the command that keeps the network away from the copies
+  ansible.builtin.template:
+    src: lab-emergency-firewall.j2
+    dest: /usr/local/sbin/lab-emergency-firewall
+    owner: root
+    group: root
+    mode: "0755"
+
 - name: Write the secrets
   ansible.builtin.copy:
     content: "{{ item.content }}\n"
@@ -25,6 +33,7 @@
     mode: "0600"
   loop:
     - {name: password, content: "{{ emergency_server_password }}"}
+    - {name: main-password, content: "{{ emergency_server_main_password }}"}
     - {name: source.key, content: "{{ emergency_server_key | trim }}"}
     - {name: known_hosts, content: "[{{ emergency_server_source_host }}]:{{ emergency_server_source_port }} {{ emergency_server_source_host_key | trim }}"}
   loop_control:

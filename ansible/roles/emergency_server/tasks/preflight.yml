@@ -12,8 +12,9 @@
       - emergency_server_source_host | length > 0
       - emergency_server_source_host_key | length > 0
       - emergency_server_key | length > 0
-      - emergency_server_password | length > 0
-    fail_msg: emergency_server_source_host, _source_host_key, _key and _password must be given
+      - emergency_server_main_password | length > 0
+      - emergency_server_password not in ['', emergency_server_main_password]
+    fail_msg: emergency_server_source_host, _source_host_key, _key, _main_password and a different _password must be given
     quiet: true
   no_log: true
   tags: [configure]
