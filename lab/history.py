@@ -26,6 +26,13 @@ from lab.text import Text
 
 END, CHAIN = "end", "chain"
 PROBE = "(probe)"  # the operation of the availability probe, which is no business
+TYPES: dict[str, Any] = {
+    "time": int | float,
+    "attempt": int,
+    "request": dict,
+    "response": dict | None,
+    "error": str | None,
+}
 LINK = re.compile(r'"((\w+):\w+)"}')
 
 
@@ -116,7 +123,7 @@ class GrowingHistory:
             file.seek(self._read)
             text = file.read()
             whole = text[: text.rfind(b"\n") + 1]
-            self._records += business(_parse(whole.decode().splitlines(), self.path))  # all of them or none
+            self._records += business(_parse(_split(whole), self.path))  # all of them or none
             self._read += len(whole)
         return self._records
 
@@ -138,19 +145,24 @@ def read_ledger(path: Path) -> list[Record]:
 
 def records_written(path: Path) -> int | None:
     """How many records the writers that closed the ledger say they wrote; None where none closed it."""
-    ends = [json.loads(line)[END] for line in _lines(path) if line.startswith(f'{{"{END}"')]
+    ends = [int(end[1]) for line in _lines(path) if (end := re.fullmatch(rf'{{"{END}": ?(\d+)}}', line))]
     return sum(ends) if ends else None
 
 
 def _lines(path: Path) -> list[str]:
     try:
-        return path.read_text(encoding="utf-8").splitlines()
+        return _split(path.read_bytes())
     except OSError as error:
         raise CannotJudge(
             Text("The run has no history", "该演练没有账本"),
             where=str(error),
             todo=Text("Rehearse again", "请重新演练"),
         ) from None
+
+
+def _split(ledger: bytes) -> list[str]:
+    """Split as bytes: a text would also be split at U+2028 and others, which a request may contain."""
+    return [line.decode(errors="replace") for line in ledger.splitlines()]
 
 
 def _parse(lines: list[str], path: Path) -> Iterator[Record]:
@@ -160,8 +172,10 @@ def _parse(lines: list[str], path: Path) -> Iterator[Record]:
             if END not in values:
                 values = {**values, "phase": Phase(values["phase"])}
                 values.pop(CHAIN, None)
+                if not all(isinstance(value, TYPES.get(name, str)) for name, value in values.items()):
+                    raise TypeError("a value has the wrong type")
                 yield Record(**values)
-        except (ValueError, TypeError, KeyError) as error:
+        except (ValueError, TypeError, KeyError, RecursionError) as error:
             if number == len(lines):
                 return
             raise CannotJudge(Text("The history is damaged", "账本已损坏"), where=f"{path}:{number}: {error}") from None

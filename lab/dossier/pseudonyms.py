@@ -59,15 +59,21 @@ class Pseudonyms:
 
     def data(self, value: Any, name: str = "", *, everything: bool = False) -> Any:
         """Rows, requests or answers. everything: of a site's own operations, where any value may be personal."""
+        everything = everything or name in PERSONAL
         if isinstance(value, dict):
             return {key: self.data(part, key, everything=everything) for key, part in value.items()}
         if isinstance(value, list):
             return [self.data(part, name, everything=everything) for part in value]
-        if value and (everything or name in PERSONAL):
+        if value and everything:
             return self.of(value)
         if value and name == "born_on":
-            return self.of(value[:DATE]) + value[DATE:]
-        return json.dumps(self.data(json.loads(value))) if name == "answer" and str(value).startswith("{") else value
+            return self.of(str(value)[:DATE]) + str(value)[DATE:]
+        if name == "answer" and str(value).startswith("{"):  # a column that holds JSON, or a participant's text
+            try:
+                return json.dumps(self.data(json.loads(value)))
+            except (ValueError, RecursionError):
+                return self.of(value)
+        return value
 
     def prose(self, value: Any, *, free: bool = False) -> Any:
         """The same values without what is known to be personal in their free text."""

@@ -27,6 +27,7 @@ from lab.exercises.workplace import Values
 from lab.text import local
 
 MOST_BYTES = 16_384  # of a request
+MOST_PARTS = 100  # lists and objects in it; this bounds the recursion of the ledger's readers
 COOKIE_SECONDS = 24 * 3600  # so that it outlives a closed browser; it is worthless once the exercise is over
 LOOKALIKES = str.maketrans("01", "ol")  # a code has neither digit
 FILES = ("exercise.css", "exercise.js")
@@ -140,6 +141,8 @@ async def _body(http: Request) -> Values:
         async for chunk in http.stream():
             if len(content := content + chunk) > MOST_BYTES:
                 raise ValueError
+        if content.count(b"[") + content.count(b"{") > MOST_PARTS:
+            raise ValueError
         values = dict(**json.loads(content))
         json.dumps(values, ensure_ascii=False, allow_nan=False).encode()  # the ledger must be able to hold it
     except (ValueError, TypeError, RecursionError, ClientDisconnect):

@@ -15,6 +15,7 @@ from lab.errors import MachineNotReady
 from lab.exercises.folder import FILE, Folder
 from lab.exercises.gateway import Gateway
 from lab.exercises.hall import ExerciseHall
+from lab.exercises.listener import LimitedListener
 from lab.text import Text
 from lab.waiting import pace_async, wait_until
 
@@ -22,9 +23,9 @@ Work = Callable[[threading.Event], Awaitable[object]]  # lasts until the event i
 LAST_ANSWERS = 8  # seconds for requests that are under way at the end
 
 
-def door(folder: Folder) -> socket.socket:
+def door(folder: Folder) -> LimitedListener:
     """Bound to the programme's address, and not listening yet. Raises MachineNotReady."""
-    programme, made = folder.programme, socket.socket(proto=socket.IPPROTO_TCP)  # for asyncio to set TCP_NODELAY
+    programme, made = folder.programme, LimitedListener()
     made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     try:
         made.bind((programme.address, programme.port))
@@ -43,10 +44,11 @@ def door(folder: Folder) -> socket.socket:
 def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
     """The pages are served inside, and the port is closed after it. Raises LabError, OSError."""
     app = Gateway(hall, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
+    certificate, bound = folder.certificate(), door(folder)
     server = uvicorn.Server(
         uvicorn.Config(
-            app,
-            ssl_certfile=folder.certificate(),
+            bound.watching(app),
+            ssl_certfile=certificate,
             log_level="error",
             access_log=False,  # it would hold the codes
             server_header=False,
@@ -59,11 +61,12 @@ def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
     async def serve(over: threading.Event) -> None:
         task = asyncio.create_task(server.serve([bound]))
         while not over.is_set() and not task.done():
+            bound.expire()
             await pace_async(0.1)
         server.should_exit = True
         await task
 
-    with door(folder) as bound, running(hall, serve):
+    with bound, running(hall, serve):
         wait_until(lambda: server.started, 60, Text("the exercise's web server to start", "演练网页服务启动"))
         yield
 

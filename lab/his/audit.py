@@ -87,4 +87,5 @@ def checksum(rows: Iterable[Mapping[str, Any]], but: Iterable[Mapping[str, Any]]
 
 
 def _mentions(rows: Iterable[Mapping[str, Any]]) -> set[tuple[str, Any]]:
-    return {pair for row in rows for pair in row.items() if pair[1] and pair[0].endswith(("_id", "_no"))}
+    pairs = (pair for row in rows for pair in row.items() if pair[0].endswith(("_id", "_no")))
+    return {(name, value) for name, value in pairs if value and not isinstance(value, list | dict)}

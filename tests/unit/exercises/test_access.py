@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import resource
 import socket
 import ssl
+from collections.abc import Iterator
+from contextlib import ExitStack, suppress
 from dataclasses import replace
+from pathlib import Path
 
 import httpx
 import pytest
@@ -78,3 +82,34 @@ def test_it_is_served_over_tls_and_ends_with_the_exercise(folder: Folder, hall: 
         with pytest.raises(httpx.ConnectError):
             phone.get(folder.programme.url)
     assert {path.stat().st_mode & 0o777 for path in (folder.path / "secrets").iterdir()} == {0o600}
+
+
+@pytest.fixture
+def served(folder: Folder, hall: ExerciseHall) -> Iterator[Folder]:
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        folder = replace(folder, programme=folder.programme.model_copy(update={"port": free.getsockname()[1]}))
+    with serving(hall, folder):
+        yield folder
+
+
+def test_a_thousand_idle_connections_do_not_keep_a_card_holder_out(served: Folder) -> None:
+    limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+    with ExitStack() as stack:
+        stack.callback(resource.setrlimit, resource.RLIMIT_NOFILE, limits)
+        # This process holds the clients' ends too, and has no room for all of the server's.
+        resource.setrlimit(resource.RLIMIT_NOFILE, (len(list(Path("/proc/self/fd").iterdir())) + 1_700, limits[1]))
+        for _ in range(1_000):
+            stack.enter_context(socket.create_connection(("127.0.0.1", served.programme.port)))
+        card = served.address(served.programme.seats[0])
+        assert "开始演练" in httpx.get(card, verify=False, trust_env=False, follow_redirects=True, timeout=30).text
+
+
+def test_a_request_that_never_ends_is_cut_off(served: Folder, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("lab.exercises.listener.ANONYMOUS_S", 1)
+    with (
+        suppress(ssl.SSLEOFError, ConnectionError),
+        socket.create_connection(("127.0.0.1", served.programme.port), timeout=30) as plain,
+        ssl._create_unverified_context().wrap_socket(plain) as client,
+    ):
+        client.sendall(b"GET / HTTP/1.1\r\nHost: ")
+        assert client.recv(1) == b""

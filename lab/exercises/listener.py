@@ -1,0 +1,75 @@
+"""Limits on the number and the age of connections, so that a device without a card cannot block the exercise."""
+
+from __future__ import annotations
+
+import socket
+import time
+from collections import Counter
+from contextlib import suppress
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Any
+
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
+
+MAX_CONNECTIONS = 500  # well below the usual 1,024 file descriptors
+ANONYMOUS_S = 10.0  # for the TLS handshake and a request with a card
+REQUEST_S = 300.0  # for a card holder's request, with its body and answer
+
+
+@dataclass
+class AcceptedConnection:
+    """An open connection. deadline: on the monotonic clock."""
+
+    socket: socket.socket
+    deadline: float
+    anonymous: bool = True
+
+
+class LimitedListener(socket.socket):
+    """A listening socket for asyncio. uvicorn's own limits begin only after the handshake and the first request."""
+
+    def __init__(self) -> None:
+        super().__init__(proto=socket.IPPROTO_TCP)  # for asyncio to set TCP_NODELAY
+        self._open: dict[tuple[str, int], AcceptedConnection] = {}
+
+    def accept(self) -> tuple[socket.socket, Any]:
+        """Accept a connection. At the limit, first end the oldest anonymous one of the device that has the most."""
+        self.expire()
+        if len(self._open) >= MAX_CONNECTIONS:
+            candidates = [peer for peer, connection in self._open.items() if connection.anonymous] or [*self._open]
+            counts = Counter(host for host, _ in candidates)
+            self._end(max(candidates, key=lambda peer: counts[peer[0]]))
+            raise BlockingIOError  # asyncio closes that one, and calls again
+        accepted, peer = super().accept()
+        self._open[peer] = AcceptedConnection(accepted, time.monotonic() + ANONYMOUS_S)
+        return accepted, peer
+
+    def expire(self) -> None:
+        """End the connections that are past their deadline. Call this regularly, from the server's loop."""
+        now = time.monotonic()
+        for peer, connection in list(self._open.items()):
+            if connection.deadline < now or connection.socket.fileno() < 0:
+                self._end(peer)
+
+    def watching(self, app: ASGIApp) -> ASGIApp:
+        """Wrap the application: a request extends its connection's deadline, unless it is answered with 403."""
+
+        async def watched(scope: Scope, receive: Receive, send: Send) -> None:
+            if (connection := self._open.get(scope.get("client") or ("", 0))) is None:
+                return await app(scope, receive, send)
+            before = connection.deadline, connection.anonymous
+            connection.deadline, connection.anonymous = time.monotonic() + REQUEST_S, False
+
+            async def answer(message: Message) -> None:
+                if message.get("status") == HTTPStatus.FORBIDDEN:
+                    connection.deadline, connection.anonymous = before
+                await send(message)
+
+            await app(scope, receive, answer)
+
+        return watched
+
+    def _end(self, peer: tuple[str, int]) -> None:
+        with suppress(OSError):  # it is closed already
+            self._open.pop(peer).socket.shutdown(socket.SHUT_RDWR)
