@@ -32,13 +32,13 @@ from lab.provision import Lab
 from lab.report.table import print_verdicts
 from lab.settings import chosen_site
 from lab.site.reading import read_site
+from lab.site.sensitive import training_warnings
 from lab.site.site import Site
 from lab.store import stored_verdict
 from lab.text import Text, local
-from lab.verdict import Outcome
+from lab.verdict import EXIT, Outcome
 
 FOLDER = click.argument("folder", type=click.Path(file_okay=False, path_type=Path), default="exercise")
-STATUS = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}
 
 
 @click.group(
@@ -55,6 +55,8 @@ STATUS = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}
 @lab_options("lang", "json")
 def command(options: Options) -> None:
     context = click.get_current_context()
+    for warning in training_warnings() if context.invoked_subcommand in (None, "new", "try", "open") else ():
+        echo(warning, err=True)
     if context.invoked_subcommand:  # options before its name count as if they were behind it
         given = {"lab": options.lab, "json": options.json}
         context.default_map = {context.invoked_subcommand: {name: value for name, value in given.items() if value}}
@@ -205,4 +207,4 @@ def _show(options: Options, run: Path) -> int:
     tried = words(f"tried.{Outcome.UNKNOWN if verdict.finding('completed') else verdict.verdict}")
     said = [*further, tried if setting.get("trial") else words("closed", shlex.quote(str(run)))]
     options.show({"run": str(run), **verdict.as_dict()}, LINES.join(said))
-    return STATUS[verdict.verdict]
+    return EXIT[verdict.verdict]

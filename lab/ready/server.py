@@ -26,9 +26,11 @@ from lab.plan.clause import Hand
 from lab.plan.procedure import Procedure
 from lab.plan.production import Description, plan_groups
 from lab.ready.check import CheckFailed, T
+from lab.ready.refusals import remember_refusal, require_not_refused
 from lab.text import Text
 
 SECONDS = 10
+REFUSED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 ACCOUNTS = "SELECT username, account_status, expiry_date FROM dba_users"
 
 
@@ -122,13 +124,17 @@ class ProbedServer:
         own, url = self.described, urlsplit(self.described.bmc)
         if not own.bmc:
             return LogonResult()
+        account = f"{own.bmc_user}@{url.netloc}", own.bmc_password_file
         try:
+            require_not_refused(*account)
             token = base64.b64encode(f"{own.bmc_user}:{own.password('bmc', own.bmc_password_file)}".encode()).decode()
             trust = ssl.create_default_context(cafile=own.bmc_authority)
             with closing(HTTPSConnection(url.netloc, timeout=SECONDS, context=trust)) as connection:
                 connection.request("GET", url.path, headers={"Authorization": f"Basic {token}"})
                 ends = certificate_date(cast(Any, connection.sock).getpeercert()["notAfter"])
                 answer = connection.getresponse()
+                if answer.status in REFUSED:
+                    remember_refusal(*account)
                 return LogonResult(
                     _bmc_problems(answer.status, answer.read()), {Text("the BMC's certificate", "BMC 的证书"): ends}
                 )
@@ -148,13 +154,17 @@ class ProbedServer:
     def _database(self) -> LogonResult:
         if (own := self.described.database) is None:
             return LogonResult()
+        account = f"{own.user}@{own.dsn}", own.password_file
         try:
+            require_not_refused(*account)
             password = self.described.password("database", own.password_file)
             with oracledb.connect(own.dsn, user=own.user, password=password, tcp_connect_timeout=SECONDS) as session:
                 session.call_timeout, cursor = SECONDS * 1000, session.cursor()
                 cursor.execute(ACCOUNTS)
                 return _accounts(cursor.fetchall(), [own.user, *own.accounts], session.version)
         except (OSError, oracledb.Error, BadInput) as error:
+            if "ORA-01017" in str(error):
+                remember_refusal(*account)
             return LogonResult(
                 (
                     Text("the database cannot be asked: {}", "无法查询数据库：{}").format(
@@ -182,7 +192,7 @@ def certificate_date(text: str) -> date:
 
 
 def _bmc_problems(status: int, body: bytes) -> tuple[str, ...]:
-    if status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
+    if status in REFUSED:
         return (Text("the BMC refuses the password", "BMC 不接受该密码"),)
     known = status == HTTPStatus.OK and "PowerState" in json.loads(body)
     return (

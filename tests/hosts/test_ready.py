@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
+from pathlib import Path
 
 import pytest
 from pydantic import SecretStr
@@ -116,3 +117,15 @@ def test_a_planted_fault_makes_its_test_red(lab: Lab, facts: dict, name: str) ->
     reasons = [text for one in results if one.state in (ReadyState.BLOCKED, ReadyState.WARNING) for text in one.reasons]
     assert "crm_" not in planted.do or wait_steady(lab) == []
     assert any(re.search(planted.reason, text) and local(text, Language.ZH) != text for text in reasons), results
+
+
+def test_a_refused_bmc_password_is_not_sent_again_until_its_file_changes(lab: Lab, tmp_path: Path) -> None:
+    def problems() -> str:
+        server = next(server for server in replica(lab, {}) if server.described.name == "dbserver-a")
+        server.described = server.described.model_copy(update={"passwords": {}, "bmc_password_file": file})
+        return str(server.bmc)
+
+    (file := tmp_path / "bmc.password").touch(0o600)
+    for password in ("old", "older"):
+        file.write_text(password)
+        assert "refuses the password" in problems() and "not tried again" in problems()

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from lab.cli import main
+from lab.site.sensitive import training_warnings
 
 COMMANDS = dict.fromkeys(("systemctl", "lab-emergency"), "cd /; LANG=C cat /etc/passwd | tail")
 
@@ -60,3 +61,11 @@ def test_a_program_is_looked_for_along_the_described_path(ready, tmp_path: Path)
     (tmp_path / "our bin" / "our-merge").touch(0o755)
     commands = COMMANDS | {"lab-emergency merge": "our-merge"}
     assert ready(commands=commands, path=["/no", f"{tmp_path}/our bin"])[0] == 0
+
+
+def test_a_training_command_warns_of_production_passwords(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("LAB_SITE", str(tmp_path))
+    assert not training_warnings()
+    (tmp_path / "production").mkdir()
+    (tmp_path / "production/bmc.password").touch()
+    assert "bmc.password" in training_warnings()[0]

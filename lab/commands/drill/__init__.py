@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import click
 
+from lab.commands.bilingual import echo
 from lab.commands.drill import acting, course, instructing
 from lab.commands.lab_options import Options, lab_options
+from lab.site.sensitive import training_warnings
 from lab.text import Text
 
 
@@ -23,6 +25,8 @@ from lab.text import Text
 @lab_options("lang", "json")
 def command(options: Options, who: str) -> None:
     context = click.get_current_context()
+    for warning in training_warnings() if context.invoked_subcommand in (None, "start") else ():
+        echo(warning, err=True)
     if context.invoked_subcommand:  # options before its name count as if they were behind it
         given = {"lab": options.lab, "who": who, "json": options.json}
         context.default_map = {context.invoked_subcommand: {name: value for name, value in given.items() if value}}
