@@ -37,3 +37,18 @@ def test_a_server_that_thaws_leaves_the_database_to_the_other_one(lab: Lab, froz
     wait_until(lambda: lab.active() == frozen.passive, 60, "the address to be on the other node alone")
     wait_until(lambda: commits(lab.topology, "appserver-1"), 60, "a commit")
     assert lab.container(frozen.passive).attrs["State"]["StartedAt"] == since, "the thawed node switched it off"
+
+
+def test_a_node_that_is_fenced_alive_restarts_its_cluster_and_rejoins(lab: Lab) -> None:
+    pair = find_pair(lab)
+    restarted = ["sh", "-c", "[ $(systemctl show --value -p NRestarts pacemaker) -gt 0 ]"]
+    try:
+        registry.inject(lab, "bmc-dead", pair.passive)
+        lab.exec(pair.active, ["stonith_admin", "--fence", pair.passive], timeout=120)
+        wait_until(lambda: not lab.exec(pair.passive, restarted, check=False).status, 60, "Pacemaker to restart")
+        both = "Online: [ dbserver-a dbserver-b ]"
+        wait_until(lambda: both in lab.exec(pair.active, ["crm_mon", "-1"]).stdout, 90, "the node to rejoin")
+        assert lab.active() == pair.active and commits(lab.topology, "appserver-1")
+    finally:
+        registry.heal_all(lab)
+        lab.up()

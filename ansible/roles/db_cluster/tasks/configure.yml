@@ -56,7 +56,7 @@
     mode: "0644"
   notify: Restart the cluster
 
-- name: Have a starting node wait for the other one
+- name: Have a starting node wait for the other one, and a fenced one rejoin
   ansible.builtin.template:
     src: partner.conf.j2
     dest: /etc/systemd/system/pacemaker.service.d/partner.conf
