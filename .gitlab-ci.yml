@@ -30,11 +30,13 @@ rehearse:
   script:
     - .ci/job rehearse --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
   after_script:
+    - .ci/job key "$CI_NODE_INDEX" >key.env
     - .ci/job clean
   artifacts:
     when: always
     paths: [part-*]
     reports:
+      dotenv: key.env
       junit: part-*/junit.xml
 
 compare:
@@ -58,4 +60,4 @@ report:
   cache: {key: runs-$CI_COMMIT_REF_SLUG, paths: [runs], when: always} # the trend
   script:
     - .ci/job report --merge part-*
-    - .venv/bin/lab report --trend
+    - LAB_TRUST="$(tail -n 2000 runs/.keys)" .venv/bin/lab report --trend

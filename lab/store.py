@@ -14,7 +14,7 @@ from typing import Any
 
 from lab.errors import BadInput, CannotJudge
 from lab.evidence import Mark, Sample, digests
-from lab.seal.runs import seal
+from lab.seal.runs import Seal, inspect, seal
 from lab.seal.signature import fingerprint, signing_key
 from lab.settings import runs_root
 from lab.text import Text, translations
@@ -104,15 +104,16 @@ class RunFolder:
 
 @dataclass(frozen=True)
 class StoredRun:
-    """One line of the list of runs. state: finished, or unfinished for a run that was killed or still goes on."""
+    """One line of the list of runs. verdict: with the seal applied, so it is no pass unless the seal is trusted."""
 
     path: Path
     run: Mapping[str, Any]
     verdict: Verdict | None
+    seal: Seal = Seal()
 
     @property
     def state(self) -> str:
-        """finished or unfinished."""
+        """finished, or unfinished for a run that was killed or still goes on."""
         return FINISHED if self.run.get("state") == FINISHED and self.verdict else "unfinished"
 
 
@@ -185,12 +186,18 @@ def find_run(name: str | None) -> Path:
 
 
 def stored_verdict(path: Path) -> Verdict | None:
-    """The verdict stored in a run's folder, or None where there is none. Raises CannotJudge where it is damaged."""
+    """Read a run's verdict and apply its seal; None where it has no verdict. Raises CannotJudge."""
+    verdict = unchecked_verdict(path)
+    return verdict and inspect(path, quick=True).applied_to(verdict)
+
+
+def unchecked_verdict(path: Path) -> Verdict | None:
+    """Read verdict.json as it is, for a caller that checks the seal itself. Raises CannotJudge if it is damaged."""
     try:
         return read_verdict(json.loads((path / "verdict.json").read_text(encoding="utf-8")))
     except FileNotFoundError:
         return None
-    except (ValueError, KeyError, TypeError) as error:
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise CannotJudge(
             Text("The stored verdict is damaged", "已保存的结论已损坏"),
             where=f"{path}: {error}",
@@ -218,11 +225,12 @@ def digest(*parts: bytes) -> str:
 def _stored(path: Path) -> StoredRun | None:
     if path.is_symlink() or not (path / "run.json").is_file():
         return None
+    sealed = inspect(path, quick=True)
     try:
-        run = json.loads((path / "run.json").read_text(encoding="utf-8"))
-        return StoredRun(path, run, stored_verdict(path))
-    except (ValueError, CannotJudge):
-        return StoredRun(path, {"procedure": path.parent.name}, None)
+        run, verdict = dict(json.loads((path / "run.json").read_text(encoding="utf-8"))), unchecked_verdict(path)
+        return StoredRun(path, run, verdict and sealed.applied_to(verdict), sealed)
+    except (ValueError, TypeError, CannotJudge):
+        return StoredRun(path, {"procedure": path.parent.name}, None, sealed)
 
 
 def dated_folder(parent: Path, started: datetime) -> Path:

@@ -1,5 +1,5 @@
 # Rehearses the emergency plan on GitHub's own runners, and shows the verdicts on the run's page.
-# One part needs 2 processors and 8 GB of memory. More machines: a longer list of parts, and their number after --shard.
+# One part needs 2 processors and 8 GB of memory. More machines: longer lists of parts and outputs, and their number after --shard.
 name: failover
 on:
   pull_request:
@@ -24,6 +24,11 @@ jobs:
       fail-fast: false
       matrix:
         part: [1, 2, 3, 4]
+    outputs: # the parts' keys, which reach the report by another way than their runs
+      key1: ${{ steps.key.outputs.LAB_KEY_1 }}
+      key2: ${{ steps.key.outputs.LAB_KEY_2 }}
+      key3: ${{ steps.key.outputs.LAB_KEY_3 }}
+      key4: ${{ steps.key.outputs.LAB_KEY_4 }}
     env:
       LAB_NAME: ci${{ github.run_id }}-${{ matrix.part }} # its own containers and networks, if jobs share a host
       LAB_RUNS: ${{ github.workspace }}/part-${{ matrix.part }}
@@ -37,6 +42,9 @@ jobs:
           key: lab-${{ hashFiles('**/*.lock') }}
       - name: Rehearse a part of the plan
         run: .ci/job rehearse --shard ${{ matrix.part }}/4
+      - if: always()
+        id: key
+        run: .ci/job key ${{ matrix.part }} >>"$GITHUB_OUTPUT"
       - if: always()
         run: .ci/job clean
       - if: always()
@@ -52,6 +60,7 @@ jobs:
     permissions: {contents: read, pull-requests: write}
     env:
       LAB_NAME: ci${{ github.run_id }}-r
+      LAB_KEY_0: ${{ join(needs.rehearse.outputs.*, ' ') }}
     steps:
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0

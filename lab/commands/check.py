@@ -3,29 +3,44 @@
 from __future__ import annotations
 
 import json
-from dataclasses import asdict, replace
+import os
+from collections.abc import Iterable
+from dataclasses import asdict
 
 import click
 
 from lab.checkers.judge import judge
 from lab.commands.bilingual import echo, option
+from lab.dossier.words import words
 from lab.errors import LabError
 from lab.evidence import load_evidence
 from lab.report.table import print_verdicts
 from lab.seal.runs import LIMITS_OF_A_SEAL, inspect
-from lab.store import find_run, rejudge
-from lab.text import Text
-from lab.verdict import Outcome
+from lab.store import StoredRun, find_run, rejudge
+from lab.text import Text, escaped, labelled
+from lab.verdict import EXIT, Outcome, worst
 
-EXIT = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}
 HELP = Text(
     "Check a stored run's seal and judge it again, without a replica.\n\n"
     "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of all. The "
     "new verdict is stored only if the run has no seal. Exit status: 0 passed, 1 failed or was changed, 2 could not be "
-    "judged.",
+    "judged or has no trusted seal.",
     "核验已保存演练的封存并重新评判，无需副本。\n\n"
     "RUN 可以是目录、“流程/时间”或流程名（取其最近一次）；默认取最近一次演练。只有未封存的演练才会保存新结论。"
-    "退出码：0 通过，1 未通过或被改动，2 无法评判。",
+    "退出码：0 通过，1 未通过或被改动，2 无法评判或没有可信的封存。",
+)
+
+
+def _trust(context: click.Context, parameter: click.Parameter, keys: tuple[str, ...]) -> tuple[str, ...]:
+    """Put the keys where every reader of stored runs finds them, for the duration of the command."""
+    before = os.environ.get("LAB_TRUST", "")
+    context.call_on_close(lambda: os.environ.update(LAB_TRUST=before))
+    os.environ["LAB_TRUST"] = " ".join(keys)
+    return keys
+
+
+TRUST = option(
+    "--trust", multiple=True, metavar="FINGERPRINT", envvar="LAB_TRUST", callback=_trust, help=words("help.trust")
 )
 
 
@@ -40,13 +55,21 @@ def command(run: str | None, as_json: bool) -> int:
     except LabError as error:
         error.todo = seal.line() if seal.changes else error.todo
         raise
-    if seal.changes:
-        verdict = replace(verdict, verdict=Outcome.FAIL, starved=False)
-    elif not seal.signer:
+    if not seal.signer and not seal.changes:
         rejudge(path, verdict)
+    verdict = seal.applied_to(verdict)
     if as_json:
         echo(json.dumps({"run": str(path), **verdict.as_dict(), "seal": asdict(seal)}, ensure_ascii=False, indent=1))
     else:
         print_verdicts([verdict])
-        echo(seal.line() + "\n" + LIMITS_OF_A_SEAL if seal.signer and not seal.changes else seal.line())
+        if seal.trusted():
+            echo(seal.line() + "\n" + LIMITS_OF_A_SEAL)
     return EXIT[verdict.verdict]
+
+
+def report_seals(runs: Iterable[StoredRun]) -> Outcome:
+    """Name each run whose seal is not trusted, and return the worst outcome. A run that was killed does not count."""
+    doubtful = [run for run in runs if (run.verdict or run.seal.changes) and not run.seal.trusted()]
+    for run in doubtful:
+        echo(labelled(escaped(str(run.path)), run.seal.line()), err=True)
+    return worst([Outcome.PASS, *(run.seal.outcome for run in doubtful)])

@@ -8,7 +8,8 @@ from pathlib import Path
 import click
 
 from lab.commands.bilingual import echo, option
-from lab.commands.evidence import TRUST, file_errors
+from lab.commands.check import TRUST
+from lab.commands.evidence import file_errors
 from lab.commands.lab_options import Options, lab_options
 from lab.dossier import due
 from lab.dossier.words import LINES, day, listed, words

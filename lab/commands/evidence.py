@@ -11,6 +11,7 @@ from pathlib import Path
 import click
 
 from lab.commands.bilingual import echo, option
+from lab.commands.check import TRUST
 from lab.commands.lab_options import Options, lab_options
 from lab.commands.progress import progress
 from lab.dossier import choosing, writing
@@ -22,11 +23,10 @@ from lab.report.table import print_verdicts
 from lab.seal.runs import LIMITS_OF_A_SEAL
 from lab.seal.signature import own_fingerprint
 from lab.settings import PROJECT, chosen_site, replaced
-from lab.text import Text
+from lab.text import Text, escaped
 
 FOLDER = click.Path(file_okay=False, path_type=Path)
 EXISTING = click.Path(file_okay=False, exists=True, path_type=Path)
-TRUST = option("--trust", multiple=True, metavar="FINGERPRINT", envvar="LAB_TRUST", help=words("help.trust"))
 
 
 class WritesByDefault(click.Group):
@@ -99,7 +99,7 @@ def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> i
         echo(LINES.join([*found.problems, words("verify.failed")]))
     else:
         print_verdicts(found.verdicts)
-        echo(LINES.join([*_particulars(found), words("verify.ok" if known else "verify.compare")]))
+        echo(LINES.join([*map(escaped, _particulars(found)), words("verify.ok" if known else "verify.compare")]))
     return 1 if found.problems else 0
 
 

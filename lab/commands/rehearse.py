@@ -22,10 +22,8 @@ from lab.suites.marks import Rehearsal
 from lab.suites.reporter import Reporter
 from lab.suites.session import run_pytest
 from lab.text import NEWLINE, Text, local
-from lab.verdict import Outcome
+from lab.verdict import EXIT
 from lab.workload.orders import Pace
-
-EXIT = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}
 
 
 def _part(context: click.Context, parameter: click.Parameter, value: str | None) -> tuple[int, int]:

@@ -10,17 +10,17 @@ import click
 
 from lab.commands import check
 from lab.commands.bilingual import echo, option
+from lab.commands.check import report_seals
 from lab.errors import BadInput, one_of
 from lab.report.merging import merged
 from lab.report.page import write_report
 from lab.report.table import print_runs, print_trends, print_verdicts
 from lab.report.trend import trends
+from lab.seal.runs import inspect
 from lab.settings import runs_root
-from lab.store import find_run, stored_runs
-from lab.text import Text
-from lab.verdict import Outcome, worst
-
-EXIT = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}
+from lab.store import StoredRun, find_run, runs_below, stored_runs, stored_verdict
+from lab.text import Text, escaped
+from lab.verdict import EXIT, Outcome, worst
 
 
 @click.command(
@@ -28,9 +28,11 @@ EXIT = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}
         "Rebuild a stored run's HTML report, and print its path.\n\n"
         "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of "
         "all.\n\n"
+        "Seals are always checked first: the exit status is 1 for a changed run, and 2 for one without a trusted seal. "
         "Exit status with --check or --merge: 0 all passed, 1 one failed, 2 one could not be judged or is missing.",
         "重新生成已保存演练的 HTML 报告，并显示其路径。\n\n"
         "RUN 可以是目录、“流程/时间”或流程名（取其最近一次）；默认取最近一次演练。\n\n"
+        "总是先核验封存：记录被改动时退出码为 1，没有可信的封存时为 2。"
         "使用 --check 或 --merge 时的退出码：0 全部通过，1 有未通过的，2 有无法评判或缺失的。",
     ),
     epilog="\b\nExample:\n  lab report 3.1-one-node --lang zh\n  lab report --check\n  lab report --trend "
@@ -54,7 +56,10 @@ EXIT = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}
     ),
 )
 @option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
-def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, merge: bool, as_json: bool) -> int:
+@check.TRUST
+def command(
+    runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, merge: bool, as_json: bool, **_: object
+) -> int:
     if checking + listing + trend + merge > 1:
         raise BadInput(
             Text("These options exclude each other", "这些选项不能同时使用"),
@@ -72,16 +77,18 @@ def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, m
     if checking:
         return int(click.get_current_context().invoke(check.command, run=run, as_json=as_json))
     if listing or trend:
-        (_list if listing else _trend)(run, as_json)
-        return 0
+        stored = stored_runs(run)
+        (_list if listing else _trend)(stored, as_json)
+        return EXIT[report_seals(stored)]
     path = find_run(run)
     page = write_report(path)
     echo(json.dumps({"run": str(path), "report": str(page)}) if as_json else str(page))
-    return 0
+    return EXIT[report_seals([StoredRun(path, {}, stored_verdict(path), inspect(path))])]
 
 
 def _merge(folders: Sequence[Path], as_json: bool) -> int:
     runs, missing = merged(folders)
+    seals = report_seals([run for folder in folders for run in runs_below(folder)])
     verdicts = [run.verdict for run in runs if run.verdict]
     if as_json:
         rows = [{"run": str(run.path), **run.verdict.as_dict()} for run in runs if run.verdict]
@@ -89,16 +96,24 @@ def _merge(folders: Sequence[Path], as_json: bool) -> int:
     else:
         print_verdicts(verdicts)
     for name in missing:
-        echo(Text("not rehearsed: {}", "未演练：{}").format(name), err=as_json)
-    return EXIT[worst([*(verdict.verdict for verdict in verdicts), *(Outcome.UNKNOWN for _ in missing)])]
+        echo(Text("not rehearsed: {}", "未演练：{}").format(escaped(name)), err=as_json)
+    return EXIT[
+        worst(
+            [
+                seals,
+                *(verdict.verdict for verdict in verdicts),
+                Outcome.UNKNOWN if missing or not runs else Outcome.PASS,
+            ]
+        )
+    ]
 
 
-def _trend(procedure: str | None, as_json: bool) -> None:
-    trend = trends(stored_runs(procedure))
+def _trend(runs: Sequence[StoredRun], as_json: bool) -> None:
+    trend = trends(runs)
     if not trend:
         raise BadInput(
             Text("No finished run", "没有已完成的演练"),
-            where=procedure or str(runs_root()),
+            where=str(runs_root()),
             todo=Text("Rehearse first", "请先进行演练"),
         )
     if as_json:
@@ -111,8 +126,7 @@ def _trend(procedure: str | None, as_json: bool) -> None:
         print_trends(trend)
 
 
-def _list(procedure: str | None, as_json: bool) -> None:
-    runs = stored_runs(procedure)
+def _list(runs: Sequence[StoredRun], as_json: bool) -> None:
     if not as_json:
         print_runs(runs)
         return

@@ -13,6 +13,7 @@ from fastapi import APIRouter, Depends, FastAPI, HTTPException, Request
 from fastapi.responses import FileResponse, HTMLResponse, JSONResponse, RedirectResponse, Response
 from jinja2 import Environment, FileSystemLoader, StrictUndefined, pass_context
 from jinja2.runtime import Context
+from pydantic import ValidationError
 from starlette.middleware.trustedhost import TrustedHostMiddleware
 
 from lab.console.classroom import Classroom, InstructorAction
@@ -23,6 +24,7 @@ from lab.errors import LabError
 from lab.faults.catalogue import fault_title
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Language
+from lab.report.page import write_report
 from lab.report.trend import compared_with_the_last, picture, trends
 from lab.settings import runs_root
 from lab.store import stored_runs
@@ -131,8 +133,16 @@ def desk(http: Request, console: Shared, live: bool = False) -> Response:
     return _page(http, "desk.html.j2", seats=console.classroom.seats(), live=live, lab="")
 
 
+async def _action(http: Request) -> InstructorAction:
+    """Read the body after the token was checked. FastAPI would read a body parameter before that."""
+    try:
+        return InstructorAction.model_validate_json(await http.body())
+    except ValidationError:
+        raise HTTPException(422) from None
+
+
 @routes.post("/desk", dependencies=[Depends(_instructor)])
-def order(http: Request, wanted: InstructorAction, console: Shared) -> dict[str, str]:
+def order(http: Request, wanted: Annotated[InstructorAction, Depends(_action)], console: Shared) -> dict[str, str]:
     """What the instructor wants done."""
     if wanted.action == "seat":
         console.classroom.add(wanted.lab)
@@ -198,9 +208,9 @@ async def icon() -> None:
 
 
 @routes.get("/reports/{procedure}/{run}", dependencies=[Depends(_role)])
-async def report(procedure: str, run: str) -> FileResponse:
-    """The report of a stored run."""
+def report(procedure: str, run: str) -> FileResponse:
+    """Serve a stored run's report. It has no seal, so it is made again from the files that have one."""
     path = (runs_root() / procedure / run / "report.html").resolve()
     if not path.is_relative_to(runs_root().resolve()) or not path.is_file():
         raise HTTPException(404, "There is no such report")
-    return FileResponse(path, headers=REPORT_POLICY)
+    return FileResponse(write_report(path.parent), headers=REPORT_POLICY)

@@ -88,9 +88,8 @@ def _finished() -> list[StoredRun]:
 def _require_seal(run: StoredRun, trusted: Collection[str]) -> None:
     seal, what = sealed.inspect(run.path), Text("This run is no evidence", "这次演练不能作为证据")
     if not seal.trusted(trusted):
-        trust = Text("If you know that key, name it with --trust", "如果认可该密钥，请用 --trust 指定")
         raise BadInput(
-            what, where=f"{run.path}: " + seal.line(), todo=trust if seal.trusted([seal.signer]) else REHEARSE
+            what, where=f"{run.path}: " + seal.line(), todo=sealed.TRUST_IT if seal.trusted([seal.signer]) else REHEARSE
         )
     if run.run.get("purpose") == DRILL and not (run.path / sealed.DRILL).exists():
         todo = Text("Name a drill that a trainee has finished", "请指定一次由学员完成的演练")

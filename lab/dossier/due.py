@@ -19,7 +19,6 @@ from lab.limits import read_limits
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Clause
 from lab.report.trend import rehearsal_of
-from lab.seal.runs import inspect
 from lab.settings import LabSettings
 from lab.site.reading import read_site
 from lab.store import FINISHED, StoredRun, stored_runs
@@ -75,7 +74,7 @@ class Freshness:
             return "plan"
         if "configuration" in run.run and run.run["configuration"] != self._configuration:
             return "configuration" if run.run.get("engine") == self.settings.engine else "engine"
-        if not (seal := inspect(run.path)).trusted(self.trusted):
+        if not (seal := run.seal).trusted(self.trusted):
             return "changed" if seal.changes else "key" if seal.signer else "unsealed"
         if run.verdict and run.verdict.verdict is not Outcome.PASS:
             return str(run.verdict.verdict)
@@ -120,7 +119,7 @@ def metrics(proofs: Sequence[Proof], engine_name: str, today: date) -> Iterator[
 def outage_metrics(trusted: Collection[str]) -> Iterator[str]:
     """Yield the times of each rehearsal's last sealed run, in Prometheus' text format. Unmeasured ones are left out."""
     last = {rehearsal_of(run): run for run in stored_runs() if run.state == FINISHED}
-    verdicts = {key: run.verdict for key, run in last.items() if run.verdict and inspect(run.path).trusted(trusted)}
+    verdicts = {key: run.verdict for key, run in last.items() if run.verdict and run.seal.trusted(trusted)}
     for figure, meaning in {"outage": "Longest unplanned outage", "planned": "Sum of the planned stops"}.items():
         name = f"lab_rehearsal_{figure}_seconds"
         yield from (f"# HELP {name} {meaning} in the last run; people's steps are simulated.", f"# TYPE {name} gauge")

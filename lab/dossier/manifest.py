@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import textwrap
 from collections.abc import Iterable, Iterator
 from pathlib import Path
@@ -10,11 +11,12 @@ from pathlib import Path
 from cryptography.hazmat.primitives.hashes import SM3, Hash
 
 from lab.seal.outline import parsed
-from lab.seal.runs import DRILL, ORIGINAL, SEAL, sha256
+from lab.seal.runs import DRILL, ORIGINAL, SEALED, sha256
 from lab.seal.signature import Key, signer, write_signed
 from lab.text import Text
 
 MANIFEST = "manifest.json"
+RANDOM = re.compile(rb'~[0-9a-f]{9}|(?<=,"chain":")[0-9a-f:]+(?="}\n)')
 LITTER = (".DS_Store", "Thumbs.db")  # what a file manager leaves in a folder that it has shown
 
 
@@ -38,15 +40,21 @@ def manifest_problems(folder: Path) -> Iterator[Text]:
             yield Text(f"{name} was changed", f"{name} 被改动")
 
 
-def records_digest(runs: Iterable[Path]) -> str:
-    """128 bits over the seals that the runs got when they ended, and the trainees' marks. It is the same in every
-    dossier of these runs; on a sheet that people have signed, it binds even the key's holder."""
-    parts = []
-    for run in runs:
-        record = parsed((run / DRILL).read_bytes()) if (run / DRILL).is_file() else {}
-        seals = [sha256(path.read_bytes()) for path in (run / ORIGINAL, run / SEAL) if path.is_file()]
-        parts.append(json.dumps([seals[:1], *map(record.get, ("who", "points", "passed"))]))
-    return "-".join(textwrap.wrap(sha256("".join(sorted(parts)).encode())[:32], 4))
+def records_digest(runs: Iterable[Path], key: str) -> str:
+    """Compute 128 bits over all records of these pseudonymised runs, and the fingerprint of the dossier's key.
+
+    It is the same in every dossier of these runs with this key. On a signed sheet, it binds even the key's holder.
+    """
+    parts = [[_comparable(run / name) for name in (*SEALED, ORIGINAL, DRILL)] for run in runs]
+    return "-".join(textwrap.wrap(sha256(json.dumps([key, parts]).encode())[:32], 4))
+
+
+def _comparable(path: Path) -> str:
+    """Hash a file without what is random in each copy: the pseudonyms, and the hashes that depend on them."""
+    content = path.read_bytes() if path.is_file() else b"missing"
+    if derived := {"run.json": "digests", DRILL: "seal"}.get(path.name):
+        content = json.dumps({**parsed(content), derived: None}).encode()
+    return sha256(RANDOM.sub(b"~", content))
 
 
 def _digests(folder: Path) -> dict[str, dict[str, str]]:

@@ -1,9 +1,9 @@
-"""Verifying a dossier, or a single run, from its files alone: no replica, no network, no key. It writes nothing."""
+"""Verifying a dossier from its files alone: no replica, no network, no key. It writes nothing."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from lab.checkers.judge import judge
@@ -11,10 +11,10 @@ from lab.dossier.manifest import MANIFEST, manifest_problems, records_digest
 from lab.errors import BadInput, LabError
 from lab.evidence import load_evidence
 from lab.seal.outline import differences, parsed
-from lab.seal.runs import DRILL, ORIGINAL, SEAL, inspect, outline_of
+from lab.seal.runs import DRILL, ORIGINAL, inspect, outline_of
 from lab.seal.signature import signer
-from lab.store import stored_verdict
-from lab.text import COLON, Text
+from lab.store import unchecked_verdict
+from lab.text import COLON, Text, escaped
 from lab.verdict import Verdict
 
 NOT_WITNESSED = Text(
@@ -41,26 +41,33 @@ class Verification:
 
 
 def verify(folder: Path, witnessed: Sequence[str] = ()) -> Verification:
-    """witnessed: the fingerprint or the digest from the signed sign-in sheet, or both. Raises BadInput for a folder
-    that is neither a dossier nor a run, or cannot be read."""
-    single = not any((folder / name).exists() for name in ("run", MANIFEST))
-    if single and not any((folder / name).exists() for name in ("run.json", SEAL)):
-        todo = Text("Name a folder that `lab evidence` wrote", "请指定 `lab evidence` 生成的目录")
-        raise BadInput(
-            Text("Neither a dossier nor a run", "既不是演练档案，也不是演练记录"), where=str(folder), todo=todo
+    """Check every file of a dossier. There is no weaker check that a folder of another shape could get.
+
+    Args:
+        folder: What `lab evidence` wrote.
+        witnessed: The fingerprint or the digest from the signed sign-in sheet, or both.
+
+    Raises:
+        BadInput: Nothing was witnessed, and the folder is no dossier.
+    """
+    if not witnessed and not any((folder / name).exists() for name in ("run", MANIFEST)):
+        todo = Text(
+            "Name a folder that `lab evidence` wrote; for a single run, use `lab report --check`",
+            "请指定 `lab evidence` 生成的目录；单次演练请用 `lab report --check`",
         )
-    runs = [folder] if single else sorted(path for path in folder.glob("run/*") if path.is_dir())
-    found = Verification(signer(folder / (SEAL if single else MANIFEST)), records_digest(runs))
+        raise BadInput(Text("Not a dossier", "不是演练档案"), where=str(folder), todo=todo)
+    runs, key = sorted(path for path in folder.glob("run/*") if path.is_dir()), signer(folder / MANIFEST)
+    found = Verification(key, records_digest(runs, key))
     for run in runs:
-        found.problems += [run.name + COLON + line for line in _problems(run, found, copy=not single)]
-    found.problems += [] if single else manifest_problems(folder)
+        found.problems += [run.name + COLON + line for line in _problems(run, found)]
+    found.problems += manifest_problems(folder)
     found.problems += [] if runs else [Text("it holds no run", "其中没有演练记录")]
     own = (found.signer, found.signer.removeprefix("SHA256:"), found.digest)
     found.problems += [NOT_WITNESSED.format(one) for one in witnessed if one.strip() not in own]
-    return found
+    return replace(found, problems=[*map(escaped, found.problems)])
 
 
-def _problems(run: Path, found: Verification, *, copy: bool) -> Iterator[str]:
+def _problems(run: Path, found: Verification) -> Iterator[str]:
     seal = inspect(run)
     if seal.changes or not seal.signer:
         yield from seal.changes or [seal.line()]
@@ -68,7 +75,7 @@ def _problems(run: Path, found: Verification, *, copy: bool) -> Iterator[str]:
     if found.signer not in ("", seal.signer):
         yield Text("it is sealed with another key than the manifest", "其封存密钥与文件清单的不同")
     try:
-        yield from _against_the_original(run, found) if copy else ()
+        yield from _against_the_original(run, found)
         yield from _judged(run, found)
     except (LabError, ValueError, KeyError, TypeError, AttributeError) as error:  # a forger can sign any nonsense
         yield Text("it cannot be judged: {}", "无法评判：{}").format(error)
@@ -83,7 +90,7 @@ def _against_the_original(run: Path, found: Verification) -> Iterator[str]:
 
 
 def _judged(run: Path, found: Verification) -> Iterator[str]:
-    evidence, stored = load_evidence(run), stored_verdict(run)
+    evidence, stored = load_evidence(run), unchecked_verdict(run)
     found.verdicts.append(verdict := judge(evidence))
     if stored is None or _gist(stored) != _gist(verdict):
         yield JUDGED_OTHERWISE.format(evidence.run.get("git", {}).get("commit", "?")[:10])
@@ -93,4 +100,4 @@ def _judged(run: Path, found: Verification) -> Iterator[str]:
 
 
 def _gist(verdict: Verdict) -> tuple[object, ...]:
-    return verdict.verdict, verdict.engine, *map(verdict.figures.get, ("outage_s", "lost", "operations"))
+    return verdict.verdict, verdict.engine, *map(verdict.figures.get, ("outage_s", "planned_s", "lost", "operations"))

@@ -105,7 +105,8 @@ def _exercise(runs: Sequence[StoredRun], folder: Path, own_forms: Path, fresh: F
     for number, run in enumerate(runs, 1):
         copy = folder / "run" / f"{number:02}-{started(run):%Y%m%dT%H%M%SZ}"
         scenes.append(Scene(number, run, copy, *copy_run(run.path, copy, key), zone))
-    signer, digest = fingerprint(key.public_key()), records_digest(scene.copy for scene in scenes)
+    signer = fingerprint(key.public_key())
+    digest = records_digest((scene.copy for scene in scenes), signer)
     return Exercise(
         scenes, details, all_exercises(), fresh.proofs(), signer, digest, fresh.trusted, fresh.now.astimezone(zone)
     )

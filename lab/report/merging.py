@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import shutil
 from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 from lab.checkers.judge import time_may_explain
-from lab.errors import BadInput
+from lab.errors import BadInput, CannotJudge
+from lab.report.page import write_report
 from lab.report.trend import rehearsal_of
 from lab.store import FINISHED, StoredRun, private_runs, runs_below
 from lab.text import Text
@@ -48,6 +51,9 @@ def _runs(folder: Path) -> list[StoredRun]:
 
 
 def _brought(run: StoredRun) -> StoredRun:
+    """Copy a run here, unless it was changed. Its report has no seal, and is made again."""
+    if run.seal.changes:
+        return run
     place = private_runs() / run.path.parent.name / run.path.name
     number = 1
     while place.exists() and (place / "run.json").read_bytes() != (run.path / "run.json").read_bytes():
@@ -56,6 +62,8 @@ def _brought(run: StoredRun) -> StoredRun:
     if not place.exists():
         part = place.with_name(f".{place.name}.part")
         shutil.rmtree(part, ignore_errors=True)
-        shutil.copytree(run.path, part)
+        shutil.copytree(run.path, part, symlinks=True, ignore=shutil.ignore_patterns("report.html", ".*"))
         part.rename(place)
-    return StoredRun(place, run.run, run.verdict)
+        with suppress(CannotJudge):
+            write_report(place)
+    return replace(run, path=place)

@@ -131,7 +131,7 @@ def _figures(evidence: Evidence, verdict: Verdict) -> list[Figure]:
             Text("acknowledged operations lost (RPO)", "已确认却丢失的业务（RPO）"),
             Text("limit 0", "上限 0"),
         ),
-        Figure(f"{figures.get('operations', 0):,}", Text("operations acknowledged", "已确认的业务")),
+        Figure(f"{figures.get('operations') or 0:,}", Text("operations acknowledged", "已确认的业务")),
         Figure(
             _count(verdict, "no-failures", "failed_attempts"),
             Text("attempts failed after the fault", "故障后失败的请求"),

@@ -14,10 +14,11 @@ from rich.text import Text as Styled
 
 from lab.checkers.judge import time_may_explain
 from lab.checkers.outage import SIMULATED
+from lab.privacy import masked_error
 from lab.report.trend import Rehearsal, TrendPoint
 from lab.store import StoredRun
 from lab.terms import term
-from lab.text import Text, labelled, local
+from lab.text import Text, escaped, labelled, local
 from lab.verdict import Outcome, Verdict
 
 STYLES = {Outcome.PASS: "green", Outcome.FAIL: "bold red", Outcome.UNKNOWN: "bold yellow"}
@@ -65,7 +66,7 @@ def row(verdict: Verdict) -> tuple[str, ...]:
         term(verdict.verdict),
         *times(figures),
         "-" if lost is None else str(lost),
-        str(figures.get("operations", 0)),
+        str(figures.get("operations") or "-"),
         verdict.engine,
     )
 
@@ -77,7 +78,7 @@ def verdict_table(verdicts: Sequence[Verdict]) -> Table:
         table.add_column(local(name), justify="right" if name in NUMBERS else "left", no_wrap=name != "trigger")
     for verdict in verdicts:
         style = STYLES[verdict.verdict]
-        table.add_row(*(Styled(local(cell), style if cell == verdict.verdict else "") for cell in row(verdict)))
+        table.add_row(*(Styled(_shown(cell), style if cell == verdict.verdict else "") for cell in row(verdict)))
     return table
 
 
@@ -119,6 +120,7 @@ def reasons(verdict: Verdict) -> list[str]:
         labelled(one.checker, one.summary) + (Text(" ({})", "（{}）").format(one.details[0]) if one.details else "")
         for one in failures
     ]
+    lines = [*map(masked_error, lines)]
     short = verdict.figures.get("cpu_pressure")
     busy = short is not None and short >= SCARCE and failures and time_may_explain(verdict)
     return [*lines, PRESSURE.format(short)] if busy else lines
@@ -131,7 +133,7 @@ def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) 
     _print_footnotes(console, (verdict.figures for verdict in verdicts))
     for verdict in verdicts:
         for text in (*reasons(verdict), *verdict.caveats):
-            console.print(Styled(f"{verdict.procedure}: {row(verdict)[1]}: {local(text)}"), soft_wrap=True)
+            console.print(Styled(_shown(f"{verdict.procedure}: {row(verdict)[1]}: {local(text)}")), soft_wrap=True)
 
 
 def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> None:
@@ -142,7 +144,7 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
     for run in runs:
         cells = row(run.verdict)[1:] if run.verdict else (str(run.run.get("trigger", "")), *["-"] * (len(COLUMNS) - 2))
         table.add_row(
-            *(Styled(local(cell)) for cell in (f"{run.path.parent.name}/{run.path.name}", term(run.state), *cells))
+            *(Styled(_shown(cell)) for cell in (f"{run.path.parent.name}/{run.path.name}", term(run.state), *cells))
         )
     console = console or wide_console()
     console.print(table)
@@ -155,7 +157,7 @@ def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Cons
     for (procedure, trigger, target, engine), points in trends.items():
         names = list(dict.fromkeys(name for point in points for name in point.moments))
         title = f"{procedure}: {trigger}, {target} ({engine})"
-        table = Table(box=box.SIMPLE_HEAD, title=title, title_justify="left", pad_edge=False)
+        table = Table(box=box.SIMPLE_HEAD, title=Styled(_shown(title)), title_justify="left", pad_edge=False)
         for name in (Text("started", "开始时间"), Text("commit", "提交"), Text("machine", "机器"), *COLUMNS[2:5]):
             table.add_column(local(name), no_wrap=True)
         for moment in names:
@@ -177,6 +179,11 @@ def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Cons
 def _print_footnotes(console: Console, figures: Iterable[Mapping[str, Any]]) -> None:
     for note in footnotes(figures):
         console.print(local(note), soft_wrap=True)
+
+
+def _shown(text: str) -> str:
+    """Localise and escape: a stored run may come from a stranger."""
+    return local(escaped(text))
 
 
 def wide_console() -> Console:

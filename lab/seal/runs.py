@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +15,8 @@ from lab.errors import BadInput
 from lab.history import broken_link
 from lab.seal.outline import differences, outline, parsed
 from lab.seal.signature import Key, own_fingerprint, signer, signing_key, write_signed
-from lab.text import SEMICOLON, Text
+from lab.text import SEMICOLON, Text, escaped
+from lab.verdict import Finding, Outcome, Verdict, worst
 
 SEAL, DRILL = "seal.json", "drill.json"
 ORIGINAL = "original-seal.json"  # in a pseudonymised copy: the seal that the run got when it ended
@@ -29,6 +31,7 @@ SEALED = {
     "verdict.json": Text("the verdict", "演练结论"),
     "plan.json": Text("the plan's text", "预案文本"),
 }
+TRUST_IT = Text("If you know that key, name it with --trust", "如果认可该密钥，请用 --trust 指定")
 LIMITS_OF_A_SEAL = Text(
     "A seal shows that nothing was changed without this key. It cannot show that the key's holder was honest or that "
     "the machine's clock was right; witnesses do that, by signing the sign-in sheet on the day.",
@@ -46,20 +49,39 @@ class Seal:
     changes: tuple[Text, ...] = ()
 
     def trusted(self, others: Collection[str] = ()) -> bool:
-        """Whether the run is unchanged, and sealed with this machine's key or one of these fingerprints."""
+        """Whether the run is unchanged, and sealed with this machine's key, one of these, or one in $LAB_TRUST."""
+        others = (*others, *os.environ.get("LAB_TRUST", "").split())
         return bool(self.signer) and not self.changes and self.signer in (own_fingerprint(), *others)
 
     def line(self) -> Text:
         """Its state in one line."""
         if self.changes:
-            return Text("changed after it was recorded: ", "记录被改动过：") + SEMICOLON.join(self.changes)
+            return Text("changed after it was recorded: ", "记录被改动过：") + escaped(SEMICOLON.join(self.changes))
         if not self.signer:
             return Text(
                 "NOT SEALED: nothing shows that this run is unchanged", "未封存：无法证明这次演练的记录未被改动"
             )
-        if self.trusted():
+        if self.signer == own_fingerprint():
             return Text("sealed with this machine's key {}", "已用本机密钥封存：{}").format(self.signer)
         return Text("sealed with ANOTHER machine's key {}", "封存所用的不是本机密钥：{}").format(self.signer)
+
+    @property
+    def outcome(self) -> Outcome:
+        """pass for a trusted run, fail for a changed one, unknown without a seal or with a stranger's."""
+        return Outcome.FAIL if self.changes else Outcome.PASS if self.trusted() else Outcome.UNKNOWN
+
+    def applied_to(self, verdict: Verdict) -> Verdict:
+        """Return the verdict as it may be shown: no better than the seal, and without a changed run's figures."""
+        if (outcome := self.outcome) is Outcome.PASS:
+            return verdict
+        advice = (TRUST_IT,) if self.trusted([self.signer]) else ()
+        return replace(
+            verdict,
+            verdict=worst([verdict.verdict, outcome]),
+            findings=(Finding("seal", outcome, self.line(), details=advice), *verdict.findings),
+            figures=dict.fromkeys(verdict.figures) if self.changes else verdict.figures,
+            starved=False,
+        )
 
 
 def seal(path: Path, key: Key, run_json: str = "") -> None:
@@ -83,12 +105,12 @@ def seal_drill(entry: str) -> None:
             attach_drill(Path(record["run"]), record, signing_key())
 
 
-def inspect(path: Path) -> Seal:
-    """The state of a run's seal. A run that was killed has none."""
+def inspect(path: Path, *, quick: bool = False) -> Seal:
+    """Check a run's seal; a run that was killed has none. quick: skip the hash chain of a ledger that is signed."""
     files, key = _files(path), signer(path / SEAL)
     run = parsed(files.get("run.json", b""))
     if key and run.get("state") != "running":
-        return Seal(key, (*_changes(path, files), *_chain(files), *_same_key(path, run, key)))
+        return Seal(key, (*_changes(path, files), *(() if quick else _chain(files)), *_same_key(path, run, key)))
     if run.get("state") != "running" and (path / SEAL).exists():
         return Seal(changes=(Text("the seal does not match its signature", "封存文件与其签名不符"),))
     removed = [Text("the seal was removed", "封存文件被删除")] if "signer" in run else []

@@ -92,3 +92,7 @@ def _blob(public: bytes, signature: bytes) -> bytes:
 
 def _strings(*parts: bytes) -> bytes:
     return b"".join(len(part).to_bytes(4) + part for part in parts)
+
+
+if __name__ == "__main__":
+    print(own_fingerprint())

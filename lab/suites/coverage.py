@@ -71,7 +71,7 @@ def proved_coverage(catalogue: Catalogue, runs: Iterable[StoredRun]) -> list[Cov
 
 
 def _proved(catalogue: Catalogue, run: StoredRun, verdict: Verdict) -> Iterable[tuple[str, tuple[str, ...]]]:
-    if not run.run.get("clauses") or verdict.finding("assertions"):
+    if not run.run.get("clauses") or verdict.finding("assertions") or verdict.finding("seal"):
         return
     evidence = load_evidence(run.path)
     performed = [mark.clause for mark in evidence.marks("step") if mark.detail.get("status") == "ok"]

@@ -13,7 +13,6 @@ import click
 
 from lab.commands.lab_options import Options, lab_options
 from lab.commands.progress import progress
-from lab.commands.rehearse import EXIT
 from lab.errors import BadInput
 from lab.evidence import load_evidence
 from lab.machine.lock import lab_lock
@@ -24,6 +23,7 @@ from lab.settings import chosen_site
 from lab.site.production import production_variables
 from lab.store import find_run
 from lab.text import Say
+from lab.verdict import EXIT
 from tests.bench import alarms as alarms_bench
 from tests.bench import array as array_bench
 from tests.bench import comparisons as comparisons_bench

@@ -10,7 +10,7 @@ import pypdfium2
 import pytest
 
 from lab.cli import main
-from lab.dossier.manifest import write_manifest
+from lab.dossier.manifest import records_digest, write_manifest
 from lab.dossier.pseudonyms import copy_run
 from lab.dossier.verifying import verify
 from lab.dossier.words import wording
@@ -108,6 +108,46 @@ def test_sealing_again_contradicts_the_first_seal_the_checkers_or_the_sheet(fold
     assert re.search("time stamps were changed.*does not get its stored verdict", str(verify(folder).problems))
     write_signed(run / ORIGINAL, (run / SEAL).read_bytes(), signing_key())
     assert str(verify(folder, [sheet.signer, sheet.digest]).problems).count("it was sealed again") == 2
+
+
+def test_a_folder_of_another_shape_gets_no_weaker_check(folder: Path) -> None:
+    sheet = verify(folder)
+    for path in folder.glob("run/01-*/*"):
+        path.rename(folder / path.name)
+    shutil.rmtree(folder / "run")
+    for path in folder.glob("manifest.json*"):
+        path.unlink()
+    (folder / "evidence.pdf").write_text("all went well")
+    assert main(["evidence", "verify", str(folder), "--fingerprint", sheet.signer, "--digest", sheet.digest]) == 1
+    assert main(["evidence", "verify", str(folder)]) == 2
+
+
+@pytest.mark.parametrize("name", ["timeline.json", "samples.jsonl", "final.json", "plan.json", "history.jsonl"])
+def test_the_digest_covers_every_record(folder: Path, name: str) -> None:
+    run = next(folder.glob("run/01-*"))
+    digest = records_digest([run], "key")
+    (run / name).write_text(re.sub(r"\d", "77", (run / name).read_text(), count=1))
+    assert records_digest([run], "key") != digest
+
+
+def test_the_digest_alone_exposes_papers_that_a_stranger_signed(folder: Path) -> None:
+    digest = verify(folder).digest
+    (folder / "evidence.pdf").write_text("all went well")
+    sealed_again(folder, next(folder.glob("run/01-*")))
+    assert "sealed again" in str(verify(folder, [digest]).problems)
+
+
+def test_two_copies_of_a_run_have_one_digest(tmp_path: Path) -> None:
+    run, copies = ended(recording()), [tmp_path / "first", tmp_path / "second"]
+    for copy in copies:
+        copy_run(run, copy, signing_key())
+    assert len({records_digest([copy], "key") for copy in copies}) == 1
+
+
+def test_a_file_name_cannot_write_on_the_terminal(folder: Path, capsys) -> None:
+    (folder / "\x1b[2J\nVERIFIED\u202e").touch()
+    assert main(["evidence", "verify", str(folder)]) == 1
+    assert not re.search("\x1b|\nVERIFIED|\u202e", capsys.readouterr().out)
 
 
 def test_a_changed_or_foreign_run_gets_no_dossier(tmp_path: Path, monkeypatch, capsys) -> None:

@@ -10,12 +10,12 @@ from lab import store
 from lab.checkers.judge import judge
 from lab.cli import main
 from lab.history import HistoryWriter, broken_link
-from lab.privacy import error_code, keys_only, masked
+from lab.privacy import error_code, keys_only, masked, masked_error
 from lab.seal.runs import Seal, inspect
 from lab.seal.signature import NAMESPACE, fingerprint, key_file, own_fingerprint, signer, signing_key
 from tests.unit.checkers.stored_story import write
 from tests.unit.checkers.story import sound_run
-from tests.unit.dossier.forgeries import FORGERIES, squeezed
+from tests.unit.dossier.forgeries import FORGERIES, squeezed, values
 
 STORY = sound_run()
 SHORT, VERDICT = replace(STORY, history=STORY.history[:60], samples=(), timeline=STORY.timeline[:1]), judge(STORY)
@@ -47,7 +47,7 @@ def test_a_run_ends_unsealed_where_the_key_is_unusable(capsys: pytest.CaptureFix
     key_file().write_text("damaged")
     finished(STORY)
     assert "signing key" in store.stored_runs()[0].run["unsealed"] and key_file().read_text() == "damaged"
-    assert main(["check"]) == 0 and "NOT SEALED" in capsys.readouterr().out
+    assert main(["check"]) == 2 and "NOT SEALED" in capsys.readouterr().out
 
 
 def test_a_run_killed_while_it_is_sealed_is_unfinished_and_not_forged(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -106,3 +106,37 @@ def test_of_a_wrong_row_only_the_keys_are_shown() -> None:
 def test_messages_lose_what_identifies_a_patient() -> None:
     assert masked("证件11010119580416180X, 13800000090, ce@00.service") == "证件***, ***, ce@00.service"
     assert error_code("409 rule_broken ORA-20001: 王芳 has no bed") == "409 rule_broken ORA-20001"
+
+
+@pytest.mark.parametrize("view", ["--merge", "--list", "--check", "--trend", ""])
+def test_every_view_of_a_stored_run_checks_its_seal(view: str, tmp_path: Path, monkeypatch, capsys) -> None:
+    run, key = finished(STORY), own_fingerprint()
+    command = ["report", *view.split(), *([str(run.parents[1])] if view == "--merge" else [])]
+    monkeypatch.setenv("LAB_STATE", str(tmp_path / "another machine"))
+    assert main([*command, "--trust", key]) == 0
+    capsys.readouterr()
+    assert main(command) == 2
+    values("verdict.json", engine="oracle-xe")(run)
+    assert main([*command, "--trust", key]) == 1
+    assert " pass " not in capsys.readouterr().out
+
+
+def test_a_run_that_is_made_to_look_older_than_seals_is_no_pass() -> None:
+    run = finished(STORY)
+    for path in run.glob("seal.json*"):
+        path.unlink()
+    (run / "run.json").write_text((run / "run.json").read_text().replace('"signer"', '"other"'))
+    assert main(["report", "--merge", str(run.parents[1])]) == 2
+
+
+@pytest.mark.parametrize(
+    ("error", "kept"),
+    [
+        ("ORA-20001: 王芳 has no bed (change.sql:3)", "(change.sql:3)"),
+        ('ORA-01722: invalid number \'王芳\' in "HIS"."PATIENTS"', '"HIS"."PATIENTS"'),
+        ("ORA-00001: unique constraint (HIS.UQ) violated ORA-03301: row with (NAME:王芳) exists", "(HIS.UQ)"),
+        ('ORA-01722: invalid input "王芳"', "ORA-01722"),
+    ],
+)
+def test_a_database_error_loses_the_data_that_it_quotes(error: str, kept: str) -> None:
+    assert "王芳" not in masked_error(error) and kept in masked_error(error)

@@ -47,6 +47,11 @@ def test_only_the_instructor_has_the_desk(browser: TestClient) -> None:
     assert browser.post("/desk", json=order).status_code == 403, "a form of another page cannot send the header"
 
 
+def test_the_token_is_checked_before_the_body_is_read(browser: TestClient) -> None:
+    answer = browser.post("/desk", content=b"{", headers={"content-type": "application/json", "X-Lab": "console"})
+    assert answer.status_code in (401, 403)
+
+
 def test_the_instructor_strikes_heals_and_hints_during_a_drill(browser: TestClient, begin: Begin) -> None:
     def press(action: str, **form: str) -> str:
         order = {"action": action, "lab": "hospital", **form}

@@ -15,11 +15,11 @@ from rich.console import Console
 from lab import store
 from lab.checkers.judge import judge
 from lab.cli import main
-from lab.commands import check, report
+from lab.commands import report
 from lab.evidence import Evidence, Mark, load_evidence
 from lab.report.page import render
 from lab.report.table import print_verdicts, row
-from lab.verdict import Outcome, Verdict
+from lab.verdict import Verdict
 from tests.unit.checkers.stored_story import write
 from tests.unit.checkers.story import sound_run
 
@@ -74,7 +74,6 @@ def test_report_builds_the_page_again(stored: store.RunFolder) -> None:
 def test_an_unknown_run_is_one_line(stored: store.RunFolder, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "nowhere"]) == 2
     assert capsys.readouterr().err.startswith("lab: No stored run 'nowhere'")
-    assert check.EXIT[Outcome.UNKNOWN] == 2
 
 
 def test_the_page_needs_no_network_and_shows_every_step_checker_and_figure() -> None:

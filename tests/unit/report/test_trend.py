@@ -55,9 +55,17 @@ def part(runs: Path, number: int, trigger: str, red: str = "", hour: int = 4, **
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_RUNS", place := str(runs.parent / f"part-{number}"))
         folder = rehearsed(f"2026-12-01T0{hour}:00:00+00:00", 5.0)
-    if red and (verdict := store.stored_verdict(folder.path)):
-        folder.finish(replace(verdict, verdict=Outcome.FAIL, findings=(Finding(red, Outcome.FAIL, "no"),)))
+    verdict = store.stored_verdict(folder.path)
+    assert verdict
+    if red:
+        verdict = replace(verdict, verdict=Outcome.FAIL, findings=(Finding(red, Outcome.FAIL, "no"),))
     folder.update(trigger=trigger, wanted=WANTED, **run)
+    if "state" in run:  # it was killed
+        for name in ("verdict.json", "seal.json"):
+            (folder.path / name).unlink()
+        (folder.path / "run.json").write_text(json.dumps({"trigger": trigger, "wanted": WANTED, **run}))
+    else:
+        folder.finish(verdict)
     return place
 
 
