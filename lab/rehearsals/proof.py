@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 
 from lab.capabilities import CAPABILITIES
 from lab.evidence import Evidence, Mark
@@ -25,9 +26,10 @@ def objections(plan: Catalogue, site: Site, evidence: Evidence) -> dict[str, Tex
     opening_s = CAPABILITIES[evidence.run["engine"]].opening_s
     reasons = {}
     for clause in clauses:
-        # What must happen by itself does not get the time that the plan allows for people's steps.
-        others = [clause] if clause.kind is Kind.AUTOMATIC else clauses
-        limits = plan.limits(clause.procedure, [other.id for other in others])
+        limits = plan.limits(clause.procedure, [other.id for other in clauses])
+        if clause.kind is Kind.AUTOMATIC:  # it does not get the time that the plan allows for people's steps
+            own = plan.limits(clause.procedure, [clause.id])
+            limits = replace(limits, rto_s=own.rto_s, failed_attempts=own.failed_attempts)
         if evidence.limits.looser_than(site.limits_for(limits).slower_by(opening_s)):
             reasons[clause.id] = LOOSER_LIMITS
         elif not _was_called_for(plan, clause, injected):

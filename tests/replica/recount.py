@@ -23,13 +23,18 @@ def recount(run: Path) -> tuple[float, float]:
     answered = {(line["key"], line["attempt"]): line["time"] for line in good}
     outages, planned = [0.0], []
     for group in ("appserver-1", "appserver-2"):
-        times, failing = [], False
+        times, failures, failing = [], [], False
         for line in (line for line in ledger if line["desk"].startswith(group)):
             answer, probe = answered.get((line["key"], line["attempt"]), 1e9), line["operation"] == "(probe)"
             if line["phase"] == "invoke":
                 failing |= not probe and answer > line["time"] + 1
+                failures += [line["time"]] if not probe and answer == 1e9 else []
             elif answer == line["time"] and not (failing := failing and probe) and begin < answer < end:
                 times.append(answer)
+        for a, b in pairwise(failures):  # less than a second of answers between two failures is not service
+            between = [time for time in times if a < time < b]
+            if between and between[-1] + 0.08 - between[0] < 1:
+                times = [time for time in times if time not in between]
         gaps = [(a + 0.08, b) for a, b in pairwise([begin, *times, end]) if b - a > 0.18]
         inside = [sum(max(0, min(b, until) - max(a, since)) for since, until in stops) for a, b in gaps]
         outages += [b - a - part for (a, b), part in zip(gaps, inside, strict=True)]
