@@ -31,16 +31,21 @@ HELP = Text(
 )
 
 
-def _trust(context: click.Context, parameter: click.Parameter, keys: tuple[str, ...]) -> tuple[str, ...]:
+def _trust(context: click.Context, parameter: click.Parameter, keys: tuple[str, ...]) -> None:
     """Put the keys where every reader of stored runs finds them, for the duration of the command."""
     before = os.environ.get("LAB_TRUST", "")
     context.call_on_close(lambda: os.environ.update(LAB_TRUST=before))
     os.environ["LAB_TRUST"] = " ".join(keys)
-    return keys
 
 
 TRUST = option(
-    "--trust", multiple=True, metavar="FINGERPRINT", envvar="LAB_TRUST", callback=_trust, help=words("help.trust")
+    "--trust",
+    multiple=True,
+    metavar="FINGERPRINT",
+    envvar="LAB_TRUST",
+    callback=_trust,
+    expose_value=False,
+    help=words("help.trust"),
 )
 
 

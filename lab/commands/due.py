@@ -24,14 +24,14 @@ from lab.text import COLON, Text
 @option("--calendar", type=click.Path(dir_okay=False, path_type=Path), help=words("help.calendar"))
 @TRUST
 @lab_options("kind", "inventory", "json")
-def command(options: Options, days: int, metrics: bool, calendar: Path | None, trust: tuple[str, ...]) -> int:
-    fresh = due.Freshness(options.new_settings(), trust, days)
+def command(options: Options, days: int, metrics: bool, calendar: Path | None) -> int:
+    fresh = due.Freshness(options.new_settings(), days)
     with file_errors():
         proofs = fresh.proofs()
         if calendar:
             _write(calendar, due.calendar(proofs, fresh.settings.name, fresh.now))
     if metrics:
-        echo("\n".join([*due.metrics(proofs, fresh.settings.engine, fresh.now.date()), *due.outage_metrics(trust)]))
+        echo("\n".join([*due.metrics(proofs, fresh.settings.engine, fresh.now.date()), *due.outage_metrics()]))
     else:
         rows = {
             one.clause.id: {"due": one.why or None, "run": one.run, "until": one.until and str(one.until)}

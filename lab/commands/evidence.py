@@ -63,7 +63,6 @@ def write(
     date: datetime | None,
     out: Path | None,
     forms: Path | None,
-    trust: tuple[str, ...],
 ) -> int:
     if runs and (day or date):
         raise BadInput(
@@ -71,8 +70,8 @@ def write(
             todo=Text("For an earlier day, use --date", "较早的某一天请用 --date"),
         )
     with file_errors(), progress(quiet=options.json) as say:
-        chosen = choosing.of_a_day(date.date() if date else None, trust) if day or date else choosing.named(runs, trust)
-        fresh = Freshness(replaced(options.new_settings(), engine=chosen[-1].run["engine"]), trust)
+        chosen = choosing.of_a_day(date.date() if date else None) if day or date else choosing.named(runs)
+        fresh = Freshness(replaced(options.new_settings(), engine=chosen[-1].run["engine"]))
         out = out or writing.free_folder(chosen)
         made = writing.write_dossier(chosen, out, forms or own_forms(), fresh, say)
     answer = {"folder": str(out), "pdf": str(out / writing.PDF), "fingerprint": made.signer, "digest": made.digest}
@@ -99,7 +98,7 @@ def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> i
         echo(LINES.join([*found.problems, words("verify.failed")]))
     else:
         print_verdicts(found.verdicts)
-        echo(LINES.join([*map(escaped, _particulars(found)), words("verify.ok" if known else "verify.compare")]))
+        echo(LINES.join([*_particulars(found), words("verify.ok" if known else "verify.compare")]))
     return 1 if found.problems else 0
 
 
@@ -130,7 +129,9 @@ def own_forms() -> Path:
 def _particulars(found: Verification) -> Iterator[str]:
     for one in found.drills:
         yield words(
-            "verify.drill", one["who"], one["points"], words("outcome.pass" if one["passed"] else "outcome.fail")
+            "verify.drill",
+            *(escaped(str(one[key])) for key in ("who", "points")),
+            words("outcome.pass" if one["passed"] else "outcome.fail"),
         )
     yield words("witness", found.signer, found.digest)
     yield from (words("verify.first", key) for key in sorted(found.first_signers - {found.signer}))

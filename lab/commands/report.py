@@ -57,9 +57,7 @@ from lab.verdict import EXIT, Outcome, worst
 )
 @option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
 @check.TRUST
-def command(
-    runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, merge: bool, as_json: bool, **_: object
-) -> int:
+def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, merge: bool, as_json: bool) -> int:
     if checking + listing + trend + merge > 1:
         raise BadInput(
             Text("These options exclude each other", "这些选项不能同时使用"),

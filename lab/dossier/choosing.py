@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta, timezone
 from typing import Any
@@ -48,17 +48,17 @@ def exercise_before(run: Mapping[str, Any]) -> StoredRun | None:
     return next((one for one in alike if one.state == FINISHED and one.run["started"] < run["started"]), None)
 
 
-def named(names: Sequence[str], trusted: Collection[str]) -> list[StoredRun]:
+def named(names: Sequence[str]) -> list[StoredRun]:
     """The runs of these names, as `lab report` takes them, or else the newest. Raises BadInput unless all are sealed,
     unchanged, and of this machine or of a trusted key."""
     paths = dict.fromkeys(map(find_run, names)) or [_finished()[-1].path]
     runs = [StoredRun(path, parsed((path / "run.json").read_bytes()), stored_verdict(path)) for path in paths]
     for run in runs:
-        _require_seal(run, trusted)
+        _require_seal(run)
     return sorted(runs, key=started)
 
 
-def of_a_day(wanted: date | None, trusted: Collection[str]) -> list[StoredRun]:
+def of_a_day(wanted: date | None) -> list[StoredRun]:
     """Every sealed run of a day by the servers' clocks, failed ones too; by default of the last day. Raises BadInput
     as `named` does."""
     runs = _finished()
@@ -72,7 +72,7 @@ def of_a_day(wanted: date | None, trusted: Collection[str]) -> list[StoredRun]:
         if started(day[0]) - started(run) < BREAK:
             day.insert(0, run)
     with_seal = [run for run in day if sealed.inspect(run.path) != sealed.Seal()]
-    return named([str(run.path) for run in with_seal or day], trusted)
+    return named([str(run.path) for run in with_seal or day])
 
 
 def _had_people(run: StoredRun) -> bool:
@@ -85,9 +85,9 @@ def _finished() -> list[StoredRun]:
     raise BadInput(Text("No finished run", "没有已完成的演练"), where=str(runs_root()), todo=REHEARSE)
 
 
-def _require_seal(run: StoredRun, trusted: Collection[str]) -> None:
+def _require_seal(run: StoredRun) -> None:
     seal, what = sealed.inspect(run.path), Text("This run is no evidence", "这次演练不能作为证据")
-    if not seal.trusted(trusted):
+    if not seal.trusted():
         raise BadInput(
             what, where=f"{run.path}: " + seal.line(), todo=sealed.TRUST_IT if seal.trusted([seal.signer]) else REHEARSE
         )

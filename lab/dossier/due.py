@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, timedelta
 from functools import cached_property
@@ -44,10 +44,9 @@ class Proof:
 
 @dataclass
 class Freshness:
-    """What counts as fresh. trusted: fingerprints besides this machine's."""
+    """What counts as fresh."""
 
     settings: LabSettings
-    trusted: Collection[str] = ()
     days: int = YEAR
     now: datetime = field(default_factory=lambda: datetime.now(UTC))
 
@@ -74,7 +73,7 @@ class Freshness:
             return "plan"
         if "configuration" in run.run and run.run["configuration"] != self._configuration:
             return "configuration" if run.run.get("engine") == self.settings.engine else "engine"
-        if not (seal := run.seal).trusted(self.trusted):
+        if not (seal := run.seal).trusted():
             return "changed" if seal.changes else "key" if seal.signer else "unsealed"
         if run.verdict and run.verdict.verdict is not Outcome.PASS:
             return str(run.verdict.verdict)
@@ -116,10 +115,10 @@ def metrics(proofs: Sequence[Proof], engine_name: str, today: date) -> Iterator[
     )
 
 
-def outage_metrics(trusted: Collection[str]) -> Iterator[str]:
+def outage_metrics() -> Iterator[str]:
     """Yield the times of each rehearsal's last sealed run, in Prometheus' text format. Unmeasured ones are left out."""
     last = {rehearsal_of(run): run for run in stored_runs() if run.state == FINISHED}
-    verdicts = {key: run.verdict for key, run in last.items() if run.verdict and run.seal.trusted(trusted)}
+    verdicts = {key: run.verdict for key, run in last.items() if run.verdict and run.seal.trusted()}
     for figure, meaning in {"outage": "Longest unplanned outage", "planned": "Sum of the planned stops"}.items():
         name = f"lab_rehearsal_{figure}_seconds"
         yield from (f"# HELP {name} {meaning} in the last run; people's steps are simulated.", f"# TYPE {name} gauge")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -27,7 +27,7 @@ GROUPS: dict[str, Group] = {"command": "command", "instructor": "supervision", "
 @dataclass(frozen=True)
 class Exercise:
     """stored: every run of this machine, oldest first. signer: the fingerprint of the dossier's key. digest: that of
-    its records (`manifest.records_digest`). trusted: other fingerprints. made: when the dossier was."""
+    its records (`manifest.records_digest`). made: when the dossier was."""
 
     scenes: Sequence[Scene]
     details: Details
@@ -35,7 +35,6 @@ class Exercise:
     proofs: Sequence[Proof]
     signer: str
     digest: str
-    trusted: Collection[str]
     made: datetime
 
     @property
@@ -100,7 +99,7 @@ class Exercise:
     def result(self) -> Text:
         """The worst outcome, how many of each, and the engine."""
         counts = Counter(scene.outcome for scene in self.scenes)
-        each = (counts[one] for one in Outcome)
+        each = (counts[outcome] for outcome in (Outcome.PASS, Outcome.FAIL, Outcome.UNKNOWN))
         return words("result", words(f"outcome.{worst(counts)}"), len(self.scenes), *each, self.engines)
 
     @property
@@ -132,7 +131,7 @@ class Exercise:
 
     def sealed(self, runs: Iterable[StoredRun]) -> Iterator[StoredRun]:
         """Those that can be relied on."""
-        return (run for run in runs if inspect(run.path).trusted(self.trusted))
+        return (run for run in runs if inspect(run.path).trusted())
 
     def _alike(self, scene: Scene) -> list[StoredRun]:
         same = (run for run in self.stored if rehearsal_of(run) == rehearsal_of(scene.stored))

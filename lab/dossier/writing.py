@@ -107,9 +107,7 @@ def _exercise(runs: Sequence[StoredRun], folder: Path, own_forms: Path, fresh: F
         scenes.append(Scene(number, run, copy, *copy_run(run.path, copy, key), zone))
     signer = fingerprint(key.public_key())
     digest = records_digest((scene.copy for scene in scenes), signer)
-    return Exercise(
-        scenes, details, all_exercises(), fresh.proofs(), signer, digest, fresh.trusted, fresh.now.astimezone(zone)
-    )
+    return Exercise(scenes, details, all_exercises(), fresh.proofs(), signer, digest, fresh.now.astimezone(zone))
 
 
 def _write_forms(exercise: Exercise, folder: Path, letterhead: Path, say: Say) -> None:

@@ -148,7 +148,8 @@ def test_the_labs_own_power_role_reaches_no_real_bmc(run: Run, tmp_path: Path) -
         values = {"address": f"127.0.0.1:{bmc.getsockname()[1]}", "system": "1", "password": "x", "authority": "/x"}
         variables = {f"server_power_{name}": value for name, value in values.items()}
         task = {"include_role": {"name": "server_power", "tasks_from": "preflight"}, "vars": variables}
-        (output,) = run(f"{play(tmp_path, task)} -c docker -e 'lab_name=ours ansible_host=ours-a'")
+        (tmp_path / "ours.ini").write_text("ours-a ansible_connection=docker lab_name=ours")
+        (output,) = run(f"{play(tmp_path, task, 'ours-a')} -i ours.ini")
         assert "is not an address of this lab" in output and not select.select([bmc], [], [], 0)[0]
 
 

@@ -30,7 +30,7 @@ def switch_off(client: Client, authority: Path, folder: Path) -> subprocess.Comp
     places = {"ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"), "ANSIBLE_ROLES_PATH": unguarded("server_power", folder)}
     return subprocess.run(
         [*programme, "-e", f"server_power_authority={authority}"],
-        env={**os.environ, **places},
+        env={**os.environ, **places, "ANSIBLE_VARS_PLUGINS": str(folder)},
         capture_output=True,
         text=True,
         timeout=300,

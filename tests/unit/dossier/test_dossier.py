@@ -71,6 +71,7 @@ def test_a_stranger_verifies_it_and_is_told_to_compare_the_sheet(original: Path,
     witnessed = re.findall(r"(?:fingerprint|records): (\S+)", said)
     assert "NOT CONFIRMED" in said and len(witnessed) == 2 and all(one in form(original, "06") for one in witnessed)
     assert witnessed[0] in printed(original) and not own_fingerprint()
+    assert f"所用数据库：{wording()['engine.standin'].zh}" in form(original, "00")
 
 
 def test_chinese_forms_have_no_english_and_no_patient(original: Path) -> None:

@@ -27,7 +27,7 @@ def proof(**changed) -> Proof:
     return next(one for one in replace(FRESH, **changed).proofs() if one.clause.id == CLAUSE)
 
 
-def test_a_proof_is_of_one_year_one_configuration_and_one_key() -> None:
+def test_a_proof_is_of_one_year_one_configuration_and_one_key(monkeypatch) -> None:
     assert proof().why == "never"
     run, key = rehearsed(), own_fingerprint()
     assert (proof().why, proof().until) == ("", date(2031, 1, 1))
@@ -35,9 +35,11 @@ def test_a_proof_is_of_one_year_one_configuration_and_one_key() -> None:
     assert proof(settings=make_settings(engine="oracle-xe")).why == "engine"
     assert proof(settings=replace(FRESH.settings, variables={"dbservers": {"token": 6}})).why == "configuration"
     key_file().unlink()
-    assert (proof().why, proof(trusted=[key]).why) == ("key", "")
+    assert proof().why == "key"
+    monkeypatch.setenv("LAB_TRUST", key)
+    assert proof().why == ""
     squeezed(run)
-    assert proof(trusted=[key]).why == "changed"
+    assert proof().why == "changed"
 
 
 @pytest.mark.parametrize(

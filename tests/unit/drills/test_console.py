@@ -76,13 +76,12 @@ def test_a_report_is_served_and_nothing_else(
     browser: TestClient, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
-    run = tmp_path / "runs" / "3.1-one-node" / "20260101T000000Z"
-    run.mkdir(parents=True)
-    (run / "report.html").write_text("the report")
+    run = rehearsed("2026-12-01T04:00:00+00:00", 5.0).path
+    (run / "report.html").write_text("a forged report")
     (tmp_path / "report.html").write_text("a secret")
     browser.get("/?token=look")
     report = browser.get(f"/reports/3.1-one-node/{run.name}")
-    assert report.text == "the report" and report.headers["X-Content-Type-Options"] == "nosniff"
+    assert "<svg" in report.text and report.headers["X-Content-Type-Options"] == "nosniff"
     assert report.headers["Content-Security-Policy"].startswith("default-src 'none'; style-src")
     assert browser.get("/reports/%2e%2e/%2e").status_code == 404
 

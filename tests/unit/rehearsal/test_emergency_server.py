@@ -43,7 +43,7 @@ def test_a_day_that_was_merged_or_never_begun_is_left_alone(opening: dict[str, A
 def test_a_day_that_is_open_is_closed_and_forgotten() -> None:
     lab = FakeLab({"merged": ""})
     assert server(lab).abandon()
-    assert [words[:2] for words in lab.done] == [["systemctl", "stop"], ["rm", "-f"]]
+    assert [words[:2] for words in lab.done] == [["systemctl", "stop"], ["rm", "-f"], ["lab-emergency-firewall"]]
     assert any(path.endswith("/opening.json") for path in lab.done[1])
 
 
