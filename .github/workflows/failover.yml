@@ -1,5 +1,5 @@
 # Rehearses the emergency plan on GitHub's own runners, and shows the verdicts on the run's page.
-# One part needs 2 processors and 8 GB of memory. More machines: longer lists of parts and outputs, and their number after --shard.
+# One part needs 2 processors and 8 GB of memory. More machines: longer lists of parts and keys, and their number after --shard.
 name: failover
 on:
   pull_request:
@@ -60,7 +60,10 @@ jobs:
     permissions: {contents: read, pull-requests: write}
     env:
       LAB_NAME: ci${{ github.run_id }}-r
-      LAB_KEY_0: ${{ join(needs.rehearse.outputs.*, ' ') }}
+      LAB_KEY_1: ${{ needs.rehearse.outputs.key1 }}
+      LAB_KEY_2: ${{ needs.rehearse.outputs.key2 }}
+      LAB_KEY_3: ${{ needs.rehearse.outputs.key3 }}
+      LAB_KEY_4: ${{ needs.rehearse.outputs.key4 }}
     steps:
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
