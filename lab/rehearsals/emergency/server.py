@@ -147,7 +147,8 @@ class EmergencyServer:
             )
         )
         self.lab.exec(self.name, ["systemctl", "stop", *PROGRAMS])
-        self.lab.exec(self.name, ["rm", "-f", f"{COPIES}/opening.json", f"{COPIES}/application.env"])
+        forgotten = ("copies.json", "opening.json", "application.env")  # the copy no longer matches its checksums
+        self.lab.exec(self.name, ["rm", "-f", *(f"{COPIES}/{name}" for name in forgotten)])
         self.lab.exec(self.name, ["lab-emergency-firewall"])
         return True
 
