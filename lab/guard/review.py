@@ -18,8 +18,8 @@ from ansible.vars.manager import VariableManager
 from lab.guard import rules
 from lab.settings import ANSIBLE
 
-LOOKUP = re.compile(r"""\b(?:lookup|query|q)\s*\(\s*\\?["']([\w.]+)\\?["']\s*[,)]""")
-EXPRESSION = re.compile(r"{[{%].*?[%}]}", re.DOTALL)
+LOOKUP = re.compile(r"""(?<![\w.>])(?:lookup|query|q)\s*\(\s*\\?["']([\w.]+)\\?["']\s*[,)]""")
+EXPRESSION = re.compile(r"{#.*?#}|({[{%].*?[%}]})", re.DOTALL)  # outside comments
 
 
 class PlaybookReview:
@@ -66,7 +66,9 @@ class PlaybookReview:
         for plugin in (*folder.glob("*_plugins/*.py"), *folder.glob("collections/ansible_collections/*/*")):
             rules.require_installed(plugin)
         for file in folder.glob("*_vars/**/*.y*ml"):
-            self._loader.load_from_file(str(file))
+            owner = Path(file.relative_to(folder).parts[1]).stem
+            if owner in (*self._inventory.groups, *self._inventory.hosts):
+                self._loader.load_from_file(str(file))
 
     def _tasks(self, play: Any, entries: Iterable[Any]) -> Iterator[Any]:
         for entry in entries:

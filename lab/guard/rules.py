@@ -25,6 +25,8 @@ LOOKUPS = {
     *("inventory_hostnames", "items", "list", "nested", "random_choice", "sequence", "subelements", "template"),
     *("together", "unvault", "varnames", "vars"),
 }
+# So do filters and tests. Those of other collections may start programs, as community.sops.decrypt does.
+FILTERS = ("ansible/plugins", "ansible/utils/plugins", "community/general/plugins")
 HUMAN_STEP, SERVER_POWER = "human_step", "server_power"  # the lab's roles that work on the control machine
 
 
@@ -67,6 +69,7 @@ def require_lookup(name: str) -> None:
 
 
 def require_installed(plugin: Path) -> None:
-    """Check that a plugin's Python came with the lab, and not with a playbook."""
-    if not any(plugin.resolve().is_relative_to(folder) for folder in (CORE.parent, ANSIBLE)):
+    """Check that a plugin's Python came with the lab, and not with a playbook, and that a filter only computes."""
+    other_filter = plugin.parent.name in ("filter", "test") and not any(map(plugin.parents[1].match, FILTERS))
+    if other_filter or not any(plugin.resolve().is_relative_to(folder) for folder in (CORE.parent, ANSIBLE)):
         raise refusal(f"the plugin {plugin} would run on the control machine")

@@ -143,6 +143,24 @@ def test_nothing_runs_on_the_control_machine_whatever_the_environment_says(tmp_p
     assert not trace.exists()
 
 
+def test_only_filters_that_compute_are_loaded(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setenv("LAB_STATE", str(tmp_path))
+    filters, events = ["community.general.counter", "community.sops.decrypt(sops_binary='/bin/true')"], []
+    tasks = [{"debug": {"msg": f"{{{{ 'x' | {name} }}}}"}} for name in filters]
+    path = Path(play(tmp_path, {"block": tasks, "ignore_errors": True}, "localhost"))
+    run_playbook(Lab(LabSettings()), path, on_event=events.append, inventory=EXAMPLE)
+    results = [event["event"] for event in events if event["event"] in ("runner_on_ok", "runner_on_failed")]
+    assert results == ["runner_on_ok", "runner_on_failed"]
+
+
+def test_what_the_replica_never_evaluates_is_not_refused(tmp_path: Path) -> None:
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/production.yml").write_text("key: \"{{ lookup('pipe', 'vault read') }}\"")
+    (tmp_path / "old.j2").write_text("{# {{ lookup('pipe', 'date') }} #}")
+    tasks = [{"copy": {"content": "$db->query('COMMIT');", "dest": "/a"}}, {"template": "src=old.j2 dest=/b"}]
+    assert review_playbook(Path(play(tmp_path, {"block": tasks}))) == ""
+
+
 def test_the_labs_own_power_role_reaches_no_real_bmc(run: Run, tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as bmc:
         values = {"address": f"127.0.0.1:{bmc.getsockname()[1]}", "system": "1", "password": "x", "authority": "/x"}
