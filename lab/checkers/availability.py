@@ -56,11 +56,13 @@ class ClientGroup:
         name: `outpatient` or `inpatient`; for a site, the name of that server.
         periods: By class, in order. Together they cover the workload's time without overlap.
         recovered: Whether the main system served the group at the end.
+        left_behind_s: The longest time for which one operation waited while the rest of the group was served.
     """
 
     name: str
     periods: dict[ServiceClass, list[Period]]
     recovered: bool
+    left_behind_s: float
 
     def seconds(self, service: ServiceClass) -> float:
         """Sum up the time in one class."""
@@ -116,14 +118,27 @@ def _classify(name: str, main: list[Attempt], fallbacks: dict[str, list[Attempt]
         ServiceClass.OUTAGE: [run],
     }
     recovered = bool(served) and run.end - served[-1].end < UNPROBED_PAUSE_S
-    return ClientGroup(name, _partition(run, by_priority), recovered)
+    return ClientGroup(name, _partition(run, by_priority), recovered, _left_behind_s(main, served))
+
+
+def _left_behind_s(tries: Sequence[Attempt], served: Sequence[Period]) -> float:
+    waits = defaultdict[str, float](float)
+    since: dict[str, float] = {}  # when the operation's previous attempt failed
+    for attempt in (attempt for attempt in tries if attempt.operation != PROBE):
+        start = since.pop(attempt.key, attempt.invoked)
+        waits[attempt.key] += sum(
+            max(0, min(attempt.ended, period.end) - max(start, period.start)) for period in served
+        )
+        if attempt.bad:
+            since[attempt.key] = attempt.ended
+    return max(waits.values(), default=0.0)
 
 
 def _unserved(tries: Sequence[Attempt], span: Period, pause_s: float, sustained_s: float) -> list[Period]:
     """Find the periods within the span in which one system gave these clients no service.
 
     Such a period begins when the probe's next answer was due, and ends with the next answer. It counts if business
-    failed in it, or if it is longer than `pause_s`. Less than `sustained_s` between two failures is not service.
+    failed in it, or if it is longer than `pause_s`. Less than `sustained_s` between failures or hangs is not service.
     """
     business = [attempt for attempt in tries if attempt.operation != PROBE]
     failures = sorted(attempt.invoked for attempt in business if attempt.bad)
@@ -131,7 +146,7 @@ def _unserved(tries: Sequence[Attempt], span: Period, pause_s: float, sustained_
     periods, last_failed = list[Period](), None
     for last, following in pairwise([span.start, *answers, span.end]):
         gap = Period(min(last + PROBE_INTERVAL_S, following), following)
-        if bisect_left(failures, following) > bisect_left(failures, last):
+        if bisect_left(failures, following) > bisect_left(failures, last) or gap.seconds > max(pause_s, HANGING_S):
             if last_failed is not None and gap.start - periods[last_failed].end < sustained_s:
                 gap = Period(periods[last_failed].start, following)
                 del periods[last_failed:]
@@ -160,18 +175,20 @@ def _answers(tries: Sequence[Attempt]) -> Iterator[float]:
 def _on_fallback(
     fallbacks: dict[str, list[Attempt]], served: list[Period], run: Period, sustained_s: float
 ) -> list[Period]:
-    """The emergency server counts while it answers; paper from its first entry until a system serves again."""
+    """The emergency server counts while it answers; paper or a PC from an entry until it fails or a system serves."""
     online = []
     if answers := list(_answers(fallbacks.get(EMERGENCY_SERVER, ()))):
         opened = Period(answers[0], answers[-1])
         online = _between(_unserved(fallbacks[EMERGENCY_SERVER], opened, FALLBACK_PAUSE_S, sustained_s), opened)
     offline = (tries for server, tries in fallbacks.items() if server != EMERGENCY_SERVER)
     returns = [period.start for period in (*served, *online)]
-    return online + [
-        Period(entry, min((time for time in returns if time > entry), default=run.end))
-        for tries in offline
-        for entry in _answers(tries)
-    ]
+    periods = list(online)
+    for tries in offline:
+        ends = [*returns, *(attempt.invoked for attempt in tries if attempt.bad)]
+        periods += [
+            Period(entry, min((end for end in ends if end > entry), default=run.end)) for entry in _answers(tries)
+        ]
+    return periods
 
 
 def _between(gaps: Iterable[Period], span: Period) -> list[Period]:

@@ -14,6 +14,10 @@ from lab.verdict import Finding, Outcome
 
 SECONDS = Text("{:.2f} s", "{:.2f} 秒")
 NEVER = Text("never came back", "始终未恢复")
+LEFT_BEHIND = Text(
+    "{}: an operation waited {:.2f} s while the others were served, limit {:g} s",
+    "{}：其他业务正常时，有一笔业务等待了 {:.2f} 秒，时限 {:g} 秒",
+)
 SIMULATED = Text(
     "includes steps for people, which were simulated and took no real time; real staff need longer",
     "含人工步骤；这些步骤由程序模拟，未计入真人所需的时间",
@@ -69,6 +73,8 @@ def _late(evidence: Evidence, groups: Sequence[ClientGroup]) -> Iterator[Text]:
     for group in groups:
         if not group.recovered:
             yield labelled(term(group.name), NEVER)
+        if group.left_behind_s > evidence.limits.rto_s:
+            yield LEFT_BEHIND.format(term(group.name), group.left_behind_s, evidence.limits.rto_s)
         for outage in group.periods[ServiceClass.OUTAGE]:
             if outage.seconds > (limit := _limit(evidence, groups, group, outage)):
                 yield late.format(term(group.name), outage.seconds, outage.start, limit)

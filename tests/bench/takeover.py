@@ -13,7 +13,7 @@ from typing import Any
 from lab.errors import BadInput, CannotJudge
 from lab.evidence import load_evidence
 from lab.faults import registry
-from lab.limits import Takeover
+from lab.limits import Limits, Takeover
 from lab.provision import Lab
 from lab.rehearsals.hospital import Hospital
 from lab.rehearsals.runner import rehearse
@@ -25,8 +25,7 @@ from lab.text import Say
 from lab.waiting import pace, wait_until
 from tests.bench.figures import two_digits
 
-BUDGET_MEDIAN_S = 3.5
-BUDGET_WORST_S = 5.0
+BUDGET_S = Limits().rto_s  # the plan's: the replica should resemble production, not beat it
 PROBE_S = 1.0  # between two of the cluster's looks at the database, at most
 
 
@@ -55,9 +54,8 @@ class Takeovers:
 
     @property
     def within_budget(self) -> bool:
-        """Whether both the median and the longest outage are within their budgets."""
-        middle, worst = self.median_s, self.worst_s
-        return middle is not None and worst is not None and middle <= BUDGET_MEDIAN_S and worst <= BUDGET_WORST_S
+        """Whether the longest outage is within the budget."""
+        return self.worst_s is not None and self.worst_s <= BUDGET_S
 
     def as_dict(self) -> dict[str, Any]:
         """Plain values, for --json."""
@@ -111,9 +109,7 @@ def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
 
 def lines(takeovers: Sequence[Takeovers]) -> list[str]:
     """For people: a line a trigger, and below it where the time went."""
-    text = [
-        f"{'trigger':18} {'runs':>4} {'median s':>9} {'worst s':>8}  budget {BUDGET_MEDIAN_S:g} / {BUDGET_WORST_S:g} s"
-    ]
+    text = [f"{'trigger':18} {'runs':>4} {'median s':>9} {'worst s':>8}  budget {BUDGET_S:g} s"]
     for one in takeovers:
         word = "within" if one.within_budget else "over"
         text.append(

@@ -122,3 +122,20 @@ def test_a_refusal_by_a_rule_is_no_failure_and_an_unanswered_attempt_is() -> Non
     refused = Record(1.1, Phase.FAIL, "d", "dispense", "k", 1, "s", error="409 out of stock")
     assert [a.bad for a in attempts([sent, refused])] == [False]
     assert [a.bad for a in attempts([sent])] == [True]
+
+
+def test_single_answers_between_hangs_are_not_service() -> None:
+    trickle = [record for second in (19, 28, 37) for record in requests(OUT, second, second + 1)]
+    finding = check(run(served(OUT, 0, 10) + trickle + served(OUT, 46) + served(WARDS)))
+    assert finding.figures["outage_s"] == about(36)
+
+
+def test_one_desk_that_hangs_beside_working_ones_fails_the_run() -> None:
+    sent, answered = requests(OUT, 10.5, 11)
+    assert check(run([*served(OUT), *served(WARDS), sent, replace(answered, time=30)])).verdict is Outcome.FAIL
+
+
+def test_a_cashiers_pc_that_fails_is_no_fallback() -> None:
+    pc = requests("pc", 12, 13) + requests("pc", 14, 50, ok=False)
+    outpatients, _ = availability(run(down(OUT, 10, 50) + pc + served(WARDS)))
+    assert outpatients.seconds(ServiceClass.FALLBACK) == about(2)

@@ -43,7 +43,7 @@ def test_a_run_that_never_came_back_has_no_median_and_is_over_the_budget() -> No
 
 
 def test_one_slow_run_is_over_the_budget_though_the_median_is_within() -> None:
-    one = Takeovers("freeze", (3.0, 3.1, 5.5))
+    one = Takeovers("freeze", (3.0, 3.1, 10.5))
     assert one.median_s == 3.1 and not one.within_budget
     assert "over" in lines([one])[1]
 
