@@ -228,6 +228,8 @@ def _stored(path: Path) -> StoredRun | None:
     sealed = inspect(path, quick=True)
     try:
         run, verdict = dict(json.loads((path / "run.json").read_text(encoding="utf-8"))), unchecked_verdict(path)
+        if sealed.changes:  # anything may stand there, and the lists must still be able to name the run
+            run |= {"git": {}, "wanted": [], "started": str(run.get("started"))}
         return StoredRun(path, run, verdict and sealed.applied_to(verdict), sealed)
     except (ValueError, TypeError, CannotJudge):
         return StoredRun(path, {"procedure": path.parent.name}, None, sealed)

@@ -44,7 +44,9 @@ def all_exercises() -> list[StoredRun]:
 
 def exercise_before(run: Mapping[str, Any]) -> StoredRun | None:
     """The last finished exercise of the same level before the one with this run.json."""
-    alike = (one for one in reversed(all_exercises()) if one.run.get("trigger") == run["trigger"])
+    alike = (
+        one for one in reversed(all_exercises()) if one.run.get("trigger") == run["trigger"] and one.seal.trusted()
+    )
     return next((one for one in alike if one.state == FINISHED and one.run["started"] < run["started"]), None)
 
 

@@ -71,15 +71,16 @@ class Seal:
         return Outcome.FAIL if self.changes else Outcome.PASS if self.trusted() else Outcome.UNKNOWN
 
     def applied_to(self, verdict: Verdict) -> Verdict:
-        """Return the verdict as it may be shown: no better than the seal, and without a changed run's figures."""
+        """Return the verdict as it may be shown: no better than the seal, and without a changed run's claims."""
         if (outcome := self.outcome) is Outcome.PASS:
             return verdict
+        if self.changes:
+            verdict = replace(verdict, engine="?", findings=(), figures=dict.fromkeys(verdict.figures))
         advice = (TRUST_IT,) if self.trusted([self.signer]) else ()
         return replace(
             verdict,
             verdict=worst([verdict.verdict, outcome]),
             findings=(Finding("seal", outcome, self.line(), details=advice), *verdict.findings),
-            figures=dict.fromkeys(verdict.figures) if self.changes else verdict.figures,
             starved=False,
         )
 

@@ -117,8 +117,9 @@ def test_every_view_of_a_stored_run_checks_its_seal(view: str, tmp_path: Path, m
     capsys.readouterr()
     assert main(command) == 2
     values("verdict.json", engine="oracle-xe")(run)
+    values("run.json", git="nonsense")(run)
     assert main([*command, "--trust", key]) == 1
-    assert " pass " not in capsys.readouterr().out
+    assert not {"pass", "oracle-xe"} & set(capsys.readouterr().out.split())
 
 
 def test_a_run_that_is_made_to_look_older_than_seals_is_no_pass() -> None:
