@@ -129,12 +129,12 @@ async def connected(address: tuple[str, int]) -> Link:
 
 def test_what_has_not_arrived_when_a_link_is_closed_never_arrives() -> None:
     async def story() -> None:
-        reader: asyncio.Future[asyncio.StreamReader] = asyncio.get_running_loop().create_future()
-        server = await asyncio.start_server(lambda r, _: reader.set_result(r), LOCALHOST, 0, limit=1024)
+        streams = asyncio.get_running_loop().create_future()  # a writer that is not kept closes the connection
+        server = await asyncio.start_server(lambda *both: streams.set_result(both), LOCALHOST, 0, limit=1024)
         link = await connect(server.sockets[0].getsockname()[:2])
         for _ in range(8):
             send(link, bytes(1 << 20))
-        stream = await reader
+        stream, _ = await streams
         await asyncio.sleep(0.2)
         link.close()
         with pytest.raises(ConnectionResetError):

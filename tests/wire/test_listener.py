@@ -109,12 +109,13 @@ def certificates(folder: Path, *names: str) -> None:
         subprocess.run(["openssl", *map(str, arguments)], check=True, capture_output=True)
 
     new = ("-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj")
-    openssl("req", "-x509", *new, "/CN=CA", "-keyout", folder / "ca.key", "-out", folder / "ca.pem")
+    usage = ("-addext", "keyUsage=keyCertSign,digitalSignature")  # Python 3.13 demands it
+    openssl("req", "-x509", *new, "/CN=CA", *usage, "-keyout", folder / "ca.key", "-out", folder / "ca.pem")
     for name in names:
         place = folder / name
         place.mkdir()
         signer = ("-CA", folder / "ca.pem", "-CAkey", folder / "ca.key")
-        openssl("req", "-x509", *new, f"/CN={name}", *signer, "-keyout", place / "key", "-out", place / "cert")
+        openssl("req", "-x509", *new, f"/CN={name}", *signer, *usage, "-keyout", place / "key", "-out", place / "cert")
         parts = (place / "key", place / "cert", folder / "ca.pem")
         (place / "ewallet.pem").write_text("".join(part.read_text() for part in parts))
 
