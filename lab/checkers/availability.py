@@ -104,11 +104,12 @@ def _classify(name: str, main: list[Attempt], fallbacks: dict[str, list[Attempt]
     probed = any(attempt.operation == PROBE and attempt.phase is Phase.OK for attempt in main)
     down = _unserved(main, run, RESOLUTION_S if probed else UNPROBED_PAUSE_S, sustained_s)
     # A stop does not turn an outage that is already under way into planned time.
+    stops = planned_stops(evidence)
     planned = [
         Period(max(gap.start, stop.start), min(gap.end, stop.end))
-        for stop in planned_stops(evidence)
         for gap in down
-        if gap.start > stop.start - HANGING_S
+        if any(stop.start - HANGING_S < gap.start < stop.end for stop in stops)
+        for stop in stops
     ]
     served = _between(down, run)
     by_priority = {

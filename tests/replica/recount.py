@@ -36,10 +36,14 @@ def recount(run: Path) -> tuple[float, float]:
             between = [time for time in times if a < time < b]
             if between and between[-1] + 0.08 - between[0] < 1:
                 times = [time for time in times if time not in between]
-        gaps = [(a + 0.08, b) for a, b in pairwise([begin, *times, end]) if b - a > 0.18]
-        inside = [sum(max(0, min(b, until) - max(a, since)) for since, until in stops) for a, b in gaps]
-        outages += [b - a - part for (a, b), part in zip(gaps, inside, strict=True)]
-        planned.append(sum(inside))
+        planned.append(0.0)
+        for a, b in pairwise([begin, *times, end]):
+            if b - a > 0.18 or (b - a > 0.08 and any(a <= time < b for time in failures)):
+                own = stops if any(since - 1 < a + 0.08 < until for since, until in stops) else []
+                for x, y in pairwise([a + 0.08, *(edge for stop in own for edge in stop if a + 0.08 < edge < b), b]):
+                    inside = any(since <= x < until for since, until in own)
+                    planned[-1] += (y - x) * inside
+                    outages.append((y - x) * (not inside))
     return max(outages), max(planned)
 
 

@@ -6,12 +6,9 @@ lost.
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
 from lab.checkers.availability import ServiceClass, availability
-from lab.checkers.judge import judge
 from lab.evidence import load_evidence
 from lab.rehearsals.runner import Rehearsed
 from lab.store import stored_runs
@@ -47,10 +44,9 @@ def test_no_planted_breakage_survives(bad_day: list[Rehearsed]) -> None:
 
 @pytest.mark.parametrize("place", range(len(DAY)), ids=DAY)
 def test_the_figures_agree_with_a_recount_of_the_raw_ledger(bad_day: list[Rehearsed], place: int) -> None:
-    """The recount knows nothing of flapping service, which a busy machine causes: the lab's rule for it is off here."""
     evidence = load_evidence(bad_day[place].path)
     (workload,) = evidence.marks("workload")
     for group in availability(evidence):
         assert sum(map(group.seconds, ServiceClass)) == pytest.approx(workload.end - workload.time)
-    figures = judge(evidence, replace(evidence.limits, sustained_s=0.0), ["outage"]).figures
+    figures = bad_day[place].verdict.figures
     assert (figures["outage_s"], figures["planned_s"]) == pytest.approx(recount(bad_day[place].path), abs=0.3)

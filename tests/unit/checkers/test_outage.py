@@ -139,3 +139,9 @@ def test_a_cashiers_pc_that_fails_is_no_fallback() -> None:
     pc = requests("pc", 12, 13) + requests("pc", 14, 50, ok=False)
     outpatients, _ = availability(run(down(OUT, 10, 50) + pc + served(WARDS)))
     assert outpatients.seconds(ServiceClass.FALLBACK) == about(2)
+
+
+def test_two_stops_in_a_row_are_both_planned() -> None:
+    stops = Mark(20, "planned_stop", until=30), Mark(31, "planned_stop", until=45)
+    figures = check(run(down(OUT, 20, 45) + served(WARDS), *stops)).figures
+    assert (figures["outage_s"], figures["planned_s"]) == about((1, 24))
