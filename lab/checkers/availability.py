@@ -127,6 +127,8 @@ def _left_behind_s(tries: Sequence[Attempt], served: Sequence[Period]) -> float:
     since: dict[str, float] = {}  # when the operation's previous attempt failed
     for attempt in (attempt for attempt in tries if attempt.operation != PROBE):
         start = since.pop(attempt.key, attempt.invoked)
+        if not attempt.bad and attempt.ended - start < HANGING_S:
+            continue
         waits[attempt.key] += sum(
             max(0, min(attempt.ended, period.end) - max(start, period.start)) for period in served
         )

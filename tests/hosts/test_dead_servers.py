@@ -35,7 +35,7 @@ def test_a_storage_that_starts_nowhere_is_named_with_its_log(lab: Lab) -> None:
     nodes, program = [host.name for host in lab.topology.group("dbservers")], "/usr/local/sbin/lab-storage"
     try:
         for node in nodes:
-            lab.exec(node, ["sed", "-i", '1a [ "$1" != attach ] || { echo no superblock >&2; exit 1; }', program])
+            lab.exec(node, ["sed", "-i", '1a [ "$1" != seize ] || { echo no superblock >&2; exit 1; }', program])
             lab.container(node).kill()
         with pytest.raises(FinalFailure, match="cannot start") as caught:
             lab.up()
