@@ -18,10 +18,6 @@ LEFT_BEHIND = Text(
     "{}: an operation waited {:.2f} s while the others were served, limit {:g} s",
     "{}：其他业务正常时，有一笔业务等待了 {:.2f} 秒，时限 {:g} 秒",
 )
-SIMULATED = Text(
-    "includes steps for people, which were simulated and took no real time; real staff need longer",
-    "含人工步骤；这些步骤由程序模拟，未计入真人所需的时间",
-)
 
 
 def check(evidence: Evidence) -> Finding:

@@ -8,12 +8,12 @@ from typing import NamedTuple
 
 from lab.checkers.availability import planned_stops
 from lab.checkers.level_changes import WORSE, phases_of
-from lab.checkers.outage import SIMULATED
 from lab.checkers.tables import own_tables
 from lab.dossier.scene import Scene
 from lab.dossier.words import cells, name_of, words
 from lab.history import acknowledged
 from lab.text import Text
+from lab.verdict import SIMULATED
 
 
 class Timed(NamedTuple):

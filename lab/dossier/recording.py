@@ -7,7 +7,6 @@ from datetime import datetime
 
 from lab.checkers.attempts import attempts
 from lab.checkers.declared import DECISION
-from lab.checkers.outage import SIMULATED
 from lab.dossier import afternoon
 from lab.dossier.exercise import Exercise
 from lab.dossier.figures import change_of_level, lost_money
@@ -19,6 +18,7 @@ from lab.drills.words import told
 from lab.evidence import Mark
 from lab.seal.runs import LIMITS_OF_A_SEAL
 from lab.text import COLON, SEMICOLON
+from lab.verdict import SIMULATED
 
 SIGN_IN_LINES = 14
 MOST_LETTERS = 300  # of a typed command; shell.txt has all of it

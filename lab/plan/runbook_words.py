@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from lab.plan.clause import Language, Text
 from lab.plan.engine_note import NOTES
+from lab.verdict import SIMULATED
 
 HEADINGS = (
     Text("Trigger", "触发条件"),
@@ -87,6 +88,7 @@ NO_OWN_TIMES = Text(
 )
 # What lab/report/measured.py writes; the longest first, since the shorter ones are parts of them.
 MEASURED = (
+    SIMULATED,
     *NOTES.values(),
     Text("outage, s | operations lost | operations done | date", "中断（秒） | 已确认却丢失 | 操作数 | 演练日期"),
     Text("median, s | longest, s | runs", "中位数（秒） | 最长（秒） | 次数"),

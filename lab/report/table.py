@@ -13,13 +13,12 @@ from rich.table import Table
 from rich.text import Text as Styled
 
 from lab.checkers.judge import time_may_explain
-from lab.checkers.outage import SIMULATED
 from lab.privacy import masked_error
 from lab.report.trend import Rehearsal, TrendPoint
 from lab.store import StoredRun
 from lab.terms import term
 from lab.text import Text, escaped, labelled, local
-from lab.verdict import Outcome, Verdict
+from lab.verdict import SIMULATED, Outcome, Verdict
 
 STYLES = {Outcome.PASS: "green", Outcome.FAIL: "bold red", Outcome.UNKNOWN: "bold yellow"}
 COLUMNS = (
