@@ -90,7 +90,11 @@ NO_OWN_TIMES = Text(
 MEASURED = (
     SIMULATED,
     *NOTES.values(),
-    Text("outage, s | operations lost | operations done | date", "中断（秒） | 已确认却丢失 | 操作数 | 演练日期"),
+    Text("operations lost | operations done | date", "已确认却丢失 | 操作数 | 演练日期"),
+    Text("| outage, s |", "| 中断（秒） |"),
+    Text("| planned stops, s |", "| 计划停机（秒） |"),
+    Text("| on to paper |", "| 转入手工流程 |"),
+    Text("| worst day |", "| 故障逐级升级 |"),
     Text("median, s | longest, s | runs", "中位数（秒） | 最长（秒） | 次数"),
     Text("| trigger | target |", "| 故障 | 对象 |"),
     Text("| active |", "| 主机 |"),
