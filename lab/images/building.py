@@ -128,7 +128,7 @@ def _start(client: docker.DockerClient, spec: ContainerSpec) -> Container:
 
 def _keep(container: Container, tag: str, labels: Mapping[str, str]) -> None:
     """Keep the container's files as an image that boots."""
-    run_in_container(str(container.name), ["sh", "-ec", TIDY])
+    run_in_container(str(container.name), ["sh", "-ec", TIDY], timeout=300)
     repository, version = tag.rsplit(":", 1)
     changes = [f'LABEL {key}="{value}"' for key, value in labels.items()]
     container.commit(repository, version, changes=[*changes, 'CMD ["/sbin/init"]', f"ENV {OFFLINE}=0", FORGET_CONFIG])
