@@ -7,6 +7,8 @@ import re
 _FIXED = {
     "2200M": (31011, "XML parsing failed"),
     "2200N": (31011, "XML parsing failed"),
+    "XX001": (1578, "ORACLE data block corrupted"),
+    "XX002": (1578, "ORACLE data block corrupted"),
     "22012": (1476, "divisor is equal to zero"),
     "22P02": (1722, "invalid number"),
     "22003": (1438, "value larger than specified precision allowed for this column"),
