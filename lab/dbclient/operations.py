@@ -17,6 +17,7 @@ from typing import Any
 import oracledb
 
 from lab.dbclient.connections import Connections
+from lab.dbclient.failures import FailureStreaks
 from lab.dbclient.loss import Loss, described, loss_of
 from lab.dbclient.refusals import NotDone, OutcomeUnknown, Refused, meaning_of
 from lab.dbclient.settings import HisSettings
@@ -56,6 +57,7 @@ class Operations:
     def __init__(self, connections: Connections, settings: HisSettings, table: str = "operations") -> None:
         self._connections = connections
         self._settings = settings
+        self._failures = FailureStreaks(settings.memory and settings.memory.with_name("failures.json"))
         self._one_check = asyncio.Lock()
         self._begin, self._finish, self._stored = (text.format(table=table) for text in (BEGIN, FINISH, STORED))
 
@@ -70,7 +72,8 @@ class Operations:
         commit_sent = False
         for _ in range(2):
             try:
-                return await self._once(request, work, deadline)
+                with self._failures.recording(request.kind, request.key):
+                    return await self._once(request, work, deadline)
             except OutcomeUnknown as error:
                 failure, commit_sent = error, True
             except NotDone as error:
