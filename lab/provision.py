@@ -19,7 +19,6 @@ from docker.models.containers import Container
 from lab import settings as lab_settings
 from lab.errors import LabNotRunning, MachineNotReady
 from lab.faults import registry
-from lab.faults.cables import unplugged
 from lab.images.engines.registry import engine
 from lab.images.payload import PACKAGES, payload_variables
 from lab.images.pruning import prune
@@ -30,13 +29,13 @@ from lab.machine.booting import start_services
 from lab.machine.containers import RUNNING, ensure_all, find, remove_all
 from lab.machine.engine import connect
 from lab.machine.execution import Completed, run_in_container
-from lab.machine.health import EmergencyStatus, HostStatus, LabStatus, active_node, commits, emergency_status, status
 from lab.machine.lock import lab_lock, others_at_work
 from lab.machine.networks import check_subnet, ensure_networks, used_subnets
 from lab.machine.orphans import remove_orphans
 from lab.machine.secrets import ensure_secrets, read_secrets
-from lab.machine.servers import COPIES, Rack, volumes_of_class
+from lab.machine.servers import Rack, volumes_of_class
 from lab.machine.startup import StartupWatch
+from lab.machine.status import EmergencyStatus, LabStatus, active_node, commits, emergency_status, status
 from lab.machine.volume import ensure_disks, ensure_volume, filled_from, forget_fill
 from lab.playbook import PlaybookResult, run_playbook
 from lab.settings import LabSettings, Variables
@@ -186,19 +185,6 @@ class Lab:
         ensure_all(self.client, [rack.engine_proxy()])
         return ensure_all(self.client, rack.specs())
 
-    def _forget_copies(self) -> None:
-        """Recreate an emergency server whose copies come from data that no longer exist, as in a fresh lab."""
-        for host in self.topology.hosts.values():
-            server = find(self.client, host.container) if host.server_class == "emergency" else None
-            if server is None:
-                continue
-            running = server.status == RUNNING
-            if running and run_in_container(host.container, ["test", "-e", COPIES], check=False).status:
-                continue
-            remove_all(self.client, [server])
-            for volume in volumes_of_class(self.topology, "emergency"):
-                self.client.volumes.get(volume).remove(force=True)
-
     def _servers_on_the_array(self) -> list[Container]:
         classes = ("dbserver", "controller", "disk")
         names = {host.container for host in self.topology.hosts.values() if host.server_class in classes}
@@ -238,15 +224,15 @@ class Lab:
         return tuple(host.name for host in self.topology.manned if host.server_class == "appserver")
 
     def reset(self, progress: Say = silent) -> UpReport:
-        """Restore the initial data and a steady replica, faster than `down` and `up`. Raises LabNotRunning,
-        LabError."""
+        """Recreate every server from its image, with the initial data. Raises LabNotRunning, LabError."""
         self._seconds = {}
         with lab_lock(self.settings), engine_errors():
             images, golden = self._recorded()
             with self._phase("refill"):
-                progress(Text("restoring the hospital's initial data", "正在恢复医院的初始数据"))
-                remove_all(self.client, self._servers_on_the_array())
-                self._forget_copies()
+                progress(Text("restoring all servers and the initial data", "正在恢复所有服务器和初始数据"))
+                remove_all(self.client, sweep.containers_of(self.client, self.settings, "server"))
+                for volume in volumes_of_class(self.topology, "emergency"):
+                    self.client.api.remove_volume(volume, force=True)
                 forget_fill(self.settings)
                 self._storage(golden, progress)
             watch = StartupWatch(self.topology, progress)
@@ -257,17 +243,12 @@ class Lab:
         return UpReport(started, self._seconds)
 
     def status(self, *, ask_servers: bool = True) -> LabStatus:
-        """The state of every host, the active node, and the application servers that commit. Without `ask_servers`, no
-        command runs on any server."""
-        with engine_errors():
-            seen = status(self.client, self.topology, self._should_serve(), ask_servers=ask_servers)
-            return replace(seen, hosts=tuple(map(self._with_cables, seen.hosts))) if ask_servers else seen
+        """Read the servers' power, the disk array, and which application servers commit; `lab.health` checks the rest.
 
-    def _with_cables(self, host: HostStatus) -> HostStatus:
-        missing = tuple(
-            Text("not plugged into {}", "{} 网线没有接通").format(name) for name in unplugged(self, host.name)
-        )
-        return replace(host, concerns=(*host.concerns, *missing))
+        Without `ask_servers`, no command runs on any server: the active node and the storage paths stay unknown.
+        """
+        with engine_errors():
+            return status(self.client, self.topology, self._should_serve(), ask_servers=ask_servers)
 
     def active(self) -> str | None:
         """The database server that holds the service address now."""

@@ -1,47 +1,81 @@
-"""The servers end as they began: a repaired server that is merely up may be unable to take over."""
+"""The replica ends as it began: a repaired server that is merely up may be unable to take over."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
 
 from lab.checkers.checker import CHANGE, Checker, has_states, purpose
 from lab.errors import CannotJudge
 from lab.evidence import Evidence
-from lab.text import Text
+from lab.state_diff import COUNTER, DELETED, UP, Facts, StateChange, state_changes
+from lab.text import SEMICOLON, Text, labelled
 from lab.verdict import Finding, Outcome
 
-Facts = Mapping[str, Mapping[str, str]]
-UP, DOWN = "up", Text("is down", "已中断")
+PER_LINE = 4  # differences of one kind; state.json has all of them
 
 
 def check(evidence: Evidence) -> Finding:
-    """Fails where a file, unit, ring, path, release, time zone or the cluster's configuration differs from before
-    (`lab/machine/facts.py`), and where desks were moved to a server with another release than their own.
-    Unknown where one of the two looks is missing."""
-    before, after = (evidence.states["servers"][when] for when in ("before", "after"))
-    if not before or not after:
-        raise CannotJudge(Text("A server did not report its configuration", "有服务器未报告其配置"))
-    wrong = [*differences(before, after), *_releases(evidence, after)]
-    facts = sum(map(len, before.values()))
+    """Compare the files, the running settings and the data dictionary before and after the rehearsal.
+
+    A harmless difference is only listed. It also fails if clients were moved to a server with another release.
+
+    Raises:
+        CannotJudge: A part of the replica was not read, and the other parts show no difference.
+    """
+    state = evidence.states["servers"]
+    before, after = state["before"], state["after"]
+    changes = list(state_changes(before, after))
+    serious = [change for change in changes if not change.harmless]
+    wrong = [*_lines(serious), *_releases(evidence, after)]
+    unread = sorted({*state.get("parts", ()), *before, *after} - (before.keys() & after.keys()))
+    missing = Text("These parts did not report their state: {}", "以下部分未报告其状态：{}").format(", ".join(unread))
+    if not wrong and (unread or not before):
+        raise CannotJudge(missing)
+    notes = [labelled(Text("harmless", "无害"), line) for line in _lines(c for c in changes if c.harmless)]
+    facts = state.get("compared", sum(map(len, before.values())))
     summary = Text(
-        "{} facts about the servers compared, {} differences", "比对了服务器的 {} 项配置，{} 处不一致"
-    ).format(facts, len(wrong))
-    return Finding("as-before", Outcome.FAIL if wrong else Outcome.PASS, summary, {"facts": facts}, tuple(wrong[:50]))
+        "all files and {} settings and definitions compared: {} differences, and {} harmless ones",
+        "比对了全部文件和 {} 项设置与定义：{} 处不一致，另有 {} 处无害差异",
+    ).format(facts, len(serious), len(changes) - len(serious))
+    details = (*wrong, *([missing] if unread else []), *notes, *_changed_earlier(state.get("modified", {})))
+    return Finding("as-before", Outcome.FAIL if wrong else Outcome.PASS, summary, {"facts": facts}, details)
 
 
-def differences(before: Facts, after: Facts) -> Iterator[str]:
-    """A line each. Something that has come up since the first look is no difference."""
-    for server, old in before.items():
-        new = after.get(server, {})
-        for fact in sorted(old.keys() | new.keys()):
-            if fact not in new:
-                yield Text("{}: {} {}", "{}：{} {}").format(
-                    server, fact, DOWN if old[fact] == UP else Text("is gone", "已消失")
-                )
-            elif new[fact] != old.get(fact, UP):
-                yield Text("{}: {} was {}, is {}", "{}：{} 原为 {}，现为 {}").format(
-                    server, fact, old.get(fact, Text("not there", "不存在")), new[fact]
-                )
+def _lines(changes: Iterable[StateChange]) -> Iterator[str]:
+    """Yield one line for each kind or folder, so that a hundred dropped indexes do not hide one changed file."""
+    groups = defaultdict(list)
+    for change in changes:
+        kind = change.name.rpartition("/")[0] if change.name.startswith("/") else change.name.split()[0]
+        groups[change.part, kind, change.before is None, change.after is None].append(_describe(change))
+    for (part, *_kind), texts in groups.items():
+        yield labelled(part, _first_few(texts))
+
+
+def _first_few(texts: Sequence[str]) -> str:
+    return SEMICOLON.join(texts[:PER_LINE]) + (f" (+{len(texts) - PER_LINE})" if texts[PER_LINE:] else "")
+
+
+def _describe(change: StateChange) -> Text:
+    name, before, after = change.name, change.before, change.after
+    if name.startswith(COUNTER):
+        positions = (str(value).split()[0] for value in (before, after))
+        return Text("SEQUENCE {} fell from {} to {}", "序列 {} 从 {} 回退到 {}").format(
+            name.removeprefix(COUNTER), *positions
+        )
+    if (name.startswith("/") or change.harmless) and after != DELETED:
+        return Text("{} was added or changed", "{} 是新增的或已被改动").format(name)
+    if after in (None, DELETED):
+        return (Text("{} is down", "{} 已中断") if before == UP else Text("{} is gone", "{} 已消失")).format(name)
+    if before is None:
+        return Text("{} is new ({})", "新增了 {}（{}）").format(name, after or "-")
+    return Text("{} was {}, is {}", "{} 原为 {}，现为 {}").format(name, before or "-", after or "-")
+
+
+def _changed_earlier(modified: dict[str, list[str]]) -> Iterator[str]:
+    for server, paths in modified.items():
+        text = Text("{} differed from its image before the rehearsal: {}", "{} 在演练前已与镜像不同：{}")
+        yield text.format(server, _first_few(paths))
 
 
 def _releases(evidence: Evidence, facts: Facts) -> Iterator[str]:
@@ -55,6 +89,6 @@ def _releases(evidence: Evidence, facts: Facts) -> Iterator[str]:
 
 CHECKER = Checker(
     check,
-    Text("Are the servers set up as they were before?", "各服务器的配置和服务是否与演练前一致？"),
+    Text("Are the servers and the database set up as before?", "各服务器和数据库的配置是否与演练前一致？"),
     when=lambda run: has_states(run) and purpose(run) != CHANGE,
 )

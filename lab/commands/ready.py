@@ -10,13 +10,13 @@ from rich.console import Console
 from lab.commands.bilingual import echo, option
 from lab.commands.lab_options import Options, lab_options
 from lab.errors import BadInput, LabNotRunning
+from lab.health import targets
+from lab.health.readiness import Readiness
+from lab.health.runner import run_checks
+from lab.health.server import ProbedServer
 from lab.machine import programs
 from lab.provision import Lab
-from lab.ready import targets
-from lab.ready.report import Readiness
-from lab.ready.running import run
-from lab.ready.server import ProbedServer
-from lab.text import NEWLINE, Text
+from lab.text import Text
 
 
 @click.command(
@@ -46,9 +46,9 @@ from lab.text import NEWLINE, Text
 def command(options: Options, replica: bool, metrics: bool) -> int:
     programs.require("docker" if replica or options.lab else "ssh")
     with nullcontext(_replica(options)) if replica or options.lab else targets.production(options.inventory) as servers:
-        readiness = Readiness(run(servers), max(", ".join(one.holders) for one in servers), servers[0].rehearsed)
+        readiness = Readiness(run_checks(servers), max(", ".join(one.holders) for one in servers), servers[0].rehearsed)
     if metrics:
-        echo(NEWLINE.join(readiness.metrics()))
+        echo(readiness.metrics())
     elif options.json:
         options.show(readiness.as_dict(), "")
     else:
@@ -65,9 +65,9 @@ def _replica(options: Options) -> list[ProbedServer]:
             todo=Text("Leave out --replica and --lab", "请去掉 --replica 和 --lab"),
         )
     lab = Lab(options.stored_settings())
-    if not lab.status(ask_servers=False).up:
+    if not (status := lab.status()).up:
         raise LabNotRunning(
             Text(f"Lab {lab.settings.name!r} is not up", f"环境 {lab.settings.name!r} 没有启动"),
             todo=Text("Run `lab up`", "请运行 `lab up`"),
         )
-    return targets.replica(lab, targets.last_rehearsals())
+    return targets.replica(lab, status, targets.last_rehearsals())

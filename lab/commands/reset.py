@@ -12,8 +12,8 @@ from lab.text import Text
 
 @click.command(
     help=Text(
-        "Restore the hospital's initial data and a healthy pair of database servers.",
-        "恢复医院的初始数据，并使两台数据库服务器回到正常状态。",
+        "Restore all servers and the initial data.\n\nEvery change made on a server or in a database is lost.",
+        "恢复所有服务器和初始数据。\n\n在服务器上或数据库中所做的改动都会丢失。",
     ),
     epilog="\b\nExample:\n  lab reset",
 )

@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import asdict, replace
 
 import click
+from prometheus_client import CollectorRegistry, Gauge, generate_latest
 from rich.box import SIMPLE_HEAD
 from rich.console import Console
 from rich.table import Table
 
 from lab.commands.bilingual import echo, option
 from lab.commands.lab_options import Options, lab_options
-from lab.diagnosis import diagnosed
 from lab.drills.room import Room
 from lab.emergency.copies import AGE
 from lab.errors import LabNotRunning
+from lab.health.runner import check_replica
 from lab.machine.array import ArrayDisk, ArrayStatus
-from lab.machine.health import EmergencyStatus, LabStatus, emergency_status
+from lab.machine.status import EmergencyStatus, LabStatus, emergency_status
+from lab.problems import Severity, problem_lines
 from lab.provision import Lab
 from lab.terms import term
 from lab.text import COMMA, NEWLINE, SEMICOLON, Text, labelled, local
@@ -43,65 +45,57 @@ def command(options: Options, metrics: bool) -> int:
         from lab.commands.drill.showing import show_lamps  # slow to import
 
         return show_lamps(options)
-    status = diagnosed(lab)
+    status = check_replica(lab)
     if not status.up:
         raise LabNotRunning(
             Text(f"Lab {status.lab!r} is not up", f"环境 {status.lab!r} 没有启动"),
             todo=Text("Run `lab up`", "请运行 `lab up`"),
         )
     emergency = emergency_status(lab.topology, verify=not metrics)  # too heavy for every scrape
-    problems = problems_of(status, emergency)
+    status = replace(status, checked=(*status.checked, *(emergency.problems if emergency else ())))
+    unchecked = [problem for problem in dict.fromkeys(status.checked) if problem.severity is Severity.NOT_CHECKED]
     if metrics:
-        echo(as_metrics(status, emergency, len(problems)))
+        echo(as_metrics(status, emergency))
     elif options.json:
-        shown = asdict(emergency) if emergency else None
-        places = {
+        values = {name: value for name, value in asdict(status).items() if name != "checked"} | {
+            "emergency": {"age_s": emergency.age_s, "in_use": emergency.in_use} if emergency else None,
+            "healthy": not status.problems,
+            "problems": [problem.as_dict() for problem in status.problems],
+            "not_checked": [problem.as_dict() for problem in unchecked],
             "addresses": {name: host.addresses for name, host in lab.topology.hosts.items()},
             "pages": pages(lab.topology),
         }
-        options.show(
-            {**asdict(status), "emergency": shown, "healthy": not problems, "problems": problems, **places}, ""
-        )
+        options.show(values, "")
     else:
-        Console().print(_table(status, emergency, lab.topology))
+        Console(markup=False).print(_table(status, emergency, lab.topology))
         echo(NEWLINE.join(labelled(*line) for line in _summary(status, emergency, lab.topology).items()))
-        if problems:
-            echo(labelled(Text("not healthy", "异常"), SEMICOLON.join(problems)))
-    return 1 if problems else 0
+        for label, problems in ((term("not checked"), unchecked), (Text("not healthy", "异常"), status.problems)):
+            for line in problem_lines(problems):
+                echo(labelled(label, line))
+    return 1 if status.problems else 0
 
 
-def problems_of(status: LabStatus, emergency: EmergencyStatus | None) -> list[str]:
-    """Everything that makes the exit status 1, a few words each."""
-    if emergency is None:
-        return [*status.concerns, labelled("emergency-server", Text("no answer", "没有应答"))]
-    return [*status.concerns, *(labelled("emergency-server", one) for one in emergency.concerns if emergency.alarmed)]
+def as_metrics(status: LabStatus, emergency: EmergencyStatus | None) -> str:
+    """Return the status in Prometheus' text format."""
+    registry, unhealthy = CollectorRegistry(), {problem.host for problem in status.problems}
 
+    def gauge(name: str, meaning: str, *labels: str) -> Gauge:
+        return Gauge(name, meaning, ["lab", *labels], registry=registry)
 
-def as_metrics(status: LabStatus, emergency: EmergencyStatus | None, problems: int) -> str:
-    """The state as gauges. Source of the format: Prometheus, "Exposition formats"."""
-    gauges: dict[tuple[str, str], dict[str, float]] = {
-        ("lab_problems", "Number of problems that `lab status` reports."): {"": problems},
-        ("lab_server_healthy", "Whether the server runs without a problem."): {
-            host.name: host.healthy for host in status.hosts
-        },
-        ("lab_server_commits", "Whether a commit through this application server succeeds."): {
-            name: name in status.serving for name in status.expected
-        },
-        ("lab_database_active", "Whether this database server has the database open."): {
-            host.name: host.name == status.active for host in status.hosts if host.name.startswith("dbserver")
-        },
-    }
-    if emergency is not None and emergency.age_s is not None:
-        gauges["lab_emergency_copy_age_seconds", "Business that the emergency server's copy lacks."] = {
-            "": emergency.age_s
-        }
-    lines = []
-    for (name, meaning), values in gauges.items():
-        lines += [f"# HELP {name} {meaning}", f"# TYPE {name} gauge"]
-        for server, value in values.items():
-            labels = f'lab="{status.lab}"' + (f',server="{server}"' if server else "")
-            lines.append(f"{name}{{{labels}}} {value:g}")
-    return "\n".join(lines)
+    gauge("lab_problems", "Number of problems that `lab status` reports.").labels(status.lab).set(len(status.problems))
+    healthy = gauge("lab_server_healthy", "Whether the server runs without a problem.", "server")
+    commits = gauge("lab_server_commits", "Whether a commit through this application server succeeds.", "server")
+    active = gauge("lab_database_active", "Whether this database server has the database open.", "server")
+    for name in (host.name for host in status.hosts):
+        healthy.labels(status.lab, name).set(name not in unhealthy)
+        if name in status.expected:
+            commits.labels(status.lab, name).set(name in status.serving)
+        if name.startswith("dbserver"):
+            active.labels(status.lab, name).set(name == status.active)
+    if emergency and emergency.age_s is not None:
+        age = gauge("lab_emergency_copy_age_seconds", "Age of the emergency server's copy.")
+        age.labels(status.lab).set(emergency.age_s)
+    return generate_latest(registry).decode().rstrip()
 
 
 def pages(topology: Topology) -> dict[str, str]:
@@ -114,14 +108,15 @@ def _table(status: LabStatus, emergency: EmergencyStatus | None, topology: Topol
     table = Table(box=SIMPLE_HEAD, padding=(0, 1), pad_edge=False)
     for title in (Text("server", "服务器"), Text("address", "地址"), Text("state", "状态"), Text("serves", "服务对象")):
         table.add_column(local(title), no_wrap=True)
-    if not status.healthy:
+    if status.problems:
         table.add_column(local(Text("problems", "问题")))
     for host in status.hosts:
         known = topology.host(host.name)
         address = next(iter(known.addresses.values()))
-        state = Text("cold spare", "冷备") if host.cold and host.healthy else term(host.state)
+        state = Text("cold spare", "冷备") if host.cold and host.as_expected else term(host.state)
         serves = known.vars.get("serves", "") if known.server_class != "emergency" or in_use else ""
-        problems = [] if status.healthy else [SEMICOLON.join(status.concerns_of(host))]
+        own = SEMICOLON.join(problem.text for problem in status.problems if problem.host == host.name)
+        problems = [own] if status.problems else []
         table.add_row(host.name, address, *map(local, (state, term(serves), *problems)))
     return table
 
@@ -161,5 +156,6 @@ def _emergency(emergency: EmergencyStatus | None) -> Text:
     if emergency is None:
         return Text("no answer", "没有应答")
     use = [Text("in use", "正在使用")] if emergency.in_use else []
-    age = [] if emergency.age_s is None else [AGE.format(emergency.age_s / 3600)]
-    return SEMICOLON.join([*use, *age, *(concern for concern in emergency.concerns if "hours old" not in concern)])
+    if emergency.age_s is None:
+        return Text("there is no verified copy", "尚无校验合格的数据库拷贝")
+    return SEMICOLON.join([*use, AGE.format(emergency.age_s / 3600)])

@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple
 
 from lab.console.words import WORDS
 from lab.drills.lamps import role_of
-from lab.machine.health import EmergencyStatus, LabStatus
+from lab.machine.status import EmergencyStatus, LabStatus
 from lab.text import Text
 from lab.topology import Host, Topology
 
@@ -130,5 +130,5 @@ def _running(
                 else ("ill", "failed")
             )
         case "emergency" if not (emergency and emergency.in_use):
-            return ("idle", "unused") if emergency and not emergency.alarmed else ("warn", "not_ready")
+            return ("idle", "unused") if emergency and not emergency.problems else ("warn", "not_ready")
     return "well", "works"

@@ -7,7 +7,8 @@ from typing import TypedDict
 
 from lab.drills.parts import PARTS
 from lab.machine.containers import SWITCHED_OFF
-from lab.machine.health import HostStatus, LabStatus
+from lab.machine.status import HostStatus, LabStatus
+from lab.problems import Code
 from lab.text import Text
 from lab.topology import Host
 
@@ -69,10 +70,11 @@ def _health(seen: HostStatus, status: LabStatus, alarmed: bool) -> Text:
     disk = next((one.state for one in status.array.disks if seen.name == f"array-disk-{one.slot + 1}"), "in sync")
     if disk == "rebuilding":
         return Text("blinking: the mirror is being rebuilt", "闪烁：正在重建镜像")
-    if seen.name == status.active and not seen.concerns and _partner_is_off(status) and status.serving:
-        return GREEN  # what it reports is its partner's absence
-    return AMBER if alarmed or disk != "in sync" or status.concerns_of(seen) else GREEN
+    codes = {error.code for error in status.errors if error.host == seen.name}
+    if seen.name == status.active and status.serving and _partner_is_off(status):
+        codes -= {Code.RESOURCE_STOPPED, Code.RESOURCE_FAILED}  # these are the other node's
+    return AMBER if alarmed or codes else GREEN
 
 
 def _partner_is_off(status: LabStatus) -> bool:
-    return any(one.name.startswith("dbserver") and one.state in SWITCHED_OFF for one in status.hosts)
+    return any(host.name.startswith("dbserver") and host.state in SWITCHED_OFF for host in status.hosts)

@@ -26,6 +26,7 @@ from lab.drills.room import Room, packed
 from lab.drills.shells import log_typed
 from lab.errors import BadInput, LabError
 from lab.faults import registry
+from lab.health.runner import check_replica
 from lab.limits import Limits
 from lab.machine.pressure import CpuPressure
 from lab.provision import Lab
@@ -168,7 +169,7 @@ class DrillSession:
 
     def _state(self) -> dict[str, Any]:
         """desks: areas that are down; lamps: of the servers; missing: what else is lacking; solved: all is in order."""
-        status, hosts = self.lab.status(), self.lab.topology.hosts.values()
+        status, hosts = check_replica(self.lab, measure=False), self.lab.topology.hosts.values()
         stale = self.drill.procedure == "3.2.1-nightly-copy" and self._cause_left()
         lamps = [
             lamp_of(
@@ -180,7 +181,7 @@ class DrillSession:
         if self.elsewhere:
             lacking = self.elsewhere.lacking()
             return {**state, **lacking, "elsewhere": True, "solved": not any(lacking.values())}
-        well = status.healthy and not self.idle and all(lamp["well"] for lamp in lamps)
+        well = not status.errors and not self.idle and all(lamp["well"] for lamp in lamps)
         return {**state, "visits": list(self.engineer.visits), "solved": well and not self._cause_left()}
 
     def _cause_left(self) -> bool:

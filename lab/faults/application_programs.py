@@ -115,7 +115,7 @@ FAULTS = (
             name=f"kill-{ce.lower()}",
             en=f"{ce} crashes",
             zh=f"{ce} 崩溃",
-            symptom=f"{unit_of(ce)} crashed",
+            symptom=f"unit-crashed:{unit_of(ce)}",
             mended_by=Mender.SYSTEM,
             instance=ce,
         )
@@ -126,7 +126,7 @@ FAULTS = (
             name=f"hang-{ce.lower()}",
             en=f"{ce} hangs and answers nothing",
             zh=f"{ce} 卡死",
-            symptom=f"{unit_of(ce)} hangs",
+            symptom=f"unit-hangs:{unit_of(ce)}",
             instance=ce,
         )
         for ce in PROGRAMS
@@ -135,7 +135,7 @@ FAULTS = (
         name="kill-httpserver",
         en="the HttpServer crashes and is restarted",
         zh="HttpServer 崩溃后自动重启",
-        symptom=f"{HTTP_SERVER} crashed",
+        symptom=f"unit-crashed:{HTTP_SERVER}",
         fits=("appserver",),
         mended_by=Mender.SYSTEM,
     ),
@@ -143,7 +143,7 @@ FAULTS = (
         name="httpserver-dead",
         en="the HttpServer crashes and cannot be restarted",
         zh="HttpServer 崩溃且无法重启",
-        symptom="does not commit",
+        symptom="commit-fails",
         fits=("appserver",),
         clauses=("3.1.2-trigger-server",),
     ),

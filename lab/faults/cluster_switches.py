@@ -50,7 +50,7 @@ FAULTS = (
         name="maintenance-mode",
         en="the cluster was left in maintenance mode: it looks after nothing",
         zh="集群被留在维护模式，不再管理任何资源",
-        symptom="database is not managed",
+        symptom="maintenance-mode",
     ),
     _attribute(
         "--node $node --name standby",
@@ -58,7 +58,7 @@ FAULTS = (
         name="node-standby",
         en="the server was left in standby: the cluster starts nothing on it",
         zh="服务器被留在 standby 状态，集群不会在其上启动资源",
-        symptom="is standby",
+        symptom="node-state:standby",
     ),
     _attribute(
         "--node $node --name maintenance",
@@ -66,7 +66,7 @@ FAULTS = (
         name="node-maintenance",
         en="the server was left in maintenance: the cluster looks after nothing on it",
         zh="服务器被留在维护状态，集群不再管理其上的资源",
-        symptom="is maintenance",
+        symptom="node-state:maintenance",
     ),
     _attribute(
         "--type crm_config --name no-quorum-policy",
@@ -75,7 +75,7 @@ FAULTS = (
         name="quorum-ignored",
         en="the cluster was told to ignore the quorum",
         zh="集群被设置为忽略法定票数",
-        symptom="ignores the quorum",
+        symptom="quorum-ignored",
     ),
     _attribute(
         "--type crm_config --name stonith-enabled",
@@ -84,7 +84,7 @@ FAULTS = (
         name="fencing-off",
         en="fencing was switched off for a repair, and not on again",
         zh="隔离（fencing）在维修时被关闭，之后没有恢复",
-        symptom="fencing is switched off",
+        symptom="fencing-off",
     ),
     _attribute(
         "--type crm_config --name stop-all-resources",
@@ -92,7 +92,7 @@ FAULTS = (
         name="resources-stopped",
         en="the cluster was told to stop all resources",
         zh="集群被设置为停止所有资源",
-        symptom="stop all resources",
+        symptom="all-stopped",
     ),
     _meta(
         "database",
@@ -101,7 +101,7 @@ FAULTS = (
         name="database-unmanaged",
         en="the database was taken out of the cluster's hands for a patch, and not given back",
         zh="数据库为打补丁而脱离了集群管理，之后没有恢复",
-        symptom="database is not managed",
+        symptom="resource-unmanaged:database",
     ),
     _meta(
         "database",
@@ -110,7 +110,7 @@ FAULTS = (
         name="database-disabled",
         en="the cluster was told to keep the database stopped",
         zh="集群被设置为不启动数据库",
-        symptom="database is not running",
+        symptom="resource-stopped:database",
     ),
     _meta(
         "vip",
@@ -119,7 +119,7 @@ FAULTS = (
         name="address-disabled",
         en="the cluster was told to keep the service address down",
         zh="集群被设置为不启用服务地址",
-        symptom="vip is not running",
+        symptom="resource-stopped:vip",
     ),
     _meta(
         "fence-$node",
@@ -128,7 +128,7 @@ FAULTS = (
         name="fence-device-disabled",
         en="the device that fences the server was disabled",
         zh="用于隔离这台服务器的隔离设备被禁用",
-        symptom="fence-.* is not running",
+        symptom="resource-stopped:fence-*",
     ),
     _constraint(
         "cli-ban-g-db-on-$node",
@@ -136,7 +136,7 @@ FAULTS = (
         name="database-banned",
         en="a ban keeps the database off the server",
         zh="一条禁止规则使数据库无法在这台服务器上运行",
-        symptom="g-db is banned",
+        symptom="resource-banned:g-db",
     ),
     _constraint(
         "cli-prefer-g-db",
@@ -144,13 +144,13 @@ FAULTS = (
         name="database-pinned",
         en="the database was moved to the server, and the constraint was left behind",
         zh="数据库被切换到这台服务器后，位置约束没有清除",
-        symptom="g-db is pinned",
+        symptom="resource-pinned:g-db",
     ),
     _switch(
         name="monitor-off",
         en="the cluster's check of the database was switched off",
         zh="集群对数据库的检查被关闭",
-        symptom="check database-monitor is switched off",
+        symptom="monitor-off:database-monitor",
         inject=f"cibadmin --modify --xml-text '{MONITOR}'",
         heal="op=$(cibadmin --query --xpath \"//op[@id='database-monitor']\")\n"
         'cibadmin --replace --xml-text "${op/ enabled=\\"false\\"/}"',

@@ -18,7 +18,7 @@ def _edited(name: str, path: str, edit: str, en: str, zh: str, fits: str = "dbse
         en=en,
         zh=zh,
         fits=(fits,),
-        symptom=symptom or f"{path} differs",
+        symptom=symptom or f"servers-differ:{path}",
         inject=f"[ -e {kept} ] || cp -a {path} {kept}; {edit} {path}",
         heal=f"[ ! -e {kept} ] || mv {kept} {path}",
         shows=f'{state}; [ -e {kept} ] && [ "$(state {path})" != "$(state {kept})" ] && echo {path} was changed',
@@ -46,6 +46,7 @@ FAULTS = (
         "rm",
         "an update has removed the cluster's agent for the database",
         "一次升级删除了集群的数据库资源代理",
+        symptom=f"agent-missing:{AGENTS}/database",
     ),
     _edited(
         "agent-not-executable",
@@ -67,7 +68,7 @@ FAULTS = (
         "sed -i 's/^/old-/'",
         "the node knows only an old password of its partner's BMC",
         "节点保存的是对方 BMC 的旧密码",
-        symptom="could not fence",
+        symptom="cannot-fence",
     ),
     _edited(
         "bmc-not-trusted",
@@ -75,7 +76,7 @@ FAULTS = (
         "truncate --size 0",
         "the node no longer trusts the BMCs' certificates",
         "节点不再信任 BMC 的证书",
-        symptom="could not fence",
+        symptom="cannot-fence",
     ),
     _edited(
         "oracle-home-moved",
@@ -83,7 +84,7 @@ FAULTS = (
         "sed -i 's|^ENGINE_START=|&/old|'",
         "the node would start the database from a home that no longer exists",
         "节点配置的数据库启动程序所在目录已不存在",
-        symptom="the program that starts the database is missing",
+        symptom="engine-missing",
     ),
     _edited(
         "mount-type-wrong",
@@ -100,7 +101,6 @@ FAULTS = (
             f"the {en}'s time zone is UTC, unlike its twin's",
             f"{zh}的时区是 UTC，与另一台不同",
             kind,
-            "the time zone differs",
         )
         for kind, en, zh in (("dbserver", "database server", "数据库服务器"), ("appserver", "server", "应用服务器"))
     ),
@@ -127,6 +127,6 @@ FAULTS = (
         "the HttpServer's configuration has a typing error: it fails at the next restart",
         "HttpServer 的配置中有笔误，下次重启时将无法启动",
         "appserver",
-        "the HttpServer would not start again",
+        "http-configuration",
     ),
 )

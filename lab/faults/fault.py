@@ -12,6 +12,7 @@ import docker
 from docker.models.containers import Container
 
 from lab.machine.execution import Completed
+from lab.problems import parse_symptom
 from lab.settings import LabSettings
 from lab.topology import Host, Topology
 
@@ -50,8 +51,8 @@ class Fault(ABC):
     name: as people type it. en, zh: one line on what happens, in English and Chinese. fits: the classes of server that
     can have it (`server_class` in the inventory); empty for all. clauses: those of the plan that it triggers or
     disturbs; empty if the plan does not foresee it. sample_only: it needs the sample hospital's programs or tables.
-    needs_work: it takes effect only after the desks have done some work; see `effect`. symptom: a regular expression
-    for the words, in English, in which `lab status` names it, after some work or a nightly copy if it needs one.
+    needs_work: it takes effect only after the desks have done some work; see `effect`. symptom: the problem that
+    `lab status` reports for it (see `Problem.matches`), after some work or a nightly copy if it needs one.
     """
 
     name: str
@@ -63,6 +64,9 @@ class Fault(ABC):
     sample_only: bool = False
     needs_work: bool = False
     symptom: str = ""
+
+    def __post_init__(self) -> None:
+        parse_symptom(self.symptom)
 
     def begin(self, lab: Replica, host: str) -> None:  # noqa: B027 - most faults are injected quickly enough
         """Do the quick part of a slow `inject` ahead, so that several servers fail at the same moment."""

@@ -32,7 +32,7 @@ FAULTS = (
         name="port-blocked",
         en="a firewall on the server closes the database's port, in both directions",
         zh="服务器上的防火墙双向封闭了数据库端口",
-        symptom="drops new connections",
+        symptom="port-blocked",
     ),
     _dropping(
         "inet allowlist",
@@ -40,7 +40,7 @@ FAULTS = (
         name="port-restricted",
         en="a firewall opens the database's port to its clients, but not to the other database server",
         zh="防火墙只对客户端开放数据库端口，不对另一台数据库服务器开放",
-        symptom="gets no answer from the database",
+        symptom="node-gets-no-answer",
     ),
     _dropping(
         "inet tracking",
@@ -48,7 +48,7 @@ FAULTS = (
         name="connections-full",
         en="the server takes no new connections, as when its connection table is full",
         zh="服务器不再接受新连接，如同连接表已满",
-        symptom="drops new connections",
+        symptom="port-blocked",
     ),
     *(
         _dropping(
@@ -57,7 +57,7 @@ FAULTS = (
             name=f"packet-loss-{share}",
             en=f"the server's port on the hospital's network loses {share} % of its packets",
             zh=f"服务器连接医院网络的端口丢包 {share}%",
-            symptom="of its packets",
+            symptom="packet-loss",
             mended_by=Mender.ENGINEER,
         )
         for share in (20, 40)
@@ -68,7 +68,7 @@ FAULTS = (
         name="wrong-vlan",
         en="the server's port is in the wrong VLAN: the link is up, and nothing arrives",
         zh="服务器的端口划错了 VLAN：链路正常，但收不到任何数据",
-        symptom="VLAN",
+        symptom="lan-unreachable",
         mended_by=Mender.ENGINEER,
     ),
     _dropping(
@@ -77,7 +77,7 @@ FAULTS = (
         name="big-packets-lost",
         en="the hospital's network drops the server's large packets (a wrong MTU)",
         zh="医院网络丢弃发往该服务器的大数据包（MTU 配置错误）",
-        symptom="MTU",
+        symptom="mtu-wrong",
         mended_by=Mender.ENGINEER,
     ),
     *(
@@ -87,7 +87,7 @@ FAULTS = (
             name=f"ring{ring}-blocked",
             en=f"a firewall on the server blocks the cluster's ring {ring}",
             zh=f"服务器上的防火墙阻断了集群的 {ring} 号心跳链路",
-            symptom=f"ring {ring} is down",
+            symptom=f"ring-down:{ring}",
         )
         for ring in (0, 1)
     ),
@@ -98,7 +98,7 @@ FAULTS = (
         name="third-vote-blocked",
         en="a firewall on the server of the third vote keeps the nodes out",
         zh="仲裁服务器上的防火墙阻止了两个节点的连接",
-        symptom="the third vote is missing",
+        symptom="quorum-device-lost",
     ),
     _dropping(
         "inet management",
@@ -106,7 +106,7 @@ FAULTS = (
         name="bmc-blocked",
         en="a firewall on the server keeps it from reaching its partner's BMC",
         zh="服务器上的防火墙使其无法访问对方的 BMC",
-        symptom="could not fence",
+        symptom="cannot-fence",
     ),
     _dropping(
         "inet web",
@@ -115,7 +115,7 @@ FAULTS = (
         name="desks-blocked",
         en="a firewall on the application server keeps the desks out",
         zh="应用服务器上的防火墙阻止了各窗口的访问",
-        symptom="does not commit",
+        symptom="commit-fails",
     ),
     _dropping(
         "inet egress",
@@ -124,7 +124,7 @@ FAULTS = (
         name="database-blocked",
         en="a firewall keeps the application server from reaching the database",
         zh="防火墙使应用服务器无法访问数据库",
-        symptom="does not commit",
+        symptom="commit-fails",
     ),
     _dropping(
         "inet zoning",
@@ -133,6 +133,6 @@ FAULTS = (
         name="controller-zoned-out",
         en="a wrong zoning of the storage switches cuts the controller off",
         zh="存储交换机的分区配置有误，控制器被隔开",
-        symptom="controller .* does not answer",
+        symptom="array-controller",
     ),
 )

@@ -59,7 +59,7 @@ FAULT = Freeze(
     name="freeze",
     en="the server freezes (blue screen): powered on, but doing nothing",
     zh="服务器死机（蓝屏）：电源开着，但毫无反应",
-    symptom="is (paused|exited)",
+    symptom="server-state",
     mended_by=Mender.ENGINEER,
     clauses=(
         "3.1-one-trigger-crash",

@@ -55,7 +55,7 @@ FAULT = PowerLoss(
     name="power-loss",
     en="the server suddenly loses power",
     zh="服务器突然断电",
-    symptom="is exited",
+    symptom="server-state:exited",
     mended_by=Mender.ENGINEER,
     clauses=(
         *("3.1-one-trigger-hardware", "3.1-both-trigger", "3.1.1-trigger-disk", "3.1.1-trigger-controller"),

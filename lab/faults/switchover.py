@@ -49,6 +49,6 @@ FAULT = Switchover(
     name="switchover",
     en="the database is moved to the other node on purpose (failback)",
     zh="有计划地把数据库切换到另一台服务器（回切）",
-    symptom="g-db is banned from",
+    symptom="resource-banned:g-db",
     fits=("dbserver",),
 )

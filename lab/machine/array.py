@@ -13,6 +13,7 @@ from lab.array.settings import PORT
 from lab.array.wire import Address, ArrayError
 from lab.errors import LabError, StepFailed
 from lab.machine.execution import run_in_container
+from lab.problems import Code, Problem
 from lab.terms import term
 from lab.text import Text
 from lab.topology import Topology
@@ -57,32 +58,26 @@ class ArrayStatus:
         return next((name for name, role in self.controllers.items() if role == "owner"), "")
 
     @property
-    def concerns(self) -> list[str]:
-        """The array's problems, a few words each."""
-        concerns: list[str] = [
-            Text("array: controller {} does not answer", "磁盘阵列：控制器 {} 没有应答").format(name)
-            for name, role in self.controllers.items()
-            if role == "silent"
+    def problems(self) -> list[Problem]:
+        """The array's problems."""
+        controller = self.owner or min(self.controllers)
+        problems = [
+            Code.ARRAY_CONTROLLER(name, host=name) for name, role in self.controllers.items() if role == "silent"
         ]
-        concerns += [
-            Text("array: disk {} is {}", "磁盘阵列：{} 号盘{}").format(d.slot + 1, term(d.state))
-            + (f": {d.why}" if d.why else "")
-            for d in self.disks
-            if d.state != "in sync"
-        ]
-        concerns += [] if self.disks else [Text("array: no controller owns the disks", "磁盘阵列：没有控制器接管磁盘")]
-        concerns += (
-            [Text("array: {} regions differ", "磁盘阵列：有 {} 处两盘不一致").format(self.unequal)]
-            if self.unequal
-            else []
-        )
+        for disk in self.disks:
+            if disk.state != "in sync":
+                state = term(disk.state) + (f": {disk.why}" if disk.why else "")
+                problems.append(Code.ARRAY_DISK(disk.slot + 1, state, host=f"array-disk-{disk.slot + 1}"))
+        problems += [] if self.disks else [Code.ARRAY_DOWN(host=controller)]
+        problems += [Code.ARRAY_RESYNC(self.unequal, host=controller)] if self.unequal else []
         for server, paths in (self.paths or {}).items():
-            concerns += [
-                Text(f"array: {server}'s path by {path} has failed", f"磁盘阵列：{server} 经 {path} 的路径中断")
-                for path, state in paths.items()
-                if state == FAILED
-            ]
-        return concerns
+            problems += [Code.ARRAY_PATH(path, server, host=server) for path, state in paths.items() if state == FAILED]
+        return problems
+
+    @property
+    def concerns(self) -> list[str]:
+        """The texts of its problems, for the timeline."""
+        return [problem.text for problem in self.problems]
 
     def as_dict(self) -> dict[str, Any]:
         """Plain values."""

@@ -9,12 +9,12 @@ from dataclasses import dataclass, field
 from xml.etree import ElementTree as ET
 
 from lab.errors import FinalFailure, LabError, TimedOut
-from lab.machine.cluster import SERVICE
 from lab.machine.execution import run_in_container
 from lab.text import COMMA, Say, Text
 from lab.topology import Host, Topology
 from lab.waiting import wait_until
 
+SERVICE = ("storage", "database", "vip")  # the cluster's resources
 CHECK_INTERVAL_S = 5.0
 CRASH_LOOP = 5  # restarts
 LOG_LINES = 6

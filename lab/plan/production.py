@@ -74,10 +74,13 @@ class Description(Model):
     accounts: dict[str, str] = {}
     commands: dict[str, Words] = {}
     path: tuple[str, ...] = ()
-    bmc: str = Field("", pattern=r"^https://[^/@\s]+/\S+$")
+    bmc: str = Field(default="", pattern=r"^https://[^/@\s]+/\S+$")
     bmc_user: str = "admin"
     bmc_password_file: LocalFile | None = None
     bmc_authority: LocalFile | None = None
+    fence_test: Words = "/usr/local/sbin/test-fencing"
+    units: tuple[str, ...] = ("pacemaker", "corosync-qdevice", "corosync-qnetd")
+    same_files: tuple[str, ...] = ()
     certificates: tuple[str, ...] = ()
     versions: dict[str, str] = {}
     lab_engine: str = ""

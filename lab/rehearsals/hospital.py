@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import cached_property
@@ -12,10 +11,11 @@ import oracledb
 from testinfra.host import Host
 from testinfra.modules.mountpoint import MountPoint
 
-from lab.diagnosis import diagnosed
 from lab.errors import BadInput
+from lab.health.runner import check_replica
 from lab.machine.backend import LabBackend
-from lab.machine.health import commits
+from lab.machine.status import commits
+from lab.problems import Problem, parse_symptom, problem_lines
 from lab.provision import Lab
 from lab.rehearsals.cluster_log import mark_cluster
 from lab.rehearsals.disk_array import DiskArray
@@ -186,16 +186,20 @@ class Hospital:
         """Wait until no desk has had an answer for so long that people would act."""
         self.stage.await_silence()
 
-    def await_status(self, pattern: str) -> None:
-        """Wait until `lab status` names a problem that matches this regular expression, in English."""
-        said: list[str] = []
+    def await_status(self, symptom: str, on: Server | None = None) -> None:
+        """Wait until `lab status` reports a problem such as `unit-stopped:haproxy.*`, on this server or on any."""
+        parse_symptom(symptom)
+        problems: list[Problem] = []
 
-        def named() -> bool:
-            said[:] = diagnosed(self.lab).concerns
-            return any(re.search(pattern, text) for text in said)
+        def reported() -> bool:
+            problems[:] = check_replica(self.lab).problems
+            return any(problem.matches(symptom) for problem in problems if on is None or problem.host == on.name)
 
-        what = Text("`lab status` to say {!r}", "`lab status` 报告 {!r}").format(pattern)
-        wait_until(named, self.stage.scenario.recovery, what, interval=1, context=lambda: SEMICOLON.join(said))
+        what, seconds = (
+            Text("`lab status` to report {}", "`lab status` 报告 {}").format(symptom),
+            self.stage.scenario.recovery,
+        )
+        wait_until(reported, seconds, what, interval=1, context=lambda: SEMICOLON.join(problem_lines(problems)))
 
     def carry_on(self, seconds: float = 10.0) -> None:
         """Leave things as they are, long enough for the cluster to react; then wait until every desk is served."""

@@ -14,9 +14,9 @@ import pytest
 
 from lab.errors import LabError
 from lab.faults import registry
+from lab.health.versions import versions_by_group
 from lab.machine.containers import RUNNING
 from lab.machine.pressure import CpuPressure
-from lab.ready.rehearsing import look
 from lab.rehearsals.hospital import StepsLeftOut
 from lab.rehearsals.stage import Stage
 from lab.text import Text
@@ -33,7 +33,7 @@ def perform(stage: Stage, story: Callable[[], object]) -> None:
         stack.enter_context(stage.sampler)
         stack.enter_context(stage.hours)
         scenario.cue()
-        with _checking_readiness(stage):
+        with _recording_versions(stage):
             warm = stage.open_desks()
             stage.await_service(settle=0 if warm else scenario.warm_up, patience=scenario.opening)
         begin, pressure = record.now(), CpuPressure()
@@ -55,15 +55,12 @@ def perform(stage: Stage, story: Callable[[], object]) -> None:
 
 
 @contextmanager
-def _checking_readiness(stage: Stage) -> Iterator[None]:
-    """Run `lab ready`'s suite meanwhile. What it finds fails the run, but the story still shows what follows."""
+def _recording_versions(stage: Stage) -> Iterator[None]:
+    """Read the servers' versions and time-outs while the block runs, and store them in run.json."""
     with ThreadPoolExecutor(1) as pool:
-        looking = pool.submit(look, stage.lab, stage.record.folder.run["procedure"])
+        versions = pool.submit(versions_by_group, stage.lab)
         yield
-    problems, facts = looking.result()
-    stage.record.folder.update(facts=facts)
-    if problems:
-        stage.record.mark("steady", stage.record.now(), name="before", when="before", healthy=False, reasons=problems)
+    stage.record.folder.update(facts=versions.result())
 
 
 def _attempt(stage: Stage, story: Callable[[], object]) -> BaseException | None:

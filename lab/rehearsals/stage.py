@@ -19,7 +19,6 @@ from lab.checkers.checker import WITH_PEOPLE
 from lab.errors import LabError, StepFailed
 from lab.faults import registry
 from lab.history import HistoryWriter
-from lab.machine.backend import LabBackend
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import SimulatedAction
 from lab.plan.typed import tags_without_struck
@@ -247,7 +246,6 @@ class Stage:
         targets = hosts or self.hosts_of(target)
         detail = {"fault": fault, "host": ", ".join(targets), "role": str(target)}
         self.record.say(Text("{} on {}", "{1} 上的 {0}").format(fault, detail["host"]))
-        LabBackend.close_all()  # an agent on a frozen server would keep the next question waiting
         self.scenario.cue()
         self.struck_at, proof = self.record.now(), {}
         registry.begin(self.lab, fault, targets)

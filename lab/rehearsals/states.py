@@ -7,16 +7,20 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Any
 
-from lab.checkers.as_before import DOWN, differences
+import oracledb
+
 from lab.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.errors import TimedOut
 from lab.history import Phase, read_history
-from lab.machine.facts import Facts, read_facts
+from lab.machine.dictionary import read_dictionary
+from lab.machine.facts import all_parts, read_facts
 from lab.provision import Lab
-from lab.rehearsals.final_reads import Rows, connect
+from lab.rehearsals.final_reads import Rows, administer, connect
 from lab.rehearsals.record import RunRecord
 from lab.snapshot import Snapshot
+from lab.state_diff import UP, Facts, state_changes
 from lab.text import Text
 from lab.waiting import wait_until
 
@@ -27,7 +31,8 @@ EPOCH = datetime(1970, 1, 1)
 
 @dataclass(frozen=True)
 class ReplicaState:
-    """A replica whose desks rest. servers: empty where one did not answer. zone: by how many seconds the database's
+    """A replica whose desks rest. servers: without the parts that did not answer.
+    zone: by how many seconds the database's
     clock is ahead of UTC."""
 
     data: Snapshot
@@ -48,7 +53,7 @@ class States:
         """Look before the desks open. earlier: those of the rehearsal before, if nothing has happened since. Raises
         TimedOut."""
         ended = earlier.after if earlier else None
-        self.before = ended if ended and ended.servers else self._look({})
+        self.before = ended if ended and len(ended.servers) == len(self._parts) else self._look({})
 
     def end(self) -> Rows:
         """Look when the desks rest, store what has changed, and return the final reads. Raises TimedOut, StepFailed."""
@@ -64,7 +69,7 @@ class States:
             "unix": round(wall, 3),
             "zone": before.zone,
             "tables": hospital.changes(before.data, after.data, [record.request for record in history]),
-            "servers": {"before": before.servers, "after": after.servers},
+            "servers": {"parts": self._parts, **_stored(before.servers, after.servers)},
         }
         folder.write("state.json", state, indent=None)
         # A late answer to the rehearsal before may be of a row that was there already, and would pass for lost.
@@ -93,12 +98,44 @@ class States:
             return self.lab.hospital.snapshot(connection), quarters * 900
 
     def _servers(self, expected: Facts) -> Facts:
-        seen: Facts = {}
+        facts: dict[str, dict[str, str]] = {}
 
-        def back() -> bool:
-            seen.update(read_facts(self.lab.client, self.lab.topology))
-            return not any(text.endswith(DOWN) for text in differences(expected, seen))
+        def complete() -> bool:
+            with ThreadPoolExecutor(1) as pool:
+                servers = pool.submit(read_facts, self.lab.client, self.lab.topology)
+                with suppress(oracledb.Error, OSError), administer(self.lab) as connection:
+                    connection.call_timeout = int(PATIENCE * 1000)
+                    facts["database"] = read_dictionary(connection)
+            facts.update(servers.result())
+            starting = any(change.before == UP for change in state_changes(expected, facts))
+            return not starting and facts.keys() >= set(self._parts)
 
-        with suppress(TimedOut):  # the judge says what is missing
-            wait_until(back, PATIENCE, Text("the steady state", "达到稳态"), interval=1)
-        return seen
+        with suppress(TimedOut):  # the checker says what is missing
+            wait_until(complete, PATIENCE, Text("the steady state", "达到稳态"), interval=1)
+        return facts
+
+    @property
+    def _parts(self) -> list[str]:
+        return [*all_parts(self.lab.topology), "database"]
+
+
+def _stored(before: Facts, after: Facts) -> dict[str, Any]:
+    """Reduce thousands of facts to those that differ, and the releases."""
+
+    def own(state: Facts, other: Facts) -> Facts:
+        return {
+            part: {
+                name: value
+                for name, value in facts.items()
+                if name == "release" or other.get(part, facts).get(name) != value
+            }
+            for part, facts in state.items()
+        }
+
+    files = {part: [name for name in facts if name.startswith("/")] for part, facts in before.items()}
+    return {
+        "before": own(before, after),
+        "after": own(after, before),
+        "compared": sum(len(facts) for part, facts in before.items() if part in after),
+        "modified": {server: paths for server, paths in files.items() if paths},
+    }

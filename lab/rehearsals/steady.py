@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import time
 from contextlib import suppress
-from itertools import islice
 
 from lab.errors import LabError, StepFailed
 from lab.faults import registry
+from lab.health.runner import check_replica, run_checks
+from lab.health.targets import replica
 from lab.machine.array import replace_failed
-from lab.machine.cluster import NO_FENCING, cluster_concerns
+from lab.problems import Code, Problem, problem_lines
 from lab.provision import Lab
 from lab.text import Text
 from lab.waiting import wait_until
@@ -17,65 +18,61 @@ from lab.waiting import wait_until
 STEADY_SECONDS = 120.0
 SETTLING_SECONDS = 5.0  # a lost token, a vote and a fencing together
 SECOND_LOOK = 1.0  # seconds after the first good one
+PERMANENT = {  # waiting does not help
+    *(Code.FENCING_OFF, Code.QUORUM_IGNORED, Code.MONITOR_OFF, Code.RESOURCE_PINNED, Code.AGENT_MISSING),
+    *(Code.ENGINE_MISSING, Code.UNIT_DISABLED, Code.SERVERS_DIFFER, Code.HTTP_CONFIGURATION, Code.SEQUENCE_EXHAUSTED),
+}
 
 
-def reasons(lab: Lab) -> list[str]:
-    """Why the replica is not in its steady state; nothing where it is."""
-    return _seen(lab, ask_servers=True)
-
-
-def _first_signs(lab: Lab) -> list[str]:
-    """Some of the `reasons`, by at most one command on each node of the pair. All of them take a machine of two cores
-    more than a second, which a server that boots on it lacks then."""
-    return _seen(lab, ask_servers=False)
-
-
-def _seen(lab: Lab, *, ask_servers: bool) -> list[str]:
-    concerns = lab.status(ask_servers=ask_servers).concerns
-    if ask_servers or concerns:
-        return concerns
-    return list(
-        islice((text for host in lab.topology.group("dbservers") for text in cluster_concerns(host, brief=True)), 1)
-    )
+def _quick_errors(lab: Lab) -> list[Problem]:
+    """Run only the cheapest checks. All of them would take the processors from a server that is booting."""
+    status = lab.status(ask_servers=False)
+    if status.errors:
+        return status.errors
+    results = run_checks(replica(lab, status), lambda check: check.quick)
+    return [problem for result in results for problem in result.problems]
 
 
 def wait_steady(lab: Lab, seconds: float = STEADY_SECONDS, hold: float = 0.0, *, power: bool = False) -> list[str]:
-    """Wait until the replica is steady and has been for `hold` seconds; the reasons why it still is not, or nothing.
-    A cluster that a fault has just left needs a moment to see what happened: until then all looks well, and `hold` is
-    for this; where something was seen to be wrong, a second good look is enough. It may also fence a server that is
-    sound again: with `power`, whatever is found off is switched on, and a disk that was left out is taken in again, as
-    its operator would. It does not wait for what only a person changes."""
-    last: list[str] = [Text("it was not checked", "未检查")]
-    since: list[float] = []
-    noticed: list[str] = []
+    """Wait until the health checks find no error, or only errors that need a person.
 
-    def look() -> bool:
+    Args:
+        lab: The replica.
+        seconds: The time-out.
+        hold: How long the replica must stay healthy. A cluster needs a moment to notice a fault that has just ended.
+            Once it has noticed something, a second good result is enough.
+        power: Switch on what is off, and add a failed disk to the mirror again, as an operator would.
+
+    Returns:
+        The remaining errors, a line each.
+    """
+    errors: list[Problem] = []
+    healthy_since: float | None = None
+
+    def settled() -> bool:
+        nonlocal errors, healthy_since, hold
         if power and registry.switch_on(lab):
             forget_failures(lab)
-        last[:] = _first_signs(lab)
-        if power and any(reason.startswith("array: disk") for reason in last):
+        errors = _quick_errors(lab)
+        if power and any(error.code is Code.ARRAY_DISK for error in errors):
             with suppress(StepFailed):  # the disk may still be starting
                 replace_failed(lab.topology)
-        since[:] = (since or [time.monotonic()]) if not last else []
-        noticed.extend(last)
-        if _settings_only(last):
-            last[:] = reasons(lab)
-            return _settings_only(last)
-        if last or time.monotonic() - since[0] < (min(hold, SECOND_LOOK) if noticed else hold):
+        if any(error.code not in PERMANENT for error in errors):
+            healthy_since, hold = None, min(hold, SECOND_LOOK)
             return False
-        last[:] = reasons(lab)
-        since[:] = since if not last else []
-        return not last
+        healthy_since = time.monotonic() if healthy_since is None else healthy_since
+        if time.monotonic() - healthy_since < hold:
+            return False
+        errors = check_replica(lab, measure=False).errors
+        return all(error.code in PERMANENT for error in errors)
 
     try:
-        wait_until(look, seconds, Text("the steady state", "达到稳态"), interval=1)
-    except LabError:
-        return last or [Text("it was steady for too short a time", "稳定的时间太短")]
-    return last
-
-
-def _settings_only(reasons: list[str]) -> bool:
-    return bool(reasons) and all(reason.endswith(NO_FENCING) for reason in reasons)
+        wait_until(settled, seconds, Text("the steady state", "达到稳态"), interval=1)
+    except LabError as error:
+        with suppress(LabError):  # the quick checks show the effect, and the others may show the cause
+            errors = check_replica(lab, measure=False).errors or errors
+        return problem_lines(errors) or [error.line()]
+    return problem_lines(errors)
 
 
 def forget_failures(lab: Lab) -> None:

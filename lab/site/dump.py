@@ -19,7 +19,7 @@ from lab.emergency.datapump import COMPLETED, SYSDBA, cause
 from lab.errors import BadInput, StepFailed
 from lab.faults.fault import Replica
 from lab.images.engines.registry import engine as engine_named
-from lab.machine.health import active_node
+from lab.machine.status import active_node
 from lab.text import Text
 from lab.waiting import wait_until
 

@@ -11,7 +11,6 @@ import pytest
 
 from lab.checkers.judge import time_may_explain
 from lab.errors import BadInput, LabError
-from lab.machine.backend import LabBackend
 from lab.machine.lock import lab_lock
 from lab.plan.catalogue import read_catalogue
 from lab.provision import Lab
@@ -111,7 +110,6 @@ class Day:
 
     def _open(self) -> None:
         self._closing.enter_context(lab_lock(self.lab.settings))
-        self._closing.callback(LabBackend.close_all)
         if not self.keep:
             self._closing.callback(self.lab.down)
         self.lab.up(self.say, new_data=True)

@@ -11,12 +11,14 @@ from functools import cache
 from typing import Any
 
 from lab.errors import BadInput, StepFailed, TimedOut
+from lab.health.runner import check_replica
 from lab.limits import Limits
+from lab.problems import problem_lines
 from lab.provision import Lab
 from lab.rehearsals.hospital import Hospital
 from lab.rehearsals.runner import rehearse
 from lab.rehearsals.scenario import Scenario
-from lab.rehearsals.steady import forget_failures, reasons
+from lab.rehearsals.steady import forget_failures
 from lab.rehearsals.targets import Strike, Target
 from lab.text import Say
 from lab.verdict import Verdict
@@ -122,7 +124,7 @@ def _one(lab: Lab, strikes: Sequence[Strike], delay: float, say: Say) -> Endured
         try:
             stage.await_service(patience=PATIENCE)
         except TimedOut:
-            needed.extend(reasons(lab) or [""])
+            needed.extend(problem_lines(check_replica(lab).errors) or [""])
             stage.repair_and_start()
             forget_failures(lab)
             stage.await_service(patience=2 * scenario.steady)

@@ -5,8 +5,6 @@ A module's `testinfra_hosts = ["lab://dbservers"]` gives each of its tests `host
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 import pytest
 
 from lab.machine.backend import LabBackend
@@ -29,10 +27,9 @@ _tell_the_backend()
 
 
 @pytest.fixture(scope="session")
-def lab(replica: Lab) -> Iterator[Lab]:
+def lab(replica: Lab) -> Lab:
     """The replica that the tests share, up and serving."""
-    yield replica
-    LabBackend.close_all()
+    return replica
 
 
 @pytest.fixture(autouse=True)

@@ -32,4 +32,4 @@ def test_the_array_is_whole(lab: Lab) -> None:
 
 def test_the_status_shows_it_as_its_console_would(lab: Lab) -> None:
     shown = lab.status()
-    assert (shown.array.health, shown.array.concerns) == ("healthy", []) and shown.healthy
+    assert (shown.array.health, shown.array.concerns) == ("healthy", []) and not shown.problems

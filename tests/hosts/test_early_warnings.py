@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from lab.faults import registry
+from lab.health.runner import check_replica
 from lab.provision import Lab
 from lab.waiting import wait_until
 from tests.hosts.pair import find_pair
@@ -15,9 +16,9 @@ pytestmark = pytest.mark.lab
 @pytest.mark.parametrize(
     ("fault", "where", "warning"),
     [
-        ("account-locked", "active", "refuses new logons: ORA-28000"),
-        pytest.param("port-taken", "passive", "the database's port is taken by python3", marks=pytest.mark.thorough),
-        pytest.param("disk-full", "appserver-1", "/var/log is 100% full", marks=pytest.mark.thorough),
+        ("account-locked", "active", "logon-refused:ORA-28000*"),
+        pytest.param("port-taken", "passive", "port-taken:python3", marks=pytest.mark.thorough),
+        pytest.param("disk-full", "appserver-1", "disk-full:/var/log", marks=pytest.mark.thorough),
     ],
 )
 def test_a_trap_is_named_before_anybody_falls_into_it(lab: Lab, fault: str, where: str, warning: str) -> None:
@@ -25,7 +26,7 @@ def test_a_trap_is_named_before_anybody_falls_into_it(lab: Lab, fault: str, wher
     host = {"active": pair.active, "passive": pair.passive}.get(where, where)
 
     def warned() -> bool:
-        return any(warning in concern for concern in lab.status().concerns)
+        return any(problem.matches(warning) for problem in check_replica(lab, measure=False).problems)
 
     assert not warned()
     registry.inject(lab, fault, host)

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 from lab.faults import registry
-from lab.machine.health import commits
+from lab.machine.status import commits
 from lab.provision import Lab
 from lab.waiting import wait_until
 from tests.hosts.pair import Pair, find_pair

@@ -23,13 +23,6 @@ def test_a_hanging_command_is_ended(bmc, monkeypatch) -> None:
     assert bmc.run("sleep 30").rc == 124
 
 
-def test_a_lost_agent_is_replaced(bmc) -> None:
-    assert bmc.run("true").rc == 0
-    for agent in list(lab_backend.LabBackend._agents.values()):
-        agent._process.kill()
-    assert bmc.run("true").rc == 0
-
-
 def test_a_server_that_is_not_there_is_an_error_not_a_pass() -> None:
     done = testinfra.get_host("lab://no-such-server").run("true")
     assert done.rc == 255

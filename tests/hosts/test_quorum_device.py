@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from lab.faults import registry
+from lab.health.runner import check_replica
 from lab.provision import Lab
 from lab.waiting import wait_until
 from tests.hosts.pair import find_pair
@@ -23,7 +24,7 @@ def test_both_nodes_have_its_vote_and_have_shown_their_certificates(lab: Lab) ->
 
 def test_a_vote_that_is_missing_is_reported_and_comes_back(lab: Lab) -> None:
     def missing() -> bool:
-        return any("third vote is missing" in concern for concern in lab.status().concerns)
+        return any(error.matches("quorum-device-lost") for error in check_replica(lab, measure=False).errors)
 
     lab.exec(WITNESS, ["systemctl", "stop", "corosync-qnetd"])
     try:

@@ -1,20 +1,20 @@
-"""The readiness suite on the replica: green, and each of its tests red for a fault planted there."""
+"""The health checks that no fault of the catalogue triggers: each reports a fault planted on the replica."""
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
 from pydantic import SecretStr
 
+from lab.health.check import ONE_NODE
+from lab.health.checks.expiry import bmc
+from lab.health.runner import cases, run_checks
+from lab.health.targets import replica
+from lab.health.versions import versions_by_group
 from lab.plan.production import NightlyJob
 from lab.provision import Lab
-from lab.ready.check import CHECKS, ONE_NODE
-from lab.ready.rehearsing import look
-from lab.ready.running import ReadyState, cases
-from lab.ready.targets import replica
 from lab.rehearsals.steady import wait_steady
 from lab.text import Language, local
 
@@ -31,7 +31,6 @@ JOB = NightlyJob(files=FILE, log=FILE)
 class Planted:
     """A fault on the active node, unless `on` names a server. described: what its description says meanwhile."""
 
-    reason: str
     do: str = ":"
     undo: str = f"rm -f {FILE} {FILE}.key"
     described: dict = field(default_factory=dict)
@@ -39,93 +38,74 @@ class Planted:
 
 
 PLANTED = {
-    "the_server_answers": Planted("no logon", "chmod -x /usr/bin/id", "chmod +x /usr/bin/id", on="appserver-1"),
-    "the_other_node_could_take_over": Planted(
-        "maintenance mode", "crm_attribute -n maintenance-mode -v true", "crm_attribute -n maintenance-mode -D"
+    "unreachable": Planted("chmod -x /usr/bin/id", "chmod +x /usr/bin/id", on="appserver-1"),
+    "maintenance-mode": Planted("crm_attribute -n maintenance-mode -v true", "crm_attribute -n maintenance-mode -D"),
+    "unit-disabled:pacemaker*": Planted("systemctl disable pacemaker", "systemctl enable pacemaker"),
+    "account-closed:HIS": Planted(
+        SQL.format("'ALTER USER his ACCOUNT LOCK'"), SQL.format("'ALTER USER his ACCOUNT UNLOCK'")
     ),
-    "the_cluster_starts_with_the_server": Planted(
-        "does not start at boot", "systemctl disable pacemaker", "systemctl enable pacemaker"
-    ),
-    "the_applications_could_log_on_again": Planted(
-        "HIS is LOCKED", SQL.format("'ALTER USER his ACCOUNT LOCK'"), SQL.format("'ALTER USER his ACCOUNT UNLOCK'")
-    ),
-    "the_bmc_accepts_the_password": Planted("refuses the password", described={"passwords": {"bmc": SecretStr("old")}}),
-    "the_accounts_can_log_on": Planted("account oracle has expired", "chage -E 1 oracle", "chage -E -1 oracle"),
-    "the_programs_exist_and_may_be_called": Planted(
-        "root may not run .*lab-emergency",
+    "bmc-refuses": Planted(described={"passwords": {"bmc": SecretStr("old")}}),
+    "expired:*oracle": Planted("chage -E 1 oracle", "chage -E -1 oracle"),
+    "program-forbidden:*lab-emergency": Planted(
         *(f"chmod {mode} /usr/local/*bin/lab-emergency" for mode in ("-x", "+x")),
         on="emergency-server",
     ),
-    "there_is_room_for_a_backup": Planted(
-        "has 1 MiB free", "mount -t tmpfs -o size=1m small /opt/oracle/admin/dpdump", "umount /opt/oracle/admin/dpdump"
+    "no-room": Planted("mount -t tmpfs -o size=1m small /opt/oracle/admin/dpdump", "umount /opt/oracle/admin/dpdump"),
+    "job-failed": Planted(f"echo ORA- >{FILE}", described={"backup": JOB}),
+    "job-old": Planted(f"touch -d '48 hours ago' {FILE}", described={"nightly_copy": JOB}, on="emergency-server"),
+    "job-empty": Planted(f"touch {FILE}", described={"base_data": JOB}),
+    "clock-wrong:slow": Planted(
+        f"echo '/bin/date -d -5min $1' >{SHIM}; chmod +x {SHIM}", f"rm {SHIM}", on="appserver-1"
     ),
-    "the_last_backup_is_recent_and_good": Planted("did not succeed", f"echo ORA- >{FILE}", described={"backup": JOB}),
-    "the_nightly_copy_is_recent_and_good": Planted(
-        "48 hours old", f"touch -d '48 hours ago' {FILE}", described={"nightly_copy": JOB}, on="emergency-server"
-    ),
-    "the_price_list_is_recent": Planted("is empty", f"touch {FILE}", described={"base_data": JOB}),
-    "the_clock_agrees_with_this_machines": Planted(
-        "s slow", f"echo '/bin/date -d -5min $1' >{SHIM}; chmod +x {SHIM}", f"rm {SHIM}", on="appserver-1"
-    ),
-    "the_certificates_are_valid": Planted("has expired", f"{CERTIFY} -1", described={"certificates": [FILE]}),
-    "the_certificates_last_a_month": Planted("expires on", f"{CERTIFY} 9", described={"certificates": [FILE]}),
-    "the_accounts_last_a_month": Planted("oracle expires", "chage -E $(date -I -d 9days) oracle", "chage -E -1 oracle"),
-    "the_logons_to_bmc_and_database_last_a_month": Planted(
-        "password of HIS expires",
+    "expired:*planted": Planted(f"{CERTIFY} -1", described={"certificates": [FILE]}),
+    "expiring:*planted": Planted(f"{CERTIFY} 9", described={"certificates": [FILE]}),
+    "expiring:*oracle": Planted("chage -E $(date -I -d 9days) oracle", "chage -E -1 oracle"),
+    "expiring:HIS": Planted(
         SQL.format("'CREATE PROFILE brief LIMIT PASSWORD_LIFE_TIME 30' 'ALTER USER his PROFILE brief'"),
         SQL.format("'ALTER USER his PROFILE DEFAULT' 'DROP PROFILE brief'"),
     ),
-    "the_server_is_as_described": Planted("pacemaker is 2.*described as 1", described={"versions": {"pacemaker": "1"}}),
-    "the_server_is_as_rehearsed": Planted(
-        "stonith-timeout is 90, rehearsed with 30", *(f"crm_attribute -n stonith-timeout -v {s}s" for s in (90, 30))
-    ),
-    "the_plan_is_as_rehearsed": Planted("the plan has changed"),
-    "one_node_holds_the_service": Planted(
-        "0 nodes hold", f"{ROLE} -p target-role -v Stopped; crm_resource --wait", f"{ROLE} -d target-role"
+    "not-as-described:pacemaker": Planted(described={"versions": {"pacemaker": "1"}}),
+    "not-as-rehearsed:stonith-timeout": Planted(*(f"crm_attribute -n stonith-timeout -v {s}s" for s in (90, 30))),
+    "plan-changed": Planted(),
+    "resource-stopped:database": Planted(
+        f"{ROLE} -p target-role -v Stopped; crm_resource --wait", f"{ROLE} -d target-role"
     ),
 }
 
 
 @pytest.fixture(scope="module")
 def facts(lab: Lab) -> dict:
-    return look(lab)[1]
+    return versions_by_group(lab)
 
 
-def test_a_steady_replica_is_ready(lab: Lab) -> None:
+def test_a_steady_replica_is_ready(lab: Lab, facts: dict) -> None:
     assert wait_steady(lab) == []
-    problems, facts = look(lab)
-    assert problems == []
     assert {"pacemaker", "database", "token", "probe_interval"} <= set(facts["dbservers"])
 
 
-def test_every_test_has_a_planted_fault() -> None:
-    assert {f"test_{name}" for name in PLANTED} == {test.__name__ for test in CHECKS}
-
-
 @pytest.mark.thorough
-@pytest.mark.parametrize("name", PLANTED)
-def test_a_planted_fault_makes_its_test_red(lab: Lab, facts: dict, name: str) -> None:
-    planted, rehearsed = PLANTED[name], {"facts": facts, "plan_hash": "of another plan"}
+@pytest.mark.parametrize("symptom", PLANTED)
+def test_a_planted_fault_is_reported(lab: Lab, facts: dict, symptom: str) -> None:
+    planted, rehearsed = PLANTED[symptom], {"facts": facts, "plan_hash": "of another plan"}
     host = planted.on or str(lab.active())
-    (server,) = (one for one in replica(lab, {ONE_NODE: rehearsed}) if one.described.name == host)
+    (server,) = (server for server in replica(lab, lab.status(), {ONE_NODE: rehearsed}) if server.name == host)
     server.described = server.described.model_copy(update=planted.described)
     try:
         lab.exec(host, ["sh", "-ec", planted.do], timeout=120)
-        results = [case.run() for case in cases(server) if case.test.__name__ == f"test_{name}"]
+        problems = [p for result in run_checks([server], lambda check: not check.measures) for p in result.problems]
     finally:
         lab.exec(host, ["sh", "-ec", planted.undo])
-    reasons = [text for one in results if one.state in (ReadyState.BLOCKED, ReadyState.WARNING) for text in one.reasons]
     assert "crm_" not in planted.do or wait_steady(lab) == []
-    assert any(re.search(planted.reason, text) and local(text, Language.ZH) != text for text in reasons), results
+    assert any(p.matches(symptom) and local(p.text, Language.ZH) != p.text for p in problems), problems
 
 
 def test_a_refused_bmc_password_is_not_sent_again_until_its_file_changes(lab: Lab, tmp_path: Path) -> None:
-    def problems() -> str:
-        server = next(server for server in replica(lab, {}) if server.described.name == "dbserver-a")
+    def codes() -> set[str]:
+        server = next(server for server in replica(lab, lab.status()) if server.name == "dbserver-a")
         server.described = server.described.model_copy(update={"passwords": {}, "bmc_password_file": file})
-        return str(server.bmc)
+        return {str(problem.code) for case in cases(server) if case.function is bmc for problem in case.run().problems}
 
     (file := tmp_path / "bmc.password").touch(0o600)
     for password in ("old", "older"):
         file.write_text(password)
-        assert "refuses the password" in problems() and "not tried again" in problems()
+        assert (codes(), codes()) == ({"bmc-refuses"}, {"bmc-unreachable"})

@@ -10,7 +10,7 @@ from pathlib import Path
 import pexpect
 import pytest
 
-from lab.machine.health import commits
+from lab.machine.status import commits
 from lab.plan.catalogue import read_catalogue
 from lab.plan.typed import playbook_command
 from lab.provision import Lab

@@ -46,6 +46,7 @@ echo 'admin ALL=(root) /usr/bin/systemctl' >/etc/sudoers.d/admin
 printf '#!/bin/sh\\ncat >/dev/null; echo "<resource-agent/>"' >/usr/sbin/fence_dummy; chmod +x /usr/sbin/fence_dummy
 install -D -o oracle -m 750 /bin/true {EXPDP}
 for name in test-commit empty-business-tables raise-sequences merge-charges; do cp /bin/true /usr/local/sbin/$name; done
+cp /bin/true /usr/local/sbin/test-fencing
 for name in nginx his emergency-nightly; do
   printf '[Service]\\nExecStart=/bin/true\\n' >/lib/systemd/system/$name.service
 done

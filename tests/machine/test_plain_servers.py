@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+import fnmatch
 import json
-import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -26,39 +26,39 @@ FILES = """find / /tmp /backup /u01/oradata -xdev -path /var/log -prune -o -type
 PROCESSES = "ps -eo pid,user,args | grep -v 'pid,user,args'"
 SETTING, STANDBY = "crm_attribute -n", "crm_standby -N ora2"
 COMMIT, NIGHT, LATE = "/usr/local/sbin/test-commit", "/var/log/nightly-copy.log", "/usr/local/bin/date"
-# What must be said -> where, the trouble, its repair.
+# The code and subject that must be reported -> where, the trouble, its repair.
 BLOCKING = {
-    "ora2 is standby": ("ora1", f"{STANDBY} -v on", f"{STANDBY} -D"),
-    "in maintenance mode": ("ora1", f"{SETTING} maintenance-mode -v true", f"{SETTING} maintenance-mode -D"),
-    "fencing is switched off": ("ora1", f"{SETTING} stonith-enabled -v false", f"{SETTING} stonith-enabled -D"),
-    "hisdb is banned from ora2": ("ora1", "crm_resource -B -r hisdb -N ora2", "crm_resource -U -r hisdb"),
-    "dbserver-b: the cluster is stopped": ("ora2", "systemctl stop pacemaker", "systemctl start pacemaker"),
-    "does not start at boot": ("ora2", "systemctl disable pacemaker", "systemctl enable pacemaker"),
-    "dbserver-b: no logon.*refused": ("ora2", "systemctl stop ssh", "systemctl start ssh"),
-    "Host key verification failed": ("here", "mv known aside", "mv aside known"),
-    "the BMC refuses the password": ("here", "sed -i s/^/x/ bmc.password", "sed -i s/x// bmc.password"),
-    "Others can read a password": ("here", "chmod 644 bmc.password", "chmod 600 bmc.password"),
-    "test-commit is missing": ("ora2", f"mv {COMMIT} /root/aside", f"mv /root/aside {COMMIT}"),
-    "oracle may not run .*expdp": ("ora1", f"chown root {EXPDP}", f"chown oracle {EXPDP}"),
-    "admin may not run sudo systemctl": ("other", "mv /etc/sudoers.d/admin /root", "mv /root/admin /etc/sudoers.d"),
-    "the unit his is masked": ("other", "systemctl mask his", "systemctl unmask his"),
-    "the account oracle has expired": ("ora1", "chage -E 2020-01-01 oracle", "chage -E -1 oracle"),
-    "/backup has 2 MiB free": ("ora2", "fallocate -l 14M /backup/old", "rm /backup/old"),
-    "the backup is empty": ("ora1", "touch /backup/new.dmp", "rm /backup/new.dmp"),
-    "copy is 72 hours old": ("other", "touch -d '72 hours ago' /backup/his.dmp", "touch /backup/his.dmp"),
-    "copy did not succeed": ("other", f"sed -i s/successfully/not/ {NIGHT}", f"sed -i s/not/successfully/ {NIGHT}"),
+    "node-state:standby": ("ora1", f"{STANDBY} -v on", f"{STANDBY} -D"),
+    "maintenance-mode": ("ora1", f"{SETTING} maintenance-mode -v true", f"{SETTING} maintenance-mode -D"),
+    "fencing-off": ("ora1", f"{SETTING} stonith-enabled -v false", f"{SETTING} stonith-enabled -D"),
+    "resource-banned:hisdb": ("ora1", "crm_resource -B -r hisdb -N ora2", "crm_resource -U -r hisdb"),
+    "cluster-stopped": ("ora2", "systemctl stop pacemaker", "systemctl start pacemaker"),
+    "unit-disabled": ("ora2", "systemctl disable pacemaker", "systemctl enable pacemaker"),
+    "unreachable:*refused": ("ora2", "systemctl stop ssh", "systemctl start ssh"),
+    "unreachable:Host key": ("here", "mv known aside", "mv aside known"),
+    "bmc-refuses": ("here", "sed -i s/^/x/ bmc.password", "sed -i s/x// bmc.password"),
+    "bmc-unreachable:*chmod 600": ("here", "chmod 644 bmc.password", "chmod 600 bmc.password"),
+    "program-missing:*test-commit": ("ora2", f"mv {COMMIT} /root/aside", f"mv /root/aside {COMMIT}"),
+    "program-forbidden:*expdp": ("ora1", f"chown root {EXPDP}", f"chown oracle {EXPDP}"),
+    "program-forbidden:sudo systemctl": ("other", "mv /etc/sudoers.d/admin /root", "mv /root/admin /etc/sudoers.d"),
+    "unit-not-loaded:his": ("other", "systemctl mask his", "systemctl unmask his"),
+    "expired:*oracle": ("ora1", "chage -E 2020-01-01 oracle", "chage -E -1 oracle"),
+    "no-room:/backup": ("ora2", "fallocate -l 14M /backup/old", "rm /backup/old"),
+    "job-empty": ("ora1", "touch /backup/new.dmp", "rm /backup/new.dmp"),
+    "job-old": ("other", "touch -d '72 hours ago' /backup/his.dmp", "touch /backup/his.dmp"),
+    "job-failed": ("other", f"sed -i s/successfully/not/ {NIGHT}", f"sed -i s/not/successfully/ {NIGHT}"),
 }
 WARNING = {
-    "his.pem expires on": ("other", f"{CERTIFY} 9", f"{CERTIFY} 365"),
-    "the password of oracle expires on": ("ora2", "chage -M 9 oracle", "chage -M -1 oracle"),
-    "its clock is .* fast": ("ora1", f"echo '/bin/date -d 5min $1' >{LATE}; chmod +x {LATE}", f"rm {LATE}"),
-    "token is 12000, described as 10000": ("ora1", *(f"corosync-cmapctl -s totem.token u32 {t}000" for t in (12, 10))),
+    "expiring:*his.pem": ("other", f"{CERTIFY} 9", f"{CERTIFY} 365"),
+    "expiring:*oracle": ("ora2", "chage -M 9 oracle", "chage -M -1 oracle"),
+    "clock-wrong:fast": ("ora1", f"echo '/bin/date -d 5min $1' >{LATE}; chmod +x {LATE}", f"rm {LATE}"),
+    "not-as-described:token": ("ora1", *(f"corosync-cmapctl -s totem.token u32 {t}000" for t in (12, 10))),
 }
 # Troubles are planted together, since one must not hide another. These would, by their nature.
 APART = [
-    ["dbserver-b: the cluster is stopped", "Others can read a password", "copy is 72 hours old"],
-    ["dbserver-b: no logon.*refused"],
-    ["Host key verification failed"],
+    ["cluster-stopped", "bmc-unreachable:*chmod 600", "job-old"],
+    ["unreachable:*refused"],
+    ["unreachable:Host key"],
 ]
 ROUNDS = [list(WARNING), [one for one in BLOCKING if not any(one in some for some in APART)], *APART]
 
@@ -108,8 +108,8 @@ def test_a_change_would_be_noticed(hospital: Hospital) -> None:
 
 
 def test_pytest_runs_the_same_suite(hospital: Hospital) -> None:
-    passed = [one for one in json.loads(ready(hospital, "--json")[1])["tests"] if one["state"] == "ready"]
-    words = ["env", f"LAB_RUNS={hospital.folder}/runs", sys.executable, "-m", "pytest", "-q", "lab/ready/suite"]
+    passed = [one for one in json.loads(ready(hospital, "--json")[1])["checks"] if not one["problems"]]
+    words = ["env", f"LAB_RUNS={hospital.folder}/runs", sys.executable, "-m", "pytest", "-q", "lab/health/suite"]
     done = subprocess.run([*words, "--inventory", hospital.folder], cwd=PROJECT, capture_output=True, text=True)
     assert done.returncode == 0 and f"{len(passed)} passed" in done.stdout, done.stdout + done.stderr
 
@@ -120,11 +120,10 @@ def test_every_trouble_is_named(hospital: Hospital, reasons: list[str]) -> None:
         for name, trouble, repair in map((BLOCKING | WARNING).__getitem__, reasons):
             hospital.sh(name, trouble)
             repairs.callback(hospital.sh, name, repair)
-        status, said = ready(hospital)
-    print(said)
-    wanted, state = (1, "not ready") if reasons[0] in BLOCKING else (0, "warning")
-    assert status == wanted and said.startswith(state)
-    assert [reason for reason in reasons if not re.search(f"^{state}: .*{reason}", said, re.MULTILINE)] == []
+        status, output = ready(hospital, "--json")
+    wanted, kind = (1, "problems") if reasons[0] in BLOCKING else (0, "warnings")
+    reported = ["{code}:{subject}".format(**problem) for problem in json.loads(output)[kind]]
+    assert status == wanted and [reason for reason in reasons if not fnmatch.filter(reported, f"{reason}*")] == []
 
 
 def test_all_is_ready_again_after_the_repairs(hospital: Hospital) -> None:

@@ -20,7 +20,7 @@ SICK = (
 UNFIT = ("port-taken", "node-standby", "cluster-stopped")
 
 
-def said(fault: str) -> str:
+def symptom_of(fault: str) -> str:
     return fault_named(fault).symptom
 
 
@@ -31,7 +31,7 @@ def test_nothing_that_is_wrong_with_the_standby_touches_the_service(
     for fault in (*SICK, *UNFIT):
         passive.strike(fault)
         hospital.carry_on(6)
-        hospital.await_status(f"{passive.name}.*{said(fault)}")
+        hospital.await_status(symptom_of(fault), on=passive)
         assert_has_the_database(active)
         passive.mend()
 
@@ -40,7 +40,7 @@ def test_nothing_that_is_wrong_with_the_standby_touches_the_service(
 @pytest.mark.parametrize("fault, target", [case("port-restricted", "active")])
 def test_the_standby_alone_is_no_witness_against_the_database(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
-    hospital.await_status(said(fault))
+    hospital.await_status(symptom_of(fault))
     hospital.carry_on()
     assert_has_the_database(server)
 
@@ -50,14 +50,14 @@ def test_the_standby_alone_is_no_witness_against_the_database(hospital: Hospital
 def test_the_database_leaves_a_server_that_no_client_reaches(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
     assert_has_the_database(hospital.taken_over(from_=server))
-    hospital.await_status(f"{server.name}.*{said(fault)}")
+    hospital.await_status(symptom_of(fault), on=server)
 
 
 @rehearses(label="sick network, active", within=60)
 def test_a_network_that_half_works_is_named(hospital: Hospital):
     for fault in ("packet-loss-20", "big-packets-lost", "connections-full"):
         (server := hospital.active).strike(fault)
-        hospital.await_status(f"{server.name}.*{said(fault)}")
+        hospital.await_status(symptom_of(fault), on=server)
         server.mend()
         hospital.await_service()
 
@@ -66,7 +66,7 @@ def test_a_network_that_half_works_is_named(hospital: Hospital):
 @pytest.mark.parametrize("fault, target", [case("table-locked", "appserver-2")])
 def test_the_holder_of_a_lock_is_named(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
-    hospital.await_status(r"of HIS .report on appserver-2. has held a lock for \d+ s: .*HIS.REGISTRATIONS")
+    hospital.await_status(symptom_of(fault))
 
 
 @rehearses(within=60)
@@ -75,7 +75,7 @@ def test_an_expired_password_is_named_after_the_takeover_too(hospital: Hospital,
     server.strike(fault, kind="change")
     server.strike("kill-database")
     hospital.await_silence()
-    hospital.await_status("is EXPIRED")
+    hospital.await_status(symptom_of(fault))
 
 
 @rehearses(label="both disks slow, array", takeover="forbidden", within=90)
@@ -83,7 +83,7 @@ def test_the_database_does_not_move_for_a_fault_that_both_nodes_share(hospital: 
     hospital.strike("slow-disk", "array-disk")
     hospital.strike("slow-disk", "array-mirror", kind="loss")
     pace(20)  # longer than all the cluster's probes together
-    hospital.await_status("is slow")
+    hospital.await_status("slow|storage-slow")
     assert_has_the_database(active)
 
 
@@ -98,7 +98,7 @@ def test_the_database_comes_back_after_crashing_again_and_again(hospital: Hospit
 @rehearses(label="storage-full, active", within=90)
 def test_the_database_comes_back_once_the_shared_disk_has_room(hospital: Hospital, active: Server):
     active.strike("storage-full", kind="change")
-    hospital.await_status("full")
+    hospital.await_status("disk-full")
     active.strike("kill-database")
     pace(10)
     wait_until(lambda: active.mend() is None, 60, "a node to mount the disk")
@@ -108,7 +108,7 @@ def test_the_database_comes_back_once_the_shared_disk_has_room(hospital: Hospita
 @rehearses(label="third-vote-stopped then power-loss, active", within=120)
 def test_without_the_third_vote_a_takeover_waits_for_it(hospital: Hospital, active: Server):
     (witness := hospital.server("emergency-server")).strike("third-vote-stopped", kind="change")
-    hospital.await_status("the third vote is missing")
+    hospital.await_status("quorum-device-lost")
     active.strike("power-loss")
     hospital.await_silence()
     assert hospital.lab.active() is None
@@ -120,4 +120,5 @@ def test_without_the_third_vote_a_takeover_waits_for_it(hospital: Hospital, acti
 def test_a_cluster_that_is_stopped_on_both_nodes_is_named(hospital: Hospital, active: Server, passive: Server):
     passive.strike("cluster-stopped", kind="change")
     active.strike("cluster-stopped")
-    hospital.await_status("the cluster is stopped on both")
+    for node in (active, passive):
+        hospital.await_status("cluster-stopped", on=node)

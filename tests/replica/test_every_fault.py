@@ -3,20 +3,19 @@ new one joins by itself."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 from uuid import uuid4
 
 import httpx
 import pytest
 
-from lab.commands.status import problems_of
-from lab.diagnosis import diagnosed
 from lab.faults import registry
 from lab.faults.application_programs import ProgramFault
 from lab.faults.catalogue import read_faults
 from lab.faults.fault import Fault
+from lab.health.runner import check_replica
 from lab.his.vitality import LATEST
+from lab.problems import Problem, problem_lines
 from lab.provision import Lab
 from lab.rehearsals.emergency.server import UNIT
 from lab.rehearsals.steady import forget_failures, wait_steady
@@ -49,7 +48,7 @@ def test_it_proves_itself_and_leaves_nothing_behind(replica: Lab, fault: Fault) 
             work_for(replica, fault, host)
         night_for(replica, fault)
         if fault.symptom:
-            await_status(replica, lambda said: re.search(fault.symptom, said), f"to say {fault.symptom!r}")
+            await_status(replica, lambda problems: any(p.matches(fault.symptom) for p in problems), fault.symptom)
     finally:
         registry.heal(replica, fault.name, host)
         registry.heal(replica, fault.name, host)
@@ -57,7 +56,7 @@ def test_it_proves_itself_and_leaves_nothing_behind(replica: Lab, fault: Fault) 
         unsteady = recover(replica)
     assert proof and not unsteady
     assert registry.left(replica) == []
-    await_status(replica, lambda said: not said, "to find nothing wrong")
+    await_status(replica, lambda problems: not problems, "to find nothing wrong")
 
 
 def work_for(lab: Lab, fault: Fault, host: str) -> None:
@@ -79,14 +78,14 @@ def night_for(lab: Lab, fault: Fault) -> None:
         lab.exec(lab.topology.group("emergency")[0].name, ["systemctl", "start", UNIT], timeout=300, check=False)
 
 
-def await_status(lab: Lab, wanted: Callable[[str], object], what: str) -> None:
-    said: list[str] = []
+def await_status(lab: Lab, wanted: Callable[[list[Problem]], object], what: str) -> None:
+    problems: list[Problem] = []
 
     def look() -> object:
-        said[:] = problems_of(diagnosed(lab), lab.emergency_status())
-        return wanted("\n".join(said))
+        problems[:] = check_replica(lab).problems
+        return wanted(problems)
 
-    wait_until(look, 30, f"`lab status` {what}", interval=1, context=lambda: "; ".join(said))
+    wait_until(look, 30, f"`lab status` {what}", interval=1, context=lambda: "; ".join(problem_lines(problems)))
 
 
 def recover(lab: Lab) -> list[str]:

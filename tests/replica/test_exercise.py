@@ -24,6 +24,7 @@ from lab.evidence import load_evidence
 from lab.exercises.folder import FILE, Folder
 from lab.exercises.opening import close_exercise, room_of
 from lab.exercises.serving import door
+from lab.health.runner import check_replica
 from lab.history import Phase
 from lab.provision import Lab
 from lab.sample.site import SAMPLE
@@ -182,4 +183,4 @@ def test_a_killed_exercise_opens_again_with_the_same_cards_and_closes_half_way(l
     assert "broke off" in capsys.readouterr().err
     open_and_strike()
     assert findings(lab)[1].keys() == {"departments-served", "level-changes"}
-    assert lab.status().healthy
+    assert not check_replica(lab).errors

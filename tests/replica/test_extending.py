@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from lab.faults import registry
+from lab.health.runner import check_replica
 from lab.provision import Lab
 from lab.settings import PROJECT
 
@@ -33,4 +34,4 @@ def test_the_example_is_judged_and_the_replica_healed(lab: Lab, tmp_path: Path, 
     command = [sys.executable, "-m", "pytest", "--lab", lab.settings.name]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert done.returncode == bool(ending) and re.search(said, done.stdout), done.stdout
-    assert registry.left(lab) == [] and not lab.status().concerns
+    assert registry.left(lab) == [] and not check_replica(lab).errors

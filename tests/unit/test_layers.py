@@ -18,7 +18,7 @@ from lab.settings import PROJECT
 LAYERS = """
 text
 capabilities errors interruption privacy terms typeface verdict array bmc dbclient standin
-history settings snapshot statements waiting yamlfile emergency
+history problems state_diff settings snapshot statements waiting yamlfile emergency
 guard playbook topology workload
 limits machine
 evidence images seal
@@ -28,7 +28,7 @@ plan
 checkers paper sampling
 report site
 provision
-diagnosis ready
+health
 rehearsals
 suites drills
 console dossier verify site_check pytest_plugin

@@ -8,13 +8,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
+import oracledb
 import pytest
 
 from lab.checkers import data_kept
 from lab.checkers.attempts import Attempt, attempts
-from lab.diagnosis import obstacles
 from lab.errors import BadInput, StepFailed
 from lab.evidence import Evidence
+from lab.health.checks.database import database_problems
 from lab.history import Phase, acknowledged, read_history
 from lab.limits import Limits
 from lab.site.database import SiteDatabase
@@ -263,14 +264,18 @@ def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDat
     assert differences([{}, looks[0]], [{}, looks[1]]) == {("PROCEDURE", "P.B"): "new"}
 
 
-def test_the_holder_of_a_lock_and_an_expiring_password_are_named(database: SiteDatabase) -> None:
-    def said() -> str:
-        return "; ".join(asyncio.run(obstacles(database.dsn, database.administrator, "staff", held_s=0)))
+def test_the_holder_of_a_lock_and_an_expiring_password_are_named(
+    database: SiteDatabase, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def problems() -> list[str]:
+        async with oracledb.connect_async(database.dsn, user="system", password=database.administrator) as session:
+            return [f"{problem.code}:{problem.subject}" for problem in await database_problems(session, ["staff"])]
 
+    monkeypatch.setattr("lab.health.checks.database.LOCK_HELD_S", 0)
     database.ensure(anew=False)
-    assert said() == ""
+    assert asyncio.run(problems()) == []
     with database.connect() as job, database.connect("system") as system:
         system.cursor().execute("CREATE PROFILE brief LIMIT PASSWORD_LIFE_TIME 5")
         system.cursor().execute("ALTER USER staff PROFILE brief")
         job.cursor().execute("LOCK TABLE employees IN EXCLUSIVE MODE")
-        assert "STAFF.EMPLOYEES waits for it; the password of staff expires in 5 days" in said()
+        assert asyncio.run(problems()) == ["expiring:STAFF", "lock-held:STAFF.EMPLOYEES"]

@@ -24,6 +24,8 @@ all:
       vars:
         db_vip: 192.0.2.10
         cluster_resources: [database, storage, vip] # Pacemaker's ids, the database first; [] without Pacemaker
+        fence_test: /usr/local/sbin/test-fencing # your script: it runs the fence agent with the action `status` for the other node
+        units: [pacemaker, corosync-qdevice] # systemd units that must run and start at boot; wildcards are allowed
         db_cluster_timing_overrides: {token: 2000} # any time-out of the roles, by its name there
         db_engine_probe_timeout: 4
         versions: {pacemaker: "2.1.5", corosync: "3.1", database: "19"} # of packages, and of the database; also lab_engine: oracle-xe
@@ -38,6 +40,7 @@ all:
     appservers:
       vars:
         certificates: [/etc/ssl/certs/his.pem]
+        same_files: [/etc/his/password] # files and folders that must be equal within the group; Corosync's are compared anyway
       hosts:
         appserver-1: {ansible_host: 192.0.2.101, bmc: "https://203.0.113.201/redfish/v1/Systems/1"}
         appserver-2: {ansible_host: 192.0.2.102, bmc: "https://203.0.113.202/redfish/v1/Systems/1"}

@@ -10,7 +10,7 @@ from tests.mutants.planting import (
 
 
 def plant(run: Evidence) -> Evidence:
-    return with_state(run, ("servers", "after", "dbserver-a", "/usr/lib/ocf/resource.d/lab/database"), None)
+    return with_state(run, ("servers", "after", "dbserver-a", "/usr/lib/ocf/resource.d/lab/database"), "deleted")
 
 
 MUTANT = Mutant("as-before", plant)

@@ -17,7 +17,8 @@ from lab.drills.session import DrillSession
 from lab.drills.steps import aliases
 from lab.history import Phase, Record
 from lab.machine.array import ArrayDisk, ArrayStatus
-from lab.machine.health import EmergencyStatus, HostStatus, LabStatus
+from lab.machine.status import EmergencyStatus, HostStatus, LabStatus
+from lab.problems import Code
 from lab.rehearsals.people import People
 from lab.rehearsals.targets import hosts_of
 from lab.sample.site import SAMPLE
@@ -28,6 +29,11 @@ Begin = Callable[..., DrillSession]
 AREAS = {"appserver-1": "outpatient", "appserver-2": "inpatient"}
 DISKS = tuple(ArrayDisk(slot, "", "in sync", None, None, "") for slot in (0, 1))
 ARRAY = ArrayStatus("healthy", {"array-controller-1": "owner", "array-controller-2": "standby"}, DISKS)
+
+
+@pytest.fixture(autouse=True)
+def _no_servers_to_check(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("lab.health.runner.replica", lambda *_: [])
 
 
 class FakeLab:
@@ -49,11 +55,11 @@ class FakeLab:
         ]
         active = None if "dbserver-a" in self.off else "dbserver-a"
         serving = [name for name in AREAS if active and name not in self.off]
-        causes = [f"{host}: the port is taken by python3" for fault, host in self.struck if fault == "port-taken"]
+        causes = [Code.PORT_TAKEN("python3", host=host) for fault, host in self.struck if fault == "port-taken"]
         return LabStatus("hospital", "standin", ARRAY, hosts, active, serving, tuple(AREAS), causes)
 
     def emergency_status(self):
-        return EmergencyStatus(3600, (), alarmed=False, in_use=False)
+        return EmergencyStatus(3600, (), in_use=False)
 
     def hosts_of(self, target):
         return hosts_of(self.topology, target, "dbserver-a")

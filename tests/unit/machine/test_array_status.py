@@ -28,14 +28,14 @@ def test_everything_that_lacks_is_named() -> None:
     silent = {"array-controller-1": "silent", "array-controller-2": "owner"}
     failed = replace(CURRENT, slot=1, state="failed", why="the connection is lost")
     cut = {"dbserver-a": {**PATHS, "array-controller-1 over fabric1": "failed"}}
-    concerns = replace(WHOLE, controllers=silent, disks=(CURRENT, failed), paths=cut, unequal=3).concerns
-    assert concerns == [
-        "array: controller array-controller-1 does not answer",
-        "array: disk 2 is failed: the connection is lost",
-        "array: 3 regions differ",
-        "array: dbserver-a's path by array-controller-1 over fabric1 has failed",
-    ]
-    assert "array: no controller owns the disks" in replace(WHOLE, disks=()).concerns
+    problems = replace(WHOLE, controllers=silent, disks=(CURRENT, failed), paths=cut, unequal=3).problems
+    assert {str(problem.code): problem.host for problem in problems} == {
+        "array-controller": "array-controller-1",
+        "array-disk": "array-disk-2",
+        "array-resync": "array-controller-2",
+        "array-path": "dbserver-a",
+    }
+    assert replace(WHOLE, disks=()).problems[0].matches("array-down")
 
 
 def test_a_rebuild_shows_how_far_it_is_and_how_long_it_takes() -> None:

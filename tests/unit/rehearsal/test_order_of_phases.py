@@ -27,7 +27,7 @@ def done(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     monkeypatch.setattr(registry, "heal_all", lambda lab: phases.append("healed"))
     monkeypatch.setattr(registry, "switch_on", lambda lab: None)
     monkeypatch.setattr(registry, "left", lambda lab: [])
-    monkeypatch.setattr("lab.rehearsals.performance.look", lambda lab, procedure: ([], {}))
+    monkeypatch.setattr("lab.rehearsals.performance.versions_by_group", lambda lab: {})
     return phases
 
 
@@ -99,11 +99,3 @@ def test_ctrl_c_and_a_defect_close_the_desks_and_heal_at_once(done: list[str], e
 )
 def test_a_target_is_the_servers_that_it_names(target: Target, hosts: list[str]) -> None:
     assert hosts_of(read_topology(LabSettings()), target, "dbserver-b") == hosts
-
-
-def test_a_replica_that_is_not_ready_was_not_healthy_before(done: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lab.rehearsals.performance.look", lambda lab, procedure: (["no room"], {}))
-    one, marks = stage(done), []
-    one.record.mark = lambda kind, time, name, **detail: marks.append((kind, detail))
-    perform(one, lambda: done.append("story"))
-    assert ("steady", {"when": "before", "healthy": False, "reasons": ["no room"]}) in marks and "story" in done

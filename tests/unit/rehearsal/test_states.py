@@ -23,6 +23,7 @@ def test_the_final_reads_have_every_operation_that_the_ledger_knows(
 ) -> None:
     record, lab = Mock(now=lambda: 9.0), Mock()
     record.folder.run, record.folder.history = {"parameters": {"run": "run"}}, tmp_path / "history.jsonl"
+    lab.topology.hosts = {}
     lab.hospital.final_rows = lambda before, after: final_rows(after, before)
     with closing(HistoryWriter(record.folder.history)) as ledger:
         for phase, key in [(Phase.INVOKE, "new"), *((Phase.OK, key) for key in answered)]:

@@ -4,15 +4,12 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from testinfra.host import Host
 
 from lab.errors import BadInput
-from lab.plan.procedure import Procedure
-from lab.ready.running import ReadyCase, cases
-from lab.ready.server import ProbedServer
-from lab.ready.targets import production
+from lab.health.runner import CheckCase, cases
+from lab.health.targets import production
 
-CASES = pytest.StashKey[list[ReadyCase]]()
+CASES = pytest.StashKey[list[CheckCase]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -30,20 +27,4 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    own = [case for case in metafunc.config.stash[CASES] if case.test is metafunc.function]
-    metafunc.parametrize("case", own, ids=str)
-
-
-@pytest.fixture
-def host(case: ReadyCase) -> Host:
-    return case.host
-
-
-@pytest.fixture
-def server(case: ReadyCase) -> ProbedServer:
-    return case.server
-
-
-@pytest.fixture
-def procedure(case: ReadyCase) -> Procedure:
-    return case.procedure
+    metafunc.parametrize("case", metafunc.config.stash[CASES], ids=str)

@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 
+from lab.health.check import RUNNING, CheckStopped
+from lab.health.checks.database import query_database
+from lab.health.server import ProbedServer
+from lab.health.targets import replica
 from lab.plan.production import Description
-from lab.ready.server import ProbedServer
+from lab.provision import Lab
 
 TOTEM = "corosync-cmapctl runtime.config.totem"
 VERSION = "dpkg-query -W -f '${Version}' %s 2>/dev/null || rpm -q --qf '%%{VERSION}' %s"
@@ -17,19 +22,29 @@ def timeouts(described: Description) -> dict[str, str]:
     return {name: str(value).removesuffix(".0") for group in groups for name, value in group.items()}
 
 
-def facts(server: ProbedServer) -> dict[str, str]:
-    """Name -> value: measured where that is possible, else as described. Raises CheckFailed."""
+def versions_and_timeouts(server: ProbedServer) -> dict[str, str]:
+    """Name -> value: measured where that is possible, else as described. Raises CheckStopped."""
     own = server.described
     clustered = own.group == "dbservers" and own.cluster_resources
     packages = {*own.versions, *(("pacemaker", "corosync") if clustered else ())} - {"database"}
     found = timeouts(own) | {name: _version(server, name) for name in sorted(packages)}
-    found |= {"database": server.database.version} if server.database.version else {}
+    found |= {"database": version} if (version := query_database(server)[0]) else {}
     return found | (_of_the_cluster(server) if clustered else {})
+
+
+def versions_by_group(lab: Lab) -> dict[str, dict[str, str]]:
+    """Collect the versions and time-outs that a run stores, so that `lab ready` can detect drift later."""
+    groups: dict[str, dict[str, str]] = {}
+    for server in replica(lab, lab.status(ask_servers=False)):
+        if server.described.group in RUNNING:
+            with suppress(CheckStopped):  # the health checks report it
+                groups.setdefault(server.described.group, {}).update(versions_and_timeouts(server))
+    return groups
 
 
 def _version(server: ProbedServer, package: str) -> str:
     """The makers' version, without the distribution's epoch and revision."""
-    done = server.ask(VERSION, package, package)
+    done = server.run(VERSION, package, package)
     return re.sub(r"^\d+:|-[^-]*$", "", done.stdout) if done.rc == 0 and done.stdout else "missing"
 
 

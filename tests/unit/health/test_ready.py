@@ -15,6 +15,7 @@ COMMANDS = dict.fromkeys(("systemctl", "lab-emergency"), "cd /; LANG=C cat /etc/
 @pytest.fixture
 def ready(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]):
     programs = {"ssh": '[ "$1" = -S ] && exit; for last; do :; done; exec sh -c "$last"', "chage": ":"}
+    programs |= {"df": ":", "systemctl": "[ $1 != show ] || printf 'Id=a\\nActiveState=active\\n'"}
     for name, text in programs.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
@@ -35,14 +36,14 @@ def test_what_is_not_described_is_not_called_ready(ready) -> None:
     answer = json.loads(said)
     assert status == 0 and answer["procedures"]["3.2.1-emergency-server"]["state"] == "ready", said
     assert answer["procedures"]["3.1-one-node"]["state"] == "not checked"
-    assert "emergency-server: not described: nightly_copy" in answer["not_checked"]
+    assert ("not-described", "nightly_copy") in [(item["code"], item["subject"]) for item in answer["not_checked"]]
 
 
 def test_a_missing_program_blocks_only_the_procedure_that_calls_it(ready) -> None:
     status, said = ready("--metrics", commands=COMMANDS | {"lab-emergency merge": "cat charges && /no/merge"})
     assert status == 1 and [line for line in said.splitlines() if line.startswith("lab_ready{")] == [
-        'lab_ready{procedure="3.2.1-nightly-copy"} 1',
-        'lab_ready{procedure="3.2.1-emergency-server"} 0',
+        'lab_ready{procedure="3.2.1-nightly-copy"} 1.0',
+        'lab_ready{procedure="3.2.1-emergency-server"} 0.0',
     ]
 
 
@@ -53,7 +54,7 @@ def test_the_reason_comes_first_in_the_readers_language(ready) -> None:
 
 def test_a_server_that_does_not_answer_is_one_problem(ready, tmp_path: Path) -> None:
     (tmp_path / "ssh").write_text("#!/bin/sh\necho No route to host >&2; exit 255\n")
-    assert json.loads(ready("--json")[1])["problems"] == ["emergency-server: no logon: No route to host"]
+    assert [problem["code"] for problem in json.loads(ready("--json")[1])["problems"]] == ["unreachable"]
 
 
 def test_a_program_is_looked_for_along_the_described_path(ready, tmp_path: Path) -> None:

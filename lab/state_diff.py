@@ -1,0 +1,40 @@
+"""Comparing two states of a replica. A state maps each server, `cluster`, `array` and `database` to named facts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+Facts = Mapping[str, Mapping[str, str]]
+# How a fact's name may begin. A name that begins with `/` is a file that differs from the server's image.
+NOTE = "note "  # a difference is harmless, unless the fact without this prefix differs too
+COUNTER = "counter "  # `position tolerance`: it may rise, and fall by the tolerance at most
+# Special values.
+UP = "up"  # it works; otherwise the fact is missing. It may appear.
+INVALID = "INVALID"  # a database object that needs compiling. It may disappear.
+DELETED = "deleted"  # a file of the image
+
+
+class StateChange(NamedTuple):
+    """One fact that differs. `before` or `after` is None where the fact is missing."""
+
+    part: str
+    name: str
+    before: str | None
+    after: str | None
+    harmless: bool
+
+
+def state_changes(before: Facts, after: Facts) -> Iterator[StateChange]:
+    """Yield the differences in the parts that both states have."""
+    for part in filter(after.__contains__, before):
+        old, new = before[part], after[part]
+        names = {name for name in {*old, *new} if _differs(name, old.get(name), new.get(name))}
+        for name in sorted(names - {NOTE + name for name in names}):
+            yield StateChange(part, name.removeprefix(NOTE), old.get(name), new.get(name), name.startswith(NOTE))
+
+
+def _differs(name: str, old: str | None, new: str | None) -> bool:
+    if name.startswith(COUNTER):
+        return bool(old and new and int(new.split()[0]) < int(old.split()[0]) - int(old.split()[1]))
+    return old != new and (old, new) not in ((None, UP), (INVALID, None))

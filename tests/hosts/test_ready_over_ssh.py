@@ -1,0 +1,107 @@
+"""`lab ready` finds the latent faults over SSH, with the restricted account of docs/real-servers.md."""
+
+from __future__ import annotations
+
+import json
+import re
+import secrets
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from lab.commands.ready import command
+from lab.faults import registry
+from lab.health.targets import replica
+from lab.machine.engine import connect
+from lab.machine.keys import ssh_key
+from lab.provision import Lab
+from lab.rehearsals.final_reads import administer
+from lab.rehearsals.steady import forget_failures
+from lab.settings import PROJECT
+from lab.waiting import wait_until
+from tests.hosts.pair import find_pair
+from tests.machine.plain_servers import SUDOERS, debian
+
+pytestmark = [pytest.mark.lab, pytest.mark.thorough]
+GRANTS = re.findall(r"GRANT [^;]+ TO readiness", (PROJECT / "docs/real-servers.md").read_text())
+SUDO = ("/usr/bin/sudo", "/usr/libexec/sudo", "/etc/sudoers", "/etc/pam.d/sudo")
+SET_UP = """useradd -m -p '*' readiness; mkdir -p ~readiness/.ssh /etc/sudoers.d /run/sshd
+echo "$0" >~readiness/.ssh/authorized_keys; echo "$1" >/etc/sudoers.d/readiness
+printf '#!/bin/sh\n%s\n' "$2" >/usr/local/sbin/test-fencing; chmod 700 /usr/local/sbin/test-fencing
+ssh-keygen -qt ed25519 -N '' -f /root/key; systemd-run -q /usr/sbin/sshd -D -f /dev/null -p 2200 -h /root/key
+cat /root/key.pub"""
+# Fault -> where it is injected, and the code that must appear.
+LATENT = {
+    "cluster-disabled": ("passive", "unit-disabled"),
+    "agent-missing": ("passive", "agent-missing"),
+    "cluster-key-differs": ("passive", "servers-differ"),
+    "password-file-stale": ("appserver-1", "servers-differ"),
+    "monitor-off": ("active", "monitor-off"),
+    "database-pinned": ("active", "resource-pinned"),
+    "quorum-ignored": ("active", "quorum-ignored"),
+    "password-expiring": ("active", "expiring"),
+    "bmc-password-stale": ("passive", "cannot-fence"),
+    "bmc-blocked": ("active", "cannot-fence"),
+    "redfish-hangs": ("bmc-dbserver-a", "bmc-unreachable"),
+    "ring0-blocked": ("passive", "ring-down"),
+    "third-vote-stopped": ("emergency-server", "quorum-device-lost"),
+}
+
+
+@pytest.fixture(scope="module")
+def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+    """Give the replica's servers Debian's sudo and the account, and describe them as real servers."""
+    folder, (private, public), password = tmp_path_factory.mktemp("production"), ssh_key(), f"p{secrets.token_hex(8)}"
+    files, groups = {"key": private, "db": password, "known": ""}, {}
+    with administer(lab) as session:
+        for statement in (f"CREATE USER readiness IDENTIFIED BY {password}", *GRANTS):
+            session.cursor().execute(statement)
+    source = connect().containers.create(debian(connect()), "true")
+    sudo = {path: b"".join(source.get_archive(path)[0]) for path in SUDO}
+    source.remove()
+    for own in (server.described for server in replica(lab, lab.status())):
+        if own.group in ("dbservers", "appservers"):
+            for path, archive in sudo.items():
+                lab.container(own.name).put_archive(str(Path(path).parent), archive)
+            address = lab.topology.host(own.name).addresses["lan"]
+            host_key = lab.exec(own.name, ["sh", "-ec", SET_UP, public, SUDOERS, own.fence_test]).stdout
+            files |= {"known": f"{files['known']}[{address}]:2200 {host_key}", own.name: own.password("bmc", None)}
+            database = {"dsn": lab.hospital.dsn, "user": "readiness", "password_file": "db", "accounts": ["HIS"]}
+            values = {"database": database} if own.database else {"same_files": ["/etc/his/password"]}
+            values |= {"ansible_host": address, "bmc": own.bmc, "bmc_password_file": own.name}
+            groups.setdefault(own.group, {"hosts": {}})["hosts"][own.name] = values
+    shared = {"ansible_user": "readiness", "ansible_port": 2200, "ansible_ssh_private_key_file": "key", "sudo": True}
+    shared |= {"ansible_ssh_common_args": f"-o UserKnownHostsFile={folder}/known"}
+    shared |= {"bmc_authority": str(lab.settings.bmc_authority)}
+    for name, text in (files | {"hosts.yml": json.dumps({"all": {"vars": shared, "children": groups}})}).items():
+        (folder / name).touch(0o600)
+        (folder / name).write_text(text)
+    yield folder
+    lab.reset()
+
+
+def codes(inventory: Path) -> set[str]:
+    result = CliRunner().invoke(command, ["--inventory", str(inventory), "--json"], env={"LAB_RUNS": str(inventory)})
+    report = json.loads(result.stdout)
+    problems = [problem for kind in ("problems", "warnings", "not_checked") for problem in report[kind]]
+    print(*(problem["text"] for problem in problems if not problem["code"].startswith("not-")), sep="\n")
+    return {problem["code"] for problem in problems}
+
+
+def test_the_documented_rights_are_enough(inventory: Path) -> None:
+    assert codes(inventory) <= {"not-described", "not-rehearsed"}
+
+
+@pytest.mark.parametrize("fault", LATENT)
+def test_a_latent_fault_is_named(lab: Lab, inventory: Path, fault: str) -> None:
+    where, code = LATENT[fault]
+    host = getattr(find_pair(lab), where, where)
+    assert code not in codes(inventory)
+    registry.inject(lab, fault, host)
+    try:
+        wait_until(lambda: code in codes(inventory), 60, code)
+    finally:
+        registry.heal(lab, fault, host)
+        forget_failures(lab)

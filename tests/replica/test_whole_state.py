@@ -1,0 +1,121 @@
+"""A rehearsal names every breakage of files, running settings and the data dictionary, and passes harmless changes."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from uuid import uuid4
+
+import httpx
+import pytest
+
+from lab.health.runner import check_replica
+from lab.machine.changes import changed_files
+from lab.provision import Lab
+from lab.rehearsals.final_reads import administer, connect
+from lab.rehearsals.runner import rehearse
+from lab.suites import Hospital
+from lab.verdict import Finding, Outcome, Verdict
+from lab.workload.areas import PATHS
+from tests.mutants.replica import one_node, passive
+
+pytestmark = [pytest.mark.lab, pytest.mark.thorough]
+REGISTRATION = {"schedule_id": 1, "registrar_id": 1, "patient_id": 1}
+DBSQL = "/opt/oracle/bin/dbsql"
+CONSOLE = """python3 -c "import socket as s; c = s.socket(s.AF_UNIX); c.connect('/run/haproxy/admin.sock')
+c.send(b'set weight ce/ce01 0\\n'); c.recv(9)" """
+# What the finding must name -> where, and the command. `sql` is a statement; `each` selects statements.
+BREAKAGES = {
+    "VIEW HIS.": ("each", "SELECT 'DROP VIEW ' || view_name FROM user_views"),
+    "CONSTRAINT HIS.": (
+        "each",
+        "SELECT 'ALTER TABLE ' || table_name || ' DROP CONSTRAINT ' || constraint_name FROM user_constraints"
+        " WHERE constraint_type = 'R'",
+    ),
+    "INDEX HIS.": ("each", "SELECT 'DROP INDEX ' || index_name FROM user_indexes WHERE uniqueness = 'NONUNIQUE'"),
+    "USER INTRUDER": ("sql", "CREATE USER intruder IDENTIFIED BY secret1"),
+    "GRANT INTRUDER.DBA": ("sql", "GRANT DBA TO intruder"),
+    "GRANT PUBLIC.SELECT.HIS.PATIENTS": ("sql", "GRANT SELECT ON his.patients TO PUBLIC"),
+    "TRIGGER HIS.PRICE_LIST_BU": ("sql", "ALTER TRIGGER his.price_list_bu DISABLE"),
+    "SEQUENCE HIS.DEPARTMENTS_SEQ": ("sql", "ALTER SEQUENCE his.departments_seq RESTART START WITH 1"),
+    "PROFILE DEFAULT.FAILED_LOGIN_ATTEMPTS": ("sql", "ALTER PROFILE DEFAULT LIMIT FAILED_LOGIN_ATTEMPTS 2"),
+    "setting fsync": ("active", f"{DBSQL} 'ALTER SYSTEM SET fsync = off'; {DBSQL} 'SELECT pg_reload_conf()'"),
+    "/usr/sbin/fence_lab_bmc": ("active", "printf '#!/bin/sh\\necho Status: OFF\\n' >/usr/sbin/fence_lab_bmc"),
+    "/bin/postgres": ("passive", "rm /usr/lib/postgresql/*/bin/postgres"),
+    "totem.token": ("passive", "corosync-cmapctl -s totem.token u32 9000"),
+    "appserver-3: /etc/haproxy/haproxy.cfg": ("appserver-3", ": >/etc/haproxy/haproxy.cfg"),
+    "/etc/his/password": ("appserver-3", "rm -r /etc/his; mkdir /etc/his"),
+    "/etc/shadow": ("bmc-appserver-1", "chmod 666 /etc/shadow"),
+    "haproxy ce/ce01": ("appserver-1", CONSOLE),
+    "ce@00.service MemoryMax": ("appserver-2", "systemctl set-property --runtime ce@00 MemoryMax=3G"),
+    "firewall rules": ("appserver-2", "nft add table inet planted"),
+}
+HARMLESS = {
+    "/etc/corosync/corosync.conf": ("passive", "echo '# checked today' >>/etc/corosync/corosync.conf"),
+    "/etc/his/ce.env.bak": ("appserver-1", "cp -a /etc/his/ce.env /etc/his/ce.env.bak"),
+    "/root/handover": ("active", "echo call the vendor >/root/handover"),
+    "/etc/haproxy/haproxy.cfg": ("appserver-2", "echo >>/etc/haproxy/haproxy.cfg; systemctl reload haproxy"),
+    "COMMENT HIS.PATIENTS": ("sql", "COMMENT ON TABLE his.patients IS 'reviewed'"),
+    "": ("appserver-1", "touch /etc/his/ce.env /var/log/own.log /tmp/scratch"),
+}
+
+
+def plant(lab: Lab, where: str, command: str) -> None:
+    if where in ("sql", "each"):
+        with (connect if where == "each" else administer)(lab) as session, session.cursor() as cursor:
+            for (statement,) in cursor.execute(command).fetchall() if where == "each" else [(command,)]:
+                cursor.execute(statement)
+        return
+    host = {"active": str(lab.active()), "passive": passive(lab)}.get(where, where)
+    lab.container(host).start()
+    lab.exec(host, ["sh", "-ec", command])
+
+
+def rehearse_with(lab: Lab, changes: dict[str, tuple[str, str]]) -> tuple[Verdict, Finding]:
+    """Rehearse a failover, and make the changes once both nodes are back."""
+    scenario = replace(one_node().unhurried(), steady=20.0)
+
+    def body(hospital: Hospital) -> None:
+        (failed := hospital.active).strike("power-loss")
+        hospital.taken_over(from_=failed)
+        hospital.repair()
+        for change in changes.values():
+            plant(lab, *change)
+
+    verdict = rehearse(lab, scenario, body, print).verdict
+    assert (finding := verdict.finding("as-before")) and not verdict.finding("completed")
+    print(finding.summary, *finding.details, sep="\n")
+    assert [name for name in changes if name not in "\n".join(finding.details)] == []
+    return verdict, finding
+
+
+def test_harmless_changes_are_listed_and_pass(lab: Lab) -> None:
+    verdict, _finding = rehearse_with(lab, HARMLESS)
+    assert [finding for finding in verdict.findings if finding.red] == []
+
+
+def test_every_breakage_is_named(lab: Lab) -> None:
+    verdict, finding = rehearse_with(lab, BREAKAGES)
+    assert verdict.verdict is finding.verdict is Outcome.FAIL
+    assert any(error.matches("cannot-fence") for error in check_replica(lab, measure=False).errors)
+    spare = lab.container("appserver-3")
+    from_the_layer = changed_files(spare)
+    spare.attrs["GraphDriver"] = None
+    assert changed_files(spare) == from_the_layer, "`docker diff` gives another answer"
+
+
+def test_status_names_failing_operations_and_overwritten_files(lab: Lab) -> None:
+    assert not any(changed_files(lab.container(name)) for name in lab.topology.hosts), "a reset restores every server"
+    plant(lab, "sql", "ALTER SEQUENCE his.registrations_seq RESTART START WITH 99999 MAXVALUE 99999 NOCACHE")
+    with connect(lab) as session, session.cursor() as cursor:
+        cursor.execute("SELECT registrations_seq.NEXTVAL FROM dual").fetchall()
+    url = f"http://{lab.topology.host('appserver-1').addresses['lan']}{PATHS['register']}"
+    for _attempt in range(3):
+        print(
+            httpx.post(url, json=REGISTRATION, headers={"Idempotency-Key": uuid4().hex, "Cookie": "HIS_CE=ce00"}).text
+        )
+    path = f"""$({DBSQL} "SELECT pg_relation_filepath('his.patients')")"""
+    plant(lab, "active", f"shred --exact --iterations 1 /opt/oracle/oradata/standin/{path}")
+    problems = check_replica(lab).problems
+    lab.reset()
+    for symptom, code in (("operation-fails:register", 8004), ("sequence-exhausted", 8004), ("data-corrupt", 1578)):
+        assert any(problem.matches(symptom) and f"ORA-{code:05}" in problem.text for problem in problems), problems
