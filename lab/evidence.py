@@ -17,6 +17,7 @@ from lab.text import Text, restored
 
 Row = Mapping[str, Any]
 WITH_STATES = 3  # run.json's `schema` since which a run has state.json and digests
+WITH_COMPARISONS = 4  # and since which it compares every copy of the data with its source
 FILES = ("history.jsonl", "timeline.json", "samples.jsonl", "final.json", "state.json")
 
 

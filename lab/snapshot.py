@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -13,7 +14,7 @@ import oracledb
 Values = tuple[Any, ...]
 TABLES = "SELECT table_name FROM user_tables WHERE temporary = 'N'"
 KINDS = ("NUMBER", "CHAR", "NCHAR", "VARCHAR", "NVARCHAR", "DATE", "TIMESTAMP", "RAW")
-COMPARABLE = {f"DB_TYPE_{kind}" for kind in KINDS}  # no LOBs, objects or binary floats
+SIMPLE = {f"DB_TYPE_{kind}" for kind in KINDS}  # values of all other types are kept as digests
 
 
 @dataclass(frozen=True)
@@ -47,14 +48,50 @@ def read_snapshot(connection: oracledb.Connection, wanted: Callable[[str, str], 
     return snapshot
 
 
+def describe(cursor: oracledb.Cursor, table: str) -> list[oracledb.FetchInfo]:
+    """List a table's columns. Raises oracledb.Error."""
+    cursor.execute(f'SELECT * FROM "{table}" WHERE 1 = 0')
+    return list(cursor.description or ())
+
+
+def read_rows(
+    cursor: oracledb.Cursor, table: str, columns: Sequence[oracledb.FetchInfo], *, decimals: bool = False
+) -> Iterator[Values]:
+    """Read these columns of all rows; LOBs, objects and other types that are not SIMPLE come as digests.
+
+    decimals: read numbers with all their digits, not as floats. Raises oracledb.Error."""
+    query = f'SELECT {", ".join(map(_expression, columns))} FROM "{table}"'
+    cursor.execute(query, fetch_lobs=False, fetch_decimals=decimals)
+    simple = [column.type_code.name in SIMPLE and not column.is_json for column in columns]
+    if all(simple):
+        return iter(cursor)
+    return (tuple(value if keep else _digest(value) for value, keep in zip(row, simple, strict=True)) for row in cursor)
+
+
+def _expression(column: oracledb.FetchInfo) -> str:
+    """Select as text what the driver would cut: time zones and nanoseconds."""
+    zone = " TZH:TZM" if column.type_code is oracledb.DB_TYPE_TIMESTAMP_TZ else ""
+    if zone or (column.type_code is oracledb.DB_TYPE_TIMESTAMP and (column.scale or 0) > 6):
+        return f"""TO_CHAR("{column.name}", 'YYYY-MM-DD HH24:MI:SS.FF9{zone}')"""
+    return f'"{column.name}"'
+
+
+def _digest(value: Any) -> str | None:
+    if isinstance(value, oracledb.DbObject):
+        kind = value.type
+        parts = value.aslist() if kind.iscollection else [getattr(value, part.name) for part in kind.attributes]
+        value = [*map(_digest, parts)]
+    elif isinstance(value, oracledb.LOB):
+        value = value.getfilename() if value.type is oracledb.DB_TYPE_BFILE else value.read()
+    return None if value is None else hashlib.sha256(repr(value).encode()).hexdigest()[:32]
+
+
 def _table(cursor: oracledb.Cursor, name: str, wanted: Callable[[str, str], bool]) -> TableSnapshot:
-    cursor.execute(f'SELECT * FROM "{name}" WHERE 1 = 0')
-    comparable = (one for one in cursor.description or () if one.type_code.name in COMPARABLE)
-    scales = {one.name: max(one.scale or 0, 0) for one in comparable if wanted(name, one.name)}
-    columns = ", ".join(f'"{column}"' for column in scales)
-    cursor.execute(f'SELECT {columns or "COUNT(*)"} FROM "{name}"')
-    rows = Counter(cursor.fetchall()) if scales else Counter({(): int(cursor.fetchall()[0][0])})
-    return TableSnapshot({column.lower(): scale for column, scale in scales.items()}, rows)
+    columns = [column for column in describe(cursor, name) if wanted(name, column.name)]
+    if not columns:
+        return TableSnapshot({}, Counter({(): int(cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchall()[0][0])}))
+    scales = {column.name.lower(): max(column.scale or 0, 0) for column in columns}
+    return TableSnapshot(scales, Counter(read_rows(cursor, name, columns)))
 
 
 def _plain(value: Any, scale: int) -> Any:

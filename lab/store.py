@@ -20,7 +20,7 @@ from lab.settings import runs_root
 from lab.text import Text, translations
 from lab.verdict import Verdict, read_verdict
 
-SCHEMA = 3  # 2: the ledger has an end; 3: state.json and digests
+SCHEMA = 4  # 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies
 FINISHED = "finished"
 RUNNING = "running"
 

@@ -24,6 +24,7 @@ from lab.machine.array import (
 )
 from lab.machine.servers import PLATTERS
 from lab.rehearsals import array_power
+from lab.rehearsals.copies.mirror import compare_disks
 from lab.rehearsals.stage import Stage, Steps
 from lab.rehearsals.targets import Target
 from lab.text import Text
@@ -79,6 +80,8 @@ class DiskArray:
             self.until_healthy()
         if "3.1.1-L" not in done:  # with it, the desks have worked elsewhere
             self.stage.await_service(meanwhile=True)
+        self.stage.copies.note("mirror", "LUN", lambda: compare_disks(self.stage.lab))  # before a scrub repairs them
+        if "3.1.1-L" not in done:
             self.stage.record.mark("scrub", self.stage.record.now(), name="scrub", **scrub(self.stage.lab.topology))
         self.look("after")
 

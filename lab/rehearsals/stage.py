@@ -21,9 +21,12 @@ from lab.faults import registry
 from lab.history import HistoryWriter
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import SimulatedAction
+from lab.plan.procedure import Procedure
 from lab.plan.typed import tags_without_struck
 from lab.playbook import run_playbook
 from lab.provision import Lab
+from lab.rehearsals.copies.audit import CopyAudit
+from lab.rehearsals.copies.backup import BackupAudit
 from lab.rehearsals.emergency.server import EmergencyServer
 from lab.rehearsals.final_reads import Rows
 from lab.rehearsals.host_checks import failed_checks
@@ -84,7 +87,12 @@ class Stage:
     @property
     def emergency(self) -> EmergencyServer:
         """The emergency server, whose nights go by the clock, rehearsal or not."""
-        return EmergencyServer(self.lab, self.record)
+        return EmergencyServer(self.lab, self.record, audit=self.copies)
+
+    @cached_property
+    def copies(self) -> CopyAudit:
+        """Return what compares each second copy of the data with its source."""
+        return CopyAudit(self.lab, self.record)
 
     @cached_property
     def ledger(self) -> PeoplesLedger:
@@ -313,13 +321,23 @@ class Stage:
                 )
             return known[clause]()
 
+        on_backup = self._audit_backup(played)
         self.disturb()
         places = {"human_step_desk": str(desk), "evidence_directory": str(folder)}
         variables = {"failed_server": self._failed_server(), **places, **self.variables}
-        with People(desk, work) as people, closing(StepWatch(self.record, played, people)) as watch:
+        with People(desk, work) as people, closing(StepWatch(self.record, played, people, on_backup)) as watch:
             wanted, name = tags or tags_without_struck(played), f"{folder.name}-{played.id}"
             run_playbook(self.lab, played.playbook, variables, watch, tags=wanted, log_name=name)
         self.disturbed = True
+
+    def _audit_backup(self, procedure: Procedure) -> Callable[[str], None] | None:
+        """Prepare the comparison of a procedure's backup, and return what to call once it is taken."""
+        takes_backup = any("proved-backup" in checkers for checkers in procedure.checks.values())
+        if not takes_backup or not (before := self.copies.read_main()):
+            return None
+        backup = BackupAudit(self.copies, self.variables, before)
+        self.reads.append(backup.compare)
+        return backup.taken
 
     def _failed_server(self) -> str:
         """The server that people find failed: where the struck one kept the database, the other one was fenced."""

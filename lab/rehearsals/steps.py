@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
@@ -25,12 +26,13 @@ class StepWatch:
     A step begins with its first task, the check of a role's arguments left out: Ansible has that one run even in plays
     that were not asked for. A step of which every task was skipped has not been performed. A task may set the facts
     `logical_backup_figures` (of a proved backup) and, on every server that a planned stop concerns, `lab_planned_stop`
-    (`begin`, `end`).
+    (`begin`, `end`). on_backup: called with the server that has taken a backup.
     """
 
     record: RunRecord
     procedure: Procedure
     people: People
+    on_backup: Callable[[str], None] | None = None
     _play: str = ""
     _clause: str = ""
     _name: str = ""
@@ -91,6 +93,8 @@ class StepWatch:
     def _facts(self, facts: dict[str, Any], host: str, time: float) -> None:
         if BACKUP in facts:
             self._detail["backup"] = facts[BACKUP]
+            if self.on_backup:
+                self.on_backup(host)
         stop = facts.get(STOPPED)
         if stop == "begin":
             self._stop_begin = self._stop_begin if self._stopped else time

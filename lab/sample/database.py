@@ -8,9 +8,12 @@ from typing import Any
 
 import oracledb
 
+from lab.comparison import Contents, Writes
+from lab.emergency.tables import business_tables
 from lab.faults.fault import Replica
 from lab.his.audit import Row, changes, final_rows
 from lab.machine.secrets import read_secrets
+from lab.sample.writes import OPENING_TABLES, RECOMPUTED, SampleWrites
 from lab.site.site import Site
 from lab.snapshot import Snapshot, read_snapshot
 from lab.text import Say
@@ -48,6 +51,18 @@ class SampleDatabase:
     def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, dict[str, Any]]:
         """The outpatients' desks at the emergency server, whose programs know the schema."""
         return "lab.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
+
+    def writes(self, connection: oracledb.Connection) -> Writes:
+        """Return what the clients can do to existing rows."""
+        return SampleWrites(transaction="op_key")
+
+    def changed_by_opening(self, connection: oracledb.Connection) -> set[str]:
+        """Name the tables that opening the emergency system may change."""
+        return {*map(str.lower, business_tables(connection)), *OPENING_TABLES}
+
+    def merged_columns(self, connection: oracledb.Connection, copy: Contents) -> dict[str, set[str]]:
+        """Return table -> the columns whose values a merge must bring over unchanged."""
+        return {name: set(table.columns) - RECOMPUTED for name, table in copy.items() if "source" in table.columns}
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
         """Every table and column."""

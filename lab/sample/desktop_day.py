@@ -5,18 +5,23 @@ from __future__ import annotations
 
 import time
 from dataclasses import asdict, dataclass, field
+from functools import partial
 
 import oracledb
 
+from lab.comparison import Contents
 from lab.errors import StepFailed
+from lab.rehearsals.copies.audit import TIMEOUT_S
 from lab.rehearsals.final_reads import Rows, connect
 from lab.rehearsals.offline import OfflineDay
 from lab.rehearsals.stage import Steps
 from lab.rehearsals.targets import Target
+from lab.sample.base_data import compare_base_data, read_source
 from lab.sample.centre import Centre
 from lab.sample.hospital_on_paper import HospitalOnPaper
 from lab.sample.orders import patients_of
 from lab.text import SEMICOLON, Text
+from lab.waiting import wait_until
 
 PCS = 2
 INSURED, OTHERS = 6, 3
@@ -31,6 +36,8 @@ class DesktopDay(OfflineDay):
     passed_over: int = 0
     centre: Centre = field(init=False)
     paper: HospitalOnPaper = field(init=False)
+    _before: Contents = field(init=False)
+    _after: Contents = field(init=False)
 
     def prepare(self) -> None:
         """While the main system is up: base data on the PCs, one of them a night behind; a patient holds a prescription
@@ -44,7 +51,9 @@ class DesktopDay(OfflineDay):
         centre.prepare()
         data = centre.export()
         centre.set_up_pcs(PCS, data, stage.ledger)
+        self._before = self._read_source()
         newer = centre.export()
+        self._after = self._read_source()
         for pc in centre.pcs[1:]:  # the first one was off that night, and no cashier has logged on since
             pc.next_morning()
         for pc in centre.pcs:
@@ -67,7 +76,7 @@ class DesktopDay(OfflineDay):
         centre, paper = self.centre, self.paper
         return {
             **super().steps(),
-            "3.3.1-A": centre.approve,
+            "3.3.1-A": self._approve,
             "3.3.1-B": paper.register,
             "3.3.1-C": paper.prescribe,
             "3.3.1-D": lambda: paper.send_pharmacists(centre.pcs),
@@ -76,6 +85,19 @@ class DesktopDay(OfflineDay):
             "3.3.1-G": paper.examine,
             "3.3.1-H": lambda: SEMICOLON.join((paper.enter_again(), centre.collect_and_import(), paper.settle_stock())),
         }
+
+    def _read_source(self) -> Contents:
+        def read() -> Contents:
+            with connect(self.stage.lab) as connection:
+                return read_source(connection)
+
+        return wait_until(read, TIMEOUT_S, Text("the data to compare", "读取待比对的数据"), interval=1)
+
+    def _approve(self) -> str:
+        answer = self.centre.approve()
+        for pc in self.centre.pcs:
+            self.stage.copies.note("base-data", pc.name, partial(compare_base_data, self._before, pc, self._after))
+        return answer
 
     def _read(self) -> Rows:
         """What the PCs and the paper held."""

@@ -17,13 +17,14 @@ from typing import Any
 import httpx
 import oracledb
 
+from lab.comparison import Contents, Writes
 from lab.dbclient.owner import ensure_owner
 from lab.errors import BadInput, StepFailed
 from lab.images.content import digest
 from lab.privacy import keys_only, masked
 from lab.site.dump import is_dump
 from lab.site.operation import HTTP, KEY, LEDGER, Operation, statements_of
-from lab.site.reach import changes, lasting_data, read_reach
+from lab.site.reach import changed_by, changes, inserted_binds, lasting_data, read_reach, read_writes, stored_code
 from lab.site.request import HttpRequest
 from lab.site.rows import fill
 from lab.site.site import DATABASE, Site
@@ -279,6 +280,18 @@ class SiteDatabase:
         """Where the clients are served: server -> how it is reached."""
         direct = {DATABASE: self.dsn} if self.site.asks_the_database else {}
         return {**direct, **(self.appservers if self.site.asks_the_application else {})}
+
+    def writes(self, connection: oracledb.Connection) -> Writes:
+        """Return what the clients can do to existing rows."""
+        return read_writes(connection, self.site.operations)
+
+    def changed_by_opening(self, connection: oracledb.Connection) -> set[str]:
+        """Name the tables that opening the emergency system may change."""
+        return changed_by(connection, self.site.opening)
+
+    def merged_columns(self, connection: oracledb.Connection, copy: Contents) -> dict[str, set[str]]:
+        """Return table -> the columns whose values a merge must bring over unchanged."""
+        return inserted_binds(self.site.operations, self.writes(connection), stored_code(connection))
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
         """What its operations do not update."""

@@ -10,6 +10,7 @@ from typing import Any, Protocol
 
 import oracledb
 
+from lab.comparison import Contents, Writes
 from lab.faults.fault import Replica
 from lab.machine.secrets import read_secrets
 from lab.site.database import SiteDatabase
@@ -50,6 +51,15 @@ class HospitalDatabase(Protocol):
 
     def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, Mapping[str, Any]]:
         """The same of clients that work with a copy of the database, on the emergency server: this schema there."""
+
+    def writes(self, connection: oracledb.Connection) -> Writes:
+        """Return what the clients can do to existing rows."""
+
+    def changed_by_opening(self, connection: oracledb.Connection) -> set[str]:
+        """Name the tables that opening the emergency system may change."""
+
+    def merged_columns(self, connection: oracledb.Connection, copy: Contents) -> dict[str, set[str]]:
+        """Return table -> the columns whose values a merge must bring over unchanged."""
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
         """The data that are compared before and after a rehearsal. Raises oracledb.Error."""

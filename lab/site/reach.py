@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
 import oracledb
 
+from lab.comparison import DEFINITIONS, SEQUENCES, Writes
 from lab.site.operation import LEDGER, Operation
 from lab.snapshot import NO_TABLE, TABLES, Snapshot, read_snapshot
 
@@ -20,6 +22,8 @@ INDIRECT = """
 SELECT object_name, object_type FROM user_objects WHERE object_type IN ('VIEW', 'SYNONYM', 'MATERIALIZED VIEW')"""
 REMARKS = re.compile(r"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|\"", re.DOTALL)
 TARGET = r"(?=\s+(?:[\w$#]+\.)?([\w$#]+))"
+INSERT = re.compile(r"\s*insert\s+into\s+([\w$#]+)\s*\(([^()]*)\)\s*values\s*\((.*)\)\s*", re.DOTALL)
+DML = re.compile(r"\s*(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
 UNREADABLE = re.compile(r"EXECUTE\s+IMMEDIATE|DBMS_SQL|\bWRAPPED\b|SET\s+ROW\b|\b(UPDATE|DELETE(\s+FROM)?|INTO)\s*\(")
 
 
@@ -36,11 +40,12 @@ def read_reach(connection: oracledb.Connection, operations: tuple[Operation, ...
     """None where it cannot be told: with an application's requests, dynamic SQL, or changes through a view. In doubt
     it is too wide. Raises oracledb.Error."""
     with connection.cursor() as cursor:
-        code = "".join(text or "" for query in (SOURCE, TRIGGERS) for (text,) in cursor.execute(query).fetchall())
         dependent = {name for (name,) in cursor.execute(DEPENDENT).fetchall()}
         indirect = dict(cursor.execute(INDIRECT).fetchall())
     statements = [statement for one in operations for statement, _ in one.statements]
-    text = REMARKS.sub(lambda found: "" if found[0] == '"' else " ", "\n;".join([*statements, code])).upper()
+    text = REMARKS.sub(
+        lambda found: "" if found[0] == '"' else " ", "\n;".join([*statements, stored_code(connection)])
+    ).upper()
     updates: dict[str, set[str]] = {}
     for table, rest in re.findall(rf"\bUPDATE{TARGET}(?=([^;]*))", text):
         updates.setdefault(table, set()).update(re.findall(r"[\w$#]+", rest), re.findall(r":\w+\.([\w$#]+)", text))
@@ -51,6 +56,58 @@ def read_reach(connection: oracledb.Connection, operations: tuple[Operation, ...
         return None
     free = {name for name, kind in indirect.items() if kind == "MATERIALIZED VIEW"} | (dependent if deletes else set())
     return Reach(inserts | free | {LEDGER.upper()}, deletes | free, updates)
+
+
+def stored_code(connection: oracledb.Connection) -> str:
+    """Return the text of all procedures, packages and triggers. Raises oracledb.Error."""
+    with connection.cursor() as cursor:
+        return "".join(text or "" for query in (SOURCE, TRIGGERS) for (text,) in cursor.execute(query).fetchall())
+
+
+def read_writes(connection: oracledb.Connection, operations: tuple[Operation, ...]) -> Writes:
+    """Return the operations' reach in the form that the comparison of copies needs. Raises oracledb.Error."""
+    if (reach := read_reach(connection, operations)) is None:
+        return Writes(known=False)
+    updates = {table.lower(): set(map(str.lower, words)) for table, words in reach.updates.items()}
+    with connection.cursor() as cursor:
+        for table, column, virtual in cursor.execute(COLUMNS):
+            if virtual == "YES" and table.lower() in updates:
+                updates[table.lower()].add(column.lower())
+    return Writes(updates, set(map(str.lower, reach.deletes)))
+
+
+def changed_by(connection: oracledb.Connection, statements: Sequence[str]) -> set[str]:
+    """Name the ledger and the tables and definitions that these statements can change; in doubt, every table."""
+    if not statements:
+        return {LEDGER}
+    reach = read_reach(connection, (Operation("", 0, {}, tuple((text, ()) for text in statements)),))
+    with connection.cursor() as cursor:
+        names = (
+            [*reach.inserts, *reach.deletes, *reach.updates] if reach else [row[0] for row in cursor.execute(TABLES)]
+        )
+    if others := " ".join(text for text in statements if not DML.match(text)):
+        names += [*re.findall(r"[\w$#]+", others), *DEFINITIONS, SEQUENCES]
+    return set(map(str.lower, names))
+
+
+def inserted_binds(operations: tuple[Operation, ...], writes: Writes, code: str) -> dict[str, set[str]]:
+    """Return table -> the columns that every insert fills with a client's value, and that nothing changes later.
+
+    Only these are sure to be equal when an operation is repeated in another database. code: the stored code."""
+    columns: dict[str, set[str]] = {}
+    assigned = set(re.findall(r"(?:into\s+:new\.|:new\.(?=[\w$#]+\s*:=))([\w$#]+)", code.lower()))
+    for statement in (code, *(text for operation in operations for text, _ in operation.statements)):
+        text, bound = REMARKS.sub(lambda match: "" if match[0] == '"' else " ", statement).lower(), set()
+        if insert := INSERT.fullmatch(text):
+            values, nested = insert[3], 1
+            while nested:
+                values, nested = re.subn(r"\([^()]*\)", "?", values)
+            pairs = zip(insert[2].split(","), values.split(","), strict=False)
+            bound = {name.strip() for name, value in pairs if re.fullmatch(r"\s*:\w+\s*", value)}
+        for table in re.findall(rf"\binto{TARGET}", text):
+            columns[table] = (columns.get(table, bound) & bound) - assigned - set(writes.updates.get(table, ()))
+    lasting = {table: names for table, names in columns.items() if writes.known and table not in writes.deletes}
+    return {**lasting, LEDGER: {"op_key", "kind", "request_hash", "answer"}}
 
 
 def lasting_data(connection: oracledb.Connection, reach: Reach | None) -> Snapshot:

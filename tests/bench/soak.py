@@ -8,6 +8,7 @@ from lab.checkers.checker import SOAK
 from lab.limits import Limits
 from lab.machine.array import scrub
 from lab.provision import Lab
+from lab.rehearsals.copies.mirror import compare_disks
 from lab.rehearsals.runner import Rehearsed, rehearse
 from lab.rehearsals.scenario import Scenario
 from lab.rehearsals.stage import Stage
@@ -60,4 +61,5 @@ def one_after_the_other(stage: Stage, strikes: list[Strike]) -> None:
         if strike.fault == "corrupt-disk":
             record.mark("found", record.now(), name="rot", **scrub(topology))
         stage.await_service(settle=0.0)
+    stage.copies.note("mirror", "LUN", lambda: compare_disks(stage.lab))
     record.mark("scrub", record.now(), name="scrub", **scrub(topology))

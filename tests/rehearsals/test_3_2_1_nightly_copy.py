@@ -30,6 +30,7 @@ def test_something_else_goes_wrong_night_after_night(hospital: Hospital):
         bad_night(hospital, "import-hangs", HERE)
         if hospital.can_have("text-too-long"):
             bad_night(hospital, "text-too-long", "active")
+        copies.compare_stored()
         night_that_never_begins(hospital, copies)
         with struck(hospital, "stale-copy", HERE):
             copies.note_missed_night("stale-copy")
@@ -43,14 +44,16 @@ def between_good_nights(hospital: Hospital) -> Iterator[EmergencyServer]:
     """One by the playbook before; afterwards one by the unit, and one straight onto the server."""
     copies, server = hospital.stage.emergency, hospital.server(HERE)
     copies.abandon()
-    before, begin = copies.status(), hospital.stage.record.now()
+    before, begin = copies.before_night(), hospital.stage.record.now()
     try:
         hospital.follow("3.2.1-nightly-copy")
     finally:
         copies.ended("ordinary", before, begin)
     yield copies
+    copies.compare_stored()
     assert not copies.night("after the repair")["failed"]
     assert not copies.night_straight("straight onto the server")["failed"]
+    copies.compare_stored()
     assert not server.file(NOTICE).exists
     assert server.service(TIMER).is_enabled
 
@@ -83,7 +86,7 @@ def night_that_never_begins(hospital: Hospital, copies: EmergencyServer) -> None
         copies.note_missed_night("timer-off")
         copies.hold_nights()
     with copies.soon():
-        before = copies.status()
+        before = copies.before_night()
         hospital.stage.repair()
         begin = hospital.stage.record.now()
         copies.let_the_hours_come(watched=False)

@@ -19,7 +19,7 @@ LAYERS = """
 text
 capabilities errors interruption privacy terms typeface verdict array bmc dbclient standin
 history problems state_diff settings snapshot statements waiting yamlfile emergency
-guard playbook topology workload
+comparison guard playbook topology workload
 limits machine
 evidence images seal
 configuration store

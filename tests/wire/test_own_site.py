@@ -11,8 +11,12 @@ from pathlib import Path
 import oracledb
 import pytest
 
+from lab import comparison
 from lab.checkers import data_kept
 from lab.checkers.attempts import Attempt, attempts
+from lab.comparison import compare_copy
+from lab.comparison import compare_merge
+from lab.comparison import read_contents
 from lab.errors import BadInput, StepFailed
 from lab.evidence import Evidence
 from lab.health.checks.database import database_problems
@@ -21,6 +25,7 @@ from lab.limits import Limits
 from lab.site.database import SiteDatabase
 from lab.site.making import EXAMPLE, make_site, proposals
 from lab.site.operation import LEDGER
+from lab.site.reach import changed_by
 from lab.site.reading import read_site
 from lab.site.site import DATABASE
 from lab.verify.surroundings import differences, schema
@@ -279,3 +284,65 @@ def test_the_holder_of_a_lock_and_an_expiring_password_are_named(
         system.cursor().execute("ALTER USER staff PROFILE brief")
         job.cursor().execute("LOCK TABLE employees IN EXCLUSIVE MODE")
         assert asyncio.run(problems()) == ["expiring:STAFF", "lock-held:STAFF.EMPLOYEES"]
+
+
+# Type -> a value, and one that is nearly the same.
+NEARLY_EQUAL = {
+    "CLOB": ("'report'", "'Report'"),
+    "NCLOB": ("'报告'", "NULL"),
+    "BLOB": ("HEXTORAW('00FF')", "HEXTORAW('00FE')"),
+    "BINARY_DOUBLE": ("1.5", "1.25"),
+    "NUMBER": ("0.12345678901234567890123", "0.12345678901234567890124"),
+    "TIMESTAMP WITH TIME ZONE": ("TIMESTAMP '2026-01-01 08:00:00 +08:00'", "TIMESTAMP '2026-01-01 08:00:00 +07:00'"),
+    "INTERVAL DAY TO SECOND": ("INTERVAL '1' SECOND", "INTERVAL '2' SECOND"),
+}
+
+
+@pytest.mark.parametrize("most_rows", [10_000, pytest.param(5, marks=pytest.mark.thorough)])
+def test_a_copy_is_compared_in_columns_of_every_type(
+    database: SiteDatabase, most_rows: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(comparison, "MOST_ROWS", most_rows)
+    database.ensure(anew=False)
+    kinds = {f"c{place}": kind for place, kind in enumerate(NEARLY_EQUAL)}
+    with database.connect() as connection, connection.cursor() as cursor:
+        cursor.execute(f"CREATE TABLE scans (id NUMBER PRIMARY KEY, {', '.join(map(' '.join, kinds.items()))})")
+        cursor.execute(f"INSERT INTO scans VALUES (1, {', '.join(pair[0] for pair in NEARLY_EQUAL.values())})")
+        cursor.execute("CREATE VIEW scanned AS SELECT id FROM scans")
+        source, writes = read_contents(connection), database.writes(connection)
+        assert not compare_copy(source, read_contents(connection, source), source, writes).differences
+        for column, kind in kinds.items():
+            cursor.execute(f"UPDATE scans SET {column} = {NEARLY_EQUAL[kind][1]}")
+        cursor.execute("UPDATE departments SET name = 'Other' WHERE id = 1")
+        cursor.execute("DROP VIEW scanned")
+        result = compare_copy(source, read_contents(connection, source), source, writes)
+    assert [entry["part"] for entry in result.differences] == ["(views)", "departments", "scans"]
+    assert result.differences[-1]["columns"] == list(kinds)
+
+
+@pytest.mark.thorough
+def test_copies_taken_while_clients_write_show_no_difference(database: SiteDatabase, tmp_path: Path) -> None:
+    database.ensure(anew=False)
+    with clients_of(database, tmp_path), database.connect() as connection:
+        readings, writes = [read_contents(connection)], database.writes(connection)
+
+        def enough() -> bool:
+            readings.append(read_contents(connection, readings[0]))
+            return len(readings) > 3 and len(readings[-1][LEDGER].rows) > 20
+
+        wait_until(enough, LONG, "twenty operations")
+    assert not any(compare_copy(readings[0], copy, readings[-1], writes).differences for copy in readings)
+
+
+def test_a_merge_must_keep_the_values_that_clients_entered(database: SiteDatabase) -> None:
+    database.ensure(anew=False)
+    with database.connect() as connection:
+        opened = read_contents(connection)
+        database.enter("hire", "first", {"name": "Chen Min", "department": 3})
+        copy, columns = read_contents(connection, opened), database.merged_columns(connection, opened)
+        connection.cursor().execute("UPDATE postings SET id = -id")  # the main database gives its own numbers
+        connection.cursor().execute("UPDATE employees SET name = 'Chen' WHERE name = 'Chen Min'")
+        connection.commit()
+        result = compare_merge(opened, copy, read_contents(connection, opened), columns)
+        assert changed_by(connection, ["DELETE FROM postings"]) == {"postings", LEDGER}
+    assert (result.compared, [entry["part"] for entry in result.differences]) == (3, ["employees"])

@@ -72,7 +72,7 @@ class EmergencyDay:
             raise StepFailed(Text("Last night's copy failed", "昨夜的拷贝失败"), where=failed)
         stage.await_service()  # business that the copy does not have
         self._prepare()
-        stage.reads.append(self._read)
+        stage.reads += [self._read, self._compare_merged]
         return self
 
     def __exit__(
@@ -107,6 +107,12 @@ class EmergencyDay:
             self._merge_again()
         return {"emergency": self.rows, BEFORE: self.main_rows}
 
+    def _compare_merged(self) -> Rows:
+        opening = self.server.status()["opening"]
+        if opening and opening["merged"]:
+            self.stage.copies.check_merged(opening["schema"])
+        return {}
+
     def _abandon(self) -> None:
         try:
             self.server.abandon()
@@ -128,7 +134,9 @@ class EmergencyDay:
     def _look_at_opened(self) -> None:
         """Put down what the copy holds before anybody works with it."""
         assert self._before_opening is not None
-        opened = look(self.stage.lab, self.server.status()["opening"]["schema"])
+        schema = self.server.status()["opening"]["schema"]
+        opened = look(self.stage.lab, schema)
+        self.stage.copies.check_opened(schema)
         raised = opened.raised_since(self._before_opening)
         self.rows.append({"record": "opened copy", "business": opened.business, "raised": raised})
 

@@ -14,6 +14,7 @@ from lab.errors import LabError, StepFailed
 from lab.machine.servers import COPIES
 from lab.machine.servers import EMERGENCY_SETTINGS as SETTINGS
 from lab.provision import Lab
+from lab.rehearsals.copies.audit import CopyAudit
 from lab.text import Say, Text
 from lab.waiting import wait_until
 
@@ -56,11 +57,12 @@ class Story(Protocol):
 
 @dataclass
 class EmergencyServer:
-    """One lab's emergency server. patience: seconds until a night must have ended."""
+    """One lab's emergency server. patience: seconds until a night must have ended. audit: compares its copies."""
 
     lab: Lab
     record: Story
     patience: float = NIGHT_SECONDS
+    audit: CopyAudit | None = None
 
     @property
     def name(self) -> str:
@@ -89,6 +91,13 @@ class EmergencyServer:
         """Put on the timeline what the copy in use holds."""
         held = self.command("facts")
         self.record.mark("copy", self.record.now(), name=f"{held['schema']} of {held['moment']}", **held)
+
+    def compare_stored(self) -> None:
+        """Compare the copies that can be opened with what they held after their nights."""
+        status = self.status()
+        for copy in (status["current"], *status["kept"]):
+            if copy and self.audit:
+                self.audit.check_stored(copy["schema"])
 
     def note_missed_night(self, name: str) -> None:
         """Put on the timeline what `lab-emergency status` says after a night that never was."""
@@ -183,9 +192,15 @@ class EmergencyServer:
         """By the clock again; one that was due in between is made up for now. A server that boots does so itself."""
         self.lab.exec(self.name, ["systemctl", "start", TIMER], check=False)
 
+    def before_night(self) -> Values:
+        """Read the main database for the comparison with the next copy, and return the status for `ended`."""
+        if self.audit:
+            self.audit.before_night()
+        return self.status()
+
     def night(self, name: str) -> Values:
         """Have the unit make a copy now, and put what came of it on the timeline; `failed` is empty for a good one."""
-        before, begin = self.status(), self.record.now()
+        before, begin = self.before_night(), self.record.now()
         self.record.say(Text("nightly copy: {}", "夜间拷贝：{}").format(name))
         # In one call: to ask again and again costs a night on a small machine a good part of its time.
         self.lab.exec(self.name, ["systemctl", "start", UNIT], timeout=self.patience, check=False)
@@ -193,7 +208,7 @@ class EmergencyServer:
 
     def night_straight(self, name: str) -> Values:
         """The same by hand, exported straight onto this server."""
-        before, begin = self.status(), self.record.now()
+        before, begin = self.before_night(), self.record.now()
         self.record.say(Text("nightly copy: {}", "夜间拷贝：{}").format(name))
         self.lab.exec(self.name, ["lab-emergency", "nightly", "--way", "straight"], timeout=self.patience, check=False)
         return self.ended(name, before, begin)
@@ -207,6 +222,8 @@ class EmergencyServer:
         detail = {name: after[name] for name in ("alarm", "concerns", "notice")}
         detail |= {"before": _schema(before), "after": _schema(after), "copy": after["current"]}
         self.record.mark("night", begin, name=name, until=until, **progress, **detail)
+        if self.audit and after["current"] and not progress["failed"]:
+            self.audit.after_night(after["current"]["schema"])
         return progress
 
     def _wait_until_ended(self) -> None:

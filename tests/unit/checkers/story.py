@@ -226,3 +226,9 @@ def limits(**values: Any) -> Callable[[Evidence], Evidence]:
 def owing(**steps: Any) -> Callable[[Evidence], Evidence]:
     """The same run, which set out to perform other steps."""
     return lambda run: replace(run, run={**run.run, "owed": {**run.owed._asdict(), **steps}})
+
+
+def compared(run: Evidence, kind: str) -> Evidence:
+    """Add a comparison that found a copy of this kind equal to its source."""
+    detail = {"copy": kind, "compared": 100, "in_flux": 0, "seconds": 0.1, "differences": []}
+    return replace(run, timeline=(*run.timeline, Mark(1.0, "comparison", "COPY1", detail=detail)))

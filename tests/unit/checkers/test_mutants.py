@@ -21,7 +21,7 @@ from tests.unit.checkers.exercise_story import sound_exercise
 from tests.unit.checkers.own_story import sound_own_run
 from tests.unit.checkers.recorded import unpack
 from tests.unit.checkers.stored_story import write
-from tests.unit.checkers.story import owing, sound_run
+from tests.unit.checkers.story import compared, owing, sound_run
 
 
 def of(procedure: str, run: Evidence, *checkers: str) -> Evidence:
@@ -31,14 +31,15 @@ def of(procedure: str, run: Evidence, *checkers: str) -> Evidence:
 
 def stories() -> Sequence[Evidence]:
     emergency = ("emergency-opened", "emergency-day", "emergency-marks", "main-untouched", "takings", "mishaps")
+    two_nights = nights(night(), bad_night(5.0))(sound_emergency_run())
     return (
         sound_run(),
         sound_own_run(),
-        of("3.1.1-array", sound_array_run(), "array-redundancy", "copies-equal"),
+        of("3.1.1-array", compared(sound_array_run(), "mirror"), "array-redundancy", "copies-equal", "copy-contents"),
         of("3.1.1-array", sound_escalation(), "level-changes"),
         of("3.1.2-appservers", owing(procedure=())(told_run()), "added-latency"),
         of("3.1.2-appservers", owing(procedure=("3.1.2-B",))(told_run()), "desks-moved"),
-        of("3.2.1-nightly-copy", nights(night(), bad_night(5.0))(sound_emergency_run()), "nightly-copy"),
+        of("3.2.1-nightly-copy", compared(two_nights, "night"), "nightly-copy", "copy-contents"),
         of("3.2.1-emergency-server", sound_emergency_run(), *emergency),
         of("3.2.1-emergency-server", sound_exercise(), "departments-served", "forms-entered"),
         of("3.3.1-desktop", sound_desktop_run(), "declared", "desktop-charging", "paper-rules"),

@@ -1,0 +1,65 @@
+"""Compare the base data on a cashier's PC with the main database, without the export's own queries."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+
+import oracledb
+
+from lab.cashier.fetching import data_of_batch
+from lab.comparison import Contents, CopyComparison, KeyedTable, compare_copy
+from lab.rehearsals.copies.audit import UnreadableCopy
+from lab.sample.pc import CashierPc
+from lab.sample.writes import SampleWrites
+
+# Part of the base data -> its key, and what it must hold. The database has no pinyin for services.
+PARTS = {
+    "items": (
+        ("id",),
+        """SELECT p.id, p.code, p.name, d.pinyin, p.unit, p.price, p.insurance_class, p.category,
+                  NVL(p.drug_id, 0) AS drug_id, d.strength
+           FROM price_list p LEFT JOIN drugs d ON d.id = p.drug_id WHERE NVL(d.active, 'Y') = 'Y'""",
+    ),
+    "employees": (
+        ("id",),
+        """SELECT id, staff_no, name, duty FROM employees
+           WHERE active = 'Y' AND duty IN ('CASHIER', 'PHARMACIST', 'REGISTRAR', 'CLERK')""",
+    ),
+    "rolls": (("id",), "SELECT id, code, cashier_id, first_no, last_no, next_no FROM invoice_rolls"),
+    "rates": (
+        ("type_code", "insurance_class"),
+        """SELECT t.code AS type_code, t.name AS type_name, r.insurance_class, r.paid_rate AS rate
+           FROM insurance_rules r JOIN insurance_types t ON t.id = r.insurance_type_id""",
+    ),
+}
+
+
+def read_source(connection: oracledb.Connection) -> Contents:
+    """Read from the main database what the base data must hold. Raises oracledb.Error."""
+    contents = {}
+    with connection.cursor() as cursor:
+        cursor.arraysize = cursor.prefetchrows = 2_000
+        for name, (key, query) in PARTS.items():
+            cursor.execute(query, fetch_decimals=True)
+            columns = [column.name.lower() for column in cursor.description or ()]
+            rows = [tuple("" if value is None else value for value in row) for row in cursor]
+            contents[name] = KeyedTable.of(columns, key, rows)
+    return contents
+
+
+def compare_base_data(before: Contents, pc: CashierPc, after: Contents) -> CopyComparison:
+    """Compare the approved version on a PC's disk with readings from around its export. Raises UnreadableCopy."""
+    data, problem = data_of_batch(pc.directory, pc.identity, pc.versions["approved"])
+    if data is None:
+        raise UnreadableCopy(problem)
+    parts = {name: [asdict(row) for row in getattr(data, name)] for name in PARTS}
+    for item in parts["items"]:
+        item["pinyin"] = item["pinyin"] if after["items"].row((item["id"],)).get("pinyin") else ""
+    exported = {roll.id for roll in data.rolls}
+    used_up = (dict(roll) for roll in after["rolls"].named_rows() if roll["next_no"] > roll["last_no"])
+    parts["rolls"] += [roll for roll in used_up if roll["id"] not in exported]  # a PC does not need these
+    copy = {
+        name: KeyedTable.of(table.columns, table.key, (tuple(map(row.get, table.columns)) for row in parts[name]))
+        for name, table in after.items()
+    }
+    return compare_copy(before, copy, after, SampleWrites())

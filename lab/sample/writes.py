@@ -1,0 +1,32 @@
+"""How the sample's application changes existing rows, for the comparison of copies (`lab/comparison.py`)."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from lab.comparison import GROUPED, Contents, Row, Writes
+from lab.emergency.states import STATES
+
+OPENING_TABLES = ("queue_numbers", "emergency_openings", "emergency_sequences", "health_checks")
+RECOMPUTED = {"queue_no", "on_hand_after", "status"}  # by a merge or after it; the checker `right-data` judges them
+COUNTERS = ("next_no", "issued")
+STATUSES = {**STATES, "ADMISSIONS": ("ADMITTED", "DISCHARGED"), "WARD_ORDERS": ("ACTIVE", "ENDED")}
+
+
+class SampleWrites(Writes):
+    """Counters and statuses only advance, and each stock level is recorded in a stock movement."""
+
+    def passed_through(self, table: str, column: str, value: Any, old: Row, new: Row, after: Contents) -> bool:
+        """Tell whether a cell can have held this value between two states of its row."""
+        if not new or value is None:
+            return False
+        if (table, column) == ("stock", "on_hand"):
+            level = {"pharmacy_id": new["pharmacy_id"], "drug_id": new["drug_id"], "on_hand_after": value}
+            movements = after["stock_movements"]
+            return movements.columns == GROUPED or any(level.items() <= row.items() for row in movements.named_rows())
+        if column in COUNTERS:
+            return bool(old.get(column, 0) < value < new[column])
+        order = STATUSES.get(table.upper(), ())
+        if column == "status" and {new[column], (old or new)[column]} <= set(order):
+            return value in order[order.index(old[column]) if old else 0 : order.index(new[column])]
+        return (table == "health_checks" and not old) or super().passed_through(table, column, value, old, new, after)

@@ -1,0 +1,63 @@
+"""Ways to damage a second copy of the data while the copying program goes on reporting success."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from lab.evidence import Evidence
+from lab.provision import Lab
+from lab.suites.marks import Rehearsal
+from lab.suites.session import rehearsal
+from tests.mutants.live_mutant import Harm
+from tests.mutants.planting import changed_mark, last
+
+WRAP = r"""path=$(realpath "$(type -P "$1")"); real=/var/tmp/wrapped$path
+mkdir -p "${real%/*}"; cp -an "$path" "$real"
+{ printf '#!/bin/bash\nreal=%s\n' "$real"; cat; } >"$path"
+"""
+UNWRAP = "cd /var/tmp/wrapped || exit 0; find . -type f -exec cp -a {} /{} ';'; rm -r /var/tmp/wrapped"
+AFTER_THE_CHECK = """"$real" "$@" || exit
+for word; do [[ $word != remap_schema=* ]] || copy=${{word##*:}}; done
+sqlplus -s / as sysdba >&2 <<END
+{statement};
+COMMIT;
+EXIT
+END"""
+
+
+def nightly_copy() -> Rehearsal:
+    """Return the short rehearsal of the nightly copy."""
+    return replace(rehearsal("3.2.1-nightly-copy", "cut-lan"), warm_up=1.0, settle=1.0)
+
+
+def with_backup() -> Rehearsal:
+    """Return a failover with its lettered steps, the first of which is the backup."""
+    return replace(rehearsal("3.1-one-node", "power-loss", "active"), warm_up=1.0, settle=1.0)
+
+
+def wrap(group: str, program: str, script: str) -> Harm:
+    """Put a script in front of a program on a group of servers. It knows the program as $real."""
+
+    def harm(lab: Lab) -> None:
+        for host in lab.topology.group(group):
+            lab.exec(host.name, ["bash", "-ec", WRAP, "wrap", program], stdin=f"{script}\n")
+
+    return harm
+
+
+def unwrap(lab: Lab) -> None:
+    """Remove the scripts of `wrap`."""
+    for host in (*lab.topology.group("emergency"), *lab.topology.group("dbservers")):
+        lab.exec(host.name, ["sh", "-c", UNWRAP])
+
+
+def in_every_copy(statement: str) -> Harm:
+    """Run a statement on each nightly copy ($copy), after it matched its dump and before its checksums are taken."""
+    return wrap("emergency", "lab-dumpcheck", AFTER_THE_CHECK.format(statement=statement))
+
+
+def with_difference(run: Evidence, kind: str, **difference: Any) -> Evidence:
+    """Plant a difference into a stored run's last comparison of this kind of copy."""
+    mark = last(mark for mark in run.marks("comparison") if mark.detail["copy"] == kind)
+    return changed_mark(run, mark, differences=[difference])

@@ -1,0 +1,110 @@
+"""A copy is compared with a source that keeps changing: damage is named, and the clients' writes are not."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from lab.array.metadata import DATA
+from lab.checkers.judge import CHECKERS, run_checker
+from lab.comparison import Contents, CopyComparison, KeyedTable, Writes, compare_copy
+from lab.evidence import WITH_COMPARISONS, Evidence, Mark
+from lab.limits import Limits
+from lab.rehearsals.copies.audit import UnreadableCopy
+from lab.rehearsals.copies.mirror import compare_blocks
+from lab.sample.writes import SampleWrites
+from lab.verdict import Outcome
+from tests.mutants.copies import with_difference
+from tests.unit.checkers.story import compared
+
+Rows = list[tuple[Any, ...]]
+COLUMNS = {
+    "prescriptions": ("id", "op_key", "status"),
+    "invoice_rolls": ("id", "next_no"),
+    "stock": ("id", "pharmacy_id", "drug_id", "on_hand"),
+    "stock_movements": ("id", "op_key", "pharmacy_id", "drug_id", "on_hand_after"),
+    "staff": ("id", "name", "room"),
+}
+OLD, NEW = (1, "a", "CHARGED"), (2, "b", "DISPENSED")
+MOVES = [(1, "b", 1, 7, 8), (2, "c", 1, 7, 10)]
+STAFF = [(number, f"name {number}", number) for number in range(1, 40)]
+
+
+def contents(**tables: Rows) -> Contents:
+    return {name: KeyedTable.of(COLUMNS[name], ("id",), rows) for name, rows in tables.items()}
+
+
+def problems(result: CopyComparison) -> list[str]:
+    return [" ".join([entry["problem"], *entry["columns"]]) for entry in result.differences]
+
+
+@pytest.mark.parametrize(
+    "copied, expected",
+    [
+        ({}, []),
+        ({"prescriptions": [OLD, (2, "b", "WRITTEN")], "stock_movements": MOVES[:1]}, []),
+        ({"stock": [(1, 1, 7, 8)], "invoice_rolls": [(1, 7)]}, []),
+        ({"stock": [(1, 1, 7, 9)]}, ["changed on_hand"]),
+        ({"invoice_rolls": [(1, 4)]}, ["changed next_no"]),
+        ({"prescriptions": [(1, "a", "WRITTEN")]}, ["changed status"]),
+        ({"prescriptions": [OLD, (2, "b", "CANCELLED")], "stock_movements": MOVES}, ["changed status"]),
+        ({"prescriptions": []}, ["missing"]),
+        ({"prescriptions": [OLD, OLD]}, ["extra"]),
+        ({"prescriptions": [OLD, NEW]}, ["torn"]),
+    ],
+)
+def test_the_samples_copy_may_only_hold_states_that_existed(copied: dict[str, Rows], expected: list[str]) -> None:
+    before = contents(prescriptions=[OLD], invoice_rolls=[(1, 5)], stock=[(1, 1, 7, 10)], stock_movements=[])
+    after = {**before, **contents(prescriptions=[OLD, NEW], invoice_rolls=[(1, 9)], stock_movements=MOVES)}
+    copy = {**before, **contents(**copied)}
+    assert problems(compare_copy(before, copy, after, SampleWrites(transaction="op_key"))) == expected
+
+
+@pytest.mark.parametrize(
+    "writes, copied, expected",
+    [
+        (Writes({"staff": {"room"}}), [(1, "name 1", 5), *STAFF[1:]], []),
+        (Writes({"staff": {"room"}}), [(1, "other", 1), *STAFF[1:]], ["changed name"]),
+        (Writes({"staff": {"room"}}), [(*row[:2], 0) for row in STAFF], ["changed room"]),
+        (Writes({"staff": {"room"}}), [*STAFF, (40, "other", 1)], ["changed name"]),
+        (Writes(deletes={"staff"}), [*STAFF, (41, "hired and dismissed", 1)], []),
+        (Writes(deletes={"staff"}), [], ["missing"]),
+        (Writes(known=False), [*STAFF, (40, "new", 2)], []),
+        (Writes(known=False), [(row[0], "same", row[2]) for row in STAFF], ["changed name"]),
+    ],
+)
+def test_a_sites_copy_may_only_differ_where_clients_write(writes: Writes, copied: Rows, expected: list[str]) -> None:
+    before, after = contents(staff=STAFF), contents(staff=[*STAFF, (40, "new", 1)])
+    assert problems(compare_copy(before, contents(staff=copied), after, writes)) == expected
+
+
+@pytest.mark.parametrize("offset, different", [(0, 0), (DATA, 1), (3 * DATA, 1)], ids=["metadata", "data", "hole"])
+def test_one_byte_of_data_on_one_disk_is_a_difference(tmp_path: Path, offset: int, different: int) -> None:
+    for name in "ab":
+        with (tmp_path / name).open("wb") as disk:
+            disk.write(b"x" * 2 * DATA)
+            disk.truncate(4 * DATA)
+            disk.seek(offset)
+            disk.write(b"y" if name == "b" else b"")
+    blocks, differing = compare_blocks(tmp_path / "a", tmp_path / "b", timeout=0)
+    assert blocks and differing == different
+
+
+def test_a_copy_passes_only_if_it_was_compared_and_is_equal() -> None:
+    run = Evidence({"schema": WITH_COMPARISONS}, Limits(), timeline=(Mark(1, "night"),))
+    equal = compared(run, "night")
+    second_night = replace(equal, timeline=(*equal.timeline, Mark(2, "night")))
+    different = with_difference(second_night, "night", part="staff", problem="changed", count=9, columns=["name"])
+    checker = CHECKERS["copy-contents"]
+    findings = [run_checker("", checker, evidence) for evidence in (run, equal, second_night, different)]
+    assert checker.applies(run)
+    assert [finding.verdict for finding in findings] == [Outcome.UNKNOWN, Outcome.PASS, Outcome.UNKNOWN, Outcome.FAIL]
+    assert "staff: 9 rows differ from the source in name" in findings[-1].details[0]
+
+
+def test_only_error_codes_are_kept_of_a_failed_restore() -> None:
+    assert "Li Na" not in (line := UnreadableCopy.because("ORA-02372: data for row: 'Li Na'").line())
+    assert "ORA-02372" in line
