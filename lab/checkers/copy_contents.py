@@ -4,13 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from lab.checkers.checker import (
-    CHANGE,
-    Checker,
-    follows,
-    purpose,
-    repairs_the_array,
-)
+from lab.checkers.checker import CHANGE, Checker, follows, purpose, repairs_the_array
 from lab.errors import CannotJudge
 from lab.evidence import WITH_COMPARISONS, Evidence, Mark, Row
 from lab.text import COMMA, SEMICOLON, Text, labelled

@@ -9,7 +9,7 @@ from typing import Any
 
 from lab.evidence import Evidence, Mark
 from lab.verdict import Outcome
-from tests.unit.checkers.story import END, FAULT_AT, sound_run
+from tests.unit.checkers.story import END, FAULT_AT, compared, sound_run
 
 Spoil = Callable[[Evidence], Evidence]
 FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
@@ -57,6 +57,7 @@ def without(name: str) -> Spoil:
     return lambda run: replace(run, timeline=tuple(mark for mark in run.timeline if mark.name != name))
 
 
+BLOCK = [{"part": "array-disk-2", "problem": "blocks", "count": 1}]
 ONE_DISK = [{"slot": 0, "state": "in sync"}, {"slot": 1, "state": "failed"}]
 ARRAY_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("array-redundancy", FAIL, "the mirror was off from the start", look("before", disks=ONE_DISK)),
@@ -76,4 +77,6 @@ ARRAY_CASES: list[tuple[str, Outcome, str, Spoil]] = [
         lambda run: without("after")(look("before", paths={})(run)),
     ),
     ("copies-equal", UNKNOWN, "no scrub", without("scrub")),
+    ("copy-contents", UNKNOWN, "the backup was not compared", lambda run: compared(run, "mirror")),
+    ("copy-contents", FAIL, "a block differs", lambda run: look("mirror", differences=BLOCK)(compared(run, "mirror"))),
 ]

@@ -228,7 +228,8 @@ def owing(**steps: Any) -> Callable[[Evidence], Evidence]:
     return lambda run: replace(run, run={**run.run, "owed": {**run.owed._asdict(), **steps}})
 
 
-def compared(run: Evidence, kind: str) -> Evidence:
-    """Add a comparison that found a copy of this kind equal to its source."""
-    detail = {"copy": kind, "compared": 100, "in_flux": 0, "seconds": 0.1, "differences": []}
-    return replace(run, timeline=(*run.timeline, Mark(1.0, "comparison", "COPY1", detail=detail)))
+def compared(run: Evidence, *kinds: str) -> Evidence:
+    """Add comparisons that found copies of these kinds equal to their sources."""
+    detail = {"compared": 100, "in_flux": 0, "seconds": 0.1, "differences": []}
+    marks = (Mark(1.0, "comparison", kind, detail={"copy": kind, **detail}) for kind in kinds)
+    return replace(run, timeline=(*run.timeline, *marks))
