@@ -64,7 +64,7 @@ def read_rows(
     cursor.execute(query, fetch_lobs=False, fetch_decimals=decimals)
     simple = [column.type_code.name in SIMPLE and not column.is_json for column in columns]
     if all(simple):
-        return iter(cursor)
+        return map(tuple, cursor)
     return (tuple(value if keep else _digest(value) for value, keep in zip(row, simple, strict=True)) for row in cursor)
 
 
