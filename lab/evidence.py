@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from lab.errors import CannotJudge
-from lab.history import PROBE, Record, business, read_ledger, records_written
+from lab.history import PROBE, READ, Record, business, read_ledger, records_written
 from lab.limits import Limits, read_limits
 from lab.text import Text, restored
 
@@ -63,7 +63,7 @@ class Evidence:
     """Everything that a run left behind. final: None where the final reads never happened. written: the number of
     records that the ledger's writers say they wrote; None where none of them closed it. state: the data and the
     servers before and after. altered: the files, and the values of run.json, that no longer match their digests.
-    history, probes: the ledger's records of business, and of the availability probe."""
+    history, probes, reads: the ledger's records of business, of the availability probe, and of lookups."""
 
     run: Mapping[str, Any]
     limits: Limits
@@ -75,6 +75,7 @@ class Evidence:
     state: Mapping[str, Any] | None = None
     altered: tuple[str, ...] = ()
     probes: tuple[Record, ...] = ()
+    reads: tuple[Record, ...] = ()
 
     @property
     def states(self) -> Mapping[str, Any]:
@@ -134,6 +135,7 @@ def load_evidence(directory: Path) -> Evidence:
         limits=read_limits(limits, str(directory / "run.json")),
         history=tuple(business(ledger)),
         probes=tuple(record for record in ledger if record.operation == PROBE),
+        reads=tuple(record for record in ledger if record.operation == READ),
         timeline=_marks(directory / "timeline.json", chinese),
         samples=_samples(directory / "samples.jsonl"),
         final=None if final is None else {table: tuple(rows) for table, rows in final.items()},

@@ -26,6 +26,7 @@ from lab.text import Text
 
 END, CHAIN = "end", "chain"
 PROBE = "(probe)"  # the operation of the availability probe, which is no business
+READ = "(read)"  # the operation of a lookup or a page request, which is neither business nor a proof of service
 TYPES: dict[str, Any] = {
     "time": int | float,
     "attempt": int,
@@ -129,8 +130,8 @@ class GrowingHistory:
 
 
 def business(records: Iterable[Record]) -> list[Record]:
-    """Return the records without the probe's."""
-    return [record for record in records if record.operation != PROBE]
+    """Return the records without the probe's and the lookups'."""
+    return [record for record in records if record.operation not in (PROBE, READ)]
 
 
 def read_history(path: Path) -> list[Record]:

@@ -26,7 +26,7 @@ def check(evidence: Evidence) -> Finding:
     asked = {record.key for record in evidence.history}
     stored = [str(row["op_key"]) for row in evidence.rows("operations") if str(row["op_key"]).startswith(f"{run}-")]
     strange = [key for key in stored if key not in asked]
-    written, there = evidence.written, len(evidence.history) + len(evidence.probes)
+    written, there = evidence.written, len(evidence.history) + len(evidence.probes) + len(evidence.reads)
     if not strange and evidence.run.get("schema", 0) >= WITH_END and written != there:
         raise CannotJudge(
             Text("The ledger has {} records, its writers wrote {}", "台账有 {} 条记录，写入方登记的是：{}").format(

@@ -17,7 +17,7 @@ from typing import Any
 from lab.checkers.judge import judge
 from lab.errors import CannotJudge
 from lab.evidence import Evidence, digests, load_evidence
-from lab.history import HistoryWriter, read_ledger, records_written
+from lab.history import READ, HistoryWriter, read_ledger, records_written
 from lab.privacy import error_code, masked, without_passwords
 from lab.seal.outline import differences, parsed
 from lab.seal.runs import DRILL, ORIGINAL, SEAL, attach_drill, seal
@@ -40,15 +40,17 @@ PERSONAL = {
     "note",
     "request_hash",
 }
+IN_LOOKUPS = ("patient", "item", "department", "age")  # a lookup's names for values from `name` and `born_on`
 FREE_TEXT = {"said", "evidence", "reasons", "problem", "assertion", "crash", "conflicts", "noted", "harm", "zh"}
 DATE = len("1958-04-16")
 
 
 @dataclass
 class Pseudonyms:
-    """known: each value that was replaced so far, and by what."""
+    """known: each value that was replaced so far, and by what. aliases: further names of single values to replace."""
 
     known: dict[str, str] = field(default_factory=dict)
+    aliases: tuple[str, ...] = ()
     _secret: bytes = field(default_factory=secrets.token_bytes, repr=False)
 
     def of(self, value: object) -> str:
@@ -64,7 +66,7 @@ class Pseudonyms:
             return {key: self.data(part, key, everything=everything) for key, part in value.items()}
         if isinstance(value, list):
             return [self.data(part, name, everything=everything) for part in value]
-        if value and everything:
+        if value and (everything or name in self.aliases):
             return self.of(value)
         if value and name == "born_on":
             return self.of(str(value)[:DATE]) + str(value)[DATE:]
@@ -112,9 +114,10 @@ def copy_run(source: Path, copy: Path, key: Key) -> tuple[Evidence, Verdict]:
 
 def _copy_ledger(source: Path, copy: Path, names: Pseudonyms, *, own_site: bool) -> None:
     """The copy claims as many records as the original does, so a ledger that was incomplete stays so."""
-    writer = HistoryWriter(copy)
+    writer, in_lookups = HistoryWriter(copy), replace(names, aliases=IN_LOOKUPS)
     for one in read_ledger(source):
-        request, response = names.data([one.request, one.response], everything=own_site)
+        pseudonyms = in_lookups if one.operation == READ else names
+        request, response = pseudonyms.data([one.request, one.response], everything=own_site)
         writer.append(replace(one, request=request, response=response, error=one.error and error_code(one.error)))
     writer.close(records_written(source) or 0)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from lab.snapshot import NO_TABLE, Snapshot, TableSnapshot, Values
@@ -21,6 +21,8 @@ RESTS_ON = (
     *((table, "invoice_id", "invoice_id") for table in ("charges", "exam_charges")),
     *((table, "prescription_id", "prescription_id") for table in ("prescription_lines", "drug_returns")),
     *((table, "admission_id", "admission_id") for table in ("ward_orders", "deposits", "daily_charges")),
+    ("triages", "registration_id", "registration_id"),
+    ("exam_results", "examination_id", "examination_id"),
     *((f"{name}s", "id", f"{name}_id") for name in ("prescription", "examination", "registration", "admission")),
     ("patients", "id", "patient_id"),
     ("patients", "card_no", "card_no"),
@@ -31,6 +33,13 @@ RESTS_ON = (
     ("queue_numbers", "schedule_id", "schedule_id"),
     ("employees", "id", "pharmacist_id"),
     ("invoice_rolls", "cashier_id", "cashier_id"),
+)
+# The lists that lookups show: the view, its table, the column that it selects by, and the statuses if not all.
+LISTED = (
+    *(("record", table, "patient_id", ()) for table in ("registrations", "prescriptions", "examinations")),
+    ("worklist", "registrations", "doctor_id", ("WAITING",)),
+    ("examinations", "examinations", "department_id", ("REQUESTED", "ACCEPTED")),
+    ("inpatients", "admissions", "ward_id", ("ADMITTED",)),
 )
 
 
@@ -52,7 +61,7 @@ def _money(table: TableSnapshot) -> list[Row]:
     return [{CALLED.get(column, column): value for column, value in row.items()} for row in rows]
 
 
-def changes(before: Snapshot, after: Snapshot, requests: Iterable[Mapping[str, Any]]) -> dict[str, Row]:
+def changes(before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> dict[str, Row]:
     """Table -> its rows `before` and `after`, with all columns: those that differ, and those on which they or the
     requests rest. All others are equal, and only counted as `unchanged`; in the tables of MONEY, their `checksum` is of
     the beginning, and must hold for `final_rows` at the end."""
@@ -63,6 +72,7 @@ def changes(before: Snapshot, after: Snapshot, requests: Iterable[Mapping[str, A
         gone, added = old.plain((old.rows - new.rows).elements()), new.plain((new.rows - old.rows).elements())
         tables[name], same[name] = {"before": gone, "after": added}, old.rows.keys() & new.rows.keys()
     mentioned = _mentions([*requests, *(row for sides in tables.values() for rows in sides.values() for row in rows)])
+    mentioned.update(_listed(before, requests))
     for name, column, called in (*RESTS_ON, *((name, "", "") for name in WHOLE)):
         if same[name]:
             place = list(after[name].scales).index(column) if column else None
@@ -74,6 +84,16 @@ def changes(before: Snapshot, after: Snapshot, requests: Iterable[Mapping[str, A
     for name in before.keys() & MONEY:
         tables[name]["checksum"] = checksum(_money(before[name]), but=tables[name]["before"])
     return {name: {**sides, "unchanged": len(same[name])} for name, sides in tables.items()}
+
+
+def _listed(before: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, Any]]:
+    """Yield a mention of each earlier row that one of the lookups among the requests has to show."""
+    for view, name, column, statuses in LISTED:
+        if wanted := {request[column] for request in requests if request.get("view") == view and column in request}:
+            table = before.get(name, NO_TABLE)
+            for row in table.plain(table.rows, ("id", "status", column)):
+                if row[column] in wanted and (not statuses or row["status"] in statuses):
+                    yield f"{name.removesuffix('s')}_id", row["id"]
 
 
 def checksum(rows: Iterable[Mapping[str, Any]], but: Iterable[Mapping[str, Any]]) -> str:

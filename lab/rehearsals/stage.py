@@ -165,6 +165,7 @@ class Stage:
             **own,
         )
         folder.update(parameters={"run": run, "pace": vars(self.scenario.pace), "groups": dict(orders.areas)})
+        folder.update(reads=orders.probed and not orders.own)
         wanted = Desks(orders, folder.logs / "desks.log", module=self.hours.module or module)
         self.desks = self.hours.open(wanted)
         return self.desks is not wanted

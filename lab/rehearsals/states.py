@@ -13,9 +13,12 @@ import oracledb
 
 from lab.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.errors import TimedOut
-from lab.history import Phase, read_history
+from lab.history import Phase
 from lab.machine.dictionary import read_dictionary
-from lab.machine.facts import all_parts, read_facts
+from lab.machine.facts import all_parts
+from lab.machine.facts import read_facts
+from lab.history import business
+from lab.history import read_ledger
 from lab.provision import Lab
 from lab.rehearsals.final_reads import Rows, administer, connect
 from lab.rehearsals.record import RunRecord
@@ -62,13 +65,13 @@ class States:
         compared = {} if folder.run.get("purpose") in (CHANGE, *WITH_PEOPLE) else before.servers
         self.after = after = self._look(compared)
         now, wall = self.record.now(), time.time()
-        history = read_history(folder.history)
+        history = business(ledger := read_ledger(folder.history))
         state = {
             "run": folder.run["parameters"]["run"],
             "time": round(now, 3),
             "unix": round(wall, 3),
             "zone": before.zone,
-            "tables": hospital.changes(before.data, after.data, [record.request for record in history]),
+            "tables": hospital.changes(before.data, after.data, [record.request for record in ledger]),
             "servers": {"parts": self._parts, **_stored(before.servers, after.servers)},
         }
         folder.write("state.json", state, indent=None)

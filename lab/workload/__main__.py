@@ -26,6 +26,7 @@ from lab.workload.counter import Counter
 from lab.workload.hall import Hall
 from lab.workload.inpatients import Inpatients
 from lab.workload.ledger import Ledger
+from lab.workload.lookups import LookupClient
 from lab.workload.orders import Notice, Orders, Page, Rest, read_notice, read_orders
 from lab.workload.outpatients import Outpatients
 from lab.workload.patients import Patients
@@ -131,7 +132,9 @@ async def _hall(orders: Orders, name: str, ledger: Ledger, stack: AsyncExitStack
     assert lists is not None
     patients = Patients(lists, Random(f"{orders.seed} {name}"), pace.known_patients)
     counters = [Counter(name, client, ledger, pace) for client in clients]
-    return HALLS[area](name, orders.run, patients, pace, counters)
+    return HALLS[area](
+        name, orders.run, patients, pace, counters, lookups=LookupClient(name) if orders.probed else None
+    )
 
 
 async def _lists(client: httpx.AsyncClient, area: Area) -> dict[str, Any] | None:

@@ -6,6 +6,7 @@ from enum import StrEnum
 
 PROBE_PATH = "/health"  # commits one small write
 PROBE_INTERVAL_S = 0.08
+READ_ATTEMPTS = 3  # of one lookup
 PATHS = {
     "register": "/api/registrations",
     "triage": "/api/triages",

@@ -5,18 +5,20 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 import httpx
 
-from lab.history import PROBE, Phase, Record
+from lab.history import PROBE, READ, Phase, Record
 from lab.waiting import pace_async
-from lab.workload.areas import PATHS, PROBE_PATH
+from lab.workload.areas import PATHS, PROBE_PATH, READ_ATTEMPTS
 from lab.workload.ledger import Ledger
 from lab.workload.orders import Pace
 from lab.workload.outcome import RequestOutcome, of_answer, of_error
+
+Content = Callable[[httpx.Response], dict[str, Any]]
 
 
 @dataclass
@@ -59,15 +61,28 @@ class Counter:
         outcome = await self._outcome(self.client.get(PROBE_PATH))
         self.ledger.append(self._answered(record, replace(outcome, response=None)))
 
+    async def read(self, desk: str, key: str, request: dict[str, Any], content: Content) -> None:
+        """Fetch the request's `path`, and record every attempt. content: extracts what to keep of a good answer."""
+        for attempt in range(1, READ_ATTEMPTS + 1):
+            if not self.ledger.working.is_set():
+                return
+            record = Record(self.ledger.now(), Phase.INVOKE, desk, READ, key, attempt, self.server, request)
+            self.ledger.append(record)
+            outcome = await self._outcome(self.client.get(request["path"]), content)
+            self.ledger.append(self._answered(record, outcome))
+            if not outcome.again:
+                return
+            await pace_async(self.pace.retry_after)
+
     async def _ask(self, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
         return await self._outcome(self.client.post(self.paths[operation], json=body, headers={"Idempotency-Key": key}))
 
-    async def _outcome(self, request: Awaitable[httpx.Response]) -> RequestOutcome:
+    async def _outcome(self, request: Awaitable[httpx.Response], content: Content | None = None) -> RequestOutcome:
         self.in_flight += 1
         try:
             async with asyncio.timeout(self.pace.request_timeout):
                 answer = await request
-            return of_answer(answer.status_code, _json(answer))
+            return of_answer(answer.status_code, content(answer) if content and answer.is_success else _json(answer))
         except (TimeoutError, httpx.HTTPError) as error:
             return of_error(error)
         finally:

@@ -10,6 +10,7 @@ from typing import Any, Protocol
 
 from lab.waiting import pace_async
 from lab.workload.counter import Counter
+from lab.workload.lookups import LookupClient
 from lab.workload.orders import Pace
 from lab.workload.patients import Patients
 
@@ -41,7 +42,8 @@ class Station:
 @dataclass
 class Hall:
     """All desks of one application server. counters: one a window. stations: the first one is where patients arrive, at
-    the pace's rate whatever the answers; they leave when an operation is refused or given up."""
+    the pace's rate whatever the answers; they leave when an operation is refused or given up. lookups: reads what they
+    wrote."""
 
     name: str
     run: str
@@ -50,6 +52,7 @@ class Hall:
     counters: list[Counter]
     stations: tuple[Station, ...] = ()
     waiting: dict[str, asyncio.Queue[Visit]] = field(default_factory=dict)
+    lookups: LookupClient | None = None
 
     @asynccontextmanager
     async def open(self) -> AsyncIterator[None]:
@@ -91,7 +94,10 @@ class Hall:
             visit = await self.waiting[station.line].get()
 
             async def carry(operation: str, body: dict[str, Any], part: str = "", of: Visit = visit) -> Answer | None:
-                return await counter.carry_out(desk, operation, f"{of['visit']}-{operation}{part}", body)
+                answer = await counter.carry_out(desk, operation, f"{of['visit']}-{operation}{part}", body)
+                if answer and self.lookups:
+                    await self.lookups.after(counter, self.run, operation, answer)
+                return answer
 
             onward = await station.work(visit, window, carry)
             if onward:

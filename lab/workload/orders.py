@@ -52,7 +52,7 @@ class Orders(Message):
     areas: application server -> whose desks it serves; outpatients' where nothing is said. history: the ledger's file.
     seed: the same seed sends the same patients.
     run: makes this run's keys unlike any other's. own: what your hospital's clients are told instead of the
-    areas (`lab.site.clients`), its `operations` by name among it. probed: the availability probe runs too."""
+    areas (`lab.site.clients`), its `operations` by name among it. probed: the probe and the lookups run too."""
 
     servers: Mapping[str, str]
     epoch: float

@@ -76,7 +76,16 @@ def with_state(run: Evidence, place: Sequence[str], value: Any) -> Evidence:
 def with_records(run: Evidence, records: Iterable[Record]) -> Evidence:
     """The ledger has these records instead, and nothing looks cut off."""
     history = tuple(sorted(records, key=lambda record: record.time))
-    return replace(run, history=history, written=len(history) + len(run.probes))
+    return replace(run, history=history, written=len(history) + len(run.probes) + len(run.reads))
+
+
+def with_answers(run: Evidence, view: str, change: Callable[[Record], Record], since: float = 0.0) -> Evidence:
+    """Change every answer to this kind of lookup, from a moment of the run on."""
+    keys = {record.key for record in run.reads if record.request.get("view") == view and record.time >= since}
+    reads = tuple(change(record) if record.key in keys and record.response else record for record in run.reads)
+    if reads == run.reads:
+        raise NothingToBreak
+    return replace(run, reads=reads)
 
 
 def answers_lost(run: Evidence, start: float, end: float, server: str) -> Evidence:

@@ -15,6 +15,7 @@ def recount(run: Path) -> tuple[float, float]:
     Fallbacks are ignored: the wards have none, so the longest outage is theirs.
     """
     ledger = [line for line in map(json.loads, (run / "history.jsonl").read_text().splitlines()) if "key" in line]
+    ledger = [line for line in ledger if line["operation"] != "(read)"]  # no proof of service
     marks = json.loads((run / "timeline.json").read_text())
     ((begin, end),) = [(mark["time"], mark["until"]) for mark in marks if mark["kind"] == "workload"]
     stops = [(mark["time"], mark["until"]) for mark in marks if mark["kind"] == "planned_stop"]

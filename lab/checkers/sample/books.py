@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from decimal import ROUND_HALF_UP, Decimal
-from typing import Any
+from typing import Any, NamedTuple
 
 from lab.evidence import Row
 from lab.text import Text
@@ -26,11 +26,20 @@ class Impossible(Exception):
     """An operation was carried out although the hospital's rules forbid it, or what it rests on does not exist."""
 
 
+class StatusChange(NamedTuple):
+    """What the operation with this key did to a row's status."""
+
+    key: str
+    old: str
+    new: str
+
+
 class Tables:
-    """Rows by table, found by the value of any column that does not change."""
+    """Rows by table, found by the value of any column that does not change. status_changes: by table and id."""
 
     def __init__(self, rows: Mapping[str, Iterable[Row]]) -> None:
         self.rows = defaultdict(list, {table: [dict(row) for row in own] for table, own in rows.items()})
+        self.status_changes: dict[tuple[str, Any], list[StatusChange]] = defaultdict(list)
         self._indexes: dict[str, dict[tuple[str, ...], dict[Any, list[Cells]]]] = defaultdict(dict)
 
     def all(self, table: str, **where: Any) -> list[Cells]:
@@ -116,7 +125,9 @@ class BookEntry:
                     table[:-1], number, row["status"], Text(" or ", " 或 ").join(allowed)
                 )
             )
-        row["status"] = to or row["status"]
+        if to:
+            self.books.status_changes[table, number].append(StatusChange(self.operation.key, row["status"], to))
+            row["status"] = to
         return row
 
     def priced(self, item: Row, quantity: int, patient: int) -> Cells:

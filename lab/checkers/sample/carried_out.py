@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime, timedelta
+from functools import partial
 
 from lab.checkers.checker import WITH_PEOPLE, purpose
 from lab.checkers.emergency_opened import MARK
 from lab.checkers.sample.books import BookedOperation, Tables, paper_key
 from lab.checkers.sample.invoice_numbers import OF_A_RUN
 from lab.evidence import Evidence, Row
-from lab.history import Phase, Record, acknowledged
+from lab.history import Phase, acknowledged
 from lab.workload.areas import OWN_TABLE
 
 DOUBT_SECONDS = 5.0  # between the clocks of the lab and of the database
@@ -21,14 +22,7 @@ def carried_out(evidence: Evidence, before: Tables, stored: Tables) -> list[Book
     """Those that were acknowledged, and those in doubt that the database has. Beside the ledger's, there may be late
     requests of the rehearsal before, and in a drill what the trainee entered on the desks' pages."""
     states, answers = evidence.states, {record.key: record for record in acknowledged(evidence.history)}
-    zero = datetime(1970, 1, 1) + timedelta(seconds=states["unix"] - states["time"] + states["zone"])
-    # A wall clock that was set, or a machine that slept, has moved the run's zero.
-    moved = abs(states["unix"] - states["time"] - datetime.fromisoformat(evidence.run["started"]).timestamp())
-
-    def window(begin: float, end: float) -> Iterator[str]:
-        for time in (begin - DOUBT_SECONDS - moved, end + DOUBT_SECONDS + moved):
-            yield (zero + timedelta(seconds=time)).isoformat(" ", "microseconds")
-
+    zero, window = _zero(evidence), partial(clock_window, evidence)
     asked = {record.key: record for record in reversed(evidence.history) if record.phase is Phase.INVOKE}
     new = {
         row["op_key"]: row for row in stored.rows["operations"] if not before.all("operations", op_key=row["op_key"])
@@ -39,7 +33,7 @@ def carried_out(evidence: Evidence, before: Tables, stored: Tables) -> list[Book
         form = sent.request.get("prescription_no", "")  # charged on a PC: imported later, after its form was entered
         times = window(sent.time, got.time if got and not form else states["time"])
         operation = BookedOperation(
-            key, sent.operation, sent.request, (got and got.response) or {}, _source(sent), *times
+            key, sent.operation, sent.request, (got and got.response) or {}, source_of(sent.server), *times
         )
         found.append((max(sent.time, asked.get(paper_key(form), sent).time), bool(form), operation))
     for key in new.keys() - asked.keys():
@@ -56,10 +50,25 @@ def carried_out(evidence: Evidence, before: Tables, stored: Tables) -> list[Book
     return [operation for *_, operation in sorted(found, key=lambda one: one[:2])]
 
 
-def _source(sent: Record) -> str:
-    if sent.server.startswith("PC"):
-        return f"DESKTOP-{sent.server.removeprefix('PC')}"
-    return MARK if sent.server.startswith("emergency") else "MAIN"
+def clock_window(evidence: Evidence, begin: float, end: float) -> Iterator[str]:
+    """Yield the earliest and the latest time that the database's clock can have shown in these seconds of the run."""
+    states = evidence.states
+    # A wall clock that was set, or a machine that slept, has moved the run's zero.
+    moved = abs(states["unix"] - states["time"] - datetime.fromisoformat(evidence.run["started"]).timestamp())
+    for time in (begin - DOUBT_SECONDS - moved, end + DOUBT_SECONDS + moved):
+        yield (_zero(evidence) + timedelta(seconds=time)).isoformat(" ", "microseconds")
+
+
+def _zero(evidence: Evidence) -> datetime:
+    states = evidence.states
+    return datetime(1970, 1, 1) + timedelta(seconds=states["unix"] - states["time"] + states["zone"])
+
+
+def source_of(server: str) -> str:
+    """Name the system to which a server of the ledger belongs, as the column `source` does."""
+    if server.startswith("PC"):
+        return f"DESKTOP-{server.removeprefix('PC')}"
+    return MARK if server.startswith("emergency") else "MAIN"
 
 
 def _request(kind: str, key: str, before: Tables, stored: Tables) -> Row:

@@ -221,14 +221,14 @@ def _charge_day(entry: BookEntry, asked: Row) -> Cells:
             item = entry.books.one("price_list", id=order["item_id"])
             cells |= entry.priced(item, order["quantity"], stay["patient_id"])
             lines.append(entry.write("daily_charges", "admission_id", line_no=place, **cells))
-            order["status"] = "ENDED" if order["term"] == "ONCE" else "ACTIVE"
+            entry.advance("ward_orders", order["id"], "ACTIVE", to="ENDED" if order["term"] == "ONCE" else "")
     return {**_sums(lines), "lines": lines}
 
 
 def _settle(entry: BookEntry, asked: Row) -> Cells:
     stay = {"admission_id": entry.advance("admissions", asked["admission_id"], "ADMITTED", to="DISCHARGED")["id"]}
     for order in entry.books.all("ward_orders", **stay):
-        order["status"] = "ENDED"
+        entry.advance("ward_orders", order["id"], order["status"], to="ENDED")
     bill = {**_sums(entry.books.all("daily_charges", **stay)), "deposited": total(entry.books.all("deposits", **stay))}
     due = Decimal(bill["total"]) - Decimal(bill["insurance_share"]) - Decimal(bill["deposited"])
     return entry.write("settlements", "cashier_id", due=yuan(due), **stay, **bill)

@@ -15,7 +15,8 @@ from lab.evidence import Evidence, load_evidence
 
 
 def unpack(name: str, folder: Path) -> Path:
-    """name: `takeover` (3.1-one-node, the database killed) or `desktop` (3.3.1-desktop)."""
+    """name: `takeover` (3.1-one-node, the database killed), `desktop` (3.3.1-desktop), or `reads` (part of a failover
+    on an overloaded machine, without probes and with a reconstructed state: only for the checkers of lookups)."""
     with tarfile.open(Path(__file__).with_name(f"{name}.tar.xz")) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python has none
         archive.extractall(folder)

@@ -23,6 +23,7 @@ from tests.unit.checkers.night_cases import NIGHT_CASES
 from tests.unit.checkers.own_story import OWN_CASES
 from tests.unit.checkers.story import END, FAULT_AT, RUN, WHOLE_BACKUP, failed, limits, sound_run, visit
 from tests.unit.checkers.takings_cases import TAKINGS_CASES
+from tests.unit.checkers.test_reads import READ_CASES
 from tests.unit.checkers.test_whole_state import STATE_CASES
 
 Spoil = Callable[[Evidence], Evidence]
@@ -281,6 +282,7 @@ def test_every_checker_has_a_test_in_which_it_says_no_and_unknown(checker: str) 
             *EXERCISE_CASES,
             *NIGHT_CASES,
             *(case[:4] for case in OWN_CASES),
+            *READ_CASES,
             *STATE_CASES,
             *TAKINGS_CASES,
         ]

@@ -64,7 +64,8 @@ def results(tmp_path_factory: pytest.TempPathFactory) -> list[Result]:
         for story in stories():
             folder = write(story)
             folder.finish(judge(load_evidence(folder.path), checkers=story.run.get("checkers")))
-        return judge_mutants([*passed_runs(), unpack("takeover", tmp_path_factory.mktemp("recorded"))])
+        recordings = [unpack(name, tmp_path_factory.mktemp(name)) for name in ("takeover", "reads")]
+        return judge_mutants([*passed_runs(), *recordings])
 
 
 def test_every_breakage_is_found(results: list[Result]) -> None:

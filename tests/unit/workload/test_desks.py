@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from lab.errors import BadInput
-from lab.history import Phase, Record, acknowledged, read_history
+from lab.history import Phase, Record, acknowledged, read_history, read_ledger
 from lab.waiting import wait_until
 from lab.workload.areas import EVERYBODY, OWN_TABLE, PATHS, Area
 from lab.workload.orders import Notice, Orders, Pace, Page, read_orders
@@ -159,3 +159,15 @@ def test_orders_survive_the_way_to_the_other_process() -> None:
 def test_a_pace_of_nothing_is_refused() -> None:
     with pytest.raises(BadInput, match="visits_per_second"):
         Pace(visits_per_second=0)
+
+
+def test_lookups_are_repeated_and_recorded_apart_from_business(tmp_path: Path) -> None:
+    def paths() -> list[str]:
+        requests = (record.request for record in read_ledger(tmp_path / "history.jsonl"))
+        return [request["path"] for request in requests if request.get("view") == "record"]
+
+    with fake_his() as his:
+        desks = _desks(tmp_path, his)
+        with replace(desks, orders=replace(desks.orders, probed=True)):
+            wait_until(lambda: len(set(sent := paths())) < len(sent), LONG, "a repeated lookup")
+    assert {record.operation for record in read_history(tmp_path / "history.jsonl")} <= OUTPATIENT

@@ -1,0 +1,141 @@
+"""Look up what the sample's clients wrote, and fetch their pages. The answers go into the ledger.
+
+A lookup follows an acknowledged operation, so none begins during an outage. With it, the previous lookup of the same
+kind is repeated: that shows what became of the earlier patient, and after a failover what was written before it.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from html.parser import HTMLParser
+from itertools import count
+from typing import Any
+
+import httpx
+
+from lab.history import READ
+from lab.workload.counter import Counter
+
+INTERVAL_S, PAGE_INTERVAL_S = 3.0, 10.0  # the least time between two lookups of a kind, however many patients come
+BUSY_S = 0.5  # while a lookup has taken longer, no other starts: the server has enough to do
+LIST_WAIT_S = 0.25  # the longest that a patient waits to be seen on a work list
+
+
+@dataclass(frozen=True)
+class Lookup:
+    """One kind of lookup.
+
+    Attributes:
+        after: The operation that it follows.
+        path: Its URL, with `{}` for the subject.
+        subject: The column that identifies the subject, in the operation's answer; there it may be called `id`.
+        work_list: The patient's next operations remove the entry, so they wait for the answer.
+    """
+
+    after: str
+    path: str
+    subject: str
+    work_list: bool = False
+
+
+LOOKUPS = {
+    "search": Lookup("register", "/api/patients?find={}", "card_no"),
+    "worklist": Lookup("register", "/api/doctors/{}/worklist", "doctor_id", work_list=True),
+    "examinations": Lookup("request_exam", "/api/departments/{}/examinations", "department_id", work_list=True),
+    "record": Lookup("prescribe", "/api/patients/{}/record", "patient_id"),
+    "prescription": Lookup("prescribe", "/api/prescriptions/{}", "prescription_id"),
+    "inpatients": Lookup("admit", "/api/wards/{}/inpatients", "ward_id", work_list=True),
+    "stay": Lookup("deposit", "/api/admissions/{}", "admission_id"),
+}
+# Operation -> the pages that are fetched after it.
+PAGES = {
+    "register": ("/desks/registration",),
+    "triage": ("/desks/triage", "/desks/records"),
+    "prescribe": ("/desks/doctor",),
+    "accept_exam": ("/desks/examination",),
+    "charge": ("/desks/cashier", "/"),
+    "dispense": ("/desks/pharmacy", "/pages/desk.js", "/pages/desk.css"),
+    "admit": ("/desks/admission",),
+    "order": ("/desks/ward", "/"),
+    "settle": ("/desks/inpatient-cashier", "/pages/desk.js", "/pages/desk.css"),
+}
+
+
+@dataclass
+class LookupClient:
+    """Sends the lookups of one group of clients. name: its usual server. tasks: when each running lookup began."""
+
+    name: str
+    tasks: dict[asyncio.Task[None], float] = field(default_factory=dict)
+    _run: str = ""
+    _due: dict[str, float] = field(default_factory=dict)
+    _previous: dict[str, dict[str, Any]] = field(default_factory=dict)
+    _numbers: Iterator[int] = field(default_factory=count)
+
+    async def after(self, counter: Counter, run: str, operation: str, answer: Mapping[str, Any]) -> None:
+        """Start the lookups that are due after this acknowledged operation."""
+        if run != self._run:
+            self._run, self._due, self._previous = run, {}, {}
+        if any(time.monotonic() - began > BUSY_S for began in self.tasks.values()):
+            return
+        for view, lookup in LOOKUPS.items():
+            if lookup.after == operation and self._take_turn(view, counter.ledger.now(), INTERVAL_S):
+                subject = answer.get(lookup.subject, answer.get("id"))
+                request = {"view": view, "path": lookup.path.format(subject), lookup.subject: subject}
+                previous, self._previous[view] = self._previous.get(view), request
+                task = self._start(counter, request)
+                if lookup.work_list:
+                    await asyncio.wait([task], timeout=LIST_WAIT_S)
+                if previous:
+                    self._start(counter, previous)
+        for page in PAGES.get(operation, ()):
+            if self._take_turn(page, counter.ledger.now(), PAGE_INTERVAL_S):
+                chinese = {"view": page, "path": f"{page}?lang=zh"}
+                english = {"view": page, "path": f"{page}?lang=en"}
+                self._previous[page] = english if self._previous.get(page) == chinese else chinese
+                self._start(counter, self._previous[page])
+
+    def _take_turn(self, view: str, now: float, interval_s: float) -> bool:
+        if due := now >= self._due.get(view, now):
+            self._due[view] = now + interval_s
+        return due
+
+    def _start(self, counter: Counter, request: dict[str, Any]) -> asyncio.Task[None]:
+        key = f"{self._run}-{self.name}-r{next(self._numbers)}"
+        task = asyncio.create_task(counter.read(f"{self.name} {READ}", key, request, _content))
+        self.tasks[task] = time.monotonic()
+        task.add_done_callback(self.tasks.pop)
+        return task
+
+
+def _content(answer: httpx.Response) -> dict[str, Any]:
+    """Return what the ledger keeps of an answer: JSON in full, of anything else an outline."""
+    try:
+        return {"json": answer.json()}
+    except ValueError:
+        media_type, page = answer.headers.get("content-type", ""), PageOutline()
+        if "html" in media_type:
+            page.feed(answer.text)
+        return {"type": media_type, "bytes": len(answer.content), "links": page.links, "forms": page.forms}
+
+
+class PageOutline(HTMLParser):
+    """Collects a page's links, and for each form its path, the names of its inputs, and `submit` for its button."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.links: list[str] = []
+        self.forms: list[list[str]] = []
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        """Note one element."""
+        values = {name: value or "" for name, value in attrs}
+        if link := values.get("src", values.get("href", "")).partition("?")[0]:
+            self.links.append(link)
+        elif tag == "form":
+            self.forms.append([values.get("data-path", "")])
+        elif self.forms and tag in ("input", "select", "textarea", "button") and "disabled" not in values:
+            self.forms[-1].append(values.get("type", "submit") if tag == "button" else values.get("name", ""))

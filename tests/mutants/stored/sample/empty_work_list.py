@@ -1,0 +1,16 @@
+"""The doctors' work lists are empty."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from lab.evidence import Evidence
+from tests.mutants.mutant import Mutant
+from tests.mutants.planting import with_answers
+
+
+def plant(run: Evidence) -> Evidence:
+    return with_answers(run, "worklist", lambda read: replace(read, response={"json": []}))
+
+
+MUTANT = Mutant("right-answers", plant)

@@ -1,0 +1,18 @@
+"""The doctor's page has no forms."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from lab.evidence import Evidence
+from tests.mutants.mutant import Mutant
+from tests.mutants.planting import with_answers
+
+
+def plant(run: Evidence) -> Evidence:
+    return with_answers(
+        run, "/desks/doctor", lambda read: replace(read, response={**(read.response or {}), "forms": []})
+    )
+
+
+MUTANT = Mutant("right-answers", plant)
