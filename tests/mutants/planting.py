@@ -79,9 +79,13 @@ def with_records(run: Evidence, records: Iterable[Record]) -> Evidence:
     return replace(run, history=history, written=len(history) + len(run.probes) + len(run.reads))
 
 
-def with_answers(run: Evidence, view: str, change: Callable[[Record], Record], since: float = 0.0) -> Evidence:
-    """Change every answer to this kind of lookup, from a moment of the run on."""
-    keys = {record.key for record in run.reads if record.request.get("view") == view and record.time >= since}
+def with_answers(run: Evidence, view: str | None, change: Callable[[Record], Record], since: float = 0.0) -> Evidence:
+    """Change every answer to this kind of lookup (None: to all), from a moment of the run on."""
+    keys = {
+        record.key
+        for record in run.reads
+        if record.request and view in (None, record.request["view"]) and record.time >= since
+    }
     reads = tuple(change(record) if record.key in keys and record.response else record for record in run.reads)
     if reads == run.reads:
         raise NothingToBreak

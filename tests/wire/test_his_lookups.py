@@ -6,6 +6,7 @@ import asyncio
 import re
 import time
 from collections.abc import Callable, Coroutine, Iterator
+from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 from random import Random
@@ -97,6 +98,7 @@ def hospital(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
     with hospital_of_its_own(tmp_path_factory.mktemp("his") / "password") as hospital:
         hospital.prescribed()
         hospital.registered()
+        replace(hospital, desks=hospital.desks | {"patients": hospital.desks["patients"][1:]}).registered()
         yield hospital
 
 

@@ -118,7 +118,7 @@ def _problems(model: ModelHistory, read: Attempt, request: Row, answer: Row) -> 
         return
     for section in allowed[0]:
         part = body.get(section) if section != ROW and isinstance(body, dict) else body
-        rows = part if isinstance(part, list) else [part]
+        rows: list[Any] = part if isinstance(part, list) else [part]
         if all(isinstance(row, dict) for row in rows):
             yield from _row_problems(section, rows, [sections[section] for sections in allowed])
         else:

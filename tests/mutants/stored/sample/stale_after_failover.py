@@ -1,4 +1,4 @@
-"""After the failover, a stay's account comes from a cache that is never refreshed."""
+"""After the failover, answers come from a cache that is never refreshed."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ def plant(run: Evidence) -> Evidence:
     paths = {read.key: read.request["path"] for read in run.reads if read.request}
     cache = {paths.get(read.key): read.response for read in reversed(run.reads) if read.response}
     return with_answers(
-        run, "stay", lambda read: replace(read, response=cache[paths[read.key]]), last(run.marks("fault")).end
+        run, None, lambda read: replace(read, response=cache[paths[read.key]]), last(run.marks("fault")).end
     )
 
 
