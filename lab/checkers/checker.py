@@ -17,13 +17,13 @@ WITH_PEOPLE = (DRILL, EXERCISE)
 
 @dataclass(frozen=True)
 class Checker:
-    """A module below `lab/checkers/` that has one as CHECKER is found by the judge, and named after its file.
+    """A module in `lab/checkers/` that has one as CHECKER is found by the judge, and named after its file.
 
     asks: its question. clause: the section or clause of the plan that it serves; empty for the plan as a whole.
     when: whether a run concerns it. Decide by what the run set out to do (`run.json`), not by the evidence that `check`
     reads: missing evidence must give "unknown" instead of switching the checker off. drills: it also judges drills
     and exercises, where people decide what is done and when. timed: a slow machine alone can make it fail. sample: it
-    lies in `sample/`, and judges only the sample hospital."""
+    comes from the default site's plug-in, and judges only that site."""
 
     check: Check
     asks: Text

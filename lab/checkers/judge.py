@@ -2,33 +2,25 @@
 
 from __future__ import annotations
 
-import pkgutil
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from importlib import import_module
 from typing import Any
 
 import lab.checkers
-from lab.checkers.checker import Check, Checker, has_states
+from lab.checkers.checker import Check, has_states
 from lab.checkers.no_failures import given_up_early
+from lab.checkers.plugin import CheckersPlugin, checkers_in
 from lab.errors import BadInput, CannotJudge, one_of
 from lab.evidence import Evidence
 from lab.history import acknowledged
 from lab.limits import Limits, read_limits
+from lab.plugins import load_plugin
 from lab.text import COMMA, Text
 from lab.verdict import Finding, Outcome, Verdict, worst
 
-
-def _discover() -> dict[str, Checker]:
-    found = {}
-    for module in pkgutil.walk_packages(lab.checkers.__path__, "lab.checkers."):
-        if checker := getattr(import_module(module.name), "CHECKER", None):
-            folder, _, name = module.name.rpartition(".")
-            found[name.replace("_", "-")] = replace(checker, sample=folder.endswith(".sample"))
-    return found
-
-
-CHECKERS = _discover()
+CHECKERS = checkers_in(lab.checkers) | {
+    name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
+}
 OVERLOADED = 0.8  # of the time, some program waited for a processor
 SLOWER = 2.0  # how many times as long things may take then
 OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "planned_s", "simulated")

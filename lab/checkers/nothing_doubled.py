@@ -7,13 +7,13 @@ from collections import Counter
 from lab.checkers.checker import (
     Checker,
 )
+from lab.checkers.plugin import CheckersPlugin
 from lab.checkers.tables import own_tables
 from lab.evidence import Evidence
 from lab.history import Phase
+from lab.plugins import load_plugin
 from lab.text import Text
 from lab.verdict import Finding, Outcome
-
-IDENTITY = ("id", "invoice_no")
 
 
 def check(evidence: Evidence) -> Finding:
@@ -42,11 +42,11 @@ def _twice_stored(evidence: Evidence) -> list[str]:
 
 def _two_answers(evidence: Evidence) -> list[str]:
     answers: dict[str, set[tuple[object, ...]]] = {}
-    others = []
+    others, identity = [], load_plugin(CheckersPlugin).identity
     for record in evidence.history:
         if record.phase is Phase.OK:
             answer = record.response or {}
-            answers.setdefault(record.key, set()).add(tuple(answer.get(name) for name in IDENTITY))
+            answers.setdefault(record.key, set()).add(tuple(answer.get(name) for name in identity))
             if answer.get("op_key", record.key) != record.key:
                 others.append(
                     Text(

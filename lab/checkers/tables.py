@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from lab.checkers.plugin import CheckersPlugin
 from lab.evidence import Evidence
-from lab.workload.areas import OWN_TABLE
+from lab.plugins import load_plugin
 
 
 def own_tables(evidence: Evidence) -> Mapping[str, str]:
     """Operation -> that table; where the run is of your hospital, the lab's ledger, which has a row of each."""
-    return dict.fromkeys(evidence.limits.operations, "operations") if evidence.run.get("site") else OWN_TABLE
+    if evidence.run.get("site"):
+        return dict.fromkeys(evidence.limits.operations, "operations")
+    return load_plugin(CheckersPlugin).tables

@@ -8,10 +8,12 @@ from typing import NamedTuple
 
 from lab.checkers.availability import planned_stops
 from lab.checkers.level_changes import WORSE, phases_of
+from lab.checkers.plugin import CheckersPlugin
 from lab.checkers.tables import own_tables
 from lab.dossier.scene import Scene
 from lab.dossier.words import cells, name_of, words
 from lab.history import acknowledged
+from lab.plugins import load_plugin
 from lab.text import Text
 from lab.verdict import SIMULATED
 
@@ -44,13 +46,13 @@ def change_of_level(change: str) -> Text:
 
 
 def lost_money(scene: Scene) -> Decimal | None:
-    """Yuan of the lost invoices and deposits. None where it is unknown: the lab cannot tell a site's money."""
+    """Sum the yuan of the lost operations. None where it is unknown: the lab cannot tell a site's money."""
     evidence, lost = scene.evidence, scene.verdict.figures["lost"]
     if not lost or evidence.run.get("site"):
         return Decimal(0) if lost == 0 else None
     kept = {kind: {row["op_key"] for row in evidence.rows(name)} for kind, name in own_tables(evidence).items()}
     answers = [one.response or {} for one in acknowledged(evidence.history) if one.key not in kept[one.operation]]
-    return sum((abs(Decimal(one.get("total" if "invoice_no" in one else "amount", 0))) for one in answers), Decimal(0))
+    return sum(map(load_plugin(CheckersPlugin).money, answers), Decimal(0))
 
 
 def figure_rows(scenes: Sequence[Scene]) -> Iterator[Sequence[object]]:

@@ -6,10 +6,12 @@ performed by the same people as in a rehearsal.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
-from pkgutil import resolve_name
+from dataclasses import dataclass
 from typing import Any, Protocol
 
+from lab.plugins import Plugin, load_plugin
 from lab.rehearsals import offline
 from lab.rehearsals.emergency import day as emergency
 from lab.rehearsals.stage import Stage
@@ -34,6 +36,14 @@ class Elsewhere(Protocol):
         ...
 
 
+@dataclass(frozen=True)
+class DrillsPlugin(Plugin):
+    """What prepares the departments for a drill of a procedure. A site with the feature `departments` needs it."""
+
+    module = "drills"
+    departments: Callable[[str, Stage], AbstractContextManager[Elsewhere]]
+
+
 # Their drills are about what people of the departments do.
 OF_DEPARTMENTS = (emergency.PROCEDURE, offline.PROCEDURE, ON_PAPER)
 
@@ -43,5 +53,4 @@ def elsewhere(procedure: str, stage: Stage) -> AbstractContextManager[Elsewhere 
     Raises LabError."""
     if procedure not in OF_DEPARTMENTS:
         return nullcontext()
-    ready: AbstractContextManager[Elsewhere] = resolve_name(stage.lab.hospital.site.departments)(procedure, stage)
-    return ready
+    return load_plugin(DrillsPlugin, stage.lab.hospital.site.package).departments(procedure, stage)

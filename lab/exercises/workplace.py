@@ -1,13 +1,13 @@
-"""What an exercise needs to know of a department's desk. The sample's are in `lab/sample/workplaces.py`."""
+"""What an exercise needs to know of a department's desk."""
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
-from pkgutil import resolve_name
 from typing import Any, Protocol
 
 from lab.errors import BadInput
+from lab.plugins import Plugin
 from lab.site.site import Site
 from lab.text import Text
 from lab.workload.areas import Area
@@ -65,10 +65,18 @@ class Workplace(Protocol):
         """Take the patient through the desks before this one. Raises StepFailed."""
 
 
+@dataclass(frozen=True)
+class ExercisesPlugin(Plugin):
+    """A site's desks, by department."""
+
+    module = "exercises"
+    workplaces: Mapping[str, Workplace]
+
+
 def workplaces(site: Site) -> Mapping[str, Workplace]:
     """By department. Raises BadInput for a hospital whose application has no pages that the lab knows."""
-    if not site.workplaces:
+    desks = site.plugin(ExercisesPlugin({})).workplaces
+    if not desks:
         what = Text("An exercise needs the sample hospital's desk pages", "全院演练需要使用示例医院的窗口页面")
         raise BadInput(what, where=str(site.folder), todo=Text("Leave out --site", "请去掉 --site"))
-    found: Mapping[str, Workplace] = resolve_name(site.workplaces)
-    return found
+    return desks

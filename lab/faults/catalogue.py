@@ -1,4 +1,4 @@
-"""Finds the faults: a file here, in `sample/` or in a site's `faults/` defines one as FAULT, or several as FAULTS."""
+"""Finds the faults: a file here, of a plug-in or in a site's `faults/` defines one as FAULT, or several as FAULTS."""
 
 from __future__ import annotations
 
@@ -6,18 +6,27 @@ import re
 import sys
 import traceback
 from collections.abc import Mapping
+from dataclasses import dataclass
 from functools import cache
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 
+import lab.faults
 from lab.errors import BadInput
 from lab.faults.fault import Fault, Mender
 from lab.machine.servers import NEEDS
+from lab.plugins import Plugin, load_plugin
 from lab.settings import chosen_site
 from lab.text import Text, labelled
 
-HERE = Path(__file__).parent
+
+@dataclass(frozen=True)
+class FaultsPlugin(Plugin):
+    """The package with the faults that need the default site's programs or tables."""
+
+    module = "faults"
+    package: ModuleType
 
 
 def read_faults(site: Path | str | None = None) -> Mapping[str, Fault]:
@@ -34,7 +43,7 @@ def fault_title(name: str) -> str:
 
 @cache
 def _read(site: Path | None) -> Mapping[str, Fault]:
-    files = {path: _built_in(path) for path in (*_files(HERE), *_files(HERE / "sample"))}
+    files = _of_a_package(lab.faults) | _of_a_package(load_plugin(FaultsPlugin).package)
     files |= {path: _of_a_site(path) for path in (_files(site / "faults") if site else ())}
     found: dict[str, Fault] = {}
     for path, faults in files.items():
@@ -53,8 +62,9 @@ def _declared(module: ModuleType) -> list[Fault]:
     return [module.FAULT] if hasattr(module, "FAULT") else list(getattr(module, "FAULTS", ()))
 
 
-def _built_in(path: Path) -> list[Fault]:
-    return _declared(import_module(".".join(("lab.faults", *path.relative_to(HERE).with_suffix("").parts))))
+def _of_a_package(package: ModuleType) -> dict[Path, list[Fault]]:
+    files = _files(Path(package.__path__[0]))
+    return {path: _declared(import_module(f"{package.__name__}.{path.stem}")) for path in files}
 
 
 def _of_a_site(path: Path) -> list[Fault]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime
 from pathlib import Path
 
+from lab.plugins import DEFAULT_SITE
 from lab.settings import PROJECT, chosen_site
 from lab.yamlfile import Model, Words, load_yaml, read_yaml
 
@@ -22,7 +23,7 @@ class Letterhead(Model):
 
 def read_letterhead(site: Path | None = None) -> Letterhead:
     """That of this site's folder, or the chosen hospital's. Raises BadInput."""
-    path = (site or chosen_site() or PROJECT / "lab" / "sample") / FILE
+    path = (site or chosen_site() or PROJECT.joinpath(*DEFAULT_SITE.split("."))) / FILE
     return read_yaml(path, Letterhead) if path.is_file() else Letterhead()
 
 

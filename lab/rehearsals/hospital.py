@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass
 from functools import cached_property
-from pkgutil import resolve_name
 
 import oracledb
 from testinfra.host import Host
@@ -15,19 +15,32 @@ from lab.errors import BadInput
 from lab.health.runner import check_replica
 from lab.machine.backend import LabBackend
 from lab.machine.status import commits
-from lab.problems import Problem, parse_symptom, problem_lines
+from lab.problems import Problem
+from lab.problems import parse_symptom
+from lab.problems import problem_lines
+from lab.plugins import Plugin
 from lab.provision import Lab
 from lab.rehearsals.cluster_log import mark_cluster
 from lab.rehearsals.disk_array import DiskArray
 from lab.rehearsals.emergency.day import EmergencyDay
 from lab.rehearsals.final_reads import connect
 from lab.rehearsals.offline import OfflineDay
+from lab.rehearsals.own_paper import OwnPaperDay
 from lab.rehearsals.stage import Stage, Steps
 from lab.rehearsals.targets import Target, hosts_of
 from lab.text import SEMICOLON, Text
 from lab.waiting import pace, wait_until
 
 START_SECONDS = 90.0
+
+
+@dataclass(frozen=True)
+class RehearsalPlugin(Plugin):
+    """What simulates a site's staff at the emergency server (plan 3.2.1), and without any server (3.3.1)."""
+
+    module = "rehearsal"
+    emergency_day: type[EmergencyDay] = EmergencyDay
+    offline_day: type[OfflineDay] = OwnPaperDay
 
 
 class StepsLeftOut(Exception):
@@ -229,12 +242,11 @@ class Hospital:
 
     def emergency_day(self) -> EmergencyDay:
         """Plan 3.2.1, as a context that begins with last night's copy: enter it before the fault."""
-        day: EmergencyDay = resolve_name(self.lab.hospital.site.emergency_day)(self.stage)
-        return day
+        return self.lab.hospital.site.plugin(RehearsalPlugin()).emergency_day(self.stage)
 
     def offline_day(self) -> OfflineDay:
         """Plan 3.3.1, with PCs and forms made ready: call it before the fault."""
-        day: OfflineDay = resolve_name(self.lab.hospital.site.offline_day)(self.stage)
+        day = self.lab.hospital.site.plugin(RehearsalPlugin()).offline_day(self.stage)
         day.prepare()
         return day
 

@@ -1,1 +1,1 @@
-"""The sample hospital as a site, and its people. The rest of the lab reaches it by name alone (`lab.site`)."""
+"""The sample hospital: the default site. The rest of the lab reaches it only through `plugins/`."""

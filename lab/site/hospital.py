@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 from functools import partial
-from pkgutil import resolve_name
 from typing import Any, Protocol
 
 import oracledb
@@ -13,6 +13,7 @@ import oracledb
 from lab.comparison import Contents, Writes
 from lab.faults.fault import Replica
 from lab.machine.secrets import read_secrets
+from lab.plugins import Plugin
 from lab.site.database import SiteDatabase
 from lab.site.dump import import_dump
 from lab.site.reading import read_site
@@ -72,12 +73,19 @@ class HospitalDatabase(Protocol):
         just taken. Raises StepFailed, oracledb.Error."""
 
 
+@dataclass(frozen=True)
+class DatabasePlugin(Plugin):
+    """What makes a site's `HospitalDatabase`; its arguments are those of `site_database`."""
+
+    module = "database"
+    database: Callable[[Replica, Site, str, Mapping[str, str]], HospitalDatabase]
+
+
 def hospital_of(lab: Replica) -> HospitalDatabase:
     """That of the lab's site. Raises BadInput where something is wrong with the site's folder."""
     site, dsn = read_site(lab.settings.site), f"{lab.topology.service_addresses['db_vip']}:1521/XEPDB1"
     addresses = {host.name: f"http://{host.addresses['lan']}" for host in lab.topology.group("appservers")}
-    database: HospitalDatabase = resolve_name(site.database)(lab, site, dsn, addresses)
-    return database
+    return site.plugin(DatabasePlugin(site_database)).database(lab, site, dsn, addresses)
 
 
 def site_database(lab: Replica, site: Site, dsn: str, addresses: Mapping[str, str]) -> HospitalDatabase:

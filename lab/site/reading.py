@@ -7,29 +7,28 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from pkgutil import resolve_name
-from typing import Any, cast
+from typing import Any
 
 from lab.errors import BadInput
 from lab.faults.catalogue import read_faults
 from lab.images.engines.registry import engine
+from lab.plugins import load_plugin
 from lab.settings import LabSettings, chosen_site, load, recall_site
 from lab.site.dump import DUMP, is_dump, look_at
 from lab.site.operation import HTTP, QUERY, Operation, read_operation, statements_of
-from lab.site.site import Site
+from lab.site.site import Site, SitePlugin
 from lab.site.values import SiteFile, read_value
 from lab.standin.sql.syntax import mistake
 from lab.text import COLON, Text
 from lab.yamlfile import load_yaml, mistakes, validated
 
 SITE = "site.yml"
-DEFAULT = "lab.sample.site:SAMPLE"
 
 
 def read_site(folder: Path | str | None) -> Site:
     """The site of a folder, or the sample where none is named. Raises BadInput with the first of its `problems`."""
     if not folder:
-        return cast(Site, resolve_name(DEFAULT))
+        return load_plugin(SitePlugin).site
     reading = _Reading(Path(folder).resolve())
     site = reading.site()
     if reading.problems:

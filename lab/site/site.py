@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from string import ascii_uppercase
-from typing import Any, ClassVar
+from typing import Any, Protocol, final
 
 from lab.errors import BadInput
 from lab.faults.registry import fault_named
@@ -15,6 +15,7 @@ from lab.images.payload import business_file, release_tarball
 from lab.limits import Limits
 from lab.paper.forms import Forms, PaperForm
 from lab.playbook import review_playbook
+from lab.plugins import DEFAULT_SITE, P, Plugin, load_plugin
 from lab.settings import LabSettings, checked
 from lab.site.operation import LEDGER, Operation
 from lab.text import Text
@@ -26,6 +27,37 @@ FORMS_AN_HOUR = 20
 DATABASE = "database"  # the one server that your clients know: whichever has the service address
 
 
+class Releases(Protocol):
+    """How the releases of a site's application are laid out and installed."""
+
+    def programs(self, site: Site, release: Path | None) -> dict[str, Path]:
+        """List the files of a release, by default the current one, by their names inside it."""
+
+    def variables(self, site: Site, release: Path) -> dict[str, Any]:
+        """Return the variables that make the application servers run a release. Raises BadInput."""
+
+
+@dataclass(frozen=True)
+class FolderReleases:
+    """`Releases` that are folders like the site's `application/`."""
+
+    def programs(self, site: Site, release: Path | None) -> dict[str, Path]:
+        """List every file in the folder."""
+        folder = release or site.folder / "application"
+        return {str(path.relative_to(folder)): path for path in folder.rglob("*") if path.is_file()}
+
+    def variables(self, site: Site, release: Path) -> dict[str, Any]:
+        """Pack the folder, and name the tarball. Raises BadInput for a site without an application."""
+        if not site.application:
+            raise BadInput(
+                Text("Your hospital has no application of its own", "贵院的目录中没有应用"),
+                todo=Text("Put it into application/", "请把它放入 application/"),
+            )
+        own = {**site.application, "release": str(release_tarball(release)), "version": tree_digest(release)}
+        return {"app_server_own": own, "app_server_database_user": site.owner}
+
+
+@final
 @dataclass(frozen=True)
 class Site:
     """What the folder says. name: the lab's. title: the hospital's name, for papers and reports.
@@ -39,14 +71,9 @@ class Site:
     $PORT, its `health` an address that is answered with 200 where it can do business, and `packages` what it needs
     from Debian.
 
-    emergency_day, offline_day: the classes that play its people in plan 3.2.1 and 3.3.1; departments: the same in
-    drills; database: what makes its `HospitalDatabase`. They are given by name, since they need a lab."""
+    A site that comes as Python code can also have these. package: the one with its plug-ins. releases: how its
+    application's releases are laid out. printed_forms, more_features: beyond those that its operations imply."""
 
-    emergency_day: ClassVar[str] = "lab.rehearsals.emergency.day:EmergencyDay"
-    offline_day: ClassVar[str] = "lab.rehearsals.own_paper:OwnPaperDay"
-    departments: ClassVar[str] = ""
-    workplaces: ClassVar[str] = ""  # of `lab exercise`
-    database: ClassVar[str] = "lab.site.hospital:site_database"
     folder: Path
     name: str
     owner: str
@@ -64,12 +91,20 @@ class Site:
     tests: tuple[Path, ...] = ()
     opening: tuple[str, ...] = ()
     application: Mapping[str, Any] = field(default_factory=dict)
+    package: str = ""
+    releases: Releases = FolderReleases()
+    printed_forms: Forms = field(default_factory=dict)
+    more_features: tuple[str, ...] = ()
+
+    def plugin(self, default: P) -> P:
+        """Load its plug-in of the same kind as `default`, which is returned for a site that is only a folder."""
+        return load_plugin(type(default), self.package) if self.package else default
 
     @property
     def features(self) -> set[str]:
         """Those of FEATURES that it has."""
         has = {"application": self.asks_the_application, "copy": self.asks_the_database, "paper": self.forms}
-        return {name for name, there in has.items() if there}
+        return {name for name, there in has.items() if there} | set(self.more_features)
 
     @property
     def kinds(self) -> tuple[str, ...]:
@@ -99,7 +134,7 @@ class Site:
             fields = tuple(Text(bind, bind) for bind in one.binds)
             title = one.title or one.name
             forms.setdefault(one.paper, []).append(PaperForm(letter, Text(title, title), fields, FORMS_AN_HOUR))
-        return forms
+        return {**self.printed_forms, **forms}
 
     def review_playbooks(self) -> None:
         """Raise BadInput if a playbook of its own plan has a syntax error, or would reach outside the replica."""
@@ -109,7 +144,7 @@ class Site:
 
     def can_have(self, fault: str) -> bool:
         """Whether this fault can strike it. Raises BadInput for an unknown one."""
-        return not fault_named(fault, self.folder).sample_only
+        return not fault_named(fault, self.folder).sample_only or self.package == DEFAULT_SITE
 
     def limits_for(self, plan: Limits) -> Limits:
         """Its own, but where the plan allows a rehearsal more or less than the others: when people bring the service
@@ -122,23 +157,18 @@ class Site:
 
     def programs(self, release: Path | None = None) -> dict[str, Path]:
         """The files of its application, or of another release of it, by their names inside it."""
-        folder = release or self.folder / "application"
-        return {str(path.relative_to(folder)): path for path in folder.rglob("*") if path.is_file()}
+        return self.releases.programs(self, release)
 
     def running(self, release: Path) -> dict[str, Any]:
         """The application servers' variables with the release of the application that is in this folder. Raises
         BadInput for a hospital without one."""
-        if not self.application:
-            raise BadInput(
-                Text("Your hospital has no application of its own", "贵院的目录中没有应用"),
-                todo=Text("Put it into application/", "请把它放入 application/"),
-            )
-        own = {**self.application, "release": str(release_tarball(release)), "version": tree_digest(release)}
-        return {"app_server_own": own, "app_server_database_user": self.owner}
+        return self.releases.variables(self, release)
 
     def settings(self, stored: LabSettings) -> LabSettings:
         """A lab's settings with what the site says of them. stored: what the lab was built with; one of another name
         has a subnet of its own. Raises BadInput."""
+        if self.package == DEFAULT_SITE:
+            return _default_settings(stored)
         variables: dict[str, dict[str, Any]] = {
             "dbservers": {"logical_backup_schema": self.owner, "db_cluster_timing_overrides": dict(self.cluster)}
         }
@@ -162,3 +192,25 @@ class Site:
                 addresses=self.addresses,
             )
         )
+
+
+@dataclass(frozen=True)
+class SitePlugin(Plugin):
+    """The site that a package describes."""
+
+    module = "site"
+    site: Site
+
+
+def _default_settings(stored: LabSettings) -> LabSettings:
+    """Drop the variables that a comparison or a measurement tried: the inventory describes the default site.
+
+    Raises BadInput for a lab that was built from a site's folder that no longer exists."""
+    if stored.site:
+        raise BadInput(
+            Text("Lab {!r} belongs to {}, which is gone", "环境 {!r} 所属的 {} 已不存在").format(
+                stored.name, stored.site
+            ),
+            todo=Text("Name its new place with --site", "请用 --site 指定它的新位置"),
+        )
+    return replace(stored, variables={}, addresses={})

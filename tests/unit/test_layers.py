@@ -16,7 +16,7 @@ from lab.settings import PROJECT
 
 # From the bottom up. A part imports only from the lines above its own; what is in a folder `sample` is the sample's.
 LAYERS = """
-text
+text plugins
 capabilities errors interruption privacy terms typeface verdict array bmc dbclient standin
 history problems state_diff settings snapshot statements waiting yamlfile emergency
 comparison guard playbook topology workload

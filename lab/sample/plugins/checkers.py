@@ -1,0 +1,16 @@
+"""The checkers that know the sample hospital's tables."""
+
+from collections.abc import Mapping
+from decimal import Decimal
+from typing import Any
+
+import lab.checkers.sample
+from lab.checkers.plugin import CheckersPlugin, checkers_in
+from lab.workload.areas import OWN_TABLE
+
+
+def _money(answer: Mapping[str, Any]) -> Decimal:
+    return abs(Decimal(answer.get("total" if "invoice_no" in answer else "amount", 0)))
+
+
+PLUGIN = CheckersPlugin(checkers_in(lab.checkers.sample), tables=OWN_TABLE, identity=("id", "invoice_no"), money=_money)

@@ -1,0 +1,6 @@
+"""The sample hospital's desks in the yearly exercise."""
+
+from lab.exercises.workplace import ExercisesPlugin
+from lab.sample.workplaces import WORKPLACES
+
+PLUGIN = ExercisesPlugin(WORKPLACES)

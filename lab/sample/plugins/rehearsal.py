@@ -1,0 +1,7 @@
+"""The sample hospital's staff while the main system is down."""
+
+from lab.rehearsals.hospital import RehearsalPlugin
+from lab.sample.desktop_day import DesktopDay
+from lab.sample.emergency_day import OutpatientsDay
+
+PLUGIN = RehearsalPlugin(emergency_day=OutpatientsDay, offline_day=DesktopDay)
