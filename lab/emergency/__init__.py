@@ -1,4 +1,4 @@
 """The outpatient emergency server's own programs (plan 3.2.1): opening it, and carrying its day into the main database.
 
-Works on any database with the HIS's schema, through python-oracledb; imports nothing else of the lab but its errors.
+A site's tables are known only to its statements (`own.py`) or to its plug-in (`business.py`).
 """

@@ -3,37 +3,27 @@ system from its declaration to its merge."""
 
 from __future__ import annotations
 
-import json
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import asdict, replace
 from pathlib import Path
-from typing import Any
 
 import click
-import oracledb
 
 from lab.emergency import declaring
+from lab.emergency.business import CALL_SECONDS, GROUP, EmergencyPlugin, OpeningStep
 from lab.emergency.checksums import damage
 from lab.emergency.commands import Dump
 from lab.emergency.copies import read_copies, utc_now
 from lab.emergency.facts import connected, read_facts
-from lab.emergency.invoices import set_invoice_number
 from lab.emergency.keeping import keep_backup
-from lab.emergency.merging import CALL_SECONDS, GROUP
-from lab.emergency.merging import merge as merged
 from lab.emergency.nightly import Night
 from lab.emergency.notice import read_notice
-from lab.emergency.opening import OpeningStep
+from lab.emergency.output import database_errors, print_json
 from lab.emergency.own import carry_over
-from lab.emergency.reconciling import read_lines, reconcile
 from lab.emergency.settings import PATH, WAYS, EmergencySettings, read_settings
-from lab.emergency.takings import takings
-from lab.emergency.unmerging import has_operation
-from lab.emergency.unmerging import unmerge as unmerged
 from lab.emergency.watching import watch
 from lab.errors import BadInput, LabError, unforeseen
+from lab.plugins import load_plugin
 from lab.text import translations
 
 
@@ -53,7 +43,7 @@ def nightly(settings: EmergencySettings, way: str | None) -> None:
 
     Whatever fails leaves the copy that was in use, and an alarm that `status` shows. Exit status 2 then."""
     chosen = replace(settings, way=way or settings.way)
-    _print(asdict(Night(chosen, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()))
+    print_json(asdict(Night(chosen, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()))
 
 
 @cli.command(epilog="Example: lab-emergency status")
@@ -69,7 +59,7 @@ def status(settings: EmergencySettings, verify: bool) -> None:
         concerns += filter(None, [damage(settings, copies.current)])
     age = round(copies.current.age(now).total_seconds(), 1) if copies.current else None
     state_of_the_day = {"age_s": age, "concerns": concerns, "opening": opening.as_dict() if opening else None}
-    _print(
+    print_json(
         {**copies.as_dict(), **state_of_the_day, "notice": read_notice(settings.state), "zh": translations(concerns)}
     )
     sys.exit(1 if concerns else 0)
@@ -81,7 +71,7 @@ def status(settings: EmergencySettings, verify: bool) -> None:
 @click.pass_obj
 def keep(settings: EmergencySettings, name: str, size: int) -> None:
     """Fetch a backup of the main database, which lies on its server, and keep it among this server's dumps."""
-    _print({"kept": str(keep_backup(settings, Dump(name, size)))})
+    print_json({"kept": str(keep_backup(settings, Dump(name, size)))})
 
 
 @cli.command("watch", epilog="Example: lab-emergency watch")
@@ -91,7 +81,7 @@ def look(settings: EmergencySettings) -> None:
 
     Exit status 1: it is not; an alarm is raised and people are told."""
     why = watch(settings, utc_now())
-    _print({"missed": why})
+    print_json({"missed": why})
     sys.exit(1 if why else 0)
 
 
@@ -102,8 +92,8 @@ def facts(settings: EmergencySettings) -> None:
     copy = read_copies(settings.state).current
     if copy is None:
         raise BadInput("There is no verified copy", todo="lab-emergency nightly")
-    with _named(settings), connected(settings.dsn, copy.schema, settings.password) as connection:
-        _print({"schema": copy.schema, "moment": copy.moment, **asdict(read_facts(connection, settings.ledger))})
+    with database_errors(settings), connected(settings.dsn, copy.schema, settings.password) as connection:
+        print_json({"schema": copy.schema, "moment": copy.moment, **asdict(read_facts(connection, settings.ledger))})
 
 
 @cli.command(epilog="Example: lab-emergency declare --by Zhao")
@@ -118,15 +108,15 @@ def declare(settings: EmergencySettings, who: str, accept_copy: str, main_is_up:
     opening = declaring.declare(settings, who, accept_copy=accept_copy, main_is_up=main_is_up)
     for concern in opening.overridden:
         click.echo(f"warning: {concern}", err=True)
-    _print(opening.as_dict())
+    print_json(opening.as_dict())
 
 
 def _opening_step(step: OpeningStep, text: str) -> None:
     @cli.command(step.value if step is not OpeningStep.SEQUENCES else "raise-sequences", help=text)
     @click.pass_obj
     def command(settings: EmergencySettings) -> None:
-        with _named(settings):
-            _print(asdict(declaring.prepare(settings, step)))
+        with database_errors(settings):
+            print_json(asdict(declaring.prepare(settings, step)))
 
 
 _opening_step(OpeningStep.EMPTY, "Empty the tables that record the day's business.")
@@ -134,29 +124,18 @@ _opening_step(OpeningStep.SEQUENCES, "Raise every sequence by 100,000, each once
 _opening_step(OpeningStep.OPEN, "Mark new rows, and allow the application to start. Example: lab-emergency open")
 
 
-@cli.command("invoice-number", epilog="Example: lab-emergency invoice-number --cashier 61 --number 10015003")
-@click.option("--cashier", type=int, required=True, help="The cashier's employee id.")
-@click.option("--number", type=int, required=True, help="Number on the next invoice in the printer.")
-@click.pass_obj
-def invoice_number(settings: EmergencySettings, cashier: int, number: int) -> None:
-    """Set a cashier's next invoice number from the paper in hand."""
-    _require_the_sample(settings)
-    with _named(settings), connected(settings.dsn, _schema(settings), settings.password) as connection:
-        _print({"roll": set_invoice_number(connection, cashier, number), "next": number})
-
-
 @cli.command(epilog="Example: lab-emergency close")
 @click.pass_obj
 def close(settings: EmergencySettings) -> None:
     """No business from now on. Stop the programs first."""
-    _print(declaring.close(settings).as_dict())
+    print_json(declaring.close(settings).as_dict())
 
 
 @cli.command(epilog="Example: lab-emergency reopen")
 @click.pass_obj
 def reopen(settings: EmergencySettings) -> None:
     """Go on with a day that was closed, where the main system failed again before all of it was there."""
-    _print(declaring.reopen(settings).as_dict())
+    print_json(declaring.reopen(settings).as_dict())
 
 
 @cli.command(epilog="Example: lab-emergency merge --batch 20261123-1")
@@ -173,99 +152,22 @@ def merge(settings: EmergencySettings, batch: str, group: int, settled: bool) ->
     opening = declaring.closed_for_merge(settings)
     source, word = settings.source, settings.password
     with (
-        _named(settings),
+        database_errors(settings),
         connected(settings.dsn, opening.schema, word) as theirs,
         connected(source.dsn, settings.owner, settings.main_password) as ours,
     ):
         ours.call_timeout = CALL_SECONDS * 1000
-        own = settings.own
-        done = carry_over(theirs, ours, own, batch) if own else merged(theirs, ours, batch, group)
+        own, plugin = settings.own, load_plugin(EmergencyPlugin)
+        done = carry_over(theirs, ours, own, batch) if own else plugin.merge(theirs, ours, batch, group)
     whole = settled or not done.conflicts
     if whole and not opening.merged:
         declaring.note_merged(settings)
-    _print(asdict(done))
+    print_json(asdict(done))
     sys.exit(0 if whole else 1)
 
 
-@cli.command(epilog="Example: lab-emergency unmerge --batch 20261123-1")
-@click.option("--batch", required=True, help="The name under which the merge was run.")
-@click.pass_obj
-def unmerge(settings: EmergencySettings, batch: str) -> None:
-    """Take what a merge brought out of the main database; the day can be merged anew. Prints what was done as JSON.
-
-    Exit status 1: something stays, because later records of the main system depend on it."""
-    _require_the_sample(settings)
-    source, opening = settings.source, declaring.read_opening(settings.state)
-    with _named(settings), connected(source.dsn, settings.owner, settings.main_password) as ours:
-        done = unmerged(ours, batch)
-        if done.undone and opening and opening.merged:
-            with connected(settings.dsn, opening.schema, settings.password) as theirs:
-                if has_operation(theirs, done.undone):
-                    declaring.note_merged(settings, merged=False)
-    _print(asdict(done))
-    sys.exit(1 if done.left else 0)
-
-
-@cli.command("takings", epilog="Example: lab-emergency takings")
-@click.pass_obj
-def money(settings: EmergencySettings) -> None:
-    """Each cashier's takings of the day before, during and after the use of the emergency system, as JSON.
-
-    Exit status 1: what was taken on the emergency system is not all in the main one."""
-    _require_the_sample(settings)
-    opening = declaring.read_opening(settings.state)
-    if opening is None:
-        raise BadInput("The emergency system was not used", todo="There are no takings to separate")
-    source, word = settings.source, settings.password
-    with (
-        _named(settings),
-        connected(settings.dsn, opening.schema, word) as theirs,
-        connected(source.dsn, settings.owner, settings.main_password) as ours,
-    ):
-        done = takings(theirs, ours, opening.declared)
-    _print(asdict(done))
-    sys.exit(1 if done.differences else 0)
-
-
-@cli.command("reconcile", epilog="Example: lab-emergency reconcile --signed-by Qian <by-hand.csv")
-@click.option("--signed-by", default="", help="Who signs the list. Nothing is signed while something differs.")
-@click.pass_obj
-def pharmacy(settings: EmergencySettings, signed_by: str) -> None:
-    """What was handed out by hand (standard input: prescription,drug,pieces) against the main system, as JSON.
-
-    Exit status 1: something is left to settle."""
-    _require_the_sample(settings)
-    lines = read_lines(sys.stdin.read())
-    with _named(settings), connected(settings.source.dsn, settings.owner, settings.main_password) as ours:
-        done = reconcile(ours, lines, settings.state, signed_by)
-    _print(asdict(done))
-    sys.exit(1 if done.differences else 0)
-
-
-def _require_the_sample(settings: EmergencySettings) -> None:
-    if settings.own:
-        raise BadInput("That is about the sample hospital's cards, invoices and drugs", todo="Use your own way for it")
-
-
-def _schema(settings: EmergencySettings) -> str:
-    opening = declaring.read_opening(settings.state)
-    if opening is None or opening.merged:
-        raise BadInput("The emergency system is not in use", todo="lab-emergency declare --by NAME")
-    return opening.schema
-
-
-def _print(values: dict[str, Any]) -> None:
-    click.echo(json.dumps(values, ensure_ascii=False))
-
-
-@contextmanager
-def _named(settings: EmergencySettings) -> Iterator[None]:
-    """A database's error as one line."""
-    try:
-        yield
-    except oracledb.Error as error:
-        where = f"{settings.dsn} or {settings.source.dsn}: {error}"
-        raise BadInput("A database refused or failed", where=where, todo="Fix the cause, and run this again") from None
+for _command in load_plugin(EmergencyPlugin).commands:
+    cli.add_command(_command)
 
 
 def main() -> int:

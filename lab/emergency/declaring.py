@@ -14,14 +14,15 @@ from typing import Any
 
 import oracledb
 
+from lab.emergency.business import EmergencyPlugin, Opened, OpeningStep
 from lab.emergency.checksums import damage, read_checksums
 from lab.emergency.commands import run
 from lab.emergency.copies import Copies, Copy, read_copies, utc_now, write_copies, write_durable
 from lab.emergency.facts import connected
-from lab.emergency.opening import Opened, OpeningStep, open_emergency
 from lab.emergency.own import numbers_to_reach, open_own
 from lab.emergency.settings import EmergencySettings
 from lab.errors import BadInput
+from lab.plugins import load_plugin
 
 ANSWER_SECONDS = 3.0  # a main database that works answers a logon in a tenth of it; people wait for this
 FILE, APPLICATION = "opening.json", "application.env"
@@ -97,7 +98,7 @@ def prepare(settings: EmergencySettings, step: OpeningStep) -> Opened:
     opening = _in_use(settings)
     with connected(settings.dsn, opening.schema, settings.password) as connection:
         if settings.own is None:
-            done = open_emergency(connection, opening.who, step, opening.used)
+            done = load_plugin(EmergencyPlugin).open(connection, opening.who, step, opening.used)
         elif opening.opened:
             raise BadInput(f"The emergency system has been open since {opening.opened}", todo="Continue to use it")
         else:

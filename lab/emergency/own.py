@@ -12,9 +12,7 @@ from dataclasses import dataclass
 
 import oracledb
 
-from lab.emergency.conflicts import Unsettled
-from lab.emergency.merging import Merged
-from lab.emergency.opening import RAISE_BY, Opened, OpeningStep
+from lab.emergency.business import RAISE_BY, Merged, Opened, OpeningStep, Unsettled
 
 # Those of identity columns cannot be altered. They need not be: the main system gives numbers of its own.
 SEQUENCES = """

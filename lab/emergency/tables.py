@@ -6,7 +6,9 @@ from graphlib import TopologicalSorter
 
 import oracledb
 
-BOOKS = ("MERGED_OPERATIONS",)  # has keys, and records no business of its own
+from lab.emergency.business import EmergencyPlugin
+from lab.plugins import load_plugin
+
 KEYED = "SELECT table_name FROM user_tab_columns WHERE column_name = 'OP_KEY'"
 PARENTS = """
 SELECT c.table_name, p.table_name FROM user_constraints c
@@ -18,7 +20,7 @@ def business_tables(connection: oracledb.Connection) -> list[str]:
     """Their names, each after those that it refers to. Raises oracledb.Error."""
     with connection.cursor() as cursor:
         cursor.execute(KEYED)
-        tables = {name for (name,) in cursor} - set(BOOKS)
+        tables = {name for (name,) in cursor} - set(load_plugin(EmergencyPlugin).bookkeeping)
         cursor.execute(PARENTS)
         parents = [(child, parent) for child, parent in cursor if {child, parent} <= tables and child != parent]
     order: TopologicalSorter[str] = TopologicalSorter({name: set() for name in sorted(tables)})

@@ -20,6 +20,7 @@ from typing import Any
 from lab.errors import StepFailed
 from lab.images import installer
 from lab.images.content import digest, source_files, tree_digest
+from lab.plugins import DEFAULT_SITE_FOLDER, LOADER_FILES
 from lab.settings import PROJECT, state_root
 from lab.text import Text
 
@@ -143,8 +144,18 @@ def _package_digest(package: str, project: Path = PROJECT) -> str:
     return digest(own, beside) if beside else own
 
 
+def _plugin_files(name: str) -> list[Path]:
+    """List the default site's plug-in for a program, its package of the same name, and what loads them."""
+    plugin = DEFAULT_SITE_FOLDER / "plugins" / f"{name}.py"
+    if not plugin.exists():
+        return []
+    packages = [folder / "__init__.py" for folder in (DEFAULT_SITE_FOLDER, plugin.parent)]
+    return [*LOADER_FILES, *packages, plugin, *source_files(DEFAULT_SITE_FOLDER / name)]
+
+
 def _beside(package: str, root: Path) -> list[Path]:
-    return sorted(path for pattern in BESIDE.get(package, ()) for path in root.glob(pattern))
+    imported = [path for pattern in BESIDE.get(package, ()) for path in root.glob(pattern)]
+    return sorted(imported + _plugin_files(Path(package).name))
 
 
 def _tar(package: str, project: Path) -> bytes:

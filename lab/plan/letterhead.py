@@ -5,8 +5,8 @@ from __future__ import annotations
 import datetime
 from pathlib import Path
 
-from lab.plugins import DEFAULT_SITE
-from lab.settings import PROJECT, chosen_site
+from lab.plugins import DEFAULT_SITE_FOLDER
+from lab.settings import chosen_site
 from lab.yamlfile import Model, Words, load_yaml, read_yaml
 
 FILE = "letterhead.yml"  # beside the plan, so that a new telephone number does not change the plan's hash
@@ -23,7 +23,7 @@ class Letterhead(Model):
 
 def read_letterhead(site: Path | None = None) -> Letterhead:
     """That of this site's folder, or the chosen hospital's. Raises BadInput."""
-    path = (site or chosen_site() or PROJECT.joinpath(*DEFAULT_SITE.split("."))) / FILE
+    path = (site or chosen_site() or DEFAULT_SITE_FOLDER) / FILE
     return read_yaml(path, Letterhead) if path.is_file() else Letterhead()
 
 

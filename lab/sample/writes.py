@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from lab.comparison import GROUPED, Contents, Row, Writes
-from lab.emergency.states import STATES
+from lab.sample.emergency.states import STATES
 
 OPENING_TABLES = ("queue_numbers", "emergency_openings", "emergency_sequences", "health_checks")
 RECOMPUTED = {"queue_no", "on_hand_after", "status"}  # by a merge or after it; the checker `right-data` judges them

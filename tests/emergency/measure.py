@@ -20,8 +20,8 @@ from typing import Any
 import click
 import oracledb
 
-from lab.emergency.opening import MARK, open_emergency
 from lab.emergency.tables import business_tables, columns
+from lab.sample.emergency.opening import MARK, open_emergency
 from lab.settings import PROJECT
 from tests.wire.his_hospital import Hospital, hospital_of_its_own
 

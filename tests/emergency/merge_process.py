@@ -9,7 +9,7 @@ from pathlib import Path
 
 import oracledb
 
-from lab.emergency.merging import merge
+from lab.sample.emergency.merging import merge
 
 
 def merge_day(emergency_dsn: str, main_dsn: str, password_file: str, batch: str) -> None:

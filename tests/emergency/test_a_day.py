@@ -16,13 +16,14 @@ import pytest
 from click.testing import CliRunner, Result
 
 from lab.emergency.__main__ import cli
+from lab.emergency.business import GROUP, RAISE_BY, Merged, Opened
 from lab.emergency.checksums import read_checksums
 from lab.emergency.copies import Copies, Copy, utc_now, write_copies
-from lab.emergency.invoices import set_invoice_number
-from lab.emergency.merging import GROUP, Merged, merge
-from lab.emergency.opening import RAISE_BY, Opened, open_emergency
-from lab.emergency.unmerging import unmerge
 from lab.errors import BadInput
+from lab.sample.emergency.invoices import set_invoice_number
+from lab.sample.emergency.merging import merge
+from lab.sample.emergency.opening import open_emergency
+from lab.sample.emergency.unmerging import unmerge
 from tests.emergency.test_nightly import settings_in
 from tests.wire.dying import Dying
 from tests.wire.his_hospital import Hospital, hospital_of_its_own

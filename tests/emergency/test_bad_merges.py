@@ -8,11 +8,12 @@ from typing import Any
 
 import pytest
 
-from lab.emergency import opening
-from lab.emergency.invoices import set_invoice_number
-from lab.emergency.merging import Merged, merge
-from lab.emergency.opening import open_emergency
+from lab.emergency.business import RAISE_BY, Merged
 from lab.emergency.tables import business_tables
+from lab.sample.emergency import opening
+from lab.sample.emergency.invoices import set_invoice_number
+from lab.sample.emergency.merging import merge
+from lab.sample.emergency.opening import open_emergency
 from tests.wire.his_hospital import Hospital, hospital_of_its_own
 
 PERSON = {"name": "赵同一", "sex": "F", "born_on": "1990-01-01", "id_number": "110101199001011234"}
@@ -134,7 +135,7 @@ def test_days_in_the_wrong_order_arrive_whole(
     first = opened(copy)
     handed_out(first, PLENTIFUL, cashier=1)
     with hospital_of_its_own(tmp_path_factory.mktemp("second") / "password") as second:
-        monkeypatch.setattr(opening, "RAISE_BY", 2 * opening.RAISE_BY)
+        monkeypatch.setattr(opening, "RAISE_BY", 2 * RAISE_BY)
         opened(second)
         paper = asked(first, f"SELECT MAX(invoice_no) FROM invoices WHERE cashier_id = {first.desks['cashiers'][1]}")
         with second.connect() as connection:

@@ -12,13 +12,14 @@ from lab.checkers import emergency_opened, lost_operations, main_untouched, noth
 from lab.checkers.emergency_opened import SYSTEM
 from lab.checkers.judge import run_checker
 from lab.checkers.sample import emergency_marks
-from lab.emergency import merging, opening
-from lab.emergency.opening import RAISE_BY, open_emergency
-from lab.emergency.unmerging import unmerge
+from lab.emergency.business import RAISE_BY
 from lab.evidence import Evidence
 from lab.his.audit import final_rows
 from lab.history import Phase, Record
 from lab.limits import Limits
+from lab.sample.emergency import merging, opening
+from lab.sample.emergency.opening import open_emergency
+from lab.sample.emergency.unmerging import unmerge
 from lab.snapshot import read_snapshot
 from lab.verdict import Outcome
 from tests.emergency.test_bad_merges import asked, changed, merged

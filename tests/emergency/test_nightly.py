@@ -19,11 +19,11 @@ from typing import Any
 import pytest
 
 from lab.emergency import checksums, commands, declaring, nightly
+from lab.emergency.business import OpeningStep
 from lab.emergency.commands import Deadline, Dump, DumpSource
 from lab.emergency.copies import Alarm, Copies, Copy, read_copies, utc_now, write_copies
 from lab.emergency.facts import Facts, differences
 from lab.emergency.nightly import PROGRESS, Night
-from lab.emergency.opening import OpeningStep
 from lab.emergency.settings import EmergencySettings, Source, read_settings
 from lab.errors import BadInput, LabBusy, LabError, StepFailed
 from tests.unit.his.jumping_clock import JumpingLoop

@@ -9,12 +9,13 @@ from pathlib import Path
 
 import pytest
 
+from lab.emergency.business import RAISE_BY
 from lab.emergency.copies import utc_now
-from lab.emergency.invoices import set_invoice_number
-from lab.emergency.opening import RAISE_BY, open_emergency
-from lab.emergency.reconciling import FILE, KeptDrug, read_lines, reconcile
-from lab.emergency.takings import takings
 from lab.errors import BadInput
+from lab.sample.emergency.invoices import set_invoice_number
+from lab.sample.emergency.opening import open_emergency
+from lab.sample.emergency.reconciling import FILE, KeptDrug, read_lines, reconcile
+from lab.sample.emergency.takings import takings
 from tests.emergency.test_bad_merges import asked, changed, handed_out, invoice_of, merged, opened, refunded, registered
 from tests.wire.his_hospital import Hospital, hospital_of_its_own
 

@@ -25,6 +25,7 @@ EXEMPT = (
     "bmc/",
     "dbclient/",
     "emergency/",
+    "sample/emergency/",
     "pytest_plugin",
     "ready/suite/conf",
 )

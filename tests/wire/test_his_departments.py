@@ -15,12 +15,12 @@ from typing import Any
 import pytest
 
 from lab.checkers.sample import right_data
-from lab.emergency.merging import merge
-from lab.emergency.opening import open_emergency
 from lab.evidence import Evidence
 from lab.his.audit import changes, final_rows
 from lab.history import Phase, Record
 from lab.limits import Limits
+from lab.sample.emergency.merging import merge
+from lab.sample.emergency.opening import open_emergency
 from lab.snapshot import Snapshot, read_snapshot
 from lab.workload.areas import PATHS, Area
 from lab.workload.hall import Hall, Station, Visit

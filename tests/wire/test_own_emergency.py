@@ -13,8 +13,7 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.emergency.merging import Merged
-from lab.emergency.opening import RAISE_BY, OpeningStep
+from lab.emergency.business import RAISE_BY, Merged, OpeningStep
 from lab.emergency.own import OwnBusiness, carry_over, numbers_to_reach, open_own
 from lab.history import Record, acknowledged, read_history
 from lab.settings import LabSettings

@@ -14,7 +14,7 @@ from typing import Any
 import oracledb
 
 from lab.checkers.mishaps import AGAIN, BROKEN_OFF, LISTED, REFUSED
-from lab.emergency.merging import CALL_SECONDS
+from lab.emergency.business import CALL_SECONDS
 from lab.errors import StepFailed
 from lab.faults.processes import command_line, first_process, namespace_of, processes_in, signal_all, work_done
 from lab.machine.execution import Completed

@@ -1,6 +1,9 @@
 """Images are made anew exactly when what is in them changes."""
 
 import io
+import subprocess
+import sys
+import sysconfig
 import tarfile
 from pathlib import Path
 
@@ -68,6 +71,14 @@ def test_a_payload_holds_the_package_and_nothing_else() -> None:
     assert names[0] == "lab/__init__.py"
     assert all(name.startswith("lab/bmc/") for name in names[1:])
     assert not any("__pycache__" in name for name in names)
+
+
+def test_the_emergency_program_finds_its_plugin_in_its_payload(tmp_path: Path) -> None:
+    packed = payload._tar(payload.PACKAGES["emergency_server"], PROJECT)
+    subprocess.run(["tar", "-xz"], input=packed, cwd=tmp_path, check=True)
+    command = [sys.executable, "-S", "-m", "lab.emergency", "--help"]  # -S: without the installed lab
+    libraries = {"PYTHONPATH": sysconfig.get_path("purelib")}
+    assert "invoice-number" in subprocess.check_output(command, cwd=tmp_path, env=libraries, text=True)
 
 
 def test_tests_of_a_role_do_not_count() -> None:

@@ -5,15 +5,12 @@ Every step may be repeated: an opening that was killed half-way is simply run ag
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from enum import StrEnum
-
 import oracledb
 
+from lab.emergency.business import RAISE_BY, Opened, OpeningStep
 from lab.emergency.tables import business_tables
 from lab.errors import BadInput
 
-RAISE_BY = 100_000
 MARK = "EMERGENCY"
 UNFINISHED = "SELECT id FROM emergency_openings WHERE opened_at IS NULL"
 OPEN = """
@@ -30,22 +27,6 @@ RAISED = "UPDATE emergency_sequences SET done = 'Y' WHERE opening_id = :id AND s
 COUNT_RAISED = "SELECT COUNT(*) FROM emergency_sequences WHERE opening_id = :id AND done = 'Y'"
 FINISH = "UPDATE emergency_openings SET opened_at = SYSTIMESTAMP WHERE id = :id"
 OTHER_TABLES = ("QUEUE_NUMBERS",)  # record the day too, without a key of their own
-
-
-@dataclass(frozen=True)
-class Opened:
-    """What an opening did. emptied: table -> rows; sequences: how many were raised, by RAISE_BY increments each."""
-
-    emptied: dict[str, int]
-    sequences: int
-
-
-class OpeningStep(StrEnum):
-    """The steps of an opening, in order; each includes those before it."""
-
-    EMPTY = "empty"
-    SEQUENCES = "sequences"
-    OPEN = "open"
 
 
 def open_emergency(

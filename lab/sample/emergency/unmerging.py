@@ -11,9 +11,9 @@ from dataclasses import dataclass, field
 
 import oracledb
 
-from lab.emergency.conflicts import Unsettled
-from lab.emergency.opening import MARK
+from lab.emergency.business import Unsettled
 from lab.emergency.tables import business_tables
+from lab.sample.emergency.opening import MARK
 
 HAS_CHILDREN = 2292
 BATCH = """

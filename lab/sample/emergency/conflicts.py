@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from typing import Any
 
 import oracledb
 
-from lab.emergency.opening import MARK
+from lab.emergency.business import Unsettled
 from lab.emergency.tables import columns
+from lab.sample.emergency.opening import MARK
 
 PART = 100  # patients asked about together
 NEW_PATIENTS = """
@@ -28,15 +28,6 @@ SELECT id, patient_id, schedule_id, visit_on FROM registrations
 WHERE source <> '{mark}' AND fee > 0 AND status <> 'CANCELLED' AND patient_id IN ({places})"""
 RANGE = "SELECT MIN(id), MAX(id) FROM {table} WHERE source = :source"
 AMONG = "SELECT COUNT(*), MIN(id) FROM {table} WHERE source = 'MAIN' AND id BETWEEN :low AND :high"
-
-
-@dataclass(frozen=True)
-class Unsettled:
-    """What a person has to settle, and why. op_key: of an operation, the card of a patient who has another one, or the
-    table whose ids overlap."""
-
-    op_key: str
-    why: str
 
 
 def two_cards(emergency: oracledb.Connection, main: oracledb.Connection) -> list[Unsettled]:

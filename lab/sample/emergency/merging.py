@@ -9,23 +9,22 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
 import oracledb
 
-from lab.emergency.conflicts import Unsettled, overlapping, paid_twice, two_cards
-from lab.emergency.opening import MARK, RAISE_BY
-from lab.emergency.states import bring_states
+from lab.emergency.business import GROUP, RAISE_BY, Merged, Unsettled
 from lab.emergency.tables import business_tables, columns
+from lab.sample.emergency.conflicts import overlapping, paid_twice, two_cards
+from lab.sample.emergency.opening import MARK
+from lab.sample.emergency.states import bring_states
 
 Values = dict[str, Any]
 Rows = dict[str, list[Values]]  # table -> rows
 Operation = tuple[str, Rows]  # idempotency key, its rows
 UNIQUE_VIOLATED, NO_PARENT = 1, 2291
-CALL_SECONDS = 60  # without an answer of the main database: it is gone, or moved to its other node
-GROUP = 100  # operations that arrive together
 OPERATIONS = "SELECT op_key FROM operations WHERE source = :source ORDER BY created_at, op_key"
 ROWS = "SELECT {columns} FROM {table} WHERE op_key IN ({keys})"
 MERGED = "SELECT op_key FROM merged_operations WHERE op_key IN ({keys})"
@@ -52,19 +51,6 @@ BEHIND = "SELECT last_number FROM user_sequences WHERE sequence_name = :name AND
 
 class MergeConflict(Exception):
     """An operation that does not fit the main database and must be settled by hand."""
-
-
-@dataclass(frozen=True)
-class Merged:
-    """What one run of the merge did. new: operations carried over now; already: those that were there; patients: new
-    cards carried over now. conflicts: for a person to settle; noted: to know, though everything of it has arrived."""
-
-    batch: str
-    patients: int = 0
-    new: int = 0
-    already: int = 0
-    conflicts: tuple[Unsettled, ...] = field(default_factory=tuple)
-    noted: tuple[Unsettled, ...] = field(default_factory=tuple)
 
 
 def merge(emergency: oracledb.Connection, main: oracledb.Connection, batch: str, group: int = GROUP) -> Merged:

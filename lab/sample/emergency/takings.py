@@ -9,7 +9,7 @@ from decimal import Decimal
 import oracledb
 
 from lab.emergency.copies import utc_now
-from lab.emergency.opening import MARK
+from lab.sample.emergency.opening import MARK
 
 BEFORE, DURING, AFTER = PERIODS = ("before", "during", "after")
 QUARTER = timedelta(minutes=15)  # clocks of countries differ by so much at the least
