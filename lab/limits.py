@@ -9,7 +9,8 @@ from typing import Annotated, Any
 
 from pydantic import Field, create_model
 
-from lab.workload.areas import PATHS
+from lab.plugins import load_plugin
+from lab.workload.areas import OperationsPlugin
 from lab.yamlfile import Count, Model, Seconds, validated
 
 
@@ -54,7 +55,7 @@ class Limits:
     failed_attempts: int | None = None
     takeover: Takeover = Takeover.ALLOWED
     min_operations: int = 3
-    operations: tuple[str, ...] = tuple(PATHS)
+    operations: tuple[str, ...] = tuple(load_plugin(OperationsPlugin).paths)
     servers: tuple[str, ...] = ("appserver-1", "appserver-2")
     sample_gap_s: float = 2.0
     move_s: float = 15.0

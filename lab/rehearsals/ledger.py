@@ -12,7 +12,6 @@ from lab.errors import StepFailed
 from lab.history import HistoryWriter, Phase, Record
 from lab.text import Text
 from lab.waiting import wait_until
-from lab.workload.areas import PATHS
 from lab.workload.outcome import RequestOutcome, of_answer, of_error
 
 PATIENCE = 60.0  # seconds for which one operation is tried with the same key
@@ -52,13 +51,11 @@ class PeoplesLedger:
         return outcome.response
 
     def post(self, url: str, desk: str, operation: str, key: str, server: str, body: dict[str, Any]) -> dict[str, Any]:
-        """The same for an operation of the main system."""
+        """Carry out an operation by posting it to its URL; see `carry_out`."""
 
         def ask() -> RequestOutcome:
             try:
-                answer = httpx.post(
-                    url + PATHS[operation], json=body, headers={"Idempotency-Key": key}, timeout=10, trust_env=False
-                )
+                answer = httpx.post(url, json=body, headers={"Idempotency-Key": key}, timeout=10, trust_env=False)
                 return of_answer(answer.status_code, answer.json())
             except (httpx.HTTPError, ValueError) as error:
                 return of_error(error)

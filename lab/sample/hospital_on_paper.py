@@ -14,6 +14,7 @@ from lab.cashier.posting import paper_key
 from lab.paper.forms import PaperForm, numbers
 from lab.rehearsals.ledger import PeoplesLedger
 from lab.sample.forms import DISPENSING, FORMS, LATER, PRESCRIPTION, REQUEST, SLIP
+from lab.sample.operations import PATHS
 from lab.sample.orders import PaperOrder, Patient
 from lab.sample.pc import CashierPc
 from lab.sample.sheets import (
@@ -221,4 +222,4 @@ class HospitalOnPaper:
         return next(self.packs[name])
 
     def _post(self, operation: str, key: str, body: dict[str, Any]) -> dict[str, Any]:
-        return self.ledger.post(self.url, "paper, entered again", operation, key, self.server, body)
+        return self.ledger.post(self.url + PATHS[operation], "paper, entered again", operation, key, self.server, body)

@@ -14,6 +14,7 @@ import httpx
 from lab.errors import StepFailed
 from lab.history import Phase, Record, acknowledged
 from lab.rehearsals.ledger import PATIENCE, PeoplesLedger
+from lab.sample.operations import PATHS
 from lab.sample.orders import Patient
 from lab.text import Text
 from lab.waiting import wait_until
@@ -220,7 +221,7 @@ class OutpatientActors:
     def _post(self, system: tuple[str, str], operation: str, body: Answer) -> Answer:
         name, url = system
         key = f"{self.run}-people-{next(self._number)}-{operation}"
-        return self.ledger.post(url, "people of the day", operation, key, name, body)
+        return self.ledger.post(url + PATHS[operation], "people of the day", operation, key, name, body)
 
 
 def next_numbers(history: Iterable[Record], cashiers: Iterable[int]) -> dict[int, tuple[int, list[int]]]:

@@ -8,12 +8,12 @@ from typing import Any
 
 from lab.errors import BadInput
 from lab.sample.forms import FORMS
+from lab.sample.operations import PATHS
 from lab.settings import DEFAULT_NAME, PROJECT
 from lab.site.operation import LONGEST, Operation
 from lab.site.request import HttpRequest
 from lab.site.site import Site
 from lab.text import Text
-from lab.workload.areas import PATHS
 
 PROGRAMS = ("__init__.py", "his/__main__.py", "his/requirements.lock", "dbclient/__init__.py")  # of every release
 

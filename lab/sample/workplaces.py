@@ -14,9 +14,10 @@ import httpx
 from lab.exercises.workplace import Carry, Errand, Values, WaitingPatient
 from lab.his.pages import desks
 from lab.his.pages.form import Desk, DeskForm, FormField
+from lab.sample.operations import PATHS
+from lab.sample.workload.patients import Patients
 from lab.text import Text
-from lab.workload.areas import PATHS, Area
-from lab.workload.patients import Patients
+from lab.workload.areas import Area
 
 FILES = ("/pages/desk.js", "/pages/desk.css")
 OPERATIONS = {path: name for name, path in PATHS.items()}

@@ -27,11 +27,11 @@ from lab.privacy import masked
 from lab.site.operation import KEY, LEDGER
 from lab.site.request import HttpRequest
 from lab.workload.__main__ import main
+from lab.workload.arrivals import Arrivals
 from lab.workload.counter import Counter
 from lab.workload.hall import HOME, Carry, Hall, Station, Visit
 from lab.workload.ledger import Ledger
 from lab.workload.orders import Orders
-from lab.workload.patients import Patients
 
 PROBE_WRITE = f"UPDATE {LEDGER} SET kind = kind WHERE op_key = :1"  # a real commit that changes no value
 OWN_RULES = range(20_000, 21_000)  # errors that stored code raises: a rule of the application's says no
@@ -141,7 +141,7 @@ async def furnish(orders: Orders, ledger: Ledger, stack: AsyncExitStack) -> list
             OperationDesk(
                 name,
                 orders.run,
-                Patients(one["values"], Random(f"{orders.seed} {name} {kind}"), 0.0),
+                Arrivals(one["values"], Random(f"{orders.seed} {name} {kind}")),
                 replace(pace, visits_per_second=1 / one["every"]),
                 [Counter(name, line, ledger, pace, paths={kind: kind}) for _ in range(pace.windows)],
                 operation=kind,

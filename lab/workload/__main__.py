@@ -9,53 +9,25 @@ from __future__ import annotations
 
 import asyncio
 import sys
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Sequence
 from contextlib import AsyncExitStack, suppress
 from itertools import cycle
-from random import Random
-from typing import Any
-
-import httpx
 
 from lab.errors import TimedOut
 from lab.history import PROBE
+from lab.plugins import load_plugin
 from lab.text import Text
 from lab.waiting import pace_async, wait_until_async
-from lab.workload.areas import PROBE_INTERVAL_S, Area
-from lab.workload.counter import Counter
-from lab.workload.hall import Hall
-from lab.workload.inpatients import Inpatients
+from lab.workload.areas import PROBE_INTERVAL_S
+from lab.workload.hall import Furnish, Hall, WorkloadPlugin
 from lab.workload.ledger import Ledger
-from lab.workload.lookups import LookupClient
 from lab.workload.orders import Notice, Orders, Page, Rest, read_notice, read_orders
-from lab.workload.outpatients import Outpatients
-from lab.workload.patients import Patients
 
 RESTING = "resting"  # said on standard output
 CLOSING_TIME = 6.0  # seconds in which requests already sent may still be answered
-LISTS = {
-    Area.OUTPATIENT: (
-        "schedules",
-        "registrars",
-        "nurses",
-        "examinations",
-        "technicians",
-        "cashiers",
-        "pharmacists",
-        "drugs",
-    ),
-    Area.INPATIENT: ("at_home", "registrars", "wards", "cashiers", "doctors", "examinations"),
-}
-HALLS: dict[Area, type[Hall]] = {Area.OUTPATIENT: Outpatients, Area.INPATIENT: Inpatients}
-Furnish = Callable[[Orders, Ledger, AsyncExitStack], Awaitable[list[Hall]]]
 
 
-async def hospital(orders: Orders, ledger: Ledger, stack: AsyncExitStack) -> list[Hall]:
-    """The desks of every application server."""
-    return [await _hall(orders, name, ledger, stack) for name in orders.servers]
-
-
-async def work(orders: Orders, closed: asyncio.Event, notices: asyncio.Queue[str], furnish: Furnish = hospital) -> None:
+async def work(orders: Orders, closed: asyncio.Event, notices: asyncio.Queue[str], furnish: Furnish) -> None:
     """Keep the desks open until `closed`; requests already sent may then still be answered. notices: what
     `lab.workload.orders.read_notice` reads. furnish: makes the desks."""
     ledger = Ledger(orders.history, orders.epoch)
@@ -117,37 +89,8 @@ async def _idle(halls: Sequence[Hall]) -> bool:
     return not any(counter.in_flight for hall in halls for counter in hall.counters)
 
 
-async def _hall(orders: Orders, name: str, ledger: Ledger, stack: AsyncExitStack) -> Hall:
-    url, pace = orders.servers[name], orders.pace
-    clients = [
-        await stack.enter_async_context(httpx.AsyncClient(base_url=url, timeout=pace.request_timeout, trust_env=False))
-        for _ in range(pace.windows)
-    ]
-    area = orders.area(name)
-    lists = await wait_until_async(
-        lambda: _lists(clients[0], area),
-        30,
-        Text("{} to tell its desks what they need", "{} 返回窗口所需的数据").format(name),
-    )
-    assert lists is not None
-    patients = Patients(lists, Random(f"{orders.seed} {name}"), pace.known_patients)
-    counters = [Counter(name, client, ledger, pace) for client in clients]
-    return HALLS[area](
-        name, orders.run, patients, pace, counters, lookups=LookupClient(name) if orders.probed else None
-    )
-
-
-async def _lists(client: httpx.AsyncClient, area: Area) -> dict[str, Any] | None:
-    answer = await client.get("/api/desks")
-    lists: dict[str, Any] = answer.raise_for_status().json()
-    missing = [name for name in LISTS[area] if not lists.get(name)]
-    if missing:
-        raise ValueError(f"no {', '.join(missing)}")
-    return lists
-
-
-async def main(furnish: Furnish = hospital) -> None:
-    """Read the orders, open the desks, close them when standard input ends."""
+async def main(furnish: Furnish | None = None) -> None:
+    """Read the orders, open the desks, close them when standard input ends. furnish: by default the plug-in's."""
     orders = read_orders(sys.stdin.readline())
     closed, notices, loop = asyncio.Event(), asyncio.Queue[str](), asyncio.get_running_loop()
 
@@ -156,7 +99,7 @@ async def main(furnish: Furnish = hospital) -> None:
             loop.call_soon_threadsafe(notices.put_nowait, line)
 
     loop.run_in_executor(None, read).add_done_callback(lambda _: closed.set())
-    await work(orders, closed, notices, furnish)
+    await work(orders, closed, notices, furnish or load_plugin(WorkloadPlugin).furnish)
 
 
 if __name__ == "__main__":

@@ -1,47 +1,16 @@
-"""The operations that the departments use, and which departments an application server serves."""
+"""The plan's two areas, each with its application server, and the requests that their clients send."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from dataclasses import dataclass
 from enum import StrEnum
+
+from lab.plugins import Plugin
 
 PROBE_PATH = "/health"  # commits one small write
 PROBE_INTERVAL_S = 0.08
 READ_ATTEMPTS = 3  # of one lookup
-PATHS = {
-    "register": "/api/registrations",
-    "triage": "/api/triages",
-    "request_exam": "/api/examinations",
-    "accept_exam": "/api/examination-acceptances",
-    "report_exam": "/api/examination-results",
-    "prescribe": "/api/prescriptions",
-    "charge": "/api/charges",
-    "dispense": "/api/dispensings",
-    "return_drugs": "/api/drug-returns",
-    "refund": "/api/refunds",
-    "admit": "/api/admissions",
-    "deposit": "/api/deposits",
-    "order": "/api/ward-orders",
-    "charge_day": "/api/daily-charges",
-    "settle": "/api/settlements",
-}
-# Where an operation leaves its own row.
-OWN_TABLE = {
-    "register": "registrations",
-    "prescribe": "prescriptions",
-    "charge": "invoices",
-    "dispense": "dispensings",
-    "triage": "triages",
-    "request_exam": "examinations",
-    "accept_exam": "exam_acceptances",
-    "report_exam": "exam_results",
-    "return_drugs": "drug_returns",
-    "refund": "refunds",
-    "admit": "admissions",
-    "deposit": "deposits",
-    "order": "ward_orders",
-    "charge_day": "daily_charges",
-    "settle": "settlements",
-}
 
 
 class Area(StrEnum):
@@ -51,8 +20,15 @@ class Area(StrEnum):
     INPATIENT = "inpatient"
 
 
-# What every patient of the area goes through; the other operations only concern some of them.
-EVERYBODY = {
-    Area.OUTPATIENT: ("register", "triage", "prescribe", "charge", "dispense"),
-    Area.INPATIENT: ("admit", "deposit", "order", "charge_day", "settle"),
-}
+@dataclass(frozen=True)
+class OperationsPlugin(Plugin):
+    """The default site's operations.
+
+    Attributes:
+        paths: Operation -> the path to which it is posted.
+        common: The operations that every patient of an area goes through.
+    """
+
+    module = "operations"
+    paths: Mapping[str, str]
+    common: Mapping[Area, tuple[str, ...]]

@@ -12,8 +12,9 @@ from typing import Any
 import httpx
 
 from lab.history import PROBE, READ, Phase, Record
+from lab.plugins import load_plugin
 from lab.waiting import pace_async
-from lab.workload.areas import PATHS, PROBE_PATH, READ_ATTEMPTS
+from lab.workload.areas import PROBE_PATH, READ_ATTEMPTS, OperationsPlugin
 from lab.workload.ledger import Ledger
 from lab.workload.orders import Pace
 from lab.workload.outcome import RequestOutcome, of_answer, of_error
@@ -30,7 +31,7 @@ class Counter:
     ledger: Ledger
     pace: Pace
     in_flight: int = 0
-    paths: Mapping[str, str] = field(default_factory=lambda: PATHS)
+    paths: Mapping[str, str] = field(default_factory=lambda: load_plugin(OperationsPlugin).paths)
 
     def move(self, server: str, url: str) -> None:
         """Use another application server from the next attempt on, the same operation's included."""

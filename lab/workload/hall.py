@@ -8,11 +8,12 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
+from lab.plugins import Plugin
 from lab.waiting import pace_async
+from lab.workload.arrivals import Arrivals
 from lab.workload.counter import Counter
-from lab.workload.lookups import LookupClient
-from lab.workload.orders import Pace
-from lab.workload.patients import Patients
+from lab.workload.ledger import Ledger
+from lab.workload.orders import Orders, Pace
 
 Answer = dict[str, Any]
 Visit = dict[str, Any]  # what a patient carries from desk to desk; `visit`: its key, `number`: its place, from 1
@@ -24,6 +25,13 @@ class Carry(Protocol):
     operations of the same kind within a visit."""
 
     def __call__(self, operation: str, body: dict[str, Any], part: str = "") -> Awaitable[Answer | None]: ...
+
+
+class Lookups(Protocol):
+    """Reads what a group of clients wrote."""
+
+    async def after(self, counter: Counter, run: str, operation: str, answer: Answer) -> None:
+        """Start the lookups that are due after this acknowledged operation."""
 
 
 Work = Callable[[Visit, int, Carry], Awaitable[str]]
@@ -47,12 +55,12 @@ class Hall:
 
     name: str
     run: str
-    patients: Patients
+    patients: Arrivals
     pace: Pace
     counters: list[Counter]
     stations: tuple[Station, ...] = ()
     waiting: dict[str, asyncio.Queue[Visit]] = field(default_factory=dict)
-    lookups: LookupClient | None = None
+    lookups: Lookups | None = None
 
     @asynccontextmanager
     async def open(self) -> AsyncIterator[None]:
@@ -102,3 +110,14 @@ class Hall:
             onward = await station.work(visit, window, carry)
             if onward:
                 self.waiting[onward].put_nowait(visit)
+
+
+Furnish = Callable[[Orders, Ledger, AsyncExitStack], Awaitable[list[Hall]]]
+
+
+@dataclass(frozen=True)
+class WorkloadPlugin(Plugin):
+    """What makes the default site's clients in the workload's process."""
+
+    module = "workload"
+    furnish: Furnish

@@ -8,8 +8,9 @@ from dataclasses import asdict, dataclass, field, fields
 from typing import Any
 
 from lab.errors import BadInput
+from lab.plugins import load_plugin
 from lab.text import Text
-from lab.workload.areas import EVERYBODY, Area
+from lab.workload.areas import Area, OperationsPlugin
 
 
 @dataclass(frozen=True)
@@ -76,7 +77,7 @@ class Orders(Message):
         """The operations that every patient of this server's desks goes through."""
         if self.own:
             return tuple(name for name, one in self.own["operations"].items() if server in one["at"])
-        return EVERYBODY[self.area(server)]
+        return load_plugin(OperationsPlugin).common[self.area(server)]
 
 
 @dataclass(frozen=True)

@@ -19,9 +19,9 @@ from lab.problems import Problem, problem_lines
 from lab.provision import Lab
 from lab.rehearsals.emergency.server import UNIT
 from lab.rehearsals.steady import forget_failures, wait_steady
+from lab.sample.operations import PATHS
 from lab.topology import LAN
 from lab.waiting import wait_until
-from lab.workload.areas import PATHS
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 # These wait there for a takeover. The database has the port on the other node, and its agents are in use.

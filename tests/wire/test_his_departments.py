@@ -21,13 +21,14 @@ from lab.history import Phase, Record
 from lab.limits import Limits
 from lab.sample.emergency.merging import merge
 from lab.sample.emergency.opening import open_emergency
+from lab.sample.operations import PATHS
+from lab.sample.workload.inpatients import Inpatients
+from lab.sample.workload.outpatients import Outpatients
+from lab.sample.workload.patients import Patients
 from lab.snapshot import Snapshot, read_snapshot
-from lab.workload.areas import PATHS, Area
+from lab.workload.areas import Area
 from lab.workload.hall import Hall, Station, Visit
-from lab.workload.inpatients import Inpatients
 from lab.workload.orders import Pace
-from lab.workload.outpatients import Outpatients
-from lab.workload.patients import Patients
 
 from .his_hospital import Hospital, hospital_of_its_own
 

@@ -16,27 +16,27 @@ from uuid import uuid4
 import httpx
 import pytest
 from jinja2 import DictLoader
+from lab.emergency.merging import merge
+from lab.emergency.opening import open_emergency
 
 from lab.checkers.judge import judge
 from lab.dbclient.refusals import NotDone
-from lab.emergency.merging import merge
-from lab.emergency.opening import open_emergency
 from lab.evidence import Evidence
 from lab.his.audit import changes
 from lab.his.pages import routes
 from lab.his.worklists import LISTS, Worklists
 from lab.history import READ, business, read_ledger
 from lab.limits import Limits
+from lab.sample.workload import lookups
+from lab.sample.workload.inpatients import Inpatients
+from lab.sample.workload.outpatients import Outpatients
+from lab.sample.workload.patients import Patients
 from lab.snapshot import read_snapshot
 from lab.verdict import Outcome, Verdict
-from lab.workload import lookups
 from lab.workload.counter import Counter
 from lab.workload.hall import Hall
-from lab.workload.inpatients import Inpatients
 from lab.workload.ledger import Ledger
 from lab.workload.orders import Pace
-from lab.workload.outpatients import Outpatients
-from lab.workload.patients import Patients
 
 from .his_hospital import Hospital, hospital_of_its_own
 

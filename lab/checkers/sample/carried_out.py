@@ -12,7 +12,7 @@ from lab.checkers.sample.books import BookedOperation, Tables, paper_key
 from lab.checkers.sample.invoice_numbers import OF_A_RUN
 from lab.evidence import Evidence, Row
 from lab.history import Phase, acknowledged
-from lab.workload.areas import OWN_TABLE
+from lab.sample.operations import OWN_TABLE
 
 DOUBT_SECONDS = 5.0  # between the clocks of the lab and of the database
 LATE_SECONDS = 30.0  # after which no request of the rehearsal before is under way any more

@@ -13,9 +13,9 @@ from lab.checkers.emergency_opened import MARK, SYSTEM
 from lab.errors import CannotJudge
 from lab.evidence import Evidence
 from lab.history import acknowledged
+from lab.sample.operations import OWN_TABLE
 from lab.text import Text
 from lab.verdict import Finding, Outcome
-from lab.workload.areas import OWN_TABLE
 
 
 def check(evidence: Evidence) -> Finding:

@@ -6,7 +6,7 @@ from typing import Any
 
 import lab.checkers.sample
 from lab.checkers.plugin import CheckersPlugin, checkers_in
-from lab.workload.areas import OWN_TABLE
+from lab.sample.operations import OWN_TABLE
 
 
 def _money(answer: Mapping[str, Any]) -> Decimal:

@@ -29,9 +29,9 @@ from lab.his.dispensing import dispense
 from lab.his.prescription import prescribe
 from lab.his.registration import register
 from lab.provision import Lab
+from lab.sample.operations import PATHS
+from lab.sample.workload.patients import Patients
 from lab.text import Say
-from lab.workload.areas import PATHS
-from lab.workload.patients import Patients
 from tests.bench.database import main_database
 from tests.bench.figures import two_digits
 

@@ -11,7 +11,7 @@ from typing import Any
 from lab.evidence import Evidence, Mark, Sample
 from lab.history import Phase, Record
 from lab.limits import Limits, Takeover
-from lab.workload.areas import OWN_TABLE
+from lab.sample.operations import OWN_TABLE
 
 LINES = ("prescription_lines", "charges", "dispensing_lines", "return_lines", "stock_movements")
 SERVERS = ("appserver-1", "appserver-2")

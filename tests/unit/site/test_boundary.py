@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from lab.sample.operations import PATHS
 from lab.settings import DEFAULT_SUBNET, PROJECT
-from lab.workload.areas import PATHS
 
 LAB = PROJECT / "lab"
 # Its application, its emergency systems, its desks and its people; and what of other parts is in a folder `sample`.

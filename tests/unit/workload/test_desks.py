@@ -11,8 +11,9 @@ import pytest
 
 from lab.errors import BadInput
 from lab.history import Phase, Record, acknowledged, read_history, read_ledger
+from lab.sample.operations import EVERYBODY, OWN_TABLE, PATHS
 from lab.waiting import wait_until
-from lab.workload.areas import EVERYBODY, OWN_TABLE, PATHS, Area
+from lab.workload.areas import Area
 from lab.workload.orders import Notice, Orders, Pace, Page, read_orders
 from lab.workload.process import Desks, DesksCrashed
 

@@ -3,33 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from random import Random
 from typing import Any
+
+from lab.workload.arrivals import Arrivals
 
 SURNAMES = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗"
 GIVEN = "伟芳娜敏静丽强磊军洋勇艳杰娟涛明超英玉兰"
 
 
 @dataclass
-class Patients:
+class Patients(Arrivals):
     """Makes request bodies from what `GET /api/desks` lists."""
 
-    lists: dict[str, Any]
-    random: Random
     known_share: float
-
-    def __post_init__(self) -> None:
-        self.reseed(str(self.random.random()))
-
-    def reseed(self, seed: str) -> None:
-        """Who arrives from now on depends on this seed alone, not on the order in which the desks get answers."""
-        self.random.seed(seed)
-        self._arriving = Random(f"{seed} arriving")
-        self._intervals = Random(f"{seed} intervals")
-
-    def interval(self, per_second: float) -> float:
-        """Draw the seconds until the next patient arrives: at most twice the mean, so that no wait takes long."""
-        return self._intervals.uniform(0, 2 / per_second)
 
     def registration(self) -> dict[str, Any]:
         """A patient comes to the registration desk, with a card or for the first time."""

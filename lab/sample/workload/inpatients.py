@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import dataclass, field
 
+from lab.sample.workload.patients import Patients
 from lab.workload.hall import HOME, Carry, Hall, Station, Visit
 
 
 @dataclass
 class Inpatients(Hall):
     """The wards' desks. at_home: patients who have no stay, each admitted again only after the settlement."""
+
+    patients: Patients
 
     at_home: deque[int] = field(default_factory=deque)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from lab.sample.workload.patients import Patients
 from lab.workload.hall import HOME, Carry, Hall, Station, Visit
 
 EXAMINED = 3  # every third patient is sent to an examination first
@@ -13,6 +14,8 @@ RETURNED = 5  # every fifth brings the drugs back and gets the money back
 @dataclass
 class Outpatients(Hall):
     """The outpatient departments' desks."""
+
+    patients: Patients
 
     def __post_init__(self) -> None:
         self.stations = (

@@ -1,0 +1,44 @@
+"""The operations of the sample hospital's application."""
+
+from lab.workload.areas import Area
+
+PATHS = {
+    "register": "/api/registrations",
+    "triage": "/api/triages",
+    "request_exam": "/api/examinations",
+    "accept_exam": "/api/examination-acceptances",
+    "report_exam": "/api/examination-results",
+    "prescribe": "/api/prescriptions",
+    "charge": "/api/charges",
+    "dispense": "/api/dispensings",
+    "return_drugs": "/api/drug-returns",
+    "refund": "/api/refunds",
+    "admit": "/api/admissions",
+    "deposit": "/api/deposits",
+    "order": "/api/ward-orders",
+    "charge_day": "/api/daily-charges",
+    "settle": "/api/settlements",
+}
+# Where an operation leaves its own row.
+OWN_TABLE = {
+    "register": "registrations",
+    "prescribe": "prescriptions",
+    "charge": "invoices",
+    "dispense": "dispensings",
+    "triage": "triages",
+    "request_exam": "examinations",
+    "accept_exam": "exam_acceptances",
+    "report_exam": "exam_results",
+    "return_drugs": "drug_returns",
+    "refund": "refunds",
+    "admit": "admissions",
+    "deposit": "deposits",
+    "order": "ward_orders",
+    "charge_day": "daily_charges",
+    "settle": "settlements",
+}
+# What every patient of the area goes through; the other operations only concern some of them.
+EVERYBODY = {
+    Area.OUTPATIENT: ("register", "triage", "prescribe", "charge", "dispense"),
+    Area.INPATIENT: ("admit", "deposit", "order", "charge_day", "settle"),
+}

@@ -1,0 +1,1 @@
+"""The sample hospital's simulated desks and patients."""

@@ -1,0 +1,26 @@
+"""When simulated patients arrive: seeded, so that the same seed sends the same ones."""
+
+from dataclasses import dataclass
+from random import Random
+from typing import Any
+
+
+@dataclass
+class Arrivals:
+    """The random numbers of one group of clients. lists: the values from which their requests are drawn."""
+
+    lists: dict[str, Any]
+    random: Random
+
+    def __post_init__(self) -> None:
+        self.reseed(str(self.random.random()))
+
+    def reseed(self, seed: str) -> None:
+        """Who arrives from now on depends on this seed alone, not on the order in which the desks get answers."""
+        self.random.seed(seed)
+        self._arriving = Random(f"{seed} arriving")
+        self._intervals = Random(f"{seed} intervals")
+
+    def interval(self, per_second: float) -> float:
+        """Draw the seconds until the next patient arrives: at most twice the mean, so that no wait takes long."""
+        return self._intervals.uniform(0, 2 / per_second)
