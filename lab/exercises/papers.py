@@ -15,11 +15,12 @@ from lab.dossier.writing import write_pdf
 from lab.exercises import lines
 from lab.exercises.folder import Folder
 from lab.exercises.programme import CENTRE, Programme, Role, Seat
-from lab.exercises.views import INJECTS
 from lab.exercises.words import cells, words
+from lab.exercises.workplace import ExercisesPlugin
 from lab.paper.forms import Forms
 from lab.paper.pack import pack_pdf
 from lab.plan.catalogue import read_catalogue
+from lab.plugins import load_plugin
 from lab.text import SEMICOLON, Say, local, reader_language
 
 PDF = "exercise.pdf"
@@ -112,7 +113,9 @@ def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
         rows += [(_whose(names, programme), _clause(item), _with_commands(item)) for item, names in alike.items()]
         yield _table("exercise.script", (20, 13, 57, 10), rows)
     yield heading("injects")
-    injects = [(department_of(to), *cells(f"inject.{name}")[1:]) for name, to in INJECTS.items()]
+    injects = [
+        (department_of(to), *cells(f"inject.{name}")[1:]) for name, to in load_plugin(ExercisesPlugin).injects.items()
+    ]
     yield _table("exercise.injects", (20, 40, 40), injects)
 
 

@@ -14,13 +14,14 @@ from lab.drills.words import duration
 from lab.exercises import lines
 from lab.exercises.course import Step
 from lab.exercises.hall import ALLOWED, ExerciseHall
-from lab.exercises.programme import Role, Seat
+from lab.exercises.programme import Seat
 from lab.exercises.words import cells, words
+from lab.exercises.workplace import ExercisesPlugin
 from lab.plan.catalogue import read_catalogue
+from lab.plugins import load_plugin
 from lab.text import local
 
 FOLDER = Path(__file__).with_name("pages")
-INJECTS = {"angry": "registration", "twice": "cashier", "journalist": Role.COMMAND.value}  # and whom they go to
 
 
 @dataclass
@@ -41,7 +42,12 @@ class Views:
         )
         known: dict[str, Any] = {"hall": self.hall, "course": self.hall.course, "programme": self.hall.programme}
         known |= {"plan": read_catalogue(), "results": afternoon.results, "feedback": afternoon.feedback}
-        known |= {"lines": lines, "injects": INJECTS, "allowed": ALLOWED, "told": afternoon.told}
+        known |= {
+            "lines": lines,
+            "injects": load_plugin(ExercisesPlugin).injects,
+            "allowed": ALLOWED,
+            "told": afternoon.told,
+        }
         self._pages.globals |= known | {"w": words, "cells": cells, "state": self.state}
         self._pages.filters |= {"department": department_of, "line": item_text, "duration": duration}
 

@@ -67,15 +67,16 @@ class Workplace(Protocol):
 
 @dataclass(frozen=True)
 class ExercisesPlugin(Plugin):
-    """A site's desks, by department."""
+    """A site's desks by department, and the department or role that gets each prepared inject."""
 
     module = "exercises"
     workplaces: Mapping[str, Workplace]
+    injects: Mapping[str, str]
 
 
 def workplaces(site: Site) -> Mapping[str, Workplace]:
     """By department. Raises BadInput for a hospital whose application has no pages that the lab knows."""
-    desks = site.plugin(ExercisesPlugin({})).workplaces
+    desks = site.plugin(ExercisesPlugin({}, {})).workplaces
     if not desks:
         what = Text("An exercise needs the sample hospital's desk pages", "全院演练需要使用示例医院的窗口页面")
         raise BadInput(what, where=str(site.folder), todo=Text("Leave out --site", "请去掉 --site"))

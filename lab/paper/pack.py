@@ -5,7 +5,8 @@ from __future__ import annotations
 
 import io
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from itertools import accumulate
 from math import ceil
 
@@ -20,6 +21,7 @@ from lab.paper.forms import Forms, Grid, PaperForm, numbers
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Kind, Language, Text
 from lab.plan.letterhead import hospital_name
+from lab.plugins import Plugin, load_plugin
 from lab.text import local
 from lab.typeface import typeface
 
@@ -35,14 +37,20 @@ ROLE_CARD, STEPS = (
 )
 
 
+@dataclass(frozen=True)
+class PaperPlugin(Plugin):
+    """What the packs must know of the plan's roles. shared_role: department -> another role whose duties it has."""
+
+    module = "paper"
+    shared_role: Mapping[str, str]
+
+
 def duties(catalogue: Catalogue, department: str, forms: Forms) -> list[Clause]:
     """The steps and duties of a department while the desktop system is on, in the plan's order. Raises BadInput."""
     if department not in forms:
         todo = Text("Use one of {}", "可选：{}").format(", ".join(forms))
         raise BadInput(Text("No paper pack for {!r}", "没有 {!r} 的手工单").format(department), todo=todo)
-    wanted = {department} | (
-        {"departments"} if department in ("laboratory", "imaging", "function-examination") else set()
-    )
+    wanted = {department, load_plugin(PaperPlugin).shared_role.get(department, department)}
     kinds = (Kind.STEP, Kind.DUTY)
     clauses = [clause for name in PROCEDURES for clause in catalogue.procedure(name).clauses]
     return [clause for clause in clauses if clause.who in wanted and clause.kind in kinds and not clause.struck]
