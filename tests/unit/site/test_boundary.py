@@ -5,17 +5,19 @@ from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
 
 from lab.sample.operations import PATHS
 from lab.settings import DEFAULT_SUBNET, PROJECT
+from lab.site.reading import read_site
 
 LAB = PROJECT / "lab"
-# Its application, its emergency systems, its desks and its people; and what of other parts is in a folder `sample`.
-SAMPLE = ("his", "cashier", "emergency", "workload")
+# Its application and its cashier's PC; and whatever is in a folder `sample`.
+SAMPLE = ("his", "cashier")
 ELSEWHERE = ("standin", "site/example")  # a database by itself; another hospital
 TABLES = {
     name.lower()
@@ -27,25 +29,26 @@ NAMES = (TABLES | PATHS.keys()) - {"operations", "departments", "register", "ord
 IN_SQL = re.compile(r"\b(?:FROM|JOIN|INTO|UPDATE|TABLE)\s+(?:HIS\.)?(\w+)")
 # Of a host: the network itself is the lab's, for a site that gives it no other one.
 ADDRESS = re.compile(rf"/api/\w|\b{re.escape(DEFAULT_SUBNET.rpartition('.0.')[0])}\.\d+\.\d*[1-9]")
+# As the name of a module or as a path. Import statements are left to the rules about layers.
+MODULE = re.compile(r"\blab(?:[./]\w+)*[./](?:sample|his|cashier)\b|^\.?(?:sample|his)(?:$|/)")
 
 
 def named(text: str) -> set[str]:
     """Which of the sample's tables, operations and addresses a text names."""
     tables = {name.lower() for name in IN_SQL.findall(text)} & TABLES
-    return tables | ({text} & NAMES) | set(ADDRESS.findall(text))
+    return tables | ({text.lower() if text.isupper() else text} & NAMES) | set(ADDRESS.findall(text))
 
 
-def texts(path: Path) -> Iterator[tuple[int, str]]:
+@cache
+def texts(path: Path) -> list[tuple[int, str]]:
     """The texts of a program, docstrings left out; the lines of any other file."""
     content = path.read_text(encoding="utf-8")
     if path.suffix != ".py":
-        yield from enumerate(content.splitlines(), 1)
-        return
+        return list(enumerate(content.splitlines(), 1))
     tree = ast.parse(content)
     told = {id(node.value) for node in ast.walk(tree) if isinstance(node, ast.Expr)}
-    for node in ast.walk(tree):
-        if isinstance(node, ast.Constant) and isinstance(node.value, str) and id(node) not in told:
-            yield node.lineno, node.value
+    constants = (node for node in ast.walk(tree) if isinstance(node, ast.Constant) and id(node) not in told)
+    return [(node.lineno, node.value) for node in constants if isinstance(node.value, str)]
 
 
 def wired(path: Path) -> list[str]:
@@ -69,8 +72,37 @@ def test_nothing_outside_the_samples_places_names_its_tables_desks_or_addresses(
     assert [line for path in files() for line in wired(path)] == []
 
 
+def python_files_with(wanted: Callable[[str], object]) -> set[str]:
+    """Name the modules outside the sample that have such a string."""
+    return {path.name for path in files() if path.suffix == ".py" and any(wanted(text) for _, text in texts(path))}
+
+
+def test_no_string_hides_an_import_of_the_sample() -> None:
+    assert python_files_with(MODULE.search) == {"payload.py"}  # packs the application for its roles; imports nothing
+
+
+def test_no_string_names_a_department_of_the_sample() -> None:
+    # These are also `lab doctor`, a ledger's records, and one of the two areas of every site's replica.
+    departments = read_site(None).forms.keys() - {"doctor", "records", "inpatient"}
+    assert departments and python_files_with(lambda text: text in departments) == set()
+
+
+@pytest.mark.parametrize("text", ["lab.sample.site:SAMPLE", "lab/other/sample/books.py", "sample", ".sample"])
+def test_a_hidden_import_is_noticed(text: str) -> None:
+    assert MODULE.search(text)
+
+
 @pytest.mark.parametrize(
-    "text", ["SELECT id FROM patients", "triages", "charge", "/api/charges", "10.213.1.101", "DROP TABLE HIS.DRUGS"]
+    "text",
+    [
+        "SELECT id FROM patients",
+        "triages",
+        "INVOICES",
+        "charge",
+        "/api/charges",
+        "10.213.1.101",
+        "DROP TABLE HIS.DRUGS",
+    ],
 )
 def test_what_names_the_sample_is_noticed(text: str) -> None:
     assert named(text)
