@@ -16,9 +16,9 @@ from typing import ClassVar, TypeVar
 
 import lab
 
-CONFIGURATION = Path(lab.__file__).resolve().with_name("plugins.toml")
+CONFIGURATION = Path(__file__).resolve().with_suffix(".toml")
 DEFAULT_SITE: str = tomllib.loads(CONFIGURATION.read_text(encoding="utf-8"))["default-site"]
-DEFAULT_SITE_FOLDER = CONFIGURATION.parents[1].joinpath(*DEFAULT_SITE.split("."))
+DEFAULT_SITE_FOLDER = Path(lab.__file__).resolve().parents[1].joinpath(*DEFAULT_SITE.split("."))
 LOADER_FILES = (CONFIGURATION, Path(__file__).resolve())  # what a server needs to load a plug-in
 
 
