@@ -16,8 +16,6 @@ from uuid import uuid4
 import httpx
 import pytest
 from jinja2 import DictLoader
-from lab.emergency.merging import merge
-from lab.emergency.opening import open_emergency
 
 from lab.checkers.judge import judge
 from lab.dbclient.refusals import NotDone
@@ -27,6 +25,8 @@ from lab.his.pages import routes
 from lab.his.worklists import LISTS, Worklists
 from lab.history import READ, business, read_ledger
 from lab.limits import Limits
+from lab.sample.emergency.merging import merge
+from lab.sample.emergency.opening import open_emergency
 from lab.sample.workload import lookups
 from lab.sample.workload.inpatients import Inpatients
 from lab.sample.workload.outpatients import Outpatients
