@@ -77,7 +77,7 @@ def test_no_way_of_calling_gets_past_it(run: Run, tmp_path: Path) -> None:
     said = run(
         f"{ONE_NODE} --check --limit appserver-1",
         f"{ONE_NODE} --skip-tags always --tags H",
-        f"{ONE_NODE} --skip-tags always --start-at-task 'Press the button'",
+        f"{ONE_NODE} --skip-tags always --start-at-task 'Send the reset request'",
         stranger,
         f"{stranger} -c local",
         f"{stranger} -c docker -e 'lab_name=ours ansible_host=theirs'",

@@ -35,7 +35,7 @@ class Server:
         self.own = home / "health"
         text = text.replace("/opt/his/own/health", str(self.own))
         text = text.replace('int(f"80{number}")', f'{{"73": {self.program.server_port}}}.get(number, 1)')
-        self.command.write_text(text.replace("PATIENCE = 75.0", "PATIENCE = 2.0"))
+        self.command.write_text(text.replace("TIMEOUT_S = 75.0", "TIMEOUT_S = 2.0"))
         self.command.chmod(0o755)
         server = self
 
@@ -96,7 +96,7 @@ def test_a_program_that_is_not_fit_is_not_sent_work(server: Server) -> None:
 
 
 def test_it_waits_longer_than_a_program_rests_and_less_than_its_unit_allows() -> None:
-    (patience,) = re.findall(r"^PATIENCE = ([\d.]+)", COMMAND.read_text(), re.MULTILINE)
+    (patience,) = re.findall(r"^TIMEOUT_S = ([\d.]+)", COMMAND.read_text(), re.MULTILINE)
     (allowed,) = re.findall(r"^TimeoutStartSec=(\d+)$", UNIT.read_text(), re.MULTILINE)
     assert LONGEST_REST < float(patience) < float(allowed)
 

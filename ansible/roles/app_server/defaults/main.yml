@@ -1,5 +1,5 @@
 ---
-# Where the programs lie, and the account that they run under.
+# Directory of the programs, and the account that runs them.
 app_server_directory: /opt/his
 app_server_user: his
 # Whether the programs and the HttpServer start at boot; if not, the role his_service starts them.
@@ -11,8 +11,7 @@ app_server_instances: ["00", "01"]
 # Where the HttpServer listens.
 app_server_address: ""
 app_server_port: 80
-# Further names by which desks call it. Requests for any other are refused: a page elsewhere, opened in a browser that reaches this
-# server, could otherwise read records here (DNS rebinding).
+# Additional host names that clients may use. Requests for other names are refused, to prevent DNS rebinding.
 app_server_names: []
 # The database. The host must be given by the play; only `configure` needs it.
 app_server_database_host: ""
@@ -20,21 +19,21 @@ app_server_database_port: 1521
 app_server_database_service: XEPDB1
 app_server_database_user: his
 app_server_database_password: ""
-# Most database connections of one program.
+# Maximum number of database connections per program.
 app_server_pool_size: 16
-# Seconds: one attempt to connect; one call; a whole request; between attempts to connect while the database is away.
+# Seconds: one connection attempt; one call; a whole request; between attempts while the database is unreachable.
 app_server_connect_timeout: 2.0
 app_server_call_timeout: 1.5
 app_server_request_timeout: 2.0
 app_server_reconnect_every: 0.1
-# Most memory of one program: beyond it, it is killed and begun afresh.
+# Memory limit per program. A program that exceeds it is killed and restarted.
 app_server_memory: 512M
 # Milliseconds for the TCP connection of one attempt.
 app_server_transport_timeout: 500
-# An application of the hospital's own in the place of the sample's: `release` (a tarball on the control machine), `version`, `start`
-# (the command that serves on $PORT) and `health` (its address that is answered with 200 where it can do business).
+# The site's application, instead of the sample's: `release` (a tarball on the control machine), `version`, `start`
+# (the command that serves on $PORT) and `health` (a path that returns 200 when the application is healthy).
 app_server_own: {}
-# What it needs from Debian, such as a Java runtime.
+# Debian packages that the site's application needs, such as a Java runtime.
 app_server_own_packages: []
 # Milliseconds between the HttpServer's checks of a program, and for one check.
 app_server_check_interval: 500

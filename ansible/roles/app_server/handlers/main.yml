@@ -1,6 +1,6 @@
 ---
-# Each of them changes nothing where the service does not run, as while an image is baked.
-- name: Read the units anew
+# These handlers do nothing if the service is stopped, as it is during an image build.
+- name: Reload systemd
   ansible.builtin.systemd_service:
     daemon_reload: true
   listen: [Restart the programs, Restart the HttpServer]
@@ -11,7 +11,7 @@
   changed_when: (__app_server_restarted.stdout | from_json).changed
   listen: Restart the programs
 
-- name: Restart the HttpServer where it runs
+- name: Restart the HttpServer if it is running
   ansible.builtin.command: systemctl try-restart haproxy.service # noqa: command-instead-of-module
   changed_when: true
   listen: Restart the HttpServer

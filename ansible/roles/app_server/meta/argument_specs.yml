@@ -13,7 +13,7 @@ argument_specs:
       app_server_instances: {type: list, elements: str, default: ["00", "01"], description: Two-digit names of the application programs.}
       app_server_address: {type: str, default: "", description: Address that the HttpServer listens on.}
       app_server_port: {type: int, default: 80, description: Port that the HttpServer listens on.}
-      app_server_names: {type: list, elements: str, default: [], description: "Further names by which desks call it; others are refused."}
+      app_server_names: {type: list, elements: str, default: [], description: "Additional host names that clients may use; others are refused."}
       app_server_database_host: {type: str, default: "", description: Service address of the database.}
       app_server_database_port: {type: int, default: 1521, description: Port of the database's listener.}
       app_server_database_service: {type: str, default: XEPDB1, description: Service name of the database.}
@@ -25,8 +25,8 @@ argument_specs:
       app_server_call_timeout: {type: float, default: 1.5, description: Seconds for one call to the database.}
       app_server_request_timeout: {type: float, default: 2.0, description: Seconds for a whole request.}
       app_server_reconnect_every: {type: float, default: 0.1, description: Seconds between attempts to connect while the database is unreachable.}
-      app_server_own: {type: dict, default: {}, description: "the hospital's own: release (tarball), version, start (command), health (path)."}
-      app_server_own_packages: {type: list, elements: str, default: [], description: Packages that the hospital's own application needs.}
+      app_server_own: {type: dict, default: {}, description: "The site's application: release (tarball), version, start (command), health (path)."}
+      app_server_own_packages: {type: list, elements: str, default: [], description: Packages that the site's application needs.}
       app_server_memory: {type: str, default: 512M, description: Maximum memory per program; one that exceeds it is killed and restarted.}
       app_server_check_interval: {type: int, default: 500, description: Milliseconds between checks of a program.}
       app_server_check_timeout: {type: int, default: 1000, description: Milliseconds that one check may take.}

@@ -18,11 +18,11 @@
   no_log: true
   notify: Restart the programs
 
-- name: Install the hospital's own application
+- name: Install the site's application
   ansible.builtin.import_tasks: own.yml
   when: app_server_own | length > 0
 
-- name: Write what the HttpServer answers itself
+- name: Write the HttpServer's error responses
   ansible.builtin.template:
     src: "{{ item }}.http.j2"
     dest: "/etc/haproxy/errors/{{ item }}.http"
@@ -43,7 +43,7 @@
     validate: haproxy -c -q -f %s
   notify: Reload the HttpServer
 
-- name: Have the programs and the HttpServer start at boot, or not
+- name: Enable or disable the programs and the HttpServer
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     enabled: "{{ app_server_enabled }}"

@@ -1,6 +1,6 @@
 ---
 # The libraries come whole from the control machine, which has checked them against the lock: pip is not needed here.
-- name: Make an empty environment
+- name: Create the virtual environment
   ansible.builtin.command:
     argv: [/usr/bin/python3, -m, venv, --clear, --without-pip, "{{ app_server_directory }}/venv"]
   changed_when: true
@@ -13,13 +13,13 @@
     owner: root
     group: root
 
-# The programs' account may not write there. What only makes the first data (faker) is large, and compiled when it is used.
-- name: Compile them
+# The service account cannot write bytecode there. faker is skipped: it is large, and only generates the initial data.
+- name: Compile the libraries
   ansible.builtin.command:
     argv: ["{{ app_server_directory }}/venv/bin/python", -m, compileall, -q, -x, /faker/, "{{ app_server_directory }}/venv/lib"]
   changed_when: true
 
-- name: Note which lock the environment was made from
+- name: Record the installed lock file
   ansible.builtin.copy:
     content: "{{ __app_server_lock.stat.checksum }}"
     dest: "{{ app_server_directory }}/venv/.lock"

@@ -3,7 +3,7 @@
   ansible.builtin.package:
     name: "{{ app_server_packages }}"
 
-- name: Install what the hospital's own application needs
+- name: Install the packages for the site's application
   ansible.builtin.apt:
     name: "{{ app_server_own_packages }}"
     install_recommends: false

@@ -1,5 +1,5 @@
 ---
-- name: Check what the role was given
+- name: Check the role's variables
   ansible.builtin.import_tasks: preflight.yml
 
 - name: Install

@@ -1,6 +1,6 @@
 ---
-# Run by the same units as the sample's programs, so that procedures and monitoring need not know which they are.
-- name: Create its directory
+# The site's application uses the same units as the sample's, so procedures and monitoring work for both.
+- name: Create the application's directory
   ansible.builtin.file:
     path: "{{ __app_server_own_directory }}"
     state: directory
@@ -8,7 +8,7 @@
     group: root
     mode: "0755"
 
-- name: Unpack it
+- name: Unpack the application
   ansible.builtin.unarchive:
     src: "{{ app_server_own.release }}"
     dest: "{{ __app_server_own_directory }}"
@@ -16,7 +16,7 @@
     group: root
   notify: Restart the programs
 
-- name: Write how it is started
+- name: Write the start script
   ansible.builtin.template:
     src: own.sh.j2
     dest: "{{ app_server_directory }}/own/start"
@@ -25,7 +25,7 @@
     mode: "0755"
   notify: Restart the programs
 
-- name: Write where it says how it is
+- name: Write the path of the health check
   ansible.builtin.copy:
     content: "{{ app_server_own.health }}"
     dest: "{{ app_server_directory }}/own/health"
@@ -41,7 +41,7 @@
     group: root
     mode: "0755"
 
-- name: Have the units start it
+- name: Configure the units to run the start script
   ansible.builtin.template:
     src: own.conf.j2
     dest: /etc/systemd/system/ce@.service.d/own.conf

@@ -19,7 +19,7 @@
   no_log: true
   tags: [configure]
 
-- name: Check the instances and the times
+- name: Check the instances and the timeouts
   ansible.builtin.assert:
     that:
       - app_server_instances | length > 0

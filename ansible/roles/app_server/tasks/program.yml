@@ -35,7 +35,7 @@
     owner: root
     group: root
 
-- name: Note which release was unpacked last
+- name: Record the latest release
   ansible.builtin.copy:
     content: "{{ __app_server_release }}\n"
     dest: "{{ app_server_directory }}/releases/.latest"
@@ -43,7 +43,7 @@
     group: root
     mode: "0644"
 
-- name: Install the commands that change releases and speak with the HttpServer
+- name: Install the release and httpserver commands
   ansible.builtin.copy:
     src: "{{ item }}"
     dest: "{{ app_server_directory }}/{{ item }}"
@@ -58,17 +58,17 @@
     checksum_algorithm: sha256
   register: __app_server_lock
 
-- name: Read which lock the environment was made from
+- name: Read the record of the installed lock file
   ansible.builtin.slurp:
     src: "{{ app_server_directory }}/venv/.lock"
   register: __app_server_made_from
   failed_when: false
 
-- name: Make the environment
+- name: Build the virtual environment
   ansible.builtin.include_tasks: environment.yml
   when: __app_server_made_from.content | default('') | b64decode != __app_server_lock.stat.checksum
 
-- name: Use the release where no program runs
+- name: Activate the release if no program is running
   ansible.builtin.command: "{{ app_server_directory }}/release use latest --when-idle"
   register: __app_server_used
   changed_when: (__app_server_used.stdout | from_json).changed

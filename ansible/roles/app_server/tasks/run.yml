@@ -1,8 +1,8 @@
 ---
-- name: Restart what was reconfigured
+- name: Run pending handlers
   ansible.builtin.meta: flush_handlers
 
-- name: Use the latest release, one program after the other
+- name: Activate the latest release with a rolling restart
   ansible.builtin.command: "{{ app_server_directory }}/release use latest"
   register: __app_server_used
   changed_when: (__app_server_used.stdout | from_json).changed

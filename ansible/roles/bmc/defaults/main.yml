@@ -2,13 +2,13 @@
 bmc_user: admin
 # Port of the Redfish service, on every address of the BMC.
 bmc_port: 443
-# Where lab.bmc.proxy listens for this BMC: the power button.
+# Socket of lab.bmc.proxy, which switches the server on and off.
 bmc_engine_socket: /run/engine/engine
 # Seconds a graceful shutdown may take before the server is killed.
 bmc_stop_timeout: 120
 # Packages that the service needs.
 bmc_packages: [python3-minimal]
-# The server's Redfish id. Empty: the BMC bears its name, bmc-<system>.
+# The server's Redfish id. If empty, it is taken from the BMC's host name, bmc-<system>.
 bmc_system: ""
 # Empty values must be given by the play; only `configure` needs them. {system} in the container's name is the server's id.
 bmc_container: ""

@@ -1,4 +1,4 @@
-- name: Restart what was reconfigured
+- name: Run pending handlers
   ansible.builtin.meta: flush_handlers
 
 - name: Start the service

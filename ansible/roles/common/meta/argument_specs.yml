@@ -19,7 +19,7 @@ argument_specs:
         description: Largest size of the journal in memory, in systemd's syntax.
       common_name:
         type: str
-        description: What the message of the day calls the server.
+        description: The server's name in the message of the day.
       common_description:
         type: str
-        description: What the message of the day says of the server.
+        description: The server's description in the message of the day.

@@ -1,5 +1,5 @@
 ---
-- name: Say on login which server this is
+- name: Write the message of the day
   ansible.builtin.template:
     src: motd.j2
     dest: /etc/motd

@@ -7,27 +7,27 @@ db_cluster_auth_key: ""
 # The service address that clients connect to, and the prefix length of its network.
 db_cluster_vip: ""
 db_cluster_vip_prefix: 24
-# The database's TCP port there. A node whose clients get no answer on it loses the database to the other one.
+# The database's TCP port. The database fails over if clients get no answer on it.
 db_cluster_port: 1521
-# Addresses that clients' machines or the gateway have on the hospital's LAN. A node that reaches none of them, while the other one
-# does, loses the database to it. Empty: not checked.
+# Addresses of clients or of the gateway on the LAN. The database fails over if only the passive node reaches any of them.
+# Empty: not checked.
 db_cluster_reach: []
-# Address of a machine outside the pair with the third vote (role quorum_device): it decides which of two nodes that have lost each
-# other goes on, and lets a node start alone. Empty: there is none, and after a power failure neither starts until both are back.
+# Address of the quorum device (role quorum_device). It decides which node survives a split, and lets a node start alone.
+# Empty: there is none, and after a power failure neither node starts until both are back.
 db_cluster_witness: ""
-# When each node looks whether it could take the database over, in systemd's syntax. What is in the way is in the log of
-# standby-check.service, which then counts as failed.
+# When each node checks that it is ready for a failover, in systemd's syntax. If it is not, standby-check.service fails
+# and logs the reasons.
 db_cluster_standby_check: "*-*-* 06:00:00"
 # Account on every node's BMC; the passwords are kept in files that only root reads, never in the cluster's configuration.
 db_cluster_bmc_user: admin
-# Certificate, as PEM text, of the authority that vouches for the BMCs; empty: the server's own authorities.
+# CA certificate for the BMCs, as PEM text. Empty: the system's trust store.
 db_cluster_bmc_authority: ""
-# Which column of db_cluster_timings (vars/main.yml) holds: how soon a silent node is given up, against false alarms.
+# The set of timings to use (vars/main.yml). Shorter ones detect a failure sooner, but risk false alarms.
 db_cluster_timing: production
-# Single knobs of that column may be set here, by the same names.
+# Individual timings that override the set.
 db_cluster_timing_overrides: {}
-# A second level of fencing, for a BMC that does not obey, as when a power supply dies and takes it along: the disk array keeps the
-# lost server out. Needs db_cluster_witness. For the lab's own array; with yours, a fence agent like fence_mpath does the same.
+# Second fencing level, for when the BMC fails too (a dead power supply): the disk array blocks the failed node.
+# Needs db_cluster_witness. Works with the lab's array; on a real one, an agent such as fence_mpath does the same.
 db_cluster_fence_by_storage: false
 # Fencing on. Off only to show what happens without it.
 db_cluster_fencing: true

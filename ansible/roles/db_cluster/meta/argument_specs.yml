@@ -19,11 +19,11 @@ argument_specs:
       db_cluster_vip_prefix: {type: int, default: 24, description: Prefix length of the service address's network.}
       db_cluster_port: {type: int, default: 1521, description: "The database's TCP port."}
       db_cluster_reach: {type: list, elements: str, default: [], description: Addresses on the LAN that the active node must reach.}
-      db_cluster_witness: {type: str, default: "", description: Address of the machine with the third vote; empty if there is none.}
-      db_cluster_standby_check: {type: str, default: "*-*-* 06:00:00", description: "When each node looks whether it could take over."}
+      db_cluster_witness: {type: str, default: "", description: Address of the quorum device; empty if there is none.}
+      db_cluster_standby_check: {type: str, default: "*-*-* 06:00:00", description: "When each node checks that it is ready for a failover."}
       db_cluster_bmc_user: {type: str, default: admin, description: Account on the BMCs.}
       db_cluster_bmc_authority: {type: str, default: "", description: "Certificate of the BMCs' authority as PEM text; empty: the server's own."}
       db_cluster_timing: {type: str, default: production, choices: [lab, production], description: Which set of timings applies.}
       db_cluster_timing_overrides: {type: dict, default: {}, description: Individual timings that override the set.}
-      db_cluster_fence_by_storage: {type: bool, default: false, description: Whether the disk array keeps out a server whose BMC does not obey.}
+      db_cluster_fence_by_storage: {type: bool, default: false, description: Whether the disk array fences a node whose BMC fails.}
       db_cluster_fencing: {type: bool, default: true, description: Whether nodes that do not respond are fenced.}

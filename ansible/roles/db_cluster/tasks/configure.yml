@@ -1,4 +1,4 @@
-- name: Write the key of the cluster's traffic
+- name: Write Corosync's authentication key
   ansible.builtin.copy:
     content: "{{ db_cluster_auth_key }}"
     dest: /etc/corosync/authkey
@@ -8,14 +8,14 @@
   no_log: true
   notify: Restart the cluster
 
-- name: Write the cluster's membership and timings
+- name: Configure Corosync
   ansible.builtin.template:
     src: corosync.conf.j2
     dest: /etc/corosync/corosync.conf
     owner: root
     group: root
     mode: "0644"
-  notify: Reload the cluster's membership and timings
+  notify: Reload Corosync
 
 - name: Write the password of each BMC
   ansible.builtin.copy:
@@ -29,7 +29,7 @@
     label: "{{ item.name }}"
   no_log: true
 
-- name: Write the certificate of the BMCs' authority
+- name: Write the CA certificate for the BMCs
   ansible.builtin.copy:
     content: "{{ db_cluster_bmc_authority }}"
     dest: /etc/pacemaker/bmc-authority.pem
@@ -38,7 +38,7 @@
     mode: "0644"
   when: db_cluster_bmc_authority | length > 0
 
-- name: Create the directory of the cluster's environment
+- name: Create Pacemaker's drop-in directory
   ansible.builtin.file:
     path: /etc/systemd/system/pacemaker.service.d
     state: directory
@@ -46,8 +46,8 @@
     group: root
     mode: "0755"
 
-# The fence agent has no option for it; it asks the BMCs by Python's requests.
-- name: Have the fence agent trust that authority
+# The fence agent has no option for a CA file, but it uses Python's requests, which reads this variable.
+- name: Configure the fence agent to trust the CA
   ansible.builtin.copy:
     content: "{{ '[Service]\nEnvironment=REQUESTS_CA_BUNDLE=/etc/pacemaker/bmc-authority.pem\n' if db_cluster_bmc_authority else '' }}"
     dest: /etc/systemd/system/pacemaker.service.d/bmc-authority.conf
@@ -56,7 +56,7 @@
     mode: "0644"
   notify: Restart the cluster
 
-- name: Have a starting node wait for the other one, and a fenced one rejoin
+- name: Configure Pacemaker to wait for the peer and to rejoin after fencing
   ansible.builtin.template:
     src: partner.conf.j2
     dest: /etc/systemd/system/pacemaker.service.d/partner.conf
@@ -79,7 +79,7 @@
     argv: [/usr/local/sbin/lab-cib, seed, /etc/pacemaker/configuration.xml]
     creates: /var/lib/pacemaker/cib/cib.xml
 
-- name: Write what looks every day whether this node could take over
+- name: Install the daily failover readiness check
   ansible.builtin.template:
     src: "{{ item }}.j2"
     dest: "/etc/systemd/system/{{ item }}"
@@ -89,7 +89,7 @@
   loop: [standby-check.service, standby-check.timer]
   register: __db_cluster_check
 
-- name: Start the cluster with the server
+- name: Enable the cluster services
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     enabled: true

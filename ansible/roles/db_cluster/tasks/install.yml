@@ -1,4 +1,4 @@
-- name: Install the cluster's packages without starting what they bring
+- name: Install the cluster packages without starting their services
   ansible.builtin.apt:
     name: "{{ __db_cluster_packages }}"
     install_recommends: false

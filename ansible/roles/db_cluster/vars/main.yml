@@ -1,15 +1,12 @@
 # Times in seconds, except token and consensus (milliseconds, as Corosync counts).
-#   token, consensus     silence after which a node is given up. In a pair, consensus may be less than token (corosync.conf(5)).
-#   partner_patience     how long a starting node waits for the other one, which may still be on its way, before it fences it and
-#                        starts the database alone. Only with a third vote; without one it waits for good.
-#   dc_deadtime          how long a starting node waits to hear of others.
-#   probe_interval       a committed write this often. How soon a hung database is told from a slow one is
-#                        db_engine_probe_timeout and _looks.
-#   failure_timeout      how long a node on which the database has failed is left out. It does not go back by itself afterwards;
-#                        but should the other node be lost, this one is needed.
-#   reach_interval       how often a node looks whether it reaches anybody of db_cluster_reach, and how long it must not, before the
-#                        database moves.
-#   fence_monitor        how often the BMCs are asked whether they would obey.
+#   token, consensus     silence after which a node counts as failed. In a pair, consensus may be less than token (corosync.conf(5)).
+#   partner_patience     how long a starting node waits for its peer before it fences it and starts the database alone.
+#                        Without a quorum device, it waits indefinitely.
+#   dc_deadtime          how long a starting node waits for a response from other nodes.
+#   probe_interval       time between test transactions. See also db_engine_probe_timeout and db_engine_probe_looks.
+#   failure_timeout      how long a node is banned after the database failed on it. There is no automatic failback.
+#   reach_interval       time between pings to db_cluster_reach, and how long they must fail before a failover.
+#   fence_monitor        time between checks of the fence devices.
 __db_cluster_timings:
   lab:
     token: 1000

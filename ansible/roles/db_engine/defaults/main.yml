@@ -8,7 +8,7 @@ db_engine_data: /opt/oracle/oradata
 db_engine_stop_timeout: "{{ __db_engine_seconds[db_engine_name].stop }}"
 db_engine_start_timeout: "{{ __db_engine_seconds[db_engine_name].start }}"
 db_engine_probe_timeout: "{{ __db_engine_seconds[db_engine_name].probe }}"
-# How often a probe that got no commit is made before it says no, as long as the instance is seen at work in between.
+# Maximum number of attempts per probe. A failed attempt is repeated only if the instance's processes are active.
 db_engine_probe_looks: 3
 # Seconds until killed processes must be gone; then the stop has failed and the cluster fences.
 db_engine_kill_timeout: 3

@@ -6,7 +6,7 @@
     group: root
     mode: "0755"
 
-- name: Write its settings
+- name: Write the command's settings
   ansible.builtin.template:
     src: engine.env.j2
     dest: /etc/lab-engine.env
@@ -14,4 +14,4 @@
     group: root
     mode: "0644"
     validate: /bin/bash -n %s
-  tags: [configure] # again for each server, whose inventory may give it other time-outs
+  tags: [configure] # again for each server, whose inventory may give it other timeouts

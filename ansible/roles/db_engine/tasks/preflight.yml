@@ -1,4 +1,4 @@
-- name: Check the time-outs
+- name: Check the timeouts
   ansible.builtin.assert:
     that:
       - db_engine_stop_timeout > 0
@@ -6,11 +6,11 @@
       - db_engine_probe_timeout > 0
       - db_engine_probe_looks > 0
       - db_engine_kill_timeout > 0
-    fail_msg: The db_engine time-outs must be positive seconds, and db_engine_probe_looks at least 1
+    fail_msg: The db_engine timeouts must be positive seconds, and db_engine_probe_looks at least 1
     quiet: true
   tags: [bake, configure, run]
 
-- name: Read what the engine's verbs are
+- name: Load the engine's variables
   ansible.builtin.include_vars:
     file: "{{ db_engine_name }}.yml"
   tags: [bake, configure, run]

@@ -1,5 +1,5 @@
-# No module asks whether the instance is open; the answer changes nothing. The cluster alone starts and stops it.
-- name: Ask whether the instance is open
+# A read-only query for which there is no module. Only the cluster starts and stops the instance.
+- name: Query the instance's status
   ansible.builtin.command:
     argv: [/usr/local/sbin/lab-engine, status]
   register: __db_engine_status

@@ -1,6 +1,6 @@
 # Oracle Database from the files of gvenzl/oracle-free.
 db_engine_user: oracle
-# What a process of an open database looks like in `pgrep -f`, owned by db_engine_user: the process monitor and its kin.
+# `pgrep -f` pattern for the background processes of a running instance, owned by db_engine_user.
 db_engine_process_pattern: '^(db|ora|xe)_[a-z0-9]+_FREE'
 db_engine_verbs:
   start: /usr/local/lib/lab-oracle/dbstart

@@ -6,7 +6,7 @@ db_restore_path: /opt/oracle/admin/dpdump
 db_restore_schema: HIS
 # Workers of the import.
 db_restore_parallel: 2
-# What the backup is encrypted with; empty where it is plain. Where that is told to Data Pump meanwhile, and who runs it.
+# The backup's encryption password (empty: not encrypted), its temporary parameter file, and the account that runs Data Pump.
 db_restore_encryption_password: ""
 db_restore_secret: /run/lab-restore.par
 db_restore_user: oracle

@@ -13,6 +13,6 @@ argument_specs:
       db_restore_path: {type: path, default: /opt/oracle/admin/dpdump, description: Where that directory is on the server.}
       db_restore_schema: {type: str, default: HIS, description: The schema in the dump.}
       db_restore_parallel: {type: int, default: 2, description: Workers of the import.}
-      db_restore_encryption_password: {type: str, default: "", no_log: true, description: What the backup is encrypted with.}
-      db_restore_secret: {type: path, default: /run/lab-restore.par, description: Where Data Pump reads that password meanwhile.}
-      db_restore_user: {type: str, default: oracle, description: Who runs Data Pump.}
+      db_restore_encryption_password: {type: str, default: "", no_log: true, description: Encryption password of the backup.}
+      db_restore_secret: {type: path, default: /run/lab-restore.par, description: Temporary parameter file for the encryption password.}
+      db_restore_user: {type: str, default: oracle, description: Account that runs Data Pump.}

@@ -1,5 +1,5 @@
 ---
-- name: Check that it may begin
+- name: Check the preconditions
   ansible.builtin.import_tasks: preflight.yml
 
 - name: Restore
@@ -11,29 +11,29 @@
       - "parallel={{ db_restore_parallel }}"
       - "parfile={{ db_restore_secret }}"
   block:
-    - name: Make the file system
-      ansible.builtin.command: # lab-storage is the server's own (role db_storage)
+    - name: Create the file system
+      ansible.builtin.command: # lab-storage has no module (role db_storage)
         argv: [lab-storage, format]
       changed_when: true
 
-    - name: Take the storage
+    - name: Attach the storage
       ansible.builtin.command:
         argv: [lab-storage, attach]
       changed_when: true
 
-    - name: Make a new database on it
-      ansible.builtin.command: # lab-engine is the server's own (role db_engine)
+    - name: Create a new database
+      ansible.builtin.command: # lab-engine has no module (role db_engine)
         argv: [lab-engine, start]
       changed_when: true
 
     - name: Set the administrators' password
-      ansible.builtin.command: # the engine image's own
+      ansible.builtin.command: # part of the engine's image
         argv: [resetPassword]
         stdin: "{{ db_restore_admin_password }}"
       no_log: true
       changed_when: true
 
-    - name: Write what the backup is encrypted with
+    - name: Write the encryption password file
       ansible.builtin.copy:
         content: |
           {{ 'ENCRYPTION_PASSWORD="%s"' % db_restore_encryption_password if db_restore_encryption_password else '# not encrypted' }}
@@ -60,11 +60,11 @@
       register: __db_restore_check
       changed_when: false
 
-    - name: Keep the figures
+    - name: Record the comparison's results
       ansible.builtin.set_fact:
         db_restore_figures: "{{ __db_restore_check.stdout_lines | last | from_json }}"
   always:
-    - name: Remove what the backup is encrypted with
+    - name: Remove the encryption password file
       ansible.builtin.file:
         path: "{{ db_restore_secret }}"
         state: absent
@@ -74,7 +74,7 @@
         argv: [lab-engine, stop]
       changed_when: true
 
-    - name: Give the storage back
+    - name: Detach the storage
       ansible.builtin.command:
         argv: [lab-storage, detach]
       changed_when: true

@@ -9,7 +9,7 @@
     fail_msg: /usr/local/sbin/lab-storage is missing; run the role's `bake` tasks first
     quiet: true
 
-# Also where images are made: a database can then be filled on a volume before any server is configured.
+# Also runs during an image build, so that a database can be loaded on a volume before any server is configured.
 - name: Write the kind of storage
   ansible.builtin.copy:
     content: "{{ db_storage_kind }}\n"

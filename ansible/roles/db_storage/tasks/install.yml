@@ -6,7 +6,7 @@
     group: "{{ db_storage_gid }}"
     mode: "0750"
 
-- name: Install the packages that bring a LUN
+- name: Install the packages needed to attach a LUN
   ansible.builtin.package:
     name: "{{ db_storage_packages }}"
 
@@ -50,7 +50,7 @@
   loop: [lab-storage.service, lab-array-host.service]
   register: __db_storage_unit
 
-- name: Read the units again  # noqa: no-handler
+- name: Reload systemd  # noqa: no-handler
   ansible.builtin.systemd_service:
     daemon_reload: true
   when: __db_storage_unit is changed

@@ -1,4 +1,4 @@
-- name: Check the place and the waiting time
+- name: Check the mount point and the timeout
   ansible.builtin.assert:
     that:
       - db_storage_path is match('/.+')

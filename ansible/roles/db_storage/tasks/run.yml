@@ -1,5 +1,5 @@
-# No module asks who owns the storage; the answer changes nothing. The cluster alone takes and gives it back.
-- name: Ask who owns the storage
+# A read-only query for which there is no module. Only the cluster attaches and detaches the storage.
+- name: Query the storage's status
   ansible.builtin.command:
     argv: [/usr/local/sbin/lab-storage, status]
   register: __db_storage_status

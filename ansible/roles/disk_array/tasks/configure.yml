@@ -1,4 +1,4 @@
-- name: Create the directory of what it keeps
+- name: Create the data directory
   ansible.builtin.file:
     path: "{{ disk_array_folder }}"
     state: directory

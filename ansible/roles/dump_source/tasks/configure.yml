@@ -22,7 +22,7 @@
     label: "{{ item.name }}"
   no_log: true
 
-- name: Let the emergency server's key in, to one command
+- name: Authorize the emergency server's key for one command
   ansible.builtin.template:
     src: authorized_keys.j2
     dest: /etc/ssh/dump_source_keys
@@ -30,7 +30,7 @@
     group: root
     mode: "0644"
 
-- name: Write what encrypts the dumps
+- name: Write the encryption password file
   ansible.builtin.copy:
     content: "{{ __dump_source_encryption if dump_source_encryption_password else '' }}\n"
     dest: /etc/lab-dump-source.par

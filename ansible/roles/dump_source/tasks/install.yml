@@ -3,15 +3,15 @@
   ansible.builtin.package:
     name: "{{ dump_source_packages }}"
 
-- name: Create the place for exports straight onto the client
+- name: Create the mount point for direct exports
   ansible.builtin.file:
     path: "{{ dump_source_mount }}"
     state: directory
     owner: "{{ dump_source_user }}"
     mode: "0755"
 
-# As udev does on a server; a container has no udev, and its engine hands the device on as the machine has it.
-- name: Let every user mount what runs in user space
+# On a real server udev does this. A container has no udev, and inherits the device's mode from the host.
+- name: Allow all users to mount FUSE file systems
   ansible.builtin.copy:
     content: "z /dev/fuse 0666 - - -\n"
     dest: /etc/tmpfiles.d/fuse.conf
@@ -27,7 +27,7 @@
     group: root
     mode: "0755"
 
-# A server of its own on a port of its own: the administrators' SSH stays as it is.
+# A dedicated SSH server and port leave the administrators' SSH unchanged.
 - name: Write the SSH server's settings and units
   ansible.builtin.template:
     src: "{{ item | basename }}.j2"

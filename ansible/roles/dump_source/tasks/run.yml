@@ -1,5 +1,5 @@
 ---
-- name: Listen
+- name: Start the SSH socket
   ansible.builtin.systemd_service:
     name: dump-source.socket
     state: started

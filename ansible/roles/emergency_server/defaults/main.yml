@@ -8,8 +8,8 @@ emergency_server_key: ""
 # The schema's owner in the main database, and its password there.
 emergency_server_owner: HIS
 emergency_server_main_password: ""
-# The business of a hospital that does not use the sample's application: a JSON file on the control machine with its `ledger` (a table
-# with each operation's key), `operations` (their statements) and `opening` (statements that make a copy ready for a day).
+# For a site with its own application: a JSON file on the control machine with its `ledger` (a table with each operation's key),
+# `operations` (their statements) and `opening` (statements that prepare a copy for use).
 emergency_server_own: ""
 # The password of the copies, and the addresses that reach them even while the emergency system is closed.
 emergency_server_password: ""
@@ -17,33 +17,33 @@ emergency_server_administrators: []
 emergency_server_database_port: 1521
 emergency_server_database_service: XEPDB1
 emergency_server_packages: [openssh-client, openssh-sftp-server]
-# What is copied: whole, or base-data (the day's business left out: an opening empties it in any case).
+# What is copied: whole, or base-data (without the transaction tables, which are emptied at opening anyway).
 emergency_server_scope: whole
-# How the dump arrives: copy (exported at the main database's server, then fetched) or straight (exported straight into
-# this server's directory, where the source has sshfs; nothing of it ever lies on the main server).
+# Transfer method: copy (export on the database server, then fetch) or straight (export directly into this server's
+# directory with sshfs; nothing is stored on the database server).
 emergency_server_way: copy
 # How many verified copies are kept, the one in use included.
 emergency_server_generations: 2
 # When the copy is made, in systemd's syntax, and hours until it must be ready.
 emergency_server_starts: "*-*-* 01:00:00"
 emergency_server_hours: 6.0
-# Whether a night that the server was switched off for is made up for when it starts.
+# Whether a copy that was missed while the server was off is made at the next boot.
 emergency_server_catches_up: true
-# Whether a timer checks that the copy is there, and when, in systemd's syntax: the start and the hours, together.
+# Whether a timer checks that the copy is ready, and when, in systemd's syntax (start time plus allowed hours).
 emergency_server_watched: true
 emergency_server_due: "*-*-* 07:00:00"
-# The command that sends an alarm's text, which it reads, to people: a mail program, a message gateway.
+# Command that reads an alarm's text and sends it to staff, such as a mail program or a message gateway.
 emergency_server_notice: [wall]
 # Hours after which a copy is stale, and mebibytes that must be free before anything begins.
 emergency_server_stale_hours: 30
 emergency_server_spare_mib: 256
-# What the dumps are encrypted with at their source; empty where they are plain.
+# Encryption password of the dumps. Empty: not encrypted.
 emergency_server_encryption_password: ""
 # Where the database keeps its files, and where Data Pump reads dumps.
 emergency_server_storage: /opt/oracle/oradata
-# Where those files take room: there, and below it where they lie in an image (role sealed_storage).
+# File systems whose free space is checked, including the one that holds the encrypted image (role sealed_storage).
 emergency_server_rooms: ["{{ emergency_server_storage }}"]
 emergency_server_dumps: /opt/oracle/admin/dpdump
 emergency_server_database_user: oracle
-# The application's place and account (role app_server).
+# The application's directory and account (role app_server).
 emergency_server_directory: /opt/his

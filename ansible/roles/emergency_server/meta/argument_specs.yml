@@ -11,7 +11,7 @@ argument_specs:
       emergency_server_source_host_key: {type: str, default: "", description: Public key of that SSH server.}
       emergency_server_key: {type: str, default: "", description: Private SSH key that this server accepts.}
       emergency_server_owner: {type: str, default: HIS, description: The schema's owner in the main database.}
-      emergency_server_own: {type: path, default: "", description: "The business of a hospital without the sample's application: a JSON file."}
+      emergency_server_own: {type: path, default: "", description: "JSON file with the operations of a site that has its own application."}
       emergency_server_password: {type: str, default: "", description: Password of the copies. No other server may know it.}
       emergency_server_main_password: {type: str, default: "", description: Password of the schema's owner in the main database.}
       emergency_server_administrators: {type: list, elements: str, default: [], description: Addresses that always reach the copies.}
@@ -31,7 +31,7 @@ argument_specs:
       emergency_server_spare_mib: {type: int, default: 256, description: Mebibytes that must be free before a copy begins.}
       emergency_server_encryption_password: {type: str, default: "", description: "Password that encrypts the dumps, as in dump_source."}
       emergency_server_storage: {type: path, default: /opt/oracle/oradata, description: Where the database keeps its files.}
-      emergency_server_rooms: {type: list, elements: path, description: File systems that those files take room on.}
+      emergency_server_rooms: {type: list, elements: path, description: File systems whose free space is checked.}
       emergency_server_dumps: {type: path, default: /opt/oracle/admin/dpdump, description: Where Data Pump reads dumps.}
       emergency_server_database_user: {type: str, default: oracle, description: Account that the database runs under.}
       emergency_server_directory: {type: path, default: /opt/his, description: Directory of the application's programs.}

@@ -7,7 +7,7 @@
     group: root
     mode: "0600"
 
-- name: Write the operations of your hospital
+- name: Write the site's operations
   ansible.builtin.copy:
     src: "{{ emergency_server_own }}"
     dest: /etc/emergency/own.json
@@ -16,7 +16,7 @@
     mode: "0600"
   when: emergency_server_own | length > 0
 
-- name: Write the command that keeps the network away from the copies
+- name: Install the firewall script
   ansible.builtin.template:
     src: lab-emergency-firewall.j2
     dest: /usr/local/sbin/lab-emergency-firewall
@@ -40,7 +40,7 @@
     label: "{{ item.name }}"
   no_log: true
 
-- name: Write what the dumps are encrypted with
+- name: Write the encryption password file
   ansible.builtin.copy:
     content: |
       {{ 'ENCRYPTION_PASSWORD="%s"' % emergency_server_encryption_password if emergency_server_encryption_password else '' }}
@@ -50,7 +50,7 @@
     mode: "0400"
   no_log: true
 
-- name: Write when the copy is made, and when it is checked
+- name: Install the timers that make and check the nightly copy
   ansible.builtin.template:
     src: "{{ item }}.j2"
     dest: "/etc/systemd/system/{{ item }}"

@@ -1,5 +1,5 @@
 ---
-- name: Install the SSH client, and the SFTP server that an export straight onto this server writes to
+- name: Install the SSH client and the SFTP server
   ansible.builtin.package:
     name: "{{ emergency_server_packages }}"
 
@@ -40,7 +40,7 @@
     mode: "0644"
   loop: [emergency-database.service, emergency-nightly.service, emergency-watch.service]
 
-- name: Have the programs read what the opening has written
+- name: Configure the programs to read the emergency settings
   ansible.builtin.template:
     src: ce-emergency.conf.j2
     dest: /etc/systemd/system/ce@.service.d/emergency.conf

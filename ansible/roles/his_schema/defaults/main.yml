@@ -11,5 +11,5 @@ his_schema_admin_password: ""
 # How much data is made (tiny, small, full; none for the schema alone), and from which seed.
 his_schema_size: small
 his_schema_seed: 20260101
-# Where the program lies; the same place as on an application server.
+# Directory of the program; the same as on an application server.
 his_schema_directory: /opt/his

@@ -1,5 +1,5 @@
 ---
-# Passwords go by files that live for the length of the run only; never in a command line.
+# Passwords are passed in temporary files, never on a command line.
 - name: Apply the schema and the data
   block:
     - name: Create a directory for the passwords

@@ -14,7 +14,7 @@
   loop: "{{ his_service_programs + [his_service_http_server] }}"
   when: his_service_state != 'stopped'
 
-- name: See the server commit, or stop answering
+- name: Wait until the server is healthy or stopped
   ansible.builtin.uri:
     url: "{{ his_service_url }}"
     use_proxy: false

@@ -1,5 +1,5 @@
 ---
-- name: Lay the request on the desk
+- name: Write the request file
   ansible.builtin.copy:
     content: "{{ {'clause': human_step_clause, 'who': human_step_who, 'what': human_step_what} | to_json }}"
     dest: "{{ human_step_desk }}/{{ human_step_clause }}.ask.json"
@@ -8,7 +8,7 @@
   vars: &here {ansible_connection: local, ansible_python_interpreter: "{{ ansible_playbook_python }}"}
 
 - name: Wait for the answer
-  ansible.builtin.command: # wait_for looks only once a second, and a day has sixty such steps
+  ansible.builtin.command: # wait_for polls only once a second, and the default suite has sixty such steps
     argv:
       - timeout
       - --foreground
@@ -23,7 +23,7 @@
   delegate_to: localhost
   vars: *here
 
-- name: Hear whether it was done
+- name: Check that the step was done
   ansible.builtin.assert:
     that: (__human_step_answer.stdout | from_json).status == 'ok'
     fail_msg: "{{ human_step_clause }} was not done: {{ (__human_step_answer.stdout | from_json).said }}"

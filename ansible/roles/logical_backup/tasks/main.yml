@@ -1,6 +1,6 @@
 ---
-- name: Count what the database has
-  ansible.builtin.command: # no module asks Oracle
+- name: Count the schema's rows and objects
+  ansible.builtin.command: # no module queries Oracle
     argv: [bash, -c, "{{ lookup('ansible.builtin.file', 'schema-rows') }}", schema-rows, count, "{{ logical_backup_schema }}"]
   register: __logical_backup_counted
   changed_when: false
@@ -17,7 +17,7 @@
     __logical_backup_export: ["schemas={{ logical_backup_schema }}", reuse_dumpfiles=y, flashback_time=systimestamp]
     __logical_backup_sealed: "{{ ['encryption=all', 'encryption_mode=password'] if logical_backup_encryption_password else [] }}"
   block:
-    - name: Write what encrypts it
+    - name: Write the encryption password file
       ansible.builtin.copy:
         content: |
           {{ 'ENCRYPTION_PASSWORD="%s"' % logical_backup_encryption_password if logical_backup_encryption_password else '# not encrypted' }}
@@ -33,7 +33,7 @@
       changed_when: true
       failed_when: __logical_backup_exported.rc not in [0, 5]
 
-    - name: Import it under another name
+    - name: Import the dump into the test schema
       ansible.builtin.command: # Data Pump has no module
         argv: "{{ ['impdp'] + __logical_backup_dump + __logical_backup_remap + ['table_exists_action=replace'] }}"
       register: __logical_backup_import
@@ -54,21 +54,21 @@
       changed_when: false
       failed_when: __logical_backup_check.rc not in [0, 1] or not __logical_backup_check.stdout
 
-    - name: See what the database had and the backup has not
-      ansible.builtin.command: # no module asks Oracle
+    - name: List the rows and objects that are missing from the backup
+      ansible.builtin.command: # no module queries Oracle
         argv: [bash, -c, "{{ lookup('ansible.builtin.file', 'schema-rows') }}", schema-rows, missing, "{{ logical_backup_proof_schema }}"]
         stdin: "{{ __logical_backup_counted.stdout }}"
       register: __logical_backup_missing
       changed_when: false
 
-    - name: Keep the figures
+    - name: Record the comparison's results
       ansible.builtin.set_fact:
         logical_backup_figures: "{{ __compared | combine({'counted': __counted, 'missing': __logical_backup_missing.stdout_lines}) }}"
       vars:
         __compared: "{{ __logical_backup_check.stdout_lines | last | from_json }}"
         __counted: "{{ __logical_backup_counted.stdout_lines | reject('match', '[a-z]') | list | length }}"
 
-    - name: Stop where what was restored differs
+    - name: Check that the restored data match
       ansible.builtin.assert:
         that:
           - __logical_backup_check.rc == 0
@@ -77,30 +77,30 @@
         fail_msg: "The backup does not match the database: {{ logical_backup_figures }}"
         quiet: true
   always:
-    - name: Remove what encrypts it
+    - name: Remove the encryption password file
       ansible.builtin.file:
         path: "{{ logical_backup_secret }}"
         state: absent
 
-    - name: Drop the proof, a second copy of all patients
-      ansible.builtin.command: # no module asks Oracle
+    - name: Drop the test schema, which contains patient data
+      ansible.builtin.command: # no module queries Oracle
         argv: [sqlplus, -s, /, as, sysdba]
         stdin: "DROP USER {{ logical_backup_proof_schema }} CASCADE;\nEXIT"
       register: __logical_backup_dropped
       changed_when: __logical_backup_dropped.stdout is not search('ORA-')
       failed_when: __logical_backup_dropped.rc != 0 or __logical_backup_dropped.stdout is search('ORA-(?!01918)') # no such user
 
-- name: Carry it off the server
+- name: Copy the dump to a second server
   when: logical_backup_keeper | length > 0
   block:
-    - name: Measure it
+    - name: Measure the dump
       ansible.builtin.stat:
         path: "{{ logical_backup_path }}/{{ logical_backup_dumpfile }}"
         get_checksum: false
       register: __logical_backup_made
 
-    - name: Have the keeper fetch it
-      ansible.builtin.command: # the keeper's own (role emergency_server)
+    - name: Fetch the dump on the second server
+      ansible.builtin.command: # lab-emergency has no module (role emergency_server)
         argv: [lab-emergency, keep, "{{ logical_backup_dumpfile }}", --size, "{{ __logical_backup_made.stat.size }}"]
       changed_when: true
       delegate_to: "{{ logical_backup_keeper or inventory_hostname }}" # a skipped task needs a name too

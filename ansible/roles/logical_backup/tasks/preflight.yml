@@ -1,18 +1,18 @@
 ---
 # Before a procedure's first step: the database is open on one of these servers, and that one has room for the dump. The fact
 # logical_backup_here says which one it is. Changes nothing.
-- name: Ask whether the database is here
-  ansible.builtin.command: # lab-storage is the server's own (role db_storage)
+- name: Query the storage's status
+  ansible.builtin.command: # lab-storage has no module (role db_storage)
     argv: [lab-storage, status]
   register: __logical_backup_storage
   changed_when: false
   failed_when: __logical_backup_storage.rc not in [0, 1]
 
-- name: Keep the answer
+- name: Record whether this is the active node
   ansible.builtin.set_fact:
     logical_backup_here: "{{ __logical_backup_storage.rc == 0 }}"
 
-- name: Stop where none of them has it
+- name: Check that a node is active
   ansible.builtin.assert:
     that: __where | length == 1
     fail_msg: "The database is not open on {{ __asked | map(attribute='inventory_hostname') | join(' or ') }}"
@@ -21,27 +21,27 @@
     __asked: "{{ ansible_play_hosts | map('extract', hostvars) | selectattr('logical_backup_here', 'defined') }}"
     __where: "{{ __asked | selectattr('logical_backup_here') }}"
 
-- name: Write through its listener, and commit
-  ansible.builtin.command: # lab-engine is the server's own (role db_engine)
+- name: Run a test transaction through the listener
+  ansible.builtin.command: # lab-engine has no module (role db_engine)
     argv: [lab-engine, probe]
   changed_when: false
   when: logical_backup_here
 
-- name: Measure the data, and the room for the dump
+- name: Measure the data and the free space
   ansible.builtin.command: # no module measures both
     argv: [df, --output=used, --output=avail, --block-size=1M, "{{ logical_backup_data }}", "{{ logical_backup_path }}"]
   register: __logical_backup_room
   changed_when: false
   when: logical_backup_here
 
-- name: Measure the dump of before, which this one replaces
+- name: Measure the previous dump, which will be replaced
   ansible.builtin.stat:
     path: "{{ logical_backup_path }}/{{ logical_backup_dumpfile }}"
     get_checksum: false
   register: __logical_backup_before
   when: logical_backup_here
 
-- name: Stop where there is no room
+- name: Check that there is enough free space
   ansible.builtin.assert:
     that: __free >= __needed
     fail_msg: "{{ logical_backup_path }} has {{ __free }} MiB free, but the data take {{ __needed }} MiB"
@@ -51,8 +51,8 @@
     __free: "{{ __logical_backup_room.stdout_lines[2].split()[1] | int + (__logical_backup_before.stat.size | default(0)) // 1048576 }}"
   when: logical_backup_here
 
-- name: Look for the keeper's program
-  ansible.builtin.command: # asks, changes nothing
+- name: Look for lab-emergency on the second server
+  ansible.builtin.command: # a read-only query
     argv: [lab-emergency, keep, --help]
   changed_when: false
   delegate_to: "{{ logical_backup_keeper or inventory_hostname }}" # a skipped task needs a name too
@@ -61,9 +61,9 @@
   failed_when: false
   when: logical_backup_here and logical_backup_keeper | length > 0
 
-- name: Stop where the dump would stay on one server
+- name: Check that the second server can store the dump
   ansible.builtin.assert:
     that: __logical_backup_keeps is skipped or __logical_backup_keeps.rc | default(1) == 0
     fail_msg: >-
-      {{ logical_backup_keeper }} cannot keep the backup: mend it, or go without with -e logical_backup_keeper=
+      {{ logical_backup_keeper }} cannot keep the backup: repair it, or skip the second copy with -e logical_backup_keeper=
     quiet: true

@@ -1,5 +1,5 @@
-# Which end this server is: `server` has the third vote, `node` is one of the pair and asks for it.
+# `server` runs corosync-qnetd; `node` is a cluster node and runs corosync-qdevice.
 quorum_device_part: server
-# PEM text: private key, certificate, and the certificate of the authority that vouches for both ends. Corosync asks the certificate of
-# the server to be for "Qnetd Server", and that of the nodes for the cluster's name. Needed by `configure`.
+# PEM text: private key, certificate and CA certificate. Corosync requires the common name "Qnetd Server" for the server,
+# and the cluster's name for the nodes. Needed by `configure`.
 quorum_device_key: ""

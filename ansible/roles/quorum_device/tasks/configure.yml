@@ -1,4 +1,4 @@
-- name: Prepare the key
+- name: Create the NSS certificate database
   ansible.builtin.command:
     argv: [/usr/local/sbin/lab-nssdb, "{{ __quorum_device_end.database }}", "{{ __quorum_device_end.owner }}", "{{ __quorum_device_end.nickname }}"]
     stdin: "{{ quorum_device_key }}"
@@ -7,7 +7,7 @@
   no_log: true
   notify: Restart the quorum device
 
-- name: Write its options
+- name: Write the service's options
   ansible.builtin.copy:
     content: "{{ __quorum_device_end.options }}\n"
     dest: "/etc/default/{{ __quorum_device_end.unit | splitext | first }}"
@@ -16,15 +16,15 @@
     mode: "0644"
   notify: Restart the quorum device
 
-# Pacemaker leaves the cluster, Corosync included, where it hears that its server was fenced. As the vendor's unit has it, the quorum
-# device then starts Corosync again: a member without Pacemaker, for which the sound server waits before it starts anything.
+# Pacemaker stops itself and Corosync when its node has been fenced. The vendor's unit would then restart Corosync alone,
+# and the healthy node would wait for this member without Pacemaker before it starts any resource.
 - name: Read the vendor's unit
   ansible.builtin.slurp:
     src: "/lib/systemd/system/{{ __quorum_device_end.unit }}"
   register: __quorum_device_unit
   when: quorum_device_part == 'node'
 
-- name: Keep it from starting Corosync
+- name: Prevent the unit from starting Corosync
   ansible.builtin.copy:
     content: "{{ __quorum_device_unit.content | b64decode | replace('Requires=corosync.service', 'Requisite=corosync.service') }}"
     dest: "/etc/systemd/system/{{ __quorum_device_end.unit }}"
@@ -34,13 +34,13 @@
   when: quorum_device_part == 'node'
   notify: Restart the quorum device
 
-- name: Start it with the server
+- name: Enable the service
   ansible.builtin.systemd_service:
     name: "{{ __quorum_device_end.unit }}"
     enabled: true
     daemon_reload: true
 
-- name: Create the directory of what Corosync starts
+- name: Create the directory of Corosync's dependencies
   ansible.builtin.file:
     path: /etc/systemd/system/corosync.service.wants
     state: directory
@@ -49,8 +49,8 @@
     mode: "0755"
   when: quorum_device_part == 'node'
 
-# Stopping Corosync by hand stops it too, which is easily forgotten when Corosync is started again.
-- name: Start it with Corosync
+# Stopping Corosync also stops the quorum device, which is easily forgotten when Corosync is started again.
+- name: Start the service together with Corosync
   ansible.builtin.file:
     src: "/lib/systemd/system/{{ __quorum_device_end.unit }}"
     path: "/etc/systemd/system/corosync.service.wants/{{ __quorum_device_end.unit }}"

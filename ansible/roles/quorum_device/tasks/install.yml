@@ -2,7 +2,7 @@
   ansible.builtin.package:
     name: "{{ __quorum_device_packages }}"
 
-- name: Install the command that prepares a key
+- name: Install lab-nssdb
   ansible.builtin.copy:
     src: lab-nssdb
     dest: /usr/local/sbin/lab-nssdb

@@ -1,7 +1,7 @@
-- name: Restart what was reconfigured
+- name: Run pending handlers
   ansible.builtin.meta: flush_handlers
 
-- name: Start it
+- name: Start the service
   ansible.builtin.systemd_service:
     name: "{{ __quorum_device_end.unit }}"
     state: started

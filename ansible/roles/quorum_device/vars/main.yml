@@ -11,8 +11,8 @@ __quorum_device_ends:
     database: /etc/corosync/qdevice/net/nssdb
     owner: root
     nickname: Cluster Cert
-    # A takeover waits for the answer whether the database is open here. It looks whether that has come each time a timer fires, and this is
-    # the one that can fire sooner: milliseconds, the least that it takes.
+    # A failover waits for the heuristics' result (is the database open here?), which is polled whenever a timer fires.
+    # This is the only timer that can be shortened; the value is its minimum, in milliseconds.
     options: COROSYNC_QDEVICE_OPTIONS="-S heuristics_kill_list_interval=250"
 __quorum_device_end: "{{ __quorum_device_ends[quorum_device_part] }}"
 __quorum_device_packages: ["{{ 'corosync-qnetd' if quorum_device_part == 'server' else 'corosync-qdevice' }}", openssl]

@@ -6,7 +6,7 @@ argument_specs:
       needs no device mapper, so it works in a container too. A server whose volume is already encrypted does not need this role.
     options:
       sealed_storage_path: {type: path, default: /opt/oracle/oradata, description: Mount point of the files.}
-      sealed_storage_place: {type: path, default: /opt/oracle/sealed, description: Where the encrypted image lies.}
+      sealed_storage_place: {type: path, default: /opt/oracle/sealed, description: Directory of the encrypted image.}
       sealed_storage_key: {type: str, default: "", description: "Encryption key, 32 characters."}
       sealed_storage_uid: {type: int, default: 54321, description: Numeric owner of the files.}
       sealed_storage_gid: {type: int, default: 54321, description: Numeric group of the files.}

@@ -1,4 +1,4 @@
-- name: Write how files are encrypted, and where
+- name: Write the encryption settings
   ansible.builtin.template:
     src: "{{ item }}.j2"
     dest: "/etc/{{ item }}"
@@ -16,7 +16,7 @@
     mode: "0400"
   no_log: true
 
-- name: Write the unit, which comes before those that need it
+- name: Install the unit
   ansible.builtin.template:
     src: lab-seal.service.j2
     dest: /etc/systemd/system/lab-seal.service
@@ -25,7 +25,7 @@
     mode: "0644"
   register: __sealed_storage_unit
 
-- name: Have it opened at boot
+- name: Enable the unit
   ansible.builtin.systemd_service:
     name: lab-seal.service
     enabled: true

@@ -1,4 +1,4 @@
-- name: Check the places
+- name: Check the paths
   ansible.builtin.assert:
     that:
       - sealed_storage_path is match('/.+')

@@ -1,4 +1,4 @@
-- name: Open it
+- name: Unlock and mount the storage
   ansible.builtin.systemd_service:
     name: lab-seal.service
     state: started

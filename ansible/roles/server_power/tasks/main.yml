@@ -1,15 +1,15 @@
 ---
-- name: Ask for its state
+- name: Check the BMC
   ansible.builtin.import_tasks: preflight.yml
 
-- name: Switch the server by its BMC
+- name: Switch the server through its BMC
   vars:
     ansible_connection: local
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __server_power_url: "https://{{ server_power_address }}/redfish/v1/Systems/{{ server_power_system }}"
   delegate_to: localhost
   block:
-    - name: Press the button
+    - name: Send the reset request
       ansible.builtin.uri:
         url: "{{ __server_power_url }}/Actions/ComputerSystem.Reset"
         method: POST
@@ -24,7 +24,7 @@
       when: server_power_now.json.PowerState != server_power_state
       changed_when: true
 
-    - name: Wait for the state
+    - name: Wait for the power state
       ansible.builtin.uri:
         url: "{{ __server_power_url }}"
         url_username: "{{ server_power_user }}"

@@ -1,6 +1,6 @@
 ---
-# Before a procedure's first step: the variables are there, the BMC answers, and it lets us in. Changes nothing.
-- name: Ask the server's BMC for its power
+# Before a procedure's first step, check that the BMC answers and accepts the password. Changes nothing.
+- name: Query the power state
   ansible.builtin.uri:
     url: "https://{{ server_power_address }}/redfish/v1/Systems/{{ server_power_system }}"
     url_username: "{{ server_power_user }}"
