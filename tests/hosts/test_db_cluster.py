@@ -5,8 +5,10 @@ from __future__ import annotations
 import pytest
 
 from lab.provision import Lab
+from lab.settings import ANSIBLE
 from tests.hosts.pair import Pair, find_pair
 from tests.hosts.secret_search import readable_by_everybody, secret
+from tests.hosts.test_by_hand import typed
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://dbservers"]
@@ -29,7 +31,6 @@ def test_the_cluster_runs_and_starts_with_the_server(host, name: str) -> None:
     [
         ("/etc/corosync/authkey", "root", 0o400),
         ("/etc/pacemaker/bmc-password-dbserver-a", "root", 0o600),
-        ("/etc/pacemaker/configuration.xml", "root", 0o640),
         ("/usr/local/sbin/bmc-password", "root", 0o755),
         ("/usr/lib/ocf/resource.d/lab/database", "root", 0o755),
         ("/var/lib/pacemaker/cib/cib.xml", "hacluster", 0o600),
@@ -116,9 +117,34 @@ def test_each_node_can_fence_the_other_and_never_itself(pair: Pair) -> None:
         assert f"fence-{own}" not in pair.lab.exec(own, ["stonith_admin", "--list", own], check=False).stdout
 
 
+def apply_configuration(pair: Pair, options: str = "") -> str:
+    """Run site.yml on the active node from the task that applies the CIB, and return Ansible's output."""
+    result = typed(
+        f"ansible-playbook -i {pair.lab.settings.inventory} {ANSIBLE}/site.yml --limit {pair.active} --tags run "
+        f"--start-at-task 'Apply the cluster configuration' {options}"
+    )
+    assert result.returncode == 0 and "Apply the cluster configuration]" in result.stdout, result.stdout + result.stderr
+    return result.stdout
+
+
 def test_a_second_run_of_its_configuration_changes_nothing(pair: Pair) -> None:
-    done = pair.on_active("/usr/local/sbin/lab-cib", "apply", "/etc/pacemaker/configuration.xml")
-    assert (done.status, done.stdout.strip()) == (0, "unchanged")
+    assert "changed=0" in apply_configuration(pair)
+
+
+@pytest.mark.thorough
+def test_check_mode_shows_a_manual_change_and_a_real_run_reverts_it(pair: Pair) -> None:
+    attribute = ("crm_attribute", "--name", "cluster-recheck-interval")
+    original = pair.on_active(*attribute, "--query", "--quiet").stdout.strip()
+    pair.on_active(*attribute, "--update", "77s")
+    try:
+        output = apply_configuration(pair, "--check --diff")
+        (removed,) = (line for line in output.splitlines() if line.startswith("- "))
+        assert "changed=1" in output and 'value="77s"' in removed
+        assert pair.on_active(*attribute, "--query", "--quiet").stdout.strip() == "77s"
+        assert "changed=1" in apply_configuration(pair)
+        assert pair.on_active(*attribute, "--query", "--quiet").stdout.strip() == original
+    finally:
+        pair.on_active(*attribute, "--update", original)
 
 
 def test_the_fence_agent_logs_on_to_no_stranger(host) -> None:

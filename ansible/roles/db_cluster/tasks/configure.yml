@@ -65,19 +65,11 @@
     mode: "0644"
   register: __db_cluster_partner
 
-- name: Write the resources that the cluster shall manage
-  ansible.builtin.template:
-    src: configuration.xml.j2
-    dest: /etc/pacemaker/configuration.xml
-    owner: root
-    group: haclient
-    mode: "0640"
-
-# A node that never ran has no configuration yet; with this one it starts right away. No module knows Pacemaker's files.
-- name: Give a new node its first configuration
-  ansible.builtin.command:
-    argv: [/usr/local/sbin/lab-cib, seed, /etc/pacemaker/configuration.xml]
-    creates: /var/lib/pacemaker/cib/cib.xml
+# This also runs during an image build, without a cluster. The node then starts its resources at its first boot.
+- name: Initialize the configuration of a new node
+  pacemaker_cib:
+    content: "{{ lookup('ansible.builtin.template', 'configuration.xml.j2') }}"
+    state: initialized
 
 - name: Install the daily failover readiness check
   ansible.builtin.template:

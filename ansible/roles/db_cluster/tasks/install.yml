@@ -25,7 +25,6 @@
     - {src: service_check, dest: /usr/lib/ocf/resource.d/lab/service_check}
     - {src: fence_lab_bmc, dest: /usr/sbin/fence_lab_bmc} # where Pacemaker looks for them
     - {src: fence_lab_storage, dest: /usr/sbin/fence_lab_storage}
-    - {src: lab-cib, dest: /usr/local/sbin/lab-cib}
     - {src: lab-clients, dest: /usr/local/sbin/lab-clients}
     - {src: bmc-password, dest: /usr/local/sbin/bmc-password}
   loop_control:

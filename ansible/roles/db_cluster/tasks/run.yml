@@ -7,10 +7,7 @@
     state: started
   loop: [corosync.service, pacemaker.service, standby-check.timer]
 
-# No module compares and replaces sections of Pacemaker's configuration on both families of systems.
-- name: Bring the cluster's resources in line
-  ansible.builtin.command:
-    argv: [/usr/local/sbin/lab-cib, apply, /etc/pacemaker/configuration.xml]
-  register: __db_cluster_cib
-  changed_when: "'changed' in __db_cluster_cib.stdout_lines"
+- name: Apply the cluster configuration
+  pacemaker_cib:
+    content: "{{ lookup('ansible.builtin.template', 'configuration.xml.j2') }}"
   run_once: true
