@@ -107,14 +107,33 @@ part-%:
 	$(run) >$$green/$*.log 2>&1 || { tail -n 60 $$green/$*.log; echo "$*: red after $$(minutes)"; exit 1; }; \
 	echo "green in $$(minutes)" >$$green/$*; echo "$*: $$(cat $$green/$*)"
 
-lint: $(DEVELOPS) ## ruff, mypy, ansible-lint, yamllint
-	@$(MAKE) --no-print-directory -j 2 --output-sync lint-python lint-ansible lint-yaml
+lint: $(DEVELOPS) ## ruff, mypy, shellcheck, ansible-lint, yamllint
+	@$(MAKE) --no-print-directory -j 2 --output-sync lint-python lint-ansible lint-shell lint-scripts lint-yaml
 
-.PHONY: schemas lint-python lint-yaml lint-ansible
+# Most scripts have no extension, so they are found by the interpreter in their first line.
+scripts = $(shell find ansible .ci setup.sh -type f ! -name '*.pyc' -exec awk 'FNR == 1 && /^.!.*$(1)/ {print FILENAME}' {} +)
+PYTHON_SCRIPTS = $(sort $(call scripts,python) $(shell find ansible -name '*.py'))
+SHELL_SCRIPTS = $(sort $(call scripts,sh) $(shell find ansible -name '*.sh'))
+
+.PHONY: schemas lint-python lint-scripts lint-shell lint-yaml lint-ansible
 lint-python:
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
 	@$(BIN)/mypy
+
+# After lint-python, to reuse mypy's cache.
+lint-scripts: lint-python
+	@$(BIN)/ruff check $(PYTHON_SCRIPTS)
+	@$(BIN)/ruff format --check $(PYTHON_SCRIPTS)
+	@$(BIN)/mypy --scripts-are-modules --no-warn-unused-configs $(PYTHON_SCRIPTS)
+
+# A template is checked with a placeholder for each Jinja expression.
+lint-shell:
+	@command -v shellcheck >/dev/null || { echo "lint: shellcheck is missing. Run: sudo apt install shellcheck" >&2; exit 2; }
+	@shellcheck $(filter-out %.j2,$(SHELL_SCRIPTS))
+	@for template in $(filter %.j2,$(SHELL_SCRIPTS)); do \
+		sed -E 's/\{\{[^}]*\}\}/value/g; s/\{%[^}]*%\}//g' $$template | shellcheck - || { echo "in $$template"; exit 1; }; \
+	done
 
 lint-yaml:
 	@$(BIN)/yamllint .

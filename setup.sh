@@ -42,4 +42,7 @@ install --require-hashes -r "$lock" || die "the locked packages could not be ins
 install --no-deps --no-build-isolation -e . || die "the lab itself could not be installed. See pip's message above"
 # Without a Chinese font the lab still works, and warns when it writes a PDF.
 "$venv/bin/python" -m lab.typeface 2>/dev/null || apt_install fonts-wqy-microhei || true
+if [ "$lock" = requirements-dev.lock ] && ! command -v shellcheck >/dev/null; then
+  apt_install shellcheck || true # `make lint` fails without it, and says so
+fi
 rm -f "$unfinished" # another `make` may have been quicker

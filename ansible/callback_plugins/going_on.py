@@ -22,7 +22,7 @@ description:
 ALWAYS = "always"
 
 
-class CallbackModule(CallbackBase):
+class CallbackModule(CallbackBase):  # type: ignore[misc]
     """Follows the plays of one run."""
 
     CALLBACK_VERSION = 2.0

@@ -18,7 +18,7 @@ except (ImportError, AttributeError):  # Ansible would turn an ordinary exceptio
     raise SystemExit("The lab's roles need the Ansible that `make setup` installs") from None
 
 
-class VarsModule(BaseVarsPlugin):
+class VarsModule(BaseVarsPlugin):  # type: ignore[misc]
     """Provides no variables."""
 
     is_stateless = True
