@@ -1,8 +1,7 @@
-"""The disk array: its throughput against a plain volume, its stalls, its rebuild, its start and stop."""
+"""Measure the disk array's stalls, rebuild, start and stop."""
 
 from __future__ import annotations
 
-import json
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -15,25 +14,19 @@ import oracledb
 from lab.errors import StepFailed
 from lab.faults import registry
 from lab.faults.processes import PROC, first_process, namespace_of, processes_in
-from lab.machine.array import HEALTHY, PATHS, REBUILDING, array_status, ask_disk, console_status, replace_failed
+from lab.machine.array import HEALTHY, REBUILDING, array_status, console_status, replace_failed
 from lab.machine.servers import ORADATA
 from lab.provision import Lab
 from lab.rehearsals import array_power
 from lab.rehearsals.steady import wait_steady
 from lab.rehearsals.targets import Target, hosts_of, plugged_into, switch_in_use
 from lab.text import Say
-from lab.waiting import pace, wait_until
-from tests.bench.database import CommitLoop, connect, emergency_database, main_database, scratch_table
+from lab.waiting import wait_until
+from tests.bench.database import CommitLoop, connect, main_database, scratch_table
 
-COMMITS = 300
-ROWS, BATCH = 100_000, 1_000
-COLUMNS = "id NUMBER PRIMARY KEY, name VARCHAR2(40), amount NUMBER(10,2), at DATE"
-INSERT = "INSERT INTO bench_rows (id, name, amount, at) VALUES (:1, :2, :3, SYSDATE)"
-LEAST_RATIO = 0.5
 BALLAST, BALLAST_MIB = f"{ORADATA}/.bench-ballast", 512
 GIB = float(1 << 30)
 HEALTHY_SECONDS = 300.0
-REPORTED = 0.7  # seconds until a server has told its meters anew
 Values = dict[str, Any]
 
 
@@ -55,78 +48,6 @@ STALLS = (
     Stall("controller dead", "power-loss", Target.OWNER, 2.0),
     Stall("controller frozen", "freeze", Target.OWNER, 3.0),
 )
-
-
-# ---- throughput
-
-
-def throughput(lab: Lab, rounds: int, say: Say) -> Values:
-    """Single commits and a bulk load on the array and on a volume, by turns. commit_ms, rows_per_s: a number a round;
-    waits_ms: where a commit on the array waits, milliseconds in the mean."""
-    storages = {"array": main_database(lab), "volume": emergency_database(lab)}
-    commits: dict[str, list[float]] = {name: [] for name in storages}
-    loads: dict[str, list[float]] = {name: [] for name in storages}
-    waits: list[Values] = []
-    for number in range(1, rounds + 1):
-        for name, dsn in storages.items():
-            say(f"commits and a bulk load on the {name}, round {number} of {rounds}")
-            with scratch_table(lab, dsn, "bench_rows", COLUMNS):
-                before = _meters(lab)
-                commits[name].append(_single_commits(lab, dsn))
-                if name == "array":
-                    waits.append(_waits(before, _meters(lab)))
-                loads[name].append(_bulk_load(lab, dsn))
-    middle = {name: round(median(times), 2) for name, times in commits.items()}
-    rates = {name: round(median(values)) for name, values in loads.items()}
-    return {
-        "commit_ms": commits,
-        "rows_per_s": loads,
-        "commit_ratio": round(middle["array"] / middle["volume"], 2),
-        "load_ratio": round(rates["array"] / rates["volume"], 2),
-        "waits_ms": {place: round(median(one[place] for one in waits), 2) for place in waits[0]},
-        "within_budget": rates["array"] >= LEAST_RATIO * rates["volume"],
-    }
-
-
-def _single_commits(lab: Lab, dsn: str) -> float:
-    """Milliseconds, the median of many."""
-    times = []
-    with connect(lab, dsn) as connection, connection.cursor() as cursor:
-        for number in range(COMMITS):
-            begin = time.perf_counter()
-            cursor.execute(INSERT, [-1 - number, "one row, one commit", number])
-            connection.commit()
-            times.append(time.perf_counter() - begin)
-    return round(1000 * median(times), 2)
-
-
-def _bulk_load(lab: Lab, dsn: str) -> float:
-    """Rows a second, one commit at the end."""
-    begin = time.perf_counter()
-    with connect(lab, dsn) as connection, connection.cursor() as cursor:
-        for first in range(0, ROWS, BATCH):
-            cursor.executemany(INSERT, [(n, f"row {n}", n % 997 / 7) for n in range(first, first + BATCH)])
-        connection.commit()
-    return round(ROWS / (time.perf_counter() - begin))
-
-
-def _meters(lab: Lab) -> Values:
-    """Seconds of writing and flushing so far, as the server with the LUN, the controller and the disks each see it."""
-    pace(REPORTED)
-    server = console_status(lab.topology).reserved_by
-    meters = json.loads(lab.exec(server, ["cat", PATHS]).stdout)["io"]
-    disks = [ask_disk(lab.topology, disk.name, {"op": "status"})["io"] for disk in lab.topology.group("disks")]
-    return {"server": _seconds(meters), "disks": max(map(_seconds, disks)), "flush": _seconds(meters, ("flush",))}
-
-
-def _seconds(io: Values, kinds: tuple[str, ...] = ("write", "flush")) -> float:
-    return float(sum(io[kind]["seconds"] for kind in kinds if kind in io))
-
-
-def _waits(before: Values, after: Values) -> Values:
-    """Milliseconds a commit: for the array in all, of that for its flushes, and of all for the slower disk's media."""
-    names = {"server": "array", "flush": "flushes", "disks": "media"}
-    return {names[place]: 1000 * (after[place] - before[place]) / COMMITS for place in before}
 
 
 # ---- stalls
@@ -285,7 +206,6 @@ def _memory(lab: Lab) -> float:
 # ---- for people
 
 PARTS: dict[str, Callable[[Lab, int, Say], Any]] = {
-    "throughput": throughput,
     "stalls": stalls,
     "rebuild": lambda lab, _, say: rebuild(lab, say),
     "power": lambda lab, _, say: power(lab, say),
@@ -304,23 +224,12 @@ def measure(lab: Lab, parts: Sequence[str], runs: int, say: Say) -> Iterator[tup
 
 def within_budget(figures: Values) -> bool:
     """Whether every figure that has a budget keeps it."""
-    judged = [*figures.get("stalls", []), *([figures["throughput"]] if "throughput" in figures else [])]
-    return all(one["within_budget"] for one in judged)
+    return all(stall["within_budget"] for stall in figures.get("stalls", []))
 
 
 def lines(figures: Values) -> list[str]:
     """A line a figure."""
     text: list[str] = []
-    if speed := figures.get("throughput"):
-        commit = {name: median(times) for name, times in speed["commit_ms"].items()}
-        rows = {name: median(values) for name, values in speed["rows_per_s"].items()}
-        waits = ", ".join(f"{place} {ms:.2f}" for place, ms in speed["waits_ms"].items())
-        text += [
-            f"single commit      {commit['array']:.2f} ms; volume {commit['volume']:.2f} ms; {speed['commit_ratio']} x",
-            f"    waits, ms:     {waits}",
-            f"bulk load, rows/s  {rows['array']:.0f}; volume {rows['volume']:.0f}; {speed['load_ratio']} x,"
-            f" at least {LEAST_RATIO} x",
-        ]
     for one in figures.get("stalls", []):
         text.append(
             f"{one['name']:18} median {one['median_s']:.2f} s, worst {one['worst_s']:.2f} s of {len(one['stalls_s'])};"

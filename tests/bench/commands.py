@@ -33,8 +33,6 @@ from tests.bench import nightly as nightly_bench
 from tests.bench import standin_commands
 from tests.bench import takeover as takeover_bench
 from tests.bench.figures import store
-from tests.bench.sample import cashier as cashier_bench
-from tests.bench.sample import his as his_bench
 from tests.bench.soak import soak as soak_lab
 from tests.mutants.catalogue import read_live_mutants, read_mutants
 from tests.mutants.generated import NOTICED_SHARE, random_changes
@@ -109,9 +107,9 @@ def takeover(options: Options, runs: int, trigger: str | None, production: bool)
 )
 @lab_options("new", "json")
 def array(options: Options, runs: int, parts: tuple[str, ...]) -> int:
-    """Measure the disk array: throughput against a plain volume, stalls when a part fails, rebuild, restart, memory.
+    """Measure the disk array: stalls when a part fails, rebuild, restart, memory.
 
-    The plain volume is the emergency server's. Exit status: 0 all within budget, 1 one is over budget."""
+    Exit status: 0 all within budget, 1 one is over budget."""
     with _replica(options) as (lab, say):
         figures: dict[str, Any] = {}
         for part, values in array_bench.measure(lab, parts, runs, say):
@@ -123,41 +121,6 @@ def array(options: Options, runs: int, parts: tuple[str, ...]) -> int:
         click.echo(json.dumps(figures, indent=1))
     click.echo(f"figures: {stored}", err=True)
     return 0 if array_bench.within_budget(figures) else 1
-
-
-@command.command(epilog="Example: lab bench his --visits 1000 --desks 12")
-@click.option("--visits", type=click.IntRange(10, 100_000), default=1_000, show_default=True, help="Visits each way.")
-@click.option(
-    "--desks", type=click.IntRange(1, 64), default=12, show_default=True, help="Desks at work at the same time."
-)
-@lab_options("new", "json")
-def his(options: Options, visits: int, desks: int) -> int:
-    """Compare visits per minute through one application server with the same statements sent straight to the database.
-
-    Resets the lab's data afterwards. Exit status: 0 measured, 2 an operation was refused."""
-    with _replica(options) as (lab, say):
-        figures = his_bench.measure(lab, visits, desks, say)
-        stored = store("his", figures, lab.settings)
-    click.echo(json.dumps(figures, indent=1) if options.json else "\n".join(his_bench.lines(figures)))
-    click.echo(f"figures: {stored}", err=True)
-    return 0
-
-
-@command.command(epilog="Example: lab bench cashier --invoices 20000")
-@click.option(
-    "--invoices", type=click.IntRange(1, 200_000), default=20_000, show_default=True, help="Invoices to import."
-)
-@lab_options("new", "json")
-def cashier(options: Options, invoices: int) -> int:
-    """Measure the import of charges from a cashier's PC into the main database, and a repeated import of the same file.
-
-    Resets the lab's data afterwards. Exit status: 0 every invoice was imported exactly once, 2 otherwise."""
-    with _replica(options) as (lab, say):
-        figures = cashier_bench.measure(lab, invoices, say)
-        stored = store("cashier", figures, lab.settings)
-    click.echo(json.dumps(figures, indent=1) if options.json else "\n".join(cashier_bench.lines(figures)))
-    click.echo(f"figures: {stored}", err=True)
-    return 0
 
 
 @command.command(epilog="Example: lab bench nightly --size full --gigabytes 0.1 --gigabytes 1 --gigabytes 4")

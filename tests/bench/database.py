@@ -1,4 +1,4 @@
-"""The databases that a benchmark writes to: the main one on the disk array, and the emergency server's on a volume."""
+"""Write to the main database during a benchmark."""
 
 from __future__ import annotations
 
@@ -20,18 +20,7 @@ FLOWING = 20  # commits
 
 def main_database(lab: Lab) -> str:
     """Where the main database answers, on whichever node."""
-    return _dsn(lab, lab.topology.service_addresses["db_vip"])
-
-
-def emergency_database(lab: Lab) -> str:
-    """Where the emergency server's answers: the same engine on a plain volume. Gives its administrator the lab's
-    password. Raises LabError."""
-    host = lab.topology.group("emergency")[0]
-    lab.exec(host.name, ["resetPassword"], timeout=60, stdin=lab.secrets["oracle_password"] + "\n")
-    return _dsn(lab, host.addresses["lan"])
-
-
-def _dsn(lab: Lab, address: str) -> str:
+    address = lab.topology.service_addresses["db_vip"]
     return f"{address}:1521/{engine(lab.settings.engine).service}"
 
 

@@ -25,7 +25,6 @@ from tests.bench.database import CommitLoop
 from tests.bench.emergency import Openings
 from tests.bench.emergency import lines as opening_lines
 from tests.bench.figures import store
-from tests.bench.sample import his as his_bench
 from tests.bench.soak import FAULTS as soak_faults
 from tests.bench.soak import drawn
 from tests.bench.takeover import Takeovers, lines, takeover_scenarios
@@ -93,11 +92,6 @@ def test_no_commit_at_all_is_one_long_gap(commits: CommitLoop) -> None:
     assert commits.longest_gap(97.0) == 3.0
 
 
-THROUGHPUT: dict[str, Any] = {
-    "commit_ms": {"array": [3.0, 2.0], "volume": [1.0, 1.0]},
-    "rows_per_s": {"array": [100.0, 120.0], "volume": [200.0, 210.0]},
-    **{"commit_ratio": 2.5, "load_ratio": 0.54, "waits_ms": {"array": 1.5}, "within_budget": True},
-}
 STALL = {
     **{"name": "disk dead", "stalls_s": [0.1, 0.2], "median_s": 0.15, "worst_s": 0.2, "budget_s": 0.5},
     **{"commits": 90, "lost": 0, "within_budget": True},
@@ -105,20 +99,19 @@ STALL = {
 
 
 def test_a_figure_over_its_budget_spoils_the_whole() -> None:
-    sound = {"throughput": THROUGHPUT, "stalls": [STALL]}
+    sound = {"stalls": [STALL]}
     assert array_bench.within_budget(sound)
     assert not array_bench.within_budget({**sound, "stalls": [STALL, {**STALL, "within_budget": False}]})
-    assert not array_bench.within_budget({**sound, "throughput": {**THROUGHPUT, "within_budget": False}})
 
 
 def test_every_part_of_the_array_has_its_line() -> None:
     figures = {
-        **{"throughput": THROUGHPUT, "stalls": [STALL]},
+        "stalls": [STALL],
         "rebuild": {"seconds": 5.0, "used_bytes": 1 << 29, "s_per_gib": 10.0},
         "power": {"stop_s": 1.0, "start_s": 2.0, "memory_mib": 60.0},
     }
     text = "\n".join(array_bench.lines(figures))
-    assert all(word in text for word in ("single commit", "bulk load", "disk dead", "10.0 s/GiB", "60.0 MiB"))
+    assert all(word in text for word in ("disk dead", "10.0 s/GiB", "60.0 MiB"))
 
 
 def test_a_seed_draws_its_faults_again_and_another_one_others() -> None:
@@ -127,17 +120,6 @@ def test_a_seed_draws_its_faults_again_and_another_one_others() -> None:
 
 def test_every_fault_that_a_soak_may_draw_is_there() -> None:
     assert {strike.fault for strike in soak_faults} <= set(read_faults())
-
-
-def test_a_way_to_the_database_is_told_by_its_times_and_by_what_was_busiest() -> None:
-    way = his_bench.Way("appserver-1", visits=30, seconds=6.0, processor_s={"appserver-1": 5.4, "dbserver-a": 1.2})
-    way.took["charge"] = [0.010] * 99 + [0.200]
-    entry = way.as_dict()
-    assert (entry["visits_per_min"], entry["p50_ms"], entry["p99_ms"] > 100) == (300, 10.0, True)
-    figures = {"desks": 3, "through_server": entry, "straight": entry, "ratio": 1.0}
-    limit = his_bench._busiest(entry["processor"])
-    assert limit == "appserver-1: 0.90 of one processor"
-    assert his_bench.lines({**figures, "limited_by": limit})[-1].endswith(limit)
 
 
 def _night(gigabytes: float, seconds: float, memory: float, ratio: float | None = 1.0) -> dict[str, Any]:

@@ -1,1 +1,0 @@
-"""Measurements of the sample hospital's own programs."""
