@@ -12,9 +12,10 @@ import oracledb
 import psycopg
 from docker.models.containers import Container
 
-from lab.errors import MachineNotReady, StepFailed
+from lab.errors import MachineNotReady
 from lab.faults.processes import PROC, namespace_of, processes_in
 from lab.machine.containers import find
+from lab.machine.execution import run_in_container
 from lab.machine.labels import of_lab
 from lab.settings import LabSettings
 from lab.waiting import wait_until
@@ -102,11 +103,9 @@ class Bench:
 
     def run(self, *words: str) -> str:
         """What a command in it prints. Raises StepFailed."""
-        status, output = self.container.exec_run(list(words))
-        said = bytes(output).decode(errors="replace") if isinstance(output, bytes) else ""
-        if status:
-            raise StepFailed(f"{words[0]} ended with {status}", where=(said.strip().splitlines() or [""])[-1])
-        return said
+        user = self.container.attrs["Config"]["User"] or "root"
+        result = run_in_container(str(self.container.name), words, timeout=3600, user=user)
+        return result.stdout + result.stderr
 
     def memory_kib(self) -> int:
         """Of all its processes, shared pages counted in part."""

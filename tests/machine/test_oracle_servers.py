@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shlex
-import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
 
@@ -17,6 +16,7 @@ from lab.images.engines.engine import Engine
 from lab.images.engines.registry import engine
 from lab.machine.booting import wait_booted
 from lab.machine.containers import ContainerSpec, make, remove_all
+from lab.machine.execution import run_in_container
 from lab.machine.servers import NEEDS, ORADATA
 from lab.settings import ANSIBLE
 from tests.oracle_double import FREE, build_double
@@ -41,9 +41,8 @@ class Server:
 
     def run(self, script: str, text: str = "") -> str:
         """Its output. Fails where the script does."""
-        command = ["docker", "exec", "-i", self.name, "bash", "-c", script]
-        done = subprocess.run(command, input=text, capture_output=True, text=True, timeout=900)
-        assert done.returncode == 0, f"{script}: {done.stdout[-500:]}{done.stderr[-500:]}"
+        done = run_in_container(self.name, ["bash", "-c", script], stdin=text, timeout=900, check=False, user="root")
+        assert done.status == 0, f"{script}: {done.stdout[-500:]}{done.stderr[-500:]}"
         return done.stdout
 
     def sql(self, *statements: str, who: str = SYSDBA) -> str:
