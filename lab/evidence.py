@@ -86,9 +86,8 @@ class Evidence:
 
     @property
     def owed(self) -> Owed:
-        """Older runs kept them among their limits."""
-        stored = self.run.get("owed") or self.run.get("limits") or {}
-        return Owed(**{name: stored[name] for name in Owed._fields if name in stored})
+        """Return the steps that the run had to perform."""
+        return Owed(**self.run.get("owed", {}))
 
     def marks(self, kind: str) -> list[Mark]:
         """The timeline's entries of one kind, in order of time."""
@@ -128,11 +127,10 @@ def load_evidence(directory: Path) -> Evidence:
             todo=Text("Name a folder below runs/", "请指定 runs/ 下的目录"),
         )
     final, chinese = _json(directory / "final.json"), run.get("zh") or {}
-    limits = {name: value for name, value in (run.get("limits") or {}).items() if name not in Owed._fields}
     ledger = read_ledger(directory / "history.jsonl")
     return Evidence(
         run=restored(run, chinese),
-        limits=read_limits(limits, str(directory / "run.json")),
+        limits=read_limits(run.get("limits") or {}, str(directory / "run.json")),
         history=tuple(business(ledger)),
         probes=tuple(record for record in ledger if record.operation == PROBE),
         reads=tuple(record for record in ledger if record.operation == READ),

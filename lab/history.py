@@ -93,10 +93,10 @@ class HistoryWriter:
 
 
 def broken_link(ledger: bytes) -> int | None:
-    """The number of the first line that does not follow from its writer's line before. None where all do, or the
-    ledger is older than chains. A half-written last line (a killed run) is left out."""
+    """The number of the first line that does not follow from its writer's line before. None where all do.
+    A half-written last line (a killed run) is left out."""
     links: dict[str, str] = {}
-    lines = ledger.decode(errors="replace").split("\n")[:-1] if f'"{CHAIN}":'.encode() in ledger else []
+    lines = ledger.decode(errors="replace").split("\n")[:-1]
     for number, line in enumerate(lines, 1):
         body, _, rest = line.rpartition(f',"{CHAIN}":')
         if (found := LINK.fullmatch(rest)) and found[1] == _next_link(links.get(found[2], found[2]), body):

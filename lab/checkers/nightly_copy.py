@@ -126,7 +126,7 @@ def _older(mark: Mark, evidence: Evidence) -> list[Text]:
 def _told(mark: Mark) -> bool:
     """Whether the problem is visible and, if there is an alarm, people were notified. A copy that is merely old raises
     no alarm yet."""
-    alarm, notice = mark.detail.get("alarm"), mark.detail.get("notice", "as before there were notices")
+    alarm, notice = mark.detail.get("alarm"), mark.detail.get("notice")
     return bool(mark.detail["concerns"] and (notice or not alarm))
 
 

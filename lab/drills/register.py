@@ -53,7 +53,7 @@ def trainee(who: str, **given: str) -> dict[str, str]:
 def _entry(line: bytes, number: int) -> dict[str, Any]:
     try:
         entry = unpacked(line)
-        return {**dict.fromkeys((*PERSONAL, "zone"), ""), "passed": entry["solved"], **entry}  # older ones lack these
+        return {**dict.fromkeys((*PERSONAL, "zone"), ""), **entry, "passed": entry["passed"]}
     except (ValueError, KeyError, TypeError):
         todo = Text("Correct or delete that line", "请改正或删除该行")
         raise BadInput(

@@ -36,6 +36,7 @@ BAD: dict[str, Any] = {
     "failed": "The dump did not arrive",
     "before": "COPY2",
     "alarm": {"stage": "copy", "why": "The dump did not arrive"},
+    "notice": "The dump did not arrive",
     "concerns": ["the night ended at copy: The dump did not arrive"],
 }
 HELD: dict[str, Any] = {"operations": 500, "columns": 180}

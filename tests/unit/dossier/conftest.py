@@ -1,4 +1,5 @@
 import json
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -6,6 +7,7 @@ import pytest
 from lab.checkers.judge import judge
 from lab.configuration import configuration
 from lab.evidence import load_evidence
+from lab.history import HistoryWriter, read_ledger
 from lab.plan.catalogue import read_catalogue
 from lab.settings import make_settings, runs_root
 from lab.store import RunFolder
@@ -27,6 +29,11 @@ def move_to(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def recording(name: str = "takeover") -> RunFolder:
     """A recorded run just before its end."""
     path = unpack(name, runs_root() / name / "recorded")
+    records = read_ledger(path / "history.jsonl")
+    (path / "history.jsonl").unlink()
+    with closing(HistoryWriter(path / "history.jsonl")) as ledger:  # adds the hash chain, which recordings may lack
+        for record in records:
+            ledger.append(record)
     run = json.loads((path / "run.json").read_bytes())
     return RunFolder(path, {key: run[key] for key in run if key not in ("digests", "finished")} | {"state": "running"})
 

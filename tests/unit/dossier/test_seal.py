@@ -86,6 +86,7 @@ def test_each_writer_has_a_chain_that_a_missing_line_breaks(tmp_path: Path) -> N
     lines = (tmp_path / "ledger").read_bytes().splitlines(keepends=True)
     assert broken_link(b"".join(lines) + b'{"time": 6') is None
     assert broken_link(b"".join(lines[:4] + lines[5:])) == 6
+    assert broken_link(b'{"time": 6}\n') == 1
 
 
 def test_runs_are_private_and_a_shared_folder_keeps_its_mode(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
