@@ -2,11 +2,7 @@
 
 from __future__ import annotations
 
-import shutil
-import subprocess
-import tempfile
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
 from pathlib import Path
 from xml.sax.saxutils import escape
 
@@ -18,23 +14,10 @@ from reportlab.lib.units import mm
 from reportlab.pdfgen.canvas import Canvas
 
 from lab.dossier.form import QR_MM, Form, FormTable, Heading, QrCode, printable
-from lab.dossier.word import write_word
 from lab.typeface import typeface
 
 MARGIN, WIDTH, LINE_TO_WRITE_ON, TALLEST_ROW = 16 * mm, 174 * mm, 6 * mm, 230 * mm
-PATIENCE = 180  # seconds for LibreOffice
 vars(textsplit)["ALL_CANNOT_START"] += "，；：？"  # reportlab knows only the Japanese marks that begin no line
-
-
-def convert(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapping[str, str]) -> bool:
-    """Whether LibreOffice made the PDF. It gets a profile of its own, so that one that is open does not interfere."""
-    typeface()  # warns if there is no Chinese font, which LibreOffice needs too
-    with tempfile.TemporaryDirectory() as scratch, suppress(OSError, subprocess.SubprocessError):
-        write_word(Path(scratch, "all.docx"), forms, letterhead, values)
-        command = ["soffice", f"-env:UserInstallation={Path(scratch).as_uri()}", "--convert-to", "pdf", "all.docx"]
-        subprocess.run(command, cwd=scratch, capture_output=True, timeout=PATIENCE, check=True)
-        shutil.copyfile(Path(scratch, "all.pdf"), path)
-    return path.exists()
 
 
 def draw(path: Path, forms: Sequence[Form], values: Mapping[str, str]) -> None:

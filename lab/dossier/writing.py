@@ -123,11 +123,10 @@ def _write_forms(exercise: Exercise, folder: Path, letterhead: Path, say: Say) -
 
 
 def write_pdf(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapping[str, str], say: Say) -> None:
-    """All forms in one file; with the hospital's letterhead, if there is one and LibreOffice is installed."""
-    if letterhead.exists() and not pdf.convert(path, forms, letterhead, values):
-        say(Text("the PDF lacks your letterhead: that needs LibreOffice", "PDF 中没有贵院信头：这需要 LibreOffice"))
-    if not path.exists():
-        pdf.draw(path, forms, values)
+    """Write all forms into one PDF. Say that a custom letterhead appears only in the Word files."""
+    if letterhead.exists():
+        say(Text("the PDF lacks your letterhead: print the Word files", "PDF 中没有贵院信头：请打印 Word 文件"))
+    pdf.draw(path, forms, values)
 
 
 def _write_csv(path: Path, rows: Iterable[Sequence[object]]) -> None:

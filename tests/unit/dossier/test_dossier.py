@@ -212,7 +212,7 @@ def test_the_hospitals_letterhead_is_used_and_a_broken_one_leaves_nothing(tmp_pa
     assert main(["evidence", "init", str(tmp_path)]) == 0
     folder = written(tmp_path / "out" / "good", "--forms", tmp_path)
     assert form(folder, "09").startswith("St Mary's, 20")
-    assert ("St Mary" in printed(folder)) == bool(shutil.which("soffice"))
+    assert "St Mary" not in printed(folder)
     letterhead.add_paragraph("{{ misspelt }}")
     letterhead.save(tmp_path / "letterhead.docx")
     assert main(["evidence", "--out", str(folder.with_name("bad")), "--forms", str(tmp_path)]) == 2
