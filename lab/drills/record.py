@@ -85,5 +85,5 @@ def record_pdf(entries: Sequence[Entry], hospital: str, language: Language) -> b
     sheet.write(RULES.format(COMMA.join(sorted({entry.get("engine", "?") for entry in entries})), PASS))
     if any(entry.get("looked") for entry in entries):
         sheet.write(LOOKED)
-    sheet.table([SIGNERS, ["\n\n"] * len(SIGNERS)], padding=6)
+    sheet.table([SIGNERS, [""] * len(SIGNERS)], padding=6, blank=8)
     return sheet.pdf()
