@@ -31,7 +31,7 @@ def command(options: Options, days: int, metrics: bool, calendar: Path | None) -
         if calendar:
             _write(calendar, due.calendar(proofs, fresh.settings.name, fresh.now))
     if metrics:
-        echo("\n".join([*due.metrics(proofs, fresh.settings.engine, fresh.now.date()), *due.outage_metrics()]))
+        echo(due.metrics(proofs, fresh.settings.engine, fresh.now.date()))
     else:
         rows = {
             one.clause.id: {"due": one.why or None, "run": one.run, "until": one.until and str(one.until)}

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, timedelta
 from functools import cached_property
 from itertools import groupby
 
 from icalendar import Alarm, Calendar, Event
+from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
 from lab.configuration import configuration
 from lab.dossier.choosing import all_exercises, started
@@ -101,33 +101,30 @@ def next_date(proofs: Sequence[Proof], today: date) -> date:
     return min(proof.until or today for proof in proofs)
 
 
-def metrics(proofs: Sequence[Proof], engine_name: str, today: date) -> Iterator[str]:
-    """Lines in Prometheus' text format."""
-    labelled = {
-        f'{{procedure="{one.clause.procedure}",clause="{one.clause.id}",engine="{engine_name}"}}': one for one in proofs
-    }
-    yield from ("# HELP lab_clause_due Whether the clause has no fresh proof.", "# TYPE lab_clause_due gauge")
-    yield from (f"lab_clause_due{labels} {bool(one.why):d}" for labels, one in labelled.items())
-    name = "lab_clause_proof_remaining_seconds"
-    yield from (f"# HELP {name} Time until the clause is due.", f"# TYPE {name} gauge")
-    yield from (
-        f"{name}{labels} {((one.until or today) - today).total_seconds():.0f}" for labels, one in labelled.items()
-    )
+def metrics(proofs: Sequence[Proof], engine_name: str, today: date) -> str:
+    """Return the due dates and the last outages in Prometheus' text format."""
+    registry, labels = CollectorRegistry(), ("procedure", "clause", "engine")
+    due = Gauge("lab_clause_due", "Whether the clause is overdue for a rehearsal.", labels, registry=registry)
+    remaining = Gauge("lab_clause_proof_remaining_seconds", "Time until the clause is due.", labels, registry=registry)
+    for proof in proofs:
+        key = (proof.clause.procedure, proof.clause.id, engine_name)
+        due.labels(*key).set(bool(proof.why))
+        remaining.labels(*key).set(((proof.until or today) - today).total_seconds())
+    _add_outages(registry)
+    return generate_latest(registry).decode().rstrip()
 
 
-def outage_metrics() -> Iterator[str]:
-    """Yield the times of each rehearsal's last sealed run, in Prometheus' text format. Unmeasured ones are left out."""
+def _add_outages(registry: CollectorRegistry) -> None:
+    """Add the times of each rehearsal's last sealed run. Unmeasured ones are left out."""
     last = {rehearsal_of(run): run for run in stored_runs() if run.state == FINISHED}
     verdicts = {key: run.verdict for key, run in last.items() if run.verdict and run.seal.trusted()}
+    labels = ("procedure", "trigger", "target", "engine")
     for figure, meaning in {"outage": "Longest unplanned outage", "planned": "Sum of the planned stops"}.items():
-        name = f"lab_rehearsal_{figure}_seconds"
-        yield from (f"# HELP {name} {meaning} in the last run; people's steps are simulated.", f"# TYPE {name} gauge")
+        description = f"{meaning} in the last run; people's steps are simulated."
+        gauge = Gauge(f"lab_rehearsal_{figure}_seconds", description, labels, registry=registry)
         for key, verdict in verdicts.items():
-            labels = "procedure={},trigger={},target={},engine={}".format(
-                *(json.dumps(part, ensure_ascii=False) for part in key)
-            )
             if (seconds := verdict.figures.get(f"{figure}_s")) is not None:
-                yield f"{name}{{{labels}}} {seconds}"
+                gauge.labels(*key).set(seconds)
 
 
 def calendar(proofs: Sequence[Proof], lab: str, now: datetime) -> bytes:

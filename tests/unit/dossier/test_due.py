@@ -12,7 +12,7 @@ from lab.seal.signature import key_file, own_fingerprint
 from lab.settings import make_settings
 from tests.unit.checkers.stored_story import write
 from tests.unit.checkers.story import sound_run
-from tests.unit.dossier.conftest import ended
+from tests.unit.dossier.conftest import ended, recording
 from tests.unit.dossier.forgeries import squeezed
 
 CLAUSE = "3.1-one-automatic"
@@ -59,7 +59,16 @@ def test_a_later_failure_revokes_the_proof() -> None:
 def test_metrics_calendar_and_exit_status(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file = tmp_path / "due.ics"
     assert main(["due", "--calendar", str(file)]) == main(["due", "--metrics", "--calendar", str(file)]) == 1
-    assert f'clause="{CLAUSE}",engine="standin"}} 1\n' in capsys.readouterr().out
+    assert (
+        f'lab_clause_due{{clause="{CLAUSE}",engine="standin",procedure="3.1-one-node"}} 1.0\n'
+        in capsys.readouterr().out
+    )
     assert len(Calendar.from_ical(file.read_bytes()).walk("VEVENT")) == len(read_catalogue().procedures)
     file.write_text("my own dates")
     assert main(["due", "--calendar", str(file)]) == 2 and file.read_text() == "my own dates"
+
+
+def test_metrics_include_the_outage_of_a_sealed_run(capsys: pytest.CaptureFixture[str]) -> None:
+    ended(recording())
+    main(["due", "--metrics"])
+    assert 'lab_rehearsal_outage_seconds{engine="standin",procedure="3.1-one-node",' in capsys.readouterr().out
