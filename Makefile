@@ -139,7 +139,7 @@ lint-yaml:
 	@$(BIN)/yamllint .
 
 lint-ansible:
-	@PATH=$(CURDIR)/$(BIN):$$PATH $(BIN)/ansible-lint --offline --profile production ansible
+	@PATH=$(CURDIR)/$(BIN):$$PATH $(BIN)/python -m tests.lint_ansible --offline --profile production ansible
 
 bench: $(DEVELOPS) ## List the benchmarks, or run one: ARGS=takeover, ARGS=mutants
 	@$(BIN)/lab bench $(or $(ARGS),--help)
