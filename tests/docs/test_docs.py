@@ -19,8 +19,9 @@ def test_every_command_is_introduced(name: str, pages: tuple[str, ...]) -> None:
 
 
 @pytest.mark.parametrize("role", sorted(path.name for path in (ANSIBLE / "roles").iterdir() if path.is_dir()))
-def test_every_role_is_in_the_tour(role: str) -> None:
+def test_every_role_is_in_the_tour_and_has_a_readme(role: str) -> None:
     assert f"`{role}`" in TOUR
+    test_every_link_leads_somewhere(f"ansible/roles/{role}/README.md")
 
 
 @pytest.mark.parametrize(
