@@ -1,17 +1,23 @@
 """Texts in English and Chinese, and the reader's language. See "Texts in both languages" in docs/contracts.md.
 
-This module is shipped into containers beside errors.py, and so imports the standard library only.
+This module is shipped into containers, and so imports the standard library only.
 """
 
 from __future__ import annotations
 
+import json
 import os
+import re
 from collections.abc import Callable, Iterable, Mapping
 from enum import StrEnum
+from functools import cache
+from pathlib import Path
 from typing import Any
 
 VARIABLE = "LAB_LANG"
 LOCALE = ("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")  # in the order of GNU gettext
+CATALOGUE = Path(__file__).with_name("zh_CN.po")
+PO_ENTRY = re.compile(r'\n(#,.*fuzzy.*\n(?:#.*\n)*)?(?:msgctxt "(.*)"\n)?msgid "(.+)"\nmsgstr "(.+)"')
 
 Say = Callable[[str], None]
 """The progress callback: it is told what a long operation is doing, as a `Text`."""
@@ -66,6 +72,30 @@ class Text(str):
     def as_dict(self) -> dict[str, str]:
         """Both languages, for JSON."""
         return {"en": self.en, "zh": self.zh}
+
+
+def _(message: str, context: str = "") -> Text:
+    """Look up a message in the catalogue. Without a translation it is English in both languages.
+
+    Args:
+        message: The English, as a literal. Fill its placeholders afterwards, with `format`.
+        context: A literal that tells apart messages with the same English and different Chinese.
+    """
+    return Text(message, read_po(CATALOGUE).get((context, message), message))
+
+
+@cache
+def read_po(path: Path) -> dict[tuple[str, str], str]:
+    """Read a gettext catalogue as (context, English) -> translation, leaving out empty and fuzzy entries.
+
+    Reading the source takes milliseconds, and there is no compiled file that could be missing or stale.
+    """
+
+    def unescape(text: str) -> str:
+        return str(json.loads(f'"{text}"', strict=False)) if "\\" in text else text
+
+    entries = PO_ENTRY.findall(path.read_text(encoding="utf-8").replace('"\n"', ""))
+    return {(unescape(context), unescape(en)): unescape(zh) for fuzzy, context, en, zh in entries if not fuzzy}
 
 
 def reader_language() -> Language:

@@ -9,6 +9,7 @@ import gzip
 import io
 import json
 import platform
+import re
 import tarfile
 import tempfile
 import threading
@@ -22,7 +23,7 @@ from lab.images import installer
 from lab.images.content import digest, source_files, tree_digest
 from lab.plugins import DEFAULT_SITE_FOLDER, LOADER_FILES
 from lab.settings import PROJECT, state_root
-from lab.text import Text
+from lab.text import CATALOGUE, Text
 
 # role -> the package below lab/ that it installs, and modules beside it that the package imports.
 PACKAGES = {
@@ -140,6 +141,7 @@ def _cache(kind: str) -> Path:
 def _package_digest(package: str, project: Path = PROJECT) -> str:
     root = project / "lab"
     beside = [path.read_text(encoding="utf-8") for path in _beside(package, root)]
+    beside += _catalogues(package, project).values()
     own = tree_digest(root / package)
     return digest(own, beside) if beside else own
 
@@ -158,19 +160,35 @@ def _beside(package: str, root: Path) -> list[Path]:
     return sorted(imported + _plugin_files(Path(package).name))
 
 
+def _catalogues(package: str, project: Path) -> dict[Path, str]:
+    """Cut the catalogue down to the messages of the shipped files, so that no other message rebuilds an image."""
+    root, catalogue = project / "lab", project / CATALOGUE.relative_to(PROJECT)
+    beside = _beside(package, root)
+    if catalogue.with_name("text.py") not in beside or not catalogue.exists():
+        return {}
+    shipped = [f" lab/{package}/", *(f" {path.relative_to(project)}" for path in beside)]
+    entries = catalogue.read_text(encoding="utf-8").split("\n\n")
+    used = (entry for entry in entries if any(location in entry for location in shipped))
+    return {catalogue: "".join(sorted(re.sub(r"\n#(?!,).*", "", f"\n{entry.strip()}\n") for entry in used))}
+
+
 def _tar(package: str, project: Path) -> bytes:
     """The package, and what it imports beside itself."""
     root = project / "lab"
     beside = [root / "__init__.py", *_beside(package, root)]
-    return _packed([*beside, *source_files(root / package)], project)
+    return _packed([*beside, *source_files(root / package)], project, _catalogues(package, project))
 
 
-def _packed(files: Iterable[Path], root: Path) -> bytes:
-    """A tarball that is the same, byte for byte, for the same files."""
+def _packed(files: Iterable[Path], root: Path, excerpts: Mapping[Path, str] | None = None) -> bytes:
+    """Pack a reproducible tarball. excerpts: further files, each with the text to pack in place of its own."""
     plain = io.BytesIO()
     with tarfile.open(fileobj=plain, mode="w", format=tarfile.PAX_FORMAT) as archive:
         for path in files:
             archive.addfile(_entry(path, root), io.BytesIO(path.read_bytes()))
+        for path, text in (excerpts or {}).items():
+            entry = _entry(path, root)
+            entry.size = len(text.encode())
+            archive.addfile(entry, io.BytesIO(text.encode()))
     return gzip.compress(plain.getvalue(), compresslevel=1, mtime=0)
 
 

@@ -64,7 +64,7 @@ def files() -> Iterator[Path]:
     apart = [LAB / place for place in (*SAMPLE, *ELSEWHERE)]
     for path in sorted(LAB.rglob("*")):
         own = "sample" in path.relative_to(LAB).parts or any(place in path.parents for place in apart)
-        if path.is_file() and path.suffix not in (".pyc", ".lock") and not own:
+        if path.is_file() and path.suffix not in (".pyc", ".lock", ".po") and not own:
             yield path
 
 
