@@ -13,40 +13,40 @@ from typing import Any
 
 import click
 
-from lab.text import VARIABLE, Language, Text, local
+from lab.text import VARIABLE, Language, Text, local, translations
 
 HELP_OPTION = {"help_option_names": ["-h", "--help"]}
 EXAMPLE = Text("Example:", "示例：")
 LANG_HELP = Text("Language. [default: $LAB_LANG, or the locale's]", "语言。[默认：$LAB_LANG，或系统语言]")
-# By click's gettext message ids.
-CLICK = {
-    "Usage:": "用法：",
-    "Options": "选项",
-    "Commands": "命令",
-    "required": "必填",
-    "default: {default}": "默认：{default}",
-    "Error: {message}": "错误：{message}",
-    "Try '{command} {option}' for help.": "查看帮助：{command} {option}",
-    "Missing command.": "缺少子命令。",
-    "Missing argument": "缺少参数",
-    "Missing option": "缺少选项",
-    "No such command {name!r}.": "没有命令 {name}。",
-    "No such option {name!r}.": "没有选项 {name}。",
-    "Did you mean {possibility}?": "是不是 {possibility}？",
-    "Got unexpected extra argument ({args})": "多余的参数：{args}",
-    "Option {name!r} requires an argument.": "选项 {name} 缺少取值。",
-    "Option {name!r} does not take a value.": "选项 {name} 不带取值。",
-    "Invalid value: {message}": "取值无效：{message}",
-    "Invalid value for {param_hint}: {message}": "{param_hint} 的取值无效：{message}",
-    "Choose from:\n\t{choices}": "可选：\n\t{choices}",
-    "{value!r} is not {choice}.": "不能是 {value!r}，可选：{choice}。",
-    "{value!r} is not a valid {number_type}.": "{value!r} 不是有效的数字。",
-    "{value} is not in the range {range}.": "{value} 不在 {range} 范围内。",
-    "{name} {filename!r} does not exist.": "{filename!r} 不存在。",
-    "{name} {filename!r} is a file.": "{filename!r} 是文件，不是目录。",
-    "{name} {filename!r} is a directory.": "{filename!r} 是目录，不是文件。",
-    "{name} {filename!r} is not readable.": "{filename!r} 无法读取。",
-}
+# click's own messages, spelled as its gettext message ids.
+CLICK = (
+    Text("Usage:", "用法："),
+    Text("Options", "选项"),
+    Text("Commands", "命令"),
+    Text("required", "必填"),
+    Text("default: {default}", "默认：{default}"),
+    Text("Error: {message}", "错误：{message}"),
+    Text("Try '{command} {option}' for help.", "查看帮助：{command} {option}"),
+    Text("Missing command.", "缺少子命令。"),
+    Text("Missing argument", "缺少参数"),
+    Text("Missing option", "缺少选项"),
+    Text("No such command {name!r}.", "没有命令 {name}。"),
+    Text("No such option {name!r}.", "没有选项 {name}。"),
+    Text("Did you mean {possibility}?", "是不是 {possibility}？"),
+    Text("Got unexpected extra argument ({args})", "多余的参数：{args}"),
+    Text("Option {name!r} requires an argument.", "选项 {name} 缺少取值。"),
+    Text("Option {name!r} does not take a value.", "选项 {name} 不带取值。"),
+    Text("Invalid value: {message}", "取值无效：{message}"),
+    Text("Invalid value for {param_hint}: {message}", "{param_hint} 的取值无效：{message}"),
+    Text("Choose from:\n\t{choices}", "可选：\n\t{choices}"),
+    Text("{value!r} is not {choice}.", "不能是 {value!r}，可选：{choice}。"),
+    Text("{value!r} is not a valid {number_type}.", "{value!r} 不是有效的数字。"),
+    Text("{value} is not in the range {range}.", "{value} 不在 {range} 范围内。"),
+    Text("{name} {filename!r} does not exist.", "{filename!r} 不存在。"),
+    Text("{name} {filename!r} is a file.", "{filename!r} 是文件，不是目录。"),
+    Text("{name} {filename!r} is a directory.", "{filename!r} 是目录，不是文件。"),
+    Text("{name} {filename!r} is not readable.", "{filename!r} 无法读取。"),
+)
 
 
 class Option(click.Option):
@@ -101,10 +101,11 @@ def speaking(words: Sequence[str]) -> Iterator[None]:
 
 def _translate_click() -> None:
     """click has gettext's hooks but no catalogues, and gettext would follow the locale rather than `--lang`."""
+    chinese = translations(CLICK)
 
     def ngettext(one: str, many: str, count: int) -> str:
         english = one if count == 1 else many
-        return local(Text(english, CLICK.get(one, english)))
+        return local(Text(english, chinese.get(one, english)))
 
     for name in ("core", "exceptions", "formatting", "parser", "types"):
         vars(sys.modules[f"click.{name}"]).update(_=lambda text: ngettext(text, text, 1), ngettext=ngettext)

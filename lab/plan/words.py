@@ -10,15 +10,15 @@ from lab.plan.procedure import Procedure
 from lab.text import Language, Text
 
 KINDS = {
-    "trigger": ("trigger", "触发"),
-    "automatic": ("automatic", "自动"),
-    "step": ("step", "步骤"),
-    "duty": ("duty", "职责"),
-    "limit": ("limit", "限制"),
+    "trigger": Text("trigger", "触发"),
+    "automatic": Text("automatic", "自动"),
+    "step": Text("step", "步骤"),
+    "duty": Text("duty", "职责"),
+    "limit": Text("limit", "限制"),
 }
-WHO = {Language.EN: "who", Language.ZH: "执行者"}
-STRUCK = {Language.EN: "struck out", Language.ZH: "已删去"}
-LEVEL = {Language.EN: "level", Language.ZH: "级别"}
+WHO = Text("who", "执行者")
+STRUCK = Text("struck out", "已删去")
+LEVEL = Text("level", "级别")
 CHECKED = Text("procedure {procedure}; checkers: {checkers}", "流程 {procedure}；检查项：{checkers}")
 NO_CHECKERS = Text("none", "无")
 REHEARSAL = Text("rehearsal: {name}", "演练：{name}")
@@ -41,7 +41,7 @@ def clause_lines(catalogue: Catalogue, clause: Clause, language: Language) -> li
     who = catalogue.roles[clause.who].in_(language)
     checkers = ", ".join(catalogue.procedures[clause.procedure].checks.get(clause.id, ()))
     return [
-        f"{clause.id}  {_kind(clause, language)}, {LEVEL[language]} {clause.level}, {WHO[language]}: {who}",
+        f"{clause.id}  {_kind(clause, language)}, {LEVEL.in_(language)} {clause.level}, {WHO.in_(language)}: {who}",
         f"  {_text(clause, language)}",
         "  " + CHECKED.in_(language).format(procedure=clause.procedure, checkers=checkers or NO_CHECKERS.in_(language)),
     ]
@@ -58,12 +58,12 @@ def procedure_lines(catalogue: Catalogue, procedure: Procedure, labels: Sequence
 
 
 def _heading(procedure: Procedure, language: Language) -> str:
-    return f"{procedure.id}: {procedure.title.in_(language)} ({LEVEL[language]} {procedure.level})"
+    return f"{procedure.id}: {procedure.title.in_(language)} ({LEVEL.in_(language)} {procedure.level})"
 
 
 def _text(clause: Clause, language: Language) -> str:
-    return clause.text.in_(language) + (f" ({STRUCK[language]}: {clause.struck})" if clause.struck else "")
+    return clause.text.in_(language) + (f" ({STRUCK.in_(language)}: {clause.struck})" if clause.struck else "")
 
 
 def _kind(clause: Clause, language: Language) -> str:
-    return KINDS[clause.kind][language is Language.ZH]
+    return KINDS[clause.kind].in_(language)
