@@ -34,7 +34,8 @@ PACKAGES = {
     "db_storage": "array",
     "disk_array": "array",
 }
-BESIDE = {"emergency": ("errors.py", "text.py"), "his": ("dbclient/*.py",)}  # what a package imports beside itself
+# What a package imports beside itself.
+BESIDE = {"emergency": ("errors.py", "text.py"), "his": ("dbclient/*.py", "text.py")}
 # The Python of the servers (Debian 12), whatever Python this machine has.
 PIP_PLATFORMS = ("manylinux_2_28", "manylinux_2_17", "manylinux2014")
 LOCKED = ("--python-version", "3.11", "--only-binary", ":all:", "--no-deps", "--require-hashes")

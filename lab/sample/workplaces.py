@@ -99,8 +99,8 @@ class SampleWorkplace:
 
     async def errand(self, patient: WaitingPatient, lists: Values, carry: Carry) -> Errand:
         values = await self.way(PatientJourney(patient, Patients(lists, Random(), known_share=0), carry))
-        fields = [(_text(one.label), _shown(one, values)) for one in self.form.fields if one.required]
-        step = f"{self._desk.forms.index(self.form) + 1} " + _text(self.form.title)
+        fields = [(one.label, _shown(one, values)) for one in self.form.fields if one.required]
+        step = f"{self._desk.forms.index(self.form) + 1} " + self.form.title
         return Errand(step, fields, self.form.path.format(**values), None if self.form.reads else values)
 
     @property
@@ -108,15 +108,11 @@ class SampleWorkplace:
         return next(one for one in desks.DESKS if one.name == self.name)
 
 
-def _text(words: Any) -> Text:
-    return Text(words.en, words.zh)
-
-
 def _shown(field: FormField, values: Values) -> object:
     value: Any = values
     for name in field.name.split("."):
         value = value[int(name) if name.isdigit() else name]
-    return _text(dict(field.options)[str(value)]) if field.options else value
+    return dict(field.options)[str(value)] if field.options else value
 
 
 def _examining(category: str, task: Text) -> SampleWorkplace:

@@ -107,7 +107,7 @@ class Clerk:
         self.page.screenshot(path=self.pictures / f"his-{self.desk}-{self.language}.png", full_page=True)
 
     def column(self, name: str) -> str:
-        return str(COLUMNS[name][self.language])
+        return str(COLUMNS[name].in_(self.language))
 
 
 @pytest.fixture(params=["zh", pytest.param("en", marks=pytest.mark.thorough)])
@@ -139,9 +139,9 @@ def test_a_visit_from_card_issue_to_dispensing(clerk: Clerk, hospital: Hospital)
     clerk.photograph()
     assert given[clerk.column("prescription_id")] == prescribed[identity]
     again = clerk.fill(1, prescribed[identity], str(desks["pharmacists"][0]))["refused"]
-    assert str(WORDS["refused"][clerk.language]) in again
+    assert str(WORDS["refused"].in_(clerk.language)) in again
     if clerk.language == "zh":
-        assert REFUSALS["already_dispensed"] in again
+        assert REFUSALS["already_dispensed"].zh in again
     status = f"SELECT status FROM prescriptions WHERE id = {prescribed[identity]}"
     with hospital.connect() as session, session.cursor() as cursor:
         assert cursor.execute(status).fetchone() == ("DISPENSED",)

@@ -3,115 +3,112 @@
 from __future__ import annotations
 
 from lab.his.pages import fields as f
-from lab.his.pages.form import Desk, DeskForm, FormField, Wording
+from lab.his.pages.form import Desk, DeskForm, FormField
+from lab.text import Text
 
 
 def _line(number: int) -> tuple[FormField, ...]:
     """One drug of a prescription; the first is required."""
     first, place = number == 0, f"{number + 1}"
     return (
-        FormField(f"lines.{number}.drug_id", Wording(f"药品号 {place}", f"Drug no. {place}"), required=first),
-        FormField(f"lines.{number}.quantity", Wording(f"数量 {place}", f"Quantity {place}"), required=first),
-        FormField(
-            f"lines.{number}.directions", Wording(f"用法 {place}", f"Directions {place}"), "text", required=False
-        ),
+        FormField(f"lines.{number}.drug_id", Text(f"Drug no. {place}", f"药品号 {place}"), required=first),
+        FormField(f"lines.{number}.quantity", Text(f"Quantity {place}", f"数量 {place}"), required=first),
+        FormField(f"lines.{number}.directions", Text(f"Directions {place}", f"用法 {place}"), "text", required=False),
     )
 
 
-FIND_PATIENT = DeskForm(Wording("查找患者", "Find a patient"), "/api/patients", (f.FIND,), reads=True)
-FIND_DRUG = DeskForm(Wording("查找药品", "Find a drug"), "/api/drugs", (f.FIND_DRUG,), reads=True)
-RECORD = DeskForm(Wording("病历", "Medical record"), "/api/patients/{patient_id}/record", (f.PATIENT,), reads=True)
-STAY = DeskForm(Wording("住院费用", "A stay's account"), "/api/admissions/{admission_id}", (f.ADMISSION,), reads=True)
-ITEMS = DeskForm(Wording("检查项目", "Examination items"), "/api/examination-items", reads=True)
+FIND_PATIENT = DeskForm(Text("Find a patient", "查找患者"), "/api/patients", (f.FIND,), reads=True)
+FIND_DRUG = DeskForm(Text("Find a drug", "查找药品"), "/api/drugs", (f.FIND_DRUG,), reads=True)
+RECORD = DeskForm(Text("Medical record", "病历"), "/api/patients/{patient_id}/record", (f.PATIENT,), reads=True)
+STAY = DeskForm(Text("A stay's account", "住院费用"), "/api/admissions/{admission_id}", (f.ADMISSION,), reads=True)
+ITEMS = DeskForm(Text("Examination items", "检查项目"), "/api/examination-items", reads=True)
 CARD = DeskForm(
-    Wording("发卡并挂号", "Issue a card and register"),
+    Text("Issue a card and register", "发卡并挂号"),
     "/api/registrations",
     (
-        FormField("patient.name", Wording("姓名", "Name"), "text"),
+        FormField("patient.name", Text("Name", "姓名"), "text"),
         f.SEX,
-        FormField("patient.born_on", Wording("出生日期", "Date of birth"), "date", required=False),
-        FormField("patient.id_number", Wording("身份证号", "Identity number"), "text", required=False),
-        FormField("patient.phone", Wording("电话", "Telephone"), "text", required=False),
+        FormField("patient.born_on", Text("Date of birth", "出生日期"), "date", required=False),
+        FormField("patient.id_number", Text("Identity number", "身份证号"), "text", required=False),
+        FormField("patient.phone", Text("Telephone", "电话"), "text", required=False),
         f.SCHEDULE,
         f.REGISTRAR,
     ),
 )
 REGISTER = DeskForm(
-    Wording("持卡挂号", "Register with a card"),
+    Text("Register with a card", "持卡挂号"),
     "/api/registrations",
-    (FormField("card_no", Wording("卡号", "Card number"), "text"), f.SCHEDULE, f.REGISTRAR),
+    (FormField("card_no", Text("Card number", "卡号"), "text"), f.SCHEDULE, f.REGISTRAR),
 )
 TRIAGE = DeskForm(
-    Wording("分诊", "Triage"),
+    Text("Triage", "分诊"),
     "/api/triages",
     (
         f.REGISTRATION,
         f.NURSE,
         f.URGENCY,
-        FormField("temperature", Wording("体温(℃)", "Temperature (°C)"), "decimal", required=False),
-        FormField("complaint", Wording("主诉", "Complaint"), "text", required=False),
+        FormField("temperature", Text("Temperature (°C)", "体温(℃)"), "decimal", required=False),
+        FormField("complaint", Text("Complaint", "主诉"), "text", required=False),
     ),
 )
-WORKLIST = DeskForm(
-    Wording("候诊患者", "Waiting patients"), "/api/doctors/{doctor_id}/worklist", (f.DOCTOR,), reads=True
-)
+WORKLIST = DeskForm(Text("Waiting patients", "候诊患者"), "/api/doctors/{doctor_id}/worklist", (f.DOCTOR,), reads=True)
 PRESCRIBE = DeskForm(
-    Wording("开处方", "Prescribe"), "/api/prescriptions", (f.REGISTRATION, *_line(0), *_line(1), *_line(2), f.NOTE)
+    Text("Prescribe", "开处方"), "/api/prescriptions", (f.REGISTRATION, *_line(0), *_line(1), *_line(2), f.NOTE)
 )
-REQUEST = DeskForm(Wording("开检查单", "Request an examination"), "/api/examinations", (f.REGISTRATION, f.ITEM, f.NOTE))
+REQUEST = DeskForm(Text("Request an examination", "开检查单"), "/api/examinations", (f.REGISTRATION, f.ITEM, f.NOTE))
 SHOW_PRESCRIPTION = DeskForm(
-    Wording("查看处方", "Show a prescription"), "/api/prescriptions/{prescription_id}", (f.PRESCRIPTION,), reads=True
+    Text("Show a prescription", "查看处方"), "/api/prescriptions/{prescription_id}", (f.PRESCRIPTION,), reads=True
 )
-CHARGE = DeskForm(Wording("收费", "Charge"), "/api/charges", (f.PRESCRIPTION, f.CASHIER))
-CHARGE_EXAMINATION = DeskForm(Wording("检查收费", "Charge an examination"), "/api/charges", (f.EXAMINATION, f.CASHIER))
+CHARGE = DeskForm(Text("Charge", "收费"), "/api/charges", (f.PRESCRIPTION, f.CASHIER))
+CHARGE_EXAMINATION = DeskForm(Text("Charge an examination", "检查收费"), "/api/charges", (f.EXAMINATION, f.CASHIER))
 REFUND = DeskForm(
-    Wording("退费", "Refund"), "/api/refunds", (FormField("invoice_no", Wording("发票号", "Invoice no.")), f.CASHIER)
+    Text("Refund", "退费"), "/api/refunds", (FormField("invoice_no", Text("Invoice no.", "发票号")), f.CASHIER)
 )
-TAKINGS = DeskForm(Wording("今日收入", "Today's takings"), "/api/takings", reads=True)
-DISPENSE = DeskForm(Wording("发药", "Dispense"), "/api/dispensings", (f.PRESCRIPTION, f.PHARMACIST))
+TAKINGS = DeskForm(Text("Today's takings", "今日收入"), "/api/takings", reads=True)
+DISPENSE = DeskForm(Text("Dispense", "发药"), "/api/dispensings", (f.PRESCRIPTION, f.PHARMACIST))
 RETURN = DeskForm(
-    Wording("退药", "Take drugs back"),
+    Text("Take drugs back", "退药"),
     "/api/drug-returns",
-    (f.PRESCRIPTION, f.PHARMACIST, FormField("reason", Wording("原因", "Reason"), "text", required=False)),
+    (f.PRESCRIPTION, f.PHARMACIST, FormField("reason", Text("Reason", "原因"), "text", required=False)),
 )
-STOCK = DeskForm(Wording("库存", "Stock"), "/api/stock", reads=True)
+STOCK = DeskForm(Text("Stock", "库存"), "/api/stock", reads=True)
 WAITING = DeskForm(
-    Wording("待检列表", "Still to do"), "/api/departments/{department_id}/examinations", (f.DEPARTMENT,), reads=True
+    Text("Still to do", "待检列表"), "/api/departments/{department_id}/examinations", (f.DEPARTMENT,), reads=True
 )
-ACCEPT = DeskForm(Wording("接收", "Accept"), "/api/examination-acceptances", (f.EXAMINATION, f.TECHNICIAN))
+ACCEPT = DeskForm(Text("Accept", "接收"), "/api/examination-acceptances", (f.EXAMINATION, f.TECHNICIAN))
 REPORT = DeskForm(
-    Wording("报告结果", "Report the result"),
+    Text("Report the result", "报告结果"),
     "/api/examination-results",
-    (f.EXAMINATION, f.TECHNICIAN, FormField("findings", Wording("结果", "Findings"), "text")),
+    (f.EXAMINATION, f.TECHNICIAN, FormField("findings", Text("Findings", "结果"), "text")),
 )
-ADMIT = DeskForm(Wording("入院登记", "Admit"), "/api/admissions", (f.PATIENT, f.WARD, f.CLERK))
-INPATIENTS = DeskForm(Wording("在院患者", "Inpatients"), "/api/wards/{ward_id}/inpatients", (f.WARD,), reads=True)
+ADMIT = DeskForm(Text("Admit", "入院登记"), "/api/admissions", (f.PATIENT, f.WARD, f.CLERK))
+INPATIENTS = DeskForm(Text("Inpatients", "在院患者"), "/api/wards/{ward_id}/inpatients", (f.WARD,), reads=True)
 ORDER = DeskForm(
-    Wording("开医嘱", "Write an order"),
+    Text("Write an order", "开医嘱"),
     "/api/ward-orders",
-    (f.ADMISSION, f.DOCTOR, f.ITEM, FormField("quantity", Wording("数量", "Quantity")), f.TERM),
+    (f.ADMISSION, f.DOCTOR, f.ITEM, FormField("quantity", Text("Quantity", "数量")), f.TERM),
 )
-DAY = DeskForm(Wording("当日计费", "Charge the day"), "/api/daily-charges", (f.ADMISSION,))
+DAY = DeskForm(Text("Charge the day", "当日计费"), "/api/daily-charges", (f.ADMISSION,))
 DEPOSIT = DeskForm(
-    Wording("收预交金", "Take a deposit"),
+    Text("Take a deposit", "收预交金"),
     "/api/deposits",
-    (f.ADMISSION, f.CASHIER, FormField("amount", Wording("金额(元)", "Amount (yuan)"), "decimal")),
+    (f.ADMISSION, f.CASHIER, FormField("amount", Text("Amount (yuan)", "金额(元)"), "decimal")),
 )
-SETTLE = DeskForm(Wording("出院结算", "Settle and discharge"), "/api/settlements", (f.ADMISSION, f.CASHIER))
+SETTLE = DeskForm(Text("Settle and discharge", "出院结算"), "/api/settlements", (f.ADMISSION, f.CASHIER))
 
 DESKS = (
-    Desk("registration", Wording("挂号处", "Registration"), (REGISTER, CARD, FIND_PATIENT)),
-    Desk("triage", Wording("分诊台", "Triage"), (TRIAGE, FIND_PATIENT, RECORD)),
-    Desk("doctor", Wording("医生工作站", "Doctor"), (WORKLIST, PRESCRIBE, REQUEST, FIND_DRUG, ITEMS, RECORD)),
+    Desk("registration", Text("Registration", "挂号处"), (REGISTER, CARD, FIND_PATIENT)),
+    Desk("triage", Text("Triage", "分诊台"), (TRIAGE, FIND_PATIENT, RECORD)),
+    Desk("doctor", Text("Doctor", "医生工作站"), (WORKLIST, PRESCRIBE, REQUEST, FIND_DRUG, ITEMS, RECORD)),
     Desk(
         "cashier",
-        Wording("门诊收费处", "Outpatient cashier"),
+        Text("Outpatient cashier", "门诊收费处"),
         (CHARGE, CHARGE_EXAMINATION, REFUND, SHOW_PRESCRIPTION, TAKINGS),
     ),
-    Desk("pharmacy", Wording("药房", "Pharmacy"), (DISPENSE, RETURN, SHOW_PRESCRIPTION, STOCK)),
-    Desk("examination", Wording("检验与检查科室", "Laboratory and examinations"), (WAITING, ACCEPT, REPORT)),
-    Desk("records", Wording("病案室", "Medical records"), (RECORD, FIND_PATIENT)),
-    Desk("admission", Wording("住院登记处", "Admission office"), (ADMIT, FIND_PATIENT, INPATIENTS)),
-    Desk("ward", Wording("病区", "Ward"), (INPATIENTS, ORDER, DAY, STAY)),
-    Desk("inpatient-cashier", Wording("住院收费处", "Inpatient cashier"), (DEPOSIT, STAY, SETTLE)),
+    Desk("pharmacy", Text("Pharmacy", "药房"), (DISPENSE, RETURN, SHOW_PRESCRIPTION, STOCK)),
+    Desk("examination", Text("Laboratory and examinations", "检验与检查科室"), (WAITING, ACCEPT, REPORT)),
+    Desk("records", Text("Medical records", "病案室"), (RECORD, FIND_PATIENT)),
+    Desk("admission", Text("Admission office", "住院登记处"), (ADMIT, FIND_PATIENT, INPATIENTS)),
+    Desk("ward", Text("Ward", "病区"), (INPATIENTS, ORDER, DAY, STAY)),
+    Desk("inpatient-cashier", Text("Inpatient cashier", "住院收费处"), (DEPOSIT, STAY, SETTLE)),
 )

@@ -2,46 +2,47 @@
 
 from __future__ import annotations
 
-from lab.his.pages.form import FormField, Wording
+from lab.his.pages.form import FormField
+from lab.text import Text
 
-PATIENT = FormField("patient_id", Wording("患者号", "Patient no."))
-REGISTRATION = FormField("registration_id", Wording("挂号号", "Registration no."))
-PRESCRIPTION = FormField("prescription_id", Wording("处方号", "Prescription no."))
-EXAMINATION = FormField("examination_id", Wording("检查号", "Examination no."))
-ADMISSION = FormField("admission_id", Wording("住院号", "Admission no."))
-ITEM = FormField("item_id", Wording("项目号", "Item no."))
-DEPARTMENT = FormField("department_id", Wording("科室号", "Department no."))
-WARD = FormField("ward_id", Wording("病区号", "Ward no."))
-DOCTOR = FormField("doctor_id", Wording("医生工号", "Doctor (staff id)"))
-NURSE = FormField("nurse_id", Wording("护士工号", "Nurse (staff id)"))
-CASHIER = FormField("cashier_id", Wording("收费员工号", "Cashier (staff id)"))
-PHARMACIST = FormField("pharmacist_id", Wording("药师工号", "Pharmacist (staff id)"))
-REGISTRAR = FormField("registrar_id", Wording("挂号员工号", "Registrar (staff id)"))
-TECHNICIAN = FormField("technician_id", Wording("技师工号", "Technician (staff id)"))
-CLERK = FormField("clerk_id", Wording("登记员工号", "Clerk (staff id)"))
-SCHEDULE = FormField("schedule_id", Wording("排班号", "Schedule no."))
-NOTE = FormField("note", Wording("备注", "Note"), "text", required=False)
-FIND = FormField("find", Wording("卡号或姓名", "Card number or name"), "text")
-FIND_DRUG = FormField("find", Wording("拼音首字母或药名", "Pinyin initials or name"), "text")
+PATIENT = FormField("patient_id", Text("Patient no.", "患者号"))
+REGISTRATION = FormField("registration_id", Text("Registration no.", "挂号号"))
+PRESCRIPTION = FormField("prescription_id", Text("Prescription no.", "处方号"))
+EXAMINATION = FormField("examination_id", Text("Examination no.", "检查号"))
+ADMISSION = FormField("admission_id", Text("Admission no.", "住院号"))
+ITEM = FormField("item_id", Text("Item no.", "项目号"))
+DEPARTMENT = FormField("department_id", Text("Department no.", "科室号"))
+WARD = FormField("ward_id", Text("Ward no.", "病区号"))
+DOCTOR = FormField("doctor_id", Text("Doctor (staff id)", "医生工号"))
+NURSE = FormField("nurse_id", Text("Nurse (staff id)", "护士工号"))
+CASHIER = FormField("cashier_id", Text("Cashier (staff id)", "收费员工号"))
+PHARMACIST = FormField("pharmacist_id", Text("Pharmacist (staff id)", "药师工号"))
+REGISTRAR = FormField("registrar_id", Text("Registrar (staff id)", "挂号员工号"))
+TECHNICIAN = FormField("technician_id", Text("Technician (staff id)", "技师工号"))
+CLERK = FormField("clerk_id", Text("Clerk (staff id)", "登记员工号"))
+SCHEDULE = FormField("schedule_id", Text("Schedule no.", "排班号"))
+NOTE = FormField("note", Text("Note", "备注"), "text", required=False)
+FIND = FormField("find", Text("Card number or name", "卡号或姓名"), "text")
+FIND_DRUG = FormField("find", Text("Pinyin initials or name", "拼音首字母或药名"), "text")
 SEX = FormField(
     "patient.sex",
-    Wording("性别", "Sex"),
+    Text("Sex", "性别"),
     "text",
-    options=(("F", Wording("女", "Female")), ("M", Wording("男", "Male"))),
+    options=(("F", Text("Female", "女")), ("M", Text("Male", "男"))),
 )
 TERM = FormField(
     "term",
-    Wording("医嘱类型", "Term"),
+    Text("Term", "医嘱类型"),
     "text",
-    options=(("DAILY", Wording("长期", "Every day")), ("ONCE", Wording("临时", "Once"))),
+    options=(("DAILY", Text("Every day", "长期")), ("ONCE", Text("Once", "临时"))),
 )
 URGENCY = FormField(
     "urgency",
-    Wording("分级", "Urgency"),
+    Text("Urgency", "分级"),
     options=(
-        ("1", Wording("一级:立即", "1: at once")),
-        ("2", Wording("二级:尽快", "2: very soon")),
-        ("3", Wording("三级:优先", "3: soon")),
-        ("4", Wording("四级:可等候", "4: can wait")),
+        ("1", Text("1: at once", "一级:立即")),
+        ("2", Text("2: very soon", "二级:尽快")),
+        ("3", Text("3: soon", "三级:优先")),
+        ("4", Text("4: can wait", "四级:可等候")),
     ),
 )

@@ -4,16 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-
-@dataclass(frozen=True)
-class Wording:
-    """The same words in Chinese and English."""
-
-    zh: str
-    en: str
-
-    def __getitem__(self, language: str) -> str:
-        return self.zh if language == "zh" else self.en
+from lab.text import Text
 
 
 @dataclass(frozen=True)
@@ -24,17 +15,17 @@ class FormField:
     """
 
     name: str
-    label: Wording
+    label: Text
     kind: str = "whole"
     required: bool = True
-    options: tuple[tuple[str, Wording], ...] = ()
+    options: tuple[tuple[str, Text], ...] = ()
 
 
 @dataclass(frozen=True)
 class DeskForm:
     """One step at a desk. path: where it is posted, or with `reads` read, {name} filled from its fields."""
 
-    title: Wording
+    title: Text
     path: str
     fields: tuple[FormField, ...] = ()
     reads: bool = False
@@ -45,5 +36,5 @@ class Desk:
     """One department's page."""
 
     name: str
-    title: Wording
+    title: Text
     forms: tuple[DeskForm, ...]

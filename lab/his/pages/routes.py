@@ -15,6 +15,7 @@ from lab.his.emergency_mode import copy_age
 from lab.his.pages.desks import DESKS
 from lab.his.pages.form import Desk
 from lab.his.pages.words import COLUMNS, REFUSALS, WORDS
+from lab.text import Language
 
 HERE = Path(__file__).parent
 PAGES = Environment(loader=FileSystemLoader(HERE), autoescape=True, undefined=StrictUndefined)
@@ -24,7 +25,6 @@ HEADERS = {
     "Referrer-Policy": "no-referrer",
     "Cache-Control": "no-cache",
 }
-Language = Literal["zh", "en"]
 Chosen = Annotated[Language | None, Query(alias="lang")]
 
 router = APIRouter(include_in_schema=False)
@@ -52,7 +52,7 @@ async def file(name: Literal["desk.js", "desk.css"]) -> FileResponse:
 
 
 def _preferred(http: Request) -> Language:
-    return "en" if http.headers.get("accept-language", "zh").lower().startswith("en") else "zh"
+    return Language.EN if http.headers.get("accept-language", "zh").lower().startswith("en") else Language.ZH
 
 
 def _page(http: Request, desk: Desk | None, language: Language) -> HTMLResponse:
@@ -66,7 +66,7 @@ def _page(http: Request, desk: Desk | None, language: Language) -> HTMLResponse:
 def _texts(language: Language) -> dict[str, Any]:
     """What the script says, in one language; English refusals are the API's own."""
     return {
-        "words": {name: text[language] for name, text in WORDS.items()},
-        "columns": {name: text[language] for name, text in COLUMNS.items()},
-        "refusals": REFUSALS if language == "zh" else {},
+        "words": {name: text.in_(language) for name, text in WORDS.items()},
+        "columns": {name: text.in_(language) for name, text in COLUMNS.items()},
+        "refusals": {code: text.zh for code, text in REFUSALS.items()} if language == "zh" else {},
     }

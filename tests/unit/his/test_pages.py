@@ -57,7 +57,7 @@ def test_a_desk_is_worked_by_keyboard_in_both_languages(client: TestClient, desk
     answer = client.get(f"/desks/{desk.name}", params={"lang": language})
     page = Elements(answer.text)
     assert page.of("html")[0]["lang"] == {"zh": "zh-CN", "en": "en"}[language]
-    assert all(form.title[language] in answer.text.replace("&#39;", "'") for form in desk.forms)
+    assert all(form.title.in_(language) in answer.text.replace("&#39;", "'") for form in desk.forms)
     inputs = page.of("input", "select")
     assert {label["for"] for label in page.of("label")} == {one["id"] for one in inputs}
     assert len({one["id"] for one in inputs}) == len(inputs)
