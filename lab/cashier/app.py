@@ -17,7 +17,9 @@ from lab.cashier.api import router
 from lab.cashier.desk import CashierDesk
 from lab.cashier.refusal import Refusal
 from lab.cashier.sessions import Sessions
+from lab.cashier.words import SCRIPT
 from lab.errors import LabError
+from lab.text import Text
 
 PAGE = Path(__file__).with_name("page")
 POLICY = "default-src 'self'; frame-ancestors 'none'"
@@ -36,6 +38,7 @@ def make_app(desk: CashierDesk) -> FastAPI:
     app.state.desk, app.state.sessions = desk, Sessions()
     app.include_router(router)
     app.add_api_route("/", lambda: FileResponse(PAGE / "index.html"), include_in_schema=False)
+    app.add_api_route("/words.js", lambda: Response(SCRIPT, media_type="text/javascript"), include_in_schema=False)
     app.mount("/page", StaticFiles(directory=PAGE))
     app.add_middleware(TrustedHostMiddleware, allowed_hosts=["127.0.0.1", "localhost"])
     _guard(app)
@@ -48,7 +51,7 @@ def _guard(app: FastAPI) -> None:
     async def guard(request: Request, call_next: Callable[[Request], Awaitable[Response]]) -> Response:
         origin = request.headers.get("origin")
         if origin and origin.split("://", 1)[-1] != request.headers.get("host"):
-            return JSONResponse({"error": {"code": "origin", "en": "Foreign page", "zh": "来源不符"}}, 403)
+            return JSONResponse({"error": {"code": "origin", **Text("Foreign page", "来源不符").as_dict()}}, 403)
         response = await call_next(request)
         response.headers.update({"Content-Security-Policy": POLICY, "Cache-Control": "no-store"})
         return response
@@ -62,10 +65,12 @@ def _name_endings(app: FastAPI) -> None:
 
     @app.exception_handler(LabError)
     async def broken(_: Request, error: LabError) -> JSONResponse:
-        return JSONResponse({"error": {"code": "failed", "en": error.line(), "zh": error.line()}}, 500)
+        return JSONResponse({"error": {"code": "failed", **error.line().as_dict()}}, 500)
 
     @app.exception_handler(RequestValidationError)
     async def invalid(_: Request, error: RequestValidationError) -> JSONResponse:
         first = error.errors()[0]
-        text = f"{first['loc'][-1]}: {first['msg']}"
-        return JSONResponse({"error": {"code": "bad_request", "en": text, "zh": f"录入有误：{text}"}}, 422)
+        text = Text("{field}: {problem}", "录入有误：{field}: {problem}").format(
+            field=first["loc"][-1], problem=first["msg"]
+        )
+        return JSONResponse({"error": {"code": "bad_request", **text.as_dict()}}, 422)

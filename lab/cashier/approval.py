@@ -17,6 +17,7 @@ from lab.cashier.identity import PcIdentity
 from lab.cashier.localstore import LocalStore
 from lab.cashier.refusal import Refusal
 from lab.errors import BadInput
+from lab.text import Text
 
 TRIES = 5  # wrong codes in a row before someone of the information centre must come
 
@@ -61,11 +62,13 @@ class Approval:
         """Begin a batch. told_by: who of the information centre gave the code. Raises Refusal without data, with a
         wrong clock, a wrong code, or old data and no reason."""
         if data is None:
-            raise Refusal("no_base_data", "There is no base data on this PC", "本机没有基础数据，请换用其他电脑")
+            raise Refusal("no_base_data", Text("There is no base data on this PC", "本机没有基础数据，请换用其他电脑"))
         if open_batch(self._store):
-            raise Refusal("already_open", "Charging is already approved", "已经批准启用")
+            raise Refusal("already_open", Text("Charging is already approved", "已经批准启用"))
         if not told_by.strip():
-            raise Refusal("no_name", "Say who of the information centre gave the code", "请填写信息中心批准人姓名")
+            raise Refusal(
+                "no_name", Text("Say who of the information centre gave the code", "请填写信息中心批准人姓名")
+            )
         self._check_clock(data)
         self._check_age(data, reason)
         self._check_code(who, data, code)
@@ -75,9 +78,9 @@ class Approval:
         """End the batch. Raises Refusal while a shift is open."""
         batch = open_batch(self._store)
         if batch is None:
-            raise Refusal("not_open", "Nothing is open", "当前未启用")
+            raise Refusal("not_open", Text("Nothing is open", "当前未启用"))
         if self._store.row("SELECT id FROM shift WHERE closed_at IS NULL"):
-            raise Refusal("shift_open", "A shift is still open: close it first", "还有未结的班次，请先结账")
+            raise Refusal("shift_open", Text("A shift is still open: close it first", "还有未结的班次，请先结账"))
         with self._store.transaction():
             self._store.execute("UPDATE batch SET closed_at = ? WHERE id = ?", self._clock().isoformat(), batch.id)
             self._audit.write(who, "close-batch", batch=batch.id)
@@ -95,20 +98,35 @@ class Approval:
     def _check_clock(self, data: BaseData) -> None:
         known = max(filter(None, [data.made_at, self._audit.last_at()]))
         if self._clock() < known - timedelta(minutes=5):
-            en = "The PC's clock is earlier than data that it already has: set the clock"
-            raise Refusal("wrong_clock", en, "电脑时钟早于已有数据的时间，请先校准时钟")
+            raise Refusal(
+                "wrong_clock",
+                Text(
+                    "The PC's clock is earlier than data that it already has: set the clock",
+                    "电脑时钟早于已有数据的时间，请先校准时钟",
+                ),
+            )
 
     def _check_age(self, data: BaseData, reason: str) -> None:
         hours = data.age(self._clock()) / timedelta(hours=1)
         if hours > self._identity.max_age_hours and not reason.strip():
-            en = f"The base data is {hours:.0f} hours old: write down why it may be used all the same"
-            raise Refusal("old_data", en, f"基础数据已有{hours:.0f}小时未更新，如仍要使用须填写理由")
+            raise Refusal(
+                "old_data",
+                Text(
+                    f"The base data is {hours:.0f} hours old: write down why it may be used all the same",
+                    f"基础数据已有{hours:.0f}小时未更新，如仍要使用须填写理由",
+                ),
+            )
 
     def _check_code(self, who: str, data: BaseData, code: str) -> None:
         tries = self._store.row("SELECT value FROM counter WHERE name = 'wrong-codes'")
         if tries and tries[0] >= TRIES:
-            en = "Too many wrong codes: someone of the information centre must log on here"
-            raise Refusal("locked", en, "批准码错误次数过多，请信息中心人员到本机登录解锁")
+            raise Refusal(
+                "locked",
+                Text(
+                    "Too many wrong codes: someone of the information centre must log on here",
+                    "批准码错误次数过多，请信息中心人员到本机登录解锁",
+                ),
+            )
         day = self._clock().astimezone().date()
         wanted = approval_code(self._store.secret("approval"), data.version, day)
         right = hmac.compare_digest(wanted, code.strip())
@@ -120,8 +138,13 @@ class Approval:
                 self._audit.write(who, "wrong-code", version=data.version)
         if not right:
             which = self._identity.name, data.version, day.isoformat()
-            en = "The code is wrong: read out to the information centre: {}, version {}, {}".format(*which)
-            raise Refusal("wrong_code", en, "批准码不对，请与信息中心核对：{}，价表版本 {}，日期 {}".format(*which))
+            raise Refusal(
+                "wrong_code",
+                Text(
+                    "The code is wrong: read out to the information centre: {}, version {}, {}",
+                    "批准码不对，请与信息中心核对：{}，价表版本 {}，日期 {}",
+                ).format(*which),
+            )
 
     def unlock(self, who: str) -> None:
         """Someone of the information centre has come: codes may be tried again."""

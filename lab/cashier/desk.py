@@ -21,6 +21,7 @@ from lab.cashier.reversals import Reversals
 from lab.cashier.sales import Sales
 from lab.cashier.shiftreport import shift_report
 from lab.cashier.shifts import Shifts
+from lab.text import Text
 
 
 class Parts:
@@ -48,7 +49,9 @@ class Parts:
     def data(self) -> BaseData:
         """The base data. Raises Refusal where there is none."""
         if self.base is None:
-            raise Refusal("no_base_data", f"There is no base data. {self.problem}", f"本机没有基础数据。{self.problem}")
+            raise Refusal(
+                "no_base_data", Text(f"There is no base data. {self.problem}", f"本机没有基础数据。{self.problem}")
+            )
         return self.base
 
     @property
@@ -67,7 +70,7 @@ class Parts:
 
         report = shift_report(self.store, shift)
         if report.trail is None:
-            raise Refusal("shift_open", "This shift is still open: close it first", "该班次尚未结账")
+            raise Refusal("shift_open", Text("This shift is still open: close it first", "该班次尚未结账"))
         with self.store.transaction():
             self.audit.write(who, "print-report", shift=shift)
         name = f"shift-{shift}-{self.audit.head()[0]}"
@@ -159,7 +162,7 @@ class CashierDesk:
     def parts(self) -> Parts:
         """Everything, once a user has logged on. Raises Refusal before."""
         if self._parts is None:
-            raise Refusal("locked", "Log on first", "请先登录")
+            raise Refusal("locked", Text("Log on first", "请先登录"))
         return self._parts
 
     def close(self) -> None:

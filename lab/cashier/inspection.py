@@ -73,7 +73,7 @@ class Inspection:
             lines = [(line["item_id"], line["quantity"]) for line in charge["lines"]]
             cost = self._pricing(version).price(lines, charge["insurance_type"])
         except Refusal as refused:
-            return f"{refused.en}, version {version}"
+            return f"{refused.text}, version {version}"
         if cost.as_records() == charge["lines"] and cost.sums() == {name: charge[name] for name in MONEY}:
             return ""
         charged = f"{charge['patient_share']} of {charge['total']} yuan"

@@ -17,6 +17,7 @@ from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
 from lab.cashier.refusal import Refusal
 from lab.errors import BadInput
+from lab.text import Text
 
 COST = 2**15  # scrypt's n: about 0.1 s and 32 MiB a try
 SHORTEST = 8  # characters of a password
@@ -39,7 +40,9 @@ class Keyring:
     def add(self, name: str, password: str, key: bytes) -> None:
         """Give a user the key, or a new password. Raises Refusal for a short password."""
         if len(password) < SHORTEST:
-            raise Refusal("short_password", f"A password has at least {SHORTEST} characters", f"密码至少{SHORTEST}位")
+            raise Refusal(
+                "short_password", Text(f"A password has at least {SHORTEST} characters", f"密码至少{SHORTEST}位")
+            )
         salt, nonce = os.urandom(16), os.urandom(12)
         wrapped = AESGCM(_stretched(password, salt, COST)).encrypt(nonce, key, name.encode())
         self._slots[name] = {"n": COST, "salt": _text(salt), "nonce": _text(nonce), "key": _text(wrapped)}
@@ -57,7 +60,7 @@ class Keyring:
         try:
             return cipher.decrypt(_bytes(slot["nonce"]), _bytes(slot["key"]), name.encode())
         except InvalidTag:
-            raise Refusal("wrong_password", "User name or password is wrong", "用户名或密码错误") from None
+            raise Refusal("wrong_password", Text("User name or password is wrong", "用户名或密码错误")) from None
 
     def _write(self) -> None:
         new = self.path.with_suffix(".new")

@@ -12,6 +12,7 @@ from sqlcipher3 import dbapi2 as sqlcipher
 
 from lab.cashier.refusal import Refusal
 from lab.errors import BadInput, LabBusy
+from lab.text import Text
 
 SCHEMA = Path(__file__).with_name("schema.sql")
 VERSION = 2  # of the schema
@@ -104,6 +105,11 @@ class LocalStore:
 
 def _disk(error: Exception) -> Exception:
     if "full" in str(error) or "I/O" in str(error):
-        en = "The disk is full or broken: nothing was charged. Call the information centre; use another PC"
-        return Refusal("disk_full", en, "磁盘已满或损坏，本次未收费。请联系信息中心，改用其他电脑")
+        return Refusal(
+            "disk_full",
+            Text(
+                "The disk is full or broken: nothing was charged. Call the information centre; use another PC",
+                "磁盘已满或损坏，本次未收费。请联系信息中心，改用其他电脑",
+            ),
+        )
     return error

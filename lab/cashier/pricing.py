@@ -8,6 +8,7 @@ from decimal import Decimal
 from lab.cashier.basedata import BaseData, PriceItem
 from lab.cashier.money import Price, price
 from lab.cashier.refusal import Refusal
+from lab.text import Text
 
 MOST_LINES, MOST_OF_ONE = 20, 9_999
 
@@ -22,19 +23,23 @@ class Pricing:
         """What these lines (item id, quantity) cost. Raises Refusal for an unknown item or insurance, and for a
         quantity out of range."""
         if not 1 <= len(lines) <= MOST_LINES:
-            raise Refusal("lines", f"A prescription has 1 to {MOST_LINES} lines", f"处方明细须为1至{MOST_LINES}行")
+            raise Refusal(
+                "lines", Text(f"A prescription has 1 to {MOST_LINES} lines", f"处方明细须为1至{MOST_LINES}行")
+            )
         if any(not 1 <= quantity <= MOST_OF_ONE for _, quantity in lines):
-            raise Refusal("quantity", f"A quantity is 1 to {MOST_OF_ONE}", f"数量须为1至{MOST_OF_ONE}")
+            raise Refusal("quantity", Text(f"A quantity is 1 to {MOST_OF_ONE}", f"数量须为1至{MOST_OF_ONE}"))
         return price([(self._item(identity), quantity) for identity, quantity in lines], self._rates(insurance_type))
 
     def _item(self, identity: int) -> PriceItem:
         item = self._items.get(identity)
         if item is None:
-            raise Refusal("unknown_item", f"Item {identity} is not on the price list", f"价表中没有项目{identity}")
+            raise Refusal(
+                "unknown_item", Text(f"Item {identity} is not on the price list", f"价表中没有项目{identity}")
+            )
         return item
 
     def _rates(self, insurance_type: str) -> dict[str, Decimal]:
         rates = {one.insurance_class: one.rate for one in self._data.rates if one.type_code == insurance_type}
         if insurance_type and not rates:
-            raise Refusal("unknown_insurance", f"There is no insurance {insurance_type}", "没有该医保类型")
+            raise Refusal("unknown_insurance", Text(f"There is no insurance {insurance_type}", "没有该医保类型"))
         return rates

@@ -17,6 +17,7 @@ from typing import Any, Protocol
 from lab.cashier.audit import Audit
 from lab.cashier.localstore import LocalStore
 from lab.cashier.refusal import Refusal
+from lab.text import Text
 
 
 class PrinterFailed(Exception):
@@ -127,7 +128,7 @@ class Printing:
             sql = "UPDATE print_job SET state = 'printed' WHERE id = ? AND state = 'sending' RETURNING sale"
             row = self._store.row(sql, identity)
             if not row:
-                raise Refusal("no_question", "This job needs no answer", "该打印任务无需确认")
+                raise Refusal("no_question", Text("This job needs no answer", "该打印任务无需确认"))
             self._audit.write(who, "print-answer", job=identity, came_out=came_out)
             if not came_out:
                 self._add(row[0])
@@ -135,15 +136,18 @@ class Printing:
     def reprint(self, who: str, invoice_no: int, reason: str) -> Job | None:
         """Print an invoice again, marked. Raises Refusal without a reason, or where its original still waits."""
         if not reason.strip():
-            raise Refusal("no_reason", "Say why it is printed again", "请填写重印原因")
+            raise Refusal("no_reason", Text("Say why it is printed again", "请填写重印原因"))
         with self._store.transaction():
             row = self._store.row("SELECT op_key FROM sale WHERE invoice_no = ?", invoice_no)
             if not row:
-                raise Refusal("unknown_invoice", f"Invoice {invoice_no} was not made on this PC", "本机没有该发票")
+                raise Refusal(
+                    "unknown_invoice", Text(f"Invoice {invoice_no} was not made on this PC", "本机没有该发票")
+                )
             open_ = "SELECT 1 FROM print_job WHERE sale = ? AND state <> 'printed'"
             if self._store.row(open_, row[0]):
                 raise Refusal(
-                    "not_printed", "Its last print is not finished: see the print jobs", "该发票尚有未完成的打印任务"
+                    "not_printed",
+                    Text("Its last print is not finished: see the print jobs", "该发票尚有未完成的打印任务"),
                 )
             identity = self._add(row[0])
             self._audit.write(who, "reprint", invoice_no=invoice_no, reason=reason)
@@ -162,7 +166,7 @@ class Printing:
             row = self._store.row(sql + "RETURNING sale, reprint", identity)
             if not row:
                 raise Refusal(
-                    "not_waiting", "This job does not wait: look whether it came out", "请先核对该发票是否已打出"
+                    "not_waiting", Text("This job does not wait: look whether it came out", "请先核对该发票是否已打出")
                 )
             sale = self._store.row("SELECT record FROM sale WHERE op_key = ?", row[0])
             assert sale

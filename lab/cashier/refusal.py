@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from lab.errors import LabError
+from lab.text import Text
 
 
 class Refusal(LabError):
     """A rule forbids it; nothing was changed. Read the words, put it right and try again."""
 
-    def __init__(self, code: str, en: str, zh: str) -> None:
-        self.code, self.en, self.zh = code, en, zh
-        super().__init__(en)
+    def __init__(self, code: str, text: Text) -> None:
+        self.code, self.text = code, text
+        super().__init__(text)
 
     def as_dict(self) -> dict[str, str]:
         """For the page."""
-        return {"code": self.code, "en": self.en, "zh": self.zh}
+        return {"code": self.code, **self.text.as_dict()}

@@ -13,6 +13,7 @@ from lab.cashier.localstore import LocalStore
 from lab.cashier.people import PcUser
 from lab.cashier.refusal import Refusal
 from lab.cashier.shifts import need_shift
+from lab.text import Text
 
 KINDS = ("void", "refund")
 
@@ -34,7 +35,9 @@ class Reversals:
             sale = self._sale(invoice_no)
             self._check(user, kind, reason, witness)
             if kind == "void" and sale["shift"] != shift.id:
-                raise Refusal("other_shift", "Void is for this shift's invoices: use refund", "非本班发票只能退费")
+                raise Refusal(
+                    "other_shift", Text("Void is for this shift's invoices: use refund", "非本班发票只能退费")
+                )
             record = {
                 "record": kind, "op_key": f"{sale['op_key']}-r", "batch": shift.batch, "source": self._identity.mark,
                 "at": self._clock().isoformat(), "id": self._identity.row_id(self._store.next("id")),
@@ -52,15 +55,15 @@ class Reversals:
     def _sale(self, invoice_no: int) -> dict[str, Any]:
         row = self._store.row("SELECT record, shift, op_key FROM sale WHERE invoice_no = ?", invoice_no)
         if not row:
-            raise Refusal("unknown_invoice", f"Invoice {invoice_no} was not made on this PC", "本机没有该发票")
+            raise Refusal("unknown_invoice", Text(f"Invoice {invoice_no} was not made on this PC", "本机没有该发票"))
         if self._store.row("SELECT 1 FROM reversal WHERE sale = ?", row[2]):
-            raise Refusal("taken_back", f"Invoice {invoice_no} was taken back already", "该发票已作废或退费")
+            raise Refusal("taken_back", Text(f"Invoice {invoice_no} was taken back already", "该发票已作废或退费"))
         return {**json.loads(row[0]), "shift": row[1]}
 
     def _check(self, user: PcUser, kind: str, reason: str, witness: str) -> None:
         if kind not in KINDS:
-            raise Refusal("kind", f"Use one of {', '.join(KINDS)}", "操作类型不对")
+            raise Refusal("kind", Text(f"Use one of {', '.join(KINDS)}", "操作类型不对"))
         if not reason.strip():
-            raise Refusal("no_reason", "Write down why", "请填写原因")
+            raise Refusal("no_reason", Text("Write down why", "请填写原因"))
         if witness not in self._staff or self._staff[witness].id == user.employee_id:
-            raise Refusal("no_witness", "Enter the staff number of a second person", "请录入复核人（非本人）工号")
+            raise Refusal("no_witness", Text("Enter the staff number of a second person", "请录入复核人（非本人）工号"))

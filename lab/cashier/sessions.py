@@ -7,6 +7,7 @@ import time
 
 from lab.cashier.people import PcUser
 from lab.cashier.refusal import Refusal
+from lab.text import Text
 
 IDLE = 1800.0  # seconds after which a page must log on again
 
@@ -28,7 +29,7 @@ class Sessions:
         user, seen = self._users.get(token or "", (None, 0.0))
         if user is None or token is None or time.monotonic() - seen > IDLE:
             self._users.pop(token or "", None)
-            raise Refusal("locked", "Log on first", "请先登录")
+            raise Refusal("locked", Text("Log on first", "请先登录"))
         self._users[token] = (user, time.monotonic())
         return user
 

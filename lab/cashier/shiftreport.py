@@ -10,6 +10,7 @@ from decimal import Decimal
 from lab.cashier.audit import paper_code
 from lab.cashier.localstore import LocalStore
 from lab.cashier.refusal import Refusal
+from lab.text import Text
 
 CLOSED = "SELECT seq, hash FROM audit WHERE action = 'close-shift' AND json_extract(detail, '$.shift') = ?"
 
@@ -48,7 +49,7 @@ def shift_report(store: LocalStore, shift: int) -> ShiftReport:
     sql = "SELECT batch, user, cashier_id, opened_at, closed_at, cash_before, counted, next_no FROM shift WHERE id = ?"
     head = store.row(sql, shift)
     if not head:
-        raise Refusal("no_shift", f"There is no shift {shift}", "没有该班次")
+        raise Refusal("no_shift", Text(f"There is no shift {shift}", "没有该班次"))
     sales = [json.loads(row[0]) for row in store.rows("SELECT record FROM sale WHERE shift = ? ORDER BY id", shift)]
     back = [json.loads(row[0]) for row in store.rows("SELECT record FROM reversal WHERE shift = ? ORDER BY id", shift)]
     taken = _sum(sale["patient_share"] for sale in sales)

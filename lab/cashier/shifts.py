@@ -14,6 +14,7 @@ from lab.cashier.basedata import BaseData, Roll
 from lab.cashier.localstore import LocalStore
 from lab.cashier.people import PcUser
 from lab.cashier.refusal import Refusal
+from lab.text import Text
 
 COLUMNS = "id, batch, user, cashier_id, opened_at, cash_before, roll, next_no, last_no"
 
@@ -43,7 +44,7 @@ def need_shift(store: LocalStore, user: PcUser) -> Shift:
     """The user's open shift. Raises Refusal where there is none."""
     shift = open_shift(store, user)
     if shift is None:
-        raise Refusal("no_shift", "Begin a shift with the invoice number in hand", "请先开班并录入手中发票号")
+        raise Refusal("no_shift", Text("Begin a shift with the invoice number in hand", "请先开班并录入手中发票号"))
     return shift
 
 
@@ -59,10 +60,10 @@ class Shifts:
         batch = open_batch(self._store)
         if batch is None:
             raise Refusal(
-                "not_approved", "The information centre has not approved yet (step A)", "信息中心尚未批准启用"
+                "not_approved", Text("The information centre has not approved yet (step A)", "信息中心尚未批准启用")
             )
         if open_shift(self._store, user):
-            raise Refusal("shift_open", "Your shift is already open", "您的班次已经开始")
+            raise Refusal("shift_open", Text("Your shift is already open", "您的班次已经开始"))
         roll = self._roll(user, data, invoice_no)
         now = self._clock().isoformat()
         with self._store.transaction():
@@ -86,7 +87,7 @@ class Shifts:
         shift = need_shift(self._store, user)
         roll = self._roll(user, data, invoice_no)
         if not reason.strip():
-            raise Refusal("no_reason", "Say why the number changes", "请填写更换发票号的原因")
+            raise Refusal("no_reason", Text("Say why the number changes", "请填写更换发票号的原因"))
         with self._store.transaction():
             sql = "UPDATE shift SET roll = ?, next_no = ?, last_no = ? WHERE id = ?"
             self._store.execute(sql, roll.id, invoice_no, roll.last_no, shift.id)
@@ -105,16 +106,26 @@ class Shifts:
         own = [roll for roll in data.rolls if roll.cashier_id == user.employee_id]
         roll = next((roll for roll in own if roll.first_no <= invoice_no <= roll.last_no), None)
         if roll is None:
-            en = f"Invoice {invoice_no} is on none of your rolls: read the number off the paper again"
-            raise Refusal("not_your_roll", en, f"发票号{invoice_no}不在您领用的发票卷内，请核对纸质发票")
+            raise Refusal(
+                "not_your_roll",
+                Text(
+                    f"Invoice {invoice_no} is on none of your rolls: read the number off the paper again",
+                    f"发票号{invoice_no}不在您领用的发票卷内，请核对纸质发票",
+                ),
+            )
         used = self._store.row(
             "SELECT max(invoice_no) FROM sale WHERE invoice_no BETWEEN ? AND ?", roll.first_no, roll.last_no
         )
         last_used = max(roll.next_no - 1, (used and used[0]) or 0)
         if invoice_no <= last_used:
-            en = f"Invoice {invoice_no} has been used: the roll is already at {last_used}"
-            raise Refusal("number_used", en, f"发票号{invoice_no}已使用，该卷已用到{last_used}")
+            raise Refusal(
+                "number_used",
+                Text(
+                    f"Invoice {invoice_no} has been used: the roll is already at {last_used}",
+                    f"发票号{invoice_no}已使用，该卷已用到{last_used}",
+                ),
+            )
         other = "SELECT user FROM shift WHERE closed_at IS NULL AND roll = ? AND user <> ?"
         if self._store.row(other, roll.id, user.name):
-            raise Refusal("roll_in_use", "Another cashier is charging on this roll", "该发票卷正被他人使用")
+            raise Refusal("roll_in_use", Text("Another cashier is charging on this roll", "该发票卷正被他人使用"))
         return roll

@@ -10,6 +10,7 @@ import httpx
 import pytest
 
 from lab.cashier.app import PAGE
+from lab.cashier.words import WORDS
 from lab.errors import StepFailed
 from lab.sample.program import CashierProgram
 from tests.cashier.program import sell
@@ -67,17 +68,17 @@ def test_the_page_comes_from_this_pc_alone(program: CashierProgram) -> None:
     )
     answer = program.page.get("/")
     assert "default-src 'self'" in answer.headers["Content-Security-Policy"]
+    assert '"logOn": {"en": "Log on"' in program.page.get("/words.js").text
     for path in PAGE.iterdir():
         assert not re.search(r"https?://|//cdn", path.read_text()), path
         assert program.page.get(f"/page/{path.name}").status_code == 200
 
 
 def test_every_word_of_the_page_is_there_in_both_languages() -> None:
-    words = dict(re.findall(r'(\w+): \["([^"]+)", "[^"]+"\]', (PAGE / "words.js").read_text()))
     used = set(re.findall(r'data-word="(\w+)"', (PAGE / "index.html").read_text()))
     for script in ("app.js", "charge.js", "server.js"):
         used |= set(re.findall(r'word\("(\w+)"\)', (PAGE / script).read_text()))
-    assert used - set(words) == set()
+    assert used - set(WORDS) == set()
     ids = set(re.findall(r' id="([\w-]+)"', (PAGE / "index.html").read_text()))
     for script in ("app.js", "charge.js"):
         text = (PAGE / script).read_text()

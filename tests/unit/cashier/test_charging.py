@@ -53,7 +53,7 @@ def test_a_refused_sale_uses_no_number(world: World, code: str, change: dict[str
     parts = world.ready().parts()
     with pytest.raises(Refusal) as refused:
         parts.sales.charge(LI, type(sale(1, 1005))(**{**vars(sale(1, 1005)), **change}))
-    assert refused.value.code == code and refused.value.zh
+    assert refused.value.code == code and not refused.value.text.zh.isascii()
     assert parts.sales.charge(LI, sale(2, 1005))["invoice_no"] == 1005
 
 
