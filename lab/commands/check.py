@@ -11,7 +11,6 @@ import click
 
 from lab.checkers.judge import judge
 from lab.commands.bilingual import echo, option
-from lab.dossier.words import words
 from lab.errors import LabError
 from lab.evidence import load_evidence
 from lab.report.table import print_verdicts
@@ -45,7 +44,10 @@ TRUST = option(
     envvar="LAB_TRUST",
     callback=_trust,
     expose_value=False,
-    help=words("help.trust"),
+    help=Text(
+        "Also accept runs sealed with this key, such as your CI's. [default: $LAB_TRUST]",
+        "同时认可用该密钥（如 CI 的密钥）封存的记录。[默认：$LAB_TRUST]",
+    ),
 )
 
 

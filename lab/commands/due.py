@@ -18,10 +18,29 @@ from lab.plan.catalogue import read_catalogue
 from lab.text import COLON, Text
 
 
-@click.command(help=words("help.due"), epilog="Example: lab due --calendar rehearsals.ics")
-@option("--days", type=click.IntRange(1, 3650), default=due.YEAR, show_default=True, help=words("help.days"))
+@click.command(
+    help=Text(
+        "List the clauses that have no fresh proof.\n\nA proof is a sealed rehearsal that passed within the "
+        "last year, with this plan and this configuration. Exit status: 0 nothing is due, 1 something is, 2 "
+        "bad input.",
+        "列出没有有效证据的预案条款。\n\n有效证据指一年内按现行预案和配置通过并封存的演练。退出码：0 均有效"
+        "，1 有条款待演练，2 输入有误。",
+    ),
+    epilog="Example: lab due --calendar rehearsals.ics",
+)
+@option(
+    "--days",
+    type=click.IntRange(1, 3650),
+    default=due.YEAR,
+    show_default=True,
+    help=Text("For how many days a proof counts.", "证据的有效天数。"),
+)
 @option("--metrics", is_flag=True, help=Text("Print Prometheus' text format.", "以 Prometheus 文本格式输出。"))
-@option("--calendar", type=click.Path(dir_okay=False, path_type=Path), help=words("help.calendar"))
+@option(
+    "--calendar",
+    type=click.Path(dir_okay=False, path_type=Path),
+    help=Text("Also write the due dates to this iCalendar file.", "同时把到期日写入该日历文件。"),
+)
 @TRUST
 @lab_options("kind", "inventory", "json")
 def command(options: Options, days: int, metrics: bool, calendar: Path | None) -> int:
@@ -60,6 +79,6 @@ def _lines(proofs: Sequence[due.Proof], fresh: due.Freshness) -> Iterator[str]:
         yield f"{name:24}" + read_catalogue().title(name) + COLON + state
         for why in dict.fromkeys(one.why for one in stale):
             ids = [one.clause.id for one in stale if one.why == why]
-            yield "    " + words(f"due.{why}") + COLON + (words("all") if len(ids) == len(some) else listed(ids))
+            yield "    " + words(f"due.{why}") + COLON + (Text("all", "全部") if len(ids) == len(some) else listed(ids))
     count = sum(bool(one.why) for one in proofs)
     yield words("due.total" if count else "due.nothing", count, len(proofs), fresh.settings.engine)

@@ -37,12 +37,30 @@ class WritesByDefault(click.Group):
         return super().parse_args(ctx, args if chosen else ["write", *args])
 
 
-@click.group(cls=WritesByDefault, help=words("help.evidence"), epilog="Example: lab evidence --day --lang zh")
+@click.group(
+    cls=WritesByDefault,
+    help=Text(
+        "Write the papers of an exercise to sign and file, or verify them.\n\n`lab evidence [RUN]... [--day]` "
+        "is short for `lab evidence write`. See docs/evidence.md.",
+        "生成供签字归档的演练档案，或核验档案。\n\n`lab evidence [RUN]... [--day"
+        "]` 即 `lab evidence write`。详见 docs/evidence.md。",
+    ),
+    epilog="Example: lab evidence --day --lang zh",
+)
 def command() -> None:
     pass
 
 
-@command.command(help=words("help.write"), epilog="Example: lab evidence 3.1-one-node --out dossier")
+@command.command(
+    help=Text(
+        "Write Word forms, one PDF and the sealed records.\n\nRUN is as for `lab report`. Default: the newest "
+        "rehearsal or drill. Exit status: 0 written, whatever the verdicts; 2 bad input, or a run is not "
+        "sealed or was changed.",
+        "生成 Word 表格、一份 PDF 和封存的记录。\n\nRUN 的写法同 `lab report`；默"
+        "认取最近一次演练。退出码：0 已生成（无论结论如何）；2 输入有误，或记录未封存、被改动。",
+    ),
+    epilog="Example: lab evidence 3.1-one-node --out dossier",
+)
 @click.argument("runs", metavar="[RUN]...", nargs=-1)
 @option("--day", is_flag=True, help=Text("All runs of the last day that has any.", "最近一天的全部演练。"))
 @option("--date", type=click.DateTime(["%Y-%m-%d"]), help=Text("All runs of this day.", "这一天的全部演练。"))
@@ -75,16 +93,46 @@ def write(
         out = out or writing.free_folder(chosen)
         made = writing.write_dossier(chosen, out, forms or own_forms(), fresh, say)
     answer = {"folder": str(out), "pdf": str(out / writing.PDF), "fingerprint": made.signer, "digest": made.digest}
-    witness = words("witness", made.signer, made.digest)
-    options.show(answer, LINES.join([made.result, witness, LIMITS_OF_A_SEAL, words("written", out, out / writing.PDF)]))
+    witness = Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
+        made.signer, made.digest
+    )
+    options.show(
+        answer,
+        LINES.join(
+            [
+                made.result,
+                witness,
+                LIMITS_OF_A_SEAL,
+                Text("folder: {}\nto print and sign: {}", "档案目录：{}\n请打印并签字：{}").format(
+                    out, out / writing.PDF
+                ),
+            ]
+        ),
+    )
     return 0
 
 
 @command.command(
-    "verify", help=words("help.verify"), epilog="Example: lab evidence verify dossier --fingerprint SHA256:…"
+    "verify",
+    help=Text(
+        "Check the seals and judge the runs again, offline.\n\nFOLDER is a dossier or a single run. Exit "
+        "status: 0 intact, whatever the verdicts; 1 changed or not sealed; 2 bad input.",
+        "离线核验封存并重新评判。\n\nFOLDER 为演练档案或单次演练的目录。退出码：0 内容完整（无论结论"
+        "如何）；1 被改动或未封存；2 输入有误。",
+    ),
+    epilog="Example: lab evidence verify dossier --fingerprint SHA256:…",
 )
 @click.argument("folder", type=EXISTING)
-@option("--fingerprint", "--digest", "witnessed", multiple=True, help=words("help.witnessed"))
+@option(
+    "--fingerprint",
+    "--digest",
+    "witnessed",
+    multiple=True,
+    help=Text(
+        "The key's fingerprint or the records' digest, from the hand-signed sign-in sheet.",
+        "手写签名的签到表上的密钥指纹或记录摘要值。",
+    ),
+)
 @option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
 def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> int:
     with file_errors():
@@ -95,14 +143,25 @@ def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> i
         answer["verdicts"] = [one.as_dict() for one in found.verdicts]
         echo(json.dumps(answer, ensure_ascii=False, indent=1, default=sorted))
     elif found.problems:
-        echo(LINES.join([*found.problems, words("verify.failed")]))
+        echo(
+            LINES.join(
+                [*found.problems, Text("NOT VERIFIED: this is not what was sealed.", "核验未通过：内容与封存时不符。")]
+            )
+        )
     else:
         print_verdicts(found.verdicts)
         echo(LINES.join([*_particulars(found), words("verify.ok" if known else "verify.compare")]))
     return 1 if found.problems else 0
 
 
-@command.command(help=words("help.init"), epilog="Example: lab evidence init")
+@command.command(
+    help=Text(
+        "Make a letterhead and a file of details for you to edit.\n\nFOLDER is forms in your site's folder or "
+        "the checkout, unless you name another.",
+        "生成可编辑的信头模板和医院信息文件。\n\nFOLDER 默认为贵院目录或项目目录下的 forms。",
+    ),
+    epilog="Example: lab evidence init",
+)
 @click.argument("folder", type=FOLDER, required=False)
 def init(folder: Path | None) -> int:
     with file_errors():
@@ -128,11 +187,17 @@ def own_forms() -> Path:
 
 def _particulars(found: Verification) -> Iterator[str]:
     for one in found.drills:
-        yield words(
-            "verify.drill",
+        yield Text(
+            "The table judges the data only. The drill of {}: {} points, {}", "上表只评判数据。{}的培训演练：{} 分，{}"
+        ).format(
             *(escaped(str(one[key])) for key in ("who", "points")),
             words("outcome.pass" if one["passed"] else "outcome.fail"),
         )
-    yield words("witness", found.signer, found.digest)
-    yield from (words("verify.first", key) for key in sorted(found.first_signers - {found.signer}))
+    yield Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
+        found.signer, found.digest
+    )
+    yield from (
+        Text("runs were first sealed with another key: {}", "有记录最初由另一把密钥封存：{}").format(key)
+        for key in sorted(found.first_signers - {found.signer})
+    )
     yield LIMITS_OF_A_SEAL

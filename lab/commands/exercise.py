@@ -64,7 +64,7 @@ def command(options: Options) -> None:
     room = room_of(options.stored_settings())
     facts, is_open = room.facts(), room.running()
     if is_open:
-        line = words("status.open", facts["folder"])
+        line = Text("The exercise in {} is open.", "{} 中的演练正在进行。").format(facts["folder"])
     else:
         line = words("status.busy" if room.under_way() else "status.closed" if facts else "status.none")
     options.show({"open": is_open, **{name: facts.get(name) for name in ("folder", "run")}}, line)
@@ -144,7 +144,15 @@ def open_command(options: Options, folder: Path) -> None:
     with file_errors(), progress(quiet=options.json) as say:
         open_exercise(Lab(options.new_settings()), known, say)
     url, fingerprint = known.programme.url, known.fingerprint()
-    said = [words("opened", url, len(known.programme.seats), fingerprint), *_warnings(known)]
+    said = [
+        Text(
+            "The exercise is open at {}, for {} cards.\nCertificate (SHA-256): {}\nScan the instructor's card to "
+            "start. `lab exercise close` ends it.",
+            "演练已在 {} 开放，共 {} 张岗位卡。\n证书指纹（SHA-256）：{}\n请扫描导调员岗位卡开始"
+            "演练；运行 `lab exercise close` 结束。",
+        ).format(url, len(known.programme.seats), fingerprint),
+        *_warnings(known),
+    ]
     options.show({"url": url, "certificate": fingerprint}, LINES.join(said))
 
 
@@ -181,14 +189,36 @@ def _site() -> Site:
 def _print(options: Options, folder: Folder, named: Path) -> None:
     with speaking(["--lang", folder.programme.language]), progress(quiet=options.json) as say:
         earlier = write_papers(folder, _site().forms, own_forms() / LETTERHEAD, say)
-    said = [words("papers.written", folder.papers, PDF), *([words("papers.moved", earlier)] if earlier else [])]
+    said = [
+        Text(
+            "papers: {0}\nThe Word files can be edited; {1} has them all. The cards' codes open the seats, so keep"
+            " them private.",
+            "演练材料：{0}\nWord 文件可自行修改；{1} 为合订本。凭岗位卡上的二维码即可进入岗位，请妥善保管。",
+        ).format(folder.papers, PDF),
+        *([Text("The earlier papers are now in {}.", "原有材料已移至 {}。").format(earlier)] if earlier else []),
+    ]
     answer = {"folder": str(folder.path), "papers": sorted(map(str, folder.papers.iterdir()))}
-    options.show(answer, LINES.join([*said, *_warnings(folder), words("papers.next", shlex.quote(str(named)))]))
+    options.show(
+        answer,
+        LINES.join(
+            [
+                *said,
+                *_warnings(folder),
+                Text(
+                    "Next: `lab exercise try {0}`, and on the day `lab exercise open {0}`.",
+                    "下一步：`lab exercise try {0}`；演练当天运行 `lab exercise open {0}`。",
+                ).format(shlex.quote(str(named))),
+            ]
+        ),
+    )
 
 
 def _warnings(folder: Folder) -> Iterator[Text]:
     if IPv4Address(folder.programme.address).is_loopback:
-        yield words("loopback", folder.programme.url, folder.path / FILE)
+        yield Text(
+            "Only this machine can reach {}. For phones, set `address` in {} and run `lab exercise print`.",
+            "只有本机能访问 {}。如需手机接入，请修改 {} 中的 `address` 并运行 `lab exercise print`。",
+        ).format(folder.programme.url, folder.path / FILE)
 
 
 def _show(options: Options, run: Path) -> int:
@@ -205,6 +235,13 @@ def _show(options: Options, run: Path) -> int:
         print_verdicts([verdict])
     further = [text for one in verdict.findings if one.red for text in one.details[1:10]]
     tried = words(f"tried.{Outcome.UNKNOWN if verdict.finding('completed') else verdict.verdict}")
-    said = [*further, tried if setting.get("trial") else words("closed", shlex.quote(str(run)))]
+    said = [
+        *further,
+        tried
+        if setting.get("trial")
+        else Text("`lab evidence {}` writes the papers to sign.", "运行 `lab evidence {}` 生成供签字的档案。").format(
+            shlex.quote(str(run))
+        ),
+    ]
     options.show({"run": str(run), **verdict.as_dict()}, LINES.join(said))
     return EXIT[verdict.verdict]

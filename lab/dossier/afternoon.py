@@ -7,8 +7,9 @@ from contextlib import suppress
 
 from lab.checkers.afternoon import OF_PEOPLE, REPAIR, Afternoon, Wait
 from lab.dossier.figures import change_of_level
-from lab.dossier.form import Block, heading, table
-from lab.dossier.words import LINES, NONE, department_of, item_text, listed, wording, words
+from lab.dossier.form import Block, Heading, table
+from lab.dossier.wording import WORDING
+from lab.dossier.words import LINES, NONE, department_of, item_text, listed, words
 from lab.drills.words import duration
 from lab.errors import CannotJudge
 from lab.evidence import Mark, load_evidence
@@ -36,13 +37,31 @@ def results(now: Afternoon, last: Afternoon | None, stored: set[str] | None = No
         (department_of(name), *(_waited(known.get((name, one))) for one in outages for known in (waits, before)))
         for name in now.setting["departments"]
     ]
-    yield heading("waits")
-    yield table("waits.one", (40, 30, 30), rows) if len(outages) == 1 else table("waits.two", (28, *[18] * 4), rows)
-    yield heading("share")
-    yield table("share.columns", (23, *[11] * 7), [_share(now, last, one) for one in outages])
+    yield Heading(
+        Text("From the fault to the first patient served again (min:s)", "从故障到恢复接诊首位患者的用时（分:秒）")
+    )
+    yield (
+        table(Text("Department|This time|Last time", "科室|本次|上次"), (40, 30, 30), rows)
+        if len(outages) == 1
+        else table(
+            Text("Department|Main system lost|Last time|Network lost|Last time", "科室|主系统故障|上次|网络中断|上次"),
+            (28, *[18] * 4),
+            rows,
+        )
+    )
+    yield Heading(Text("The people's share of the RTO (min:s)", "RTO 中的人员用时（分:秒）"))
+    yield table(
+        Text("Change|Notice|Decide|Declare|Switch|Tell|Total|Last time", "级别变更|发现|决策|宣告|切换|通告|合计|上次"),
+        (23, *[11] * 7),
+        [_share(now, last, one) for one in outages],
+    )
     if (forms := now.forms(stored)).written:
-        yield heading("forms")
-        yield table("forms.columns", (16, 42, 42), [(len(forms.written), *map(_numbers, forms[1:]))])
+        yield Heading(Text("Paper forms", "手工单补录"))
+        yield table(
+            Text("Written|Not entered|Entered twice", "填写张数|漏录|重录"),
+            (16, 42, 42),
+            [(len(forms.written), *map(_numbers, forms[1:]))],
+        )
 
 
 def observations(now: Afternoon) -> Iterator[Block]:
@@ -52,32 +71,46 @@ def observations(now: Afternoon) -> Iterator[Block]:
             (department_of(one.detail["of"]), item_text(one.clause), words("met" if one.detail["kept"] else "unmet"))
             for one in ticks
         ]
-        yield from (heading("ticks"), table("ticks.columns", (20, 68, 12), rows))
+        yield from (
+            Heading(Text("Observers' sheets", "观察记录")),
+            table(Text("Department|Expected|Done", "科室|应做到|是否做到"), (20, 68, 12), rows),
+        )
     if notes := now.of("noted"):
-        yield heading("notes")
+        yield Heading(Text("Observers' notes", "观察员意见"))
         yield LINES.join(one.detail["said"] for one in notes)
     answers = {one.detail["number"]: one for one in now.of("handled")}
     if injects := now.of("inject"):
-        yield heading("injects")
+        yield Heading(Text("Injects", "突发情况"))
         told = [(one, answers.get(number)) for number, one in enumerate(injects)]
         handled = [
             (department_of(one.detail["to"]), one.detail["said"])
-            + ((answer.detail["said"], duration(answer.time - one.time)) if answer else (words("unanswered"), NONE))
+            + (
+                (answer.detail["said"], duration(answer.time - one.time))
+                if answer
+                else (Text("not answered", "未答复"), NONE)
+            )
             for one, answer in told
         ]
-        yield table("injects.columns", (16, 36, 36, 12), handled)
+        yield table(
+            Text("Department|Inject|Handling|Time (min:s)", "科室|突发情况|处置|用时（分:秒）"),
+            (16, 36, 36, 12),
+            handled,
+        )
 
 
 def feedback(now: Afternoon) -> Iterator[Block]:
     """One good thing and one bad thing from each seat; its last word counts."""
     if last := {one.name: one for one in now.of("feedback")}:
         rows = [(department_of(one.detail["department"]), *one.detail["said"]) for one in last.values()]
-        yield from (heading("feedback"), table("feedback.columns", (20, 40, 40), rows))
+        yield from (
+            Heading(Text("What the participants said", "参演人员反馈")),
+            table(Text("Department|Went well|To improve", "科室|做得好的|需要改进的"), (20, 40, 40), rows),
+        )
 
 
 def told(mark: Mark) -> str:
     """A mark of an exercise as a line of the record; empty for those that are too many to list."""
-    if f"told.{mark.kind}" not in wording():
+    if f"told.{mark.kind}" not in WORDING:
         return ""
     detail = {"department": "", "who": "", "said": "", **mark.detail}
     who = listed([department_of(detail["department"]), detail["who"]], Text(" ", ""))
@@ -87,12 +120,20 @@ def told(mark: Mark) -> str:
 
 
 def _numbers(forms: list[str]) -> str:
-    return listed([*forms[:MOST_FORMS], words("more", len(forms) - MOST_FORMS) if forms[MOST_FORMS:] else ""]) or NONE
+    return (
+        listed(
+            [
+                *forms[:MOST_FORMS],
+                Text("{} more", "另有 {} 张").format(len(forms) - MOST_FORMS) if forms[MOST_FORMS:] else "",
+            ]
+        )
+        or NONE
+    )
 
 
 def _waited(wait: Wait | None) -> str:
     if wait and wait.excused:
-        return words("excused")
+        return Text("waits by plan", "按预案等待")
     return NONE if wait is None or wait.seconds is None else duration(wait.seconds)
 
 

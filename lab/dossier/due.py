@@ -33,7 +33,7 @@ PRODUCT = "-//hospital-lab//due//EN"
 
 @dataclass(frozen=True)
 class Proof:
-    """One clause. why: the reason why it is due, a `due.…` key of words.yml; empty while its proof is fresh. run: the
+    """One clause. why: the reason why it is due, a `due.…` key of wording.py; empty while its proof is fresh. run: the
     one that decided. until: the last day of a fresh proof."""
 
     clause: Clause

@@ -48,7 +48,11 @@ class Exercise:
     def title(self) -> Text:
         """Its name."""
         first = read_catalogue().title(self.scenes[0].verdict.procedure)
-        return words("title.whole") if self.comprehensive else words("title.single", first)
+        return (
+            words("title.whole")
+            if self.comprehensive
+            else Text("Emergency exercise: {}", "医院信息系统专项应急演练：{}").format(first)
+        )
 
     @property
     def comprehensive(self) -> bool:
@@ -65,7 +69,7 @@ class Exercise:
         """From its beginning to its end, with the time zone."""
         begin, end = self.scenes[0].at(0), max(scene.at(scene.evidence.end) for scene in self.scenes)
         until = f"{end:%H:%M:%S}" if end.date() == begin.date() else dated(end)
-        return words("period", dated(begin), until, name_of("zone", f"{begin:%Z}"))
+        return Text("{} to {} ({})", "{} 至 {}（{}）").format(dated(begin), until, name_of("zone", f"{begin:%Z}"))
 
     @property
     def engines(self) -> Text:
@@ -81,8 +85,23 @@ class Exercise:
     def performers(self) -> Text:
         """Who really did the steps: the forms must not pass simulated people off as staff."""
         trainees = listed(scene.record["who"] for scene in self.drills)
-        simulated = words("by.software") if len(self.drills) + len(self.afternoons) < len(self.scenes) else ""
-        staff = words("by.staff") if self.afternoons else ""
+        simulated = (
+            Text(
+                "The lab performed the rehearsals automatically and simulated the staff and the patients.",
+                "自动演练由演练软件执行，各岗位人员和患者均由软件模拟。",
+            )
+            if len(self.drills) + len(self.afternoons) < len(self.scenes)
+            else ""
+        )
+        staff = (
+            Text(
+                "The hospital's staff worked at the desks, in the command group and in the information department. "
+                "The patients, the repair and the merge were simulated.",
+                "各窗口、指挥组和信息中心由本院人员实际操作；患者、主系统修复和数据回并由软件模拟。",
+            )
+            if self.afternoons
+            else ""
+        )
         return listed([simulated, staff, trainees and words("by.trainee", trainees)], Text(" ", ""))
 
     @property
@@ -100,7 +119,10 @@ class Exercise:
         """The worst outcome, how many of each, and the engine."""
         counts = Counter(scene.outcome for scene in self.scenes)
         each = (counts[outcome] for outcome in (Outcome.PASS, Outcome.FAIL, Outcome.UNKNOWN))
-        return words("result", words(f"outcome.{worst(counts)}"), len(self.scenes), *each, self.engines)
+        return Text(
+            "Overall result: {}. Runs: {}; passed {}, failed {}, unknown {}. Database: {}.",
+            "总体结论：{}。共 {} 场，通过 {} 场，未通过 {} 场，无法判定 {} 场。所用数据库：{}。",
+        ).format(words(f"outcome.{worst(counts)}"), len(self.scenes), *each, self.engines)
 
     @property
     def left_out(self) -> list[StoredRun]:

@@ -42,7 +42,7 @@ def phases(scene: Scene) -> Iterator[Timed]:
 
 def change_of_level(change: str) -> Text:
     """`3 to 2` in words."""
-    return words("change", *change.split(" to "))
+    return Text("level {} to {}", "由 {} 级转为 {} 级").format(*change.split(" to "))
 
 
 def lost_money(scene: Scene) -> Decimal | None:
@@ -57,7 +57,12 @@ def lost_money(scene: Scene) -> Decimal | None:
 
 def figure_rows(scenes: Sequence[Scene]) -> Iterator[Sequence[object]]:
     """The head, and a row for each figure."""
-    yield cells("figures.columns")
+    yield cells(
+        Text(
+            "run|scenario|engine|figure|wanted (at most)|reached|unit|met",
+            "场次|场景|数据库引擎|指标|目标值（上限）|实测值|单位|是否达标",
+        )
+    )
     for scene in scenes:
         run = (scene.number, scene.title, name_of("engine", scene.verdict.engine))
         for name, wanted, reached, unit in _figures(scene):
@@ -66,28 +71,33 @@ def figure_rows(scenes: Sequence[Scene]) -> Iterator[Sequence[object]]:
 
 
 def _figures(scene: Scene) -> Iterator[tuple[str, float | None, float | Decimal | None, str]]:
-    name = words("figure.outage")
+    name = Text("RTO: longest outage", "RTO：最长中断")
     yield (
-        words("bracketed", name, SIMULATED) if scene.verdict.figures.get("simulated") else name,
+        Text("{} ({})", "{}（{}）").format(name, SIMULATED) if scene.verdict.figures.get("simulated") else name,
         scene.limit,
         scene.outage,
         "s",
     )
     for one in phases(scene):
-        name = words("figure.phase", words(f"phase.{one.phase}"))
+        name = Text("RTO: {}", "RTO：{}").format(words(f"phase.{one.phase}"))
         yield (
-            words("bracketed", name, change_of_level(one.change)) if one.change else name,
+            Text("{} ({})", "{}（{}）").format(name, change_of_level(one.change)) if one.change else name,
             one.wanted,
             one.reached,
             "s",
         )
     if scene.stopped:  # the limit is for each stop, and the figure is their sum
         limit = scene.evidence.limits.planned_stop_s * len(planned_stops(scene.evidence))
-        yield words("bracketed", words("figure.stopped"), SIMULATED), limit, scene.stopped, "s"
-    yield words("figure.lost"), 0, scene.verdict.figures["lost"], "operations"
-    yield words("figure.money"), 0, lost_money(scene), "yuan"
+        yield (
+            Text("{} ({})", "{}（{}）").format(Text("stop during the procedure", "处置停机"), SIMULATED),
+            limit,
+            scene.stopped,
+            "s",
+        )
+    yield Text("RPO: operations lost", "RPO：丢失业务"), 0, scene.verdict.figures["lost"], "operations"
+    yield Text("RPO: money lost", "RPO：丢失金额"), 0, lost_money(scene), "yuan"
     ages = [mark.detail["copy_age_s"] for mark in scene.evidence.marks("decision") if mark.detail.get("copy_age_s")]
-    yield words("figure.age"), None, max(ages, default=None), "s"
+    yield Text("RPO: age of the emergency copy", "RPO：应急数据滞后时间"), None, max(ages, default=None), "s"
 
 
 def _after_the_fault(scene: Scene) -> Iterator[tuple[str, float]]:

@@ -12,7 +12,7 @@ from reportlab.graphics.barcode import qrencoder
 
 from lab.dossier.exercise import Exercise
 from lab.dossier.words import cells, listed, words
-from lab.text import local
+from lab.text import Text, local
 
 MOST_LINES = 15
 QR_MM = 45
@@ -41,7 +41,7 @@ class FormTable:
             lines = [printable(cell).split("\n") for cell in row]
             for first in range(0, max(map(len, lines)), MOST_LINES):
                 label, *rest = ("\n".join(cell[first : first + MOST_LINES]) for cell in lines)
-                yield printable(words("continued", row[0])) if first else label, *rest
+                yield printable(Text("{} (continued)", "{}（续）").format(row[0])) if first else label, *rest
 
 
 @dataclass(frozen=True)
@@ -78,7 +78,11 @@ class Form:
         """With its number; the cover bears the dossier's."""
         if self.name:
             return self.name
-        return f"{self.number} " + words(f"form.{self.number}") if int(self.number) else words("dossier")
+        return (
+            f"{self.number} " + words(f"form.{self.number}")
+            if int(self.number)
+            else Text("Exercise dossier", "应急演练档案")
+        )
 
 
 def file_name(number: str) -> str:
@@ -91,33 +95,34 @@ def printable(text: str) -> str:
     return UNPRINTABLE.sub("", local(text))
 
 
-def heading(key: str) -> Heading:
-    """From words.yml."""
-    return Heading(words(key))
-
-
-def fields(key: str, *values: str) -> FormTable:
-    """A row for each label of an entry of words.yml; labels beyond the values get an empty line."""
-    labels = cells(key)
+def fields(names: Text, *values: str) -> FormTable:
+    """Make a row for each of the `|`-separated names; those beyond the values get an empty line."""
+    labels = cells(names)
     return FormTable((24, 76), [*zip(labels, [*values, *[""] * (len(labels) - len(values))], strict=True)])
 
 
-def table(key: str, widths: Sequence[int], rows: Iterable[Sequence[object]], blank: int = 0) -> FormTable:
-    """Columns named by an entry of words.yml. Short rows end in empty cells. blank: further rows to write in."""
+def table(columns: Text, widths: Sequence[int], rows: Iterable[Sequence[object]], blank: int = 0) -> FormTable:
+    """Make a table with `|`-separated columns. Short rows end in empty cells. blank: further rows to write in."""
     every = [*rows, *[()] * blank]
-    return FormTable(widths, [[*map(str, row), *[""] * (len(widths) - len(row))] for row in every], cells(key))
+    return FormTable(widths, [[*map(str, row), *[""] * (len(widths) - len(row))] for row in every], cells(columns))
 
 
 def overview(exercise: Exercise) -> list[Block]:
     """The head that the forms of GB/T 38645-2020, annex A, share."""
     details, procedures = exercise.details, listed(one.title for one in exercise.procedures)
-    scenario = words("scenarios", len(exercise.scenes), procedures) if exercise.scenes[1:] else exercise.scenes[0].title
+    scenario = (
+        Text("{} runs: {}", "共 {} 场，涉及：{}").format(len(exercise.scenes), procedures)
+        if exercise.scenes[1:]
+        else exercise.scenes[0].title
+    )
     kind = words("kind.whole" if exercise.comprehensive else "kind.single")
     departments = listed(one.department for one in exercise.people)
     values = (exercise.period, details.place, words("purpose"), scenario, kind, details.department, departments)
-    return [heading("overview"), fields("overview.fields", *values)]
+    return [Heading(Text("Overview", "演练概要")), fields(words("overview.fields"), *values)]
 
 
-def signatures(key: str) -> FormTable:
-    """A line to sign for each role of an entry of words.yml."""
-    return table("signatures", (24, 24, 30, 22), [(role,) for role in cells(key)])
+def signatures(roles: Text) -> FormTable:
+    """Make a line to sign for each of the `|`-separated roles."""
+    return table(
+        Text("Role|Name|Signature|Date", "签署栏|姓名|签名|日期"), (24, 24, 30, 22), [(role,) for role in cells(roles)]
+    )

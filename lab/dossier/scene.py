@@ -91,12 +91,12 @@ class Scene:
         title = read_catalogue().title(self.verdict.procedure)
         cause = fault_text(self.faults[0]) if self.faults else ""
         escalates = self.evidence.owed.inside or (self.afternoon and self.evidence.marks("loss"))
-        return listed([title, cause + words("escalating") if escalates else cause], COLON)
+        return listed([title, cause + Text(", then escalation", "，随后事件升级") if escalates else cause], COLON)
 
     @property
     def heading(self) -> Text:
         """Number and title."""
-        return words("scene", self.number, self.title)
+        return Text("Run {}. {}", "第 {} 场　{}").format(self.number, self.title)
 
     @property
     def outage(self) -> float | None:
@@ -140,7 +140,9 @@ class Scene:
         red = [one for one in self.verdict.findings if one.red]
         found = [
             (
-                words("finding", question(one.checker), words(f"outcome.{one.verdict}"), self._said(one)),
+                Text("{} Result: {} ({})", "{}{}（{}）").format(
+                    question(one.checker), words(f"outcome.{one.verdict}"), self._said(one)
+                ),
                 self._checked_by(one.checker),
             )
             for one in red
@@ -151,14 +153,33 @@ class Scene:
             for one in self.record.get(kind, ())
         ]
         found += [
-            (words("not_kept", department_of(one.detail["of"]), item_text(one.clause)), _cited_item(one.clause))
+            (
+                Text("Observed as not done, {}: {}", "观察员记录未做到（{}）：{}").format(
+                    department_of(one.detail["of"]), item_text(one.clause)
+                ),
+                _cited_item(one.clause),
+            )
             for one in (self.afternoon.ticks() if self.afternoon else ())
             if not one.detail["kept"]
         ]
         if self.record and self.outcome is not Outcome.PASS:
-            found.append((words("drill.failed", self.record["who"], self.record["points"]), self._checked_by("")))
+            found.append(
+                (
+                    Text("{} did not pass ({} points)", "{}考核未通过（{} 分）").format(
+                        self.record["who"], self.record["points"]
+                    ),
+                    self._checked_by(""),
+                )
+            )
         elif self.record and self.outage and self.limit and self.outage > self.limit:
-            found.append((words("drill.slow", seconds(self.outage), seconds(self.limit)), self._checked_by("")))
+            found.append(
+                (
+                    Text("The desks were down for {}; allowed: {}", "窗口中断 {}，超过时限 {}").format(
+                        seconds(self.outage), seconds(self.limit)
+                    ),
+                    self._checked_by(""),
+                )
+            )
         return [*found]
 
     def _said(self, finding: Finding) -> str:
@@ -178,7 +199,9 @@ def _cited_item(item: str) -> str:
 
 def fault_text(mark: Mark) -> Text:
     """What struck which servers."""
-    return words("bracketed", fault_title(mark.name), servers(str(mark.detail.get("host", "")).split(", ")))
+    return Text("{} ({})", "{}（{}）").format(
+        fault_title(mark.name), servers(str(mark.detail.get("host", "")).split(", "))
+    )
 
 
 def drill_record(run: Path) -> dict[str, Any]:

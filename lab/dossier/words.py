@@ -1,51 +1,33 @@
-"""The wording of the forms (words.yml), and the lab's names as a hospital would write them."""
+"""The lab's names, numbers and dates as a hospital would write them."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable
 from datetime import date, datetime
-from functools import cache
-from pathlib import Path
 
 from lab.checkers.judge import CHECKERS
+from lab.dossier.wording import WORDING
 from lab.plan.catalogue import read_catalogue
 from lab.text import Text
-from lab.yamlfile import load_yaml
 
 LINES, AND = Text("\n", "\n"), Text(", ", "、")
 NONE = "—"  # does not apply or was not measured; an empty cell is for a person to fill in
 
 
-@cache
-def wording() -> dict[str, Text]:
-    """All of words.yml and afternoon.yml by key."""
-    return read_wording(Path(__file__).with_suffix(".yml")) | read_wording(Path(__file__).with_name("afternoon.yml"))
-
-
-def read_wording(path: Path) -> dict[str, Text]:
-    """A file of key -> [English, Chinese]."""
-    return {key: Text(*pair) for key, pair in load_yaml(path).items()}
-
-
 def words(key: str, *values: object) -> Text:
     """One entry with its placeholders filled."""
-    return wording()[key].format(*values)
+    return WORDING[key].format(*values)
 
 
-def cells(key: str) -> list[Text]:
-    """An entry whose parts are separated by `|`."""
-    return parted(words(key))
-
-
-def parted(text: Text) -> list[Text]:
-    """The parts between its `|`."""
+def cells(text: Text) -> list[Text]:
+    """Split a row at each `|`."""
     return [Text(*pair) for pair in zip(text.en.split("|"), text.zh.split("|"), strict=True)]
 
 
 def name_of(kind: str, name: str) -> str:
     """A server, engine or the like in words; one that a site has added keeps its own name."""
-    return wording().get(f"{kind}.{name}", name)
+    return WORDING.get(f"{kind}.{name}", name)
 
 
 def servers(hosts: Iterable[str]) -> Text:
@@ -68,7 +50,7 @@ def cited(name: str) -> str:
     clause = read_catalogue().clauses.get(name)
     if clause is None or not re.search("[a-z]", name):
         return name
-    part = wording().get(f"part.{clause.procedure}", Text("", ""))
+    part = WORDING.get(f"part.{clause.procedure}", Text("", ""))
     return Text(name, f"{clause.section}{part.zh or ' '}{clause.letter or words(f'kind.{clause.kind}').zh}")
 
 
@@ -85,7 +67,7 @@ def item_text(item: str) -> str:
 
 def seconds(value: float | None) -> str:
     """`4.65 s`."""
-    return NONE if value is None else words("seconds", f"{round(value, 2):g}")
+    return NONE if value is None else Text("{} s", "{} 秒").format(f"{round(value, 2):g}")
 
 
 def day(moment: date) -> Text:

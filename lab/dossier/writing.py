@@ -112,7 +112,11 @@ def _exercise(runs: Sequence[StoredRun], folder: Path, own_forms: Path, fresh: F
 
 def _write_forms(exercise: Exercise, folder: Path, letterhead: Path, say: Say) -> None:
     values = {"hospital": exercise.details.hospital, "exercise": exercise.title, "date": day(exercise.scenes[0].at(0))}
-    values |= {"fingerprint": exercise.signer, "digest": exercise.digest, "title": words("dossier")}
+    values |= {
+        "fingerprint": exercise.signer,
+        "digest": exercise.digest,
+        "title": Text("Exercise dossier", "应急演练档案"),
+    }
     forms = [
         Form(f"{number:02}", [*([words("source", source)] if source else []), *fill(exercise)])
         for number, (fill, source) in enumerate(FORMS)

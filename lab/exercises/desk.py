@@ -11,11 +11,12 @@ from functools import partial
 
 import httpx
 
+from lab.dossier.words import cells
 from lab.errors import BadInput, StepFailed
 from lab.exercises.course import Course, Step, System
 from lab.exercises.programme import Seat
 from lab.exercises.relay import Relay, Route
-from lab.exercises.words import cells, words
+from lab.exercises.words import words
 from lab.exercises.workplace import Errand, Values, WaitingPatient, Workplace
 from lab.workload.areas import Area
 
@@ -151,7 +152,7 @@ class StaffedDesk:
 
     def _newcomer(self) -> WaitingPatient:
         sex, language = "FM"[self.served % 2], self.course.programme.language
-        name, complaint = (random.choice(cells(key)).in_(language) for key in (f"names.{sex}", "complaints"))
+        name, complaint = (random.choice(cells(words(key))).in_(language) for key in (f"names.{sex}", "complaints"))
         return WaitingPatient(self.served + 1, name, sex, complaint)
 
     async def _prepare(self, case: DeskCase, route: Route) -> None:

@@ -24,7 +24,7 @@ from lab.exercises.programme import Role, Seat
 from lab.exercises.views import FOLDER, Views
 from lab.exercises.words import words
 from lab.exercises.workplace import Values
-from lab.text import local
+from lab.text import Text, local
 
 MOST_BYTES = 16_384  # of a request
 MOST_PARTS = 100  # lists and objects in it; this bounds the recursion of the ledger's readers
@@ -117,7 +117,14 @@ class Gateway:
         raise Forbidden
 
     async def _forbid(self, http: Request, error: Exception) -> Response:
-        return PlainTextResponse(local(words("no_card"), self.hall.programme.language), 403, POLICY)
+        return PlainTextResponse(
+            local(
+                Text("Please scan the code on your role card.", "请扫描您岗位卡上的二维码。"),
+                self.hall.programme.language,
+            ),
+            403,
+            POLICY,
+        )
 
     async def _refuse(self, http: Request, error: Exception) -> Response:
         said = local(str(error), self.hall.programme.language)

@@ -3,25 +3,29 @@
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import count
 from pathlib import Path
 
-from lab.dossier.form import Block, Form, FormTable, Heading, QrCode, fields, file_name, heading, signatures, table
+from lab.dossier.form import Block, Form, FormTable, Heading, QrCode, fields, file_name, signatures, table
 from lab.dossier.recording import SIGN_IN_LINES
 from lab.dossier.word import write_word
-from lab.dossier.words import LINES, NONE, cited, day, department_of, item_text, listed
+from lab.dossier.words import LINES, NONE, cells, cited, day, department_of, item_text, listed
 from lab.dossier.writing import write_pdf
 from lab.exercises import lines
 from lab.exercises.folder import Folder
 from lab.exercises.programme import CENTRE, Programme, Role, Seat
-from lab.exercises.words import cells, words
+from lab.exercises.words import words
 from lab.exercises.workplace import ExercisesPlugin
 from lab.paper.forms import Forms
 from lab.paper.pack import pack_pdf
 from lab.plan.catalogue import read_catalogue
 from lab.plugins import load_plugin
-from lab.text import SEMICOLON, Say, local, reader_language
+from lab.text import SEMICOLON
+from lab.text import Say
+from lab.text import local
+from lab.text import reader_language
+from lab.text import Text
 
 PDF = "exercise.pdf"
 
@@ -34,7 +38,7 @@ def write_papers(folder: Folder, forms: Forms, letterhead: Path, say: Say) -> Pa
     values |= {"title": words("title.whole"), "fingerprint": "", "digest": day(programme.date)}
     with tempfile.TemporaryDirectory(dir=folder.path, prefix="papers-") as scratch:
         (made := Path(scratch, "papers")).mkdir(mode=0o700)
-        say(words("progress.papers"))
+        say(Text("writing the papers", "正在生成演练材料"))
         files = _files(folder, forms)
         for name, pages in files.items():
             write_word(made / name, pages, letterhead, values)
@@ -61,39 +65,54 @@ def _files(folder: Folder, forms: Forms) -> dict[str, list[Form]]:
     programme = folder.programme
     numbered = {"02": _programme(programme), "05": _script(programme, forms), "06": _sign_in(programme)}
     files = {file_name(number): [Form(number, [*blocks])] for number, blocks in numbered.items()}
-    for key, watching in (("file.cards", False), ("file.sheets", True)):
+    for title, watching in ((Text("role-cards", "岗位卡"), False), (Text("observers-sheets", "观察记录表"), True)):
         seats = [seat for seat in programme.seats if (seat.role is Role.OBSERVER) is watching]
         pages = [Form("", [*_card(folder, seat, forms)], words("card.title", seat.title)) for seat in seats]
-        files |= {f"{local(words(key))}.docx": pages} if pages else {}
+        files |= {f"{local(title)}.docx": pages} if pages else {}
     return files
-
-
-def _table(key: str, widths: Sequence[int], rows: Iterable[Sequence[str]]) -> FormTable:
-    return FormTable(widths, [[*row, *[""] * (len(widths) - len(row))] for row in rows], cells(key))
 
 
 def _overview(programme: Programme) -> Iterator[Block]:
     departments = listed(map(department_of, [CENTRE, *programme.departments]))
     about = (words("purpose"), words(f"scenario.{programme.level}"), words("kind.whole"), department_of(CENTRE))
-    yield heading("overview")
-    yield fields("overview.fields", day(programme.date), programme.place, *about, departments)
+    yield Heading(Text("Overview", "演练概要"))
+    yield fields(words("overview.fields"), day(programme.date), programme.place, *about, departments)
 
 
 def _programme(programme: Programme) -> Iterator[Block]:
     """Table A.2. Every participant may read it, so it does not say when the faults strike."""
     yield words("source", "A.2")
     yield from _overview(programme)
-    yield heading("teams")
+    yield Heading(Text("Teams, roles and duties", "参演团队构成（单位、角色、职责分工）"))
     members = {"command": programme.commander, "supervision": "", "evaluation": "", "technical": programme.centre}
     members["execution"] = listed(map(department_of, programme.departments))
-    yield table("teams.columns", (24, 42, 34), [(*cells(f"group.{key}"), names) for key, names in members.items()])
-    yield heading("programme.content")
-    course = (words(f"scenario.{programme.level}"), words("exercise.course"), words("exercise.prepare", programme.url))
+    yield table(
+        Text("Group|Duty (proposed)|Names", "组别|职责（建议）|人员"),
+        (24, 42, 34),
+        [(*cells(words(f"group.{key}")), names) for key, names in members.items()],
+    )
+    yield Heading(Text("Content", "演练内容"))
+    course = (
+        words(f"scenario.{programme.level}"),
+        Text(
+            "Sign in; normal work; unannounced fault; report, assess, declare and switch; emergency work; "
+            "recovery; entry of forms; results and feedback.",
+            "扫码签到，正常接诊，不预告注入故障，报告、研判、宣布、切换，应急作业，恢复主系统，补录，讲评与反馈。",
+        ),
+        Text(
+            "A phone or PC for each seat on the network of {}; a projector; printed role cards and paper forms; pens.",
+            "每个岗位一部能访问 {} 的手机或电脑；投影；打印好的岗位卡和手工单；签字笔。",
+        ).format(programme.url),
+    )
     rules = (words("programme.rules"), words("programme.abort"), words("programme.back"))
-    yield fields("programme.fields", "", "", *course, *rules)
-    yield Heading(words("budgets"))
-    yield _table("budgets.columns", (25, *[15] * 5), [[f"{most:g}" for _, most in programme.minutes]])
-    yield signatures("plan.signers")
+    yield fields(words("programme.fields"), "", "", *course, *rules)
+    yield Heading(Text("Limits in minutes", "时限（分钟）"))
+    yield table(
+        Text("First patient served|Notice|Decide|Declare|Switch|Tell", "恢复接诊|发现|决策|宣告|切换|通告"),
+        (25, *[15] * 5),
+        [[f"{most:g}" for _, most in programme.minutes]],
+    )
+    yield signatures(Text("Prepared by|Approved by", "编制人|批准人"))
 
 
 def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
@@ -111,18 +130,22 @@ def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
             for item in lines.card(name, programme.level, forms).get(part, ()):
                 alike.setdefault(item, []).append(name)
         rows += [(_whose(names, programme), _clause(item), _with_commands(item)) for item, names in alike.items()]
-        yield _table("exercise.script", (20, 13, 57, 10), rows)
-    yield heading("injects")
+        yield table(Text("Who|Clause|Action|Time", "角色|预案条款|动作|实际时刻"), (20, 13, 57, 10), rows)
+    yield Heading(Text("Injects", "突发情况"))
     injects = [
-        (department_of(to), *cells(f"inject.{name}")[1:]) for name, to in load_plugin(ExercisesPlugin).injects.items()
+        (department_of(to), *cells(words(f"inject.{name}"))[1:]) for name, to in load_plugin(ExercisesPlugin).injects.items()
     ]
-    yield _table("exercise.injects", (20, 40, 40), injects)
+    yield table(Text("To|Inject|Expected", "对象|突发情况|预期处置"), (20, 40, 40), injects)
 
 
 def _sign_in(programme: Programme) -> Iterator[Block]:
     yield FormTable(
         (24, 76),
-        [*zip(cells("sign_in.head"), (words("title.whole"), day(programme.date), programme.place), strict=False)],
+        [
+            *zip(
+                cells(words("sign_in.head")), (words("title.whole"), day(programme.date), programme.place), strict=False
+            )
+        ],
     )
     names = {Role.COMMAND: programme.commander, Role.CENTRE: programme.centre}
     rows = [
@@ -130,19 +153,28 @@ def _sign_in(programme: Programme) -> Iterator[Block]:
         for seat in programme.seats
         if seat.role is not Role.SCREEN
     ]
-    yield table("sign_in.columns", (16, 20, 18, 12, 12, 22), rows, blank=max(4, SIGN_IN_LINES - len(rows)))
+    yield table(
+        Text("Name|Department|Role|In|Out|Signature", "姓名|科室|角色|签到时间|签退时间|签名"),
+        (16, 20, 18, 12, 12, 22),
+        rows,
+        blank=max(4, SIGN_IN_LINES - len(rows)),
+    )
 
 
 def _card(folder: Folder, seat: Seat, forms: Forms) -> Iterator[Block]:
     programme = folder.programme
     yield QrCode(folder.address(seat))
     how = (words("card.scan"), folder.address(seat), words("card.warning", folder.fingerprint()))
-    yield FormTable((18, 82), [*zip(cells("card.fields"), (*how, words(f"card.{seat.role}")), strict=True)])
+    yield FormTable((18, 82), [*zip(cells(words("card.fields")), (*how, words(f"card.{seat.role}")), strict=True)])
     if seat.role is Role.OBSERVER:
         for name in programme.watched_by(seat):
             items = [item for part in lines.card(name, programme.level, forms).values() for item in part]
             yield Heading(department_of(name))
-            yield _table("sheet.columns", (13, 57, 12, 18), [(_clause(item), item_text(item)) for item in items])
+            yield table(
+                Text("Clause|Expected|Yes / no|Remark", "预案条款|应做到|是 / 否|备注"),
+                (13, 57, 12, 18),
+                [(_clause(item), item_text(item)) for item in items],
+            )
     elif seat.role in (Role.DESK, Role.COMMAND, Role.CENTRE):
         for part, items in lines.card(seat.department, programme.level, forms).items():
             yield Heading(words(f"part.{part}"))

@@ -14,7 +14,7 @@ from lab.exercises.words import words
 from lab.exercises.workplace import workplaces
 from lab.plan.letterhead import hospital_name
 from lab.site.site import Site
-from lab.text import Language, local, reader_language
+from lab.text import Language, Text, local, reader_language
 from lab.yamlfile import validated
 
 Prompt = Callable[[str, str, BadInput | None], str]  # question, default, what was wrong with the last answer -> answer
@@ -28,12 +28,12 @@ def ask(site: Site, prompt: Prompt) -> Programme:
     answers = {
         "hospital": local(hospital_name() or site.title),
         "date": str(datetime.date.today() + NOTICE),
-        "place": local(words("default.place")),
+        "place": local(Text("Conference room", "会议室")),
         "level": "1",
-        "departments": local(words("all")),
+        "departments": local(Text("all", "全部")),
         "desks": "1",
-        "commander": local(words("default.commander")),
-        "centre": local(words("default.centre")),
+        "commander": local(Text("Vice president", "分管副院长")),
+        "centre": local(Text("Head of IT", "信息中心主任")),
         "observers": "2",
         "address": "127.0.0.1",
     }
@@ -56,7 +56,7 @@ def _programme(answers: dict[str, str], known: list[str]) -> Programme:
     names = {str(number): name for number, name in enumerate(known, 1)}
     names |= {local(department_of(name), language): name for name in known for language in Language}
     chosen = [one.strip() for one in re.split("[,，、]", answers["departments"]) if one.strip()]
-    everybody = answers["departments"] in (words("all").en, words("all").zh)
+    everybody = answers["departments"] in (Text("all", "全部").en, Text("all", "全部").zh)
     desks = values.pop("desks")
     values["departments"] = {names.get(one, one): desks for one in (known if everybody else chosen)}
     return validated(Programme, values)

@@ -17,6 +17,7 @@ from lab.exercises.course import System
 from lab.exercises.words import words
 from lab.exercises.workplace import Values
 from lab.history import Phase, Record
+from lab.text import Text
 from lab.workload.areas import Area
 from lab.workload.counter import Counter
 from lab.workload.ledger import Ledger
@@ -90,7 +91,7 @@ class Relay:
         counter = Counter(route.server, self._client(route), self.ledger, COLLEAGUES)
         key = f"{self.run}-colleagues-{next(self._numbers)}-{name}"
         if (answer := await counter.carry_out(f"colleagues {seat}", name, key, body)) is None:
-            raise StepFailed(words("silent"))
+            raise StepFailed(Text("The system does not answer.", "系统没有应答。"))
         return answer
 
     async def close(self) -> None:

@@ -86,7 +86,7 @@ class ExerciseSession(DrillSession):
                     self.work.began = time.time()
                     self.room.note(began=self.work.began)
                     self.own.note(began=self.work.began, run=str(stage.record.folder.path))
-                    stage.record.say(words("progress.gathering"))
+                    stage.record.say(Text("the desks are open", "各窗口已开放"))
                     self._listen(stage.sampler.active)
             finally:
                 self.own.note(ended=time.time())
@@ -144,7 +144,7 @@ class ExerciseSession(DrillSession):
     def _bring_back(self) -> None:
         """The repair and the merge, by the same simulated people as in a drill."""
         stage = self.stage
-        stage.record.say(words("progress.returning"))
+        stage.record.say(Text("restoring the main system", "正在恢复主系统"))
         with self._switching:
             if self.elsewhere and self.course.system is not System.MAIN:
                 stage.repair(BACKBONE.fault)

@@ -9,17 +9,18 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.dossier import afternoon
-from lab.dossier.words import department_of, item_text
+from lab.dossier.words import cells, department_of, item_text
 from lab.drills.words import duration
 from lab.exercises import lines
 from lab.exercises.course import Step
 from lab.exercises.hall import ALLOWED, ExerciseHall
 from lab.exercises.programme import Seat
-from lab.exercises.words import cells, words
+from lab.exercises.words import words
 from lab.exercises.workplace import ExercisesPlugin
 from lab.plan.catalogue import read_catalogue
 from lab.plugins import load_plugin
 from lab.text import local
+from lab.text import Text
 
 FOLDER = Path(__file__).with_name("pages")
 
@@ -48,7 +49,7 @@ class Views:
             "allowed": ALLOWED,
             "told": afternoon.told,
         }
-        self._pages.globals |= known | {"w": words, "cells": cells, "state": self.state}
+        self._pages.globals |= known | {"Text": Text, "w": words, "cells": cells, "state": self.state}
         self._pages.filters |= {"department": department_of, "line": item_text, "duration": duration}
 
     def page(self, seat: Seat) -> str:

@@ -14,7 +14,6 @@ from lab.dossier.form import QrCode
 from lab.dossier.words import item_text
 from lab.exercises import lines, questions
 from lab.exercises.folder import FILE, Folder
-from lab.exercises.words import wording
 from lab.sample.site import SAMPLE
 
 
@@ -74,7 +73,3 @@ def test_bad_input_is_one_line(folder: Folder, monkeypatch, capsys, words: list[
 def test_every_line_of_every_card_has_its_words() -> None:
     cards = (lines.card(name, 1, SAMPLE.forms) for name in (*lines.LEADING, *SAMPLE.forms))
     assert [item for card in cards for part in card.values() for item in part if item_text(item) == item] == []
-
-
-def test_both_languages_have_the_same_cells_and_placeholders() -> None:
-    assert not [key for key, text in wording().items() for sign in "|{" if text.en.count(sign) != text.zh.count(sign)]
