@@ -60,9 +60,7 @@ def test_nothing_speaks_against_a_new_table_and_a_new_index() -> None:
 
 
 def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
-    for part in ("his", "dbclient"):
-        shutil.copytree(PROJECT / "lab" / part, tmp_path / "lab" / part, ignore=shutil.ignore_patterns("__pycache__"))
-    shutil.copy(PROJECT / "lab" / "__init__.py", tmp_path / "lab")
+    shutil.copytree(PROJECT / "lab", tmp_path / "lab", ignore=shutil.ignore_patterns("__pycache__"))
     charging = tmp_path / "lab" / "his" / "charging.py"
     text = charging.read_text(encoding="utf-8")
     charging.write_text(text.replace("    for _ in range(2):\n", "    raise RuntimeError\n    for _ in range(2):\n"))
