@@ -72,7 +72,7 @@ def seconds(value: float | None) -> str:
 
 def day(moment: date) -> Text:
     """`2026-12-25`, `2026年12月25日`."""
-    return Text(f"{moment:%Y-%m-%d}", f"{moment.year}年{moment.month}月{moment.day}日")
+    return Text("{:%Y-%m-%d}", "{:%Y年%-m月%-d日}").format(moment)
 
 
 def dated(moment: datetime) -> Text:

@@ -124,7 +124,7 @@ def _quiz(asked: Sequence[Question]) -> Iterator[str]:
 
 def _how(asked: Sequence[Question]) -> Text:
     return Text("`lab drill answer{}`", "`lab drill answer{}`").format(
-        Text(" LETTER" * len(asked), " 字母" * len(asked))
+        Text("", "").join([Text(" LETTER", " 字母")] * len(asked))
     )
 
 

@@ -51,7 +51,7 @@ WHICH_PART = LINES.join(
             "The engineer asks: what is broken on {host}, and which part shall I bring?",
             "工程师问：{host} 哪里坏了？要带什么备件？",
         ),
-        *(f"  {key:14}" + Text("", part.name.zh + "：") + part.lamp for key, part in PARTS.items()),
+        *(f"  {key:14}" + Text("", part.name.zh + COLON.zh) + part.lamp for key, part in PARTS.items()),
         Text(
             "`lab status` shows the lamps. A needless visit costs {} points and {} minutes.",
             "用 `lab status` 看指示灯。让工程师白跑一趟扣 {} 分，用时加 {} 分钟。",
