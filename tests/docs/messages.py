@@ -75,7 +75,8 @@ def placeholders(text: str) -> set[tuple[str, str]]:
         raise ValueError("{} is mixed with {0}")
     if {field[2] for field in fields} - {None, "r", "s", "a"}:
         raise ValueError("unknown conversion")
-    return {(name or str(next(position)), spec) for name, spec, _conversion in fields}
+    free = re.compile(r"^[<>]?\d+$|^%.+")  # a column's width and a date's format depend on the language
+    return {(name or str(next(position)), free.sub("", spec or "")) for name, spec, _conversion in fields}
 
 
 def placeholders_match(message: Message) -> bool:

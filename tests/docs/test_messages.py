@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+import io
+import shutil
+import tarfile
 from pathlib import Path
 
 import pytest
 
+from lab.images.payload import PACKAGES, _package_digest, _tar
+from lab.settings import PROJECT
 from lab.text import CATALOGUE, _, read_po
 from tests.docs.messages import extract, load, problems, update
 
@@ -70,3 +75,24 @@ def test_a_computed_message_is_refused(po: Path, name: str, source: str) -> None
     (po.parent / "lab" / name).write_text(source)
     with pytest.raises(ValueError, match="literals only"):
         extract(po.parent)
+
+
+@pytest.mark.parametrize("package", sorted(set(PACKAGES.values())))
+def test_a_payload_has_exactly_its_own_translations(package: str, tmp_path: Path) -> None:
+    with tarfile.open(fileobj=io.BytesIO(_tar(package, PROJECT))) as archive:
+        archive.extractall(tmp_path)
+    shipped = tmp_path / CATALOGUE.relative_to(PROJECT)
+    keys = [(entry.context or "", entry.id) for entry in extract(tmp_path) if entry.id]
+    assert (read_po(shipped) if keys else {}) == {key: read_po(CATALOGUE)[key] for key in keys}
+
+
+def test_only_a_shipped_message_changes_a_payload(tmp_path: Path) -> None:
+    catalogue = tmp_path / CATALOGUE.relative_to(PROJECT)
+    catalogue.parent.mkdir(parents=True)
+    shipped = shutil.copy(CATALOGUE.with_name("text.py"), catalogue.with_name("text.py")).relative_to(tmp_path)
+
+    def digest(entry: str) -> str:
+        catalogue.write_text(HEADER + entry)
+        return _package_digest(PACKAGES["emergency_server"], tmp_path)
+
+    assert digest("") == digest(ENTRY) != digest(ENTRY.replace("lab/a.py", str(shipped)))
