@@ -21,11 +21,7 @@ from lab.paper.forms import Forms
 from lab.paper.pack import pack_pdf
 from lab.plan.catalogue import read_catalogue
 from lab.plugins import load_plugin
-from lab.text import SEMICOLON
-from lab.text import Say
-from lab.text import local
-from lab.text import reader_language
-from lab.text import Text
+from lab.text import SEMICOLON, Say, Text, local, reader_language
 
 PDF = "exercise.pdf"
 
@@ -133,7 +129,8 @@ def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
         yield table(Text("Who|Clause|Action|Time", "角色|预案条款|动作|实际时刻"), (20, 13, 57, 10), rows)
     yield Heading(Text("Injects", "突发情况"))
     injects = [
-        (department_of(to), *cells(words(f"inject.{name}"))[1:]) for name, to in load_plugin(ExercisesPlugin).injects.items()
+        (department_of(to), *cells(words(f"inject.{name}"))[1:])
+        for name, to in load_plugin(ExercisesPlugin).injects.items()
     ]
     yield table(Text("To|Inject|Expected", "对象|突发情况|预期处置"), (20, 40, 40), injects)
 

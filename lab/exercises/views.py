@@ -19,8 +19,7 @@ from lab.exercises.words import words
 from lab.exercises.workplace import ExercisesPlugin
 from lab.plan.catalogue import read_catalogue
 from lab.plugins import load_plugin
-from lab.text import local
-from lab.text import Text
+from lab.text import Text, local
 
 FOLDER = Path(__file__).with_name("pages")
 

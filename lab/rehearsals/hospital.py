@@ -15,10 +15,8 @@ from lab.errors import BadInput
 from lab.health.runner import check_replica
 from lab.machine.backend import LabBackend
 from lab.machine.status import commits
-from lab.problems import Problem
-from lab.problems import parse_symptom
-from lab.problems import problem_lines
 from lab.plugins import Plugin
+from lab.problems import Problem, parse_symptom, problem_lines
 from lab.provision import Lab
 from lab.rehearsals.cluster_log import mark_cluster
 from lab.rehearsals.disk_array import DiskArray

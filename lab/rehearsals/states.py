@@ -13,12 +13,9 @@ import oracledb
 
 from lab.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.errors import TimedOut
-from lab.history import Phase
+from lab.history import Phase, business, read_ledger
 from lab.machine.dictionary import read_dictionary
-from lab.machine.facts import all_parts
-from lab.machine.facts import read_facts
-from lab.history import business
-from lab.history import read_ledger
+from lab.machine.facts import all_parts, read_facts
 from lab.provision import Lab
 from lab.rehearsals.final_reads import Rows, administer, connect
 from lab.rehearsals.record import RunRecord

@@ -14,9 +14,7 @@ import pytest
 from lab import comparison
 from lab.checkers import data_kept
 from lab.checkers.attempts import Attempt, attempts
-from lab.comparison import compare_copy
-from lab.comparison import compare_merge
-from lab.comparison import read_contents
+from lab.comparison import compare_copy, compare_merge, read_contents
 from lab.errors import BadInput, StepFailed
 from lab.evidence import Evidence
 from lab.health.checks.database import database_problems
