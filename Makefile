@@ -44,8 +44,9 @@ rehearse-oracle: $(READY) ## The same on Oracle XE (or ENGINE=oracle-free); if i
 # The gate's stages in their order: what is red soonest comes first. Beside them a replica is built and rehearsed on, which
 # takes as long as all of them, and spends a part of its time waiting.
 GATE = lint test-unit test-clients test-containers
-UNIT = tests/unit tests/docs
-CLIENTS = tests/wire tests/array tests/cashier tests/emergency
+STANDIN = lab/standin/src/standin/tests
+UNIT = tests/unit tests/docs $(STANDIN)/sql
+CLIENTS = $(STANDIN)/wire tests/integration
 CONTAINERS = tests/machine
 REPLICA = tests/hosts tests/replica
 # As many tests at a time as there are processors; those of one file share what they set up.
@@ -78,7 +79,7 @@ test-replica: $(DEVELOPS) ## A replica's servers, each as its role has made it, 
 	@$(BIN)/pytest --timeout 3600 --durations 10 $(REPLICA)
 
 test-standin: $(DEVELOPS) ## All of the stand-in's tests, the drivers' own whole; before a change of lab/standin is done
-	@$(BIN)/pytest -m "" $(SIDE_BY_SIDE) tests/wire tests/unit/standin_sql
+	@$(BIN)/pytest -m "" $(SIDE_BY_SIDE) $(STANDIN) tests/integration/sample/his tests/integration/replica tests/integration/services/dbclient
 	@$(BIN)/pytest -m "" tests/machine/test_standin_*.py
 
 test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "array trixie" or "kernel bookworm"
@@ -148,8 +149,8 @@ lock: $(DEVELOPS) ## Resolve the dependencies again and write the lock files
 	@$(COMPILE) --universal --group run -o requirements.lock pyproject.toml
 	@$(COMPILE) --universal --group dev -c requirements.lock -o requirements-dev.lock pyproject.toml
 	@$(COMPILE) --group standin -c requirements-dev.lock -o lab/standin/image/requirements.lock
-	@$(COMPILE) --group his -c requirements-dev.lock -o lab/his/requirements.lock
-	@$(COMPILE) --group cashier -c requirements-dev.lock -o lab/cashier/requirements.lock
+	@$(COMPILE) --group his -c requirements-dev.lock -o lab/sample/his/requirements.lock
+	@$(COMPILE) --group cashier -c requirements-dev.lock -o lab/sample/cashier/requirements.lock
 
 clean: ## Remove the lab of this checkout, its images and the Python environment
 	@if [ -x $(BIN)/lab ]; then $(BIN)/lab down --purge; fi

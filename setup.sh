@@ -33,7 +33,7 @@ if [ -e "$unfinished" ] || ! "$venv/bin/python" -m pip --version >/dev/null 2>&1
 fi
 touch "$unfinished"
 
-install() { "$venv/bin/python" -P lab/images/installer.py "$@"; }
+install() { "$venv/bin/python" -P lab/replica/images/installer.py "$@"; }
 
 echo "setup: installing the packages of $lock"
 awk '/^uv==/ { found = 1 } found { print } found && !/\\$/ { exit }' requirements.lock >"$venv/uv.lock"
@@ -41,7 +41,7 @@ install --require-hashes -r "$venv/uv.lock" || die "uv could not be installed. S
 install --require-hashes -r "$lock" || die "the locked packages could not be installed. See pip's message above"
 install --no-deps --no-build-isolation -e . || die "the lab itself could not be installed. See pip's message above"
 # Without a Chinese font the lab still works, and warns when it writes a PDF.
-"$venv/bin/python" -m lab.typeface 2>/dev/null || apt_install fonts-wqy-microhei || true
+"$venv/bin/python" -m lab.core.fonts 2>/dev/null || apt_install fonts-wqy-microhei || true
 if [ "$lock" = requirements-dev.lock ] && ! command -v shellcheck >/dev/null; then
   apt_install shellcheck || true # `make lint` fails without it, and says so
 fi

@@ -1,7 +1,7 @@
 ---
 # Everything that is the same on many servers (packages, code, units), in two images: `database` for the servers with a
 # database engine, `plain` for all others. What a server is, and which of its units start, its own configuration says
-# (site.yml); what packages start by themselves, the base image has switched off (lab/images/base.py). The lab runs this with
+# (site.yml); what packages start by themselves, the base image has switched off (lab/replica/images/base.py). The lab runs this with
 # `--tags bake` in containers of an inventory of its own, one in each group.
 - name: Install what servers with a database need
   hosts: database

@@ -1,5 +1,5 @@
 ---
-# The hospital's schema and data in a database that runs in a container by itself (lab/images/golden.py): made once, then
+# The hospital's schema and data in a database that runs in a container by itself (lab/replica/images/golden.py): made once, then
 # kept as an image that every new lab's storage is filled from.
 - name: Make the hospital's data
   hosts: dbservers

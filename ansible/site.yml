@@ -2,7 +2,7 @@
 # Every server as it should be. The lab applies it with `--tags configure` to bake each host's image; applied as a whole
 # to a running replica, it changes nothing the second time.
 #
-#   python -m lab.images.payload >.lab/payload.json
+#   python -m lab.replica.images.payload >.lab/payload.json
 #   ansible-playbook -i .lab/hospital/inventory -e @.lab/payload.json ansible/site.yml
 - name: Configure the array
   hosts: controllers,disks

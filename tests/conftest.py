@@ -12,8 +12,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from lab.provision import Lab
-from lab.settings import PROJECT, load, make_settings
+from lab.core.settings import PROJECT, load, make_settings
+from lab.replica.provision import Lab
 
 NAME = os.environ.get("LAB_TEST_NAME") or f"tests-{zlib.crc32(str(PROJECT).encode()):08x}"
 os.environ["LANGUAGE"] = "en"  # the tests expect English, whatever the locale
@@ -23,7 +23,7 @@ os.environ["no_proxy"] = f"{os.environ.get('no_proxy', '')},127.0.0.1,localhost"
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
     """Set the defaults of plugins that only developers have installed."""
-    # The profile `ci` tries the same examples every time; `python -m tests.wire.fuzzing` looks for new ones.
+    # The profile `ci` tries the same examples every time; `python -m standin.tests.wire.fuzzing` looks for new ones.
     for name, value in {"hypothesis_profile": "ci", "timeout": 300, "timeout_method": "signal"}.items():
         if config.getoption(name, None) is None:
             setattr(config.option, name, value)

@@ -11,7 +11,7 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from lab.settings import ANSIBLE
+from lab.core.settings import ANSIBLE
 
 FORKED = """
 import atexit, json, os, sys

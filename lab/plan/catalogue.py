@@ -10,15 +10,15 @@ from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
 
-from lab.errors import BadInput, one_of
-from lab.limits import Limits, read_limits
+from lab.core.digest import digest
+from lab.core.errors import BadInput, one_of
+from lab.core.settings import chosen_site
+from lab.core.text import Text
+from lab.core.yamlfile import read_yaml
 from lab.plan.clause import Clause
 from lab.plan.files import ClausesFile, ProcedureFile, RolesFile, StruckFile
+from lab.plan.limits import Limits, read_limits
 from lab.plan.procedure import NOTHING, Procedure
-from lab.settings import chosen_site
-from lab.store import digest
-from lab.text import Text
-from lab.yamlfile import read_yaml
 
 SOURCE = Path(__file__).parent
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from enum import StrEnum
 
-from lab.text import Language as Language
-from lab.text import Text as Text
+from lab.core.text import Language as Language
+from lab.core.text import Text as Text
 
 
 class Kind(StrEnum):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.text import Text
+from lab.core.text import Text
 
 NO_RAC = Text(
     "It has no RAC: the pair was an active/passive cluster over shared storage. It is limited to 2 CPU threads, 2 GB "

@@ -7,12 +7,12 @@ from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, StrictInt, ValidationInfo, field_validator, model_validator
 
-from lab.errors import BadInput, one_of
-from lab.limits import LimitValues
+from lab.core.errors import BadInput, one_of
+from lab.core.text import Text
+from lab.core.yamlfile import Bilingual, Model, Prose
 from lab.plan.clause import Clause, Hand, Kind, SimulatedAction
+from lab.plan.limits import LimitValues
 from lab.plan.runbook_words import WHERE
-from lab.text import Text
-from lab.yamlfile import Bilingual, Model, Prose
 
 RolesFile = dict[str, Bilingual]
 StruckFile = dict[str, Prose]

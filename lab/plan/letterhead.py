@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime
 from pathlib import Path
 
-from lab.plugins import DEFAULT_SITE_FOLDER
-from lab.settings import chosen_site
-from lab.yamlfile import Model, Words, load_yaml, read_yaml
+from lab.core.plugins import DEFAULT_SITE_FOLDER
+from lab.core.settings import chosen_site
+from lab.core.yamlfile import Model, Words, load_yaml, read_yaml
 
 FILE = "letterhead.yml"  # beside the plan, so that a new telephone number does not change the plan's hash
 

@@ -9,12 +9,12 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from lab.limits import Limits
+from lab.core.settings import ANSIBLE, PROJECT
+from lab.core.text import Language, Text
+from lab.core.yamlfile import load_yaml, validated
 from lab.plan.clause import Clause, Kind
 from lab.plan.files import ProofEntry
-from lab.settings import ANSIBLE, PROJECT
-from lab.text import Language, Text
-from lab.yamlfile import load_yaml, validated
+from lab.plan.limits import Limits
 
 NOTHING = Text("", "")
 

@@ -11,13 +11,13 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, Field, SecretStr, ValidationInfo
 
-from lab.errors import BadInput
+from lab.core.errors import BadInput
+from lab.core.settings import ANSIBLE, LabSettings, chosen_site
+from lab.core.text import COLON, Text
+from lab.core.topology import read_topology
+from lab.core.yamlfile import Model, load_yaml, read_yaml, validated
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Hand
-from lab.settings import ANSIBLE, LabSettings, chosen_site
-from lab.text import COLON, Text
-from lab.topology import read_topology
-from lab.yamlfile import Model, load_yaml, read_yaml, validated
 
 EXAMPLE = ANSIBLE / "inventory" / "production.example"
 TIMES = ("_timing", "_timing_overrides", "_timeout", "_interval", "_every", "_looks")

@@ -8,16 +8,16 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from lab.faults.catalogue import read_faults
+from lab.core.settings import LabSettings
+from lab.core.text import COMMA
 from lab.plan import runbook_words as words
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Hand, Kind, Language, SimulatedAction, Text
+from lab.plan.commands import Servers, in_a_drill, playbook_command, real_servers, replica, step_tag
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure, shown
 from lab.plan.production import EXAMPLE
-from lab.plan.typed import Servers, in_a_drill, playbook_command, real_servers, replica, step_tag
-from lab.settings import LabSettings
-from lab.text import COMMA
+from lab.replica.faults.catalogue import read_faults
 
 
 @dataclass(frozen=True)

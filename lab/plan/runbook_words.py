@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from lab.plan.clause import Language, Text
 from lab.plan.engine_note import NOTES
-from lab.verdict import SIMULATED
+from lab.results.verdict import SIMULATED
 
 HEADINGS = (
     Text("Trigger", "触发条件"),
@@ -86,7 +86,7 @@ NOT_MEASURED = Text(
 NO_OWN_TIMES = Text(
     "Rehearsed as part of other procedures; their runbooks give the times.", "在其他流程中一并演练，时间见那些手册。"
 )
-# What lab/report/measured.py writes; the longest first, since the shorter ones are parts of them.
+# What lab/results/report/measurements.py writes; the longest first, since the shorter ones are parts of them.
 MEASURED = (
     SIMULATED,
     *NOTES.values(),

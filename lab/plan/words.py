@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from lab.core.text import Language, Text
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause
 from lab.plan.procedure import Procedure
-from lab.text import Language, Text
 
 KINDS = {
     "trigger": Text("trigger", "触发"),

@@ -6,9 +6,9 @@ from dataclasses import asdict
 
 import oracledb
 
-from lab.cashier.fetching import data_of_batch
-from lab.comparison import Contents, CopyComparison, KeyedTable, compare_copy
-from lab.rehearsals.copies.audit import UnreadableCopy
+from lab.rehearsal.copies.audit import UnreadableCopy
+from lab.replica.comparison import Contents, CopyComparison, KeyedTable, compare_copy
+from lab.sample.cashier.download import data_of_batch
 from lab.sample.pc import CashierPc
 from lab.sample.writes import SampleWrites
 

@@ -11,22 +11,22 @@ from typing import Any
 
 import oracledb
 
-from lab.cashier.approval import approval_code, pc_secret
-from lab.cashier.audit import utc_now
-from lab.cashier.basedata import BaseData, read_base_data
-from lab.cashier.collection import read_collected
-from lab.cashier.export import export
-from lab.cashier.identity import FIRST_ID, IDS_PER_PC, PcIdentity
-from lab.cashier.importing import Imported, Papers, import_collected
-from lab.cashier.keys import private_key, public_text, read_key_text, write_new_key
-from lab.errors import BadInput, StepFailed
-from lab.provision import Lab
-from lab.rehearsals.final_reads import connect
-from lab.rehearsals.ledger import PeoplesLedger
-from lab.rehearsals.offline import ANNOUNCER
+from lab.core.errors import BadInput, StepFailed
+from lab.core.text import SEMICOLON, Text, labelled
+from lab.core.wait import wait_until
+from lab.rehearsal.final_reads import connect
+from lab.rehearsal.ledger import PeoplesLedger
+from lab.rehearsal.offline import ANNOUNCER
+from lab.replica.provision import Lab
+from lab.sample.cashier.approval import approval_code, pc_secret
+from lab.sample.cashier.audit import utc_now
+from lab.sample.cashier.basedata import BaseData, read_base_data
+from lab.sample.cashier.collection import read_collected
+from lab.sample.cashier.export import export
+from lab.sample.cashier.identity import FIRST_ID, IDS_PER_PC, PcIdentity
+from lab.sample.cashier.importer import Imported, Papers, import_collected
+from lab.sample.cashier.keys import private_key, public_text, read_key_text, write_new_key
 from lab.sample.pc import CashierPc
-from lab.text import SEMICOLON, Text, labelled
-from lab.waiting import wait_until
 
 Row = dict[str, Any]
 

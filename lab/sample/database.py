@@ -1,4 +1,4 @@
-"""The sample hospital on a replica, as the lab asks for any (`lab.site.hospital.HospitalDatabase`)."""
+"""The sample hospital on a replica, as the lab asks for any (`lab.replica.site.hospital.HospitalDatabase`)."""
 
 from __future__ import annotations
 
@@ -8,16 +8,16 @@ from typing import Any
 
 import oracledb
 
-from lab.comparison import Contents, Writes
-from lab.emergency.tables import business_tables
-from lab.faults.fault import Replica
-from lab.his.audit import Row, changes, final_rows
-from lab.machine.secrets import read_secrets
+from lab.core.text import Say
+from lab.plan.areas import Area
+from lab.replica.comparison import Contents, Writes
+from lab.replica.docker.secrets import read_secrets
+from lab.replica.faults.fault import Replica
+from lab.replica.site.site import Site
+from lab.replica.snapshot import Snapshot, read_snapshot
+from lab.sample.his.audit import Row, changes, final_rows
 from lab.sample.writes import OPENING_TABLES, RECOMPUTED, SampleWrites
-from lab.site.site import Site
-from lab.snapshot import Snapshot, read_snapshot
-from lab.text import Say
-from lab.workload.areas import Area
+from lab.services.emergency.tables import business_tables
 
 
 @dataclass(frozen=True)
@@ -46,11 +46,11 @@ class SampleDatabase:
         """The departments' desks at these application servers, None for all."""
         chosen = self.addresses if desks_of is None else desks_of
         areas = {name: Area(self.areas[name]) for name in chosen}
-        return "lab.workload", {"servers": {name: self.addresses[name] for name in chosen}, "areas": areas}
+        return "lab.replica.workload", {"servers": {name: self.addresses[name] for name in chosen}, "areas": areas}
 
     def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, dict[str, Any]]:
         """The outpatients' desks at the emergency server, whose programs know the schema."""
-        return "lab.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
+        return "lab.replica.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
 
     def writes(self, connection: oracledb.Connection) -> Writes:
         """Return what the clients can do to existing rows."""
@@ -78,6 +78,6 @@ class SampleDatabase:
 
 
 def sample_database(lab: Replica, site: Site, dsn: str, addresses: Mapping[str, str]) -> SampleDatabase:
-    """See `lab.site.hospital.site_database`."""
+    """See `lab.replica.site.hospital.site_database`."""
     areas = {host.name: host.vars["serves"] for host in lab.topology.group("appservers")}
     return SampleDatabase(site, dsn, str(read_secrets(lab.settings.secrets)["his_password"]), addresses, areas)

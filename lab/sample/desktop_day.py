@@ -9,19 +9,19 @@ from functools import partial
 
 import oracledb
 
-from lab.comparison import Contents
-from lab.errors import StepFailed
-from lab.rehearsals.copies.audit import TIMEOUT_S
-from lab.rehearsals.final_reads import Rows, connect
-from lab.rehearsals.offline import OfflineDay
-from lab.rehearsals.stage import Steps
-from lab.rehearsals.targets import Target
+from lab.core.errors import StepFailed
+from lab.core.text import SEMICOLON, Text
+from lab.core.wait import wait_until
+from lab.rehearsal.context import Steps
+from lab.rehearsal.copies.audit import TIMEOUT_S
+from lab.rehearsal.final_reads import Rows, connect
+from lab.rehearsal.offline import OfflineDay
+from lab.rehearsal.targets import Target
+from lab.replica.comparison import Contents
 from lab.sample.base_data import compare_base_data, read_source
 from lab.sample.centre import Centre
 from lab.sample.hospital_on_paper import HospitalOnPaper
 from lab.sample.orders import patients_of
-from lab.text import SEMICOLON, Text
-from lab.waiting import wait_until
 
 PCS = 2
 INSURED, OTHERS = 6, 3

@@ -1,4 +1,4 @@
-"""The sample's departments in drills in which the main system is lost for today (`lab.drills.elsewhere`)."""
+"""The sample's departments in drills in which the main system is lost for today (`lab.training.drills.fallback`)."""
 
 from __future__ import annotations
 
@@ -8,20 +8,20 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from lab.drills.elsewhere import ON_PAPER, Elsewhere
-from lab.errors import BadInput, LabError
-from lab.paper.pack import numbers_in
-from lab.rehearsals.emergency import day as emergency
-from lab.rehearsals.emergency.server import PROGRAMS
-from lab.rehearsals.offline import ANNOUNCER
-from lab.rehearsals.stage import Stage, Steps
-from lab.rehearsals.targets import Target
-from lab.report.follower import QUIET
+from lab.core.errors import BadInput, LabError
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.plan.paper.pack import numbers_in
+from lab.rehearsal.context import Stage, Steps
+from lab.rehearsal.emergency import day as emergency
+from lab.rehearsal.emergency.server import PROGRAMS
+from lab.rehearsal.offline import ANNOUNCER
+from lab.rehearsal.targets import Target
+from lab.results.report.follower import QUIET
 from lab.sample.desktop_day import DesktopDay
 from lab.sample.emergency_day import OutpatientsDay
 from lab.sample.forms import FORMS
-from lab.text import Text
-from lab.waiting import wait_until
+from lab.training.drills.fallback import ON_PAPER, Elsewhere
 
 ANSWER_SECONDS = 15.0  # for which the desks try it
 PRICES = "prices"  # what a cashier is told who has to load the newest price list

@@ -7,17 +7,17 @@ from typing import Any
 
 import oracledb
 
-from lab.checkers.emergency_opened import MARK
-from lab.checkers.main_untouched import BEFORE
-from lab.errors import StepFailed
-from lab.history import read_history
-from lab.rehearsals.emergency.day import EmergencyDay
-from lab.rehearsals.final_reads import Rows, connect
-from lab.rehearsals.stage import Steps
-from lab.rehearsals.targets import Target
+from lab.core.errors import StepFailed
+from lab.core.text import SEMICOLON, Text
+from lab.rehearsal.context import Steps
+from lab.rehearsal.emergency.day import EmergencyDay
+from lab.rehearsal.final_reads import Rows, connect
+from lab.rehearsal.targets import Target
+from lab.results.checkers.emergency_opened import MARK
+from lab.results.checkers.main_untouched import BEFORE
+from lab.results.history import read_history
 from lab.sample.orders import patients_of
 from lab.sample.outpatients import OutpatientActors, next_numbers
-from lab.text import SEMICOLON, Text
 
 PHARMACIST = "Qian, head of the pharmacy"
 MARKED = "SELECT op_key FROM operations WHERE source = :mark"

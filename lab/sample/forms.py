@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from lab.paper.forms import Forms, Grid, PaperForm
-from lab.text import Text
+from lab.core.text import Text
+from lab.plan.paper.forms import Forms, Grid, PaperForm
 
 PATIENT = (Text("Name", "姓名"), Text("Card number", "卡号"))
 SLIP = PaperForm(

@@ -9,10 +9,11 @@ from typing import Any
 
 import httpx
 
-from lab.cashier.basedata import BaseData
-from lab.cashier.posting import paper_key
-from lab.paper.forms import PaperForm, numbers
-from lab.rehearsals.ledger import PeoplesLedger
+from lab.core.text import COMMA, Text
+from lab.plan.paper.forms import PaperForm, numbers
+from lab.rehearsal.ledger import PeoplesLedger
+from lab.sample.cashier.basedata import BaseData
+from lab.sample.cashier.posting import paper_key
 from lab.sample.forms import DISPENSING, FORMS, LATER, PRESCRIPTION, REQUEST, SLIP
 from lab.sample.operations import PATHS
 from lab.sample.orders import PaperOrder, Patient
@@ -29,7 +30,6 @@ from lab.sample.sheets import (
     Script,
     Slip,
 )
-from lab.text import COMMA, Text
 
 HOURS = 1  # of forms in a pack of the rehearsal
 BED = "ward 1, bed 3"

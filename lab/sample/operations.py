@@ -1,6 +1,6 @@
 """The operations of the sample hospital's application."""
 
-from lab.workload.areas import Area
+from lab.plan.areas import Area
 
 PATHS = {
     "register": "/api/registrations",

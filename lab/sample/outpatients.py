@@ -11,13 +11,13 @@ from typing import Any
 
 import httpx
 
-from lab.errors import StepFailed
-from lab.history import Phase, Record, acknowledged
-from lab.rehearsals.ledger import PATIENCE, PeoplesLedger
+from lab.core.errors import StepFailed
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.rehearsal.ledger import PATIENCE, PeoplesLedger
+from lab.results.history import Phase, Record, acknowledged
 from lab.sample.operations import PATHS
 from lab.sample.orders import Patient
-from lab.text import Text
-from lab.waiting import wait_until
 
 Answer = dict[str, Any]
 DRUGS = 2

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator
 
+from lab.core.text import Text
 from lab.sample.sheets import DutyNotice, Invoice, PaperDay, PaperExamination, PharmacyVisit, Script
-from lab.text import Text
 
 ENTERS_CARD = {"laboratory": "4.2.7-2", "imaging": "4.2.8-2"}
 CHECKS_STAMP = {"laboratory": "4.2.7-1", "imaging": "4.2.8-1", "function-examination": "4.2.9-1"}

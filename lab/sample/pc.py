@@ -9,17 +9,17 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from lab.cashier.audit import invoice_code
-from lab.cashier.basedata import BaseData, PriceItem
-from lab.cashier.fetching import fetch
-from lab.cashier.identity import PcIdentity
-from lab.cashier.people import PcUser
-from lab.cashier.setting_up import set_up
-from lab.history import Phase
-from lab.rehearsals.ledger import PeoplesLedger
+from lab.rehearsal.ledger import PeoplesLedger
+from lab.replica.workload.outcome import RequestOutcome
+from lab.results.history import Phase
+from lab.sample.cashier.audit import invoice_code
+from lab.sample.cashier.basedata import BaseData, PriceItem
+from lab.sample.cashier.download import fetch
+from lab.sample.cashier.identity import PcIdentity
+from lab.sample.cashier.installation import set_up
+from lab.sample.cashier.users import PcUser
 from lab.sample.orders import PaperOrder
 from lab.sample.program import CashierProgram
-from lab.workload.outcome import RequestOutcome
 
 CENTRE = "centre"
 CASH_BEFORE = Decimal("300.00")  # in the drawer from before the switch, kept apart

@@ -10,20 +10,29 @@ from typing import Any, Self
 
 import httpx
 
-from lab.errors import StepFailed
-from lab.text import Text
+from lab.core.errors import StepFailed
+from lab.core.text import Text
 
 
 class CashierProgram:
-    """`python -m lab.cashier serve` on a free port of 127.0.0.1, as a context. It ends with the thread that started it:
-    a rehearsal that is killed leaves no program behind."""
+    """`python -m lab.sample.cashier serve` on a free port of 127.0.0.1, as a context. It ends with the thread that
+    started it: a rehearsal that is killed leaves no program behind."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
 
     def __enter__(self) -> Self:
         self._errors = tempfile.TemporaryFile("w+")
-        command = ["setpriv", "--pdeathsig", "TERM", sys.executable, "-m", "lab.cashier", "serve", "--no-browser"]
+        command = [
+            "setpriv",
+            "--pdeathsig",
+            "TERM",
+            sys.executable,
+            "-m",
+            "lab.sample.cashier",
+            "serve",
+            "--no-browser",
+        ]
         place = ["--data", str(self.directory), "--port", "0"]
         self.process = subprocess.Popen([*command, *place], stdout=subprocess.PIPE, stderr=self._errors, text=True)
         assert self.process.stdout

@@ -6,16 +6,21 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from lab.errors import BadInput
+from lab.core.errors import BadInput
+from lab.core.settings import DEFAULT_NAME, PROJECT
+from lab.core.text import Text
+from lab.replica.site.operation import LONGEST, Operation
+from lab.replica.site.request import HttpRequest
+from lab.replica.site.site import Site
 from lab.sample.forms import FORMS
 from lab.sample.operations import PATHS
-from lab.settings import DEFAULT_NAME, PROJECT
-from lab.site.operation import LONGEST, Operation
-from lab.site.request import HttpRequest
-from lab.site.site import Site
-from lab.text import Text
 
-PROGRAMS = ("__init__.py", "his/__main__.py", "his/requirements.lock", "dbclient/__init__.py")  # of every release
+PROGRAMS = (
+    "__init__.py",
+    "sample/his/__main__.py",
+    "sample/his/requirements.lock",
+    "services/dbclient/__init__.py",
+)  # of every release
 
 
 @dataclass(frozen=True)
@@ -24,7 +29,10 @@ class CheckoutReleases:
 
     def programs(self, site: Site, release: Path | None) -> dict[str, Path]:
         """List those that serve the desks, and their settings; not what creates the schema or audits it."""
-        folder, patterns = release or PROJECT, ("lab/his/*.py", "lab/dbclient/*.py", "ansible/roles/app_server/*/*.*")
+        folder, patterns = (
+            release or PROJECT,
+            ("lab/sample/his/*.py", "lab/services/dbclient/*.py", "ansible/roles/app_server/*/*.*"),
+        )
         files = (path for pattern in patterns for path in folder.glob(pattern) if path.name != "audit.py")
         return {str(path.relative_to(folder)): path for path in files}
 

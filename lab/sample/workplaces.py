@@ -1,4 +1,5 @@
-"""The sample's ten departments in an exercise (`lab.exercises.workplace`): their pages, and what patients bring."""
+"""The sample's ten departments in an exercise (`lab.training.exercises.workplace`): their pages, and what patients
+bring."""
 
 from __future__ import annotations
 
@@ -11,13 +12,13 @@ from typing import Any
 
 import httpx
 
-from lab.exercises.workplace import Carry, Errand, Values, WaitingPatient
-from lab.his.pages import desks
-from lab.his.pages.form import Desk, DeskForm, FormField
+from lab.core.text import Text
+from lab.plan.areas import Area
+from lab.sample.his.pages import desks
+from lab.sample.his.pages.form import Desk, DeskForm, FormField
 from lab.sample.operations import PATHS
 from lab.sample.workload.patients import Patients
-from lab.text import Text
-from lab.workload.areas import Area
+from lab.training.exercises.workplace import Carry, Errand, Values, WaitingPatient
 
 FILES = ("/pages/desk.js", "/pages/desk.css")
 OPERATIONS = {path: name for name, path in PATHS.items()}

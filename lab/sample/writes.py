@@ -1,10 +1,10 @@
-"""How the sample's application changes existing rows, for the comparison of copies (`lab/comparison.py`)."""
+"""How the sample's application changes existing rows, for the comparison of copies (`lab/replica/comparison.py`)."""
 
 from __future__ import annotations
 
 from typing import Any
 
-from lab.comparison import GROUPED, Contents, Row, Writes
+from lab.replica.comparison import GROUPED, Contents, Row, Writes
 from lab.sample.emergency.states import STATES
 
 OPENING_TABLES = ("queue_numbers", "emergency_openings", "emergency_sequences", "health_checks")

@@ -9,15 +9,15 @@ from typing import Annotated, Any, cast
 
 from pydantic import AfterValidator, Field, ValidationInfo
 
-from lab.errors import BadInput, one_of
-from lab.images.content import roles_of
-from lab.settings import ANSIBLE, Variables, merged
-from lab.site.operation import statements_of
-from lab.site.reading import read_site
-from lab.site.site import Site
-from lab.site.values import ClusterTimings
-from lab.text import Text
-from lab.yamlfile import Model, load_yaml, read_yaml, rule, validated
+from lab.core.errors import BadInput, one_of
+from lab.core.settings import ANSIBLE, Variables, merged
+from lab.core.text import Text
+from lab.core.yamlfile import Model, load_yaml, read_yaml, rule, validated
+from lab.replica.images.content import roles_of
+from lab.replica.site.loader import read_site
+from lab.replica.site.operation import statements_of
+from lab.replica.site.site import Site
+from lab.replica.site.values import ClusterTimings
 
 SITE = ANSIBLE / "site.yml"
 

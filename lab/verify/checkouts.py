@@ -13,14 +13,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from lab.checkers.judge import judge
-from lab.errors import BadInput, StepFailed
-from lab.evidence import load_evidence
-from lab.machine import programs
-from lab.rehearsals.runner import Rehearsed
-from lab.settings import PROJECT, LabSettings, state_root
-from lab.suites.marks import Rehearsal
-from lab.text import COLON, Say, Text
+from lab.core.errors import BadInput, StepFailed
+from lab.core.settings import PROJECT, LabSettings, state_root
+from lab.core.text import COLON, Say, Text
+from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.replica.docker import programs
+from lab.results.checkers.judge import judge
+from lab.results.run_data import load_evidence
 from lab.verify.sides import SIDES, saying
 
 PERFORMER = "lab/verify/performer.py"  # each checkout's own

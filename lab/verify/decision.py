@@ -10,16 +10,16 @@ from pathlib import Path
 from statistics import mean
 from typing import Any
 
-from lab.errors import CannotJudge
-from lab.rehearsals.runner import Rehearsed
-from lab.settings import LabSettings
-from lab.text import COLON, COMMA, SEMICOLON, Text
-from lab.verdict import Outcome
-from lab.verify.answers import longest_wait, slower_answers
+from lab.core.errors import CannotJudge
+from lab.core.settings import LabSettings
+from lab.core.text import COLON, COMMA, SEMICOLON, Text
+from lab.rehearsal.runner import Rehearsed
+from lab.results.verdict import Outcome
 from lab.verify.change import Change
-from lab.verify.comparing import PAIRS, Difference
+from lab.verify.comparison import PAIRS, Difference
+from lab.verify.latency import longest_wait, slower_answers
+from lab.verify.leftovers import Thing
 from lab.verify.pairs import Compared, ComparisonPlan, Pair, broke_off, why
-from lab.verify.surroundings import Thing
 
 GO, NO_GO, OPEN = Text("GO", "可以实施"), Text("NO-GO", "不可实施"), Text("CANNOT TELL", "无法判定")
 APPLYING, TAKING_BACK = Text("applying it", "实施变更"), Text("taking it back", "回退变更")

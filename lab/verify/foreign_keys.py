@@ -6,8 +6,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from lab.provision import Lab
-from lab.rehearsals.final_reads import connect
+from lab.rehearsal.final_reads import connect
+from lab.replica.provision import Lab
 
 KEYS = """SELECT c.table_name || '.' || c.constraint_name, k.position, c.table_name, k.column_name
           FROM user_constraints c JOIN user_cons_columns k ON k.constraint_name = c.constraint_name

@@ -11,16 +11,16 @@ from itertools import count
 from statistics import median
 from typing import Any, NamedTuple
 
-from lab.checkers.judge import time_may_explain
-from lab.errors import CannotJudge
-from lab.evidence import load_evidence
-from lab.rehearsals.runner import Rehearsed
-from lab.report.phases import first_moments
-from lab.report.table import reasons
-from lab.suites.marks import Rehearsal
-from lab.text import Say, Text
-from lab.verdict import Finding, Outcome
-from lab.verify.comparing import PAIRS, Comparison, Difference, compare
+from lab.core.errors import CannotJudge
+from lab.core.text import Say, Text
+from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.results.checkers.judge import time_may_explain
+from lab.results.report.phases import first_moments
+from lab.results.report.table import reasons
+from lab.results.run_data import load_evidence
+from lab.results.verdict import Finding, Outcome
+from lab.verify.comparison import PAIRS, Comparison, Difference, compare
 from lab.verify.sides import Side, for_a_pair, in_step
 
 WORTH_SAYING_S = 0.3  # of a phase's difference

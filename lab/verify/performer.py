@@ -13,13 +13,13 @@ from contextlib import closing
 from dataclasses import replace
 from typing import Any
 
-from lab.errors import LabError
-from lab.provision import Lab
-from lab.rehearsals.runner import rehearse
-from lab.rehearsals.workload_session import WorkloadSession
-from lab.settings import make_settings
-from lab.suites.session import rehearsal
-from lab.text import Language, local
+from lab.core.errors import LabError
+from lab.core.settings import make_settings
+from lab.core.text import Language, local
+from lab.rehearsal.runner import rehearse
+from lab.rehearsal.suites.session import rehearsal
+from lab.rehearsal.workload_session import WorkloadSession
+from lab.replica.provision import Lab
 from lab.verify.sides import for_a_pair
 
 

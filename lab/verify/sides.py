@@ -13,17 +13,17 @@ from functools import partial
 from pathlib import Path
 from typing import Protocol, TypeVar
 
-from lab.interruption import others_broken_off
-from lab.limits import Takeover
-from lab.provision import Lab
-from lab.rehearsals.hospital import Story
-from lab.rehearsals.runner import Rehearsed, rehearse
-from lab.rehearsals.scenario import Scenario
-from lab.rehearsals.workload_session import WorkloadSession
-from lab.settings import LabSettings
-from lab.suites.marks import Rehearsal
-from lab.text import COLON, Say, Text
-from lab.waiting import pace
+from lab.core.interruption import others_broken_off
+from lab.core.settings import LabSettings
+from lab.core.text import COLON, Say, Text
+from lab.core.wait import pace
+from lab.plan.limits import Takeover
+from lab.rehearsal.hospital import Story
+from lab.rehearsal.runner import Rehearsed, rehearse
+from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.rehearsal.workload_session import WorkloadSession
+from lab.replica.provision import Lab
 
 T = TypeVar("T")
 S = TypeVar("S", bound=Scenario)

@@ -8,9 +8,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from lab.limits import Limits
-from lab.site.site import Site
-from lab.text import Text
+from lab.core.text import Text
+from lab.plan.limits import Limits
+from lab.replica.site.site import Site
 from lab.verify.change import Change
 from lab.verify.sources import read_sources
 

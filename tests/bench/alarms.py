@@ -10,15 +10,15 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from lab.limits import Limits, Takeover
-from lab.provision import Lab
-from lab.rehearsals.cluster_log import moments
-from lab.rehearsals.hospital import Hospital
-from lab.rehearsals.runner import rehearse
-from lab.rehearsals.scenario import Scenario
-from lab.text import Say
-from lab.waiting import pace
-from lab.workload.orders import Pace
+from lab.core.text import Say
+from lab.core.wait import pace
+from lab.plan.limits import Limits, Takeover
+from lab.rehearsal.cluster_log import moments
+from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.runner import rehearse
+from lab.rehearsal.scenario import Scenario
+from lab.replica.provision import Lab
+from lab.replica.workload.config import Pace
 
 LOOP = "import sys, time; end = time.monotonic() + float(sys.argv[1])\nwhile time.monotonic() < end: pass"
 VISITS = Pace(visits_per_second=0.5)  # an hour of them can still be judged

@@ -11,17 +11,17 @@ from typing import Any
 
 import oracledb
 
-from lab.errors import StepFailed
-from lab.faults import registry
-from lab.faults.processes import PROC, first_process, namespace_of, processes_in
-from lab.machine.array import HEALTHY, REBUILDING, array_status, console_status, replace_failed
-from lab.machine.servers import ORADATA
-from lab.provision import Lab
-from lab.rehearsals import array_power
-from lab.rehearsals.steady import wait_steady
-from lab.rehearsals.targets import Target, hosts_of, plugged_into, switch_in_use
-from lab.text import Say
-from lab.waiting import wait_until
+from lab.core.errors import StepFailed
+from lab.core.text import Say
+from lab.core.wait import wait_until
+from lab.rehearsal import array_power
+from lab.rehearsal.steady_state import wait_steady
+from lab.rehearsal.targets import Target, hosts_of, plugged_into, switch_in_use
+from lab.replica.docker.array import HEALTHY, REBUILDING, array_status, console_status, replace_failed
+from lab.replica.docker.servers import ORADATA
+from lab.replica.faults import registry
+from lab.replica.faults.processes import PROC, first_process, namespace_of, processes_in
+from lab.replica.provision import Lab
 from tests.bench.database import CommitLoop, connect, main_database, scratch_table
 
 BALLAST, BALLAST_MIB = f"{ORADATA}/.bench-ballast", 512

@@ -11,19 +11,19 @@ from typing import Any
 
 import click
 
-from lab.commands.lab_options import Options, lab_options
-from lab.commands.progress import progress
-from lab.errors import BadInput
-from lab.evidence import load_evidence
-from lab.machine.lock import lab_lock
+from lab.cli.options import Options, lab_options
+from lab.cli.progress import progress
+from lab.core.errors import BadInput
+from lab.core.settings import chosen_site
+from lab.core.text import Say
 from lab.plan.catalogue import read_catalogue
-from lab.provision import Lab
-from lab.report.table import print_verdicts
-from lab.settings import chosen_site
-from lab.site.production import production_variables
-from lab.store import find_run
-from lab.text import Say
-from lab.verdict import EXIT
+from lab.replica.docker.lock import lab_lock
+from lab.replica.provision import Lab
+from lab.replica.site.production import production_variables
+from lab.results.report.table import print_verdicts
+from lab.results.run_data import load_evidence
+from lab.results.store import find_run
+from lab.results.verdict import EXIT
 from tests.bench import alarms as alarms_bench
 from tests.bench import array as array_bench
 from tests.bench import comparisons as comparisons_bench
@@ -36,9 +36,9 @@ from tests.bench.figures import store
 from tests.bench.soak import soak as soak_lab
 from tests.mutants.catalogue import read_live_mutants, read_mutants
 from tests.mutants.generated import NOTICED_SHARE, random_changes
-from tests.mutants.judging import judge_mutants, passed_runs
-from tests.mutants.rehearsing import rehearse_mutants
-from tests.mutants.telling import lines
+from tests.mutants.live_runner import rehearse_mutants
+from tests.mutants.stored_runner import judge_mutants, passed_runs
+from tests.mutants.text_report import lines
 
 PRODUCTION = click.option(
     "--production", is_flag=True, help="With the time-outs of real servers, not the replica's quick ones."

@@ -8,17 +8,17 @@ from itertools import islice
 from statistics import median
 from typing import Any
 
-from lab.machine.lock import lab_lock
-from lab.provision import Lab
-from lab.settings import LabSettings
-from lab.suites.marks import Rehearsal
-from lab.text import Say
-from lab.verify.applying import apply
+from lab.core.settings import LabSettings
+from lab.core.text import Say
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.replica.docker.lock import lab_lock
+from lab.replica.provision import Lab
 from lab.verify.change import Change
-from lab.verify.comparing import PAIRS, Comparison, Difference
+from lab.verify.comparison import PAIRS, Comparison, Difference
+from lab.verify.deployment import apply
 from lab.verify.pairs import Compared, pairs_of
 from lab.verify.sides import together, two_replicas
-from lab.verify.verifying import new_folder
+from lab.verify.verification import new_folder
 
 SLOWER = 1.2  # times as long as usual, which must be found
 UNDECIDED = 0.1  # the share of comparisons of equal builds that may need more than PAIRS pairs

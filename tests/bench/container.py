@@ -12,13 +12,13 @@ import oracledb
 import psycopg
 from docker.models.containers import Container
 
-from lab.errors import MachineNotReady
-from lab.faults.processes import PROC, namespace_of, processes_in
-from lab.machine.containers import find
-from lab.machine.execution import run_in_container
-from lab.machine.labels import of_lab
-from lab.settings import LabSettings
-from lab.waiting import wait_until
+from lab.core.errors import MachineNotReady
+from lab.core.settings import LabSettings
+from lab.core.wait import wait_until
+from lab.replica.docker.containers import find
+from lab.replica.docker.execution import run_in_container
+from lab.replica.docker.labels import of_lab
+from lab.replica.faults.processes import PROC, namespace_of, processes_in
 
 READY = b"DATABASE IS READY TO USE!"
 USER, WORD, SERVICE = "app", "bench", "XEPDB1"

@@ -9,9 +9,9 @@ from contextlib import contextmanager, suppress
 
 import oracledb
 
-from lab.images.engines.registry import engine
-from lab.provision import Lab
-from lab.waiting import wait_until
+from lab.core.wait import wait_until
+from lab.replica.images.engines.registry import engine
+from lab.replica.provision import Lab
 
 USER = "SYSTEM"
 NO_SUCH_TABLE = 942

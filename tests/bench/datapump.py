@@ -15,13 +15,13 @@ from typing import Any
 import docker
 import oracledb
 
-from lab.errors import StepFailed
-from lab.images.base import ensure_base
-from lab.images.standin import build_standin_image
-from lab.machine.engine import connect as connect_engine
-from lab.machine.labels import of_lab
-from lab.settings import LabSettings
-from lab.text import Say
+from lab.core.errors import StepFailed
+from lab.core.settings import LabSettings
+from lab.core.text import Say
+from lab.replica.docker.engine import connect as connect_engine
+from lab.replica.docker.labels import of_lab
+from lab.replica.images.base import ensure_base
+from lab.replica.images.standin import build_standin_image
 from tests.bench.container import USER, Bench
 from tests.bench.figures import two_digits
 from tests.bench.filling import TABLES, fill

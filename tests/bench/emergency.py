@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from statistics import median
 from typing import Any
 
-from lab.provision import Lab
-from lab.rehearsals.runner import rehearse
-from lab.suites.session import rehearsal
-from lab.text import Say
+from lab.core.text import Say
+from lab.rehearsal.runner import rehearse
+from lab.rehearsal.suites.session import rehearsal
+from lab.replica.provision import Lab
 from tests.bench.figures import two_digits
 
 PROCEDURE, TRIGGER, TARGET = "3.2.1-emergency-server", "power-loss", "everything"

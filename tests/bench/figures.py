@@ -9,9 +9,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from lab.rehearsals.versions import git_state
-from lab.settings import LabSettings, runs_root
-from lab.store import write_whole
+from lab.core.settings import LabSettings, runs_root
+from lab.rehearsal.versions import git_state
+from lab.results.store import write_whole
 
 
 def store(kind: str, figures: Mapping[str, Any], settings: LabSettings) -> Path:

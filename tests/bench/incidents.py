@@ -10,19 +10,19 @@ from dataclasses import asdict, dataclass, replace
 from functools import cache
 from typing import Any
 
-from lab.errors import BadInput, StepFailed, TimedOut
-from lab.health.runner import check_replica
-from lab.limits import Limits
-from lab.problems import problem_lines
-from lab.provision import Lab
-from lab.rehearsals.hospital import Hospital
-from lab.rehearsals.runner import rehearse
-from lab.rehearsals.scenario import Scenario
-from lab.rehearsals.steady import forget_failures
-from lab.rehearsals.targets import Strike, Target
-from lab.text import Say
-from lab.verdict import Verdict
-from lab.waiting import pace
+from lab.core.errors import BadInput, StepFailed, TimedOut
+from lab.core.problems import problem_lines
+from lab.core.text import Say
+from lab.core.wait import pace
+from lab.plan.limits import Limits
+from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.runner import rehearse
+from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.steady_state import forget_failures
+from lab.rehearsal.targets import Strike, Target
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
+from lab.results.verdict import Verdict
 
 # What pairs are known to meet, in bug reports, mailing lists and vendors' notes.
 INCIDENTS = (

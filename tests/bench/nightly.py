@@ -13,19 +13,19 @@ from typing import Any
 
 import oracledb
 
-from lab.errors import BadInput, StepFailed
-from lab.faults.processes import PROC, command_line, first_process, namespace_of, processes_in
-from lab.images.engines.registry import engine
-from lab.provision import Lab
-from lab.rehearsals.emergency.server import EmergencyServer
-from lab.rehearsals.final_reads import connect
-from lab.text import Say
+from lab.core.errors import BadInput, StepFailed
+from lab.core.text import Say
+from lab.rehearsal.emergency.server import EmergencyServer
+from lab.rehearsal.final_reads import connect
+from lab.replica.faults.processes import PROC, command_line, first_process, namespace_of, processes_in
+from lab.replica.images.engines.registry import engine
+from lab.replica.provision import Lab
 from tests.bench.figures import two_digits
 from tests.bench.filling import fill
 
 GB = 1_000_000_000
 SCHEMA = "HIS"
-PROGRAMS = ("lab.emergency", "expdp", "impdp", "dumpcheck", "datapump")
+PROGRAMS = ("lab.services.emergency", "expdp", "impdp", "dumpcheck", "datapump")
 BY_HAND = "/opt/oracle/admin/dpdump/by-hand"
 JOBS = 2  # as many as the night's own (roles dump_source and emergency_server)
 PATIENCE = 3 * 3600.0

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 import random
 
-from lab.checkers.checker import SOAK
-from lab.limits import Limits
-from lab.machine.array import scrub
-from lab.provision import Lab
-from lab.rehearsals.copies.mirror import compare_disks
-from lab.rehearsals.runner import Rehearsed, rehearse
-from lab.rehearsals.scenario import Scenario
-from lab.rehearsals.stage import Stage
-from lab.rehearsals.steady import SETTLING_SECONDS
-from lab.rehearsals.targets import Strike, Target
-from lab.text import Say
-from lab.waiting import pace
+from lab.core.text import Say
+from lab.core.wait import pace
+from lab.plan.limits import Limits
+from lab.rehearsal.context import Stage
+from lab.rehearsal.copies.mirror import compare_disks
+from lab.rehearsal.runner import Rehearsed, rehearse
+from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.steady_state import SETTLING_SECONDS
+from lab.rehearsal.targets import Strike, Target
+from lab.replica.docker.array import scrub
+from lab.replica.provision import Lab
+from lab.results.checkers.checker import SOAK
 
 PROCEDURE = "3.1.1-array"
 FAULTS = (

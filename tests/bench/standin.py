@@ -11,12 +11,12 @@ from typing import Any
 import oracledb
 import psycopg
 
-from lab.errors import StepFailed
-from lab.images.base import ensure_base
-from lab.images.standin import build_standin_image
-from lab.machine.engine import connect as connect_engine
-from lab.settings import LabSettings
-from lab.text import Say
+from lab.core.errors import StepFailed
+from lab.core.settings import LabSettings
+from lab.core.text import Say
+from lab.replica.docker.engine import connect as connect_engine
+from lab.replica.images.base import ensure_base
+from lab.replica.images.standin import build_standin_image
 from tests.bench import standin_loads as loads
 from tests.bench.figures import two_digits
 from tests.bench.standin_box import RELAY_PORT, Box, oracle_at, plain_at

@@ -8,14 +8,14 @@ from typing import Any
 import oracledb
 import psycopg
 
-from lab.errors import StepFailed
-from lab.faults.processes import PROC, namespace_of, processes_in
-from lab.waiting import wait_until
+from lab.core.errors import StepFailed
+from lab.core.wait import wait_until
+from lab.replica.faults.processes import PROC, namespace_of, processes_in
 from tests.bench import relay
 from tests.bench.container import SERVICE, USER, WORD, Bench
 
 _HBA = "/opt/oracle/standin/etc/pg_hba.conf"
-_SERVER = b"lab.standin"
+_SERVER = b"standin.tools.serve"
 RELAY_PORT = 5433
 _SOCKET = "/run/standin/.s.PGSQL.5432"
 _CLEAR_PEAK = "5"

@@ -9,8 +9,8 @@ import json
 
 import click
 
-from lab.commands.lab_options import Options, lab_options
-from lab.commands.progress import progress
+from lab.cli.options import Options, lab_options
+from lab.cli.progress import progress
 from tests.bench.figures import store
 
 

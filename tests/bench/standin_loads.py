@@ -9,7 +9,7 @@ from contextlib import ExitStack, closing, contextmanager
 from statistics import quantiles
 from typing import Any
 
-from lab.errors import StepFailed
+from lab.core.errors import StepFailed
 
 Connect = Callable[[], Any]
 ROWS = 10_000

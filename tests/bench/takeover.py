@@ -10,19 +10,19 @@ from functools import partial
 from statistics import median
 from typing import Any
 
-from lab.errors import BadInput, CannotJudge
-from lab.evidence import load_evidence
-from lab.faults import registry
-from lab.limits import Limits, Takeover
-from lab.provision import Lab
-from lab.rehearsals.hospital import Hospital
-from lab.rehearsals.runner import rehearse
-from lab.rehearsals.steady import STEADY_SECONDS
-from lab.report.phases import first_moments
-from lab.suites.marks import Rehearsal
-from lab.suites.session import rehearsals
-from lab.text import Say
-from lab.waiting import pace, wait_until
+from lab.core.errors import BadInput, CannotJudge
+from lab.core.text import Say
+from lab.core.wait import pace, wait_until
+from lab.plan.limits import Limits, Takeover
+from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.runner import rehearse
+from lab.rehearsal.steady_state import STEADY_SECONDS
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.rehearsal.suites.session import rehearsals
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
+from lab.results.report.phases import first_moments
+from lab.results.run_data import load_evidence
 from tests.bench.figures import two_digits
 
 BUDGET_S = Limits().rto_s  # the plan's: the replica should resemble production, not beat it

@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from lab.settings import PROJECT
+from lab.core.settings import PROJECT
 
 
 def blocks(document: str, language: str = r"\w*") -> list[str]:

@@ -12,8 +12,8 @@ from string import Formatter
 import jinja2
 from babel.messages import Catalog, Message, pofile
 
-from lab.settings import PROJECT
-from lab.text import CATALOGUE
+from lab.core.settings import PROJECT
+from lab.core.text import CATALOGUE
 
 SUFFIXES = (".py", ".j2", ".html")
 

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from lab.settings import PROJECT
+from lab.core.settings import PROJECT
 
-PLACES = (PROJECT, PROJECT / "lab" / "site" / "example")
+PLACES = (PROJECT, PROJECT / "lab" / "replica" / "site" / "example")
 WORKFLOWS = [path for place in PLACES for path in place.glob(".github/workflows/*.yml")]
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from lab.cli import LISTED
-from lab.settings import ANSIBLE, PROJECT
+from lab.core.settings import ANSIBLE, PROJECT
 
 TOUR = (PROJECT / "docs" / "tour.md").read_text()
 

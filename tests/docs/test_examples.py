@@ -8,10 +8,10 @@ import click
 import pytest
 
 from lab.cli import cli
-from lab.commands.evidence import WritesByDefault
-from lab.settings import PROJECT
-from lab.site.making import make_site, proposals
-from lab.site.reading import problems
+from lab.cli.commands.evidence import WritesByDefault
+from lab.core.settings import PROJECT
+from lab.replica.site.loader import problems
+from lab.replica.site.scaffold import make_site, proposals
 from lab.verify.change import read_change
 from tests.docs.examples import blocks, save_examples
 

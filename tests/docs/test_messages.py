@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from lab.images.payload import PACKAGES, _package_digest, _tar
-from lab.settings import PROJECT
-from lab.text import CATALOGUE, _, read_po
+from lab.core.settings import PROJECT
+from lab.core.text import CATALOGUE, _, read_po
+from lab.replica.images.payload import PACKAGES, _package_digest, _tar
 from tests.docs.messages import extract, load, problems, update
 
 HEADER = 'msgid ""\nmsgstr "Content-Type: text/plain; charset=utf-8\\n"\n\n'

@@ -5,10 +5,10 @@ from __future__ import annotations
 
 import re
 
-from lab.settings import PROJECT
-from lab.store import stored_runs
-from lab.suites.marks import Rehearsal
-from lab.suites.session import rehearsals
+from lab.core.settings import PROJECT
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.rehearsal.suites.session import rehearsals
+from lab.results.store import stored_runs
 
 PAGE = PROJECT / "docs" / "pair.md"
 HEAD = "| rehearsal | what must hold | longest outage | verdict |\n|---|---|---|---|\n"

@@ -6,21 +6,21 @@ from pkgutil import resolve_name
 import jsonschema
 import pytest
 
-from lab.settings import PROJECT
-from lab.yamlfile import json_schema, load_yaml
+from lab.core.settings import PROJECT
+from lab.core.yamlfile import json_schema, load_yaml
 
 FOLDER = PROJECT / "docs" / "schemas"
 SCHEMAS = {
-    "site": ("lab.site.values:SiteFile", "lab/site/example/site.yml"),
+    "site": ("lab.replica.site.values:SiteFile", "lab/replica/site/example/site.yml"),
     "change": ("lab.verify.change:ChangeFile", "changes/*.yml"),
     "clauses": ("lab.plan.files:ClausesFile", "lab/**/plan/clauses/*.yml"),
     "procedure": ("lab.plan.files:ProcedureFile", "lab/**/plan/procedures/*.yml"),
     "production": ("lab.plan.production:InventoryFile", "ansible/inventory/production.example/hosts.yml"),
-    "details": ("lab.dossier.details:Details", "lab/dossier/details.yml"),
-    "drill": ("lab.drills.drill:Drill", "lab/drills/scenarios/*.yml"),
-    "exercise": ("lab.exercises.programme:Programme", "tests/unit/exercises/exercise.yml"),
+    "details": ("lab.training.dossier.details:Details", "lab/training/dossier/details.yml"),
+    "drill": ("lab.training.drills.drill:Drill", "lab/training/drills/scenarios/*.yml"),
+    "exercise": ("lab.training.exercises.programme:Programme", "tests/unit/training/exercises/exercise.yml"),
     "roles": ("lab.plan.files:RolesFile", "lab/plan/roles.yml"),
-    "struck": ("lab.plan.files:StruckFile", "lab/site/example/plan/struck.yml"),
+    "struck": ("lab.plan.files:StruckFile", "lab/replica/site/example/plan/struck.yml"),
 }
 
 

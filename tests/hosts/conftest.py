@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import pytest
 
-from lab.machine.backend import LabBackend
-from lab.provision import Lab
-from lab.settings import make_settings
-from lab.topology import read_topology
+from lab.core.settings import make_settings
+from lab.core.topology import read_topology
+from lab.replica.docker.backend import LabBackend
+from lab.replica.provision import Lab
 from tests.conftest import NAME
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 from dataclasses import dataclass
 
-from lab.machine.execution import Completed
-from lab.provision import Lab
+from lab.replica.docker.execution import Completed
+from lab.replica.provision import Lab
 
 
 @dataclass(frozen=True)

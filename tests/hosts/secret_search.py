@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.provision import Lab
+from lab.replica.provision import Lab
 
 PLACES = "/etc /opt /usr/local /var/lib /var/log"
 

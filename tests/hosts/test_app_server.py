@@ -10,10 +10,10 @@ from concurrent.futures import ThreadPoolExecutor
 import httpx
 import pytest
 
-from lab.faults.sample.bad_release import BROKEN, DEPLOY, UNDO
-from lab.provision import Lab
-from lab.settings import ANSIBLE
-from lab.waiting import wait_until
+from lab.core.settings import ANSIBLE
+from lab.core.wait import wait_until
+from lab.replica.provision import Lab
+from lab.sample.faults.bad_release import BROKEN, DEPLOY, UNDO
 
 pytestmark = pytest.mark.lab
 SERVER = "appserver-1"

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from lab.provision import Lab
+from lab.replica.provision import Lab
 from tests.hosts.secret_search import PLACES, readable_by_everybody, secret
 
 pytestmark = pytest.mark.lab

@@ -8,7 +8,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from lab.provision import Lab
+from lab.replica.provision import Lab
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://bmcs"]

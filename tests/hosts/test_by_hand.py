@@ -12,11 +12,11 @@ from pathlib import Path
 
 import pytest
 
-from lab.errors import BadInput
-from lab.provision import Lab
-from lab.rehearsals.final_reads import connect
-from lab.rehearsals.host_checks import failed_checks
-from lab.settings import PROJECT
+from lab.core.errors import BadInput
+from lab.core.settings import PROJECT
+from lab.rehearsal.final_reads import connect
+from lab.rehearsal.host_checks import failed_checks
+from lab.replica.provision import Lab
 
 pytestmark = pytest.mark.lab
 

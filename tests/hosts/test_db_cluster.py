@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from lab.provision import Lab
-from lab.settings import ANSIBLE
+from lab.core.settings import ANSIBLE
+from lab.replica.provision import Lab
 from tests.hosts.pair import Pair, find_pair
 from tests.hosts.secret_search import readable_by_everybody, secret
 from tests.hosts.test_by_hand import typed

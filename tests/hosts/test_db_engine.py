@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from lab.faults.processes import command_line, database_processes, parent
-from lab.provision import Lab
+from lab.replica.faults.processes import command_line, database_processes, parent
+from lab.replica.provision import Lab
 from tests.hosts.pair import Pair, find_pair
 from tests.hosts.secret_search import secret
 

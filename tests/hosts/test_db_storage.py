@@ -6,8 +6,8 @@ import json
 
 import pytest
 
-from lab.provision import Lab
-from lab.waiting import wait_until
+from lab.core.wait import wait_until
+from lab.replica.provision import Lab
 from tests.hosts.pair import Pair, find_pair
 
 pytestmark = pytest.mark.lab

@@ -7,9 +7,9 @@ import socket
 
 import pytest
 
-from lab.errors import FinalFailure
-from lab.faults import registry
-from lab.provision import Lab
+from lab.core.errors import FinalFailure
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
 from tests.hosts.pair import find_pair
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # each restarts a server

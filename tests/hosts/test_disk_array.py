@@ -6,8 +6,8 @@ import json
 
 import pytest
 
-from lab.machine.array import array_status
-from lab.provision import Lab
+from lab.replica.docker.array import array_status
+from lab.replica.provision import Lab
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://controllers", "lab://disks"]

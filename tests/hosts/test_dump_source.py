@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab.provision import Lab
+from lab.replica.provision import Lab
 
 pytestmark = pytest.mark.lab
 

@@ -10,8 +10,8 @@ import oracledb
 import pytest
 
 from lab.cli import main
-from lab.machine.servers import COPIES
-from lab.provision import Lab
+from lab.replica.docker.servers import COPIES
+from lab.replica.provision import Lab
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://emergency"]

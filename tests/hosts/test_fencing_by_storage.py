@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 import pytest
 
-from lab.faults import registry
-from lab.machine.status import commits
-from lab.provision import Lab
-from lab.waiting import wait_until
+from lab.core.wait import wait_until
+from lab.replica.docker.status import commits
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
 from tests.hosts.pair import Pair, find_pair
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # a minute

@@ -2,8 +2,8 @@
 
 import pytest
 
-from lab.provision import Lab
-from lab.settings import ANSIBLE
+from lab.core.settings import ANSIBLE
+from lab.replica.provision import Lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 

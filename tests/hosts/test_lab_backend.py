@@ -3,7 +3,7 @@
 import pytest
 import testinfra
 
-import lab.machine.backend as lab_backend
+import lab.replica.docker.backend as lab_backend
 
 pytestmark = pytest.mark.lab
 

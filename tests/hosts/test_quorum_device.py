@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from lab.faults import registry
-from lab.health.runner import check_replica
-from lab.provision import Lab
-from lab.waiting import wait_until
+from lab.core.wait import wait_until
+from lab.replica.faults import registry
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
 from tests.hosts.pair import find_pair
 
 pytestmark = pytest.mark.lab

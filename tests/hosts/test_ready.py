@@ -8,15 +8,15 @@ from pathlib import Path
 import pytest
 from pydantic import SecretStr
 
-from lab.health.check import ONE_NODE
-from lab.health.checks.expiry import bmc
-from lab.health.runner import cases, run_checks
-from lab.health.targets import replica
-from lab.health.versions import versions_by_group
+from lab.core.text import Language, local
 from lab.plan.production import NightlyJob
-from lab.provision import Lab
-from lab.rehearsals.steady import wait_steady
-from lab.text import Language, local
+from lab.rehearsal.steady_state import wait_steady
+from lab.replica.health.check import ONE_NODE
+from lab.replica.health.checks.expiry import bmc
+from lab.replica.health.runner import cases, run_checks
+from lab.replica.health.targets import replica
+from lab.replica.health.versions import versions_by_group
+from lab.replica.provision import Lab
 
 pytestmark = pytest.mark.lab
 FILE, SHIM = "/tmp/planted", "/usr/local/sbin/date"  # containers share the machine's clock

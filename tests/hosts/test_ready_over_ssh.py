@@ -11,16 +11,16 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from lab.commands.ready import command
-from lab.faults import registry
-from lab.health.targets import replica
-from lab.machine.engine import connect
-from lab.machine.keys import ssh_key
-from lab.provision import Lab
-from lab.rehearsals.final_reads import administer
-from lab.rehearsals.steady import forget_failures
-from lab.settings import PROJECT
-from lab.waiting import wait_until
+from lab.cli.commands.ready import command
+from lab.core.settings import PROJECT
+from lab.core.wait import wait_until
+from lab.rehearsal.final_reads import administer
+from lab.rehearsal.steady_state import forget_failures
+from lab.replica.docker.engine import connect
+from lab.replica.docker.keys import ssh_key
+from lab.replica.faults import registry
+from lab.replica.health.targets import replica
+from lab.replica.provision import Lab
 from tests.hosts.pair import find_pair
 from tests.machine.plain_servers import SUDOERS, debian
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 import pytest
 from testinfra.backend.base import CommandResult
 
-from lab.topology import NO_ENCRYPTION, kernel_encrypts
+from lab.core.topology import NO_ENCRYPTION, kernel_encrypts
 
 pytestmark = [pytest.mark.lab, pytest.mark.skipif(not kernel_encrypts(), reason=NO_ENCRYPTION.en)]
 testinfra_hosts = ["lab://emergency"]

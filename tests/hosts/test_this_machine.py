@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.provision import Lab
+from lab.replica.provision import Lab
 
 pytestmark = pytest.mark.lab
 OURS = ("dockerd", "docker-proxy", "containerd", str(Path(sys.executable).parent))

@@ -10,11 +10,11 @@ from pathlib import Path
 import pexpect
 import pytest
 
-from lab.machine.status import commits
+from lab.core.settings import PROJECT
 from lab.plan.catalogue import read_catalogue
-from lab.plan.typed import playbook_command
-from lab.provision import Lab
-from lab.settings import PROJECT
+from lab.plan.commands import playbook_command
+from lab.replica.docker.status import commits
+from lab.replica.provision import Lab
 from tests.hosts.pair import find_pair
 from tests.hosts.test_by_hand import running_since
 

@@ -16,19 +16,19 @@ from typing import ClassVar
 import docker
 import yaml
 
-from lab.bmc.server import make_tls
-from lab.images.apt import SUITE
-from lab.images.base import from_packages
-from lab.images.building import RIGHTS
-from lab.images.content import digest
-from lab.machine.booting import wait_booted
-from lab.machine.containers import CGROUP_BIND, ENVIRONMENT, SYSTEMD, TMPFS
-from lab.machine.execution import run_in_container
-from lab.machine.keys import Authority, ssh_key
+from lab.core.settings import PROJECT
+from lab.core.wait import wait_until
 from lab.plan.production import EXAMPLE
-from lab.settings import PROJECT
-from lab.waiting import wait_until
-from tests.unit.bmc.conftest import PASSWORD, basic
+from lab.replica.docker.boot import wait_booted
+from lab.replica.docker.containers import CGROUP_BIND, ENVIRONMENT, SYSTEMD, TMPFS
+from lab.replica.docker.execution import run_in_container
+from lab.replica.docker.keys import Authority, ssh_key
+from lab.replica.images.apt import SUITE
+from lab.replica.images.base import from_packages
+from lab.replica.images.builder import RIGHTS
+from lab.replica.images.content import digest
+from lab.services.bmc.server import make_tls
+from tests.unit.services.bmc.conftest import PASSWORD, basic
 
 PACKAGES = "systemd-sysv,dbus,procps,sudo,openssl,openssh-server,corosync,pacemaker,pacemaker-cli-utils"
 NAMES = ("ora1", "ora2", "other")

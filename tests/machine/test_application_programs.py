@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
-from lab.faults import application_programs
-from lab.faults.application_programs import program_processes
-from lab.faults.processes import state
-from lab.faults.registry import fault_named
-from lab.settings import LabSettings
-from lab.topology import read_topology
-from lab.waiting import wait_until
+from lab.core.settings import LabSettings
+from lab.core.topology import read_topology
+from lab.core.wait import wait_until
+from lab.replica.faults import application_programs
+from lab.replica.faults.application_programs import program_processes
+from lab.replica.faults.processes import state
+from lab.replica.faults.registry import fault_named
 
 pytestmark = pytest.mark.machine
 HOST = "appserver-1"

@@ -13,8 +13,8 @@ from pathlib import Path
 import docker
 import pytest
 
-from lab.machine.engine import connect
-from lab.waiting import wait_until
+from lab.core.wait import wait_until
+from lab.replica.docker.engine import connect
 
 LAB = [sys.executable, "-m", "lab.cli"]
 

@@ -10,12 +10,12 @@ import docker
 import pytest
 from click.testing import CliRunner
 
-from lab.capabilities import PLAIN_DUMPS
 from lab.cli import cli
-from lab.images.golden import Golden
-from lab.machine.execution import run_in_container
-from lab.provision import Lab
-from lab.settings import make_settings
+from lab.core.capabilities import PLAIN_DUMPS
+from lab.core.settings import make_settings
+from lab.replica.docker.execution import run_in_container
+from lab.replica.images.golden import Golden
+from lab.replica.provision import Lab
 from tests.oracle_double import EDITIONS, build_double
 
 pytestmark = [pytest.mark.machine, pytest.mark.thorough, pytest.mark.timeout(1800)]

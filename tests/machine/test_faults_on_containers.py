@@ -15,25 +15,25 @@ import docker
 import pytest
 from docker.models.containers import Container
 
-from lab.array.metadata import DATA
-from lab.array.platters import BLOCK
-from lab.errors import BadInput, MachineNotReady, StepFailed, TimedOut
-from lab.faults import registry
-from lab.faults.cables import cables, plug
-from lab.faults.corrupt_disk import BLOCKS
-from lab.faults.processes import command_line, database_processes, first_process, namespace_of, state
-from lab.images.base import ensure_base
-from lab.images.payload import make_payload
-from lab.machine import execution
-from lab.machine.array import ask_disk
-from lab.machine.labels import of_lab
-from lab.machine.networks import ensure_networks
-from lab.machine.servers import PLATTERS
-from lab.machine.sweep import remove_lab
-from lab.provision import Lab
-from lab.sampling import Look, open_nodes
-from lab.settings import LabSettings
-from lab.waiting import wait_until
+from lab.core.errors import BadInput, MachineNotReady, StepFailed, TimedOut
+from lab.core.settings import LabSettings
+from lab.core.wait import wait_until
+from lab.rehearsal.sampler import Look, open_nodes
+from lab.replica.docker import execution
+from lab.replica.docker.array import ask_disk
+from lab.replica.docker.cleanup import remove_lab
+from lab.replica.docker.labels import of_lab
+from lab.replica.docker.networks import ensure_networks
+from lab.replica.docker.servers import PLATTERS
+from lab.replica.faults import registry
+from lab.replica.faults.cables import cables, plug
+from lab.replica.faults.corrupt_disk import BLOCKS
+from lab.replica.faults.processes import command_line, database_processes, first_process, namespace_of, state
+from lab.replica.images.base import ensure_base
+from lab.replica.images.payload import make_payload
+from lab.replica.provision import Lab
+from lab.services.array.block_store import BLOCK
+from lab.services.array.metadata import DATA
 
 pytestmark = pytest.mark.machine
 SETTINGS = LabSettings("h8t", "10.208.32.0/20")
@@ -41,8 +41,8 @@ HOST = "dbserver-a"
 SIZE = DATA + (4 << 20)
 OPEN = f"""
 from pathlib import Path
-from lab.array.platters import Platters
-from lab.array.wire import ArrayError
+from lab.services.array.block_store import Platters
+from lab.services.array.wire import ArrayError
 disk = Platters(Path("{PLATTERS}"), {SIZE})
 """
 FILL = f"{OPEN}disk.write({DATA}, bytes(range(256)) * {(SIZE - DATA) // 256}); disk.flush()"
@@ -185,7 +185,7 @@ def test_a_server_fenced_while_its_cables_are_looked_at_has_none(server: Lab, mo
     fenced = first_process(server, HOST)
     server.container(HOST).kill()
     wait_until(lambda: not namespace_of(fenced), 60, "the server to be off")
-    monkeypatch.setattr("lab.faults.cables.first_process", lambda *_: fenced)
+    monkeypatch.setattr("lab.replica.faults.cables.first_process", lambda *_: fenced)
     assert cables(server, HOST) == []
     plug(cable)
 
@@ -193,7 +193,7 @@ def test_a_server_fenced_while_its_cables_are_looked_at_has_none(server: Lab, mo
 def test_a_server_that_is_just_being_fenced_has_no_cables(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     ending = subprocess.Popen(["true"])  # ended, and still there until its parent waits for it
     wait_until(lambda: state(ending.pid) == "Z", 60, "the process to end")
-    monkeypatch.setattr("lab.faults.cables.first_process", lambda *_: ending.pid)
+    monkeypatch.setattr("lab.replica.faults.cables.first_process", lambda *_: ending.pid)
     assert cables(server, HOST) == []
     ending.wait()
 
@@ -230,7 +230,9 @@ def disk(server: Lab) -> Iterator[Lab]:
     """A disk of the array in its place: the real program, on blocks of which each was written."""
     name = server.topology.group("disks")[0].name
     wait = "until [ -e /opt/array/ready ]; do sleep 0.1; done; cd /opt/array"
-    container = bare_server(server, name, f"{wait}; python3 -c '{FILL}'; exec python3 -m lab.array disk disk.json")
+    container = bare_server(
+        server, name, f"{wait}; python3 -c '{FILL}'; exec python3 -m lab.services.array disk disk.json"
+    )
     try:
         payload = make_payload("disk_array")
         assert payload is not None
@@ -289,8 +291,8 @@ def test_faults_of_a_killed_command_are_found_without_its_record(server: Lab) ->
 
 def test_a_fault_whose_injector_is_killed_at_once_is_on_record(server: Lab, tmp_path: Path) -> None:
     code = (
-        "import os, signal\nfrom lab.faults import registry\nfrom lab.faults.freeze import Freeze\n"
-        "from lab.provision import Lab\nfrom lab.settings import LabSettings\n"
+        "import os, signal\nfrom lab.replica.faults import registry\nfrom lab.replica.faults.freeze import Freeze\n"
+        "from lab.replica.provision import Lab\nfrom lab.core.settings import LabSettings\n"
         "Freeze.inject = lambda *_: os.kill(os.getpid(), signal.SIGKILL)\n"
         f"registry.inject(Lab({SETTINGS!r}), 'freeze', {HOST!r})\n"
     )

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from lab.faults.full_disk import FILLER
-from tests.unit.faults.test_program_faults import fill
+from lab.replica.faults.full_disk import FILLER
+from tests.unit.replica.faults.test_program_faults import fill
 
 pytestmark = pytest.mark.machine
 

@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from lab.array.loop_device import hold
-from lab.array.wire import ArrayError
-from lab.settings import PROJECT
-from lab.waiting import wait_until
+from lab.core.settings import PROJECT
+from lab.core.wait import wait_until
+from lab.services.array.loop_device import hold
+from lab.services.array.wire import ArrayError
 
 pytestmark = pytest.mark.machine
 

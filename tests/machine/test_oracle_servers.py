@@ -9,16 +9,16 @@ from dataclasses import dataclass
 import docker
 import pytest
 
-from lab.emergency import datapump
-from lab.errors import StepFailed
-from lab.images.base import ensure_base
-from lab.images.engines.engine import Engine
-from lab.images.engines.registry import engine
-from lab.machine.booting import wait_booted
-from lab.machine.containers import ContainerSpec, make, remove_all
-from lab.machine.execution import run_in_container
-from lab.machine.servers import NEEDS, ORADATA
-from lab.settings import ANSIBLE
+from lab.core.errors import StepFailed
+from lab.core.settings import ANSIBLE
+from lab.replica.docker.boot import wait_booted
+from lab.replica.docker.containers import ContainerSpec, make, remove_all
+from lab.replica.docker.execution import run_in_container
+from lab.replica.docker.servers import NEEDS, ORADATA
+from lab.replica.images.base import ensure_base
+from lab.replica.images.engines.engine import Engine
+from lab.replica.images.engines.registry import engine
+from lab.services.emergency import datapump
 from tests.oracle_double import FREE, build_double
 
 pytestmark = [pytest.mark.machine, pytest.mark.thorough, pytest.mark.timeout(1800)]

@@ -12,13 +12,13 @@ from contextlib import ExitStack, contextmanager
 import pytest
 from click.testing import CliRunner
 
-from lab.commands.ready import command
-from lab.machine.engine import connect
-from lab.settings import PROJECT
-from lab.waiting import wait_until
+from lab.cli.commands.ready import command
+from lab.core.settings import PROJECT
+from lab.core.wait import wait_until
+from lab.replica.docker.engine import connect
 from tests.machine.plain_servers import CERTIFY, EXPDP, NAMES, Bmc, Hospital, plain_hospital
 from tests.playbooks import outputs
-from tests.unit.test_guard import ONE_NODE, REFUSED
+from tests.unit.replica.test_guard import ONE_NODE, REFUSED
 
 pytestmark = [pytest.mark.machine, pytest.mark.thorough, pytest.mark.timeout(1200)]
 FILES = """find / /tmp /backup /u01/oradata -xdev -path /var/log -prune -o -type f -printf '%p %m %U %T@\\n' \
@@ -109,7 +109,15 @@ def test_a_change_would_be_noticed(hospital: Hospital) -> None:
 
 def test_pytest_runs_the_same_suite(hospital: Hospital) -> None:
     passed = [one for one in json.loads(ready(hospital, "--json")[1])["checks"] if not one["problems"]]
-    words = ["env", f"LAB_RUNS={hospital.folder}/runs", sys.executable, "-m", "pytest", "-q", "lab/health/suite"]
+    words = [
+        "env",
+        f"LAB_RUNS={hospital.folder}/runs",
+        sys.executable,
+        "-m",
+        "pytest",
+        "-q",
+        "lab/replica/health/suite",
+    ]
     done = subprocess.run([*words, "--inventory", hospital.folder], cwd=PROJECT, capture_output=True, text=True)
     assert done.returncode == 0 and f"{len(passed)} passed" in done.stdout, done.stdout + done.stderr
 

@@ -6,9 +6,9 @@ import threading
 import docker
 import pytest
 
-from lab.images.base import ensure_base
-from lab.images.standin import build_standin_image
-from tests.wire.standin_container import start
+from lab.replica.images.base import ensure_base
+from lab.replica.images.standin import build_standin_image
+from standin.tests.wire.standin_container import start
 
 pytestmark = pytest.mark.machine
 DUMPS = "/opt/oracle/admin/dpdump"

@@ -8,10 +8,10 @@ import docker
 import oracledb
 import pytest
 
-from lab.images.base import ensure_base
-from lab.images.standin import build_standin_image
-from lab.waiting import wait_until
-from tests.wire.standin_container import start
+from lab.core.wait import wait_until
+from lab.replica.images.base import ensure_base
+from lab.replica.images.standin import build_standin_image
+from standin.tests.wire.standin_container import start
 
 pytestmark = pytest.mark.machine
 

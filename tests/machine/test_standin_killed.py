@@ -7,11 +7,11 @@ from collections.abc import Iterator
 import docker
 import pytest
 
-from lab.images.base import ensure_base
-from lab.images.standin import build_standin_image
-from tests.wire.killing.containers import victims_of
-from tests.wire.killing.rounds import run
-from tests.wire.standin_container import StandinContainer, start
+from lab.replica.images.base import ensure_base
+from lab.replica.images.standin import build_standin_image
+from standin.tests.wire.killing.containers import victims_of
+from standin.tests.wire.killing.rounds import run
+from standin.tests.wire.standin_container import StandinContainer, start
 
 pytestmark = pytest.mark.machine
 

@@ -10,13 +10,13 @@ from pathlib import Path
 import docker
 import pytest
 
-from lab.errors import MachineNotReady, StepFailed
-from lab.images import abilities, apt, base
-from lab.machine import containers
-from lab.machine.engine import connect
-from lab.provision import Lab
-from lab.settings import make_settings
-from tests.wire.postgres import private_postgres
+from lab.core.errors import MachineNotReady, StepFailed
+from lab.core.settings import make_settings
+from lab.replica.docker import containers
+from lab.replica.docker.engine import connect
+from lab.replica.images import apt, base, host_probe
+from lab.replica.provision import Lab
+from standin.tests.wire.postgres import private_postgres
 
 pytestmark = pytest.mark.machine
 
@@ -75,15 +75,15 @@ def test_a_minimal_debian_from_a_registry_becomes_a_server(client, monkeypatch) 
     monkeypatch.setattr(base, "RECIPE_VERSION", "test")
     monkeypatch.setattr(base, "_pull", lambda: minimal)
     monkeypatch.delattr(base, "from_packages")
-    assert list(abilities.missing_abilities(client, Lab(make_settings("abilities")), print)) == []
+    assert list(host_probe.missing_abilities(client, Lab(make_settings("abilities")), print)) == []
     client.images.remove(f"lab-base:{base.recipe_hash()}")
 
 
 def test_the_doctor_names_the_one_ability_that_is_missing(client, monkeypatch) -> None:
     lab = Lab(make_settings("abilities"))
-    assert list(abilities.missing_abilities(client, lab, print)) == []
+    assert list(host_probe.missing_abilities(client, lab, print)) == []
     monkeypatch.setitem(containers.MOUNTING, "device_cgroup_rules", [])
-    (problem,) = abilities.missing_abilities(client, lab, print)
+    (problem,) = host_probe.missing_abilities(client, lab, print)
     assert "loop device" in problem.what
     assert not client.networks.list(filters={"label": "lab.name=abilities"})
 

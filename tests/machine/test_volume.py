@@ -12,13 +12,13 @@ import docker
 import pytest
 from docker.errors import NotFound
 
-from lab.errors import StepFailed
-from lab.images.base import ensure_base
-from lab.machine.engine import connect
-from lab.machine.labels import of_cache, of_lab
-from lab.machine.volume import ensure_disks, filled_from, pack
-from lab.settings import PROJECT, LabSettings
-from lab.waiting import wait_until
+from lab.core.errors import StepFailed
+from lab.core.settings import PROJECT, LabSettings
+from lab.core.wait import wait_until
+from lab.replica.docker.engine import connect
+from lab.replica.docker.labels import of_cache, of_lab
+from lab.replica.docker.volume import ensure_disks, filled_from, pack
+from lab.replica.images.base import ensure_base
 
 pytestmark = pytest.mark.machine
 SETTINGS = LabSettings("h8v", "10.208.48.0/20")
@@ -57,7 +57,12 @@ def _programs() -> bytes:
     archive = io.BytesIO()
     with tarfile.open(fileobj=archive, mode="w") as tar:
         tar.add(PROJECT / "lab" / "__init__.py", "lab/__init__.py")
-        tar.add(PROJECT / "lab" / "array", "lab/array", filter=lambda e: None if "__pycache__" in e.name else e)
+        tar.add(PROJECT / "lab" / "services" / "__init__.py", "lab/services/__init__.py")
+        tar.add(
+            PROJECT / "lab" / "services" / "array",
+            "lab/services/array",
+            filter=lambda e: None if "__pycache__" in e.name else e,
+        )
     return archive.getvalue()
 
 

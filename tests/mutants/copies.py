@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from lab.evidence import Evidence
-from lab.provision import Lab
-from lab.suites.marks import Rehearsal
-from lab.suites.session import rehearsal
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.rehearsal.suites.session import rehearsal
+from lab.replica.provision import Lab
+from lab.results.run_data import Evidence
 from tests.mutants.live_mutant import Harm
-from tests.mutants.planting import changed_mark, last
+from tests.mutants.mutations import changed_mark, last
 
 WRAP = r"""path=$(realpath "$(type -P "$1")"); real=/var/tmp/wrapped$path
 mkdir -p "${real%/*}"; cp -an "$path" "$real"

@@ -10,10 +10,10 @@ from enum import Enum
 from random import Random
 from typing import Any
 
-from lab.checkers.judge import judge
-from lab.errors import BadInput
-from lab.evidence import Evidence
-from lab.verdict import Outcome
+from lab.core.errors import BadInput
+from lab.results.checkers.judge import judge
+from lab.results.run_data import Evidence
+from lab.results.verdict import Outcome
 
 NOTICED_SHARE = 0.95
 Place = tuple[Any, ...]  # names and indexes, from the evidence down

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from lab.provision import Lab
-from lab.rehearsals.hospital import Story
-from lab.suites.marks import Rehearsal
+from lab.rehearsal.hospital import Story
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.replica.provision import Lab
 
 Harm = Callable[[Lab], None]
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from lab.evidence import Evidence
-from lab.verdict import Outcome
+from lab.results.run_data import Evidence
+from lab.results.verdict import Outcome
 
 Plant = Callable[[Evidence], Evidence]
 

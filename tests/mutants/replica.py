@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.machine.array import HEALTHY, console_status
-from lab.provision import Lab
-from lab.rehearsals.final_reads import Rows
-from lab.rehearsals.hospital import Story
-from lab.suites.marks import Rehearsal
-from lab.suites.session import rehearsal
-from lab.waiting import wait_until
+from lab.core.wait import wait_until
+from lab.rehearsal.final_reads import Rows
+from lab.rehearsal.hospital import Story
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.rehearsal.suites.session import rehearsal
+from lab.replica.docker.array import HEALTHY, console_status
+from lab.replica.provision import Lab
 from tests.mutants.live_mutant import Harm
 
-MIRROR = "/opt/array/lab/array/mirror.py"
+MIRROR = "/opt/array/lab/services/array/mirror.py"
 
 
 def one_node(trigger: str = "power-loss") -> Rehearsal:

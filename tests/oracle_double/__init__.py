@@ -6,9 +6,9 @@ from pathlib import Path
 
 import docker
 
-from lab.images.base import ensure_base
-from lab.images.content import digest, tree_digest
-from lab.images.standin import build_standin_image
+from lab.replica.images.base import ensure_base
+from lab.replica.images.content import digest, tree_digest
+from lab.replica.images.standin import build_standin_image
 
 HERE = Path(__file__).parent
 FREE = {"SID": "FREE", "PDB": "FREEPDB1", "PMON": "db_pmon_FREE"}

@@ -2,7 +2,7 @@
 
 import sys
 
-from lab.machine.engine import connect
+from lab.replica.docker.engine import connect
 from tests.oracle_double import build_double
 
 print(

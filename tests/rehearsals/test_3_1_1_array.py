@@ -4,12 +4,12 @@ from contextlib import closing
 
 import pytest
 
-from lab.rehearsals import array_power
+from lab import Hospital, Server, case, rehearses
+from lab.rehearsal import array_power
 from lab.sample.desktop_day import DesktopDay
 from lab.sample.emergency_day import KNOWN, OutpatientsDay
-from lab.suites import Hospital, Server, case, rehearses
-from tests.rehearsals.support.looks import DATA, assert_has_the_database, running_programs
-from tests.rehearsals.support.worst_day import WorstDay
+from tests.rehearsals.support.checks import DATA, assert_has_the_database, running_programs
+from tests.rehearsals.support.full_escalation import WorstDay
 
 DISK = ("3.1.1-trigger-disk", "3.1.1-automatic")
 CONTROLLER = ("3.1.1-trigger-controller", "3.1.1-automatic")

@@ -2,8 +2,8 @@
 
 import pytest
 
-from lab.suites import Hospital, Server, case, rehearses
-from tests.rehearsals.support.looks import PROGRAMS, running_programs
+from lab import Hospital, Server, case, rehearses
+from tests.rehearsals.support.checks import PROGRAMS, running_programs
 
 pytestmark = rehearses(needs="application")
 both_fail = rehearses("3.1.2-trigger-server", "3.1.2-A", "3.1.2-C")

@@ -2,10 +2,10 @@
 
 import pytest
 
-from lab.rehearsals import array_power
-from lab.rehearsals.emergency.day import await_database
-from lab.suites import Hospital, case, rehearses
-from tests.rehearsals.support.looks import PROGRAMS, assert_has_the_database, assert_stands_by, running_programs
+from lab import Hospital, case, rehearses
+from lab.rehearsal import array_power
+from lab.rehearsal.emergency.day import await_database
+from tests.rehearsals.support.checks import PROGRAMS, assert_has_the_database, assert_stands_by, running_programs
 
 pytestmark = rehearses("3.1-both-trigger")
 UNTIL_I = ("3.1-both-A..G", "3.1-both-I")

@@ -2,8 +2,8 @@
 
 import pytest
 
-from lab.suites import Hospital, Server, case, rehearses
-from tests.rehearsals.support.looks import DATA, assert_has_the_database, assert_stands_by
+from lab import Hospital, Server, case, rehearses
+from tests.rehearsals.support.checks import DATA, assert_has_the_database, assert_stands_by
 
 pytestmark = rehearses(recovers=True)
 HARDWARE = ("3.1-one-trigger-hardware", "3.1-one-only")

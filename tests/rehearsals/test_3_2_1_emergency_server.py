@@ -1,9 +1,9 @@
 """Plan 3.2.1, F to R: the main system is lost, outpatients go on with last night's copy, and their day is merged."""
 
-from lab.machine.servers import COPIES
+from lab import Hospital, rehearses
+from lab.replica.docker.servers import COPIES
 from lab.sample.emergency_day import OutpatientsDay
-from lab.suites import Hospital, rehearses
-from tests.rehearsals.support.looks import PROGRAMS, assert_has_the_database, running_programs
+from tests.rehearsals.support.checks import PROGRAMS, assert_has_the_database, running_programs
 from tests.rehearsals.support.mishaps import Mishaps
 
 pytestmark = rehearses("3.2.1-emergency-server", needs="copy")

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from lab.emergency.watching import STAGE
-from lab.machine.servers import COPIES
-from lab.rehearsals.emergency.server import TIMER, EmergencyServer
-from lab.suites import Hospital, rehearses
+from lab import Hospital, rehearses
+from lab.rehearsal.emergency.server import TIMER, EmergencyServer
+from lab.replica.docker.servers import COPIES
+from lab.services.emergency.watchdog import STAGE
 
 pytestmark = rehearses("3.2.1-nightly-copy", needs="copy")
 HERE, NOTICE = "emergency-server", f"{COPIES}/notice.txt"

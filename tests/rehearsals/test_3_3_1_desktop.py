@@ -2,8 +2,8 @@
 
 import pytest
 
-from lab.suites import Hospital, case, rehearses
-from tests.rehearsals.support.looks import PROGRAMS, assert_has_the_database, assert_stands_by, running_programs
+from lab import Hospital, case, rehearses
+from tests.rehearsals.support.checks import PROGRAMS, assert_has_the_database, assert_stands_by, running_programs
 
 
 @rehearses("3.3.1-not-soon", "3.3.1-before-export", "3.3.1-before-prices", "3.3.1-A..H", needs="paper")

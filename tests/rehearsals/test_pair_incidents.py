@@ -2,10 +2,10 @@
 
 import pytest
 
-from lab.faults.registry import fault_named
-from lab.suites import Hospital, Server, case, rehearses
-from lab.waiting import pace, wait_until
-from tests.rehearsals.support.looks import assert_has_the_database
+from lab import Hospital, Server, case, rehearses
+from lab.core.wait import pace, wait_until
+from lab.replica.faults.registry import fault_named
+from tests.rehearsals.support.checks import assert_has_the_database
 
 pytestmark = rehearses("3.1-one-only")
 SICK = (

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from lab.provision import Lab
-from lab.rehearsals.runner import Rehearsed
-from lab.suites.day import Day
-from lab.suites.session import run_pytest
+from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.suites.day import Day
+from lab.rehearsal.suites.session import run_pytest
+from lab.replica.provision import Lab
 from tests.conftest import say
 
 # What touches every procedure of the plan. On the worst day, 3.1.1 leads to 3.2.1, with a night's copy, and to 3.3.1.

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from playwright.async_api import Browser, Page
 
-from lab.waiting import pace_async, wait_until_async
+from lab.core.wait import pace_async, wait_until_async
 from tests.replica.exercise_people import Person, give_feedback, picture, press, scan
 
 OPEN = "lab-emergency declare --by Zhao && lab-emergency open && systemctl start ce@00 ce@01 haproxy"

@@ -9,10 +9,10 @@ import time
 
 import httpx
 
-from lab.exercises.folder import Folder
-from lab.exercises.programme import Role
+from lab.core.wait import pace_async
 from lab.sample.workplaces import WORKPLACES
-from lab.waiting import pace_async
+from lab.training.exercises.folder import Folder
+from lab.training.exercises.programme import Role
 
 PATIENTS, TYPING = 4, 10.0  # of each desk; seconds for each
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from playwright.async_api import Browser, Error, Page
 
-from lab.waiting import pace_async, wait_until_async
+from lab.core.wait import pace_async, wait_until_async
 
 PHONE = {"width": 390, "height": 844}
 PATIENCE = 600_000  # milliseconds, for what others do; a click waits for GLANCE

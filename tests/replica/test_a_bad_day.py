@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import pytest
 
-from lab.checkers.availability import ServiceClass, availability
-from lab.evidence import load_evidence
-from lab.rehearsals.runner import Rehearsed
-from lab.store import stored_runs
-from lab.verdict import Outcome, Verdict
-from tests.mutants.judging import judge_mutants
+from lab.rehearsal.runner import Rehearsed
+from lab.results.checkers.availability import ServiceClass, availability
+from lab.results.run_data import load_evidence
+from lab.results.store import stored_runs
+from lab.results.verdict import Outcome, Verdict
+from tests.mutants.stored_runner import judge_mutants
 from tests.replica.conftest import DAY
 from tests.replica.recount import recount
 

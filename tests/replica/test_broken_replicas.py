@@ -6,14 +6,14 @@ from dataclasses import replace
 
 import pytest
 
-from lab.faults import registry
-from lab.provision import Lab
-from lab.rehearsals.runner import rehearse
-from lab.suites import Hospital
-from lab.verdict import Outcome
+from lab import Hospital
+from lab.rehearsal.runner import rehearse
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
+from lab.results.verdict import Outcome
 from tests.mutants.catalogue import read_live_mutants
 from tests.mutants.live_mutant import LiveMutant
-from tests.mutants.rehearsing import rehearse_mutant
+from tests.mutants.live_runner import rehearse_mutant
 from tests.mutants.replica import one_node
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]

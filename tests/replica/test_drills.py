@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from lab.drills.drill import Act, drill_named, read_drills
-from lab.drills.selftest import selftest
-from lab.provision import Lab
+from lab.replica.provision import Lab
+from lab.training.drills.drill import Act, drill_named, read_drills
+from lab.training.drills.selftest import selftest
 from tests.conftest import say
 
 pytestmark = pytest.mark.lab

@@ -9,19 +9,19 @@ from uuid import uuid4
 import httpx
 import pytest
 
-from lab.faults import registry
-from lab.faults.application_programs import ProgramFault
-from lab.faults.catalogue import read_faults
-from lab.faults.fault import Fault
-from lab.health.runner import check_replica
-from lab.his.vitality import LATEST
-from lab.problems import Problem, problem_lines
-from lab.provision import Lab
-from lab.rehearsals.emergency.server import UNIT
-from lab.rehearsals.steady import forget_failures, wait_steady
+from lab.core.problems import Problem, problem_lines
+from lab.core.topology import LAN
+from lab.core.wait import wait_until
+from lab.rehearsal.emergency.server import UNIT
+from lab.rehearsal.steady_state import forget_failures, wait_steady
+from lab.replica.faults import registry
+from lab.replica.faults.application_programs import ProgramFault
+from lab.replica.faults.catalogue import read_faults
+from lab.replica.faults.fault import Fault
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
+from lab.sample.his.health import LATEST
 from lab.sample.operations import PATHS
-from lab.topology import LAN
-from lab.waiting import wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 # These wait there for a takeover. The database has the port on the other node, and its agents are in use.

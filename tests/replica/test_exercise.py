@@ -19,17 +19,17 @@ import pytest
 import yaml
 
 from lab.cli import main
-from lab.errors import LabError
-from lab.evidence import load_evidence
-from lab.exercises.folder import FILE, Folder
-from lab.exercises.opening import close_exercise, room_of
-from lab.exercises.serving import door
-from lab.health.runner import check_replica
-from lab.history import Phase
-from lab.provision import Lab
+from lab.core.errors import LabError
+from lab.core.wait import wait_until
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
+from lab.results.history import Phase
+from lab.results.run_data import load_evidence
+from lab.results.store import stored_verdict
 from lab.sample.site import SAMPLE
-from lab.store import stored_verdict
-from lab.waiting import wait_until
+from lab.training.exercises.folder import FILE, Folder
+from lab.training.exercises.launcher import close_exercise, room_of
+from lab.training.exercises.server import door
 from tests.conftest import say
 from tests.replica.exercise_load import PATIENTS, load
 

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from lab.faults import registry
-from lab.health.runner import check_replica
-from lab.provision import Lab
-from lab.settings import PROJECT
+from lab.core.settings import PROJECT
+from lab.replica.faults import registry
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 STORY, LOSS, *_ = re.findall(r"```python\n(.*?)```", (PROJECT / "docs" / "extending.md").read_text(), re.DOTALL)

@@ -12,13 +12,13 @@ from pathlib import Path
 
 import pytest
 
-from lab.faults import registry
-from lab.provision import Lab
-from lab.rehearsals.steady import wait_steady
-from lab.settings import PROJECT
-from lab.store import stored_runs
-from lab.verdict import Outcome
-from lab.waiting import wait_until
+from lab.core.settings import PROJECT
+from lab.core.wait import wait_until
+from lab.rehearsal.steady_state import wait_steady
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
+from lab.results.store import stored_runs
+from lab.results.verdict import Outcome
 from tests.replica.conftest import perform
 
 pytestmark = pytest.mark.lab

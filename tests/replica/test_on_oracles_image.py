@@ -12,10 +12,10 @@ from pathlib import Path
 import docker
 import pytest
 
-from lab.provision import Lab
-from lab.rehearsals.runner import Rehearsed
-from lab.settings import make_settings
-from lab.verdict import Outcome
+from lab.core.settings import make_settings
+from lab.rehearsal.runner import Rehearsed
+from lab.replica.provision import Lab
+from lab.results.verdict import Outcome
 from tests.conftest import say
 from tests.oracle_double import EDITIONS, build_double
 from tests.replica.conftest import perform

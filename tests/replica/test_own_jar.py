@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from lab.provision import Lab
-from lab.settings import make_settings
-from lab.site.making import make_site, proposals
-from lab.site.reading import read_site
+from lab.core.settings import make_settings
+from lab.replica.provision import Lab
+from lab.replica.site.loader import read_site
+from lab.replica.site.scaffold import make_site, proposals
+from standin.tests.wire.test_java_and_go import class_path
 from tests.conftest import NAME, say
-from tests.wire.test_java_and_go import class_path
 
 from .test_own_site import OWN_APPLICATION, rehearsed
 

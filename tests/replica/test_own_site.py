@@ -14,19 +14,19 @@ from pathlib import Path
 
 import pytest
 
-from lab.drills.drill import drill_named
-from lab.drills.selftest import selftest
-from lab.emergency.datapump import SYSDBA
-from lab.history import acknowledged, read_history
-from lab.provision import Lab
-from lab.rehearsals.runner import Rehearsed
-from lab.settings import make_settings
-from lab.site.dump import CIPHER, PLACE
-from lab.site.making import make_site, proposals
-from lab.site.reading import read_site
+from lab.core.settings import make_settings
+from lab.rehearsal.runner import Rehearsed
+from lab.replica.provision import Lab
+from lab.replica.site.dump import CIPHER, PLACE
+from lab.replica.site.loader import read_site
+from lab.replica.site.scaffold import make_site, proposals
+from lab.results.history import acknowledged, read_history
+from lab.services.emergency.datapump import SYSDBA
+from lab.training.drills.drill import drill_named
+from lab.training.drills.selftest import selftest
 from tests.conftest import NAME, say
 from tests.mutants.catalogue import read_mutants
-from tests.mutants.judging import judge_mutants
+from tests.mutants.stored_runner import judge_mutants
 
 from .conftest import perform
 

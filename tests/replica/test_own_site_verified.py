@@ -7,14 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from lab.settings import make_settings
-from lab.site.making import make_site, proposals
-from lab.site.reading import read_site
-from lab.suites.session import rehearsals
+from lab.core.settings import make_settings
+from lab.rehearsal.suites.session import rehearsals
+from lab.replica.site.loader import read_site
+from lab.replica.site.scaffold import make_site, proposals
 from lab.verify.change import read_change
 from lab.verify.decision import NO_GO, OPEN, Report
 from lab.verify.pairs import ComparisonPlan
-from lab.verify.verifying import verify
+from lab.verify.verification import verify
 from tests.conftest import say
 
 pytestmark = [pytest.mark.thorough, pytest.mark.timeout(3600)]  # some minutes each

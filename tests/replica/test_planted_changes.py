@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from lab.settings import PROJECT, make_settings
-from lab.site.production import production_variables
+from lab.core.settings import PROJECT, make_settings
+from lab.replica.site.production import production_variables
 from lab.verify.change import Change, read_change
+from lab.verify.coverage import NO_TRACE
 from lab.verify.decision import NO_GO, OPEN, Report
-from lab.verify.exercised import NO_TRACE
+from lab.verify.impact import scenarios_for
 from lab.verify.pairs import ComparisonPlan
-from lab.verify.touched import scenarios_for
-from lab.verify.verifying import verify
+from lab.verify.verification import verify
 from tests.conftest import say
 from tests.docs.examples import save_examples
 
@@ -61,7 +61,7 @@ def test_nothing_speaks_against_a_new_table_and_a_new_index() -> None:
 
 def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
     shutil.copytree(PROJECT / "lab", tmp_path / "lab", ignore=shutil.ignore_patterns("__pycache__"))
-    charging = tmp_path / "lab" / "his" / "charging.py"
+    charging = tmp_path / "lab" / "sample" / "his" / "charging.py"
     text = charging.read_text(encoding="utf-8")
     charging.write_text(text.replace("    for _ in range(2):\n", "    raise RuntimeError\n    for _ in range(2):\n"))
     refused(Change("a broken release", release=tmp_path), "3.1.2-appservers", "kill-ce00", "broken release|charge")

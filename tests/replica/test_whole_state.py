@@ -8,14 +8,14 @@ from uuid import uuid4
 import httpx
 import pytest
 
-from lab.health.runner import check_replica
-from lab.machine.changes import changed_files
-from lab.provision import Lab
-from lab.rehearsals.final_reads import administer, connect
-from lab.rehearsals.runner import rehearse
-from lab.suites import Hospital
-from lab.verdict import Finding, Outcome, Verdict
-from lab.workload.areas import PATHS
+from lab import Hospital
+from lab.plan.areas import PATHS
+from lab.rehearsal.final_reads import administer, connect
+from lab.rehearsal.runner import rehearse
+from lab.replica.docker.changes import changed_files
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
+from lab.results.verdict import Finding, Outcome, Verdict
 from tests.mutants.replica import one_node, passive
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from lab.settings import PROJECT
+from lab.core.settings import PROJECT
 
 # From the bottom up. A part imports only from the lines above its own; what is in a folder `sample` is the sample's.
 LAYERS = """
@@ -73,16 +73,16 @@ def test_every_part_imports_only_from_the_layers_below_it() -> None:
 @pytest.mark.parametrize(
     "source",
     [
-        "if TYPE_CHECKING:\n    from lab.provision import Lab",
-        "def late():\n    import lab.drills.drill",
+        "if TYPE_CHECKING:\n    from lab.replica.provision import Lab",
+        "def late():\n    import lab.training.drills.drill",
         "from lab import provision",
         "from ..rehearsals import stage",
-        "from lab.checkers.sample import money",
-        "from lab.his.audit import Row",
+        "from lab.sample.checkers import money",
+        "from lab.sample.his.audit import Row",
     ],
 )
 def test_an_import_from_above_is_noticed(source: str) -> None:
-    assert upward("lab.site.site", source)
+    assert upward("lab.replica.site.site", source)
 
 
 def test_no_two_classes_have_the_same_name() -> None:

@@ -5,10 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from lab.settings import PROJECT
+from lab.core.settings import PROJECT
 
 WHOLE = "requirements-dev.lock"
-LOCKS = ["requirements.lock", *(f"lab/{part}/requirements.lock" for part in ("standin/image", "his", "cashier"))]
+LOCKS = [
+    "requirements.lock",
+    *(f"lab/{part}/requirements.lock" for part in ("standin/image", "sample/his", "sample/cashier")),
+]
 
 
 def pins(path: Path) -> dict[str, str]:

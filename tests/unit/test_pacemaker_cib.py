@@ -9,7 +9,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 
-from lab.settings import ANSIBLE
+from lab.core.settings import ANSIBLE
 
 MAIN = runpy.run_path(str(ANSIBLE / "roles" / "db_cluster" / "library" / "pacemaker_cib.py"))["main"]
 CIB = """<cib dc-uuid="1"><configuration>

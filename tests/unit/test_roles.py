@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from lab.settings import ANSIBLE, PROJECT
+from lab.core.settings import ANSIBLE, PROJECT
 
 ROLES = sorted(path for path in (ANSIBLE / "roles").iterdir() if (path / "tasks").is_dir())
 

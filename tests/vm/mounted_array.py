@@ -15,8 +15,8 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from lab.waiting import wait_until
-from tests.array.boxes import Array
+from lab.core.wait import wait_until
+from tests.integration.services.array.boxes import Array
 
 BATCH = 20  # records before a fault, and after it
 
@@ -37,7 +37,7 @@ class MountedLun:
         settings.write_text(json.dumps(values, default=str))
         namespaces = ["unshare", "--mount", "--pid", "--kill-child"]  # all its processes end together
         self.array.processes[server] = subprocess.Popen(
-            [*namespaces, sys.executable, "-m", "lab.array", "host", settings]
+            [*namespaces, sys.executable, "-m", "lab.services.array", "host", settings]
         )
         device = wait_until(lambda: json.loads(report.read_text())["loop"], 120, "the loop device")
         if blank:

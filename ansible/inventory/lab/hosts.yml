@@ -1,6 +1,6 @@
 # The replica's hosts and addresses: the one place where they are written down.
 #
-# `numbers` gives a host's last octet on each network it is plugged into; lab/topology.py joins it with the lab's own
+# `numbers` gives a host's last octet on each network it is plugged into; lab/core/topology.py joins it with the lab's own
 # subnet and writes the inventory that Ansible and testinfra read (.lab/<name>/inventory/hosts.yml).
 # `server_class` names the image a host is started from (ansible/bake.yml has a play for each class).
 all:
@@ -17,7 +17,7 @@ all:
     lab_lun_gib: {tiny: 2, small: 2, full: 24}
     # What an empty database of Oracle's takes besides.
     lab_empty_gib: {oracle-xe: 4, oracle-free: 4}
-    # Dumps are plain on an engine that cannot encrypt them (lab/capabilities.py); `lab up` and `lab doctor` warn of that.
+    # Dumps are plain on an engine that cannot encrypt them (lab/core/capabilities.py); `lab up` and `lab doctor` warn of that.
     lab_dump_password: "{{ dump_password if lab_encrypts_dumps else '' }}"
     # Each server's own BMC; what the procedures switch it with.
     server_power_address: "{{ hostvars[bmc].lab_addresses.management }}"

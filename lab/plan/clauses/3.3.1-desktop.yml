@@ -38,7 +38,7 @@ clauses:
     en: Confirm with the cashiers that the price list is the newest version, and allow its use.
     zh: 信息中心与收费处核对价表为最新版本后，批准启用。
     hand:
-      - {where: centre, run: python -m lab.cashier code --approval-file secret --pc 7 --version 20261123}
+      - {where: centre, run: python -m lab.sample.cashier code --approval-file secret --pc 7 --version 20261123}
   - id: 3.3.1-B
     kind: step
     who: registration
@@ -60,7 +60,7 @@ clauses:
     en: With the pharmacy's guidance price and charge prescriptions and print invoices; note the card number of insured patients.
     zh: 在药房指导下划价收费，用应急系统打印发票；医保患者登记医保卡号。
     hand:
-      - {run: python -m lab.cashier serve}
+      - {run: python -m lab.sample.cashier serve}
   - id: 3.3.1-F
     kind: step
     who: pharmacy
@@ -77,8 +77,8 @@ clauses:
     en: After recovery collect the charges and import them.
     zh: 恢复后由信息中心收集各机收费数据并导入。
     hand:
-      - {run: python -m lab.cashier collect --user centre --out PC007.transactions}
+      - {run: python -m lab.sample.cashier collect --user centre --out PC007.transactions}
       - where: main
         run: >-
-          python -m lab.cashier import PC007.transactions --keys pcs.pub --centre-key centre.key.pub
+          python -m lab.sample.cashier import PC007.transactions --keys pcs.pub --centre-key centre.key.pub
           --prices base-20261123.data --report PROOF --dsn db:1521/XEPDB1

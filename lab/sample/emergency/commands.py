@@ -7,16 +7,16 @@ from dataclasses import asdict
 
 import click
 
-from lab.emergency import declaring
-from lab.emergency.facts import connected
-from lab.emergency.output import database_errors, print_json
-from lab.emergency.settings import EmergencySettings
-from lab.errors import BadInput
+from lab.core.errors import BadInput
 from lab.sample.emergency.invoices import set_invoice_number
-from lab.sample.emergency.reconciling import read_lines, reconcile
+from lab.sample.emergency.merge_undo import has_operation
+from lab.sample.emergency.merge_undo import unmerge as unmerged
+from lab.sample.emergency.reconciliation import read_lines, reconcile
 from lab.sample.emergency.takings import takings
-from lab.sample.emergency.unmerging import has_operation
-from lab.sample.emergency.unmerging import unmerge as unmerged
+from lab.services.emergency import declaration
+from lab.services.emergency.facts import connected
+from lab.services.emergency.output import database_errors, print_json
+from lab.services.emergency.settings import EmergencySettings
 
 
 @click.command("invoice-number", epilog="Example: lab-emergency invoice-number --cashier 61 --number 10015003")
@@ -38,13 +38,13 @@ def unmerge(settings: EmergencySettings, batch: str) -> None:
 
     Exit status 1: something stays, because later records of the main system depend on it."""
     _require_the_sample(settings)
-    source, opening = settings.source, declaring.read_opening(settings.state)
+    source, opening = settings.source, declaration.read_opening(settings.state)
     with database_errors(settings), connected(source.dsn, settings.owner, settings.main_password) as ours:
         done = unmerged(ours, batch)
         if done.undone and opening and opening.merged:
             with connected(settings.dsn, opening.schema, settings.password) as theirs:
                 if has_operation(theirs, done.undone):
-                    declaring.note_merged(settings, merged=False)
+                    declaration.note_merged(settings, merged=False)
     print_json(asdict(done))
     sys.exit(1 if done.left else 0)
 
@@ -56,7 +56,7 @@ def money(settings: EmergencySettings) -> None:
 
     Exit status 1: what was taken on the emergency system is not all in the main one."""
     _require_the_sample(settings)
-    opening = declaring.read_opening(settings.state)
+    opening = declaration.read_opening(settings.state)
     if opening is None:
         raise BadInput("The emergency system was not used", todo="There are no takings to separate")
     source, word = settings.source, settings.password
@@ -91,7 +91,7 @@ def _require_the_sample(settings: EmergencySettings) -> None:
 
 
 def _schema(settings: EmergencySettings) -> str:
-    opening = declaring.read_opening(settings.state)
+    opening = declaration.read_opening(settings.state)
     if opening is None or opening.merged:
         raise BadInput("The emergency system is not in use", todo="lab-emergency declare --by NAME")
     return opening.schema

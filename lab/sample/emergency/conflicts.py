@@ -7,9 +7,9 @@ from typing import Any
 
 import oracledb
 
-from lab.emergency.business import Unsettled
-from lab.emergency.tables import columns
-from lab.sample.emergency.opening import MARK
+from lab.sample.emergency.activation import MARK
+from lab.services.emergency.business import Unsettled
+from lab.services.emergency.tables import columns
 
 PART = 100  # patients asked about together
 NEW_PATIENTS = """

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import oracledb
 
-from lab.errors import BadInput
+from lab.core.errors import BadInput
 
 ROLLS = """
 SELECT id, next_no FROM invoice_rolls WHERE cashier_id = :cashier AND :invoice_no BETWEEN first_no AND last_no

@@ -11,7 +11,7 @@ from typing import Any
 
 import oracledb
 
-from lab.sample.emergency.opening import MARK
+from lab.sample.emergency.activation import MARK
 
 STATES = {
     "REGISTRATIONS": ("WAITING", "SEEN", "CANCELLED"),

@@ -8,8 +8,8 @@ from decimal import Decimal
 
 import oracledb
 
-from lab.emergency.copies import utc_now
-from lab.sample.emergency.opening import MARK
+from lab.sample.emergency.activation import MARK
+from lab.services.emergency.copies import utc_now
 
 BEFORE, DURING, AFTER = PERIODS = ("before", "during", "after")
 QUARTER = timedelta(minutes=15)  # clocks of countries differ by so much at the least

@@ -1,1 +1,1 @@
-"""What the sample hospital adds to each part of the lab; see `lab.plugins`."""
+"""What the sample hospital adds to each part of the lab; see `lab.core.plugins`."""

@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from decimal import Decimal
 from typing import Any
 
-import lab.checkers.sample
-from lab.checkers.plugin import CheckersPlugin, checkers_in
+import lab.sample.checkers
+from lab.results.checkers.plugin import CheckersPlugin, checkers_in
 from lab.sample.operations import OWN_TABLE
 
 
@@ -13,4 +13,4 @@ def _money(answer: Mapping[str, Any]) -> Decimal:
     return abs(Decimal(answer.get("total" if "invoice_no" in answer else "amount", 0)))
 
 
-PLUGIN = CheckersPlugin(checkers_in(lab.checkers.sample), tables=OWN_TABLE, identity=("id", "invoice_no"), money=_money)
+PLUGIN = CheckersPlugin(checkers_in(lab.sample.checkers), tables=OWN_TABLE, identity=("id", "invoice_no"), money=_money)

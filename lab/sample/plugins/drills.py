@@ -1,6 +1,6 @@
 """The sample hospital's departments in drills."""
 
-from lab.drills.elsewhere import DrillsPlugin
 from lab.sample.drills import departments
+from lab.training.drills.fallback import DrillsPlugin
 
 PLUGIN = DrillsPlugin(departments)

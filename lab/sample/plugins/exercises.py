@@ -1,8 +1,8 @@
 """The sample hospital's desks in the yearly exercise."""
 
-from lab.exercises.programme import Role
-from lab.exercises.workplace import ExercisesPlugin
 from lab.sample.workplaces import WORKPLACES
+from lab.training.exercises.programme import Role
+from lab.training.exercises.workplace import ExercisesPlugin
 
 PLUGIN = ExercisesPlugin(
     WORKPLACES, injects={"angry": "registration", "twice": "cashier", "journalist": Role.COMMAND.value}

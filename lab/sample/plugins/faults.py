@@ -1,6 +1,6 @@
 """The faults of the sample hospital's programs and tables."""
 
-import lab.faults.sample
-from lab.faults.catalogue import FaultsPlugin
+import lab.sample.faults
+from lab.replica.faults.catalogue import FaultsPlugin
 
-PLUGIN = FaultsPlugin(lab.faults.sample)
+PLUGIN = FaultsPlugin(lab.sample.faults)

@@ -1,6 +1,6 @@
 """The sample hospital's operations."""
 
+from lab.plan.areas import OperationsPlugin
 from lab.sample.operations import EVERYBODY, PATHS
-from lab.workload.areas import OperationsPlugin
 
 PLUGIN = OperationsPlugin(paths=PATHS, common=EVERYBODY)

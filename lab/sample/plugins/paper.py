@@ -1,5 +1,5 @@
 """The departments that the sample hospital's plan addresses together."""
 
-from lab.paper.pack import PaperPlugin
+from lab.plan.paper.pack import PaperPlugin
 
 PLUGIN = PaperPlugin(dict.fromkeys(("laboratory", "imaging", "function-examination"), "departments"))

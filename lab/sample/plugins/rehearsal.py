@@ -1,6 +1,6 @@
 """The sample hospital's staff while the main system is down."""
 
-from lab.rehearsals.hospital import RehearsalPlugin
+from lab.rehearsal.hospital import RehearsalPlugin
 from lab.sample.desktop_day import DesktopDay
 from lab.sample.emergency_day import OutpatientsDay
 

@@ -1,6 +1,6 @@
 """The sample hospital's desks in the workload's process."""
 
-from lab.sample.workload.halls import hospital
-from lab.workload.hall import WorkloadPlugin
+from lab.replica.workload.client_pool import WorkloadPlugin
+from lab.sample.workload.client_pools import hospital
 
 PLUGIN = WorkloadPlugin(hospital)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import dataclass, field
 
+from lab.replica.workload.client_pool import HOME, Carry, Hall, Station, Visit
 from lab.sample.workload.patients import Patients
-from lab.workload.hall import HOME, Carry, Hall, Station, Visit
 
 
 @dataclass

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from lab.replica.workload.client_pool import HOME, Carry, Hall, Station, Visit
 from lab.sample.workload.patients import Patients
-from lab.workload.hall import HOME, Carry, Hall, Station, Visit
 
 EXAMINED = 3  # every third patient is sent to an examination first
 RETURNED = 5  # every fifth brings the drugs back and gets the money back

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.rehearsals.hospital import Hospital
+from lab.rehearsal.hospital import Hospital
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import app_server
 

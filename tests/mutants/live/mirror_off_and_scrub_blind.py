@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from lab.provision import Lab
+from lab.replica.provision import Lab
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import array_part, without_mirroring
 
 
 def harm(lab: Lab) -> None:
     for host in lab.topology.group("controllers"):
-        lab.exec(host.name, ["sed", "-i", "s/elif crc != sound:/elif False:/", "/opt/array/lab/array/upkeep.py"])
+        lab.exec(
+            host.name,
+            ["sed", "-i", "s/elif crc != sound:/elif False:/", "/opt/array/lab/services/array/maintenance.py"],
+        )
     without_mirroring(lab)
 
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from lab.provision import Lab
+from lab.replica.provision import Lab
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import before_the_fault, hopeless, without_fencing
 
-CONTROLLER = "/opt/array/lab/array/controller.py"
+CONTROLLER = "/opt/array/lab/services/array/controller.py"
 
 
 def let_everybody_write(lab: Lab) -> None:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from lab.faults import registry
-from lab.provision import Lab
-from lab.rehearsals.hospital import Hospital
-from lab.waiting import pace
+from lab.core.wait import pace
+from lab.rehearsal.hospital import Hospital
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import hopeless
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from lab.faults import registry
-from lab.machine.array import console_status
-from lab.provision import Lab
-from lab.waiting import wait_until
+from lab.core.wait import wait_until
+from lab.replica.docker.array import console_status
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import array_part, passive
 

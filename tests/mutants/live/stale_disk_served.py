@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from lab.faults import registry
-from lab.rehearsals.hospital import Hospital
+from lab.rehearsal.hospital import Hospital
+from lab.replica.faults import registry
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import hopeless, without_mirroring
 

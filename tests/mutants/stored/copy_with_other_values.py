@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.evidence import Evidence
+from lab.results.run_data import Evidence
 from tests.mutants.copies import with_difference
 from tests.mutants.mutant import Mutant
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.evidence import Evidence
-from lab.limits import Takeover
+from lab.plan.limits import Takeover
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant, NothingToBreak
-from tests.mutants.planting import last, with_samples
+from tests.mutants.mutations import last, with_samples
 
 
 def plant(run: Evidence) -> Evidence:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.evidence import Evidence
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import last, with_records
+from tests.mutants.mutations import last, with_records
 
 
 def plant(run: Evidence) -> Evidence:

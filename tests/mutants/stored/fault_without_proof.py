@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from lab.evidence import Evidence
-from lab.verdict import Outcome
+from lab.results.run_data import Evidence
+from lab.results.verdict import Outcome
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import changed_mark, last
+from tests.mutants.mutations import changed_mark, last
 
 
 def plant(run: Evidence) -> Evidence:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.evidence import Evidence, Mark
+from lab.results.run_data import Evidence, Mark
 from tests.mutants.mutant import Mutant
 
 

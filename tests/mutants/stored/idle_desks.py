@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from lab.evidence import Evidence
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import with_records
+from tests.mutants.mutations import with_records
 
 
 def plant(run: Evidence) -> Evidence:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.evidence import Evidence
-from lab.verdict import Outcome
+from lab.results.run_data import Evidence
+from lab.results.verdict import Outcome
 from tests.mutants.mutant import Mutant, NothingToBreak
 
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.evidence import Evidence
-from lab.verdict import Outcome
+from lab.results.run_data import Evidence
+from lab.results.verdict import Outcome
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import with_samples
+from tests.mutants.mutations import with_samples
 
 
 def plant(run: Evidence) -> Evidence:

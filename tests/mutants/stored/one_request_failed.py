@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.checkers import no_failures
-from lab.checkers.windows import windows
-from lab.evidence import Evidence
-from lab.history import Phase
+from lab.results.checkers import no_failures
+from lab.results.checkers.windows import windows
+from lab.results.history import Phase
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import middle, with_records
+from tests.mutants.mutations import middle, with_records
 
 
 def plant(run: Evidence) -> Evidence:

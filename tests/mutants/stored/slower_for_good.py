@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.evidence import Evidence
-from lab.history import Phase
+from lab.results.history import Phase
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import (
+from tests.mutants.mutations import (
     with_records,
 )
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.evidence import Evidence
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import step, with_marks
+from tests.mutants.mutations import step, with_marks
 
 
 def plant(run: Evidence) -> Evidence:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from decimal import Decimal
 
-from lab.evidence import Evidence
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import last, record_of, with_rows
+from tests.mutants.mutations import last, record_of, with_rows
 
 
 def plant(run: Evidence) -> Evidence:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.evidence import Evidence
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import middle, with_samples
+from tests.mutants.mutations import middle, with_samples
 
 
 def plant(run: Evidence) -> Evidence:

@@ -13,21 +13,21 @@ from typing import Any
 
 import oracledb
 
-from lab.checkers.mishaps import AGAIN, BROKEN_OFF, LISTED, REFUSED
-from lab.emergency.business import CALL_SECONDS
-from lab.errors import StepFailed
-from lab.faults.processes import command_line, first_process, namespace_of, processes_in, signal_all, work_done
-from lab.machine.execution import Completed
+from lab.core.errors import StepFailed
+from lab.core.wait import wait_until
 from lab.plan.catalogue import read_catalogue
-from lab.playbook import run_playbook
-from lab.rehearsals.emergency.day import BATCH, DECLARER, PROCEDURE, await_database
-from lab.rehearsals.emergency.opened_copy import OpenedCopy, connect_to_copy, look
-from lab.rehearsals.final_reads import connect
-from lab.rehearsals.people import People
-from lab.rehearsals.stage import Stage, Step
-from lab.rehearsals.targets import Strike, Target
+from lab.rehearsal.context import Stage, Step
+from lab.rehearsal.emergency.day import BATCH, DECLARER, PROCEDURE, await_database
+from lab.rehearsal.emergency.opened_copy import OpenedCopy, connect_to_copy, look
+from lab.rehearsal.final_reads import connect
+from lab.rehearsal.people import People
+from lab.rehearsal.targets import Strike, Target
+from lab.replica.docker.execution import Completed
+from lab.replica.faults.processes import command_line, first_process, namespace_of, processes_in, signal_all, work_done
+from lab.replica.playbook import run_playbook
+from lab.results.checkers.mishaps import AGAIN, BROKEN_OFF, LISTED, REFUSED
 from lab.sample.emergency_day import OutpatientsDay
-from lab.waiting import wait_until
+from lab.services.emergency.business import CALL_SECONDS
 from tests.rehearsals.support.split import BATCH as SPLIT
 from tests.rehearsals.support.split import Split
 
@@ -186,7 +186,7 @@ class Mishaps:
 
     def _processes(self, command: str) -> list[int]:
         space = namespace_of(first_process(self.stage.lab, self.day.server.name))
-        return [pid for pid in processes_in(space) if f"-m lab.emergency {command}" in command_line(pid)]
+        return [pid for pid in processes_in(space) if f"-m lab.services.emergency {command}" in command_line(pid)]
 
     def _kill(self, command: str) -> None:
         signal_all(self._processes(command), signal.SIGKILL)

@@ -8,9 +8,9 @@ import uuid
 from dataclasses import dataclass
 from typing import Any
 
-from lab.errors import StepFailed
-from lab.machine.execution import Completed
-from lab.rehearsals.emergency.server import EmergencyServer
+from lab.core.errors import StepFailed
+from lab.rehearsal.emergency.server import EmergencyServer
+from lab.replica.docker.execution import Completed
 from lab.sample.outpatients import OutpatientActors
 
 PLACE = "emergency system beside the main one"  # another place in the ledger than that of the day

@@ -10,17 +10,17 @@ from pathlib import Path
 import pypdfium2
 import pytest
 
-from lab.checkers.judge import CHECKERS
 from lab.cli import main
-from lab.errors import BadInput
-from lab.paper.sheet import markdown_pdf
+from lab.core.errors import BadInput
+from lab.core.text import Language
 from lab.plan.catalogue import SOURCE, read_catalogue
+from lab.plan.paper.sheet import markdown_pdf
 from lab.plan.procedure import Procedure
 from lab.plan.runbook import Runbook
 from lab.plan.runbook_words import HEADINGS
-from lab.suites.coverage import defined_coverage
-from lab.suites.session import rehearsals
-from lab.text import Language
+from lab.rehearsal.suites.coverage import defined_coverage
+from lab.rehearsal.suites.session import rehearsals
+from lab.results.checkers.judge import CHECKERS
 
 CATALOGUE = read_catalogue()
 LETTERS = {

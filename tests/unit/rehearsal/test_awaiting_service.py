@@ -9,10 +9,10 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.errors import TimedOut
-from lab.faults import registry
-from lab.rehearsals.scenario import Scenario
-from lab.rehearsals.stage import Stage
+from lab.core.errors import TimedOut
+from lab.rehearsal.context import Stage
+from lab.rehearsal.scenario import Scenario
+from lab.replica.faults import registry
 
 ONE, OTHER = "appserver-1", "appserver-2"
 

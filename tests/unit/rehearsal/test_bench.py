@@ -12,12 +12,12 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from lab.evidence import Mark
-from lab.faults.catalogue import read_faults
-from lab.provision import Lab
-from lab.rehearsals.scenario import Scenario
-from lab.report.phases import FIRST_COMMIT, first_moments
-from lab.settings import make_settings
+from lab.core.settings import make_settings
+from lab.rehearsal.scenario import Scenario
+from lab.replica.faults.catalogue import read_faults
+from lab.replica.provision import Lab
+from lab.results.report.phases import FIRST_COMMIT, first_moments
+from lab.results.run_data import Mark
 from tests.bench import array as array_bench
 from tests.bench import commands as bench
 from tests.bench import datapump, nightly, takeover
@@ -28,7 +28,7 @@ from tests.bench.figures import store
 from tests.bench.soak import FAULTS as soak_faults
 from tests.bench.soak import drawn
 from tests.bench.takeover import Takeovers, lines, takeover_scenarios
-from tests.unit.checkers.story import sound_run
+from tests.unit.results.checkers.sound_run import sound_run
 
 
 def test_only_triggers_after_which_the_database_must_move_are_measured() -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.rehearsals.cluster_log import moments
+from lab.rehearsal.cluster_log import moments
 
 HEAD = "1763874000.250000 dbserver-b pacemaker-controld[12]:"
 LOG = f"""\

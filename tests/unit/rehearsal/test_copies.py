@@ -8,17 +8,17 @@ from typing import Any
 
 import pytest
 
-from lab.array.metadata import DATA
-from lab.checkers.judge import CHECKERS, run_checker
-from lab.comparison import Contents, CopyComparison, KeyedTable, Writes, compare_copy
-from lab.evidence import WITH_COMPARISONS, Evidence, Mark
-from lab.limits import Limits
-from lab.rehearsals.copies.audit import UnreadableCopy
-from lab.rehearsals.copies.mirror import compare_blocks
+from lab.plan.limits import Limits
+from lab.rehearsal.copies.audit import UnreadableCopy
+from lab.rehearsal.copies.mirror import compare_blocks
+from lab.replica.comparison import Contents, CopyComparison, KeyedTable, Writes, compare_copy
+from lab.results.checkers.judge import CHECKERS, run_checker
+from lab.results.run_data import WITH_COMPARISONS, Evidence, Mark
+from lab.results.verdict import Outcome
 from lab.sample.writes import SampleWrites
-from lab.verdict import Outcome
+from lab.services.array.metadata import DATA
 from tests.mutants.copies import with_difference
-from tests.unit.checkers.story import compared
+from tests.unit.results.checkers.sound_run import compared
 
 Rows = list[tuple[Any, ...]]
 COLUMNS = {

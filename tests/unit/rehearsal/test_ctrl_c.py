@@ -9,8 +9,8 @@ import sys
 import time
 from pathlib import Path
 
-from lab.settings import PROJECT
-from lab.waiting import wait_until
+from lab.core.settings import PROJECT
+from lab.core.wait import wait_until
 
 OUTER = """
 - name: 3.1.1-L bring up the emergency server
@@ -32,9 +32,9 @@ PROGRAM = """
 import sys
 from pathlib import Path
 from types import SimpleNamespace
-from lab.playbook import run_playbook
-from lab.rehearsals.people import People
-from lab.settings import LabSettings
+from lab.replica.playbook import run_playbook
+from lab.rehearsal.people import People
+from lab.core.settings import LabSettings
 
 here = Path(sys.argv[1])
 lab = SimpleNamespace(settings=LabSettings())

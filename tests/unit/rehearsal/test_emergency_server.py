@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from lab.errors import StepFailed
-from lab.machine.execution import Completed
-from lab.rehearsals.emergency.server import EmergencyServer
+from lab.core.errors import StepFailed
+from lab.rehearsal.emergency.server import EmergencyServer
+from lab.replica.docker.execution import Completed
 
 
 class FakeLab:

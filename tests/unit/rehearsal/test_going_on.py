@@ -6,7 +6,7 @@ import signal
 import subprocess
 from pathlib import Path
 
-from lab.waiting import wait_until
+from lab.core.wait import wait_until
 from tests.unit.rehearsal.test_playbooks import COMMAND, ENVIRONMENT
 
 PLAY = """

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from lab.rehearsals.targets import Strike, Target
-from lab.verdict import Finding, Outcome, Verdict
+from lab.rehearsal.targets import Strike, Target
+from lab.results.verdict import Finding, Outcome, Verdict
 from tests.bench.incidents import Endured, drawn, problems, shrunk
 
 POWER, FREEZE = Strike("power-loss", Target.ACTIVE), Strike("freeze", Target.ACTIVE)

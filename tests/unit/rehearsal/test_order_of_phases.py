@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
-from lab.errors import StepFailed
-from lab.faults import registry
-from lab.rehearsals.performance import perform
-from lab.rehearsals.targets import Target, hosts_of
-from lab.rehearsals.workload_session import WorkloadSession
-from lab.settings import LabSettings
-from lab.topology import read_topology
+from lab.core.errors import StepFailed
+from lab.core.settings import LabSettings
+from lab.core.topology import read_topology
+from lab.rehearsal.lifecycle import perform
+from lab.rehearsal.targets import Target, hosts_of
+from lab.rehearsal.workload_session import WorkloadSession
+from lab.replica.faults import registry
 
 READ = ["repaired", "steady after", "rest", "read"]
 NOTHING_LEFT = ["healed", "afterwards"]
@@ -27,7 +27,7 @@ def done(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     monkeypatch.setattr(registry, "heal_all", lambda lab: phases.append("healed"))
     monkeypatch.setattr(registry, "switch_on", lambda lab: None)
     monkeypatch.setattr(registry, "left", lambda lab: [])
-    monkeypatch.setattr("lab.rehearsals.performance.versions_by_group", lambda lab: {})
+    monkeypatch.setattr("lab.rehearsal.lifecycle.versions_by_group", lambda lab: {})
     return phases
 
 

@@ -14,9 +14,9 @@ import pexpect
 import pytest
 import yaml
 
+from lab.core.settings import ANSIBLE, PROJECT, LabSettings
+from lab.core.topology import read_topology
 from lab.plan.catalogue import read_catalogue
-from lab.settings import ANSIBLE, PROJECT, LabSettings
-from lab.topology import read_topology
 from tests.playbooks import outputs
 
 PROCEDURES = sorted((ANSIBLE / "procedures").glob("*.yml"))

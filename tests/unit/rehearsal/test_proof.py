@@ -4,16 +4,16 @@ from dataclasses import replace
 
 import pytest
 
-from lab.checkers.judge import judge
-from lab.evidence import Evidence
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsals.proof import LOOSER_LIMITS, NOT_TRIGGERED, objections
+from lab.rehearsal.proof import LOOSER_LIMITS, NOT_TRIGGERED, objections
+from lab.rehearsal.suites import coverage
+from lab.rehearsal.suites.session import rehearsals
+from lab.results.checkers.judge import judge
+from lab.results.run_data import Evidence
+from lab.results.store import StoredRun
+from lab.results.verdict import Outcome, worst
 from lab.sample.site import SAMPLE
-from lab.store import StoredRun
-from lab.suites import coverage
-from lab.suites.session import rehearsals
-from lab.verdict import Outcome, worst
-from tests.unit.checkers.story import sound_run
+from tests.unit.results.checkers.sound_run import sound_run
 
 HARDWARE, AUTOMATIC = "3.1-one-trigger-hardware", "3.1-one-automatic"
 PLAN = read_catalogue()

@@ -1,4 +1,5 @@
-"""What the final reads keep of earlier business. tests/wire/test_his_departments.py does it with a database."""
+"""What the final reads keep of earlier business. tests/integration/sample/his/test_departments.py does it with a
+database."""
 
 from collections import Counter
 from contextlib import closing
@@ -7,10 +8,10 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.his.audit import final_rows
-from lab.history import HistoryWriter, Phase, Record
-from lab.rehearsals.states import ReplicaState, States
-from lab.snapshot import TableSnapshot
+from lab.rehearsal.states import ReplicaState, States
+from lab.replica.snapshot import TableSnapshot
+from lab.results.history import HistoryWriter, Phase, Record
+from lab.sample.his.audit import final_rows
 
 
 def state(*keys: str) -> ReplicaState:

@@ -7,8 +7,8 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.problems import Code, Problem, problem_lines
-from lab.rehearsals import steady
+from lab.core.problems import Code, Problem, problem_lines
+from lab.rehearsal import steady_state
 
 OFF, NO_FENCING, FAILED = [Code.SERVER_STATE("exited")], [Code.FENCING_OFF()], [Code.UNIT_FAILED("chrony")]
 
@@ -28,8 +28,8 @@ def test_waiting(
 ) -> None:
     now, check = [0.0], Mock(return_value=Mock(errors=full))
     monkeypatch.setattr("time.monotonic", lambda: now[0])
-    monkeypatch.setattr("lab.waiting._sleep", lambda slept, what: now.__setitem__(0, now[0] + slept))
-    monkeypatch.setattr(steady, "_quick_errors", Mock(side_effect=chain(quick, repeat([]))))
-    monkeypatch.setattr(steady, "check_replica", check)
-    assert steady.wait_steady(Mock(), 9, hold) == problem_lines(full)
+    monkeypatch.setattr("lab.core.wait._sleep", lambda slept, what: now.__setitem__(0, now[0] + slept))
+    monkeypatch.setattr(steady_state, "_quick_errors", Mock(side_effect=chain(quick, repeat([]))))
+    monkeypatch.setattr(steady_state, "check_replica", check)
+    assert steady_state.wait_steady(Mock(), 9, hold) == problem_lines(full)
     assert (now[0], check.call_count) == (seconds, full_checks)

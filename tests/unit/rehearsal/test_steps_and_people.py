@@ -10,13 +10,13 @@ from typing import Any
 
 import pytest
 
+from lab.core.settings import ANSIBLE, PROJECT
+from lab.core.wait import wait_until
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsals.people import People
-from lab.rehearsals.record import RunRecord
-from lab.rehearsals.steps import StepWatch
-from lab.settings import ANSIBLE, PROJECT
-from lab.store import RunFolder
-from lab.waiting import wait_until
+from lab.rehearsal.people import People
+from lab.rehearsal.record import RunRecord
+from lab.rehearsal.steps import StepWatch
+from lab.results.store import RunFolder
 
 
 def event(kind: str, **data: Any) -> dict[str, Any]:
@@ -122,6 +122,6 @@ def test_somebody_in_a_rehearsal_does_what_a_playbook_asks_of_people() -> None:
         for clause in re.findall(r"human_step_clause: (\S+)", path.read_text())
     }
     asked -= {clause.id for clause in read_catalogue().clauses.values() if clause.person}  # the plan itself says it
-    places = ("lab/rehearsals", "lab/sample", "tests/rehearsals")
+    places = ("lab/rehearsal", "lab/sample", "tests/rehearsals")
     sources = "".join(path.read_text() for place in places for path in (PROJECT / place).rglob("*.py"))
     assert asked and [clause for clause in sorted(asked) if f'"{clause}": ' not in sources] == []

@@ -15,13 +15,13 @@ from xml.etree import ElementTree
 import pytest
 
 from lab.cli import main
+from lab.core.settings import PROJECT, LabSettings, save
 from lab.plan.catalogue import read_catalogue
-from lab.provision import Lab
-from lab.rehearsals.runner import Rehearsed, owed_steps
-from lab.settings import PROJECT, LabSettings, save
-from lab.site.making import make_site, proposals
-from lab.suites.session import DURATIONS, rehearsal, rehearsals
-from lab.verdict import Finding, Outcome, Verdict, worst
+from lab.rehearsal.runner import Rehearsed, owed_steps
+from lab.rehearsal.suites.session import DURATIONS, rehearsal, rehearsals
+from lab.replica.provision import Lab
+from lab.replica.site.scaffold import make_site, proposals
+from lab.results.verdict import Finding, Outcome, Verdict, worst
 
 TWO = ["rehearse", "3.1-one-node", "--trigger", "freeze"]
 
@@ -46,7 +46,7 @@ def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]
         verdict = Verdict(one.procedure, one.trigger, one.target, "standin", outcome, all_, {"lasted_s": 1}, {})
         return Rehearsed(tmp_path, verdict, tmp_path / "report.html")
 
-    monkeypatch.setattr("lab.suites.day.rehearse_in", judged)
+    monkeypatch.setattr("lab.rehearsal.suites.day.rehearse_in", judged)
     monkeypatch.setattr(Lab, "up", lambda *_, **__: None)
     monkeypatch.setattr(Lab, "reset", lambda *_: found["done"].append("reset"))
     monkeypatch.setattr(Lab, "active", lambda _: "dbserver-a")
@@ -96,9 +96,10 @@ def test_the_steps_that_a_test_claims_are_owed_unless_a_comparison_leaves_them_o
 
 
 def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:
-    places = ("lab/rehearsals", "lab/sample", "tests/rehearsals")
+    places = ("lab/rehearsal", "lab/sample", "tests/rehearsals")
     files = [path for place in places for path in (PROJECT / place).rglob("*.py")]
-    readers = {path.name for path in files if re.search(r"(?<!lab)\.limits\b", path.read_text(encoding="utf-8"))}
+    files = [path for path in files if path.parent.name not in ("checkers", "suites")]  # they apply or set limits
+    readers = {path.name for path in files if re.search(r"(?<!lab\.plan)\.limits\b", path.read_text(encoding="utf-8"))}
     assert readers == {
         "runner.py",
         "scenario.py",
@@ -160,7 +161,7 @@ def test_a_lab_remembers_its_site(site: Path, capsys: pytest.CaptureFixture[str]
     ],
 )
 def test_a_mistake_in_a_suite_is_one_line_with_its_file(site: Path, test: str, said: str, capsys) -> None:
-    (site / "rehearsals" / "test_mine.py").write_text(f"from lab.suites import rehearses\n{test}\n")
+    (site / "rehearsals" / "test_mine.py").write_text(f"from lab import rehearses\n{test}\n")
     assert main(["--site", str(site), "rehearse", "--list"]) == 2
     (line,) = capsys.readouterr().err.splitlines()
     assert said in line and "test_mine.py" in line

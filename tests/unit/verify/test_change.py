@@ -6,13 +6,13 @@ from pathlib import Path
 import pytest
 
 from lab.cli import main
-from lab.errors import BadInput
+from lab.core.errors import BadInput
+from lab.core.settings import make_settings
 from lab.plan.catalogue import read_catalogue
-from lab.settings import make_settings
-from lab.site.making import make_site, proposals
-from lab.site.reading import read_site
+from lab.replica.site.loader import read_site
+from lab.replica.site.scaffold import make_site, proposals
 from lab.verify.change import Change, ChangeFile, read_change
-from lab.verify.touched import of_the_other_procedures, scenarios_for, unrehearsed_settings
+from lab.verify.impact import of_the_other_procedures, scenarios_for, unrehearsed_settings
 
 STORED = make_settings("verified")
 

@@ -31,12 +31,12 @@ def test_what_a_release_adds_or_raises(old: str, new: str, seconds: list[float])
 
 
 def test_variables_and_releases_get_the_same_objection(tmp_path: Path) -> None:
-    (tmp_path / "lab" / "his").mkdir(parents=True)
-    (tmp_path / "lab" / "his" / "new.py").write_text("TIMEOUT = 90")
+    (tmp_path / "lab" / "sample" / "his").mkdir(parents=True)
+    (tmp_path / "lab" / "sample" / "his" / "new.py").write_text("TIMEOUT = 90")
     times = {"app_server_call_timeout": 90, "app_server_request_timeout": 9, "app_server_port": 8080}
     assert too_long(Change(variables={"appservers": times}, programs=tmp_path), SAMPLE) == [
         f"a request may hang for 90 s ({where}), the plan allows 10 s"
-        for where in ("app_server_call_timeout", "lab/his/new.py:1: TIMEOUT")
+        for where in ("app_server_call_timeout", "lab/sample/his/new.py:1: TIMEOUT")
     ]
 
 

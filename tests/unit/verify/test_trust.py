@@ -1,6 +1,6 @@
 """What `lab bench verify` says of comparisons whose answers are known."""
 
-from lab.verify.comparing import compare
+from lab.verify.comparison import compare
 from tests.bench.comparisons import Trust, lines
 
 USUAL, LONGER = (6.0, 6.1, 6.2, 6.3, 6.4), (7.2, 7.4, 7.3, 7.6, 7.7)

@@ -4,7 +4,7 @@ argument_specs:
     short_description: An application server
     description: HttpServer (HAProxy) on one address, balancing the application programs CE00 and CE01 of the HIS.
     options:
-      app_server_payload: {type: path, description: Tarball of lab.his on the control machine; needed for `bake`.}
+      app_server_payload: {type: path, description: Tarball of lab.sample.his on the control machine; needed for `bake`.}
       app_server_libraries: {type: path, description: Tarball of its locked libraries on the control machine; needed for `bake`.}
       app_server_directory: {type: path, default: /opt/his, description: Directory of the programs.}
       app_server_user: {type: str, default: his, description: Account that the programs run under.}

@@ -4,7 +4,7 @@
     that:
       - app_server_payload is defined
       - app_server_libraries is defined
-    fail_msg: app_server_payload or app_server_libraries is missing; give the tarballs of lab.his and of its libraries
+    fail_msg: app_server_payload or app_server_libraries is missing; give the tarballs of lab.sample.his and of its libraries
     quiet: true
   tags: [bake]
 

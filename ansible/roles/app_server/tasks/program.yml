@@ -54,7 +54,7 @@
 
 - name: Read the lock file
   ansible.builtin.stat:
-    path: "{{ app_server_directory }}/releases/{{ __app_server_release }}/lab/his/requirements.lock"
+    path: "{{ app_server_directory }}/releases/{{ __app_server_release }}/lab/sample/his/requirements.lock"
     checksum_algorithm: sha256
   register: __app_server_lock
 

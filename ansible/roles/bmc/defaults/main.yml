@@ -2,7 +2,7 @@
 bmc_user: admin
 # Port of the Redfish service, on every address of the BMC.
 bmc_port: 443
-# Socket of lab.bmc.proxy, which switches the server on and off.
+# Socket of lab.services.bmc.proxy, which switches the server on and off.
 bmc_engine_socket: /run/engine/engine
 # Seconds a graceful shutdown may take before the server is killed.
 bmc_stop_timeout: 120

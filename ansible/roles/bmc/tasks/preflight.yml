@@ -1,7 +1,7 @@
 - name: Check that the payload is given
   ansible.builtin.assert:
     that: bmc_payload is defined
-    fail_msg: bmc_payload is missing; give the tarball of lab.bmc
+    fail_msg: bmc_payload is missing; give the tarball of lab.services.bmc
     quiet: true
   tags: [bake]
 

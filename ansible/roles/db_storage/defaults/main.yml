@@ -11,7 +11,7 @@ db_storage_attach_timeout: "{{ 15 if db_storage_kind == 'array' else 5 }}"
 db_storage_controllers: []
 # The file system on the LUN.
 db_storage_file_system: ext4
-# Timings in seconds that override those in lab/array/settings.py.
+# Timings in seconds that override those in lab/services/array/settings.py.
 db_storage_timing: {}
 # Loop devices that are made on the server; the kernel picks one of them for the LUN.
 db_storage_loop_devices: 128

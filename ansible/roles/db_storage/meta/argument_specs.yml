@@ -4,7 +4,7 @@ argument_specs:
     description: Installs lab-storage, which acquires and releases exclusive ownership of a volume or of a disk array's LUN.
     options:
       db_storage_kind: {type: str, default: volume, choices: [volume, array], description: What the storage is.}
-      db_storage_payload: {type: path, description: Tarball of lab.array on the control machine; needed for `bake`.}
+      db_storage_payload: {type: path, description: Tarball of lab.services.array on the control machine; needed for `bake`.}
       db_storage_path: {type: path, default: /opt/oracle/oradata, description: Mount point of the shared storage.}
       db_storage_uid: {type: int, default: 54321, description: Numeric owner of the files in it.}
       db_storage_gid: {type: int, default: 54321, description: Numeric group of the files in it.}

@@ -10,7 +10,7 @@
 - name: Check that the payload is given
   ansible.builtin.assert:
     that: db_storage_payload is defined
-    fail_msg: db_storage_payload is missing; give the tarball of lab.array
+    fail_msg: db_storage_payload is missing; give the tarball of lab.services.array
     quiet: true
   tags: [bake]
 

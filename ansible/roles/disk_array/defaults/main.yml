@@ -9,7 +9,7 @@ disk_array_disks: []
 disk_array_peers: []
 # Whether this controller owns the array when both are healthy.
 disk_array_preferred: false
-# Timings in seconds that override those in lab/array/settings.py.
+# Timings in seconds that override those in lab/services/array/settings.py.
 disk_array_timing: {}
 # Packages that the programs need.
 disk_array_packages: [python3]

@@ -1,10 +1,10 @@
 argument_specs:
   main:
     short_description: One part of a redundant disk array
-    description: Installs and runs lab.array as one of the array's controllers or one of its disks.
+    description: Installs and runs lab.services.array as one of the array's controllers or one of its disks.
     options:
       disk_array_part: {type: str, default: controller, choices: [controller, disk], description: Which part this server is.}
-      disk_array_payload: {type: path, description: Tarball of lab.array on the control machine; needed for `bake`.}
+      disk_array_payload: {type: path, description: Tarball of lab.services.array on the control machine; needed for `bake`.}
       disk_array_lun_bytes: {type: int, default: 2147483648, description: Size in bytes of the LUN that the array presents to its servers.}
       disk_array_folder: {type: path, description: "Directory of a disk's blocks, or of a controller's persistent state."}
       disk_array_disks: {type: list, elements: str, default: [], description: "Addresses of a controller's disks, in the order of their slots."}

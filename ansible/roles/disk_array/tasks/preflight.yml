@@ -1,7 +1,7 @@
 - name: Check that the payload is given
   ansible.builtin.assert:
     that: disk_array_payload is defined
-    fail_msg: disk_array_payload is missing; give the tarball of lab.array
+    fail_msg: disk_array_payload is missing; give the tarball of lab.services.array
     quiet: true
   tags: [bake]
 

@@ -4,7 +4,7 @@ argument_specs:
     short_description: The outpatient emergency server
     description: Its own database, started at boot, a copy of the main one made every night, and the commands to open it.
     options:
-      emergency_server_payload: {type: path, description: Tarball of lab.emergency on the control machine; needed for `bake`.}
+      emergency_server_payload: {type: path, description: Tarball of lab.services.emergency on the control machine; needed for `bake`.}
       emergency_server_source_host: {type: str, default: "", description: Service address of the main database.}
       emergency_server_source_port: {type: int, default: 2222, description: "Port of the main database's SSH server, as in dump_source."}
       emergency_server_source_user: {type: str, default: oracle, description: Account at the main database's SSH server.}

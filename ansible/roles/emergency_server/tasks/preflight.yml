@@ -2,7 +2,7 @@
 - name: Check that the payload is given
   ansible.builtin.assert:
     that: emergency_server_payload is defined
-    fail_msg: emergency_server_payload is missing; give the tarball of lab.emergency
+    fail_msg: emergency_server_payload is missing; give the tarball of lab.services.emergency
     quiet: true
   tags: [bake]
 

@@ -4,7 +4,7 @@ argument_specs:
     short_description: The HIS schema and its data
     description: Brings the schema in a running database up to date and fills it, from any host with Python.
     options:
-      his_schema_payload: {type: path, required: true, description: Tarball of lab.his on the control machine.}
+      his_schema_payload: {type: path, required: true, description: Tarball of lab.sample.his on the control machine.}
       his_schema_libraries: {type: path, required: true, description: Tarball of its locked libraries on the control machine.}
       his_schema_database_host: {type: str, default: "", description: Address of the database.}
       his_schema_database_port: {type: int, default: 1521, description: Port of the database's listener.}

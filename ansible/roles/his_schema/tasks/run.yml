@@ -25,7 +25,7 @@
       changed_when: false
 
     - name: Run the schema's steps
-      ansible.builtin.command: # lab.his.schema is ours: there is no module for it
+      ansible.builtin.command: # lab.sample.his.schema is ours: there is no module for it
         argv: "{{ __his_schema_command + item.argv }}"
       environment: "{{ __his_schema_environment }}"
       register: __his_schema_step

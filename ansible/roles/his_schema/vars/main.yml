@@ -1,5 +1,5 @@
 ---
-__his_schema_command: ["{{ his_schema_directory }}/venv/bin/python", -m, lab.his.schema, --json]
+__his_schema_command: ["{{ his_schema_directory }}/venv/bin/python", -m, lab.sample.his.schema, --json]
 __his_schema_environment:
   PYTHONPATH: "{{ his_schema_directory }}/lib"
   HIS_DSN: "{{ his_schema_database_host }}:{{ his_schema_database_port }}/{{ his_schema_database_service }}"

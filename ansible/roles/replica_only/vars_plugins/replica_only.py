@@ -1,4 +1,4 @@
-"""Switch on the guard of lab/guard/runtime.py when one of the lab's roles is used by hand.
+"""Switch on the guard of lab/replica/guard/runtime.py when one of the lab's roles is used by hand.
 
 A task cannot do this job, since --skip-tags and --start-at-task pass over it. Nor can a callback, which include_role
 does not load. Ansible does load a role's vars plugins however the role is used.
@@ -11,7 +11,7 @@ from typing import Any
 from ansible.plugins.vars import BaseVarsPlugin
 
 try:
-    from lab.guard.runtime import install
+    from lab.replica.guard.runtime import install
 
     install()
 except (ImportError, AttributeError):  # Ansible would turn an ordinary exception into a warning, and go on unguarded

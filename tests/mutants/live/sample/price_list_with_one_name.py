@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from unittest.mock import patch
 
-from lab.cashier import export
-from lab.suites.session import rehearsal
+from lab.rehearsal.suites.session import rehearsal
+from lab.sample.cashier import export
 from tests.mutants.live_mutant import LiveMutant
 
 BROKEN = patch.object(export, "ITEMS", export.ITEMS.replace("p.name", "'Aspirin'"))

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from lab.provision import Lab
+from lab.replica.provision import Lab
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import one_node
 
-ROUTES = "/opt/his/lib/lab/his/clinic_api.py"
+ROUTES = "/opt/his/lib/lab/sample/his/clinic_api.py"
 RIGHT, WRONG = "patient_id=patient_id)", "patient_id=patient_id % 100 + 1)"
 
 

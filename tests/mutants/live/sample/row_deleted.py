@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from lab.provision import Lab
-from lab.rehearsals.final_reads import connect
+from lab.rehearsal.final_reads import connect
+from lab.replica.provision import Lab
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import before_the_reads, one_node
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from lab.checkers.emergency_opened import MARK
-from lab.evidence import Evidence
+from lab.results.checkers.emergency_opened import MARK
+from lab.results.run_data import Evidence
 from tests.mutants.mutant import Mutant
-from tests.mutants.planting import changed_row, told_row
+from tests.mutants.mutations import changed_row, told_row
 
 
 def plant(run: Evidence) -> Evidence:

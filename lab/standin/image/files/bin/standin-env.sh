@@ -21,7 +21,7 @@ fail() { echo "$(basename "$0"): $*" >&2; exit 1; }
 
 # The postmaster's process number while it lives; the server's likewise.
 postmaster() { pgrep -o -u oracle -f "^$PGBIN/postgres -D $PGDATA"; }
-server() { pgrep -o -u oracle -f 'python3 .*-m lab[.]standin[.]tools[.]serve'; }
+server() { pgrep -o -u oracle -f 'python3 .*-m standin[.]tools[.]serve'; }
 
 # gone SECONDS PID...: true when none of the processes is left within the time (zombies do not count).
 gone() {

@@ -1,0 +1,82 @@
+"""`lab report --check`."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterable
+from dataclasses import asdict
+
+import click
+
+from lab.cli.bilingual import echo, option
+from lab.core.errors import LabError
+from lab.core.text import Text, escaped, labelled
+from lab.results.checkers.judge import judge
+from lab.results.report.table import print_verdicts
+from lab.results.run_data import load_evidence
+from lab.results.seal.runs import LIMITS_OF_A_SEAL, inspect
+from lab.results.store import StoredRun, find_run, rejudge
+from lab.results.verdict import EXIT, Outcome, worst
+
+HELP = Text(
+    "Check a stored run's seal and judge it again, without a replica.\n\n"
+    "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of all. The "
+    "new verdict is stored only if the run has no seal. Exit status: 0 passed, 1 failed or was changed, 2 could not be "
+    "judged or has no trusted seal.",
+    "核验已保存演练的封存并重新评判，无需副本。\n\n"
+    "RUN 可以是目录、“流程/时间”或流程名（取其最近一次）；默认取最近一次演练。只有未封存的演练才会保存新结论。"
+    "退出码：0 通过，1 未通过或被改动，2 无法评判或没有可信的封存。",
+)
+
+
+def _trust(context: click.Context, parameter: click.Parameter, keys: tuple[str, ...]) -> None:
+    """Put the keys where every reader of stored runs finds them, for the duration of the command."""
+    before = os.environ.get("LAB_TRUST", "")
+    context.call_on_close(lambda: os.environ.update(LAB_TRUST=before))
+    os.environ["LAB_TRUST"] = " ".join(keys)
+
+
+TRUST = option(
+    "--trust",
+    multiple=True,
+    metavar="FINGERPRINT",
+    envvar="LAB_TRUST",
+    callback=_trust,
+    expose_value=False,
+    help=Text(
+        "Also accept runs sealed with this key, such as your CI's. [default: $LAB_TRUST]",
+        "同时认可用该密钥（如 CI 的密钥）封存的记录。[默认：$LAB_TRUST]",
+    ),
+)
+
+
+@click.command(help=HELP, epilog="Example: lab report --check 3.1-one-node/20261123T041500Z")
+@click.argument("run", required=False)
+@option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
+def command(run: str | None, as_json: bool) -> int:
+    path = find_run(run)
+    seal = inspect(path)
+    try:
+        verdict = judge(load_evidence(path))
+    except LabError as error:
+        error.todo = seal.line() if seal.changes else error.todo
+        raise
+    if not seal.signer and not seal.changes:
+        rejudge(path, verdict)
+    verdict = seal.applied_to(verdict)
+    if as_json:
+        echo(json.dumps({"run": str(path), **verdict.as_dict(), "seal": asdict(seal)}, ensure_ascii=False, indent=1))
+    else:
+        print_verdicts([verdict])
+        if seal.trusted():
+            echo(seal.line() + "\n" + LIMITS_OF_A_SEAL)
+    return EXIT[verdict.verdict]
+
+
+def report_seals(runs: Iterable[StoredRun]) -> Outcome:
+    """Name each run whose seal is not trusted, and return the worst outcome. A run that was killed does not count."""
+    doubtful = [run for run in runs if (run.verdict or run.seal.changes) and not run.seal.trusted()]
+    for run in doubtful:
+        echo(labelled(escaped(str(run.path)), run.seal.line()), err=True)
+    return worst([Outcome.PASS, *(run.seal.outcome for run in doubtful)])

@@ -1,0 +1,34 @@
+"""`lab drill`."""
+
+from __future__ import annotations
+
+import click
+
+from lab.cli.bilingual import echo
+from lab.cli.commands.drill import course, instructor, trainee
+from lab.cli.options import Options, lab_options
+from lab.core.text import Text
+from lab.replica.site.sensitive import training_warnings
+
+
+@click.group(
+    commands=[*course.COMMANDS, *trainee.COMMANDS, *instructor.COMMANDS],
+    invoke_without_command=True,
+    help=Text(
+        "Practise the emergency plan: patients are waiting, and you put the hospital right.\n\n"
+        "Without a command, show where you are: the running drill, or your course and what comes next.",
+        "演练应急预案：患者在等，由您恢复医院系统。\n\n不带子命令时显示当前进度：正在进行的演练，或您的课程和下一题。",
+    ),
+    epilog="\b\nExample:\n  lab drill\n  lab drill start --who wang --lang zh\n  lab drill done",
+)
+@course.WHO
+@lab_options("lang", "json")
+def command(options: Options, who: str) -> None:
+    context = click.get_current_context()
+    for warning in training_warnings() if context.invoked_subcommand in (None, "start") else ():
+        echo(warning, err=True)
+    if context.invoked_subcommand:  # options before its name count as if they were behind it
+        given = {"lab": options.lab, "who": who, "json": options.json}
+        context.default_map = {context.invoked_subcommand: {name: value for name, value in given.items() if value}}
+    else:
+        course.where_i_am(options, who)

@@ -1,0 +1,236 @@
+"""The commands before and after a drill: the course, the start, the end and the questions."""
+
+from __future__ import annotations
+
+import getpass
+import random
+import time
+from collections.abc import Mapping, Sequence
+
+import click
+
+from lab.cli.bilingual import option
+from lab.cli.commands.drill.display import table, trainees_room
+from lab.cli.commands.drill.trainee import show_concerns
+from lab.cli.options import Options, lab_options
+from lab.cli.progress import progress
+from lab.core.errors import BadInput
+from lab.core.settings import chosen_site, state_root
+from lab.core.text import Text
+from lab.plan.catalogue import read_catalogue
+from lab.replica.provision import Lab
+from lab.replica.site.loader import read_site
+from lab.training.drills import register, words
+from lab.training.drills.course import drills_of, next_drill
+from lab.training.drills.debrief import corrected, debriefing, questions, what_next
+from lab.training.drills.drill import Drill, drill_named
+from lab.training.drills.launcher import await_result, start
+from lab.training.drills.state import SECRET, Room
+
+WHO = option(
+    "--who",
+    default="",
+    help=Text(
+        "The trainee's name. [default: this lab's last, or your user name]",
+        "学员姓名。[默认：本环境上一位学员，或您的用户名]",
+    ),
+)
+HEADS = (
+    *(Text("no.", "序号"), Text("drill", "演练"), Text("title", "题目"), Text("difficulty", "难度")),
+    *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("mark", "我的得分")),
+)
+LEVELS = Text(
+    "Levels of the emergency plan: 3 (mildest) a spare part takes over, 2 the emergency server, 1 paper.\n"
+    "`lab drill list` has every drill.",
+    "预案级别：3 级靠冗余，2 级用应急服务器，1 级转手工。`lab drill list` 列出全部演练。",
+)
+PROGRESS = Text(
+    "{}: {} of the course's {} drills passed. Not you? Add `--who NAME`.",
+    "{0}：课程共 {2} 题，已合格 {1} 题。不是您？请加 `--who 姓名`。",
+)
+MARKING = Text("checking that nothing was lost, and tidying up", "正在核对有无业务丢失，并整理环境")
+
+
+def offered() -> list[Drill]:
+    """Those that the chosen hospital can have."""
+    return drills_of(read_site(chosen_site()))
+
+
+def where_i_am(options: Options, who: str) -> None:
+    """The running drill's ticket and calls, or else the course."""
+    room, drills, trainee = Room.of(options.stored_settings()), offered(), _trainee(options, who)
+    passed, course = _passed(trainee), [drill for drill in drills if drill.course]
+    lines: list[str] = [PROGRESS.format(trainee["who"], sum(one.id in passed for one in course), len(course)), ""]
+    if room.under_way():
+        lines += _so_far(room, [drill for drill in drills if drill.id not in passed])
+    else:
+        lines += [_table(course, passed), "", LEVELS, what_next(drills, passed)]
+    following = next_drill(drills, passed)
+    answer = {**trainee, "passed": passed, "next": following and following.id, "under_way": room.under_way()}
+    options.show(answer, words.LINES.join(lines))
+
+
+def _so_far(room: Room, to_do: Sequence[Drill]) -> list[str]:
+    facts = room.require()
+    room.calls()  # they are in the timeline
+    events = [words.told_after(facts["began"], event) for event in room.events() if event.kind not in SECRET]
+    clock = Text("Time so far: {}", "已用时 {}").format(words.duration(time.time() - facts["began"]))
+    following = next_drill(to_do, [facts["drill"]] if facts["announced"] else [])
+    after = [Text("After this one: {}", "之后的一题：{}").format(words.heading(following))] if following else []
+    return [words.ticket(drill_named(facts["drill"]), facts), "", clock, *events, *after]
+
+
+@click.command(
+    "list",
+    help=Text("List all drills, the course first.", "列出全部演练，课程在前。"),
+    epilog="Example: lab drill list --lang zh",
+)
+@WHO
+@lab_options("lang", "json")
+def list_(options: Options, who: str) -> None:
+    drills = offered()
+    answer = {drill.id: drill.model_dump(include={"procedure", "difficulty", "course", "par"}) for drill in drills}
+    options.show(answer, _table(drills, _passed(_trainee(options, who))))
+
+
+@click.command(
+    "start",
+    help=Text("Begin your next drill, or the one named.", "开始下一题，或指定的演练。"),
+    epilog="Example: lab drill start --lang zh --who wang --staff-number 0412",
+)
+@click.argument("name", metavar="[DRILL]", required=False)
+@WHO
+@option(
+    "--staff-number", default="", help=Text("For the training record; remembered.", "工号，用于培训记录；只需填一次。")
+)
+@option(
+    "--department", default="", help=Text("For the training record; remembered.", "科室，用于培训记录；只需填一次。")
+)
+@option(
+    "--instructor", default="", help=Text("For the training record; remembered.", "教员，用于培训记录；只需填一次。")
+)
+@option(
+    "--unannounced",
+    is_flag=True,
+    help=Text("No ticket; without DRILL, drawn by lot.", "不预告故障；未指定演练时随机抽题。"),
+)
+@lab_options("new", "lang", "json")
+def start_(options: Options, name: str | None, who: str, unannounced: bool, **details: str) -> None:
+    trainee, drills = _trainee(options, who, **details), offered()
+    drill = drill_named(name, drills) if name else _chosen(drills, _passed(trainee), by_lot=unannounced)
+    lab = Lab(options.new_settings())
+    with progress(quiet=options.json) as say:
+        began = start(lab, drill, trainee, options.language, say, announced=not unannounced)
+    answer = {"drill": None if unannounced else drill.id, "began": began}
+    options.show(answer, words.ticket(drill, Room.of(lab.settings).facts()))
+
+
+def _chosen(drills: Sequence[Drill], passed: Mapping[str, int], *, by_lot: bool) -> Drill:
+    if not by_lot and (drill := next_drill(drills, passed)):
+        return drill
+    fair = [drill for drill in drills if not drill.steps] or drills  # the others need their ticket
+    return random.choice([drill for drill in fair if drill.id not in passed] or fair)
+
+
+@click.command(
+    help=Text(
+        "Finish, and get the mark and the explanation.\n\nExit status: 0 passed, 1 not.",
+        "结束演练，查看得分和讲解。\n\n退出码：0 合格，1 不合格。",
+    ),
+    epilog="Example: lab drill done",
+)
+@lab_options("lang", "json")
+def done(options: Options) -> int:
+    room = trainees_room(options)
+    state = room.ask("done")
+    return _end(options, room) if state["solved"] else show_concerns(options, state)
+
+
+@click.command(help=Text("Give up, and get the explanation.", "放弃本题，查看讲解。"), epilog="Example: lab drill stop")
+@option(
+    "--all",
+    "everybody",
+    is_flag=True,
+    help=Text("For the instructor: end the drills of all labs.", "教员用：结束所有环境中的演练。"),
+)
+@lab_options("lang", "json")
+def stop(options: Options, everybody: bool) -> int:
+    if not everybody:
+        room = trainees_room(options)
+        room.ask("stop")
+        return _end(options, room)
+    rooms = {one.parent.name: Room(one) for one in sorted(state_root().glob("*/drill")) if Room(one).running()}
+    for room in rooms.values():
+        room.ask("stop")
+    with progress(quiet=options.json) as say:
+        for name, room in rooms.items():
+            say(f"{name}: " + MARKING)
+            await_result(room)
+    ended = {name: room.facts()["who"] for name, room in rooms.items()}
+    options.show(ended, "\n".join(f"{name}: {who}" for name, who in ended.items()))
+    return 0
+
+
+@click.command(
+    help=Text("Show the last drill's mark and explanation again.", "重看上一题的得分和讲解。"),
+    epilog="Example: lab drill review",
+)
+@lab_options("lang", "json")
+def review(options: Options) -> None:
+    _debrief(options, _finished(options))
+
+
+@click.command(
+    help=Text("Answer the last drill's questions.", "回答上一题的自测题。"), epilog="Example: lab drill answer a c"
+)
+@click.argument("letters", nargs=-1, required=True)
+@lab_options("lang")
+def answer(options: Options, letters: tuple[str, ...]) -> None:
+    asked = questions(drill_named(_finished(options).facts()["drill"]))
+    options.show({}, words.LINES.join(corrected(asked, "".join(letters))))
+
+
+def _finished(options: Options) -> Room:
+    room = Room.of(options.stored_settings())
+    if "passed" not in room.facts().get("result", {}):
+        raise BadInput(
+            Text("There is no finished drill", "还没有已结束的演练"), todo=Text("See `lab drill`", "请查看 `lab drill`")
+        )
+    return room
+
+
+def _end(options: Options, room: Room) -> int:
+    with progress(quiet=options.json) as say:
+        say(MARKING)
+        result = await_result(room)
+    _debrief(options, room)
+    return 0 if result["passed"] else 1
+
+
+def _debrief(options: Options, room: Room) -> None:
+    facts = room.facts()
+    drill, result = drill_named(facts["drill"]), facts["result"]
+    following = what_next(offered(), _passed(facts), None if result["passed"] else drill)
+    options.show(result, words.LINES.join([debriefing(drill, {**facts, **result}), "", following]))
+
+
+def _trainee(options: Options, who: str, **details: str) -> dict[str, str]:
+    last = Room.of(options.stored_settings()).facts()
+    if not who and not details.get("staff_number"):
+        details["staff_number"] = last.get("staff_number", "")
+    return register.trainee(who.strip() or last.get("who") or getpass.getuser(), **details)
+
+
+def _passed(trainee: Mapping[str, str]) -> dict[str, int]:
+    return register.passed(trainee["who"], trainee.get("staff_number", ""))
+
+
+def _table(drills: Sequence[Drill], passed: Mapping[str, int]) -> str:
+    def row(drill: Drill) -> tuple[object, ...]:
+        levels = words.DIFFICULTY[drill.difficulty], read_catalogue().procedure(drill.procedure).level
+        return drill.course or "", drill.id, drill.title, *levels, f"{drill.par:g}", passed.get(drill.id, "")
+
+    return table(HEADS, map(row, drills))
+
+
+COMMANDS = (list_, start_, done, stop, review, answer)

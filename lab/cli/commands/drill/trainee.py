@@ -1,0 +1,120 @@
+"""The trainee's commands while the clock runs."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Mapping
+from typing import Any
+
+import click
+
+from lab.cli.bilingual import echo
+from lab.cli.commands.drill.display import trainees_room
+from lab.cli.options import Options, lab_options
+from lab.core.errors import BadInput
+from lab.core.text import Text, local
+from lab.training.drills import words
+from lab.training.drills.spare_parts import PARTS
+
+STILL_WRONG = Text("Still wrong:", "尚未恢复：")
+IN_ORDER = Text(
+    "Everything is in order. `lab drill done` ends the drill.", "一切正常。用 `lab drill done` 结束演练并评分。"
+)
+
+
+@click.command(
+    help=Text("Get the next hint; it costs ten points.", "要一条提示，扣 10 分。"), epilog="Example: lab drill hint"
+)
+@lab_options("lang", "json")
+def hint(options: Options) -> None:
+    room = trainees_room(options)
+    text = room.ask("hint")
+    heard = words.LINES.join(map(words.told, room.calls()))
+    options.show({"hint": text}, heard if text else Text("There are no more hints.", "没有更多提示了。"))
+
+
+@click.command(
+    help=Text(
+        "Call the hardware engineer to SERVER.\n\n"
+        "He replaces PART ({}) and switches the server on. Without PART, he asks. "
+        "A needless visit costs points and minutes.",
+        "向硬件工程师报修。\n\n工程师到 SERVER 更换 PART（{}）并开机。不写 PART 时他会询问。白跑一趟要扣分、加时。",
+    ).format(", ".join(PARTS)),
+    epilog="Example: lab drill call dbserver-a power-supply",
+)
+@click.argument("server")
+@click.argument("part", required=False)
+@lab_options("lang", "json")
+def call(options: Options, server: str, part: str | None) -> None:
+    room = trainees_room(options)
+    room.require()
+    part = part or _asked_for_the_part(options, server)
+    part = next((key for key, known in PARTS.items() if part in (known.name.en, known.name.zh)), part)
+    _answered(options, room.ask("call", host=server, part=part))
+
+
+def _asked_for_the_part(options: Options, server: str) -> str:
+    echo(options.pasteable(words.WHICH_PART.format(host=server)), err=True)
+    if not sys.stdin.isatty():
+        todo = Text("Run `lab drill call {} PART`", "请运行 `lab drill call {} 部件`").format(server)
+        raise BadInput(Text("The engineer has not set off yet", "工程师还没有出发"), todo=todo)
+    return str(click.prompt(local(Text("Part (Ctrl-C hangs up)", "部件（Ctrl-C 挂断）")), err=True)).strip()
+
+
+@click.command(
+    help=Text(
+        "Switch servers on or off.\n\n`array` stands for the whole disk array.",
+        "给服务器开机或关机。\n\n`array` 表示整个磁盘阵列。",
+    ),
+    epilog="Example: lab drill power dbserver-a dbserver-b on",
+)
+@click.argument("servers", nargs=-1, required=True)
+@click.argument("state", type=click.Choice(["on", "off"]))
+@lab_options("lang", "json")
+def power(options: Options, servers: tuple[str, ...], state: str) -> None:
+    _answered(options, trainees_room(options).ask("power", hosts=servers, on=state == "on"))
+
+
+@click.command(
+    help=Text(
+        "Telephone departments or a cashier.\n\n"
+        "WHOM is the departments' usual application server, and WHAT the server to use now. "
+        "Or WHOM is a cashier's PC, and WHAT the code that approves its price list, or `prices` to load the newest.",
+        "打电话通知科室或收费员。\n\nWHOM 是科室平时用的应用服务器，WHAT 是现在要改用的服务器。"
+        "WHOM 也可以是收费电脑，这时 WHAT 是价表的批准码，或 `prices`（装入最新价表）。",
+    ),
+    epilog="Example: lab drill tell appserver-2 appserver-1",
+)
+@click.argument("whom")
+@click.argument("what")
+@lab_options("lang", "json")
+def tell(options: Options, whom: str, what: str) -> None:
+    _answered(options, trainees_room(options).ask("tell", whom=whom, message=what))
+
+
+@click.command(
+    help=Text(
+        "See what departments and warning lights still report.\n\nExit status: 0 nothing, 1 something.",
+        "查看还有什么没恢复。\n\n退出码：0 全部恢复，1 尚未恢复。",
+    ),
+    epilog="Example: lab drill check",
+)
+@lab_options("lang", "json")
+def check(options: Options) -> int:
+    return show_concerns(options, trainees_room(options).ask("check"))
+
+
+def show_concerns(options: Options, state: Mapping[str, Any]) -> int:
+    """Print what is still wrong; the exit status."""
+    concerns = words.concerns(state)
+    working = [] if state["desks"] or state.get("elsewhere") else [words.WORKING]
+    lines = [*working, STILL_WRONG, *("  " + line for line in concerns)] if concerns else [IN_ORDER]
+    options.show({"concerns": concerns}, words.LINES.join(lines))
+    return 1 if concerns else 0
+
+
+def _answered(options: Options, said: str) -> None:
+    options.show({"said": said}, said)
+
+
+COMMANDS = (hint, call, power, tell, check)

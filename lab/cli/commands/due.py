@@ -1,0 +1,84 @@
+"""`lab due`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+import click
+
+from lab.cli.bilingual import echo, option
+from lab.cli.commands.check import TRUST
+from lab.cli.commands.evidence import file_errors
+from lab.cli.options import Options, lab_options
+from lab.core.errors import BadInput
+from lab.core.text import COLON, Text
+from lab.plan.catalogue import read_catalogue
+from lab.training.dossier import due
+from lab.training.dossier.words import LINES, day, listed, words
+
+
+@click.command(
+    help=Text(
+        "List the clauses that have no fresh proof.\n\nA proof is a sealed rehearsal that passed within the "
+        "last year, with this plan and this configuration. Exit status: 0 nothing is due, 1 something is, 2 "
+        "bad input.",
+        "列出没有有效证据的预案条款。\n\n有效证据指一年内按现行预案和配置通过并封存的演练。退出码：0 均有效"
+        "，1 有条款待演练，2 输入有误。",
+    ),
+    epilog="Example: lab due --calendar rehearsals.ics",
+)
+@option(
+    "--days",
+    type=click.IntRange(1, 3650),
+    default=due.YEAR,
+    show_default=True,
+    help=Text("For how many days a proof counts.", "证据的有效天数。"),
+)
+@option("--metrics", is_flag=True, help=Text("Print Prometheus' text format.", "以 Prometheus 文本格式输出。"))
+@option(
+    "--calendar",
+    type=click.Path(dir_okay=False, path_type=Path),
+    help=Text("Also write the due dates to this iCalendar file.", "同时把到期日写入该日历文件。"),
+)
+@TRUST
+@lab_options("kind", "inventory", "json")
+def command(options: Options, days: int, metrics: bool, calendar: Path | None) -> int:
+    fresh = due.Freshness(options.new_settings(), days)
+    with file_errors():
+        proofs = fresh.proofs()
+        if calendar:
+            _write(calendar, due.calendar(proofs, fresh.settings.name, fresh.now))
+    if metrics:
+        echo(due.metrics(proofs, fresh.settings.engine, fresh.now.date()))
+    else:
+        rows = {
+            one.clause.id: {"due": one.why or None, "run": one.run, "until": one.until and str(one.until)}
+            for one in proofs
+        }
+        options.show({"engine": fresh.settings.engine, "clauses": rows}, LINES.join(_lines(proofs, fresh)))
+    return 1 if any(one.why for one in proofs) else 0
+
+
+def _write(path: Path, calendar: bytes) -> None:
+    if path.exists() and path.stat().st_size and due.PRODUCT.encode() not in path.read_bytes():
+        what = Text("The file exists, and is not a calendar of `lab due`", "文件已存在，且不是 `lab due` 生成的日历")
+        raise BadInput(what, where=str(path), todo=Text("Name a new one", "请另指定一个"))
+    path.write_bytes(calendar)
+    echo(Text("calendar: ", "日历：") + str(path), err=True)
+
+
+def _lines(proofs: Sequence[due.Proof], fresh: due.Freshness) -> Iterator[str]:
+    for name, some in due.by_procedure(proofs).items():
+        stale = [one for one in some if one.why]
+        state = (
+            words("due.some", len(stale), len(some))
+            if stale
+            else words("due.fresh", day(due.next_date(some, fresh.now.date())))
+        )
+        yield f"{name:24}" + read_catalogue().title(name) + COLON + state
+        for why in dict.fromkeys(one.why for one in stale):
+            ids = [one.clause.id for one in stale if one.why == why]
+            yield "    " + words(f"due.{why}") + COLON + (Text("all", "全部") if len(ids) == len(some) else listed(ids))
+    count = sum(bool(one.why) for one in proofs)
+    yield words("due.total" if count else "due.nothing", count, len(proofs), fresh.settings.engine)

@@ -1,0 +1,203 @@
+"""`lab evidence`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+from pathlib import Path
+
+import click
+
+from lab.cli.bilingual import echo, option
+from lab.cli.commands.check import TRUST
+from lab.cli.options import Options, lab_options
+from lab.cli.progress import progress
+from lab.core.errors import BadInput
+from lab.core.settings import PROJECT, chosen_site, replaced
+from lab.core.text import Text, escaped
+from lab.results.report.table import print_verdicts
+from lab.results.seal.runs import LIMITS_OF_A_SEAL
+from lab.results.seal.signature import own_fingerprint
+from lab.training.dossier import selection, writer
+from lab.training.dossier.due import Freshness
+from lab.training.dossier.verification import Verification, verify
+from lab.training.dossier.words import LINES, words
+
+FOLDER = click.Path(file_okay=False, path_type=Path)
+EXISTING = click.Path(file_okay=False, exists=True, path_type=Path)
+
+
+class WritesByDefault(click.Group):
+    """`lab evidence RUN` is `lab evidence write RUN`."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        chosen = {*self.commands, *ctx.help_option_names} & set(args)
+        return super().parse_args(ctx, args if chosen else ["write", *args])
+
+
+@click.group(
+    cls=WritesByDefault,
+    help=Text(
+        "Write the papers of an exercise to sign and file, or verify them.\n\n`lab evidence [RUN]... [--day]` "
+        "is short for `lab evidence write`. See docs/evidence.md.",
+        "生成供签字归档的演练档案，或核验档案。\n\n`lab evidence [RUN]... [--day"
+        "]` 即 `lab evidence write`。详见 docs/evidence.md。",
+    ),
+    epilog="Example: lab evidence --day --lang zh",
+)
+def command() -> None:
+    pass
+
+
+@command.command(
+    help=Text(
+        "Write Word forms, one PDF and the sealed records.\n\nRUN is as for `lab report`. Default: the newest "
+        "rehearsal or drill. Exit status: 0 written, whatever the verdicts; 2 bad input, or a run is not "
+        "sealed or was changed.",
+        "生成 Word 表格、一份 PDF 和封存的记录。\n\nRUN 的写法同 `lab report`；默"
+        "认取最近一次演练。退出码：0 已生成（无论结论如何）；2 输入有误，或记录未封存、被改动。",
+    ),
+    epilog="Example: lab evidence 3.1-one-node --out dossier",
+)
+@click.argument("runs", metavar="[RUN]...", nargs=-1)
+@option("--day", is_flag=True, help=Text("All runs of the last day that has any.", "最近一天的全部演练。"))
+@option("--date", type=click.DateTime(["%Y-%m-%d"]), help=Text("All runs of this day.", "这一天的全部演练。"))
+@option(
+    "--out", type=FOLDER, help=Text("A new folder. [default: in runs/evidence]", "新目录。[默认：runs/evidence 下]")
+)
+@option(
+    "--forms",
+    type=EXISTING,
+    help=Text("Your details and letterhead. [default: forms]", "贵院的信息和信头。[默认：forms]"),
+)
+@TRUST
+@lab_options("json")
+def write(
+    options: Options,
+    runs: tuple[str, ...],
+    day: bool,
+    date: datetime | None,
+    out: Path | None,
+    forms: Path | None,
+) -> int:
+    if runs and (day or date):
+        raise BadInput(
+            Text("Name runs or a day, not both", "演练和日期只能指定其一"),
+            todo=Text("For an earlier day, use --date", "较早的某一天请用 --date"),
+        )
+    with file_errors(), progress(quiet=options.json) as say:
+        chosen = selection.of_a_day(date.date() if date else None) if day or date else selection.named(runs)
+        fresh = Freshness(replaced(options.new_settings(), engine=chosen[-1].run["engine"]))
+        out = out or writer.free_folder(chosen)
+        made = writer.write_dossier(chosen, out, forms or own_forms(), fresh, say)
+    answer = {"folder": str(out), "pdf": str(out / writer.PDF), "fingerprint": made.signer, "digest": made.digest}
+    witness = Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
+        made.signer, made.digest
+    )
+    options.show(
+        answer,
+        LINES.join(
+            [
+                made.result,
+                witness,
+                LIMITS_OF_A_SEAL,
+                Text("folder: {}\nto print and sign: {}", "档案目录：{}\n请打印并签字：{}").format(
+                    out, out / writer.PDF
+                ),
+            ]
+        ),
+    )
+    return 0
+
+
+@command.command(
+    "verify",
+    help=Text(
+        "Check the seals and judge the runs again, offline.\n\nFOLDER is a dossier or a single run. Exit "
+        "status: 0 intact, whatever the verdicts; 1 changed or not sealed; 2 bad input.",
+        "离线核验封存并重新评判。\n\nFOLDER 为演练档案或单次演练的目录。退出码：0 内容完整（无论结论"
+        "如何）；1 被改动或未封存；2 输入有误。",
+    ),
+    epilog="Example: lab evidence verify dossier --fingerprint SHA256:…",
+)
+@click.argument("folder", type=EXISTING)
+@option(
+    "--fingerprint",
+    "--digest",
+    "witnessed",
+    multiple=True,
+    help=Text(
+        "The key's fingerprint or the records' digest, from the hand-signed sign-in sheet.",
+        "手写签名的签到表上的密钥指纹或记录摘要值。",
+    ),
+)
+@option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
+def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> int:
+    with file_errors():
+        found = verify(folder.resolve(), witnessed)
+    known = bool(witnessed) or found.signer == own_fingerprint()
+    if as_json:
+        answer = {"intact": not found.problems, "origin_confirmed": known and not found.problems, **vars(found)}
+        answer["verdicts"] = [one.as_dict() for one in found.verdicts]
+        echo(json.dumps(answer, ensure_ascii=False, indent=1, default=sorted))
+    elif found.problems:
+        echo(
+            LINES.join(
+                [*found.problems, Text("NOT VERIFIED: this is not what was sealed.", "核验未通过：内容与封存时不符。")]
+            )
+        )
+    else:
+        print_verdicts(found.verdicts)
+        echo(LINES.join([*_particulars(found), words("verify.ok" if known else "verify.compare")]))
+    return 1 if found.problems else 0
+
+
+@command.command(
+    help=Text(
+        "Make a letterhead and a file of details for you to edit.\n\nFOLDER is forms in your site's folder or "
+        "the checkout, unless you name another.",
+        "生成可编辑的信头模板和医院信息文件。\n\nFOLDER 默认为贵院目录或项目目录下的 forms。",
+    ),
+    epilog="Example: lab evidence init",
+)
+@click.argument("folder", type=FOLDER, required=False)
+def init(folder: Path | None) -> int:
+    with file_errors():
+        for path, new in writer.start_forms(folder or own_forms()).items():
+            echo((Text("written: ", "已生成：") if new else Text("kept as it is: ", "已存在，未改动：")) + str(path))
+    return 0
+
+
+@contextmanager
+def file_errors() -> Iterator[None]:
+    """A file that cannot be read or written is bad input."""
+    try:
+        yield
+    except OSError as error:
+        todo = Text("Check the path, its permissions and the free space", "请检查路径、权限和剩余空间")
+        raise BadInput(Text("A file cannot be read or written", "无法读写文件"), where=str(error), todo=todo) from None
+
+
+def own_forms() -> Path:
+    """Where the hospital keeps its details and its letterhead."""
+    return (chosen_site() or PROJECT) / "forms"
+
+
+def _particulars(found: Verification) -> Iterator[str]:
+    for one in found.drills:
+        yield Text(
+            "The table judges the data only. The drill of {}: {} points, {}", "上表只评判数据。{}的培训演练：{} 分，{}"
+        ).format(
+            *(escaped(str(one[key])) for key in ("who", "points")),
+            words("outcome.pass" if one["passed"] else "outcome.fail"),
+        )
+    yield Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
+        found.signer, found.digest
+    )
+    yield from (
+        Text("runs were first sealed with another key: {}", "有记录最初由另一把密钥封存：{}").format(key)
+        for key in sorted(found.first_signers - {found.signer})
+    )
+    yield LIMITS_OF_A_SEAL

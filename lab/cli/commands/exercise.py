@@ -1,0 +1,247 @@
+"""`lab exercise`."""
+
+from __future__ import annotations
+
+import shlex
+import sys
+from collections.abc import Iterator
+from ipaddress import IPv4Address
+from pathlib import Path
+
+import click
+
+from lab.cli.bilingual import echo, option, speaking
+from lab.cli.commands.drill.display import table
+from lab.cli.commands.evidence import file_errors, own_forms
+from lab.cli.options import Options, lab_options
+from lab.cli.progress import progress
+from lab.core.errors import BadInput
+from lab.core.settings import chosen_site
+from lab.core.text import Text, local
+from lab.replica.provision import Lab
+from lab.replica.site.loader import read_site
+from lab.replica.site.sensitive import training_warnings
+from lab.replica.site.site import Site
+from lab.results.checkers.afternoon import Afternoon
+from lab.results.report.table import print_verdicts
+from lab.results.run_data import load_evidence
+from lab.results.store import stored_verdict
+from lab.results.verdict import EXIT, Outcome
+from lab.training.dossier import exercise_results
+from lab.training.dossier.form import FormTable, Heading
+from lab.training.dossier.selection import exercise_before
+from lab.training.dossier.word import LETTERHEAD
+from lab.training.dossier.words import LINES
+from lab.training.exercises import questions
+from lab.training.exercises.folder import FILE, Folder
+from lab.training.exercises.launcher import await_run, close_exercise, open_exercise, room_of
+from lab.training.exercises.papers import PDF, write_papers
+from lab.training.exercises.words import words
+
+FOLDER = click.argument("folder", type=click.Path(file_okay=False, path_type=Path), default="exercise")
+
+
+@click.group(
+    invoke_without_command=True,
+    help=Text(
+        "Hold the yearly exercise: the departments' staff work at the replica's desks while it fails.\n\n"
+        "Without a command, show whether one is open. FOLDER is `exercise` unless you name another. "
+        "See docs/exercise.md.",
+        "组织年度应急演练：各科室人员在副本的窗口上实际操作，其间系统发生故障。\n\n"
+        "不带子命令时显示是否有演练正在进行。FOLDER 默认为 `exercise`。详见 docs/exercise.zh.md。",
+    ),
+    epilog="\b\nExample:\n  lab exercise new --lang zh\n  lab exercise try\n  lab exercise open\n  lab exercise close",
+)
+@lab_options("lang", "json")
+def command(options: Options) -> None:
+    context = click.get_current_context()
+    for warning in training_warnings() if context.invoked_subcommand in (None, "new", "try", "open") else ():
+        echo(warning, err=True)
+    if context.invoked_subcommand:  # options before its name count as if they were behind it
+        given = {"lab": options.lab, "json": options.json}
+        context.default_map = {context.invoked_subcommand: {name: value for name, value in given.items() if value}}
+        return
+    room = room_of(options.stored_settings())
+    facts, is_open = room.facts(), room.running()
+    if is_open:
+        line = Text("The exercise in {} is open.", "{} 中的演练正在进行。").format(facts["folder"])
+    else:
+        line = words("status.busy" if room.under_way() else "status.closed" if facts else "status.none")
+    options.show({"open": is_open, **{name: facts.get(name) for name in ("folder", "run")}}, line)
+
+
+@command.command(
+    help=Text(
+        "Answer ten questions, and get programme, script, sign-in sheet, role cards and observers' sheets.",
+        "回答十个问题，生成工作方案、脚本、签到表、岗位卡和观察记录表。",
+    ),
+    epilog="Example: lab exercise new exercise-2027 --lang zh",
+)
+@FOLDER
+@option("--defaults", is_flag=True, help=Text("Ask nothing; take every default.", "不提问，全部采用默认值。"))
+@lab_options("lang", "json")
+def new(options: Options, folder: Path, defaults: bool) -> None:
+    site = _site()
+    if folder.exists() and any(folder.iterdir()):
+        todo = Text(
+            "Name a new one, or edit its {} and run `lab exercise print`",
+            "请另指定一个目录，或修改其中的 {} 后运行 `lab exercise print`",
+        )
+        raise BadInput(Text("The folder is not empty", "目录不是空的"), where=str(folder), todo=todo.format(FILE))
+    programme = questions.ask(site, (lambda _, default, __: default) if defaults else _prompt)
+    with file_errors():
+        _print(options, Folder.make(folder, programme), folder)
+
+
+@command.command(
+    "print",
+    help=Text(
+        "Write the papers again, after a change of exercise.yml.\n\nThe earlier ones are kept, and the codes stay.",
+        "修改 exercise.yml 后重新生成演练材料。\n\n原有材料会保留，岗位卡的口令不变。",
+    ),
+    epilog="Example: lab exercise print exercise-2027",
+)
+@FOLDER
+@lab_options("lang", "json")
+def print_command(options: Options, folder: Path) -> None:
+    with file_errors():
+        _print(options, Folder.read(folder, _site()), folder)
+
+
+@command.command(
+    "try",
+    help=Text(
+        "Play the exercise with simulated people, and say which limits it breaks.\n\n"
+        "It takes a few minutes, and serves no page. Exit status: 0 passed, 1 a limit was broken, 2 it could not be "
+        "judged.",
+        "由模拟人员试演一遍，指出哪些时限达不到。\n\n需要几分钟，不开放网页。退出码：0 通过，1 未达标，2 无法判定。",
+    ),
+    epilog="Example: lab exercise try exercise-2027",
+)
+@FOLDER
+@lab_options("new", "lang", "json")
+def try_command(options: Options, folder: Path) -> int:
+    known, lab = Folder.read(folder, _site()), Lab(options.new_settings())
+    with progress(quiet=options.json) as say:
+        open_exercise(lab, known, say, trial=True)
+        run = await_run(room_of(lab.settings), say)
+    return _show(options, run)
+
+
+@command.command(
+    "open",
+    help=Text(
+        "Serve every seat on the room's network, over TLS, behind the codes on the role cards.\n\n"
+        "It starts the replica if need be, and goes on in the background until it is closed.",
+        "在会场网络上以 TLS 开放各岗位，凭岗位卡二维码进入。\n\n必要时先启动副本；演练在后台运行，直至结束。",
+    ),
+    epilog="Example: lab exercise open exercise-2027",
+)
+@FOLDER
+@lab_options("new", "lang", "json")
+def open_command(options: Options, folder: Path) -> None:
+    known = Folder.read(folder, _site())
+    with file_errors(), progress(quiet=options.json) as say:
+        open_exercise(Lab(options.new_settings()), known, say)
+    url, fingerprint = known.programme.url, known.fingerprint()
+    said = [
+        Text(
+            "The exercise is open at {}, for {} cards.\nCertificate (SHA-256): {}\nScan the instructor's card to "
+            "start. `lab exercise close` ends it.",
+            "演练已在 {} 开放，共 {} 张岗位卡。\n证书指纹（SHA-256）：{}\n请扫描导调员岗位卡开始"
+            "演练；运行 `lab exercise close` 结束。",
+        ).format(url, len(known.programme.seats), fingerprint),
+        *_warnings(known),
+    ]
+    options.show({"url": url, "certificate": fingerprint}, LINES.join(said))
+
+
+@command.command(
+    help=Text(
+        "End the exercise, wherever it stands, and show its result.\n\n"
+        "The pages stop, the main system is restored, and the run is judged and sealed. Exit status: as for `try`.",
+        "结束演练（可在任何阶段）并显示结果。\n\n关闭页面、恢复主系统，然后评判并封存记录。退出码同 `try`。",
+    ),
+    epilog="Example: lab exercise close",
+)
+@lab_options("lang", "json")
+def close(options: Options) -> int:
+    with progress(quiet=options.json) as say:
+        run = close_exercise(room_of(options.stored_settings()), say)
+    return _show(options, run)
+
+
+def _prompt(question: str, default: str, wrong: BadInput | None) -> str:
+    """Answers may also come from a pipe, a line each; where it ends, the defaults count."""
+    if not sys.stdin.isatty():
+        if wrong:
+            raise wrong
+        return sys.stdin.readline().strip() or default
+    if wrong:
+        echo(wrong.line(), err=True)
+    return str(click.prompt(local(question), default, err=True))
+
+
+def _site() -> Site:
+    return read_site(chosen_site())
+
+
+def _print(options: Options, folder: Folder, named: Path) -> None:
+    with speaking(["--lang", folder.programme.language]), progress(quiet=options.json) as say:
+        earlier = write_papers(folder, _site().forms, own_forms() / LETTERHEAD, say)
+    said = [
+        Text(
+            "papers: {0}\nThe Word files can be edited; {1} has them all. The cards' codes open the seats, so keep"
+            " them private.",
+            "演练材料：{0}\nWord 文件可自行修改；{1} 为合订本。凭岗位卡上的二维码即可进入岗位，请妥善保管。",
+        ).format(folder.papers, PDF),
+        *([Text("The earlier papers are now in {}.", "原有材料已移至 {}。").format(earlier)] if earlier else []),
+    ]
+    answer = {"folder": str(folder.path), "papers": sorted(map(str, folder.papers.iterdir()))}
+    options.show(
+        answer,
+        LINES.join(
+            [
+                *said,
+                *_warnings(folder),
+                Text(
+                    "Next: `lab exercise try {0}`, and on the day `lab exercise open {0}`.",
+                    "下一步：`lab exercise try {0}`；演练当天运行 `lab exercise open {0}`。",
+                ).format(shlex.quote(str(named))),
+            ]
+        ),
+    )
+
+
+def _warnings(folder: Folder) -> Iterator[Text]:
+    if IPv4Address(folder.programme.address).is_loopback:
+        yield Text(
+            "Only this machine can reach {}. For phones, set `address` in {} and run `lab exercise print`.",
+            "只有本机能访问 {}。如需手机接入，请修改 {} 中的 `address` 并运行 `lab exercise print`。",
+        ).format(folder.programme.url, folder.path / FILE)
+
+
+def _show(options: Options, run: Path) -> int:
+    evidence, verdict = load_evidence(run), stored_verdict(run)
+    if verdict is None:
+        raise BadInput(Text("The run has no verdict", "该演练没有结论"), where=str(run))
+    setting = evidence.run.get("exercise", {})
+    if not options.json:
+        stored = {row["op_key"] for row in (evidence.final or {}).get("operations", ())}
+        last = exercise_results.afternoon_of(exercise_before(evidence.run))
+        for block in exercise_results.results(Afternoon(evidence.timeline, setting), last, stored):
+            if isinstance(block, Heading | FormTable):
+                echo(block.text if isinstance(block, Heading) else table(block.head, block.rows) + "\n")
+        print_verdicts([verdict])
+    further = [text for one in verdict.findings if one.red for text in one.details[1:10]]
+    tried = words(f"tried.{Outcome.UNKNOWN if verdict.finding('completed') else verdict.verdict}")
+    said = [
+        *further,
+        tried
+        if setting.get("trial")
+        else Text("`lab evidence {}` writes the papers to sign.", "运行 `lab evidence {}` 生成供签字的档案。").format(
+            shlex.quote(str(run))
+        ),
+    ]
+    options.show({"run": str(run), **verdict.as_dict()}, LINES.join(said))
+    return EXIT[verdict.verdict]

@@ -1,0 +1,82 @@
+"""`lab faults`."""
+
+from __future__ import annotations
+
+from dataclasses import fields
+from typing import Any
+
+import click
+
+from lab.cli.bilingual import option
+from lab.cli.commands import heal, inject
+from lab.cli.options import Options, lab_options
+from lab.core.text import NEWLINE, SEMICOLON, Language, Text
+from lab.core.topology import Topology, read_topology
+from lab.replica.faults.catalogue import read_faults
+from lab.replica.faults.fault import Fault, Mender
+from lab.replica.faults.registry import fault_named, left
+from lab.replica.provision import Lab
+from lab.training.drills.state import refuse_to_tell
+
+MENDERS = {
+    Mender.ADMINISTRATOR: Text("mended by the administrator", "由管理员修复"),
+    Mender.ENGINEER: Text("mended by the engineer", "由硬件工程师修复"),
+    Mender.SYSTEM: Text("recovers by itself", "自动恢复"),
+}
+ON, ANYWHERE, PLAN = Text("on ", "适用于 "), Text("on any server", "适用于所有服务器"), Text("plan ", "预案 ")
+NONE = Text("no fault found", "没有发现故障")
+
+
+class ListByDefault(click.Group):
+    """`lab faults power-loss` is `lab faults list power-loss`."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        named = {*self.commands, *ctx.help_option_names} & set(args)
+        return super().parse_args(ctx, args if named else ["list", *args])
+
+
+command = ListByDefault(
+    commands={"inject": inject.command, "heal": heal.command},
+    help=Text(
+        "List, inject or heal faults. Without a command, list them.", "列出、注入或清除故障。不带子命令时列出故障。"
+    ),
+    epilog="\b\nExample:\n  lab faults\n  lab faults inject freeze active\n  lab faults --present\n  lab faults "
+    "heal --all",
+)
+
+
+@command.command(
+    "list",
+    help=Text(
+        "List the faults that can be injected.\n\n"
+        "For each fault: what happens, which servers can have it, who repairs it, and the clauses that it concerns.",
+        "列出可注入的故障。\n\n每种故障注明现象、适用的服务器、由谁修复，以及相关的预案条款。",
+    ),
+    epilog="Example: lab faults power-loss --lang zh",
+)
+@click.argument("names", metavar="[FAULT]...", nargs=-1)
+@option("--present", is_flag=True, help=Text("List the faults that the replica has now.", "列出副本当前存在的故障。"))
+@lab_options("lang", "json")
+def list_(options: Options, names: tuple[str, ...], present: bool) -> None:
+    settings, language = options.stored_settings(), options.language
+    faults = {name: fault_named(name, settings.site) for name in names} or read_faults(settings.site)
+    if present:
+        refuse_to_tell(settings)
+        present_now = [one for one in left(Lab(settings)) if one.split()[0] in faults]
+        options.show({"present": present_now}, NEWLINE.join(present_now) or NONE.in_(language))
+        return
+    topology = read_topology(settings)
+    answer = {name: _values(fault, topology) for name, fault in faults.items()}
+    options.show({"faults": answer}, NEWLINE.join(_lines(fault, topology, language) for fault in faults.values()))
+
+
+def _values(fault: Fault, topology: Topology) -> dict[str, Any]:
+    return {field.name: getattr(fault, field.name) for field in fields(Fault)} | {"hosts": fault.hosts(topology)}
+
+
+def _lines(fault: Fault, topology: Topology, language: Language) -> str:
+    hosts = fault.hosts(topology)
+    where = ANYWHERE.in_(language) if hosts == list(topology.hosts) else ON.in_(language) + ", ".join(hosts)
+    plan = [PLAN.in_(language) + ", ".join(fault.clauses)] if fault.clauses else []
+    facts = SEMICOLON.join([where, MENDERS[fault.mended_by].in_(language), *plan])
+    return f"{fault.name:18} {Text(fault.en, fault.zh).in_(language)}\n{'':20} {facts}"

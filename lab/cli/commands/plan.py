@@ -1,0 +1,160 @@
+"""`lab plan`: the emergency plan as data."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict
+from pathlib import Path
+from typing import Any
+
+import click
+
+from lab.cli.bilingual import echo, option
+from lab.cli.commands import paper
+from lab.cli.options import Options, lab_options
+from lab.cli.output import FORCE, write_new
+from lab.core.text import NEWLINE, Language, Text
+from lab.plan.catalogue import read_catalogue
+from lab.plan.paper.sheet import markdown_pdf
+from lab.plan.production import EXAMPLE, own_inventory
+from lab.plan.runbook import Runbook
+from lab.plan.runbook_words import PLACES
+from lab.plan.words import clause_lines, list_lines, procedure_lines
+from lab.rehearsal.suites.coverage import coverage_lines, defined_coverage, proved_coverage
+from lab.rehearsal.suites.session import rehearsals
+from lab.results.report.measurements import measured_times
+from lab.results.store import stored_runs
+from lab.training.drills.state import Room
+
+
+@click.group(
+    help=Text(
+        "Show the emergency plan: its clauses, its procedures, and how much of it is rehearsed.",
+        "查看应急预案：条款、处置流程，以及演练的覆盖情况。",
+    ),
+    epilog="Example: lab plan coverage",
+)
+def command() -> None:
+    pass
+
+
+command.add_command(paper.command, "paper")
+
+
+@command.command(
+    "list",
+    help=Text("List every procedure and clause of the plan.", "列出预案的所有流程和条款。"),
+    epilog="Example: lab plan list --lang zh",
+)
+@lab_options("lang", "json")
+def list_(options: Options) -> None:
+    catalogue = read_catalogue()
+    if options.json:
+        _print_json([clause.as_dict() for clause in catalogue.clauses.values()])
+    else:
+        echo(NEWLINE.join(list_lines(catalogue, options.language)))
+
+
+@command.command(
+    help=Text("Show one clause, or one procedure with its rehearsals.", "显示一项条款，或一个流程及其演练。"),
+    epilog="Example: lab plan show 3.1-one-A",
+)
+@click.argument("name", metavar="ID")
+@lab_options("lang", "json")
+def show(options: Options, name: str) -> None:
+    catalogue = read_catalogue()
+    if name in catalogue.procedures:
+        procedure = catalogue.procedures[name]
+        own = [one for one in rehearsals() if one.procedure == name]
+        answer: dict[str, Any] = procedure.as_dict()
+        answer["rehearsals"] = [{"trigger": one.trigger, "target": one.target, "test": one.test} for one in own]
+        lines = procedure_lines(catalogue, procedure, [one.label for one in own], options.language)
+    else:
+        clause = catalogue.clause(name)
+        answer, lines = clause.as_dict(), clause_lines(catalogue, clause, options.language)
+    _print_json(answer) if options.json else echo(NEWLINE.join(lines))
+
+
+@command.command(
+    help=Text(
+        "List which clauses are rehearsed and checked, and which not.", "列出哪些条款已有演练执行并检查，哪些还没有。"
+    ),
+    epilog="Example: lab plan coverage --runs",
+)
+@option(
+    "--runs",
+    is_flag=True,
+    help=Text("Count only what stored runs of this plan have proved.", "只统计本版预案已有演练记录证明的条款。"),
+)
+@lab_options("lang", "json")
+def coverage(options: Options, runs: bool) -> None:
+    catalogue = read_catalogue()
+    clauses = proved_coverage(catalogue, stored_runs()) if runs else defined_coverage(catalogue, rehearsals())
+    if options.json:
+        plan = [item for item in clauses if not item.clause.struck]
+        rows = [{**asdict(item), "clause": item.clause.id, "covered": item.covered} for item in plan]
+        _print_json({"covered": sum(item.covered for item in plan), "clauses": len(plan), "list": rows})
+    else:
+        echo(NEWLINE.join(coverage_lines(clauses, options.language)))
+
+
+@command.command(
+    "runbook",
+    help=Text(
+        "Print a procedure's runbook.\n\n"
+        "It has each step's command for the replica and for the real servers: those of your description, or else "
+        "the example's.",
+        "显示一个流程的操作手册。\n\n"
+        "手册包含每个步骤在副本和真实服务器上的命令。真实服务器取自贵院的描述文件，没有则取自示例。",
+    ),
+    epilog="Example: lab plan runbook 3.1-one-node --lang zh",
+)
+@click.argument("name", metavar="PROCEDURE")
+@option(
+    "--write",
+    is_flag=True,
+    help=Text(
+        "Write it to docs/runbooks in every language; measured times are kept.",
+        "以两种语言写入 docs/runbooks，保留实测时间。",
+    ),
+)
+@option(
+    "--measured",
+    is_flag=True,
+    help=Text("Include the times of each rehearsal's newest passed run.", "附上各演练最近一次通过时的用时。"),
+)
+@option(
+    "--on",
+    type=click.Choice(list(PLACES)),
+    help=Text(
+        "Whose commands. [default: your real servers', or the running drill's]",
+        "给出哪里的命令。[默认：真实服务器；演练中为 drill]",
+    ),
+)
+@option(
+    "--out", type=click.Path(path_type=Path, dir_okay=False), help=Text("Write a PDF to print.", "生成供打印的 PDF。")
+)
+@FORCE
+@lab_options("inventory", "lang")
+def runbook_(
+    options: Options, name: str, write: bool, measured: bool, on: str | None, out: Path | None, force: bool
+) -> None:
+    catalogue = read_catalogue()
+    procedure = catalogue.procedure(name)
+    times = measured_times(catalogue, procedure, stored_runs(procedure.id)) if measured else ""
+    if not write:
+        inventory = options.inventory or own_inventory() or EXAMPLE
+        settings = options.stored_settings()
+        on = on or ("drill" if Room.of(settings).under_way() else "servers")
+        text = Runbook(catalogue, procedure, options.language, settings, inventory, on).text(times)
+        echo(write_new(out, markdown_pdf(text, options.language), force=force) if out else text.rstrip())
+        return
+    for language in Language:
+        path = procedure.runbook(language)
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(Runbook(catalogue, procedure, language).text(times), encoding="utf-8")
+        echo(Text(f"wrote {path}", f"已写入 {path}"))
+
+
+def _print_json(value: Any) -> None:
+    echo(json.dumps(value, ensure_ascii=False, indent=1))

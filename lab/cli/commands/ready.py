@@ -1,0 +1,73 @@
+"""`lab ready`."""
+
+from __future__ import annotations
+
+from contextlib import nullcontext
+
+import click
+from rich.console import Console
+
+from lab.cli.bilingual import echo, option
+from lab.cli.options import Options, lab_options
+from lab.core.errors import BadInput, LabNotRunning
+from lab.core.text import Text
+from lab.replica.docker import programs
+from lab.replica.health import targets
+from lab.replica.health.readiness import Readiness
+from lab.replica.health.runner import run_checks
+from lab.replica.health.server import ProbedServer
+from lab.replica.provision import Lab
+
+
+@click.command(
+    help=Text(
+        "Could each procedure of the plan be carried out on your real servers right now?\n\n"
+        "It only reads, over SSH, and needs no replica (docs/real-servers.md). Drift since the last rehearsal, "
+        "wrong clocks and what expires within a month are warnings.\n\n"
+        "Exit status: 0 yes, 1 a procedure could not be carried out, 2 bad input.",
+        "预案的各个流程此刻能否在真实服务器上执行？\n\n"
+        "只通过 SSH 读取，不需要副本（docs/real-servers.md）。上次演练后的配置漂移、"
+        "时钟偏差和一个月内到期的项目会作为警告列出。\n\n"
+        "退出码：0 可以执行，1 有流程无法执行，2 输入有误。",
+    ),
+    epilog="Example: lab ready --inventory ansible/inventory/production --lang zh",
+)
+@option(
+    "--replica",
+    is_flag=True,
+    help=Text("Check the running replica instead; --lab implies this.", "改为检查运行中的副本；指定 --lab 时同此。"),
+)
+@option(
+    "--metrics",
+    is_flag=True,
+    help=Text("Print metrics in Prometheus' text format.", "以 Prometheus 文本格式输出监控指标。"),
+)
+@lab_options("inventory", "lang", "json")
+def command(options: Options, replica: bool, metrics: bool) -> int:
+    programs.require("docker" if replica or options.lab else "ssh")
+    with nullcontext(_replica(options)) if replica or options.lab else targets.production(options.inventory) as servers:
+        readiness = Readiness(run_checks(servers), max(", ".join(one.holders) for one in servers), servers[0].rehearsed)
+    if metrics:
+        echo(readiness.metrics())
+    elif options.json:
+        options.show(readiness.as_dict(), "")
+    else:
+        console = Console(markup=False, emoji=False, highlight=False, width=None if Console().is_terminal else 160)
+        for part in readiness.printed():
+            console.print(part, soft_wrap=isinstance(part, str))
+    return 0 if readiness.ready else 1
+
+
+def _replica(options: Options) -> list[ProbedServer]:
+    if options.inventory:
+        raise BadInput(
+            Text("--inventory describes real servers", "--inventory 描述的是真实服务器"),
+            todo=Text("Leave out --replica and --lab", "请去掉 --replica 和 --lab"),
+        )
+    lab = Lab(options.stored_settings())
+    if not (status := lab.status()).up:
+        raise LabNotRunning(
+            Text(f"Lab {lab.settings.name!r} is not up", f"环境 {lab.settings.name!r} 没有启动"),
+            todo=Text("Run `lab up`", "请运行 `lab up`"),
+        )
+    return targets.replica(lab, status, targets.last_rehearsals())

@@ -1,0 +1,132 @@
+"""`lab report`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from pathlib import Path
+
+import click
+
+from lab.cli.bilingual import echo, option
+from lab.cli.commands import check
+from lab.cli.commands.check import report_seals
+from lab.core.errors import BadInput, one_of
+from lab.core.settings import runs_root
+from lab.core.text import Text, escaped
+from lab.results.report.merge import merged
+from lab.results.report.page import write_report
+from lab.results.report.table import print_runs, print_trends, print_verdicts
+from lab.results.report.trend import trends
+from lab.results.seal.runs import inspect
+from lab.results.store import StoredRun, find_run, runs_below, stored_runs, stored_verdict
+from lab.results.verdict import EXIT, Outcome, worst
+
+
+@click.command(
+    help=Text(
+        "Rebuild a stored run's HTML report, and print its path.\n\n"
+        "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of "
+        "all.\n\n"
+        "Seals are always checked first: the exit status is 1 for a changed run, and 2 for one without a trusted seal. "
+        "Exit status with --check or --merge: 0 all passed, 1 one failed, 2 one could not be judged or is missing.",
+        "重新生成已保存演练的 HTML 报告，并显示其路径。\n\n"
+        "RUN 可以是目录、“流程/时间”或流程名（取其最近一次）；默认取最近一次演练。\n\n"
+        "总是先核验封存：记录被改动时退出码为 1，没有可信的封存时为 2。"
+        "使用 --check 或 --merge 时的退出码：0 全部通过，1 有未通过的，2 有无法评判或缺失的。",
+    ),
+    epilog="\b\nExample:\n  lab report 3.1-one-node --lang zh\n  lab report --check\n  lab report --trend "
+    "3.1-one-node\n  lab report --merge part-1",
+)
+@click.argument("runs", nargs=-1, metavar="[RUN]")
+@option(
+    "--check", "checking", is_flag=True, help=Text("Check the run's seal and judge it again.", "核验封存并重新评判。")
+)
+@option("--list", "listing", is_flag=True, help=Text("List the stored runs.", "列出已保存的演练。"))
+@option(
+    "--trend",
+    is_flag=True,
+    help=Text("Show how the outages have changed from run to run.", "显示历次演练中断时长的变化。"),
+)
+@option(
+    "--merge",
+    is_flag=True,
+    help=Text(
+        "Copy other machines' `runs` folders here, and sum them up.", "把其他机器的 `runs` 目录复制到本机并汇总。"
+    ),
+)
+@option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
+@check.TRUST
+def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, merge: bool, as_json: bool) -> int:
+    if checking + listing + trend + merge > 1:
+        raise BadInput(
+            Text("These options exclude each other", "这些选项不能同时使用"),
+            todo=one_of(["--check", "--list", "--trend", "--merge"]),
+        )
+    if merge:
+        return _merge([Path(folder) for folder in runs], as_json)
+    if len(runs) > 1:
+        raise BadInput(
+            Text("More than one run", "指定了多次演练"),
+            where=" ".join(runs),
+            todo=Text("Name one, or add --merge", "请只指定一次，或加上 --merge"),
+        )
+    run = next(iter(runs), None)
+    if checking:
+        return int(click.get_current_context().invoke(check.command, run=run, as_json=as_json))
+    if listing or trend:
+        stored = stored_runs(run)
+        (_list if listing else _trend)(stored, as_json)
+        return EXIT[report_seals(stored)]
+    path = find_run(run)
+    page = write_report(path)
+    echo(json.dumps({"run": str(path), "report": str(page)}) if as_json else str(page))
+    return EXIT[report_seals([StoredRun(path, {}, stored_verdict(path), inspect(path))])]
+
+
+def _merge(folders: Sequence[Path], as_json: bool) -> int:
+    runs, missing = merged(folders)
+    seals = report_seals([run for folder in folders for run in runs_below(folder)])
+    verdicts = [run.verdict for run in runs if run.verdict]
+    if as_json:
+        rows = [{"run": str(run.path), **run.verdict.as_dict()} for run in runs if run.verdict]
+        echo(json.dumps(rows, ensure_ascii=False, indent=1, default=str))
+    else:
+        print_verdicts(verdicts)
+    for name in missing:
+        echo(Text("not rehearsed: {}", "未演练：{}").format(escaped(name)), err=as_json)
+    return EXIT[
+        worst(
+            [
+                seals,
+                *(verdict.verdict for verdict in verdicts),
+                Outcome.UNKNOWN if missing or not runs else Outcome.PASS,
+            ]
+        )
+    ]
+
+
+def _trend(runs: Sequence[StoredRun], as_json: bool) -> None:
+    trend = trends(runs)
+    if not trend:
+        raise BadInput(
+            Text("No finished run", "没有已完成的演练"),
+            where=str(runs_root()),
+            todo=Text("Rehearse first", "请先进行演练"),
+        )
+    if as_json:
+        names = ("procedure", "trigger", "target", "engine")
+        rows = [
+            {**dict(zip(names, one, strict=True)), "runs": [p.as_dict() for p in own]} for one, own in trend.items()
+        ]
+        echo(json.dumps(rows, indent=1))
+    else:
+        print_trends(trend)
+
+
+def _list(runs: Sequence[StoredRun], as_json: bool) -> None:
+    if not as_json:
+        print_runs(runs)
+        return
+    rows = [{"run": str(r.path), "state": r.state, "verdict": r.verdict and r.verdict.verdict} for r in runs]
+    echo(json.dumps(rows, indent=1))

@@ -1,0 +1,64 @@
+"""`lab serve`."""
+
+from __future__ import annotations
+
+import socket
+
+import click
+import uvicorn
+
+from lab.cli.bilingual import option
+from lab.cli.options import Options, lab_options
+from lab.core.errors import MachineNotReady
+from lab.core.text import Text
+from lab.replica.provision import Lab
+from lab.training.console.app import Tokens, make_app
+from lab.training.console.view import LabView
+
+
+@click.command(
+    help=Text(
+        "Show the hospital in a browser, until Ctrl-C.\n\n"
+        "Two addresses are printed: the training room's screen, and the "
+        "instructor's desk for all labs of this machine.",
+        "在浏览器中实时显示医院系统，按 Ctrl-C 结束。\n\n"
+        "会输出两个地址：培训室大屏，以及管理本机所有演练环境的教员台。",
+    ),
+    epilog="Example: lab serve --port 8900",
+)
+@option(
+    "--port",
+    type=click.IntRange(0, 65535),
+    default=8900,
+    show_default=True,
+    help=Text("0: any that is free.", "端口；0 表示任选空闲端口。"),
+)
+@option(
+    "--host",
+    default="127.0.0.1",
+    show_default=True,
+    help=Text("Address to listen on, for a training room.", "监听地址，供培训室访问。"),
+)
+@lab_options("lang", "json")
+def command(options: Options, port: int, host: str) -> None:
+    view, tokens = LabView(Lab(options.stored_settings())), Tokens()
+    family = socket.AF_INET6 if ":" in host else socket.AF_INET
+    with socket.socket(family) as door:
+        door.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            door.bind((host, port))
+        except OSError as error:
+            raise MachineNotReady(
+                Text("The console cannot use {}:{}", "无法监听 {}:{}").format(host, port),
+                where=str(error),
+                todo=Text("Use --port", "请用 --port 换一个端口"),
+            ) from None
+        base = f"http://{f'[{host}]' if ':' in host else host}:{door.getsockname()[1]}/?"
+        base += "lang=zh&" if options.language == "zh" else ""
+        addresses = {"console": f"{base}token={tokens.viewer}", "instructor": f"{base}token={tokens.instructor}"}
+        options.show(
+            addresses, Text("screen      {}\ninstructor  {}", "大屏    {}\n教员台  {}").format(*addresses.values())
+        )
+        names = ["*"] if host in ("0.0.0.0", "::") else [host.strip("[]"), "localhost", "127.0.0.1"]
+        server = uvicorn.Server(uvicorn.Config(make_app(view, tokens, names), log_level="warning"))
+        server.run(sockets=[door])

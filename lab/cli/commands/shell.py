@@ -1,0 +1,58 @@
+"""`lab shell`."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+import sys
+from collections.abc import Sequence
+
+import click
+
+from lab.cli.options import Options, lab_options
+from lab.core.errors import LabNotRunning
+from lab.core.text import Text
+from lab.replica.provision import Lab
+from lab.training.drills.shells import HISTORY
+from lab.training.drills.state import Room
+
+# What is typed is kept on the server, with its time, for the debriefing of a drill.
+KEPT = {"HISTFILE": HISTORY, "HISTTIMEFORMAT": "%T ", "PROMPT_COMMAND": "history -a"}
+# The same where there is no prompt: the time, what was typed (nothing where bash reads it from a pipe), and then the
+# command. A full disk does not block the shell.
+NOTE = '{ printf "#%(%s)T\\n%s" -1 "$0" >>"$HISTFILE"; } 2>/dev/null; exec "$@"'
+
+
+# Options behind the server's name are those of the command there, `df -h` included.
+@click.command(
+    context_settings={"ignore_unknown_options": True, "help_option_names": ["--help"]},
+    help=Text(
+        "Open a shell on a server, as root, or run one command there.",
+        "以 root 身份登录一台服务器，或在上面执行一条命令。",
+    ),
+    epilog="\b\nExample:\n  lab shell dbserver-a\n  lab shell appserver-1 journalctl -n 50",
+)
+@click.argument("host")
+@click.argument("words", metavar="[COMMAND]...", nargs=-1, type=click.UNPROCESSED)
+@lab_options()
+def command(options: Options, host: str, words: tuple[str, ...]) -> int:
+    container = Lab(options.stored_settings()).container(host)
+    if container.status != "running":
+        raise LabNotRunning(
+            Text(f"{host} does not answer", f"{host} 没有应答"),
+            todo=Text("Check that it is switched on", "请确认它是否开机"),
+        )
+    if (room := Room.of(options.stored_settings())).under_way():
+        (room.shells / host).mkdir(parents=True, exist_ok=True)
+    terminal = ["-t"] if sys.stdin.isatty() else []
+    kept = [word for name, value in KEPT.items() for word in ("-e", f"{name}={value}")]
+    inside = ["docker", "exec", "-i", *terminal, *kept, str(container.name)]
+    return subprocess.run([*inside, *noted(words, prompt=bool(terminal))]).returncode
+
+
+def noted(words: Sequence[str], *, prompt: bool) -> list[str]:
+    """What runs on the server, so that all that was typed is kept. words: the command; none for a shell, which reads
+    from a pipe where it has no prompt."""
+    if words:
+        return ["bash", "-c", NOTE, f"{shlex.join(words)}\n", *words]
+    return ["bash"] if prompt else ["bash", "-c", NOTE, "", "bash", "-o", "history"]

@@ -1,0 +1,161 @@
+"""`lab status`."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, replace
+
+import click
+from prometheus_client import CollectorRegistry, Gauge, generate_latest
+from rich.box import SIMPLE_HEAD
+from rich.console import Console
+from rich.table import Table
+
+from lab.cli.bilingual import echo, option
+from lab.cli.options import Options, lab_options
+from lab.core.errors import LabNotRunning
+from lab.core.problems import Severity, problem_lines
+from lab.core.terms import term
+from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, labelled, local
+from lab.core.topology import Topology
+from lab.replica.docker.array import ArrayDisk, ArrayStatus
+from lab.replica.docker.status import EmergencyStatus, LabStatus, emergency_status
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
+from lab.services.emergency.copies import AGE
+from lab.training.drills.state import Room
+
+
+@click.command(
+    help=Text(
+        "Show every server's state, the active node, the disk array, and the age of the emergency server's copy.\n\n"
+        "Exit status: 0 healthy, 1 something is unhealthy, 2 the lab is not up.",
+        "显示各服务器的状态、主节点、磁盘阵列，以及应急服务器拷贝的时间。\n\n退出码：0 正常，1 有异常，2 环境未启动。",
+    ),
+    epilog="\b\nExample:\n  lab status --json",
+)
+@option(
+    "--metrics",
+    is_flag=True,
+    help=Text("Print metrics in Prometheus' text format.", "以 Prometheus 文本格式输出监控指标。"),
+)
+@lab_options("lang", "json")
+def command(options: Options, metrics: bool) -> int:
+    lab = Lab(options.stored_settings())
+    if Room.of(lab.settings).running() and not metrics:
+        from lab.cli.commands.drill.display import show_lamps  # slow to import
+
+        return show_lamps(options)
+    status = check_replica(lab)
+    if not status.up:
+        raise LabNotRunning(
+            Text(f"Lab {status.lab!r} is not up", f"环境 {status.lab!r} 没有启动"),
+            todo=Text("Run `lab up`", "请运行 `lab up`"),
+        )
+    emergency = emergency_status(lab.topology, verify=not metrics)  # too heavy for every scrape
+    status = replace(status, checked=(*status.checked, *(emergency.problems if emergency else ())))
+    unchecked = [problem for problem in dict.fromkeys(status.checked) if problem.severity is Severity.NOT_CHECKED]
+    if metrics:
+        echo(as_metrics(status, emergency))
+    elif options.json:
+        values = {name: value for name, value in asdict(status).items() if name != "checked"} | {
+            "emergency": {"age_s": emergency.age_s, "in_use": emergency.in_use} if emergency else None,
+            "healthy": not status.problems,
+            "problems": [problem.as_dict() for problem in status.problems],
+            "not_checked": [problem.as_dict() for problem in unchecked],
+            "addresses": {name: host.addresses for name, host in lab.topology.hosts.items()},
+            "pages": pages(lab.topology),
+        }
+        options.show(values, "")
+    else:
+        Console(markup=False).print(_table(status, emergency, lab.topology))
+        echo(NEWLINE.join(labelled(*line) for line in _summary(status, emergency, lab.topology).items()))
+        for label, problems in ((term("not checked"), unchecked), (Text("not healthy", "异常"), status.problems)):
+            for line in problem_lines(problems):
+                echo(labelled(label, line))
+    return 1 if status.problems else 0
+
+
+def as_metrics(status: LabStatus, emergency: EmergencyStatus | None) -> str:
+    """Return the status in Prometheus' text format."""
+    registry, unhealthy = CollectorRegistry(), {problem.host for problem in status.problems}
+
+    def gauge(name: str, meaning: str, *labels: str) -> Gauge:
+        return Gauge(name, meaning, ["lab", *labels], registry=registry)
+
+    gauge("lab_problems", "Number of problems that `lab status` reports.").labels(status.lab).set(len(status.problems))
+    healthy = gauge("lab_server_healthy", "Whether the server runs without a problem.", "server")
+    commits = gauge("lab_server_commits", "Whether a commit through this application server succeeds.", "server")
+    active = gauge("lab_database_active", "Whether this database server has the database open.", "server")
+    for name in (host.name for host in status.hosts):
+        healthy.labels(status.lab, name).set(name not in unhealthy)
+        if name in status.expected:
+            commits.labels(status.lab, name).set(name in status.serving)
+        if name.startswith("dbserver"):
+            active.labels(status.lab, name).set(name == status.active)
+    if emergency and emergency.age_s is not None:
+        age = gauge("lab_emergency_copy_age_seconds", "Age of the emergency server's copy.")
+        age.labels(status.lab).set(emergency.age_s)
+    return generate_latest(registry).decode().rstrip()
+
+
+def pages(topology: Topology) -> dict[str, str]:
+    """Where the desks' pages are: application server -> URL."""
+    return {host.name: f"http://{host.addresses['lan']}/" for host in topology.hosts.values() if "serves" in host.vars}
+
+
+def _table(status: LabStatus, emergency: EmergencyStatus | None, topology: Topology) -> Table:
+    in_use = emergency is not None and emergency.in_use
+    table = Table(box=SIMPLE_HEAD, padding=(0, 1), pad_edge=False)
+    for title in (Text("server", "服务器"), Text("address", "地址"), Text("state", "状态"), Text("serves", "服务对象")):
+        table.add_column(local(title), no_wrap=True)
+    if status.problems:
+        table.add_column(local(Text("problems", "问题")))
+    for host in status.hosts:
+        known = topology.host(host.name)
+        address = next(iter(known.addresses.values()))
+        state = Text("cold spare", "冷备") if host.cold and host.as_expected else term(host.state)
+        serves = known.vars.get("serves", "") if known.server_class != "emergency" or in_use else ""
+        own = SEMICOLON.join(problem.text for problem in status.problems if problem.host == host.name)
+        problems = [own] if status.problems else []
+        table.add_row(host.name, address, *map(local, (state, term(serves), *problems)))
+    return table
+
+
+def _summary(status: LabStatus, emergency: EmergencyStatus | None, topology: Topology) -> dict[Text, str]:
+    none = Text("none", "无")
+    return {
+        Text("desk pages", "各窗口页面"): ", ".join(f"{url} ({name})" for name, url in pages(topology).items()),
+        Text("database", "数据库"): f"{topology.service_addresses['db_vip']}:1521/XEPDB1",
+        Text("engine", "数据库引擎"): status.engine,
+        Text("active", "主节点"): status.active or none,
+        Text("application servers that commit", "可正常办理业务的应用服务器"): ", ".join(status.serving) or none,
+        Text("disk array", "磁盘阵列"): _array(status.array),
+        Text("emergency server", "门诊应急服务器"): _emergency(emergency),
+    }
+
+
+def _array(array: ArrayStatus) -> Text:
+    disks = COMMA.join(Text("disk {} {}", "{} 号盘{}").format(disk.slot + 1, _disk(disk)) for disk in array.disks)
+    head = SEMICOLON.join(filter(None, (term(array.health), _states(array.controllers), disks)))
+    paths = [labelled(server, _states(own)) for server, own in (array.paths or {}).items()]
+    return (NEWLINE + "  ").join([head, *paths, *array.concerns])
+
+
+def _states(parts: dict[str, str]) -> Text:
+    return COMMA.join(name + " " + term(state) for name, state in parts.items())
+
+
+def _disk(disk: ArrayDisk) -> Text:
+    if disk.rebuilt is None:
+        return term(disk.state) + (f" ({disk.why})" if disk.why else "")
+    left = [] if disk.left_s is None else [Text("{:.0f} s left", "还需 {:.0f} 秒").format(disk.left_s)]
+    return COMMA.join([term("rebuilding"), f"{disk.rebuilt:g} %", *left])
+
+
+def _emergency(emergency: EmergencyStatus | None) -> Text:
+    if emergency is None:
+        return Text("no answer", "没有应答")
+    use = [Text("in use", "正在使用")] if emergency.in_use else []
+    if emergency.age_s is None:
+        return Text("there is no verified copy", "尚无校验合格的数据库拷贝")
+    return SEMICOLON.join([*use, AGE.format(emergency.age_s / 3600)])

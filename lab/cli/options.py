@@ -1,0 +1,154 @@
+"""The options that choose a lab and the form of the answer."""
+
+from __future__ import annotations
+
+import functools
+import json
+import os
+import re
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, fields
+from pathlib import Path
+from typing import Any
+
+import click
+
+from lab.cli.bilingual import echo, lang_option, option, speaking
+from lab.core.errors import LabError
+from lab.core.settings import DEFAULT_NAME, ENGINES, SIZES, LabSettings, chosen_site, recall_site, replaced
+from lab.core.text import VARIABLE, Language, Text, reader_language
+from lab.replica.site.loader import stored_settings, wanted_settings
+from lab.training.drills.state import Room
+
+# A command that a text tells the reader to type, if it is one of those that take --lab.
+PRINTED = re.compile(
+    r"`lab ((?:up|down|reset|status|rehearse|faults|inject|heal|bench|drill|exercise|shell|serve|plan runbook)\b[^`]*)`"
+)
+
+
+@dataclass(frozen=True)
+class Options:
+    """The options as given; None where one was left out, or is none of the command's."""
+
+    lab: str | None = None
+    subnet: str | None = None
+    engine: str | None = None
+    size: str | None = None
+    inventory: Path | None = None
+    json: bool = False
+    lang: str | None = None
+
+    @property
+    def language(self) -> Language:
+        """That of --lang or $LAB_LANG; else Chinese after a drill in Chinese; else the locale's. Raises BadInput."""
+        if self.lang:
+            return Language(self.lang)
+        drilled = not os.environ.get(VARIABLE) and Room.of(self.stored_settings()).language is Language.ZH
+        return Language.ZH if drilled else reader_language()
+
+    def new_settings(self) -> LabSettings:
+        """Settings for a lab that may not exist yet: options over what the hospital says, over what it was built
+        with. Raises BadInput."""
+        settings = wanted_settings(self.lab, self.inventory)
+        return replaced(settings, subnet=self.subnet, engine=self.engine, size=self.size)
+
+    def stored_settings(self) -> LabSettings:
+        """Settings of the lab as it was built, or the defaults. Raises BadInput."""
+        return stored_settings(self.lab)
+
+    def show(self, answer: dict[str, Any], line: str) -> None:
+        """Print the answer as JSON or as text."""
+        echo(json.dumps(answer, indent=1) if self.json else self.pasteable(line))
+
+    def pasteable(self, text: str) -> str:
+        """The text, with this lab's name or the site's folder added to every command in it, and the name to paths."""
+        if isinstance(text, Text):
+            return Text(self.pasteable(text.en), self.pasteable(text.zh))
+        site, lab = chosen_site(), f" --lab {self.lab}" if self.lab else ""
+        typed = PRINTED.sub(lambda printed: f"`lab {f'--site {site} ' if site else ''}{printed[1]}{lab}`", text)
+        return typed.replace(f".lab/{DEFAULT_NAME}/", f".lab/{self.lab}/") if self.lab else typed
+
+
+LAB = option(
+    "--lab",
+    metavar="NAME",
+    help=Text(
+        "Name of the lab, if you run several. [default: {}]", "环境名称，用于同时运行多套环境。[默认：{}]"
+    ).format(DEFAULT_NAME),
+)
+LANG = lang_option()
+KIND = (
+    option("--engine", type=click.Choice(ENGINES), help=Text("Database engine.", "数据库引擎。")),
+    option("--size", type=click.Choice(SIZES), help=Text("Amount of hospital data.", "医院的数据量。")),
+)
+INVENTORY = option(
+    "--inventory",
+    type=click.Path(exists=True, path_type=Path),
+    help=Text(
+        "Description of your real servers. [default: production/ in the site's folder, or in ansible/inventory]",
+        "真实服务器的描述文件。[默认：贵院目录或 ansible/inventory 下的 production/]",
+    ),
+)
+OFFERED = {
+    "inventory": (INVENTORY,),
+    "new": (
+        option(
+            "--subnet",
+            metavar="CIDR",
+            help=Text("Private subnet for the lab's networks, /20 or larger.", "环境使用的私有网段，/20 或更大。"),
+        ),
+        *KIND,
+        INVENTORY,
+    ),
+    "kind": KIND,
+    "lang": (LANG,),
+    "json": (option("--json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。")),),
+}
+
+
+def lab_options(*offered: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
+    """Adds --lab and what is offered besides: `new` settings of a lab that may have to be built, `kind`
+    the same without its place, `inventory`, `lang`, `json`. The function gets them as its first argument."""
+
+    def decorate(function: Callable[..., Any]) -> Callable[..., Any]:
+        @functools.wraps(function)
+        def wrapped(**given: Any) -> Any:
+            names = [one.name for one in fields(Options) if one.name in given]
+            options = Options(**{name: given.pop(name) for name in names})
+            recall_site(options.lab)
+            try:
+                with speaking(_remembered(options)):
+                    return function(options, **given)
+            except LabError as error:
+                error.todo = options.pasteable(error.todo)
+                raise
+
+        for add in reversed([LAB, *(one for name in offered for one in OFFERED[name])]):
+            wrapped = add(wrapped)
+        return wrapped
+
+    return decorate
+
+
+def _remembered(options: Options) -> list[str]:
+    """`--lang` with the options' language, if the process does not speak it yet."""
+    with suppress(LabError):  # reported by whatever needs the settings
+        if options.language is not reader_language():
+            return ["--lang", options.language]
+    return []
+
+
+@click.command(context_settings={"ignore_unknown_options": True, "allow_extra_args": True})
+@LAB
+@LANG
+def _any_command(**_: object) -> None:
+    """Whatever was typed, as far as it chooses the language."""
+
+
+def language_of(words: Sequence[str]) -> Language:
+    """The language of a command line that may be wrong in every other way."""
+    try:
+        return Options(**_any_command.make_context("lab", list(words), resilient_parsing=True).params).language
+    except LabError:
+        return reader_language()

@@ -1,0 +1,41 @@
+"""Showing what a long command is doing: one moving line on a terminal, plain lines elsewhere."""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import click
+
+from lab.core.text import Language, Say, local
+
+
+@contextmanager
+def progress(*, quiet: bool = False, language: Language | None = None) -> Iterator[Say]:
+    """A callback for the library's progress texts; it writes to standard error. Warnings stay on the screen.
+    quiet: say nothing."""
+    if quiet:
+        yield lambda text: None
+    elif sys.stderr.isatty():
+        from rich.console import Console  # slow to import
+
+        with Console(stderr=True).status("…") as status:
+            yield lambda text: (status.console.out if text.startswith("warning:") else status.update)(
+                local(text, language)
+            )
+    else:
+        say = _plain_lines()
+        yield lambda text: say(local(text, language))
+
+
+def _plain_lines() -> Say:
+    begin, last = time.monotonic(), [""]
+
+    def say(text: str) -> None:
+        if text != last[0]:
+            click.echo(f"[{time.monotonic() - begin:6.1f} s] {text}", err=True)
+            last[0] = text
+
+    return say

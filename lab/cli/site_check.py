@@ -1,0 +1,57 @@
+"""What is wrong with your hospital's plan: its folder `plan`, which is read as lab/plan is."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from lab.core.errors import BadInput
+from lab.core.text import Text, labelled
+from lab.plan.catalogue import read_catalogue
+from lab.plan.letterhead import read_letterhead
+from lab.plan.procedure import Procedure
+from lab.replica.site.operation import read_operation
+from lab.results.checkers.judge import CHECKERS
+from lab.training.drills.drill import OWN, drills_in
+
+
+def plan_problems(folder: Path) -> Iterator[str]:
+    """A line each, which begins with the file. folder: the hospital's."""
+    try:
+        plan = read_catalogue(own=folder / "plan")
+        for procedure in plan.procedures.values():
+            for problem in _problems(procedure):
+                yield Text("plan/procedures/{}.yml: {}", "plan/procedures/{}.yml：{}").format(procedure.id, problem)
+        read_letterhead(folder)
+        deque(drills_in(folder / OWN, plan), maxlen=0)
+        for name, role in _writers(folder / "operations"):
+            if role not in plan.roles:
+                yield Text(
+                    "operations/{}: paper: unknown role {!r}. Use one of {}",
+                    "operations/{}：paper：没有岗位 {!r}。可选：{}",
+                ).format(name, role, ", ".join(plan.roles))
+    except BadInput as error:
+        file, line = error.where.removeprefix(f"{folder}/"), BadInput(error.what, todo=error.todo).line()
+        yield labelled(file, line) if file else line
+
+
+def _writers(operations: Path) -> Iterator[tuple[str, str]]:
+    """File and role of what is written down while there is no computer."""
+    for path in sorted(operations.glob("*")):
+        with suppress(BadInput):  # what else is wrong with it is said elsewhere
+            if role := read_operation(path).paper:
+                yield path.name, role
+
+
+def _problems(procedure: Procedure) -> Iterator[str]:
+    """Steps that no play performs, and checkers that there are not."""
+    for clause in sorted({step.id for step in procedure.steps} - procedure.played):
+        yield Text(
+            "{} has no step: begin the name of a play in plan/playbooks/{}.yml with it",
+            "{} 没有对应的步骤：plan/playbooks/{}.yml 中应有名称以它开头的 play",
+        ).format(clause, procedure.id)
+    named = {name for names in procedure.checks.values() for name in names}
+    for name in sorted(named - CHECKERS.keys()):
+        yield Text(f"there is no checker {name!r}", f"没有检查项 {name!r}")

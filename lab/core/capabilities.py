@@ -1,0 +1,49 @@
+"""What each database engine can do. Code and inventory ask this, never which engine they have."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from lab.core.text import Text
+
+PLAIN_DUMPS = Text(
+    "this engine cannot encrypt dumps: the nightly dump and the backups are stored unencrypted",
+    "此数据库引擎无法加密导出文件：夜间导出文件和备份均以明文存放",
+)
+
+
+@dataclass(frozen=True)
+class Capabilities:
+    """What an engine can do. encrypts_dumps: Data Pump takes ENCRYPTION_PASSWORD. oracle_dumps: impdp reads the files
+    of Oracle's expdp, not the stand-in's, and takes TRANSFORM. own_grammar: what it takes as SQL is known here
+    (`standin.api`), and can be said without a database. opening_s: seconds for start and crash recovery that
+    are added to the plan's outage limits, since this edition opens more slowly than a hospital's server does.
+    verify_files: a command that lists damaged data files while the database runs. show_settings: a command that prints
+    the settings that the data dictionary does not show."""
+
+    encrypts_dumps: bool
+    oracle_dumps: bool
+    own_grammar: bool = False
+    opening_s: float = 0.0
+    verify_files: str = ""
+    show_settings: str = ""
+
+    @property
+    def warnings(self) -> list[str]:
+        """What the user has to know before putting data into a lab with this engine."""
+        return [] if self.encrypts_dumps else [PLAIN_DUMPS]
+
+
+# Both free editions answer an encrypted export with ORA-00439, and are reported to open in 15 to 35 s after a crash.
+FREE_EDITION = Capabilities(encrypts_dumps=False, oracle_dumps=True, opening_s=35)
+CAPABILITIES = {
+    "standin": Capabilities(
+        encrypts_dumps=True,
+        oracle_dumps=False,
+        own_grammar=True,
+        verify_files="/opt/oracle/bin/dbverify",
+        show_settings="/opt/oracle/bin/dbsettings",
+    ),
+    "oracle-xe": FREE_EDITION,
+    "oracle-free": FREE_EDITION,
+}

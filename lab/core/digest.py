@@ -1,0 +1,8 @@
+"""Hash contents."""
+
+import hashlib
+
+
+def digest(*parts: bytes) -> str:
+    """Return a short hash of the parts: 16 hexadecimal digits."""
+    return hashlib.sha256(b"\0".join(parts)).hexdigest()[:16]

@@ -1,0 +1,83 @@
+"""Every error that the lab raises on purpose.
+
+The command line prints such an error as one line, "what (where). To do", and ends with the error's exit status. Any
+other exception gets one line too, and its traceback goes to a log file.
+"""
+
+from __future__ import annotations
+
+import tempfile
+import traceback
+from collections.abc import Iterable
+from typing import ClassVar
+
+from lab.core.text import Language, Text, escaped, local
+
+
+class LabError(Exception):
+    """Something a person can put right. Read the line: it says what, where, and what to do."""
+
+    exit_status: ClassVar[int] = 2
+
+    def __init__(self, what: str, *, where: str = "", todo: str = "", log: str = "") -> None:
+        """log: the last lines of a long log, which the command line prints above the message."""
+        self.what, self.where, self.todo, self.log = what, where, todo, log
+        super().__init__(self.line())
+
+    def line(self) -> Text:
+        """The whole message on one line."""
+        text = Text("{} ({})", "{}（{}）").format(self.what, self.where) if self.where else self.what
+        text = Text("{}. {}", "{}。{}").format(text, self.todo) if self.todo else text
+        return escaped(Text(*(" ".join(local(text, language).split()) for language in Language)))
+
+
+class BadInput(LabError):
+    """A name, file, option or setting is wrong. Correct it and call again; nothing was changed."""
+
+
+class MachineNotReady(LabError):
+    """The host lacks something (Docker engine, rights, disk, a free subnet). Provide it and call again."""
+
+
+class LabBusy(LabError):
+    """Another command holds this lab. Wait for it, or end it, and call again."""
+
+
+class LabNotRunning(LabError):
+    """The command needs a running replica. Run `lab up` first."""
+
+
+class TimedOut(LabError):
+    """A condition did not come true in time. The line says what was awaited and the last value seen."""
+
+
+class StepFailed(LabError):
+    """A playbook, an image build or a command on a host failed. The line names the log to read."""
+
+
+class FinalFailure(StepFailed):
+    """A resource or unit has failed for good, so `wait_until` stops waiting. The log lines show the cause."""
+
+
+class CannotJudge(LabError):
+    """A stored run lacks what a verdict needs (history, timeline, final reads). Rehearse again."""
+
+
+def one_of(choices: Iterable[object]) -> Text:
+    """What to do about a name that is not among these."""
+    return Text("Use one of {}", "可选：{}").format(", ".join(map(str, choices)))
+
+
+def unforeseen(error: Exception) -> LabError:
+    """Turn any other exception into one line, and write its traceback to a private temporary file."""
+    try:
+        with tempfile.NamedTemporaryFile(
+            "w", errors="replace", prefix="lab-error-", suffix=".log", delete=False
+        ) as log:
+            traceback.print_exception(error, file=log)
+        todo = Text("If the cause is not clear, report it with {}", "如原因不明，请附上 {} 报告此问题").format(log.name)
+    except OSError:
+        todo = Text("No log file could be written: check the free disk space", "无法写入日志文件，请检查磁盘空间")
+    return LabError(
+        Text("Unexpected error", "意外错误"), where=f"{type(error).__name__}: {str(error)[-300:]}", todo=todo
+    )

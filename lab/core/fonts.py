@@ -1,0 +1,58 @@
+"""The Chinese font for PDFs. `python -m lab.core.fonts` exits with 1 if this machine has none that can be embedded."""
+
+from __future__ import annotations
+
+import logging
+import os
+import sys
+from collections.abc import Sequence
+from functools import cache
+
+from reportlab.pdfbase import pdfmetrics
+from reportlab.pdfbase.cidfonts import UnicodeCIDFont
+from reportlab.pdfbase.ttfonts import TTFError, TTFont
+
+from lab.core.text import Text, local
+
+log = logging.getLogger(__name__)
+PLACES = (
+    "C:/Windows/Fonts/simsun.ttc",
+    "C:/Windows/Fonts/msyh.ttc",
+    "/usr/share/fonts/truetype/wqy/wqy-microhei.ttc",
+    "/usr/share/fonts/truetype/wqy/wqy-zenhei.ttc",
+    "/usr/share/fonts/truetype/arphic-gbsn00lp/gbsn00lp.ttf",
+)
+EMBEDDED, NOT_EMBEDDED = "lab-zh", "STSong-Light"
+NO_FONT = Text(
+    "warning: no Chinese font is installed, so the PDF embeds none and some readers cannot show its text. "
+    "Run `sudo apt install fonts-wqy-microhei` and write it again",
+    "警告：本机没有中文字体，PDF 未嵌入字体，部分阅读器无法显示。"
+    "请运行 `sudo apt install fonts-wqy-microhei` 后重新生成",
+)
+
+
+@cache
+def typeface(font: str = "", places: Sequence[str] = PLACES) -> str:
+    """Register a font with ReportLab and return its name. Warn if there is none to embed.
+
+    Args:
+        font: Path of the preferred TrueType file.
+        places: Further paths; the first font with Chinese and Latin characters is taken.
+    """
+    for path in filter(os.path.isfile, [font, *places]):
+        try:
+            candidate = TTFont(EMBEDDED, path)
+            if not all(ord(character) in candidate.face.charToGlyph for character in "医A1"):
+                raise TTFError("it lacks Chinese or Latin characters")
+        except (TTFError, OSError) as error:
+            log.warning("The font %s cannot be used: %s", path, error)
+        else:
+            pdfmetrics.registerFont(candidate)
+            return EMBEDDED
+    log.warning(local(NO_FONT))
+    pdfmetrics.registerFont(UnicodeCIDFont(NOT_EMBEDDED))
+    return NOT_EMBEDDED
+
+
+if __name__ == "__main__":
+    sys.exit(typeface() != EMBEDDED)

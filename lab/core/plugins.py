@@ -1,0 +1,42 @@
+"""Loads a site's plug-ins: the only way in which the lab reaches the code of the sample hospital.
+
+A part of the lab that a site can extend defines a subclass of `Plugin`. The site's package has an instance of it as
+`PLUGIN` in `plugins/<module>.py`. Nothing has to be registered, so every process finds the same plug-ins.
+
+The default site is named in `lab/core/plugins.toml`, not by an entry point: `lab verify` runs two checkouts in one
+Python environment, and the servers get the code without an installation.
+"""
+
+from __future__ import annotations
+
+import tomllib
+from importlib import import_module
+from pathlib import Path
+from typing import ClassVar, TypeVar
+
+CONFIGURATION = Path(__file__).resolve().with_suffix(".toml")
+DEFAULT_SITE: str = tomllib.loads(CONFIGURATION.read_text(encoding="utf-8"))["default-site"]
+DEFAULT_SITE_FOLDER = Path(__file__).resolve().parents[2].joinpath(*DEFAULT_SITE.split("."))
+LOADER_FILES = (CONFIGURATION, Path(__file__).resolve())  # what a server needs to load a plug-in
+
+
+class Plugin:
+    """What a site adds to one part of the lab. module: the name of its file in the site's `plugins/`."""
+
+    module: ClassVar[str]
+
+
+P = TypeVar("P", bound=Plugin)
+
+
+def load_plugin(kind: type[P], package: str = DEFAULT_SITE) -> P:
+    """Import the plug-in of this kind from a site's package.
+
+    Raises:
+        ImportError: The package has none. There is no fallback, since a run without its checkers could pass.
+    """
+    name = f"{package}.plugins.{kind.module}"
+    plugin = getattr(import_module(name), "PLUGIN", None)
+    if not isinstance(plugin, kind):
+        raise ImportError(f"{name}.PLUGIN is not a {kind.__name__}")
+    return plugin

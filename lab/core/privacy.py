@@ -1,0 +1,68 @@
+"""What may be shown of a hospital's own data in a terminal, a report or JUnit: keys, and nothing about a person."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from lab.core.text import Language, Text, local
+
+HIDDEN = "***"
+# Columns that identify a person even where a schema makes them a key, in English, pinyin and Chinese.
+PERSONAL = re.compile(
+    r"name|card|ident|(^|_)id_?(no|num)|national|citizen|resident|passport|ssn|social|insur|phone|mobile|(^|_)tel|mail"
+    r"|addr|birth|born|dob|sfz|zjh|sjh|lxdh|ybh|csrq|xm$|姓名|证|卡|电话|手机|址|生日"
+)
+SERIAL = re.compile(r"[A-Z]{0,4}-?\d{1,14}")
+OPERATION_KEY = re.compile(r"[0-9a-f]{8}-[a-z0-9-]+-\d+-[a-z0-9_-]+")
+# A resident's identity number (GB 11643), a mobile or landline number, a social security number, an e-mail address.
+NUMBERS = r"\d{17}[\dXx]|\d{15}|(?:86)?1[3-9]\d{9}|0\d{2,3}-\d{7,8}|\d{3}-\d{2,3}-\d{4}"
+IDENTIFIER = re.compile(rf"(?<![\w.])(?:{NUMBERS}|[\w.+]+@[a-z][\w-]*\.[a-z.]{{2,}})(?!\w)", re.ASCII)
+DATABASE_ERROR = re.compile(r"\b(?:ORA|DPY)-\d+")
+# The whole message of stored code, or the details of an error; a row's values; a text; a quoted word that is no name.
+QUOTED_DATA = re.compile(
+    r"(?:(?<=ORA-20\d{3}: )|(?<=ORA-0330[12]: )|(?<=row contains )|(?<=\)=)).*?(?=\s?[(（]\S+\.(?:sql|ya?ml)\b|$)"
+    r"""|'[^']*'|(?<![\w$#])"(?![A-Z][A-Z0-9_$#]*")[^"]*\""""
+)
+PASSWORD = re.compile(
+    r"(?i)(passw(?:or)?d[= ]+|identified by +|(?:-u|--user) +\w+:"
+    r"|\b(?:sqlplus|expdp|impdp|conn|connect)\b[^/|;]*\w/)\S+"
+)
+
+
+def keys_only(row: Mapping[str, Any], keys: Collection[str]) -> str:
+    """`id 7, name ***`. keys: the columns of the schema's primary and foreign keys, in lower case. Their values are
+    shown, and those of `id` and `…_id`, if they are serial numbers; so is the key of one of the lab's operations."""
+    shown = {name: value for name, value in row.items() if _is_key(name, str(value), keys)}
+    return ", ".join(f"{name} {shown.get(name, HIDDEN)}" for name in {**shown, **row})
+
+
+def masked(text: str) -> str:
+    """Free text without identity numbers, telephone numbers and e-mail addresses. Names cannot be recognised."""
+    return IDENTIFIER.sub(HIDDEN, text)
+
+
+def masked_error(text: str) -> str:
+    """Remove the data that a database error may quote; its code and the names of objects stay."""
+
+    def mask(words: str) -> str:
+        start = DATABASE_ERROR.search(words)
+        return words[: start.start()] + masked(QUOTED_DATA.sub(HIDDEN, words[start.start() :])) if start else words
+
+    return Text(*(mask(local(text, language)) for language in Language))
+
+
+def without_passwords(command: str) -> str:
+    """A typed command without the passwords in their usual places."""
+    return PASSWORD.sub(rf"\1{HIDDEN}", command)
+
+
+def error_code(error: str) -> str:
+    """`409 rule_broken ORA-20001`: a ledger's error without the server's message, which may quote a patient."""
+    return " ".join(dict.fromkeys([*error.split()[:2], *re.findall(r"\b(?:ORA|DPY)-\d+", error)]))
+
+
+def _is_key(column: str, value: str, keys: Collection[str]) -> bool:
+    named = (column in keys or column.rpartition("_")[2] == "id") and not PERSONAL.search(column)
+    return bool(OPERATION_KEY.fullmatch(value) or (named and SERIAL.fullmatch(value) and masked(value) == value))

@@ -1,0 +1,278 @@
+"""The replica's hosts, networks and addresses, resolved from the inventory for one lab."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from lab.core.capabilities import CAPABILITIES
+from lab.core.errors import BadInput, one_of
+from lab.core.settings import ANSIBLE, LabSettings
+from lab.core.text import Text
+
+SOURCE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
+LAN = "lan"
+EXT4_FEATURES = Path("/sys/fs/ext4/features")  # there once the kernel has loaded ext4
+NO_ENCRYPTION = Text(
+    "this kernel has no file-system encryption (CONFIG_FS_ENCRYPTION), so the emergency server's copies are stored "
+    "unencrypted",
+    "本机内核不支持文件系统加密（CONFIG_FS_ENCRYPTION），应急服务器上的数据拷贝不加密存放",
+)
+
+
+def kernel_encrypts() -> bool:
+    """Tell whether this kernel can encrypt files on ext4. WSL2's cannot."""
+    return not EXT4_FEATURES.exists() or (EXT4_FEATURES / "encryption").exists()
+
+
+@dataclass(frozen=True)
+class Network:
+    """One bridge network. name: in the inventory (lan); full_name: the Docker network's."""
+
+    name: str
+    full_name: str
+    subnet: str
+    purpose: str
+
+    def address(self, number: int) -> str:
+        """The address with this last octet."""
+        return str(ipaddress.IPv4Network(self.subnet)[number])
+
+
+@dataclass(frozen=True)
+class Host:
+    """One server. container: the Docker container's name; addresses: network name -> IPv4 address."""
+
+    name: str
+    container: str
+    groups: tuple[str, ...]
+    server_class: str
+    addresses: dict[str, str]
+    vars: dict[str, Any]
+
+    @property
+    def cold(self) -> bool:
+        """Whether it is a spare, switched off until it is needed."""
+        return bool(self.vars.get("cold"))
+
+    @property
+    def sealed_in(self) -> str:
+        """Path of the image in which its database's files are encrypted; empty if they are not."""
+        return str(self.vars["sealed_storage_place"]) if self.vars.get("emergency_server_sealed") else ""
+
+
+@dataclass(frozen=True)
+class Topology:
+    """Everything that has a name or an address in one lab."""
+
+    settings: LabSettings
+    networks: dict[str, Network]
+    hosts: dict[str, Host]
+    service_addresses: dict[str, str]
+    raw: dict[str, Any]
+
+    def group(self, name: str) -> list[Host]:
+        """The hosts of an inventory group, in inventory order. Raises BadInput for an unknown group."""
+        hosts = [host for host in self.hosts.values() if name in host.groups]
+        if not hosts:
+            raise BadInput(Text(f"No host group {name!r}", f"没有主机组 {name!r}"), where=str(SOURCE))
+        return hosts
+
+    @property
+    def manned(self) -> list[Host]:
+        """The hosts that run from the start: all but the cold spares."""
+        return [host for host in self.hosts.values() if not host.cold]
+
+    def host(self, name: str) -> Host:
+        """The host of this name. Raises BadInput."""
+        if name not in self.hosts:
+            raise BadInput(Text(f"No host {name!r}", f"没有主机 {name!r}"), where=str(SOURCE), todo=one_of(self.hosts))
+        return self.hosts[name]
+
+    @property
+    def warnings(self) -> list[str]:
+        """What this replica lacks because of its database engine or this machine's kernel."""
+        return [*CAPABILITIES[self.settings.engine].warnings, *([] if kernel_encrypts() else [NO_ENCRYPTION])]
+
+    @property
+    def lun_bytes(self) -> int:
+        """What the disk array shows to the database servers."""
+        empty = self.raw["vars"]["lab_empty_gib"].get(self.settings.engine, 0)
+        return int(self.raw["vars"]["lab_lun_gib"][self.settings.size] + empty) << 30
+
+    @cached_property
+    def inventory(self) -> dict[str, Any]:
+        """The resolved inventory, as the YAML that Ansible reads."""
+        children = {
+            group: {**node, "hosts": {name: self._host_vars(name) for name in node.get("hosts", {})}}
+            for group, node in self.raw["children"].items()
+        }
+        return {"all": {"vars": self._global_vars(), "children": children}}
+
+    def _global_vars(self) -> dict[str, Any]:
+        resolved = ("lab_networks", "lab_service_addresses", "lab_lun_gib", "lab_empty_gib")
+        kept = {key: value for key, value in self.raw["vars"].items() if key not in resolved}
+        networks = {n.name: {"name": n.full_name, "subnet": n.subnet} for n in self.networks.values()}
+        return {
+            **kept,
+            "ansible_connection": "docker",  # by its short name: Mitogen knows no other
+            "ansible_python_interpreter": "/usr/bin/python3",
+            "lab_name": self.settings.name,
+            "lab_engine": self.settings.engine,
+            "lab_encrypts_dumps": CAPABILITIES[self.settings.engine].encrypts_dumps,
+            "lab_size": self.settings.size,
+            "server_power_authority": str(self.settings.bmc_authority),
+            "lab_networks": networks,
+            "disk_array_lun_bytes": self.lun_bytes,
+            **self.service_addresses,
+        }
+
+    def _host_vars(self, name: str) -> dict[str, Any]:
+        host = self.hosts[name]
+        own = {key: value for key, value in host.vars.items() if key != "numbers"}
+        return {**own, "ansible_host": host.container, "lab_addresses": host.addresses}
+
+    def write_inventory(self) -> Path:
+        """Write the resolved inventory to the lab's state directory, and return its path. The lab's secrets are
+        variables of the inventory, so that `ansible-playbook -i` needs no further arguments."""
+        directory = self.settings.inventory
+        variables = directory / "group_vars"
+        variables.mkdir(parents=True, exist_ok=True)
+        if not (variables / "all.yml").is_symlink():
+            (variables / "all.yml").symlink_to(Path("..", "..", self.settings.secrets.name))
+        text = "# Generated from ansible/inventory/lab/hosts.yml: edit that, not this.\n" + yaml.safe_dump(
+            self.inventory, sort_keys=False, allow_unicode=True
+        )
+        path = directory / "hosts.yml"
+        if not path.exists() or path.read_text() != text:
+            path.write_text(text)
+        return directory
+
+
+def read_topology(settings: LabSettings, source: Path = SOURCE) -> Topology:
+    """Resolve the inventory for this lab. Raises BadInput where the inventory is broken: what, and at which host."""
+    raw = _parse(source)
+    for group, values in settings.variables.items():
+        node = raw["children"][group]
+        node["vars"] = {**node.get("vars", {}), **values}
+    if not kernel_encrypts() and "emergency" in raw["children"]:
+        raw["children"]["emergency"]["vars"]["emergency_server_sealed"] = False
+    _renumber(raw, settings.addresses)
+    networks = _networks(raw, settings, source)
+    hosts = {host.name: host for host in _hosts(raw, settings, networks, source)}
+    service = {
+        name: _address(networks, item["network"], item["number"], name, source)
+        for name, item in raw["vars"].get("lab_service_addresses", {}).items()
+    }
+    _check_unique(hosts, service, source)
+    _check_references(hosts, source)
+    return Topology(settings, networks, hosts, service, raw)
+
+
+def _parse(source: Path) -> dict[str, Any]:
+    try:
+        document = yaml.safe_load(source.read_text())
+    except (OSError, yaml.YAMLError) as error:
+        raise BadInput(Text("The inventory cannot be read", "无法读取主机清单"), where=f"{source}: {error}") from None
+    if not isinstance(document, dict) or "children" not in (document.get("all") or {}):
+        raise BadInput(
+            Text("The inventory has no groups", "主机清单中没有分组"),
+            where=str(source),
+            todo=Text("Add `all: children:`", "请加上 `all: children:`"),
+        )
+    node: dict[str, Any] = document["all"]
+    node.setdefault("vars", {})
+    return node
+
+
+def _renumber(raw: dict[str, Any], numbers: Mapping[str, int]) -> None:
+    """Other numbers for servers and service addresses on the LAN, and for BMCs. Raises BadInput for any other name."""
+    hosts = {name: host for node in raw["children"].values() for name, host in (node.get("hosts") or {}).items()}
+    places = {name: host["numbers"] for name, host in hosts.items() if (host or {}).get("numbers")}
+    places = {name: own for name, own in places.items() if LAN in own or "powers" in hosts[name]}
+    services = raw["vars"].get("lab_service_addresses", {})
+    for name, number in numbers.items():
+        if name in services:
+            services[name]["number"] = number
+        elif name in places:
+            places[name][LAN if LAN in places[name] else "management"] = number
+        else:
+            raise BadInput(
+                Text(f"No server {name!r} on the LAN", f"局域网中没有服务器 {name!r}"),
+                todo=one_of([*services, *places]),
+            )
+
+
+def _networks(raw: dict[str, Any], settings: LabSettings, source: Path) -> dict[str, Network]:
+    wanted = raw["vars"].get("lab_networks") or {}
+    if not wanted:
+        raise BadInput(
+            Text("The inventory names no networks", "主机清单中没有网络"),
+            where=str(source),
+            todo=Text("Add `all: vars: lab_networks:`", "请加上 `all: vars: lab_networks:`"),
+        )
+    cut = list(ipaddress.IPv4Network(settings.subnet).subnets(new_prefix=24))
+    return {
+        name: Network(name, f"{settings.name}-{name}", str(cut[item["position"]]), item["purpose"])
+        for name, item in wanted.items()
+    }
+
+
+def _hosts(raw: dict[str, Any], settings: LabSettings, networks: dict[str, Network], source: Path) -> Iterator[Host]:
+    for group, node in raw["children"].items():
+        for name, own in (node.get("hosts") or {}).items():
+            merged = {**node.get("vars", {}), **(own or {})}
+            if "server_class" not in merged:
+                raise BadInput(
+                    Text("Host {} has no server_class", "主机 {} 缺少 server_class").format(name), where=str(source)
+                )
+            addresses = {
+                network: _address(networks, network, number, name, source)
+                for network, number in merged.get("numbers", {}).items()
+            }
+            yield Host(name, f"{settings.name}-{name}", (group,), merged["server_class"], addresses, merged)
+
+
+def _address(networks: dict[str, Network], network: str, number: object, owner: str, source: Path) -> str:
+    if network not in networks:
+        raise BadInput(
+            Text("{} is plugged into the unknown network {!r}", "{} 连接的网络 {!r} 不存在").format(owner, network),
+            where=str(source),
+        )
+    if not isinstance(number, int) or not 2 <= number <= 254:
+        raise BadInput(
+            Text("{} has the number {!r} on {}", "{0} 在 {2} 上的主机号是 {1!r}").format(owner, number, network),
+            where=str(source),
+            todo=Text("Use 2-254", "请用 2 至 254"),
+        )
+    return networks[network].address(number)
+
+
+def _check_unique(hosts: dict[str, Host], services: Mapping[str, str], source: Path) -> None:
+    seen = {address: name for name, address in services.items()}
+    for host in hosts.values():
+        for address in host.addresses.values():
+            if address in seen:
+                raise BadInput(
+                    Text("{} and {} have the same address", "{} 与 {} 的地址相同").format(host.name, seen[address]),
+                    where=f"{source}: {address}",
+                )
+            seen[address] = host.name
+
+
+def _check_references(hosts: dict[str, Host], source: Path) -> None:
+    for host in hosts.values():
+        for key in ("bmc", "powers"):
+            if key in host.vars and host.vars[key] not in hosts:
+                raise BadInput(
+                    Text("{} names the missing host {!r}", "{} 引用的主机 {!r} 不存在").format(
+                        host.name, host.vars[key]
+                    ),
+                    where=str(source),
+                )

@@ -1,0 +1,212 @@
+"""The one way to read a YAML file that people write: a pydantic model gives its shape, its errors and its JSON schema.
+
+A mistake becomes one line in both languages: which key, what it must be, and in which file.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cache
+from pathlib import Path
+from typing import Annotated, Any, Self, TypeVar, cast
+
+import yaml
+from pydantic import (
+    AfterValidator,
+    BaseModel,
+    ConfigDict,
+    Field,
+    GetPydanticSchema,
+    TypeAdapter,
+    ValidationError,
+    model_validator,
+)
+
+from lab.core.errors import BadInput, one_of
+from lab.core.text import COLON, COMMA, Text
+
+T = TypeVar("T")
+Schema = Mapping[str, Any]
+LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # ten times as fast, where PyYAML was built with it
+TYPES = {
+    "string": Text("text", "文字"),
+    "integer": Text("a whole number", "整数"),
+    "number": Text("a number", "数字"),
+    "boolean": Text("true or false", " true 或 false"),
+    "array": Text("a list", "列表"),
+    "object": Text("a mapping (key: value)", "映射（键: 值）"),
+}
+BOUNDS = {
+    "minimum": Text("at least {}", "不小于 {}"),
+    "exclusiveMinimum": Text("above {}", "大于 {}"),
+    "maximum": Text("at most {}", "不大于 {}"),
+    "exclusiveMaximum": Text("below {}", "小于 {}"),
+    "minItems": Text("with {} or more items", "至少 {} 项"),
+    "maxItems": Text("with at most {} items", "至多 {} 项"),
+}
+NOT_BLANK = r"\S"
+
+Prose = Annotated[str, Field(pattern=NOT_BLANK), AfterValidator(lambda text: " ".join(text.split()))]
+Seconds = Annotated[float, Field(strict=True, json_schema_extra={"unit": "seconds"})]
+Count = Annotated[int, Field(strict=True, ge=0)]
+
+
+class Model(BaseModel):
+    """A mapping in a file. An unknown key is a mistake. A validator says no with `ValueError(Text(…))`."""
+
+    model_config = ConfigDict(extra="forbid", frozen=True, defer_build=True)
+
+
+class Bilingual(Model):
+    """Words in English, in Chinese, or in both."""
+
+    en: Prose = ""
+    zh: Prose = ""
+
+    @model_validator(mode="after")
+    def _has_words(self) -> Self:
+        if not self.text:
+            raise ValueError(Text("`en` or `zh` is missing", "缺少 `en` 或 `zh`"))
+        return self
+
+    @property
+    def text(self) -> Text:
+        """A language that was left out is replaced by the other."""
+        return Text(self.en or self.zh, self.zh or self.en)
+
+
+# Written as a `Bilingual`, and read as its `Text`.
+Words = Annotated[Text, GetPydanticSchema(lambda _, schema: schema(Bilingual)), AfterValidator(lambda one: one.text)]
+
+
+def rule(check: Callable[[Any], Any]) -> AfterValidator:
+    """A validator made of a function that returns the value in its normal form, or raises BadInput."""
+
+    def validate(value: Any) -> Any:
+        try:
+            return check(value)
+        except BadInput as error:
+            raise ValueError(BadInput(error.what, todo=error.todo).line()) from None
+
+    return AfterValidator(validate)
+
+
+def read_yaml(path: Path, shape: type[T], context: object = None) -> T:
+    """A file as a model, or as any type that pydantic knows. context: for validators. Raises BadInput."""
+    return validated(shape, load_yaml(path), str(path), context)
+
+
+def load_yaml(path: Path) -> Any:
+    """A file's values, unchecked: for formats that are Ansible's. Raises BadInput."""
+    try:
+        return parse_yaml(path.read_text(encoding="utf-8"), str(path))
+    except UnicodeDecodeError:
+        todo = Text("Convert it, e.g. with `iconv -f gb18030`", "请转换编码，例如用 `iconv -f gb18030`")
+        raise BadInput(Text("The file is not UTF-8", "文件不是 UTF-8 编码"), where=str(path), todo=todo) from None
+    except OSError as error:
+        raise BadInput(Text("The file cannot be read", "文件无法读取"), where=f"{path}: {error.strerror}") from None
+
+
+def parse_yaml(text: str, where: str = "") -> Any:
+    """The values of a YAML text. Raises BadInput with the line of the mistake."""
+    try:
+        return yaml.load(text, Loader=LOADER)
+    except (yaml.YAMLError, ValueError) as error:  # ValueError: a date that does not exist
+        mark, problem = getattr(error, "problem_mark", None), getattr(error, "problem", error)
+        line = Text(" in line {}", "（第 {} 行）").format(mark.line + 1) if mark else ""
+        raise BadInput(Text("Invalid YAML{}: {}", "YAML 格式有误{}：{}").format(line, problem), where=where) from None
+
+
+def validated(shape: type[T], values: object, where: str = "", context: object = None) -> T:
+    """Plain values as that type. Raises BadInput with the first of their `mistakes`."""
+    try:
+        return cast(T, _adapter(cast(Any, shape)).validate_python(values, context=context))
+    except ValidationError:
+        raise mistakes(shape, values, where, context)[0] from None
+
+
+def mistakes(shape: Any, values: object, where: str = "", context: object = None) -> list[BadInput]:
+    """Everything that is wrong with the values. Unknown keys come first: a misspelt key is also a missing one."""
+    try:
+        _adapter(shape).validate_python(values, context=context)
+    except ValidationError as error:
+        details, schema = sorted(error.errors(), key=lambda one: one["type"] != "extra_forbidden"), json_schema(shape)
+        said = dict(_explained(one, schema, values) for one in details)
+        return [BadInput(what, where=where, todo=todo) for what, todo in said.items()]
+    return []
+
+
+def json_schema(shape: Any) -> dict[str, Any]:
+    """What editors complete from."""
+    return _adapter(shape).json_schema()
+
+
+@cache
+def _adapter(shape: Any) -> TypeAdapter[Any]:
+    return TypeAdapter(shape)
+
+
+def _explained(error: Mapping[str, Any], root: Schema, values: object) -> tuple[str, str]:
+    """What is wrong, and what to do."""
+    path, choices = _located(error["loc"], root, values)
+    inside, value = path + COLON if path else "", error["input"]
+    examples = [example for one in choices for example in one.get("examples", ())]
+    todo = Text("Write e.g. {}", "例如：{}").format(examples[0]) if examples else ""
+    if error["type"] in ("extra_forbidden", "invalid_key"):
+        known = [name for one in choices for name in one.get("properties", ())]
+        return inside + Text("unknown key {!r}", "未知的键 {!r}").format(error["loc"][-1]), one_of(known)
+    if error["type"] == "missing":
+        return Text(f"`{path}` is missing", f"缺少 `{path}`"), todo or Text("Add it", "请补上")
+    if error["type"] == "value_error":
+        return inside + str(error["ctx"]["error"]), ""
+    if error["type"] == "string_type" and isinstance(value, int | float):
+        todo = Text("Put it in quotes", "请加上引号")
+    wanted = Text(" or ", "或").join(filter(None, map(_expected, choices))) or error["msg"]
+    subject = f"`{path}`" if path else Text("The content", "内容")
+    return Text("{} must be {}", "{} 应为{}").format(subject, wanted) + _instead_of(value), todo
+
+
+def _instead_of(value: object) -> str:
+    """Only a word or a number is repeated: anything longer, such as a URL, may hold a password."""
+    short = value is not None and re.fullmatch(r"[\w .+-]{0,40}", str(value))
+    return Text(f", not {value!r}", f"，不能是 {value!r}") if short else ""
+
+
+def _located(steps: Sequence[str | int], root: Schema, values: Any) -> tuple[str, list[Schema]]:
+    """The path of a mistake as people read it, and what may stand there. A list's item goes by its id or number."""
+    path, choices = "", list(_choices(root, root))
+    for step in steps:
+        below = [found for one in choices if isinstance(found := _child(one, step), dict)]
+        if below and isinstance(values, list) and isinstance(step, int):
+            values = next(iter(values[step:]), None)
+            path += f"[{values.get('id', step + 1) if isinstance(values, dict) else step + 1}]"
+        elif below and isinstance(values, dict):
+            values, path = values.get(step), f"{path}.{step}"
+        else:  # an unknown key, or pydantic's label for a member of a union
+            continue
+        choices = [choice for one in below for choice in _choices(one, root)]
+    return path.removeprefix("."), choices
+
+
+def _child(schema: Schema, step: str | int) -> object:
+    item = schema.get("items") if isinstance(step, int) else None
+    return schema.get("properties", {}).get(step, schema.get("additionalProperties", item))
+
+
+def _choices(schema: Schema, root: Schema) -> Iterator[Schema]:
+    for one in schema.get("anyOf", [schema]):
+        yield root["$defs"][one["$ref"].rpartition("/")[2]] if "$ref" in one else one
+
+
+def _expected(schema: Schema) -> str:
+    if "enum" in schema or "const" in schema:
+        names = ", ".join(str(one) for one in schema.get("enum") or [schema["const"]] if one != "")
+        return Text(f"one of {names}", f" {names} 之一")
+    if {"unit", "minimum", "maximum"} <= schema.keys():
+        return Text("{minimum:g} to {maximum:g} seconds", " {minimum:g} 至 {maximum:g} 秒").format(**schema)
+    if schema.get("pattern", NOT_BLANK) != NOT_BLANK:
+        return Text("text that matches {pattern}", "符合 {pattern} 的文字").format(**schema)
+    bounds = [words.format(schema[name]) for name, words in BOUNDS.items() if name in schema]
+    kind = TYPES.get(schema.get("type", ""), "")
+    return Text("{} ({})", "{}（{}）").format(kind, COMMA.join(bounds)) if bounds else kind

@@ -1,1 +1,0 @@
-"""The database engines: what each is made from. What each can do is in `lab.capabilities`."""

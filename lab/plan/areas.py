@@ -1,0 +1,34 @@
+"""The plan's two areas, each with its application server, and the requests that their clients send."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+
+from lab.core.plugins import Plugin
+
+PROBE_PATH = "/health"  # commits one small write
+PROBE_INTERVAL_S = 0.08
+READ_ATTEMPTS = 3  # of one lookup
+
+
+class Area(StrEnum):
+    """Whose desks an application server serves."""
+
+    OUTPATIENT = "outpatient"
+    INPATIENT = "inpatient"
+
+
+@dataclass(frozen=True)
+class OperationsPlugin(Plugin):
+    """The default site's operations.
+
+    Attributes:
+        paths: Operation -> the path to which it is posted.
+        common: The operations that every patient of an area goes through.
+    """
+
+    module = "operations"
+    paths: Mapping[str, str]
+    common: Mapping[Area, tuple[str, ...]]

@@ -1,0 +1,146 @@
+"""A document of paragraphs and tables as an A4 PDF with numbered pages."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from xml.sax.saxutils import escape
+
+from reportlab import platypus
+from reportlab.lib import textsplit
+from reportlab.lib.pagesizes import A4, landscape
+from reportlab.lib.styles import ParagraphStyle
+from reportlab.lib.units import mm
+from reportlab.pdfgen.canvas import Canvas
+from reportlab.platypus import Flowable, Paragraph, SimpleDocTemplate, Table, TableStyle
+
+from lab.core.fonts import typeface
+from lab.core.text import Language, local
+
+GREY = "#eeeeee"
+TALLEST_ROW = 230 * mm  # a taller one is split across pages
+vars(textsplit)["ALL_CANNOT_START"] += "，；：？"  # reportlab knows only the Japanese marks that begin no line
+
+
+@dataclass
+class Sheet:
+    """A document under construction. wide: landscape. footer: shown after the title on every page. margin: in mm."""
+
+    title: str
+    language: Language
+    wide: bool = False
+    header: str = ""
+    footer: str = ""
+    margin: float = 13
+    _story: list[Flowable] = field(default_factory=list)
+
+    def write(self, text: str, size: float = 9, **style: object) -> None:
+        """Add a paragraph. size: in points. style: attributes of ReportLab's ParagraphStyle."""
+        style = {"spaceBefore": size / 3, "spaceAfter": 1, "keepWithNext": 9 < size < 11, **style}
+        self._story.append(self._paragraph(text, size, **style))
+
+    def command(self, text: str) -> None:
+        """Add a line to be typed."""
+        face = "Courier" if text.isascii() else typeface()
+        self._story.append(self._paragraph(text, 8, fontName=face, leftIndent=24, firstLineIndent=-12))
+
+    def table(
+        self,
+        rows: Sequence[Sequence[str]],
+        widths: Sequence[float] = (),
+        padding: float = 0.5,
+        *,
+        head: bool = True,
+        blank: float = 0,
+    ) -> None:
+        """Add a table.
+
+        Args:
+            rows: The texts of the cells.
+            widths: Column widths in mm; by default, the columns share the page.
+            padding: Points above and below each text.
+            head: Whether the first row is a header, repeated on every page. If not, the first column has the labels.
+            blank: Height of an empty cell in mm, for handwriting.
+        """
+        style = TableStyle([("BACKGROUND", (0, 0), (-1, 0) if head else (0, -1), GREY)])
+        style.add("GRID", (0, 0), (-1, -1), 0.4, "black")
+        style.add("VALIGN", (0, 0), (-1, -1), "MIDDLE")
+        for side, points in {"TOP": padding, "BOTTOM": padding + 1, "LEFT": 3, "RIGHT": 3}.items():
+            style.add(f"{side}PADDING", (0, 0), (-1, -1), points)
+        cells, columns = [[self._cell(text, blank) for text in row] for row in rows], [width * mm for width in widths]
+        split = any(
+            sum(line.wrap(width - 6, TALLEST_ROW)[1] for line in cell) > TALLEST_ROW
+            for row in cells
+            for cell, width in zip(row, columns, strict=bool(columns))
+        )
+        table = Table(cells, columns or None, style=style, repeatRows=int(head), splitInRow=split, spaceBefore=6)
+        # A heading already keeps the table with it, and a KeepTogether would separate them.
+        after_heading = self._story and self._story[-1].getKeepWithNext()  # type: ignore[no-untyped-call]
+        self._story.append(platypus.KeepTogether([table]) if len(rows) - head < 4 and not after_heading else table)
+
+    def image(self, png: io.BytesIO, side: float) -> None:
+        """Add a square image. side: in mm."""
+        self._story.append(platypus.Image(png, side * mm, side * mm))
+
+    def new_page(self) -> None:
+        """End the current page."""
+        self._story.append(platypus.PageBreak())
+
+    def require_space(self, height: float) -> None:
+        """End the current page if less than `height` mm of it remain."""
+        self._story.append(platypus.CondPageBreak(height * mm))
+
+    def pdf(self) -> bytes:
+        """Render the document."""
+        stream, size, margin = io.BytesIO(), landscape(A4) if self.wide else A4, self.margin * mm
+        title = local(self.title, self.language)
+
+        def decorate(canvas: Canvas, _: object) -> None:
+            canvas.setFont(typeface(), 8)
+            canvas.drawCentredString(size[0] / 2, size[1] - 12 * mm, self.header)
+            canvas.drawCentredString(size[0] / 2, 9 * mm, f"{title}    {self.footer}    {canvas.getPageNumber()}")
+
+        document = SimpleDocTemplate(
+            stream,
+            pagesize=size,
+            title=title,
+            author=self.header,
+            leftMargin=margin,
+            rightMargin=margin,
+            topMargin=margin,
+            bottomMargin=margin,
+        )
+        document.build(list(self._story), onFirstPage=decorate, onLaterPages=decorate)
+        return stream.getvalue()
+
+    def _cell(self, text: str, blank: float) -> list[Flowable]:
+        lines = local(text, self.language).split("\n")
+        return [self._paragraph(line, 8.5) for line in lines] if text else [platypus.Spacer(1, blank * mm)]
+
+    def _paragraph(self, text: str, size: float, **more: object) -> Paragraph:
+        """Choose the font and line breaking. Chinese breaks anywhere, and its punctuation may hang into the margin."""
+        words = local(text, self.language)
+        chinese = max(words, default="") > "\u3000"
+        latin = "Courier" if words.startswith("SHA256:") else "Helvetica"  # in which I and l would look alike
+        font = latin if len(words.encode("cp1252", "ignore")) == len(words) else typeface()
+        style = ParagraphStyle("", fontName=font, fontSize=size, leading=size * 1.25)
+        vars(style).update(more, wordWrap="CJK" if chinese else None, rightIndent=2 * chinese)
+        return Paragraph(escape(words).replace("\n", "<br/>"), style)
+
+
+def markdown_pdf(text: str, language: Language) -> bytes:
+    """The Markdown of a runbook: headings, paragraphs, lists, tables and blocks of commands, parted by empty lines."""
+    sheet = Sheet(text.partition("\n")[0].lstrip("# "), language)
+    for block in text.strip().split("\n\n"):
+        lines, marks = block.splitlines(), block.partition(" ")[0]
+        if block.startswith("```"):
+            for line in lines[1:-1]:
+                sheet.command(line)
+        elif marks == "|":
+            sheet.table([line.strip("|").split("|") for line in lines if not line.startswith("|-")])
+        else:
+            sheet.write(
+                block.lstrip("# ").replace("`", "").replace("\\_", "_"), {"#": 16, "##": 10.9, "###": 9.5}.get(marks, 9)
+            )
+    return sheet.pdf()

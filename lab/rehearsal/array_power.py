@@ -1,0 +1,45 @@
+"""Shutting the disk array down and starting it, as those do who see to it."""
+
+from __future__ import annotations
+
+from docker.models.containers import Container
+
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.replica.docker.array import console_status, replace_failed
+from lab.replica.docker.containers import RUNNING
+from lab.replica.provision import Lab
+
+STOP_SECONDS = 10
+OWNER_SECONDS = 60.0
+
+
+def shut_down(lab: Lab) -> str:
+    """Controllers first, then disks; a frozen one has its plug pulled. What was done, in words."""
+    for container in [*_containers(lab, "controllers"), *_containers(lab, "disks")]:
+        if container.status == RUNNING:
+            container.stop(timeout=STOP_SECONDS)
+        elif container.status == "paused":
+            container.kill()
+    return Text("controllers, disks and switches are off", "控制器、磁盘和交换机均已关闭")
+
+
+def start(lab: Lab) -> str:
+    """Disks first, then controllers; wait until one owns the array, and have it take what is in a failed slot. Raises
+    TimedOut, StepFailed."""
+    for container in [*_containers(lab, "disks"), *_containers(lab, "controllers")]:
+        container.start()
+    wait_until(
+        lambda: console_status(lab.topology).disks,
+        OWNER_SECONDS,
+        Text("a controller to own the disks", "控制器接管磁盘"),
+    )
+    replaced = replace_failed(lab.topology)
+    return Text(
+        f"the array serves again; {len(replaced)} disks are being rebuilt",
+        f"磁盘阵列已恢复服务；{len(replaced)} 块磁盘正在重建",
+    )
+
+
+def _containers(lab: Lab, group: str) -> list[Container]:
+    return [lab.container(host.name) for host in lab.topology.group(group)]

@@ -1,0 +1,157 @@
+"""Read both sides of a copy of the database, and put the result on the timeline for the checker `copy-contents`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass, field
+from functools import partial
+
+import oracledb
+
+from lab.core.errors import LabError, TimedOut
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.rehearsal.emergency.opened_copy import connect_to_copy
+from lab.rehearsal.final_reads import connect
+from lab.rehearsal.record import RunRecord
+from lab.replica.comparison import Contents, CopyComparison, Writes, compare_copy, compare_merge, read_contents
+from lab.replica.provision import Lab
+from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
+from lab.services.emergency.tables import business_tables
+
+TIMEOUT_S = 30.0  # for a database that is still starting
+ERROR_CODE = re.compile(r"\b[A-Z]{3}-\d{4,5}\b")
+
+
+class UnreadableCopy(LabError):
+    """Raised when a copy cannot be restored or read. That is a defect of the copy, and fails the rehearsal."""
+
+    @classmethod
+    def because(cls, output: str) -> UnreadableCopy:
+        """Keep only the error codes of a program's output, which may quote rows."""
+        return cls(", ".join(dict.fromkeys(ERROR_CODE.findall(output))) or Text("no error code", "没有错误码"))
+
+
+def read_copy(connector: Callable[[], oracledb.Connection], like: Contents) -> Contents:
+    """Read a copy as its owner. Raises UnreadableCopy."""
+    try:
+        return _read(connector, like, TIMEOUT_S)
+    except TimedOut as error:
+        raise UnreadableCopy.because(error.line()) from None
+
+
+def _read(connector: Callable[[], oracledb.Connection], like: Contents | None, timeout: float) -> Contents:
+    def read() -> Contents:
+        with connector() as connection:
+            connection.call_timeout = int(TIMEOUT_S * 1000)
+            return read_contents(connection, like)
+
+    return wait_until(read, timeout, Text("the data to compare", "读取待比对的数据"), interval=1)
+
+
+@dataclass
+class CopyAudit:
+    """The comparisons of one rehearsal."""
+
+    lab: Lab
+    record: RunRecord
+    _before_night: Contents = field(default_factory=dict)
+    _copies: dict[str, Contents] = field(default_factory=dict)  # by schema, as they were after their nights
+    _opened: Contents = field(default_factory=dict)
+    _seconds: float = 0.0  # spent on reading the source since the last comparison
+
+    @property
+    def enabled(self) -> bool:
+        """Tell whether copies are compared: not while people or `lab verify` may change anything at any moment."""
+        return self.record.folder.run.get("purpose") not in (CHANGE, *WITH_PEOPLE)
+
+    def note(self, kind: str, name: str, compare: Callable[[], CopyComparison], at: float | None = None) -> None:
+        """Run a comparison and record it. at: its time on the timeline, which must not outlast the workload."""
+        if not self.enabled:
+            return
+        begin = self.record.now()
+        with self._timed():
+            try:
+                result = compare()
+            except UnreadableCopy as error:
+                result = CopyComparison().add(error.line(), "unreadable")
+        detail = {"copy": kind, "seconds": round(self._seconds, 2), **asdict(result)}
+        self.record.mark("comparison", begin if at is None else at, name=name, **detail)
+        self._seconds = 0.0
+
+    def read_main(self, like: Contents | None = None, timeout: float = 3.0) -> Contents:
+        """Read the main database. The result is empty if that fails, and the checker then misses a comparison."""
+        with self._timed():
+            try:
+                return _read(partial(connect, self.lab), like, timeout) if self.enabled else {}
+            except TimedOut as error:
+                self.record.say(error.line())
+                return {}
+
+    def writes(self) -> Writes:
+        """Return what the hospital's clients can do to existing rows. Raises oracledb.Error."""
+        with connect(self.lab) as connection:
+            return self.lab.hospital.writes(connection)
+
+    @contextmanager
+    def _timed(self) -> Iterator[None]:
+        begin = self.record.now()
+        yield
+        self._seconds += self.record.now() - begin
+
+    # ---- the emergency server
+
+    def before_night(self) -> None:
+        """Read the main database before a nightly copy begins."""
+        self._before_night = self.read_main()
+
+    def after_night(self, schema: str) -> None:
+        """Compare a new nightly copy with the main database."""
+        before, self._before_night = self._before_night, {}
+        self._copies.pop(schema, None)
+
+        def compare() -> CopyComparison:
+            self._copies[schema] = copy = self._read_copy(schema, before)
+            return compare_copy(before, copy, after, self.writes(), self._not_copied())
+
+        if before and (after := self.read_main(before, TIMEOUT_S)):
+            self.note("night", schema, compare)
+
+    def check_stored(self, schema: str) -> None:
+        """Compare a nightly copy of this rehearsal with what it held after its night."""
+        if old := self._copies.get(schema):
+            self.note("stored", schema, lambda: compare_copy(old, self._read_copy(schema, old), old, Writes()))
+
+    def check_opened(self, schema: str) -> None:
+        """Compare an opened copy with what it held after its night, except for what an opening has to change."""
+
+        def compare() -> CopyComparison:
+            self._opened = self._read_copy(schema, old)
+            with connect_to_copy(self.lab, schema) as connection:
+                skip = self.lab.hospital.changed_by_opening(connection)
+            return compare_copy(old, self._opened, old, Writes(), skip)
+
+        if old := self._copies.pop(schema, {}):
+            self.note("opened", schema, compare)
+
+    def check_merged(self, schema: str) -> None:
+        """Look in the main database for the rows that were added to a copy since it was opened."""
+
+        def compare() -> CopyComparison:
+            copy = self._read_copy(schema, self._opened)
+            with connect(self.lab) as connection:
+                return compare_merge(self._opened, copy, main, self.lab.hospital.merged_columns(connection, copy))
+
+        if self._opened and (main := self.read_main(self._opened, TIMEOUT_S)):
+            self.note("merge", schema, compare, self.record.folder.timeline[-1].time)
+
+    def _read_copy(self, schema: str, like: Contents) -> Contents:
+        return read_copy(partial(connect_to_copy, self.lab, schema), like)
+
+    def _not_copied(self) -> list[str]:
+        if self.lab.topology.group("emergency")[0].vars.get("emergency_server_scope", "whole") == "whole":
+            return []
+        with connect(self.lab) as connection:
+            return [name.lower() for name in business_tables(connection)]

@@ -1,0 +1,117 @@
+"""Restore a procedure's logical backup once more, and compare it with the database that it was taken from."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from functools import cached_property, partial
+from typing import Any
+
+import oracledb
+import yaml
+
+from lab.core.settings import ANSIBLE
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.rehearsal.copies.audit import TIMEOUT_S, CopyAudit, UnreadableCopy, read_copy
+from lab.rehearsal.final_reads import Rows, administer
+from lab.replica.comparison import Contents, CopyComparison, compare_copy
+from lab.replica.images.engines.registry import engine
+from lab.replica.site.dump import PLACE, SECONDS
+from lab.services.emergency.datapump import COMPLETED, copy_parameters
+
+DEFAULTS = ANSIBLE / "roles/logical_backup/defaults/main.yml"
+SCRATCH = "lab-comparison"  # a folder and a dump in DATA_PUMP_DIR
+PARFILE = f"/run/{SCRATCH}.par"
+
+
+@dataclass
+class BackupAudit:
+    """One backup. variables: of its playbook. before: the main database before that playbook began."""
+
+    audit: CopyAudit
+    variables: Mapping[str, str]
+    before: Contents
+    _after: Contents = field(default_factory=dict)
+    _host: str = ""
+    _time: float = 0.0
+
+    def taken(self, host: str) -> None:
+        """Note that this server has finished the export, and read the main database again."""
+        self._host, self._time = host, self.audit.record.now()
+        self._after = self.audit.read_main(self.before, timeout=0)
+
+    def compare(self) -> Rows:
+        """Compare both of its files. Call this with the final reads, so that the restore delays no client."""
+        if self._host and (after := self._after or self.audit.read_main(self.before, TIMEOUT_S)):
+            name, keeper = self._role["dumpfile"], self._role["keeper"]
+            self.audit.note("backup", f"{self._host}:{name}", partial(self._compare_rows, after), self._time)
+            if keeper:
+                self.audit.note("kept-backup", name, partial(self._compare_files, keeper), self._time)
+        return {}
+
+    @cached_property
+    def _role(self) -> dict[str, Any]:
+        """Return the role's variables without their prefix."""
+        values = {**yaml.safe_load(DEFAULTS.read_text()), **self.audit.lab.topology.host(self._host).vars}
+        return {name.removeprefix("logical_backup_"): value for name, value in {**values, **self.variables}.items()}
+
+    def _compare_files(self, keeper: str) -> CopyComparison:
+        original, second = self._sha256(self._host, self._role["path"]), self._sha256(keeper, PLACE)
+        return CopyComparison(1).add(keeper, "file", int(not second or second != original))
+
+    def _sha256(self, host: str, folder: str) -> str:
+        command = ["sha256sum", f"{folder}/{self._role['dumpfile']}"]
+        return self.audit.lab.exec(host, command, timeout=SECONDS, check=False).stdout[:64]
+
+    def _compare_rows(self, after: Contents) -> CopyComparison:
+        lab, schema = self.audit.lab, self._role["proof_schema"]
+        with self._on_the_active_node() as node, self._account(schema) as password:
+            words = copy_parameters(f"{SCRATCH}.dmp", lab.hospital.account[0], schema, PARFILE)
+            done = lab.exec(node, ["impdp", *words, "nologfile=y"], timeout=SECONDS, check=False)
+            if done.status not in COMPLETED:
+                raise UnreadableCopy.because(done.stdout + done.stderr)
+            connector = partial(oracledb.connect, user=schema, password=password, dsn=lab.hospital.dsn)
+            return compare_copy(self.before, read_copy(connector, self.before), after, self.audit.writes())
+
+    @contextmanager
+    def _on_the_active_node(self) -> Iterator[str]:
+        """Copy the dump and its password to the node that has the database now, and yield that node."""
+        lab, folder, path = self.audit.lab, f"{PLACE}/{SCRATCH}", f"{self._role['path']}/{self._role['dumpfile']}"
+        node = str(wait_until(lab.active, TIMEOUT_S, Text("one node to have the database open", "某个节点打开数据库")))
+        if lab.exec(self._host, ["test", "-f", path], check=False).status:
+            raise UnreadableCopy(Text("the file is missing", "文件不存在"))
+        encrypted = engine(lab.settings.engine).can.encrypts_dumps
+        secret = f'encryption_password="{lab.secrets["dump_password"]}"\n' if encrypted else "# not encrypted\n"
+        install = ["install", "-m", "600", "-o", self._role["user"]]
+        try:
+            lab.exec(node, [*install, "/dev/stdin", PARFILE], stdin=secret)
+            if node != self._host:
+                lab.exec(node, ["mkdir", "-p", "-m", "700", folder])
+                lab.container(node).put_archive(folder, lab.container(self._host).get_archive(path)[0])
+                path = f"{folder}/{self._role['dumpfile']}"
+            lab.exec(node, [*install, path, f"{folder}.dmp"], timeout=SECONDS)
+            yield node
+        finally:
+            lab.exec(node, ["rm", "-rf", folder, f"{folder}.dmp", PARFILE], check=False)
+
+    @contextmanager
+    def _account(self, schema: str) -> Iterator[str]:
+        """Create an empty schema, yield its password, and drop it."""
+        password, dropped = f"P{secrets.token_hex(12)}", Text("{} to be dropped", "删除 {}").format(schema)
+        with administer(self.audit.lab) as connection, connection.cursor() as cursor:
+
+            def drop() -> bool:
+                if cursor.execute("SELECT 1 FROM all_users WHERE username = :1", [schema]).fetchall():
+                    cursor.execute(f"DROP USER {schema} CASCADE")  # fails until its last session has ended
+                return True
+
+            wait_until(drop, TIMEOUT_S, dropped)
+            try:
+                cursor.execute(f'CREATE USER {schema} IDENTIFIED BY "{password}"')
+                cursor.execute(f"GRANT CREATE SESSION, UNLIMITED TABLESPACE TO {schema}")
+                yield password
+            finally:
+                wait_until(drop, TIMEOUT_S, dropped)

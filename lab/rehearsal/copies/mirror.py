@@ -1,0 +1,70 @@
+"""Compare the array's disks byte by byte, from the lab machine and without any of the array's programs."""
+
+from __future__ import annotations
+
+import errno
+import os
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from lab.core.errors import TimedOut
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.rehearsal.copies.audit import UnreadableCopy
+from lab.replica.comparison import CopyComparison
+from lab.replica.docker.servers import PLATTERS
+from lab.replica.faults.processes import PROC, first_process
+from lab.replica.provision import Lab
+from lab.services.array.block_store import BLOCK
+from lab.services.array.metadata import DATA
+
+CHUNK = 64 * BLOCK
+TIMEOUT_S = 15.0  # for a write to reach both disks
+
+
+def compare_disks(lab: Lab) -> CopyComparison:
+    """Compare every disk with the first. Raises UnreadableCopy."""
+    first, *others = names = [host.name for host in lab.topology.group("disks")]
+    result = CopyComparison()
+    try:
+        files = {name: PROC / f"{first_process(lab, name)}/root{PLATTERS}/platters" for name in names}
+        for name in others:
+            compared, different = compare_blocks(files[first], files[name])
+            result.add(name, "blocks", different).compared += compared
+    except OSError as error:
+        raise UnreadableCopy(str(error)) from None
+    return result
+
+
+def compare_blocks(first: Path, second: Path, timeout: float = TIMEOUT_S) -> tuple[int, int]:
+    """Return how many data blocks of two disks were compared, and how many differ.
+
+    The database keeps writing, so a block that differs is read again until it was equal once. Raises OSError."""
+    with first.open("rb") as original, second.open("rb") as mirror:
+
+        def differs(offset: int, length: int) -> bool:
+            return os.pread(original.fileno(), length, offset) != os.pread(mirror.fileno(), length, offset)
+
+        def settled() -> bool:
+            blocks[:] = [block for block in blocks if differs(block, BLOCK)]
+            return not blocks
+
+        chunks = sorted({*_written(original.fileno()), *_written(mirror.fileno())})
+        blocks = [block for chunk in chunks if differs(chunk, CHUNK) for block in range(chunk, chunk + CHUNK, BLOCK)]
+        with suppress(TimedOut):
+            wait_until(settled, timeout, Text("the disks to be equal", "两块磁盘一致"))
+    return len(chunks) * CHUNK // BLOCK, len(blocks)
+
+
+def _written(file: int) -> Iterator[int]:
+    """Yield the offsets of the chunks that are not holes."""
+    offset = DATA
+    try:
+        while True:
+            offset = os.lseek(file, offset, os.SEEK_DATA) // CHUNK * CHUNK
+            yield offset
+            offset += CHUNK
+    except OSError as error:
+        if error.errno != errno.ENXIO:  # no more data
+            raise

@@ -1,0 +1,181 @@
+"""Plan 3.2.1, F to R: last night's copy, the main system lost, the emergency system opened and worked on, its day
+merged, and the main system open again."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from types import TracebackType
+from typing import Any, Self
+
+import oracledb
+
+from lab.core.errors import LabError, StepFailed
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.rehearsal.context import Stage, Step, Steps
+from lab.rehearsal.emergency.opened_copy import OpenedCopy, copy_address, look
+from lab.rehearsal.emergency.server import EmergencyServer
+from lab.rehearsal.final_reads import Rows, connect
+from lab.rehearsal.steady_state import forget_failures
+from lab.replica.provision import Lab
+from lab.replica.workload.config import Orders
+from lab.replica.workload.process import Desks
+from lab.results.checkers.emergency_opened import DECISION
+from lab.results.checkers.main_untouched import BEFORE, rows_before
+
+PROCEDURE = "3.2.1-emergency-server"
+DECLARER = "Zhao of the information centre"
+BATCH = "rehearsal"
+START_SECONDS = 120.0
+PATIENCE = 5  # seconds for a pair that has nothing to synchronise with
+
+
+def await_database(lab: Lab) -> None:
+    """Until the main database answers, its nodes just started. Raises TimedOut."""
+
+    def answers() -> bool:
+        try:
+            with connect(lab) as connection:
+                connection.ping()
+            return True
+        except oracledb.Error:
+            forget_failures(lab)  # a node that could not open the database tries again
+            return False
+
+    wait_until(answers, START_SECONDS, Text("the main database to answer", "主数据库应答"), interval=1)
+
+
+@dataclass
+class EmergencyDay:
+    """A day with last night's copy of the main database. As a context, it begins in good times, and leaves no desk
+    open. rows: of the day, for the judge; main_rows: what the main system had done when its database was back; desks:
+    those at the emergency system, once it is in use."""
+
+    stage: Stage
+    rows: list[dict[str, Any]] = field(default_factory=list)
+    main_rows: list[dict[str, Any]] = field(default_factory=list)
+    desks: Desks | None = None
+    _before_opening: OpenedCopy | None = None
+
+    @property
+    def server(self) -> EmergencyServer:
+        """The emergency server."""
+        return self.stage.emergency
+
+    def __enter__(self) -> Self:
+        stage = self.stage
+        stage.afterwards.callback(self._abandon)
+        stage.variables |= {"declared_by": DECLARER, "merge_batch": BATCH, "synchronise_patience": str(PATIENCE)}
+        self.server.abandon()
+        if failed := self.server.night(Text("the last one", "昨夜"))["failed"]:
+            raise StepFailed(Text("Last night's copy failed", "昨夜的拷贝失败"), where=failed)
+        stage.await_service()  # business that the copy does not have
+        self._prepare()
+        stage.reads += [self._read, self._compare_merged]
+        return self
+
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        self.close_desks()
+
+    def play(self, otherwise: Mapping[str, Step] = {}) -> str:
+        """The whole of 3.2.1. otherwise: what people do instead of their `steps`."""
+        self.stage.play(PROCEDURE, {**self.steps(), **otherwise})
+        return Text(
+            "the emergency server served until its day was merged into the main database",
+            "业务由应急服务器承担，直至数据回并到主数据库",
+        )
+
+    def steps(self) -> Steps:
+        """What people do for each clause."""
+        return {"3.2.1-F": self._decide, "3.2.1-M": self._work, "repair": self._repair_database}
+
+    def close_desks(self) -> None:
+        """End the work at the emergency system; a second call does nothing."""
+        if self.desks is not None:
+            self.desks.close()
+
+    def _prepare(self) -> None:
+        """The last thing in good times."""
+
+    def _read(self) -> Rows:
+        """What was seen of the day on the emergency system; of one that broke off, what there is."""
+        opening = self.server.status()["opening"]
+        if opening and opening["merged"]:
+            self._merge_again()
+        return {"emergency": self.rows, BEFORE: self.main_rows}
+
+    def _compare_merged(self) -> Rows:
+        opening = self.server.status()["opening"]
+        if opening and opening["merged"]:
+            self.stage.copies.check_merged(opening["schema"])
+        return {}
+
+    def _abandon(self) -> None:
+        try:
+            self.server.abandon()
+        except LabError as error:  # the next rehearsal tries again
+            self.stage.record.say(error.line())
+
+    # ---- the lettered steps
+
+    def _decide(self) -> str:
+        self._before_opening = look(self.stage.lab, self.server.status()["current"]["schema"])
+        record, status, silence = self.stage.record, self.server.status(), round(self.stage.silence(), 1)
+        evidence = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
+        record.mark("decision", record.now(), name=DECISION, **evidence)
+        return Text(
+            "no desk has had an answer for {} s; the copy is {:.0f} s old",
+            "各窗口已 {} 秒没有得到应答；拷贝落后 {:.0f} 秒",
+        ).format(silence, status["age_s"])
+
+    def _look_at_opened(self) -> None:
+        """Put down what the copy holds before anybody works with it."""
+        assert self._before_opening is not None
+        schema = self.server.status()["opening"]["schema"]
+        opened = look(self.stage.lab, schema)
+        self.stage.copies.check_opened(schema)
+        raised = opened.raised_since(self._before_opening)
+        self.rows.append({"record": "opened copy", "business": opened.business, "raised": raised})
+
+    def _work(self) -> str:
+        """Your hospital's clients do there what they do at the main database."""
+        self._look_at_opened()
+        self._open_desks()
+        return Text("the clients work with the copy", "客户端已改用拷贝")
+
+    def _open_desks(self) -> None:
+        """Until everybody was served there."""
+        scenario, record, lab = self.stage.scenario, self.stage.record, self.stage.lab
+        schema = str(self.server.status()["opening"]["schema"])
+        module, own = lab.hospital.clients_of_copy(
+            self.server.name, copy_address(lab), schema, lab.secrets["copy_password"]
+        )
+        orders = Orders(
+            epoch=record.epoch,
+            history=str(record.folder.history),
+            run=self.stage.further_keys(),
+            seed=scenario.seed + 1,
+            pace=scenario.pace,
+            probed=self.stage.desks.orders.probed,
+            **own,
+        )
+        self.desks = Desks(orders, record.folder.logs / "emergency-desks.log", module=module).__enter__()
+        self.stage.await_service(self.server.name, desks=self.desks)
+
+    def _repair_database(self) -> str:
+        self.stage.repair()
+        for host in self.stage.lab.topology.group("dbservers"):
+            self.stage.lab.container(host.name).start()
+        await_database(self.stage.lab)
+        self.close_desks()
+        self.main_rows = rows_before(self.stage.states.so_far())
+        return Text("the database servers are repaired and the database answers", "数据库服务器已修复，数据库有应答")
+
+    def _merge_again(self) -> None:
+        """A second merge has nothing to bring; put down what came of it, and who opened and closed the system when."""
+        again = self.server.command("merge", "--batch", f"{BATCH}-again", allowed=(0, 1))
+        opening = self.server.status()["opening"]
+        self.rows += [{"record": "opening", **opening}, {"record": "merged again", **again}]

@@ -1,0 +1,72 @@
+"""The copy that an opening uses, seen with Oracle's own driver: how far its sequences are, and the day's rows."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import oracledb
+
+from lab.core.errors import StepFailed
+from lab.core.text import Text
+from lab.replica.images.engines.registry import engine
+from lab.replica.provision import Lab
+from lab.services.emergency.tables import business_tables
+
+SEQUENCES = """
+SELECT sequence_name, last_number, increment_by FROM user_sequences WHERE sequence_name NOT LIKE 'ISEQ$$%'"""
+
+
+@dataclass(frozen=True)
+class OpenedCopy:
+    """One look. sequences: name -> (last number, increment); business: rows of the tables that record the day."""
+
+    sequences: dict[str, tuple[int, int]]
+    business: int
+
+    def raised_since(self, before: OpenedCopy) -> dict[str, float]:
+        """Each sequence: by how many increments."""
+        return {
+            name: (number - before.sequences[name][0]) / step
+            for name, (number, step) in self.sequences.items()
+            if name in before.sequences
+        }
+
+
+def look(lab: Lab, schema: str) -> OpenedCopy:
+    """Raises StepFailed."""
+    with connect_to_copy(lab, schema) as connection:
+        try:
+            return _look(connection)
+        except oracledb.Error as error:
+            raise StepFailed(
+                Text("The emergency server's copy cannot be read", "无法读取应急服务器的拷贝"), where=str(error)
+            ) from None
+
+
+def copy_address(lab: Lab, network: str = "lan") -> str:
+    """Return the emergency database's connect string. On the LAN, it answers only while the system is open."""
+    address = lab.topology.group("emergency")[0].addresses[network]
+    return f"{address}:1521/{engine(lab.settings.engine).service}"
+
+
+def connect_to_copy(lab: Lab, schema: str) -> oracledb.Connection:
+    """As the copy's owner. Raises StepFailed."""
+    dsn, word = copy_address(lab, "management"), lab.secrets["copy_password"]
+    try:
+        return oracledb.connect(user=schema, password=word, dsn=dsn, tcp_connect_timeout=3)
+    except oracledb.Error as error:
+        raise StepFailed(
+            Text("The emergency server's copy cannot be read", "无法读取应急服务器的拷贝"), where=f"{dsn}: {error}"
+        ) from None
+
+
+def _look(connection: oracledb.Connection) -> OpenedCopy:
+    with connection.cursor() as cursor:
+        cursor.execute(SEQUENCES)
+        sequences = {str(name): (int(number), int(step)) for name, number, step in cursor}
+        business = 0
+        for table in business_tables(connection):
+            cursor.execute(f"SELECT COUNT(*) FROM {table}")
+            (rows,) = cursor.fetchone() or (0,)
+            business += int(rows)
+    return OpenedCopy(sequences, business)

@@ -1,0 +1,252 @@
+"""What a rehearsal's story is told with: the hospital and its servers. docs/extending.md shows them in use."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from functools import cached_property
+
+import oracledb
+from testinfra.host import Host
+from testinfra.modules.mountpoint import MountPoint
+
+from lab.core.errors import BadInput
+from lab.core.plugins import Plugin
+from lab.core.problems import Problem, parse_symptom, problem_lines
+from lab.core.text import SEMICOLON, Text
+from lab.core.wait import pace, wait_until
+from lab.rehearsal.cluster_log import mark_cluster
+from lab.rehearsal.context import Stage, Steps
+from lab.rehearsal.disk_array import DiskArray
+from lab.rehearsal.emergency.day import EmergencyDay
+from lab.rehearsal.final_reads import connect
+from lab.rehearsal.offline import OfflineDay
+from lab.rehearsal.own_paper import OwnPaperDay
+from lab.rehearsal.targets import Target, hosts_of
+from lab.replica.docker.backend import LabBackend
+from lab.replica.docker.status import commits
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
+
+START_SECONDS = 90.0
+
+
+@dataclass(frozen=True)
+class RehearsalPlugin(Plugin):
+    """What simulates a site's staff at the emergency server (plan 3.2.1), and without any server (3.3.1)."""
+
+    module = "rehearsal"
+    emergency_day: type[EmergencyDay] = EmergencyDay
+    offline_day: type[OfflineDay] = OwnPaperDay
+
+
+class StepsLeftOut(Exception):
+    """Ends the story of a brief scenario where its lettered steps would begin."""
+
+
+class Server(Host):  # type: ignore[misc]
+    """testinfra's host, which can also be struck and mended. name: as in the inventory."""
+
+    def __init__(self, hospital: Hospital, name: str, role: str = "") -> None:
+        super().__init__(LabBackend(hospital.lab.topology.host(name).container))
+        self.backend.set_host(self)
+        self.name, self._hospital, self._role = name, hospital, role or name
+
+    def __repr__(self) -> str:
+        return f"<{self.name}>"
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Server) and other.name == self.name
+
+    def __hash__(self) -> int:
+        return hash(self.name)
+
+    @property
+    def is_on(self) -> bool:
+        """Whether it has power; a frozen server has."""
+        return self._hospital.lab.container(self.name).status in ("running", "paused")
+
+    def mount_point(self, path: str) -> MountPoint:
+        """testinfra's, behind symbolic links too: with Oracle's images, /opt/oracle is one."""
+        return MountPoint.get_module(self)(self.check_output("realpath -m %s", path))
+
+    def strike(self, fault: str, *, kind: str = "fault") -> None:
+        """Inject one of `lab faults`. kind: see `Stage.strike`. Raises LabError if it does not take effect."""
+        self._hospital.stage.strike(fault, self._role, [self.name], kind=kind)
+
+    def mend(self) -> None:
+        """Heal its faults, switch it on, and wait until it has booted."""
+        self._hospital.stage.repair(host=self.name)
+        self._hospital.lab.container(self.name).start()
+        self.await_boot()
+
+    def await_boot(self) -> None:
+        """Wait until it has booted and, if it is an application server, commits."""
+        lab = self._hospital.lab
+        lab.await_boot(self.name)
+        if lab.topology.host(self.name).server_class == "appserver":
+            wait_until(
+                lambda: commits(lab.topology, self.name),
+                START_SECONDS,
+                Text(f"{self.name} to commit", f"{self.name} 恢复业务"),
+            )
+
+
+class Hospital:
+    """The replica with its desks at work. Whatever waits raises TimedOut in the end, which breaks the rehearsal off."""
+
+    def __init__(self, lab: Lab) -> None:
+        self.lab = lab
+
+    def __repr__(self) -> str:
+        return f"<lab {self.lab.settings.name}>"
+
+    @cached_property
+    def stage(self) -> Stage:
+        """The machinery behind the story, which the runner sets."""
+        raise BadInput(
+            Text("The rehearsal has not begun", "演练尚未开始"),
+            todo=Text(
+                "Strike and follow in the test's body, not in a fixture",
+                "请在测试函数中调用 strike 和 follow，不要放在 fixture 中",
+            ),
+        )
+
+    # ---- its parts
+
+    @property
+    def active(self) -> Server:
+        """The database server that has the service now."""
+        return self.server(Target.ACTIVE)
+
+    @property
+    def passive(self) -> Server:
+        """The other database server."""
+        return self.server(Target.PASSIVE)
+
+    def server(self, target: str) -> Server:
+        """By its name, or by a target that means one server. Raises BadInput."""
+        first, *more = self.servers(target)
+        if more:
+            raise BadInput(
+                Text("{} is more than one server", "{} 不止一台服务器").format(target),
+                todo=Text("Use hospital.servers or hospital.strike", "请使用 hospital.servers 或 hospital.strike"),
+            )
+        return first
+
+    def servers(self, target: str) -> list[Server]:
+        """Those that a name or a target (`lab faults inject --help`) means now. Raises BadInput."""
+        asked = target in (Target.ACTIVE, Target.PASSIVE)
+        active = (
+            wait_until(self.lab.active, 30, Text("one node to have the service address", "某个节点取得服务地址"))
+            if asked
+            else ""
+        )
+        return [Server(self, name, target) for name in hosts_of(self.lab.topology, target, active or "")]
+
+    @cached_property
+    def array(self) -> DiskArray:
+        """The disk array. Once a story has used it, it is rebuilt at the end, and its disks are compared."""
+        return DiskArray(self.stage)
+
+    def connect(self) -> oracledb.Connection:
+        """To the main database, as the schema's owner. Raises oracledb.Error."""
+        return connect(self.lab)
+
+    def can_have(self, fault: str) -> bool:
+        """False where the fault needs the sample's programs or tables, and this is another hospital."""
+        return self.lab.hospital.site.can_have(fault)
+
+    # ---- what goes wrong
+
+    def strike(self, fault: str, target: str, *, kind: str = "fault") -> None:
+        """`Server.strike` for all servers of a target at once."""
+        self.stage.strike(fault, target, kind=kind)
+
+    @contextmanager
+    def disturbance(self, name: str) -> Iterator[None]:
+        """What is done inside takes the place of a fault: the outage is measured from its beginning. The lab cannot
+        undo it, so the story must."""
+        self.stage.disturb()
+        self.stage.scenario.cue()
+        begin = self.stage.record.now()
+        yield
+        self.stage.record.mark("fault", begin, name=name, until=self.stage.record.now(), fault=name, host="", role="")
+
+    # ---- what follows by itself
+
+    def taken_over(self, from_: Server) -> Server:
+        """Wait until the other database server serves every desk, and return that server."""
+        stage, old = self.stage, from_.name
+        wait_until(
+            lambda: stage.sampler.active not in (None, old),
+            stage.scenario.recovery,
+            Text("the database to leave {}", "数据库离开 {}").format(old),
+        )
+        self.await_service()
+        successor = self.active
+        mark_cluster(self.lab, stage.record, successor.name, stage.struck_at, old)
+        return successor
+
+    def await_service(self) -> None:
+        """Wait until every desk is served, wherever it works now."""
+        self.stage.await_service(meanwhile=True)
+
+    def await_silence(self) -> None:
+        """Wait until no desk has had an answer for so long that people would act."""
+        self.stage.await_silence()
+
+    def await_status(self, symptom: str, on: Server | None = None) -> None:
+        """Wait until `lab status` reports a problem such as `unit-stopped:haproxy.*`, on this server or on any."""
+        parse_symptom(symptom)
+        problems: list[Problem] = []
+
+        def reported() -> bool:
+            problems[:] = check_replica(self.lab).problems
+            return any(problem.matches(symptom) for problem in problems if on is None or problem.host == on.name)
+
+        what, seconds = (
+            Text("`lab status` to report {}", "`lab status` 报告 {}").format(symptom),
+            self.stage.scenario.recovery,
+        )
+        wait_until(reported, seconds, what, interval=1, context=lambda: SEMICOLON.join(problem_lines(problems)))
+
+    def carry_on(self, seconds: float = 10.0) -> None:
+        """Leave things as they are, long enough for the cluster to react; then wait until every desk is served."""
+        stage, before = self.stage, self.stage.sampler.active
+        pace(seconds)
+        stage.await_service(settle=0)
+        mark_cluster(self.lab, stage.record, self.active.name, stage.struck_at, before)
+
+    # ---- what people do
+
+    def follow(self, procedure: str, steps: Steps | None = None, **variables: str) -> None:
+        """Perform a procedure's lettered steps by its playbook. steps: clause -> what the person does who is asked for
+        it, where the plan does not say so itself. variables: of the playbook. Raises StepFailed."""
+        if self.stage.scenario.brief:
+            raise StepsLeftOut
+        self.stage.variables |= variables
+        self.stage.play(procedure, steps)
+
+    def tell(self, *desks_of: Server, use: Server) -> str:
+        """Have the desks of these application servers use another one, or their own again; returns what was said."""
+        return SEMICOLON.join(self.stage.tell(home.name, use.name) for home in desks_of)
+
+    def repair(self) -> None:
+        """Heal every fault, switch everything on, and wait for the steady state."""
+        self.stage.repair()
+        self.stage.steady("between")
+
+    def emergency_day(self) -> EmergencyDay:
+        """Plan 3.2.1, as a context that begins with last night's copy: enter it before the fault."""
+        return self.lab.hospital.site.plugin(RehearsalPlugin()).emergency_day(self.stage)
+
+    def offline_day(self) -> OfflineDay:
+        """Plan 3.3.1, with PCs and forms made ready: call it before the fault."""
+        day = self.lab.hospital.site.plugin(RehearsalPlugin()).offline_day(self.stage)
+        day.prepare()
+        return day
+
+
+Story = Callable[[Hospital], object]

@@ -1,0 +1,66 @@
+"""People's operations beside the simulated desks, in the same ledger."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+import httpx
+
+from lab.core.errors import StepFailed
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.replica.workload.outcome import RequestOutcome, of_answer, of_error
+from lab.results.history import HistoryWriter, Phase, Record
+
+PATIENCE = 60.0  # seconds for which one operation is tried with the same key
+
+
+@dataclass
+class PeoplesLedger:
+    """Writes down every attempt, as `lab.replica.workload.executor` does. now: seconds since the run began."""
+
+    history: HistoryWriter
+    now: Callable[[], float]
+
+    def carry_out(
+        self, desk: str, operation: str, key: str, server: str, body: dict[str, Any], ask: Callable[[], RequestOutcome]
+    ) -> dict[str, Any]:
+        """The acknowledged answer; the same key again until the outcome is known. Raises StepFailed for a refusal, and
+        where it never becomes known."""
+        attempt = 0
+
+        def attempted() -> RequestOutcome | None:
+            nonlocal attempt
+            attempt += 1
+            self._write(Phase.INVOKE, desk, operation, key, attempt, server, request=body)
+            answer = ask()
+            said = {"response": answer.response, "error": answer.error}
+            self._write(answer.phase, desk, operation, key, attempt, server, **said)
+            return None if answer.again else answer
+
+        outcome = wait_until(
+            attempted, PATIENCE, Text("{} at {}", "{1} 办理 {0}").format(operation, desk), interval=0.2
+        )
+        if outcome is None or outcome.response is None:
+            raise StepFailed(
+                Text("{} at {} was refused", "{1} 办理 {0} 被拒绝").format(operation, desk),
+                where=outcome.error or "" if outcome else "",
+            )
+        return outcome.response
+
+    def post(self, url: str, desk: str, operation: str, key: str, server: str, body: dict[str, Any]) -> dict[str, Any]:
+        """Carry out an operation by posting it to its URL; see `carry_out`."""
+
+        def ask() -> RequestOutcome:
+            try:
+                answer = httpx.post(url, json=body, headers={"Idempotency-Key": key}, timeout=10, trust_env=False)
+                return of_answer(answer.status_code, answer.json())
+            except (httpx.HTTPError, ValueError) as error:
+                return of_error(error)
+
+        return self.carry_out(desk, operation, key, server, body, ask)
+
+    def _write(self, phase: Phase, desk: str, operation: str, key: str, attempt: int, server: str, **more: Any) -> None:
+        self.history.append(Record(round(self.now(), 6), phase, desk, operation, key, attempt, server, **more))

@@ -1,0 +1,51 @@
+"""What every day without the system has: the decision to go offline, and the repair at the end."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from lab.core.errors import StepFailed
+from lab.core.text import SEMICOLON, Text
+from lab.rehearsal.context import Stage, Steps
+from lab.rehearsal.steady_state import STEADY_SECONDS, wait_steady
+from lab.results.checkers.declared import DECISION
+
+PROCEDURE = "3.3.1-desktop"
+ANNOUNCER = "Zhao of the information centre"
+
+
+@dataclass
+class OfflineDay:
+    """The day of one rehearsal."""
+
+    stage: Stage
+
+    def prepare(self) -> None:
+        """In good times. Raises StepFailed."""
+
+    def steps(self) -> Steps:
+        """What people do for each clause."""
+        return {"3.3.1-not-soon": self._decide, "repair": self.repair}
+
+    def play(self, otherwise: Steps | None = None) -> str:
+        """The whole of 3.3.1. otherwise: what people do instead of their `steps`."""
+        self.stage.play(PROCEDURE, {**self.steps(), **(otherwise or {})})
+        return Text(
+            "the hospital worked with the cashiers' PCs and on paper until the system was back",
+            "系统恢复前，医院以单机收费和手工单据维持业务",
+        )
+
+    def _decide(self) -> str:
+        record, silence = self.stage.record, self.stage.silence()
+        record.mark("decision", record.now(), name=DECISION, who=ANNOUNCER, silent_s=round(silence, 1))
+        return Text(
+            f"no desk has had an answer for {silence:.1f} s, and the repair will take long",
+            f"各窗口已 {silence:.1f} 秒没有得到应答，且短时间内无法修复",
+        )
+
+    def repair(self) -> str:
+        """Bring the main system back. Raises StepFailed."""
+        self.stage.repair_and_start()
+        if reasons := wait_steady(self.stage.lab, STEADY_SECONDS, power=True):
+            raise StepFailed(Text("The system does not come back", "系统未能恢复"), where=SEMICOLON.join(reasons[:3]))
+        return Text("repaired, started and steady", "已修复、启动并稳定运行")

@@ -1,0 +1,143 @@
+"""Running one rehearsal: perform it, judge it, store both."""
+
+from __future__ import annotations
+
+import re
+import traceback
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from lab.core.errors import LabError
+from lab.core.text import Say, Text
+from lab.plan.catalogue import read_catalogue
+from lab.plan.clause import Kind
+from lab.plan.limits import read_limits
+from lab.rehearsal.context import Stage
+from lab.rehearsal.hospital import Hospital, Story
+from lab.rehearsal.lifecycle import perform
+from lab.rehearsal.proof import objections
+from lab.rehearsal.record import RunRecord
+from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.versions import git_state, machine, versions
+from lab.rehearsal.workload_session import WorkloadSession
+from lab.replica.configuration import configuration
+from lab.replica.docker.lock import lab_lock
+from lab.replica.images.engines.oracle import digest_of
+from lab.replica.images.engines.registry import engine
+from lab.replica.provision import Lab
+from lab.results.checkers.judge import judge
+from lab.results.report.page import write_report
+from lab.results.run_data import Evidence, Owed, load_evidence
+from lab.results.store import RunFolder, new_run
+from lab.results.verdict import Verdict
+
+
+@dataclass(frozen=True)
+class Rehearsed:
+    """A finished rehearsal: its folder, verdict and report. error: what broke its story off."""
+
+    path: Path
+    verdict: Verdict
+    report: Path
+    error: BaseException | None = None
+
+
+def rehearse(lab: Lab, scenario: Scenario, story: Story, say: Say, hours: WorkloadSession | None = None) -> Rehearsed:
+    """Perform a story on a running lab and judge it. hours: the desks' opening hours, if several rehearsals share them.
+    A failed assertion is `fail`; a defect is `unknown`, with its traceback in the run's logs. Raises LabBusy while
+    another rehearsal runs."""
+    return rehearse_in(Hospital(lab), scenario, story, say, hours)
+
+
+def rehearse_in(
+    hospital: Hospital, scenario: Scenario, story: Story, say: Say, hours: WorkloadSession | None
+) -> Rehearsed:
+    """The same in a hospital that pytest's fixtures have already handed out."""
+    __tracebackhide__ = True
+    lab, problem = hospital.lab, None
+    with lab_lock(lab.settings):
+        folder = _new_run(lab, scenario)
+        folder.write("plan.json", read_catalogue().wording(), indent=None)
+        hospital.stage = Stage(lab, scenario, RunRecord(folder, say), hours or WorkloadSession())
+        try:
+            perform(hospital.stage, partial(story, hospital))
+        except (Exception, pytest.fail.Exception) as error:
+            problem = error
+            _note(folder, error, say)
+    if not scenario.purpose:  # steps that a test follows without claiming them are judged all the same
+        done = [mark.clause for mark in folder.timeline if mark.kind == "step" and mark.detail["status"] != "skipped"]
+        folder.update(owed=owed_steps(scenario, *done)._asdict())
+    folder.update(unproved=_unproved(lab, folder))  # also adds the Chinese of the whole timeline
+    folder.history.touch()
+    verdict = judge(load_evidence(folder.path))
+    folder.finish(verdict)
+    if why := folder.run.get("unsealed"):
+        say(Text("the run is not sealed: ", "本次演练未能封存：") + why)
+    return Rehearsed(folder.path, verdict, write_report(folder.path), problem)
+
+
+def owed_steps(scenario: Scenario, *more: str) -> Owed:
+    """The steps among its clauses and these."""
+    plan, named = read_catalogue(), () if scenario.brief else (*scenario.clauses, *more)
+    clauses = [one for one in plan.clauses.values() if one.id in named and not one.struck]
+    steps = [one for one in clauses if one.kind is Kind.STEP or one.id in plan.procedures[one.procedure].played]
+    backups = (one.id for one in steps if "proved-backup" in plan.procedures[one.procedure].checks.get(one.id, ()))
+    own = [one.id for one in steps if one.procedure == scenario.procedure]
+    return Owed(own, [one.id for one in steps if one.id not in own], next(backups, ""))
+
+
+def _unproved(lab: Lab, folder: RunFolder) -> list[tuple[str, list[str]]]:
+    """List the reasons why the run proves less than it claims, each with its clauses."""
+    evidence = Evidence(folder.run, read_limits(folder.run["limits"]), timeline=tuple(folder.timeline))
+    reasons = objections(read_catalogue(), lab.hospital.site, evidence)
+    return [(why, [name for name in reasons if reasons[name] == why]) for why in dict.fromkeys(reasons.values())]
+
+
+def _new_run(lab: Lab, scenario: Scenario) -> RunFolder:
+    own, limits = engine(lab.settings.engine), scenario.limits
+    optional = {"site": lab.settings.site, "purpose": scenario.purpose, "wanted": scenario.wanted}
+    optional["hospital"] = lab.settings.site and lab.hospital.site.title
+    return new_run(
+        scenario.procedure,
+        scenario.runs,
+        trigger=scenario.trigger,
+        target=scenario.target,
+        engine=lab.settings.engine,
+        lab=lab.settings.name,
+        limits=limits.slower_by(own.can.opening_s).as_dict(),
+        plan_limits=scenario.plan_limits.as_dict() if scenario.plan_limits else {},
+        clauses=scenario.clauses,
+        owed=owed_steps(scenario)._asdict(),
+        versions=versions(),
+        image=digest_of(own, lab.client),
+        git=git_state(),
+        machine=machine(),
+        plan_hash=read_catalogue().hash,
+        configuration=configuration(lab.settings),
+        seed=scenario.seed,
+        **{name: value for name, value in optional.items() if value},
+    )
+
+
+def _note(folder: RunFolder, error: BaseException, say: Say) -> None:
+    """Put into run.json what broke the story off."""
+    if isinstance(error, LabError):
+        folder.update(problem=error.line())
+        say(error.line())
+        return
+    (folder.logs / "traceback.txt").write_text(traceback.format_exc(), encoding="utf-8")
+    if isinstance(error, AssertionError | pytest.fail.Exception):
+        frames = traceback.extract_tb(error.__traceback__)
+        at = next((one for one in reversed(frames) if Path(one.filename).name.startswith("test_")), frames[-1])
+        why = re.sub(r"\s*\n[ +]*", "; ", str(error))  # pytest's explanation, in one line
+        folder.update(assertion=f"{Path(at.filename).name}:{at.lineno}: {at.line}\n{why}")
+    else:
+        folder.update(crash=f"{type(error).__name__}: {error}")
+        say(
+            Text("the rehearsal crashed: {}; see {}", "演练程序出错：{}；详见 {}").format(
+                type(error).__name__, folder.logs / "traceback.txt"
+            )
+        )

@@ -1,0 +1,141 @@
+"""The data and the servers before a rehearsal and after it: `state.json`."""
+
+from __future__ import annotations
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+import oracledb
+
+from lab.core.errors import TimedOut
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.rehearsal.final_reads import Rows, administer, connect
+from lab.rehearsal.record import RunRecord
+from lab.replica.docker.dictionary import read_dictionary
+from lab.replica.docker.facts import all_parts, read_facts
+from lab.replica.provision import Lab
+from lab.replica.snapshot import Snapshot
+from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
+from lab.results.history import Phase, business, read_ledger
+from lab.results.state_diff import UP, Facts, state_changes
+
+PATIENCE = 60.0  # seconds for the database to answer, or for a program or a ring that is still coming back
+CLOCK = "SELECT SYSDATE FROM dual"
+EPOCH = datetime(1970, 1, 1)
+
+
+@dataclass(frozen=True)
+class ReplicaState:
+    """A replica whose desks rest. servers: without the parts that did not answer.
+    zone: by how many seconds the database's
+    clock is ahead of UTC."""
+
+    data: Snapshot
+    servers: Facts
+    zone: int
+
+
+@dataclass
+class States:
+    """The two looks of one rehearsal."""
+
+    lab: Lab
+    record: RunRecord
+    before: ReplicaState | None = None
+    after: ReplicaState | None = None
+
+    def begin(self, earlier: States | None = None) -> None:
+        """Look before the desks open. earlier: those of the rehearsal before, if nothing has happened since. Raises
+        TimedOut."""
+        ended = earlier.after if earlier else None
+        self.before = ended if ended and len(ended.servers) == len(self._parts) else self._look({})
+
+    def end(self) -> Rows:
+        """Look when the desks rest, store what has changed, and return the final reads. Raises TimedOut, StepFailed."""
+        before, folder, hospital = self.before, self.record.folder, self.lab.hospital
+        assert before is not None, "begin() comes first"
+        compared = {} if folder.run.get("purpose") in (CHANGE, *WITH_PEOPLE) else before.servers
+        self.after = after = self._look(compared)
+        now, wall = self.record.now(), time.time()
+        history = business(ledger := read_ledger(folder.history))
+        state = {
+            "run": folder.run["parameters"]["run"],
+            "time": round(now, 3),
+            "unix": round(wall, 3),
+            "zone": before.zone,
+            "tables": hospital.changes(before.data, after.data, [record.request for record in ledger]),
+            "servers": {"parts": self._parts, **_stored(before.servers, after.servers)},
+        }
+        folder.write("state.json", state, indent=None)
+        # A late answer to the rehearsal before may be of a row that was there already, and would pass for lost.
+        late = {record.key for record in history} - {record.key for record in history if record.phase is Phase.INVOKE}
+        return hospital.final_rows({} if late else before.data, after.data)
+
+    def so_far(self) -> Rows:
+        """What the final reads would be now. Raises TimedOut, StepFailed."""
+        before = self.before
+        assert before is not None, "begin() comes first"
+        what = Text("the final reads", "读取最终数据")
+        return wait_until(
+            lambda: self.lab.hospital.final_rows(before.data, self._data()[0]), PATIENCE, what, interval=1
+        )
+
+    def _look(self, expected: Facts) -> ReplicaState:
+        with ThreadPoolExecutor(max_workers=1) as pool:
+            servers = pool.submit(self._servers, expected)
+            data, zone = wait_until(self._data, PATIENCE, Text("the final reads", "读取最终数据"), interval=1)
+            return ReplicaState(data, servers.result(), zone)
+
+    def _data(self) -> tuple[Snapshot, int]:
+        with connect(self.lab) as connection:
+            ((clock,),) = connection.cursor().execute(CLOCK)
+            quarters = round(((clock - EPOCH).total_seconds() - time.time()) / 900)
+            return self.lab.hospital.snapshot(connection), quarters * 900
+
+    def _servers(self, expected: Facts) -> Facts:
+        facts: dict[str, dict[str, str]] = {}
+
+        def complete() -> bool:
+            with ThreadPoolExecutor(1) as pool:
+                servers = pool.submit(read_facts, self.lab.client, self.lab.topology)
+                with suppress(oracledb.Error, OSError), administer(self.lab) as connection:
+                    connection.call_timeout = int(PATIENCE * 1000)
+                    facts["database"] = read_dictionary(connection)
+            facts.update(servers.result())
+            starting = any(change.before == UP for change in state_changes(expected, facts))
+            return not starting and facts.keys() >= set(self._parts)
+
+        with suppress(TimedOut):  # the checker says what is missing
+            wait_until(complete, PATIENCE, Text("the steady state", "达到稳态"), interval=1)
+        return facts
+
+    @property
+    def _parts(self) -> list[str]:
+        return [*all_parts(self.lab.topology), "database"]
+
+
+def _stored(before: Facts, after: Facts) -> dict[str, Any]:
+    """Reduce thousands of facts to those that differ, and the releases."""
+
+    def own(state: Facts, other: Facts) -> Facts:
+        return {
+            part: {
+                name: value
+                for name, value in facts.items()
+                if name == "release" or other.get(part, facts).get(name) != value
+            }
+            for part, facts in state.items()
+        }
+
+    files = {part: [name for name in facts if name.startswith("/")] for part, facts in before.items()}
+    return {
+        "before": own(before, after),
+        "after": own(after, before),
+        "compared": sum(len(facts) for part, facts in before.items() if part in after),
+        "modified": {server: paths for server, paths in files.items() if paths},
+    }

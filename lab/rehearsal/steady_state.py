@@ -1,0 +1,86 @@
+"""Whether everything is in service: servers, units, both nodes, every resource, commits through every server."""
+
+from __future__ import annotations
+
+import time
+from contextlib import suppress
+
+from lab.core.errors import LabError, StepFailed
+from lab.core.problems import Code, Problem, problem_lines
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.replica.docker.array import replace_failed
+from lab.replica.faults import registry
+from lab.replica.health.runner import check_replica, run_checks
+from lab.replica.health.targets import replica
+from lab.replica.provision import Lab
+
+STEADY_SECONDS = 120.0
+SETTLING_SECONDS = 5.0  # a lost token, a vote and a fencing together
+SECOND_LOOK = 1.0  # seconds after the first good one
+PERMANENT = {  # waiting does not help
+    *(Code.FENCING_OFF, Code.QUORUM_IGNORED, Code.MONITOR_OFF, Code.RESOURCE_PINNED, Code.AGENT_MISSING),
+    *(Code.ENGINE_MISSING, Code.UNIT_DISABLED, Code.SERVERS_DIFFER, Code.HTTP_CONFIGURATION, Code.SEQUENCE_EXHAUSTED),
+}
+
+
+def _quick_errors(lab: Lab) -> list[Problem]:
+    """Run only the cheapest checks. All of them would take the processors from a server that is booting."""
+    status = lab.status(ask_servers=False)
+    if status.errors:
+        return status.errors
+    results = run_checks(replica(lab, status), lambda check: check.quick)
+    return [problem for result in results for problem in result.problems]
+
+
+def wait_steady(lab: Lab, seconds: float = STEADY_SECONDS, hold: float = 0.0, *, power: bool = False) -> list[str]:
+    """Wait until the health checks find no error, or only errors that need a person.
+
+    Args:
+        lab: The replica.
+        seconds: The time-out.
+        hold: How long the replica must stay healthy. A cluster needs a moment to notice a fault that has just ended.
+            Once it has noticed something, a second good result is enough.
+        power: Switch on what is off, and add a failed disk to the mirror again, as an operator would.
+
+    Returns:
+        The remaining errors, a line each.
+    """
+    errors: list[Problem] = []
+    healthy_since: float | None = None
+
+    def settled() -> bool:
+        nonlocal errors, healthy_since, hold
+        if power and registry.switch_on(lab):
+            forget_failures(lab)
+        errors = _quick_errors(lab)
+        if power and any(error.code is Code.ARRAY_DISK for error in errors):
+            with suppress(StepFailed):  # the disk may still be starting
+                replace_failed(lab.topology)
+        if any(error.code not in PERMANENT for error in errors):
+            healthy_since, hold = None, min(hold, SECOND_LOOK)
+            return False
+        healthy_since = time.monotonic() if healthy_since is None else healthy_since
+        if time.monotonic() - healthy_since < hold:
+            return False
+        errors = check_replica(lab, measure=False).errors
+        return all(error.code in PERMANENT for error in errors)
+
+    try:
+        wait_until(settled, seconds, Text("the steady state", "达到稳态"), interval=1)
+    except LabError as error:
+        with suppress(LabError):  # the quick checks show the effect, and the others may show the cause
+            errors = check_replica(lab, measure=False).errors or errors
+        return problem_lines(errors) or [error.line()]
+    return problem_lines(errors)
+
+
+def forget_failures(lab: Lab) -> None:
+    """Have the cluster forget past failures, the last act after a repair; a silent node is passed over."""
+    for host in lab.topology.group("dbservers"):
+        try:
+            lab.exec(host.name, ["crm_resource", "--cleanup"], timeout=20)
+            lab.exec(host.name, ["stonith_admin", "--cleanup", "--history", "*"], timeout=20, check=False)
+            return
+        except LabError:
+            continue

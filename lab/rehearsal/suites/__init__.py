@@ -1,0 +1,1 @@
+"""Collect rehearsals from pytest tests, and run them as a suite."""

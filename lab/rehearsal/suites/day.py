@@ -1,0 +1,140 @@
+"""A pytest session's rehearsals as one continuous day: replica and desks go on from one test to the next."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import ExitStack, closing
+from dataclasses import dataclass, field, replace
+from typing import cast
+
+import pytest
+
+from lab.core.errors import BadInput, LabError
+from lab.core.text import Say, Text
+from lab.plan.catalogue import read_catalogue
+from lab.rehearsal.hospital import Hospital, Story
+from lab.rehearsal.runner import Rehearsed, rehearse_in
+from lab.rehearsal.suites.marks import Rehearsal, rehearsal_of
+from lab.rehearsal.workload_session import WorkloadSession
+from lab.replica.docker.lock import lab_lock
+from lab.replica.provision import Lab
+from lab.replica.site.loader import read_site
+from lab.results.checkers.judge import time_may_explain
+from lab.results.report.table import reasons
+from lab.results.verdict import Outcome
+
+
+class MaybeTooSlow(pytest.fail.Exception):  # type: ignore[misc,name-defined]
+    """A verdict that a slow machine or the rehearsal before can explain: the only kind that is repeated."""
+
+
+@dataclass(eq=False)
+class Day:
+    """choose: each rehearsal as it is to be performed, or None to leave it out. keep: the replica stays up afterwards.
+    planned: what this session is to perform, in order. runs: pytest's id -> its attempts, of which the last one counts.
+    error: what ended the session."""
+
+    lab: Lab
+    say: Say = print
+    choose: Callable[[Rehearsal], Rehearsal | None] = lambda rehearsal: rehearsal
+    keep: bool = True
+    rehearsals: dict[pytest.Item, Rehearsal] = field(default_factory=dict)
+    planned: list[Rehearsal] = field(default_factory=list)
+    runs: dict[str, list[Rehearsed]] = field(default_factory=dict)
+    error: LabError | None = None
+    _hours: WorkloadSession | None = None
+    _closing: ExitStack = field(default_factory=ExitStack)
+    _spoiled: bool = False
+    __name__ = "lab-day"
+
+    def read(self, items: list[pytest.Function]) -> None:
+        """Read the tests' marks. Raises BadInput, which names the test."""
+        site, names = read_site(self.lab.settings.site), set[str]()
+        plan = read_catalogue(own=site.folder / "plan")
+        for item in items:
+            try:
+                if "hospital" not in item.fixturenames:
+                    raise BadInput(
+                        Text("A rehearsal needs the hospital", "演练需要用到 hospital"),
+                        todo=Text("Add the argument `hospital`", "请加上参数 `hospital`"),
+                    )
+                one = rehearsal_of(item, plan, site)
+            except BadInput as error:
+                raise BadInput(error.what, where=item.nodeid, todo=error.todo) from None
+            self.rehearsals[item] = replace(one, trigger=item.nodeid) if one.name in names else one
+            names.add(one.name)
+            item.extra_keyword_matches.add(one.name)
+            if one.daily:
+                item.add_marker("daily")
+
+    def arrange(self, config: pytest.Config, items: list[pytest.Item]) -> None:
+        """Leave out what is not chosen or what the hospital cannot have, and put the rest in the plan's order."""
+        fitting = (item for item in items if item in self.rehearsals and self.rehearsals[item].fits)
+        chosen = {item: one for item in fitting if (one := self.choose(self.rehearsals[item]))}
+        config.hook.pytest_deselected(items=[item for item in items if item in self.rehearsals and item not in chosen])
+        order = [*read_catalogue().procedures, *(one.procedure for one in chosen.values())]
+        day = sorted(chosen, key=lambda item: order.index(chosen[item].procedure))
+        items[:] = [*(item for item in items if item not in self.rehearsals), *day]
+        for item in day:
+            self.rehearsals[item] = replace(chosen[item], wanted=tuple(chosen[one].name for one in day))
+            item.add_marker(pytest.mark.flaky(reruns=int(len(day) > 1), only_rerun=MaybeTooSlow.__name__), append=False)
+            if config.pluginmanager.has_plugin("timeout"):  # every wait of a rehearsal has its own deadline
+                item.add_marker(pytest.mark.timeout(0))
+
+    def pytest_collection_finish(self, session: pytest.Session) -> None:
+        self.planned = [self.rehearsals[item] for item in session.items if item in self.rehearsals]
+
+    def hospital(self, item: pytest.Item) -> Hospital:
+        """The replica: started for the first rehearsal, and reset after one that did not pass."""
+        try:
+            if self._hours is None:
+                self._open()
+            elif self._spoiled:
+                self._hours.close()
+                self.say(
+                    Text(
+                        "resetting the replica, since the last rehearsal did not pass", "上一项演练未通过，正在重置副本"
+                    )
+                )
+                self.lab.reset(self.say)
+        except LabError as error:
+            self.error = error
+            pytest.exit(error.line(), error.exit_status)
+        rehearsal, self._spoiled = self.rehearsals[item], False
+        self.say(
+            Text("rehearsal {} of {}: {}", "演练 {}/{}：{}").format(
+                self.planned.index(rehearsal) + 1, len(self.planned), rehearsal.name
+            )
+        )
+        return Hospital(self.lab)
+
+    def _open(self) -> None:
+        self._closing.enter_context(lab_lock(self.lab.settings))
+        if not self.keep:
+            self._closing.callback(self.lab.down)
+        self.lab.up(self.say, new_data=True)
+        self._hours = self._closing.enter_context(closing(WorkloadSession(all_day=len(self.planned) > 1)))
+
+    def perform(self, item: pytest.Function, story: Story) -> None:
+        """Perform and judge one test; raises what makes it red."""
+        __tracebackhide__ = True
+        self._spoiled, hospital = True, cast(Hospital, item.funcargs["hospital"])
+        done = rehearse_in(hospital, self.rehearsals[item], story, self.say, self._hours)
+        attempts, verdict = self.runs.setdefault(item.nodeid, []), done.verdict
+        facts = {"verdict": verdict.verdict, "engine": verdict.engine, **verdict.figures, "report": done.report}
+        facts |= {"first_attempt": attempts[0].report} if attempts else {}
+        item.user_properties[:] = {**dict(item.user_properties), **{k: str(v) for k, v in facts.items()}}.items()
+        attempts.append(done)
+        self._spoiled = verdict.verdict is not Outcome.PASS
+        if not self._spoiled:
+            return
+        text = "\n".join([f"verdict on {verdict.engine}: {verdict.verdict}", *reasons(verdict), str(done.report)])
+        if done.error and not isinstance(done.error, LabError):
+            item.add_report_section("call", "verdict", text)
+            raise done.error
+        __tracebackhide__ = False  # or pytest would remark that every frame is hidden
+        again = time_may_explain(verdict) and not isinstance(done.error, BadInput)
+        raise (MaybeTooSlow if again else pytest.fail.Exception)(text, pytrace=False)
+
+    def pytest_unconfigure(self) -> None:
+        self._closing.close()

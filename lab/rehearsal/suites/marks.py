@@ -1,0 +1,149 @@
+"""What a test says about itself: `@rehearses`, and the scenario that follows from it."""
+
+from __future__ import annotations
+
+import inspect
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Self
+
+import pytest
+
+from lab.core.errors import BadInput
+from lab.core.settings import PROJECT
+from lab.core.text import Text
+from lab.plan.catalogue import Catalogue
+from lab.plan.clause import Kind
+from lab.plan.limits import Limits
+from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.scenario import Scenario
+from lab.replica.site.site import FEATURES, Site
+
+SUITES = PROJECT / "tests" / "rehearsals"
+OPTIONS = ("within", "daily", "label", "needs", "recovers", "purpose")
+LETTERS = re.compile(r"(.+-)([A-Z])\.\.([A-Z])")
+
+
+def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
+    """Make a test a rehearsal. Marks of a file, a function and a case add up; the closest one's options win.
+
+    clauses: ids from `lab plan list`, ranges of steps (`3.1-one-A..H`), or whole procedures; none for something that
+    the plan does not know. Options:
+    within: the longest outage in seconds, short for `rto_s`; any other field of `lab.plan.limits.Limits` by its name. A
+    test may tighten the plan's limits; one that loosens them proves no clause.
+    daily: whether it is part of the standard day, as a site's own are by default; "fallback": only for a hospital that
+    cannot have the worst day. label: its short name in tables, by default its `fault` and `target`, or the test's name.
+    needs: what a hospital must have for it, from `lab.replica.site.site.FEATURES`. recovers: the service comes back
+    before the lettered steps, so that comparisons can leave them out. purpose: see `lab.results.checkers.checker`."""
+    return pytest.mark.rehearses(*clauses, **options)
+
+
+def case(fault: str, target: str, *clauses: str, **options: Any) -> Any:
+    """One row for `@pytest.mark.parametrize("fault, target", …)`, with what `rehearses` says of this row alone."""
+    return pytest.param(fault, target, marks=rehearses(*clauses, **options))
+
+
+@dataclass(frozen=True, kw_only=True)
+class Rehearsal(Scenario):
+    """A scenario with the test that tells its story. test: pytest's id. fits: whether the hospital can have it."""
+
+    test: str
+    function: Callable[..., object]
+    parameters: Mapping[str, Any] = field(default_factory=dict)
+    daily: bool = False
+    recovers: bool = False
+    fits: bool = True
+
+    def story(self, hospital: Hospital) -> None:
+        """Call the test outside pytest, for comparisons and benches. Raises BadInput if it has fixtures of its own."""
+        given = {"hospital": hospital, **self.parameters}
+        servers = {"active": "active", "passive": "passive", "server": self.target}
+        wanted = inspect.signature(self.function).parameters
+        if others := wanted.keys() - given.keys() - servers.keys():
+            raise BadInput(
+                Text("Only pytest can supply {}", "只有 pytest 能提供 {}").format(", ".join(sorted(others))),
+                where=self.test,
+            )
+        self.function(**{name: given[name] if name in given else hospital.server(servers[name]) for name in wanted})
+
+    def matches(self, procedures: Sequence[str] = (), trigger: str | None = None, target: str | None = None) -> bool:
+        """Whether it is one of those asked for; what is left out does not matter."""
+        mine = not procedures or self.procedure in procedures
+        return mine and trigger in (None, self.trigger) and target in (None, self.target)
+
+    def without_steps(self) -> Self:
+        """The same up to the lettered steps, where the service comes back without them."""
+        return replace(self, brief=self.recovers)
+
+
+def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsal:
+    """What a collected test rehearses in this hospital. Raises BadInput for an unknown clause, fault or option."""
+    marks = sorted(reversed([*item.iter_markers("rehearses")]), key=lambda mark: mark in _case_marks(item))
+    options = {"rto_s" if name == "within" else name: value for mark in marks for name, value in mark.kwargs.items()}
+    if unknown := options.keys() - {*OPTIONS, *Limits().as_dict().keys() - {"servers"}}:  # no group is left out
+        raise BadInput(
+            Text("Unknown option {!r}", "没有选项 {!r}").format(min(unknown)),
+            todo=Text("Use {}, or a limit of lab/plan/limits.py", "可选：{}，或 lab/plan/limits.py 中的限值").format(
+                ", ".join(OPTIONS)
+            ),
+        )
+    named = [plan.clause(one) for mark in marks for text in mark.args for one in _ids(text, plan)]
+    by_file = {f"test_{re.sub('[.-]', '_', name)}": name for name in plan.procedures}.get(item.path.stem)
+    name = by_file or (named[0].procedure if named else item.path.stem.removeprefix("test_").replace("_", "-"))
+    parameters = item.callspec.params if hasattr(item, "callspec") else {}
+    trigger, target = _label(item, parameters, options.pop("label", ""))
+    needs = set(options.pop("needs", "").split())
+    if unknown := needs - set(FEATURES):
+        raise BadInput(
+            Text("A hospital cannot have {!r}", "医院没有 {!r} 这项特性").format(min(unknown)),
+            todo=Text("Use {}", "可选：{}").format(", ".join(FEATURES)),
+        )
+    daily = options.pop("daily", SUITES not in item.path.parents)
+    procedure, possible = (
+        plan.procedures.get(name),
+        "fault" not in parameters or site.can_have(str(parameters["fault"])),
+    )
+    clauses = tuple(one.id for one in plan.clauses.values() if one in named and not one.struck)
+    return Rehearsal(
+        name,
+        trigger,
+        target,
+        clauses=clauses,
+        test=item.nodeid,
+        function=item.obj,
+        parameters=parameters,
+        daily="departments" not in site.features if daily == "fallback" else bool(daily),
+        recovers=options.pop("recovers", False),
+        purpose=options.pop("purpose", ""),
+        fits=possible and needs <= site.features and not (procedure and procedure.struck),
+        plan_limits=(limits := plan.limits(name, clauses)),
+        limits=site.limits_for(limits.with_(options)),
+    )
+
+
+def _case_marks(item: pytest.Function) -> list[pytest.Mark]:
+    return item.callspec.marks if hasattr(item, "callspec") else []
+
+
+def _ids(text: str, plan: Catalogue) -> Iterator[str]:
+    if text in plan.procedures:
+        yield from (clause.id for clause in plan.procedures[text].clauses)
+    elif match := LETTERS.fullmatch(text):
+        first, last = plan.clause(match[1] + match[2]), plan.clause(match[1] + match[3])
+        clauses = plan.procedures[first.procedure].clauses
+        yield from (one.id for one in clauses if one.kind is Kind.STEP and first.letter <= one.letter <= last.letter)
+    else:
+        yield text
+
+
+def _label(item: pytest.Function, parameters: Mapping[str, Any], given: str) -> tuple[str, str]:
+    """Trigger and target."""
+    if not given and parameters.keys() == {"fault", "target"}:
+        return parameters["fault"], parameters["target"]
+    if given and not parameters and ", " in given:
+        trigger, _, target = given.rpartition(", ")
+        return trigger, target
+    words = given or item.originalname.removeprefix("test_").replace("_", " ")
+    others = parameters.keys() - {"fault" if given else "", "target"}
+    return (f"{words} [{item.callspec.id}]" if others else words), str(parameters.get("target", ""))

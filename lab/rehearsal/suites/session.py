@@ -1,0 +1,98 @@
+"""pytest, called as a library: to perform the rehearsals, or to find them for comparisons, benches and coverage."""
+
+from __future__ import annotations
+
+import io
+import os
+import sys
+from collections.abc import Sequence
+from contextlib import redirect_stderr, redirect_stdout
+from pathlib import Path
+
+import pytest
+
+from lab.core.errors import BadInput
+from lab.core.settings import PROJECT, LabSettings, chosen_site
+from lab.core.text import Text, local
+from lab.rehearsal.suites.day import Day
+from lab.rehearsal.suites.marks import SUITES, Rehearsal
+from lab.replica.provision import Lab
+
+PLUGINS = ("lab.rehearsal.pytest_plugin", "pytest_rerunfailures", "pytest_split.plugin")
+UNUSED = ("faulthandler", "logging", "unraisableexception")  # of pytest's own, which reach into the whole process
+DURATIONS = SUITES / "durations.json"  # pytest-split's: `pytest --store-durations` measures them anew
+OWN = "rehearsals"  # in a site's folder
+
+
+class _Strict:
+    """Stops at a file that cannot be imported, and at a test that is no rehearsal."""
+
+    def pytest_collectreport(self, report: pytest.CollectReport) -> None:
+        if report.failed:
+            why = report.longreprtext.strip().splitlines()[-1].removeprefix("E ").strip()
+            raise pytest.UsageError(
+                local(
+                    Text("The rehearsals cannot be read ({}: {})", "无法读取演练（{}：{}）").format(report.nodeid, why)
+                )
+            )
+
+    def pytest_itemcollected(self, item: pytest.Item) -> None:
+        if not item.get_closest_marker("rehearses"):
+            raise pytest.UsageError(
+                local(
+                    Text(
+                        "This test is not a rehearsal ({}). Mark it with @rehearses()",
+                        "此测试不是演练（{}）。请用 @rehearses() 标记",
+                    ).format(item.nodeid)
+                )
+            )
+
+    def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
+        """By itself, --lf chooses everything if only other tests of the project have failed."""
+        if config.getoption("lf", False):
+            items[:] = [item for item in items if item.nodeid in config.cache.get("cache/lastfailed", {})]
+
+
+def run_pytest(day: Day, *options: str, plugins: Sequence[object] = ()) -> str:
+    """Run the project's suites and those of the lab's site; returns what pytest printed. The results are in `day`.
+    Raises BadInput for a mistake in a suite or an option, LabError if the replica does not come up."""
+    own = Path(day.lab.settings.site or os.devnull) / OWN
+    words = ["-c", os.devnull, f"--rootdir={PROJECT}", f"--confcutdir={SUITES}", "--disable-plugin-autoload", "-s"]
+    words += [*(f"-p{name}" for name in PLUGINS), *(f"-pno:{name}" for name in UNUSED)]
+    words += [f"--durations-path={DURATIONS}", "--color=no", *options]
+    said, errors, path = io.StringIO(), io.StringIO(), list(sys.path)
+    with redirect_stdout(said), redirect_stderr(errors):
+        status = pytest.main([*words, str(SUITES), *[str(own)] * own.is_dir()], [day, _Strict(), *plugins])
+    sys.path[:] = path
+    for name, module in list(sys.modules.items()):  # another site may have files of the same names
+        if str(vars(module).get("__file__")).startswith(f"{own}/"):
+            del sys.modules[name]
+    if day.error:
+        raise day.error
+    if status == pytest.ExitCode.USAGE_ERROR:
+        raise BadInput(errors.getvalue().removeprefix("ERROR: "))
+    if status == pytest.ExitCode.INTERRUPTED:
+        raise KeyboardInterrupt
+    if status == pytest.ExitCode.INTERNAL_ERROR:
+        raise RuntimeError(said.getvalue() + errors.getvalue())
+    return said.getvalue() + errors.getvalue()
+
+
+def rehearsals(site: Path | None = None) -> list[Rehearsal]:
+    """All that a hospital can have, in the plan's order. site: its folder, by default the chosen one. Raises
+    BadInput."""
+    day = Day(Lab(LabSettings(site=str(site or chosen_site() or ""))))
+    run_pytest(day, "--collect-only", "-qq", "-pno:cacheprovider")
+    return day.planned
+
+
+def rehearsal(procedure: str, trigger: str | None = None, target: str | None = None) -> Rehearsal:
+    """The procedure's first rehearsal with this label. Raises BadInput."""
+    for one in rehearsals():
+        if one.matches([procedure], trigger, target):
+            return one
+    raise BadInput(
+        Text("No rehearsal matches", "没有符合条件的演练"),
+        where=procedure,
+        todo=Text("`lab rehearse --list --all` names them", "可用 `lab rehearse --list --all` 列出全部"),
+    )

@@ -1,0 +1,44 @@
+"""With what a run was made: versions of programs, and the state of this checkout."""
+
+from __future__ import annotations
+
+import os
+import platform
+import subprocess
+from importlib.metadata import PackageNotFoundError, version
+
+from lab.core.settings import PROJECT
+from lab.core.text import Text
+
+PACKAGES = ("lab", "ansible-core", "oracledb", "docker")
+
+
+def versions() -> dict[str, str]:
+    """Package -> version, with Python's own."""
+    numbers = {"python": platform.python_version()}
+    for name in PACKAGES:
+        try:
+            numbers[name] = version(name)
+        except PackageNotFoundError:
+            numbers[name] = "not installed"
+    return numbers
+
+
+def machine() -> str:
+    """What it was made on: `2 processors, 24 GiB`."""
+    memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
+    return Text("{} processors, {:.0f} GiB", "{} 个处理器，{:.0f} GiB").format(os.cpu_count(), memory)
+
+
+def git_state() -> dict[str, str | bool]:
+    """Commit and whether files were changed since; empty outside a checkout."""
+    try:
+        commit = _git("rev-parse", "HEAD")
+        return {"commit": commit, "changed": bool(_git("status", "--porcelain"))}
+    except (OSError, subprocess.SubprocessError):
+        return {}
+
+
+def _git(*words: str) -> str:
+    done = subprocess.run(["git", "-C", str(PROJECT), *words], capture_output=True, text=True, timeout=20, check=True)
+    return done.stdout.strip()

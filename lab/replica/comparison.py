@@ -1,0 +1,235 @@
+"""Compare a copy of a schema with its source, to which clients kept writing while the copy was made.
+
+The source is read before and after. Each row of the copy must be the row from before, the row from after, or a state
+that the clients' writes can have passed through. Results hold names and counts, never values.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import chain, islice
+from typing import Any
+
+import oracledb
+
+from lab.replica.snapshot import TABLES, Values, describe, read_rows
+
+Row = Mapping[str, Any]
+MOST_ROWS = 200_000  # a larger table is kept in memory as one checksum for each of so many groups of rows
+GROUPED = ("(checksum of a group of rows)",)
+CHANGED_BACK = 10  # rows of a table that clients may change and change back, beyond as many as they visibly changed
+SEQUENCES = "(sequences)"
+LAST_NUMBERS = """
+SELECT sequence_name, last_number * SIGN(increment_by) FROM user_sequences
+WHERE cycle_flag = 'N' AND sequence_name NOT LIKE 'ISEQ$$%'"""
+PRIMARY_KEYS = "SELECT constraint_name FROM user_constraints WHERE constraint_type = 'P' AND status = 'ENABLED'"
+KEY_COLUMNS = "SELECT constraint_name, table_name, column_name FROM user_cons_columns"
+NOT_DROPPED = "table_name NOT LIKE 'BIN$%'"
+# Without what an import under another owner rewrites: generated names, and the heading of stored code.
+DEFINITIONS = {
+    "(constraints)": f"SELECT table_name, constraint_type, status FROM user_constraints WHERE {NOT_DROPPED}",
+    "(indexes)": f"SELECT table_name, uniqueness FROM user_indexes WHERE {NOT_DROPPED}",
+    "(views)": "SELECT view_name, text FROM user_views",
+    "(triggers)": "SELECT trigger_name, status, trigger_body FROM user_triggers WHERE trigger_name NOT LIKE 'BIN$%'",
+    "(stored code)": "SELECT name, type, line, text FROM user_source WHERE type <> 'TRIGGER' AND line > 1",
+}
+
+
+@dataclass(frozen=True)
+class KeyedTable:
+    """A table's rows by their keys. columns, key: names in lower case; without a key, the whole row serves as one."""
+
+    columns: tuple[str, ...]
+    key: tuple[str, ...]
+    rows: Mapping[Any, Values]
+
+    @classmethod
+    def of(cls, columns: Sequence[str], key: Sequence[str], rows: Iterable[Values]) -> KeyedTable:
+        """Index these rows. Rows with equal keys are numbered, so that none is lost."""
+        places = [place for place, name in enumerate(columns) if name in key]
+        indexed: dict[Any, Values] = {}
+        repeats: Counter[Values] = Counter()
+        for row in rows:
+            identity = tuple([row[place] for place in places]) or row
+            if identity in indexed:
+                repeats[identity] += 1
+                identity = (*identity, repeats[identity])
+            indexed[identity] = row
+        return cls(tuple(columns), tuple(key), indexed)
+
+    def row(self, key: Any) -> Row:
+        """Return column -> value; empty if there is no such row."""
+        return dict(zip(self.columns, self.rows.get(key, ()), strict=False))
+
+    def named_rows(self) -> Iterator[Row]:
+        """Yield every row as column -> value."""
+        return map(self.row, self.rows)
+
+
+Contents = Mapping[str, KeyedTable]
+
+
+@dataclass(frozen=True)
+class Writes:
+    """What clients can do to existing rows; names in lower case. updates: table -> columns. deletes: tables. known:
+    False if their statements are hidden. transaction: a column whose value marks the rows of one transaction."""
+
+    updates: Mapping[str, Collection[str]] = field(default_factory=dict)
+    deletes: Collection[str] = ()
+    known: bool = True
+    transaction: str = ""
+
+    def passed_through(self, table: str, column: str, value: Any, old: Row, new: Row, after: Contents) -> bool:
+        """Tell whether a cell can have held this value between two states of its row, of which one may be empty."""
+        if old and new and old[column] != new[column]:
+            return True
+        return old != new and column in self.updates.get(table, ())
+
+
+@dataclass
+class CopyComparison:
+    """The result. compared: rows, blocks or files. in_flux: rows that equal neither reading of the source, and that the
+    clients' writes explain. differences: `part`, `problem` (see the checker `copy-contents`), `count`, `columns`."""
+
+    compared: int = 0
+    in_flux: int = 0
+    differences: list[dict[str, Any]] = field(default_factory=list)
+
+    def add(self, part: str, problem: str, count: int = 1, columns: Iterable[str] = ()) -> CopyComparison:
+        """Note a difference, unless its count is zero."""
+        if count:
+            self.differences.append({"part": part, "problem": problem, "count": count, "columns": sorted(columns)})
+        return self
+
+
+def read_contents(connection: oracledb.Connection, like: Contents | None = None) -> Contents:
+    """Read the connected user's tables at one moment, with all columns, and its definitions.
+
+    like: an earlier reading to compare with, whose keys are used. Raises oracledb.Error."""
+    connection.rollback()
+    with connection.cursor() as cursor:
+        cursor.arraysize = cursor.prefetchrows = 2_000
+        names = [name for (name,) in cursor.execute(TABLES).fetchall()]
+        keys = {name: table.key for name, table in like.items()} if like else _primary_keys(cursor)
+        contents = {SEQUENCES: KeyedTable.of(("name", "number"), ("name",), cursor.execute(LAST_NUMBERS))}
+        for name, query in DEFINITIONS.items():
+            texts = [tuple(str(value or "").strip() for value in row) for row in cursor.execute(query)]
+            contents[name] = KeyedTable.of(("definition",), (), [(row,) for row in texts if row[-1]])
+        cursor.execute("SET TRANSACTION READ ONLY")
+        for name in names:
+            contents[name.lower()] = _table(cursor, name, keys.get(name.lower(), ()), (like or {}).get(name.lower()))
+    connection.rollback()
+    return contents
+
+
+def _primary_keys(cursor: oracledb.Cursor) -> dict[str, tuple[str, ...]]:
+    primary = {name for (name,) in cursor.execute(PRIMARY_KEYS)}
+    keys: dict[str, tuple[str, ...]] = defaultdict(tuple)
+    for constraint, table, column in cursor.execute(KEY_COLUMNS):
+        if constraint in primary:
+            keys[table.lower()] += (column.lower(),)
+    return keys
+
+
+def _table(cursor: oracledb.Cursor, name: str, key: tuple[str, ...], like: KeyedTable | None) -> KeyedTable:
+    columns = describe(cursor, name)
+    names, rows = [column.name.lower() for column in columns], read_rows(cursor, name, columns, decimals=True)
+    first = list(islice(rows, MOST_ROWS + 1))
+    large = len(first) > MOST_ROWS
+    every = chain(first, rows if large else ())
+    if not (like.columns == GROUPED if like else large):
+        return KeyedTable.of(names, key, every)
+    places = [place for place, column in enumerate(names) if column in key]
+    sums: Counter[int] = Counter()
+    for row in every:
+        sums[hash(repr([row[place] for place in places] or row)) % MOST_ROWS] += hash(repr(row))
+    return KeyedTable(GROUPED, key, {group: (total,) for group, total in sums.items()})
+
+
+def compare_copy(
+    before: Contents, copy: Contents, after: Contents, writes: Writes, skip: Collection[str] = ()
+) -> CopyComparison:
+    """Compare a copy with the readings of its source from before and after it was made. skip: tables to leave out."""
+    result, tables = CopyComparison(), []
+    writes = writes if writes.known else _observed(before, after)
+    for name in sorted(copy.keys() - before.keys() - after.keys() - set(skip)):
+        result.add(name, "extra-table")
+    for name in sorted((before.keys() & after.keys()) - set(skip)):
+        old, new = before[name], after[name]
+        if name not in copy:
+            result.add(name, "no-table")
+        elif copy[name].columns not in (old.columns, new.columns):
+            result.add(name, "columns", columns=set(copy[name].columns) ^ set(old.columns))
+        elif old.columns != new.columns:  # altered meanwhile
+            result.in_flux += len(copy[name].rows)
+        elif name == SEQUENCES:
+            least = {key: min(row, new.rows[key]) for key, row in old.rows.items() if key in new.rows}
+            behind = [row[0] for key, row in least.items() if copy[name].rows.get(key, ()) < row]
+            result.add(name, "behind", len(behind), behind)
+        else:
+            _compare_rows(result, name, old, copy[name], after, writes)
+            tables.append(name)
+    arrived: dict[Any, set[bool]] = defaultdict(set)
+    for name in (name for name in tables if writes.transaction in after[name].columns):
+        for key in after[name].rows.keys() - before[name].rows.keys():
+            arrived[after[name].row(key)[writes.transaction]].add(key in copy[name].rows)
+    return result.add(writes.transaction, "torn", sum(len(parts) > 1 for key, parts in arrived.items() if key))
+
+
+def compare_merge(
+    opened: Contents, copy: Contents, main: Contents, columns: Mapping[str, Collection[str]]
+) -> CopyComparison:
+    """Look in `main` for each row that `copy` has gained since `opened`. columns: table -> those that a merge keeps."""
+    result = CopyComparison()
+    for name in sorted(columns.keys() & opened.keys() & copy.keys()):
+        kept = [column for column in copy[name].columns if column in columns[name]]
+        if name not in main:
+            result.add(name, "no-table")
+        elif kept and copy[name] != opened[name]:
+            old, new, merged = (
+                Counter(tuple(map(row.get, kept)) for row in side[name].named_rows()) for side in (opened, copy, main)
+            )
+            result.compared += (new - old).total()
+            result.add(name, "not-merged", ((new - old) - (merged - old)).total())
+    return result
+
+
+def _observed(before: Contents, after: Contents) -> Writes:
+    """Assume any write in a table that has changed, or that is empty and so may be a queue."""
+    tables = {name: table.columns for name, table in after.items() if table != before.get(name) or not table.rows}
+    return Writes(tables, tables.keys())
+
+
+def _compare_rows(
+    result: CopyComparison, name: str, old: KeyedTable, copy: KeyedTable, after: Contents, writes: Writes
+) -> None:
+    new, updated = after[name], writes.updates.get(name, ())
+    result.compared += len(copy.rows)
+    visible = sum(new.rows.get(key) != row for key, row in old.rows.items())
+    vanishes = name in writes.deletes or bool(updated and (not old.key or old.rows.keys() - new.rows.keys()))
+    if old.columns == GROUPED:
+        updated, writes = GROUPED if updated or vanishes else (), Writes({name: GROUPED})
+    elif name in writes.deletes:  # a key may be deleted and used again
+        updated, writes = old.columns, replace(writes, updates={name: old.columns})
+    # Each suspect is a problem, its columns, and whether writes that cancel each other can be the cause.
+    suspects = [("missing", set[str](), vanishes) for key in old.rows.keys() - copy.rows.keys() if key in new.rows]
+    for key in (key for key, row in copy.rows.items() if row != old.rows.get(key) and row != new.rows.get(key)):
+        states = old.row(key), new.row(key)
+        if not any(states):
+            suspects.append(("extra", set(), vanishes))
+        elif wrong := {
+            column
+            for column, value in copy.row(key).items()
+            if not any(state and state[column] == value for state in states)
+            and not writes.passed_through(name, column, value, *states, after)
+        }:
+            suspects.append(("changed", wrong, wrong <= set(updated)))
+        else:
+            result.in_flux += 1
+    if (doubtful := sum(possible for *_, possible in suspects)) <= visible + CHANGED_BACK:
+        result.in_flux += doubtful
+        suspects = [suspect for suspect in suspects if not suspect[-1]]
+    for problem, count in Counter(problem for problem, *_ in suspects).items():
+        result.add(name, problem, count, {column for kind, wrong, _ in suspects if kind == problem for column in wrong})

@@ -1,0 +1,172 @@
+"""The disk array's console: controllers, disks, and each server's paths."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from collections.abc import Collection
+from dataclasses import asdict, dataclass, replace
+from typing import Any
+
+from lab.core.errors import LabError, StepFailed
+from lab.core.problems import Code, Problem
+from lab.core.terms import term
+from lab.core.text import Text
+from lab.core.topology import Topology
+from lab.replica.docker.execution import run_in_container
+from lab.services.array.console import ask_owner, every_status
+from lab.services.array.settings import PORT
+from lab.services.array.wire import Address, ArrayError
+
+HEALTHY = "healthy"
+REBUILDING = "rebuilding"
+FAILED = "failed"
+PATHS = "/run/array/paths.json"
+
+
+@dataclass(frozen=True)
+class ArrayDisk:
+    """One slot. rebuilt: percentage, during a rebuild; left_s: estimated seconds until it is in sync."""
+
+    slot: int
+    serial: str
+    state: str
+    rebuilt: float | None
+    left_s: float | None
+    why: str
+
+
+@dataclass(frozen=True)
+class ArrayStatus:
+    """The array. health: healthy, degraded, rebuilding, or failed if no controller owns it; controllers: name -> owner,
+    standby or silent; reserved_by: the server that has the LUN; paths: server that uses the LUN -> path -> state;
+    unequal: regions that are still being synchronised; corrected: bytes read from the mirror because of a wrong
+    checksum; epoch: how often a controller has taken over the disks."""
+
+    health: str
+    controllers: dict[str, str]
+    disks: tuple[ArrayDisk, ...] = ()
+    reserved_by: str = ""
+    paths: dict[str, dict[str, str]] | None = None
+    unequal: int = 0
+    corrected: int = 0
+    epoch: int = 0
+
+    @property
+    def owner(self) -> str:
+        """The controller that owns the disks, or nothing."""
+        return next((name for name, role in self.controllers.items() if role == "owner"), "")
+
+    @property
+    def problems(self) -> list[Problem]:
+        """The array's problems."""
+        controller = self.owner or min(self.controllers)
+        problems = [
+            Code.ARRAY_CONTROLLER(name, host=name) for name, role in self.controllers.items() if role == "silent"
+        ]
+        for disk in self.disks:
+            if disk.state != "in sync":
+                state = term(disk.state) + (f": {disk.why}" if disk.why else "")
+                problems.append(Code.ARRAY_DISK(disk.slot + 1, state, host=f"array-disk-{disk.slot + 1}"))
+        problems += [] if self.disks else [Code.ARRAY_DOWN(host=controller)]
+        problems += [Code.ARRAY_RESYNC(self.unequal, host=controller)] if self.unequal else []
+        for server, paths in (self.paths or {}).items():
+            problems += [Code.ARRAY_PATH(path, server, host=server) for path, state in paths.items() if state == FAILED]
+        return problems
+
+    @property
+    def concerns(self) -> list[str]:
+        """The texts of its problems, for the timeline."""
+        return [problem.text for problem in self.problems]
+
+    def as_dict(self) -> dict[str, Any]:
+        """Plain values."""
+        return asdict(self)
+
+
+def array_status(topology: Topology, running: Collection[str] | None = None) -> ArrayStatus:
+    """The current state of the controllers and of the servers' paths. running: the servers that can answer, if known;
+    no other controller is asked, because without the lab's networks its address would lead elsewhere."""
+    status = console_status(topology, running)
+    servers = [host.name for host in topology.group("dbservers") if running is None or host.name in running]
+    paths = {name: paths for name in servers if (paths := _paths(topology, topology.host(name).container))}
+    return replace(status, paths=paths)
+
+
+def console_status(topology: Topology, running: Collection[str] | None = None) -> ArrayStatus:
+    """`array_status` without the servers' paths. It runs no command on any server, and so costs next to nothing."""
+    names = [host.name for host in topology.group("controllers")]
+    if running is not None and not set(names) & set(running):
+        return ArrayStatus(FAILED, dict.fromkeys(names, "silent"))
+    answers = asyncio.run(every_status(_consoles(topology)))
+    controllers = {name: str(one.get("role", "silent")) for name, one in zip(names, answers, strict=True)}
+    owner = next((one for one in answers if one.get("role") == "owner"), None)
+    if owner is None:
+        return ArrayStatus(FAILED, controllers)
+    keys = ("slot", "serial", "state", "rebuilt", "left_s", "why")
+    disks = tuple(ArrayDisk(**{key: disk[key] for key in keys}) for disk in owner["disks"])
+    return ArrayStatus(
+        owner["health"],
+        controllers,
+        disks,
+        owner["reserved_by"],
+        unequal=owner["regions_to_resync"],
+        corrected=owner["corrected"],
+        epoch=owner["epoch"],
+    )
+
+
+def replace_failed(topology: Topology) -> list[int]:
+    """Take the disks in failed slots into the mirror again, whichever they are; returns the slots. Raises StepFailed
+    where there is none."""
+    slots = [disk.slot for disk in console_status(topology).disks if disk.state == "failed"]
+    for slot in slots:
+        _ask(topology, {"op": "replace", "slot": slot})
+    return slots
+
+
+def scrub(topology: Topology) -> dict[str, Any]:
+    """Have all disks read and compared; returns the bytes read and corrected. Raises StepFailed."""
+    return _ask(topology, {"op": "scrub"})
+
+
+def set_rebuild_rate(topology: Topology, bytes_per_s: int) -> None:
+    """Limit a rebuild to so many bytes per second; 0: no limit. Valid until another controller takes over. Raises
+    StepFailed."""
+    _ask(topology, {"op": "rebuild-rate", "bytes_per_s": bytes_per_s})
+
+
+def ask_disk(topology: Topology, name: str, asked: dict[str, Any]) -> dict[str, Any]:
+    """What a disk itself answers. Raises StepFailed."""
+    return _asked(
+        [(topology.host(name).addresses["backplane"], PORT)], asked, Text("The disk {}", "磁盘 {}").format(name)
+    )
+
+
+def _ask(topology: Topology, asked: dict[str, Any]) -> dict[str, Any]:
+    return _asked(_consoles(topology), asked, Text("The disk array", "磁盘阵列"))
+
+
+def _asked(addresses: list[Address], asked: dict[str, Any], whom: str) -> dict[str, Any]:
+    try:
+        return asyncio.run(ask_owner(addresses, asked))
+    except ArrayError as error:
+        raise StepFailed(Text("{} cannot {}", "{} 无法执行 {}").format(whom, asked["op"]), where=str(error)) from None
+
+
+def _consoles(topology: Topology) -> list[Address]:
+    return [(host.addresses["backplane"], PORT) for host in topology.group("controllers")]
+
+
+def _paths(topology: Topology, container: str) -> dict[str, str]:
+    """`controller over switch` -> state, where this server uses the LUN."""
+    by_address = {
+        address: Text("{} over {}", "{}（{}）").format(host.name, network)
+        for host in topology.group("controllers")
+        for network, address in host.addresses.items()
+    }
+    try:
+        report = json.loads(run_in_container(container, ["cat", PATHS], timeout=5, check=False).stdout or "{}")
+    except (LabError, ValueError):
+        return {}
+    return {by_address.get(path["address"], path["address"]): path["state"] for path in report.get("paths", [])}

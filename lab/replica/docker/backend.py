@@ -1,0 +1,51 @@
+"""A testinfra backend for the lab's servers: `lab://<host or group>`."""
+
+from __future__ import annotations
+
+from typing import Any, ClassVar
+
+import testinfra.backend
+from testinfra.backend import base
+
+from lab.core.errors import TimedOut
+from lab.replica.docker.execution import Completed, run_in_container
+
+SECONDS = 30.0
+TIMED_OUT, KILLED, NOT_STARTED = 124, 137, 255
+# Docker exits with 1 for a stopped container, which testinfra would take for the command's own "no".
+STARTED = "+"
+SHELL = ("/bin/sh", "-c", f'printf {STARTED}; eval "$(cat)"')  # from standard input, or `pgrep -f` finds its own text
+
+
+class LabBackend(base.BaseBackend):  # type: ignore[misc]
+    """Commands on a lab's server. `know` tells it which hosts and groups there are."""
+
+    NAME = "lab"
+    _groups: ClassVar[dict[str, list[str]]] = {}
+    _containers: ClassVar[dict[str, str]] = {}
+
+    def __init__(self, name: str, *args: Any, **options: Any) -> None:
+        self.name, self.user = self.parse_containerspec(name)
+        super().__init__(self.name, *args, **options)
+
+    @classmethod
+    def know(cls, groups: dict[str, list[str]], containers: dict[str, str]) -> None:
+        """Set what the host specifications mean: group -> hosts, host -> container."""
+        cls._groups, cls._containers = groups, containers
+
+    @classmethod
+    def get_hosts(cls, host: str, **options: Any) -> list[str]:
+        return cls._groups.get(host, [host])
+
+    def run(self, command: str, *args: str, **options: Any) -> base.CommandResult:
+        """Run a shell command. Its exit status is 124 after a time-out, and 255 if the server is off or frozen."""
+        text, container = self.get_command(command, *args), self._containers.get(self.name, self.name)
+        try:
+            done = run_in_container(container, SHELL, stdin=text, timeout=SECONDS, check=False, user=self.user)
+        except TimedOut as error:
+            done = Completed(KILLED, STARTED, str(error))
+        status = TIMED_OUT if done.status == KILLED else done.status if done.stdout.startswith(STARTED) else NOT_STARTED
+        return self.result(status, self.encode(text), done.stdout.removeprefix(STARTED).encode(), done.stderr.encode())
+
+
+testinfra.backend.BACKENDS["lab"] = "lab.replica.docker.backend.LabBackend"

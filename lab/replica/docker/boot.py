@@ -1,0 +1,43 @@
+"""A server's boot, as its own systemd sees it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from concurrent.futures import ThreadPoolExecutor
+
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.replica.docker.execution import run_in_container
+
+# Asks once and is answered when the boot is over; older systemd does not know --wait.
+STATE = "{ systemctl is-system-running --wait 2>/dev/null || systemctl is-system-running; } | tail -n 1"
+BOOTED = ("running", "degraded")
+START = "systemctl start --no-block default.target"
+# The units that hold up the boot, each with its last log lines.
+PENDING = """for unit in $(systemctl list-jobs --no-legend | awk '$4 == "running" { print $2 }'); do
+  echo "$unit:"; journalctl --no-pager --output=cat --lines=3 --unit="$unit"; done"""
+AT_ONCE = 4
+
+
+def wait_booted(container: str, deadline: float = 60, *, then: str = "") -> None:
+    """Wait until systemd has started everything it was to start; failed units do not stop it. then: a command to run
+    afterwards. Raises TimedOut."""
+    script = f'state=$({STATE}); case $state in {"|".join(BOOTED)}) {then or ":"};; *) echo "$state"; exit 1;; esac'
+
+    def booted() -> bool:
+        return run_in_container(container, ["sh", "-c", script], check=False, timeout=deadline).status == 0
+
+    def pending() -> str:
+        result = run_in_container(container, ["sh", "-c", PENDING], check=False, timeout=10)
+        return result.stdout or result.stderr
+
+    wait_until(booted, deadline, Text(f"{container} to boot", f"{container} 启动"), interval=0.1, context=pending)
+
+
+def start_services(containers: Iterable[str], database_seconds: float) -> None:
+    """Wait until these containers have booted, and start the services that a boot would have started and a user has
+    since stopped; running ones are left alone. database_seconds: what a server that opens a database of its own then
+    may take for it. Raises TimedOut."""
+    deadline = 60 + database_seconds
+    with ThreadPoolExecutor(AT_ONCE) as pool:
+        list(pool.map(lambda container: wait_booted(container, deadline, then=START), containers))

@@ -1,0 +1,71 @@
+"""An archive of a lab's logs for a bug report, without the lab's secrets."""
+
+from __future__ import annotations
+
+import base64
+import platform
+import re
+import zipfile
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from lab.core.errors import LabError
+from lab.core.settings import runs_root
+from lab.core.topology import Topology
+from lab.replica.docker.execution import run_in_container
+from lab.replica.docker.secrets import read_secrets
+
+# Files are chosen by name: the secrets, ledgers and table contents in the same folders stay out.
+STATE_FILES = ("doctor.json", "logs/*.log")
+RUN_FILES = ("pytest.log", "junit.xml", "*/2*/verdict.json", "*/2*/timeline.json", "*/2*/logs/*")
+SERVER_LOGS = "journalctl --no-pager --lines=2000; tail -n 2000 /var/log/pacemaker/pacemaker.log; {}"
+MASK = "[secret]"
+SHORTEST_SECRET = 16  # characters; the file also has addresses, which are shorter
+
+
+def write_bug_report(path: Path, topology: Topology, database_log: str) -> None:
+    """Write a zip file, which only its owner may read.
+
+    Args:
+        path: The new file.
+        topology: The lab. Servers that are off are named as such.
+        database_log: The command that prints the database's log on a server.
+
+    Raises:
+        BadInput: The lab's secrets cannot be read, so they could not be masked.
+    """
+    secrets = read_secrets(topology.settings.secrets) if topology.settings.secrets.exists() else {}
+    logs = {name: masked(text, secrets) for name, text in _logs(topology, database_log)}
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.touch(mode=0o600, exist_ok=False)
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, text in logs.items():
+            archive.writestr(name, text)
+
+
+def masked(text: str, secrets: Mapping[str, object]) -> str:
+    """Replace these secrets, and the credentials in URLs, HTTP headers and SQL."""
+    for secret in _values(secrets):
+        text = text.replace(secret, MASK).replace(base64.b64encode(secret.encode()).decode(), MASK)
+    text = re.sub(r"(?<=://)[^/\s]+(?=@)", MASK, text)
+    return re.sub(r"(?i)(authorization\W+\w+ |identified by )\S+", rf"\1{MASK}", text)
+
+
+def _values(secrets: object) -> Iterator[str]:
+    if isinstance(secrets, Mapping):
+        yield from (value for nested in secrets.values() for value in _values(nested))
+    else:
+        yield from (word for word in str(secrets).split() if len(word) >= SHORTEST_SECRET)
+
+
+def _logs(topology: Topology, database_log: str) -> Iterator[tuple[str, str]]:
+    yield "machine.txt", f"{platform.platform()}\nPython {platform.python_version()}\n{topology.settings.engine}\n"
+    for folder, root, patterns in (("lab", topology.settings.state, STATE_FILES), ("runs", runs_root(), RUN_FILES)):
+        for path in (path for pattern in patterns for path in root.glob(pattern) if path.is_file()):
+            yield f"{folder}/{path.relative_to(root)}", path.read_text(errors="replace")
+    for host in topology.manned:
+        try:
+            result = run_in_container(host.container, ["sh", "-c", SERVER_LOGS.format(database_log)], check=False)
+            yield f"servers/{host.name}.log", result.stdout or result.stderr
+        except (LabError, OSError) as error:
+            yield f"servers/{host.name}.log", f"not read: {error}"

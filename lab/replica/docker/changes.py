@@ -1,0 +1,144 @@
+"""The files in which a server differs from its image, whether it runs or not."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import os
+import re
+import secrets
+import stat
+import tarfile
+from collections.abc import Iterator
+from contextlib import ExitStack, suppress
+from fnmatch import translate
+from pathlib import Path
+from typing import NamedTuple
+
+from docker.errors import NotFound
+from docker.models.containers import Container
+
+from lab.replica.docker.labels import HOST, KIND
+from lab.results.state_diff import DELETED, NOTE
+
+# Logs and state, which change in normal operation. Every other file is compared.
+IGNORED = """
+/dev /proc /sys /run /tmp /var/tmp /var/log /var/cache /var/backups */__pycache__ */.ansible */.cache
+/.dockerenv /etc/hostname /etc/hosts /etc/resolv.conf /etc/machine-id /etc/mtab /etc/.pwd.lock /etc/.updated
+/var/.updated /var/lib/systemd /var/lib/private /var/lib/dbus /var/lib/logrotate /var/lib/misc/.*
+/var/lib/corosync /var/lib/pacemaker /var/lib/array
+*/oracle/oradata */oracle/admin/*dump */oracle/diag */oracle/audit */oracle/cfgtoollogs */oracle/*/log
+*/oracle/*/audit */oracle/*/dbs/hc_* */oracle/*/dbs/lk* */oradiag_*
+"""
+# No program reads these: backup copies, documents, and what an administrator leaves in a home directory.
+HARMLESS = """
+*.bak *.bak[-._0-9]* *.backup *.orig *.old *.save *~ *.swp *.dpkg-* *.rpmsave *.rpmnew *.md */README* */[Nn]ote*.txt
+/etc/motd /etc/issue /usr/share/doc/* /root/[!.]* /home/*.txt */.*_history */.lesshst */.viminfo
+"""
+_IGNORED = re.compile("|".join(translate(pattern + below) for pattern in IGNORED.split() for below in ("", "/*")))
+_HARMLESS = re.compile("|".join(map(translate, HARMLESS.split())))
+COMMENT = re.compile(rb"\s*(#(?!!|include).*|; .*|<!--((?!-->).)*-->)?\s*")
+SALT = secrets.token_bytes(16)
+
+
+class FileEntry(NamedTuple):
+    """A file's `mode uid:gid`, and its bytes or link target. A directory has no content."""
+
+    attributes: str
+    content: bytes | None
+
+
+FilePairs = Iterator[tuple[str, FileEntry | None, FileEntry | None]]  # path, in the image, now
+
+
+def fingerprint(content: bytes) -> str:
+    """Return a short hash. It is salted for each process, so a stored run does not give a password away."""
+    return hashlib.blake2s(content, key=SALT, digest_size=4).hexdigest()
+
+
+def is_harmless(path: str) -> bool:
+    """Tell whether a file is a backup copy or a document."""
+    return bool(_HARMLESS.match(path))
+
+
+def without_comments(content: bytes) -> bytes:
+    """Remove blank lines and comment lines from a text file. Binary files, JSON and keys have no comments."""
+    lines = [line.rstrip(b" \t") for line in content.split(b"\n") if not COMMENT.fullmatch(line)]
+    is_key = len(lines) == 1 and re.fullmatch(rb"[\w+/-]+=*", lines[0])
+    misplaced_shebang = lines and lines[0].startswith(b"#!") and not content.startswith(b"#!")
+    if b"\0" in content or is_key or misplaced_shebang or (lines and lines[0].startswith(b"{")):
+        return content
+    return b"\n".join(lines)
+
+
+def changed_files(container: Container) -> dict[str, str]:
+    """Describe each file that differs from the image, as `lab.results.state_diff` reads it. Raises DockerException."""
+    layers, facts = (container.attrs.get("GraphDriver") or {}).get("Data") or {}, {}
+    if os.path.isdir(layers.get("UpperDir", "")):
+        pairs = overlay_changes(layers["UpperDir"], layers["LowerDir"].split(":"))
+    else:
+        pairs = engine_changes(container)
+    for path, old, new in pairs:
+        if old == new or (old is None and new and new.content is None):  # a new directory counts by its files
+            continue
+        facts[NOTE + path] = fingerprint(repr(new).encode())
+        if not is_harmless(path) and _summary(old) != _summary(new):
+            facts[path] = _summary(new)
+    return facts
+
+
+def _summary(entry: FileEntry | None) -> str:
+    return f"{entry.attributes} {fingerprint(without_comments(entry.content or b''))}" if entry else DELETED
+
+
+def overlay_changes(upper: str, lower: list[str], folder: str = "", *, opaque: bool = False) -> FilePairs:
+    """Read overlayfs' upper layer directly, which takes milliseconds where `docker diff` takes seconds.
+
+    Source: the kernel's Documentation/filesystems/overlayfs.rst, "whiteouts and opaque directories".
+    """
+    opaque = opaque or "trusted.overlay.opaque" in os.listxattr(upper + folder)
+    layers = [layer + folder for layer in (upper, *(lower if opaque else ())) if os.path.isdir(layer + folder)]
+    for path in sorted({f"{folder}/{name}" for layer in layers for name in os.listdir(layer)}):
+        if not _IGNORED.match(path):
+            old = next((_read(layer + path) for layer in lower if os.path.lexists(layer + path)), None)
+            yield path, old, (new := _read(upper + path))
+            if new and new.content is None:
+                yield from overlay_changes(upper, lower, path, opaque=opaque)
+
+
+def _read(path: str) -> FileEntry | None:
+    with suppress(FileNotFoundError):
+        info = os.lstat(path)
+        attributes = f"{stat.S_IMODE(info.st_mode):o} {info.st_uid}:{info.st_gid}"
+        match stat.S_IFMT(info.st_mode):
+            case stat.S_IFDIR:
+                return FileEntry(attributes, None)
+            case stat.S_IFLNK:
+                return FileEntry(attributes, os.fsencode(os.readlink(path)))
+            case stat.S_IFREG:
+                return FileEntry(attributes, Path(path).read_bytes())
+    return None  # also for a whiteout
+
+
+def engine_changes(container: Container) -> FilePairs:
+    """Do the same through `docker diff`, with any storage driver. It does not see a directory's new mode or owner."""
+    changed = {str(change["Path"]) for change in container.diff() or ()}
+    paths = sorted(path for path in changed - set(map(os.path.dirname, changed)) if not _IGNORED.match(path))
+    if paths and container.client:
+        with ExitStack() as stack:
+            labels = container.labels | {KIND: "helper", HOST: ""}
+            pristine = container.client.containers.create(container.attrs["Image"], "true", labels=labels)
+            stack.callback(pristine.remove, v=True)
+            yield from ((path, _download(pristine, path), _download(container, path)) for path in paths)
+
+
+def _download(container: Container, path: str) -> FileEntry | None:
+    try:
+        archive = io.BytesIO(b"".join(container.get_archive(path)[0]))
+    except NotFound:
+        return None
+    with tarfile.open(fileobj=archive) as tar:
+        member = next(iter(tar))
+        file = tar.extractfile(member) if member.isreg() else None
+        content = file.read() if file else os.fsencode(member.linkname) or None
+    return FileEntry(f"{stat.S_IMODE(member.mode):o} {member.uid}:{member.gid}", content)

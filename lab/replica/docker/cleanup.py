@@ -1,0 +1,105 @@
+"""Removes everything that a lab created, by its labels, whatever state an earlier run left."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+import docker
+from docker.errors import APIError, NotFound
+from docker.models.containers import Container
+from docker.models.networks import Network
+
+from lab.core.errors import MachineNotReady
+from lab.core.settings import PROJECT, LabSettings
+from lab.core.text import Say, Text
+from lab.replica.docker.containers import remove_all
+from lab.replica.docker.engine import restart_own
+from lab.replica.docker.labels import CACHE, KIND, NAME, ROOT, belongs_to
+
+FORBIDDEN = 403
+TEMPORARY = ("build", "helper")
+
+
+def containers_of(client: docker.DockerClient, settings: LabSettings, kind: str | None = None) -> list[Container]:
+    """The lab's containers, stopped ones included. kind: only these."""
+    containers: list[Container] = client.containers.list(all=True, filters=belongs_to(settings), ignore_removed=True)
+    return [container for container in containers if kind in (None, container.labels.get(KIND))]
+
+
+def remove_leftovers(client: docker.DockerClient, settings: LabSettings) -> None:
+    """Remove the temporary containers of an earlier run that was killed."""
+    remove_all(client, (c for c in containers_of(client, settings) if c.labels.get(KIND) in TEMPORARY))
+    for volume in client.volumes.list(filters=belongs_to(settings)):
+        if (volume.attrs.get("Labels") or {}).get(KIND) == "build":
+            volume.remove(force=True)
+
+
+def remove_lab(client: docker.DockerClient, settings: LabSettings, say: Say = print) -> dict[str, int]:
+    """Remove every container, volume and network of the lab; returns how many there were of each.
+
+    If the engine does not release a network, it is restarted, provided that the lab started it and nothing else runs on
+    it; `say` reports it. Raises MachineNotReady.
+    """
+    containers = containers_of(client, settings)
+    remove_all(client, containers)
+    volumes = client.volumes.list(filters=belongs_to(settings))
+    for volume in volumes:
+        volume.remove(force=True)
+    networks = client.networks.list(filters=belongs_to(settings))
+    kept = _not_removed(networks)
+    if kept and not client.containers.list(ignore_removed=True):
+        fresh = restart_own(say)
+        kept = _not_removed(fresh.networks.list(filters=belongs_to(settings))) if fresh else kept
+    if kept:
+        raise MachineNotReady(
+            Text("The Docker engine wrongly reports the lab's networks as in use", "Docker 误报环境的网络仍在使用"),
+            where=", ".join(kept),
+            todo=Text(
+                "Restart the engine (moby issue 42119), then run `lab down` again",
+                "请重启 Docker（moby 问题 42119），再运行 `lab down`",
+            ),
+        )
+    return {"containers": len(containers), "volumes": len(volumes), "networks": len(networks)}
+
+
+def _not_removed(networks: Iterable[Network]) -> list[str]:
+    """The names of those that the engine does not release."""
+    return [str(network.name) for network in networks if not _remove_network(network)]
+
+
+def _remove_network(network: Network) -> bool:
+    """False: the engine has an endpoint on record that belongs to no container any more, and will not forget it."""
+    if _removed(network):
+        return True
+    network.reload()
+    for endpoint in (network.attrs.get("Containers") or {}).values():
+        network.disconnect(endpoint["Name"], force=True)
+    return _removed(network)
+
+
+def _removed(network: Network) -> bool:
+    try:
+        network.remove()
+    except NotFound:
+        return True
+    except APIError as error:
+        if error.status_code != FORBIDDEN:
+            raise
+        return False
+    return True
+
+
+def remove_images(client: docker.DockerClient, lab: str = "") -> int:
+    """Remove the images that this checkout's labs cached, except those in use; returns how many were removed. lab: only
+    this one's own."""
+    removed, progress = 0, True
+    labels = [f"{CACHE}=1", f"{ROOT}={PROJECT}", *([f"{NAME}={lab}"] if lab else [])]
+    while progress:
+        progress = False
+        for image in client.images.list(filters={"label": labels}):
+            try:
+                client.images.remove(image.id or "", force=False)
+                removed, progress = removed + 1, True
+            except (APIError, NotFound):
+                continue
+    return removed

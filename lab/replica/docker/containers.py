@@ -1,0 +1,202 @@
+"""The servers' containers: describing, creating and starting them, and keeping them as described."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from collections.abc import Iterable
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import asdict, dataclass, field, replace
+from typing import Any
+
+import docker
+from docker.errors import APIError, NotFound
+from docker.models.containers import Container
+from docker.types import EndpointConfig
+
+from lab.replica.docker.labels import HASH
+
+# What systemd needs as PID 1, on cgroup v1 and v2 alike (design 4). A private cgroup namespace together with this bind
+# would write into the host's root cgroup, hence "host".
+SYSTEMD: dict[str, Any] = {
+    "cgroupns": "host",
+    "stop_signal": "SIGRTMIN+3",
+    "shm_size": "256m",
+    # An engine's own image may bring one, for use as a single container.
+    "healthcheck": {"test": ["NONE"]},
+}
+ENVIRONMENT = {"container": "docker"}
+TMPFS = {"/run": "", "/run/lock": "", "/tmp": ""}
+CGROUP_BIND = "/sys/fs/cgroup:/sys/fs/cgroup:rw"
+# What a server needs that mounts file systems itself; no more than that of what --privileged would give (design 5).
+MOUNTING: dict[str, Any] = {
+    "device_cgroup_rules": ["b 7:* rmw"],
+    "security_opt": ["apparmor=unconfined"],
+}
+LOOPS, FUSE = "/dev/loop-control:/dev/loop-control:rwm", "/dev/fuse:/dev/fuse:rwm"
+# Every other one. With MKNOD and writable cgroups, root could allow itself this machine's disks, and open them.
+CONFINED: dict[str, Any] = {"cap_drop": ["MKNOD"], "security_opt": ["no-new-privileges"]}
+INIT = "/sbin/init"
+# Where a server with a scratch disk of its own keeps it: logs and temporary files.
+SCRATCH = {"/var/log": "mode=0755", "/tmp": "mode=1777"}
+STOP_SECONDS = 30
+RUNNING = "running"
+SWITCHED_OFF = ("created", "exited")
+AT_ONCE, COUNTS_RIGHT = 8, (28, 1)
+GONE, OFF = 404, 409  # the engine's answers to a kill that comes too late
+
+
+@dataclass(frozen=True)
+class ContainerSpec:
+    """One container as it should be.
+
+    networks: (Docker network, address) in order; an empty address lets Docker choose. binds: `source:target:mode`.
+    hosts: name -> address for its /etc/hosts. cold: it is off until it is switched on. mounts: it may mount file
+    systems, by loop devices and, with fuse, by FUSE. scratch_mib: size of each file system of its own for logs and
+    temporary files; 0: it has none. environment: variables for all of its processes. enters_servers: it sees this
+    machine's processes, and may enter their namespaces.
+    """
+
+    name: str
+    image: str
+    labels: dict[str, str]
+    hostname: str = ""
+    networks: tuple[tuple[str, str], ...] = ()
+    binds: tuple[str, ...] = ()
+    capabilities: tuple[str, ...] = ()
+    hosts: dict[str, str] = field(default_factory=dict)
+    command: tuple[str, ...] = (INIT,)
+    cold: bool = False
+    mounts: bool = False
+    fuse: bool = True
+    scratch_mib: int = 0
+    environment: dict[str, str] = field(default_factory=dict)
+    enters_servers: bool = False
+
+    def digest(self, image_id: str) -> str:
+        """A hash by which a container with another description is recognised."""
+        text = json.dumps([asdict(replace(self, image=image_id)), SYSTEMD, TMPFS], sort_keys=True)
+        return hashlib.sha256(text.encode()).hexdigest()[:16]
+
+
+def make(client: docker.DockerClient, spec: ContainerSpec) -> Container:
+    """Create the container and plug it into its networks; it is not started."""
+    image_id: str = client.images.get(spec.image).id or ""
+    first, *others = spec.networks or (("bridge", ""),)
+    container = client.containers.create(
+        spec.image,
+        command=list(spec.command),
+        name=spec.name,
+        hostname=spec.hostname or spec.name,
+        labels={**spec.labels, HASH: spec.digest(image_id)},
+        environment=ENVIRONMENT | spec.environment,
+        volumes=[CGROUP_BIND, *spec.binds] if spec.command[0] == INIT else list(spec.binds),
+        cap_add=list(spec.capabilities),
+        extra_hosts=spec.hosts,
+        **_confinement(spec),
+        tmpfs=TMPFS | _scratch(spec.scratch_mib),
+        network=first[0],
+        networking_config={first[0]: _endpoint(client, first[1])} if first[1] else None,
+        use_config_proxy=False,  # the servers talk only to each other
+        **SYSTEMD,
+    )
+    for network, address in others:
+        client.networks.get(network).connect(container, ipv4_address=address or None)
+    return container
+
+
+def _confinement(spec: ContainerSpec) -> dict[str, Any]:
+    if spec.enters_servers:
+        return {"pid_mode": "host", "security_opt": ["apparmor=unconfined"]}
+    return MOUNTING | {"devices": [LOOPS, FUSE] if spec.fuse else [LOOPS]} if spec.mounts else CONFINED
+
+
+def _scratch(size_mib: int) -> dict[str, str]:
+    return {place: f"size={size_mib}m,{mode}" for place, mode in SCRATCH.items()} if size_mib else {}
+
+
+def _endpoint(client: docker.DockerClient, address: str) -> EndpointConfig:
+    return EndpointConfig(client.api.api_version, ipv4_address=address)
+
+
+def find(client: docker.DockerClient, name: str) -> Container | None:
+    """The container of this name, or None."""
+    try:
+        return client.containers.get(name)
+    except NotFound:
+        return None
+
+
+def ensure_all(client: docker.DockerClient, specs: Iterable[ContainerSpec]) -> list[str]:
+    """Create, replace, thaw or start these containers, in this order, until each runs as described, or is off if it is
+    a cold spare; returns the names of those that were started."""
+    chosen = list(specs)
+    with ThreadPoolExecutor(AT_ONCE) as pool:
+        there = list(pool.map(lambda spec: _as_described(client, spec), chosen))
+        remove_all(client, (one for one, well in there if one is not None and not well))
+        made = pool.map(lambda spec, known: known[0] if known[1] else make(client, spec), chosen, there)
+        containers = list(made)
+    with ThreadPoolExecutor(_at_once(client)) as pool:
+        started = list(pool.map(lambda spec, container: _switched_on(container, spec.cold), chosen, containers))
+    return [spec.name for spec, changed in zip(chosen, started, strict=True) if changed]
+
+
+def _as_described(client: docker.DockerClient, spec: ContainerSpec) -> tuple[Container | None, bool]:
+    """The container of this name, and whether it is as it should be."""
+    container = find(client, spec.name)
+    if container is None:
+        return None, False
+    wanted = spec.digest(client.images.get(spec.image).id or "")
+    plugged = container.attrs["NetworkSettings"]["Networks"]
+    whole = all(
+        name in plugged and (plugged[name].get("IPAMConfig") or {}).get("IPv4Address", "") == address
+        for name, address in spec.networks
+    )
+    return container, container.labels.get(HASH) == wanted and whole and container.status not in ("dead", "removing")
+
+
+def _switched_on(container: Container, cold: bool) -> bool:
+    """Start it, or switch it off if it is a cold spare. True: it was started."""
+    if cold:
+        if container.status in (RUNNING, "paused"):
+            container.kill()
+        return False
+    if container.status == RUNNING:
+        return False
+    container.unpause() if container.status == "paused" else container.start()
+    return True
+
+
+def remove_all(client: docker.DockerClient, containers: Iterable[Container]) -> None:
+    """Kill and remove containers; one that is gone already is no error."""
+    chosen = list(containers)
+    with ThreadPoolExecutor(_at_once(client)) as pool:
+        list(pool.map(_switch_off, chosen))
+    with ThreadPoolExecutor(AT_ONCE) as pool:
+        list(pool.map(_remove, chosen))
+
+
+def _switch_off(container: Container) -> None:
+    """Kill it; one that is off or gone already is no error."""
+    if container.status in SWITCHED_OFF:
+        return
+    try:
+        container.kill()
+        container.reload()  # the engine answers this once it has unplugged the container
+    except APIError as error:
+        if error.status_code not in (GONE, OFF):
+            raise
+
+
+def _remove(container: Container) -> None:
+    with suppress(NotFound):
+        container.remove(force=True, v=True)
+
+
+def _at_once(client: docker.DockerClient) -> int:
+    """How many containers may join or leave their networks at the same time: one by one with engines before 28.1, which
+    otherwise miscount a network's endpoints and then never let it be removed (moby issue 42119)."""
+    version = tuple(map(int, re.findall(r"\d+", client.version()["Version"])[:2]))
+    return AT_ONCE if version >= COUNTS_RIGHT else 1

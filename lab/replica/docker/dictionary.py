@@ -1,0 +1,123 @@
+"""The data dictionary, as facts that `lab.results.state_diff` compares before and after a rehearsal."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from typing import Any
+
+import oracledb
+
+from lab.replica.docker.changes import fingerprint
+from lab.results.state_diff import COUNTER, INVALID, NOTE
+
+USERS = "SELECT username FROM dba_users WHERE oracle_maintained = 'N'"
+OBJECTS = "dba_objects WHERE oracle_maintained = 'N' AND subobject_name IS NULL AND generated = 'N'"
+# Kind, view, the columns that name a row, the columns that are compared. Statistics, sizes, ids and times are left out.
+VIEWS = (
+    ("", OBJECTS, "object_type owner object_name", ""),
+    ("", f"{OBJECTS} AND status = '{INVALID}'", "'status' owner object_name", "status"),
+    ("TABLE", "dba_tables WHERE owner {}", "owner table_name", "tablespace_name temporary logging read_only"),
+    (
+        "COLUMN",
+        "dba_tab_columns WHERE owner {}",
+        "owner table_name column_name",
+        "data_type data_length data_precision data_scale nullable data_default",
+    ),
+    (
+        "CONSTRAINT",
+        "dba_constraints WHERE owner {}",
+        "owner table_name constraint_name",
+        "constraint_type status validated deferred delete_rule r_constraint_name search_condition_vc",
+    ),
+    ("CONSTRAINT", "dba_cons_columns WHERE owner {}", "owner table_name constraint_name", "position column_name"),
+    ("INDEX", "dba_indexes WHERE owner {}", "owner index_name", "table_name uniqueness status visibility"),
+    ("INDEX", "dba_ind_columns WHERE index_owner {}", "index_owner index_name", "column_position column_name descend"),
+    ("INDEX", "dba_ind_expressions WHERE index_owner {}", "index_owner index_name", "column_expression"),
+    ("VIEW", "dba_views WHERE owner {}", "owner view_name", "text"),
+    ("MATERIALIZED VIEW", "dba_mviews WHERE owner {}", "owner mview_name", "query"),
+    (
+        "TRIGGER",
+        "dba_triggers WHERE owner {}",
+        "owner trigger_name",
+        "status table_name trigger_type triggering_event when_clause trigger_body",
+    ),
+    (
+        "SEQUENCE",
+        "dba_sequences WHERE sequence_owner {}",
+        "sequence_owner sequence_name",
+        "min_value max_value increment_by cycle_flag cache_size",
+    ),
+    ("SYNONYM", "dba_synonyms WHERE table_owner {}", "owner synonym_name", "table_owner table_name db_link"),
+    ("DATABASE LINK", "dba_db_links", "owner db_link", "username host"),
+    ("DIRECTORY", "dba_directories", "owner directory_name", "directory_path"),
+    ("JOB", "dba_scheduler_jobs WHERE owner {}", "owner job_name", "enabled repeat_interval job_action"),
+    ("USER", "dba_users", "username", "account_status profile default_tablespace authentication_type"),
+    ("ROLE", "dba_roles", "role", ""),
+    ("PROFILE", "dba_profiles", "profile resource_name", "limit"),
+    ("GRANT", "dba_sys_privs", "grantee privilege", "admin_option"),
+    ("GRANT", "dba_role_privs", "grantee granted_role", "admin_option default_role"),
+    ("GRANT", "dba_tab_privs", "grantee privilege owner table_name", "grantable"),
+    ("GRANT", "dba_col_privs", "grantee privilege owner table_name column_name", "grantable"),
+    ("QUOTA", "dba_ts_quotas WHERE username {}", "username tablespace_name", "max_bytes"),
+    ("TABLESPACE", "dba_tablespaces", "tablespace_name", "status logging"),
+    ("PARAMETER", "v$system_parameter WHERE name <> 'resource_manager_plan'", "name", "value"),  # set by the clock
+    ("SPFILE", "v$spparameter WHERE isspecified = 'TRUE'", "name", "value"),
+    ("PARAMETER", "nls_database_parameters", "parameter", "value"),
+    ("DATABASE", "v$database", "name", "log_mode open_mode force_logging"),
+    (f"{NOTE}COMMENT", "dba_tab_comments WHERE comments IS NOT NULL AND owner {}", "owner table_name", "comments"),
+    (
+        f"{NOTE}COMMENT",
+        "dba_col_comments WHERE comments IS NOT NULL AND owner {}",
+        "owner table_name column_name",
+        "comments",
+    ),
+)
+SOURCE = "SELECT type, owner, name, text FROM dba_source WHERE owner {} ORDER BY owner, name, type, line"
+# A clean shutdown gives the cached numbers back, so LAST_NUMBER may fall by that many.
+POSITIONS = """SELECT sequence_owner, sequence_name, last_number * SIGN(increment_by), cache_size * ABS(increment_by)
+FROM dba_sequences WHERE cycle_flag = 'N' AND sequence_owner {}"""
+GENERATED = re.compile(r"\b(SYS_(?:C|IL|LOB|NC|IOT_TOP_)|ISEQ\$\$_)\d[\w$]*")  # an import numbers these anew
+COMMENT = re.compile(r"""('[^']*'|"[^"]*")|(?:\s|--(?!\+)[^\n]*|/\*(?!\+).*?\*/)+""", re.DOTALL)
+LONGEST_SHOWN = 60
+
+
+def read_dictionary(connection: oracledb.Connection) -> dict[str, str]:
+    """Read all accounts, grants and parameters, and every object that is not Oracle's own.
+
+    Args:
+        connection: A DBA's session.
+
+    Returns:
+        A name such as `INDEX HIS.PATIENTS_PK` -> its definition, or a hash if that is long or has a string literal.
+
+    Raises:
+        oracledb.Error: A view cannot be read.
+    """
+    rows: dict[str, list[str]] = defaultdict(list)
+    code: dict[str, str] = defaultdict(str)
+    with connection.cursor() as cursor:
+        cursor.arraysize = cursor.prefetchrows = 2_000
+        users = [name.replace("'", "''") for (name,) in cursor.execute(USERS).fetchall()]
+        owners = "IN ('" + "', '".join(users) + "')"
+        for kind, view, key, compared in VIEWS:
+            columns, width = ", ".join(f"{key} {compared}".split()), len(key.split())
+            for row in cursor.execute(f"SELECT {columns} FROM {view.format(owners)}"):
+                values = " ".join(str(value) for value in row[width:] if value is not None)
+                rows[_name(*filter(None, (kind, *row[:width])))].append(GENERATED.sub(r"\1", values))
+        for *names, line in cursor.execute(SOURCE.format(owners)):
+            code[_name(*names)] += line or ""
+        positions = cursor.execute(POSITIONS.format(owners)).fetchall()
+    facts = {f"{COUNTER}{owner}.{name}": f"{int(last)} {int(cached)}" for owner, name, last, cached in positions}
+    for name, definitions in rows.items():
+        exact = "\n".join([*sorted(definitions), code[name]])
+        plain = COMMENT.sub(lambda match: match[1] or " ", exact).strip()
+        hashed = len(plain) > LONGEST_SHOWN or "'" in plain
+        facts[name] = fingerprint(plain.encode()) if hashed else plain
+        if code[name]:
+            facts[NOTE + name] = fingerprint(exact.encode())
+    return {name: value for name, value in facts.items() if ".BIN$" not in name}  # the recycle bin
+
+
+def _name(kind: str, *parts: Any) -> str:
+    return GENERATED.sub(r"\1", f"{kind} {'.'.join(parts)}")

@@ -1,0 +1,201 @@
+"""Finding the Docker engine, or installing and starting it."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import signal
+import subprocess
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import docker
+from docker.errors import DockerException
+
+from lab.core.errors import MachineNotReady
+from lab.core.text import Say, Text, labelled
+from lab.core.wait import wait_until
+from lab.replica.docker import programs
+
+LOG = Path("/var/log/dockerd-lab.log")
+# The number of the engine's process, where it was the lab that started it.
+PID_FILE = Path("/run/dockerd-lab.pid")
+DEFAULT_ENDPOINT = "unix:///var/run/docker.sock"
+APPARMOR = Path("/sys/module/apparmor/parameters/enabled")
+PROC = Path("/proc")
+STOP_SECONDS = 30.0
+# All containers together get as much of the processors as one process outside of them, if nothing is said: beside busy
+# programs a whole hospital would stand still. The kernel's usual weights are 1024 and 100, for cgroup v1 and v2.
+CPU_WEIGHTS = {Path("/sys/fs/cgroup/cpu/docker/cpu.shares"): 4_096, Path("/sys/fs/cgroup/docker/cpu.weight"): 400}
+USE_A_VM = Text(
+    "Use Docker Engine on this Linux machine, or the virtual machine: `vagrant up`",
+    "请使用本机（Linux）上的 Docker Engine，或改用虚拟机：`vagrant up`",
+)
+USE_SUDO = Text(
+    "Run it with sudo, or in the virtual machine: `vagrant up`", "请用 sudo 运行，或改用虚拟机：`vagrant up`"
+)
+
+
+def connect(say: Say = print) -> docker.DockerClient:
+    """Connect to this machine's Docker engine. If none answers, root installs and starts one.
+
+    Raises:
+        MachineNotReady: No engine answers, or the selected one cannot run a replica.
+    """
+    endpoint = f"unix://{socket_path()}"
+    client, reason = _try_connect()
+    if client is None:
+        if endpoint != DEFAULT_ENDPOINT or os.geteuid() != 0:
+            todo = USE_SUDO if endpoint == DEFAULT_ENDPOINT else USE_A_VM
+            raise MachineNotReady(
+                Text("No Docker engine answers", "Docker 没有应答"), where=labelled(endpoint, reason), todo=todo
+            )
+        client = _install_and_start(say)
+    if kind := unsupported_kind(client.info(), client.version()):
+        raise MachineNotReady(Text("The lab cannot run on {}", "本环境不能运行在{}上").format(kind), todo=USE_A_VM)
+    return client
+
+
+def socket_path() -> str:
+    """Return the socket that $DOCKER_HOST or the Docker context selects, without connecting to it.
+
+    Raises:
+        MachineNotReady: The context does not exist, or one of the two selects an engine on another machine.
+    """
+    host, name = os.environ.get("DOCKER_HOST"), os.environ.get("DOCKER_CONTEXT")
+    # If both variables are set, both are checked: versions of the `docker` command differ in which one wins.
+    endpoints = [host] if host else []
+    if name or not host:
+        context = docker.ContextAPI.get_context(name)
+        endpoints.append(str(context.Host).removeprefix("http+") if context else "unknown context")
+    for endpoint in endpoints:
+        if not endpoint.startswith("unix://"):
+            raise MachineNotReady(
+                Text("The selected Docker engine is not on this machine", "所选的 Docker 不在本机"),
+                where=endpoint,
+                todo=Text(
+                    "Unset DOCKER_HOST and DOCKER_CONTEXT and run `docker context use default`, or use the virtual "
+                    "machine: `vagrant up`",
+                    "请取消 DOCKER_HOST 和 DOCKER_CONTEXT 并运行 `docker context use default`，"
+                    "或改用虚拟机：`vagrant up`",
+                ),
+            )
+    return endpoints[0].removeprefix("unix://")
+
+
+def unsupported_kind(info: Mapping[str, Any], version: Mapping[str, Any]) -> str:
+    """Name the kind of engine if it cannot run a replica, from its `docker info` and `docker version`; else ""."""
+    security = str(info.get("SecurityOptions"))
+    if "podman" in str(version.get("Components")).lower():
+        return Text("Podman", " Podman ")
+    if "Docker Desktop" in info.get("OperatingSystem", ""):
+        return Text("Docker Desktop", " Docker Desktop ")
+    if "name=rootless" in security or "name=userns" in security:
+        return Text("a rootless or user-remapped Docker engine", "无 root 权限或重映射用户的 Docker ")
+    if (info.get("Name"), info.get("KernelVersion")) != (os.uname().nodename, os.uname().release):  # a forwarded socket
+        return Text("the Docker engine of another machine, {}", "另一台机器 {} 的 Docker ").format(info.get("Name"))
+    return ""
+
+
+def _try_connect() -> tuple[docker.DockerClient | None, str]:
+    try:
+        client = docker.DockerClient(f"unix://{socket_path()}", timeout=180, max_pool_size=32)
+        client.ping()
+    except DockerException as error:
+        return None, _short(error)
+    return client, ""
+
+
+def _short(error: Exception) -> str:
+    text = str(error)
+    for sign, meaning in (
+        ("Permission denied", Text("permission denied on its socket", "无权访问其套接字")),
+        ("FileNotFoundError", Text("no socket", "套接字不存在")),
+        ("No such file", Text("no socket", "套接字不存在")),
+        ("Connection refused", Text("connection refused", "连接被拒绝")),
+        ("Connection aborted", Text("no answer on its socket", "套接字没有应答")),
+    ):
+        if sign in text:
+            return meaning
+    return text[:120]
+
+
+def _install_and_start(say: Say) -> docker.DockerClient:
+    apparmor = APPARMOR.exists() and APPARMOR.read_text().strip() == "Y"  # then no container starts without its parser
+    programs.install("dockerd", *programs.FOR_EVERY_REPLICA, *["apparmor_parser"] * apparmor, say=say)
+    with PID_FILE.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # another lab may be starting it
+        if _try_connect()[0] is None:
+            _start(say)
+        return _wait_for_engine()
+
+
+def _start(say: Say) -> None:
+    say(Text("starting the Docker engine (log: {})", "正在启动 Docker（日志：{}）").format(LOG))
+    if Path("/run/systemd/system").is_dir():
+        done = subprocess.run(["systemctl", "start", "docker"], capture_output=True)
+        if done.returncode == 0:
+            return
+    Path("/var/run/docker.pid").unlink(missing_ok=True)
+    with LOG.open("ab") as log:
+        engine = subprocess.Popen(["dockerd"], stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+    PID_FILE.write_text(f"{engine.pid}\n")
+    _weigh_containers()
+
+
+def _weigh_containers() -> None:
+    """Let the containers have the processors before other programs, where this kernel can."""
+    for weight, value in CPU_WEIGHTS.items():
+        with contextlib.suppress(OSError):
+            weight.parent.mkdir(exist_ok=True)
+            weight.write_text(str(value))
+
+
+def restart_own(say: Say = print) -> docker.DockerClient | None:
+    """Restart the engine properly, if it was the lab that started it; None otherwise.
+
+    Raises TimedOut.
+    """
+    own = _own_process()
+    if own is None:
+        return None
+    say(Text("restarting the Docker engine", "正在重启 Docker"))
+    os.kill(own, signal.SIGTERM)
+    wait_until(
+        lambda: _own_process() is None,
+        STOP_SECONDS,
+        Text("the Docker engine to stop", "Docker 停止"),
+        context=_last_log_line,
+    )
+    _start(say)
+    return _wait_for_engine()
+
+
+def _own_process() -> int | None:
+    """The engine's process, where the lab started it and it still runs."""
+    try:
+        pid = int(PID_FILE.read_text())
+        return pid if (PROC / str(pid) / "exe").readlink().name == "dockerd" else None
+    except (OSError, ValueError):
+        return None
+
+
+def _wait_for_engine() -> docker.DockerClient:
+    def answer() -> docker.DockerClient | None:
+        client, reason = _try_connect()
+        if client is None:
+            raise MachineNotReady(reason)
+        return client
+
+    client = wait_until(
+        answer, 45, Text("the Docker engine to answer", "Docker 应答"), interval=0.2, context=_last_log_line
+    )
+    assert client is not None
+    return client
+
+
+def _last_log_line() -> str:
+    lines = LOG.read_text(errors="replace").splitlines() if LOG.exists() else []
+    return f"{LOG}: {lines[-1] if lines else 'empty'}"

@@ -1,0 +1,97 @@
+"""The servers' files and running settings, as facts that `lab.results.state_diff` compares before and after a
+rehearsal."""
+
+from __future__ import annotations
+
+import xml.etree.ElementTree as ET
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+import docker
+from docker.errors import DockerException, NotFound
+
+from lab.core.capabilities import CAPABILITIES
+from lab.core.errors import LabError
+from lab.core.topology import Host, Topology
+from lab.replica.docker.array import FAILED, array_status
+from lab.replica.docker.changes import changed_files, fingerprint
+from lab.replica.docker.execution import run_in_container
+from lab.replica.docker.status import active_node
+from lab.results.state_diff import UP
+
+RELEASE = "/opt/his/lib"
+RUNNING_SETTINGS = Path(__file__).with_name("running_settings.sh")
+SECRET = "?"  # a value that begins with this is stored as a hash
+MOUNT = r"printf 'mount options\t%s\n' $(findmnt -no OPTIONS --target /opt/oracle/oradata/)"
+# Pacemaker's own notes, and switches that stay in the configuration once used. The health checks read their effect.
+VOLATILE = (
+    *("last-lrm-refresh", "dc-version", "have-watchdog", "cluster-infrastructure", "cluster-name"),
+    *("standby", "maintenance", "maintenance-mode", "target-role", "is-managed"),
+)
+
+
+def read_facts(client: docker.DockerClient, topology: Topology) -> dict[str, dict[str, str]]:
+    """Read all servers, the cluster, the array and the database instance. A part that does not answer is left out."""
+    readers: dict[str, Callable[[], dict[str, str]]] = {
+        **{name: partial(_server, client, topology, host) for name, host in topology.hosts.items()},
+        "cluster": partial(_cluster, topology),
+        "array": partial(_array, topology),
+        "instance": lambda: _instance(topology, topology.host(active_node(client, topology) or "")),
+    }
+    facts = {}
+    with ThreadPoolExecutor(4) as pool:
+        for part, future in {part: pool.submit(read) for part, read in readers.items()}.items():
+            with suppress(LabError, DockerException, OSError):
+                facts[part] = future.result()
+    return facts
+
+
+def all_parts(topology: Topology) -> list[str]:
+    """List the parts that `read_facts` returns if all of them answer."""
+    return [*topology.hosts, "cluster", "array", "instance"]
+
+
+def _server(client: docker.DockerClient, topology: Topology, host: Host) -> dict[str, str]:
+    container = client.containers.get(host.container)
+    facts = changed_files(container)
+    if not host.cold:
+        facts |= _run(host, RUNNING_SETTINGS.read_text())
+        return facts | (_instance(topology, host) if host.server_class == "emergency" else {})
+    with suppress(NotFound):
+        archive, link = container.get_archive(RELEASE)
+        b"".join(archive)
+        facts["release"] = (link or {})["linkTarget"].rpartition("/")[2]
+    return facts
+
+
+def _instance(topology: Topology, host: Host) -> dict[str, str]:
+    return _run(host, f"{MOUNT}; {CAPABILITIES[topology.settings.engine].show_settings}")
+
+
+def _run(host: Host, script: str) -> dict[str, str]:
+    """Run a script that prints `name<tab>value` lines."""
+    lines = run_in_container(host.container, ["bash", "-c", script]).stdout.splitlines()
+    facts = (line.partition("\t")[::2] for line in lines)
+    return {name: fingerprint(value.encode()) if value.startswith(SECRET) else value for name, value in facts}
+
+
+def _array(topology: Topology) -> dict[str, str]:
+    array = array_status(topology)
+    paths = (array.paths or {}).get(array.reserved_by, {})
+    return {f"path by {path}": UP for path, state in paths.items() if state != FAILED}
+
+
+def _cluster(topology: Topology) -> dict[str, str]:
+    """Read the nodes, resources, time-outs, constraints and fencing levels from Pacemaker's configuration."""
+    node, facts = topology.group("dbservers")[0], {}
+    configuration = run_in_container(node.container, ["cibadmin", "--query", "--scope", "configuration"]).stdout
+    for element in ET.fromstring(configuration).iter():
+        values = [f"{name}={value}" for name, value in sorted(element.items()) if name not in ("id", "description")]
+        if element.tag == "group":  # its members start in this order
+            values += [member.attrib["id"] for member in element.findall("primitive")]
+        if values and element.get("name") not in VOLATILE:
+            facts[f"{element.tag} {element.get('id')}"] = " ".join(values)
+    return facts

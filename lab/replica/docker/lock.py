@@ -1,0 +1,92 @@
+"""One command at a time per lab: a lock that the kernel releases when its holder dies."""
+
+from __future__ import annotations
+
+import fcntl
+import json
+import os
+import sys
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, TextIO
+
+from lab.core.errors import LabBusy
+from lab.core.interruption import kill_processes_with_env, work_of
+from lab.core.settings import LabSettings, state_root
+from lab.core.text import Say, Text
+
+_holders: dict[Path, int] = {}  # threads of this process
+
+
+@contextmanager
+def lab_lock(settings: LabSettings) -> Iterator[None]:
+    """Hold the lab for a command that changes it. Playbooks that a killed holder left running are ended first. The same
+    thread may take the lock again for a part of its work. Raises LabBusy at once, naming the holder."""
+    settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
+    path = settings.state / "lock"
+    if _holders.get(path) == threading.get_ident():
+        yield
+        return
+    with path.open("a+") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise LabBusy(
+                Text(f"Lab {settings.name!r} is in use", f"环境 {settings.name!r} 正被另一条命令占用"),
+                where=_holder(path),
+                todo=Text("Wait for that command, or stop it", "请等它完成，或将其终止"),
+            ) from None
+        kill_processes_with_env(f"{work_of(settings.state)}\0")
+        _sign(file)
+        _holders[path] = threading.get_ident()
+        try:
+            yield
+        finally:
+            del _holders[path]
+            file.truncate(0)
+
+
+def others_at_work(settings: LabSettings) -> list[str]:
+    """The other labs of this checkout that a command works on now. Their locks are left alone."""
+    holders = {path.parent: _signature(path).get("pid") for path in state_root().glob("*/lock")}
+    return sorted(
+        folder.name
+        for folder, pid in holders.items()
+        if folder != settings.state and pid and Path(f"/proc/{pid}").exists()
+    )
+
+
+@contextmanager
+def build_lock(say: Say) -> Iterator[None]:
+    """Hold the image cache that all labs of this checkout share; waits for another lab's build to end, and says so."""
+    directory = state_root() / "cache"
+    directory.mkdir(parents=True, exist_ok=True)
+    with (directory / "lock").open("a") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            say(Text("waiting for another lab of this checkout to build its images", "正在等待另一套环境构建镜像"))
+            fcntl.flock(file, fcntl.LOCK_EX)
+        yield
+
+
+def _sign(file: TextIO) -> None:
+    file.seek(0)
+    file.truncate()
+    json.dump({"pid": os.getpid(), "command": " ".join([Path(sys.argv[0]).name, *sys.argv[1:]])}, file)
+    file.flush()
+
+
+def _signature(path: Path) -> dict[str, Any]:
+    """What the holder wrote; nothing where it has ended, or has not written yet."""
+    try:
+        return dict(json.loads(path.read_text()))
+    except (OSError, ValueError, TypeError):
+        return {}
+
+
+def _holder(path: Path) -> str:
+    holder = _signature(path)
+    return Text("process {}: {}", "进程 {}：{}").format(holder["pid"], holder["command"]) if holder else str(path)

@@ -1,0 +1,104 @@
+"""The lab's bridge networks, and whether their addresses are free on this machine."""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import subprocess
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+
+import docker
+from docker.models.networks import Network as DockerNetwork
+from docker.types import IPAMConfig, IPAMPool
+
+from lab.core.errors import MachineNotReady
+from lab.core.settings import PROJECT, LabSettings
+from lab.core.text import Text
+from lab.core.topology import Network, Topology
+from lab.replica.docker.labels import NAME, ROOT, of_lab
+
+
+@dataclass(frozen=True)
+class Used:
+    """A subnet in use on this machine, and what uses it."""
+
+    subnet: ipaddress.IPv4Network
+    owner: str
+
+
+def ensure_networks(client: docker.DockerClient, topology: Topology) -> None:
+    """Create the missing networks; replace one that has another subnet (its containers are unplugged)."""
+    present = {network.name: network for network in client.networks.list()}
+    for wanted in topology.networks.values():
+        existing = present.get(wanted.full_name)
+        if existing is not None and _subnets(existing.attrs) == [wanted.subnet]:
+            continue
+        if existing is not None:
+            _remove(existing)
+        _create(client, topology.settings, wanted)
+
+
+def _remove(network: DockerNetwork) -> None:
+    network.reload()
+    for container in network.attrs.get("Containers") or {}:
+        network.disconnect(container, force=True)
+    network.remove()
+
+
+def _create(client: docker.DockerClient, settings: LabSettings, wanted: Network) -> None:
+    client.networks.create(
+        wanted.full_name,
+        driver="bridge",
+        internal=True,
+        ipam=IPAMConfig(pool_configs=[IPAMPool(subnet=wanted.subnet)]),
+        labels=of_lab(settings, "network"),
+    )
+
+
+def check_subnet(settings: LabSettings, used: Iterable[Used]) -> None:
+    """Raises MachineNotReady when the lab's subnet overlaps one in use by anything but this lab."""
+    wanted = ipaddress.IPv4Network(settings.subnet)
+    for other in used:
+        if wanted.overlaps(other.subnet):
+            raise MachineNotReady(
+                Text("Subnet {} is taken", "网段 {} 已被占用").format(settings.subnet),
+                where=Text("{} of {}", "{1} 的 {0}").format(other.subnet, other.owner),
+                todo=Text("Choose another with --subnet", "请用 --subnet 换一个"),
+            )
+
+
+def used_subnets(client: docker.DockerClient, settings: LabSettings) -> list[Used]:
+    """Every subnet of this machine's routes and of Docker's networks, except this lab's own."""
+    own: set[str] = set()
+    taken: list[Used] = []
+    for network in client.networks.list():
+        labels = network.attrs.get("Labels") or {}
+        subnets = _subnets(network.attrs)
+        if labels.get(NAME) == settings.name and labels.get(ROOT) == str(PROJECT):
+            own.update(subnets)
+            continue
+        taken += [
+            Used(ipaddress.IPv4Network(s), Text("Docker network {}", "Docker 网络 {}").format(network.name))
+            for s in subnets
+            if ":" not in s
+        ]
+    ours = [ipaddress.IPv4Network(subnet) for subnet in own]
+    return taken + [used for used in _routes() if not any(used.subnet.subnet_of(subnet) for subnet in ours)]
+
+
+def _subnets(attrs: dict[str, object]) -> list[str]:
+    config = (attrs.get("IPAM") or {}).get("Config") or []  # type: ignore[attr-defined]
+    return [item["Subnet"] for item in config if "Subnet" in item]
+
+
+def _routes() -> Iterator[Used]:
+    done = subprocess.run(["ip", "-j", "-4", "route", "show", "table", "all"], capture_output=True, text=True)
+    for route in json.loads(done.stdout or "[]"):
+        if route.get("dst") in (None, "default") or route.get("type") in ("broadcast", "multicast"):
+            continue
+        network = ipaddress.IPv4Network(route["dst"], strict=False)
+        if network.prefixlen and not network.is_loopback:
+            yield Used(
+                network, Text("this machine's route through {}", "本机经 {} 的路由").format(route.get("dev", "?"))
+            )

@@ -1,0 +1,87 @@
+"""The programs that the lab calls on this machine, and their installation."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+from lab.core.errors import MachineNotReady
+from lab.core.text import Say, Text
+
+DEBIAN_KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
+# Program or file -> its package. Where releases differ, the first package that apt knows is taken.
+PACKAGES = {
+    "apparmor_parser": ("apparmor",),
+    "docker": ("docker-cli", "docker.io"),
+    "dockerd": ("docker.io",),
+    "git": ("git",),
+    "ip": ("iproute2",),
+    "mmdebstrap": ("mmdebstrap",),
+    "nsenter": ("util-linux",),
+    "ssh": ("openssh-client",),
+    "unshare": ("util-linux",),
+    DEBIAN_KEYRING: ("debian-archive-keyring",),
+}
+FOR_EVERY_REPLICA = ("docker", "ip", "nsenter")
+LOCK = Path("/run/lab-apt.lock")
+
+
+def require(*programs: str) -> None:
+    """Raise MachineNotReady, naming the packages to install, if one of these programs is missing."""
+    if missing := _missing(programs):
+        raise MachineNotReady(
+            Text("A required program is not installed", "缺少必需的程序"),
+            where=", ".join(missing),
+            todo=Text(
+                "On Debian or Ubuntu, run `sudo apt install {}`", "Debian、Ubuntu 请运行 `sudo apt install {}`"
+            ).format(" ".join(_packages(missing))),
+        )
+
+
+def install(*programs: str, say: Say) -> None:
+    """Install those of the programs that are missing.
+
+    Raises:
+        MachineNotReady: apt failed, or a program is missing and this process has no root rights or no apt.
+    """
+    if _missing(programs) and os.geteuid() == 0 and shutil.which("apt-get"):
+        with LOCK.open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)  # another lab may be installing the same
+            if missing := _missing(programs):
+                say(Text("installing {} with apt", "正在用 apt 安装 {}").format(", ".join(missing)))
+                _apt_install(missing)
+    require(*programs)
+
+
+def _apt_install(programs: list[str]) -> None:
+    _apt("apt-get", "update")  # may fail because of an unrelated source; the installation decides
+    packages = _packages(programs)
+    result = _apt("apt-get", "install", "-y", "--no-install-recommends", "--no-remove", *packages)
+    if result.returncode:
+        raise MachineNotReady(
+            Text("apt could not install {}", "apt 无法安装 {}").format(" ".join(packages)),
+            where=(result.stderr or result.stdout).strip().rpartition("\n")[2],
+            todo=Text("Check apt's sources and proxy", "请检查 apt 的软件源和代理"),
+        )
+
+
+def _missing(programs: tuple[str, ...]) -> list[str]:
+    return [name for name in programs if not (Path(name).exists() if "/" in name else shutil.which(name))]
+
+
+def _packages(programs: list[str]) -> list[str]:
+    choices = (PACKAGES[name] for name in programs)
+    return sorted({next(filter(_is_available, names[:-1]), names[-1]) for names in choices})
+
+
+def _is_available(package: str) -> bool:
+    return bool(shutil.which("apt-cache")) and "Filename:" in _apt("apt-cache", "show", package).stdout
+
+
+def _apt(program: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+    command = [program, "-qq", "-o", "DPkg::Lock::Timeout=300", *arguments]  # unattended upgrades hold the lock
+    environment = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
+    return subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True)

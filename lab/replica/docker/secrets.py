@@ -1,0 +1,111 @@
+"""The secrets of one lab: made once, kept in one file that only its owner may read."""
+
+from __future__ import annotations
+
+import base64
+import os
+import secrets
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from lab.core.errors import BadInput
+from lab.core.settings import ANSIBLE, LabSettings
+from lab.core.text import Text
+
+Secrets = dict[str, Any]
+# Of the BMCs, by the server that each one switches; a certificate names the address too.
+OF_BMCS = {"bmc_addresses", "bmc_passwords", "bmc_tls", "bmc_authority"}
+NAMES = OF_BMCS | {
+    "oracle_password",
+    "his_password",
+    "copy_password",
+    "corosync_authkey",
+    "quorum_keys",
+    "dump_password",
+    "seal_key",
+    "dump_source_client_key",
+    "dump_source_client_public_key",
+    "dump_source_host_key",
+    "dump_source_host_public_key",
+}
+
+
+def ensure_secrets(settings: LabSettings, bmcs: Mapping[str, str]) -> Secrets:
+    """The lab's secrets, generated at the first call. Also a file of Ansible variables. bmcs: server -> its BMC's
+    address. Raises BadInput."""
+    path = settings.secrets
+    kept = read_secrets(path) if path.exists() else {}
+    if kept.get("bmc_addresses") != dict(bmcs):
+        kept = {name: value for name, value in kept.items() if name in NAMES - OF_BMCS}
+    if kept.keys() >= NAMES:
+        return kept
+    made = {**_generate(bmcs), **kept}  # a lab that an earlier version made lacks what is new
+    _write(path, made)
+    return made
+
+
+def read_secrets(path: Path) -> Secrets:
+    """The stored secrets. Raises BadInput where the file is missing or damaged."""
+    try:
+        loaded = yaml.safe_load(path.read_text())
+        return {str(key): value for key, value in loaded.items()}
+    except (OSError, yaml.YAMLError, AttributeError):
+        raise BadInput(
+            Text("The lab's secrets cannot be read", "无法读取环境的密钥文件"),
+            where=str(path),
+            todo=Text("Run `lab down` and `lab up`", "请先后运行 `lab down` 和 `lab up`"),
+        ) from None
+
+
+def _write(path: Path, made: Secrets) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+    fresh = path.with_suffix(".new")
+    fresh.unlink(missing_ok=True)
+    descriptor = os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+    with os.fdopen(descriptor, "w") as file:
+        file.write("# Generated for this lab alone; `lab down` removes it.\n")
+        yaml.safe_dump(made, file)
+    fresh.rename(path)
+
+
+def _generate(bmcs: Mapping[str, str]) -> Secrets:
+    from lab.replica.docker.keys import Authority, ssh_key  # once in a lab's life, and slow to import
+
+    authority, pair = Authority(), Authority()
+    issued = {server: authority.issue(f"bmc-{server}", address) for server, address in bmcs.items()}
+    client, client_public = ssh_key()
+    host, host_public = ssh_key()
+    return {
+        "dump_source_client_key": client,
+        "dump_source_client_public_key": client_public,
+        "dump_source_host_key": host,
+        "dump_source_host_public_key": host_public,
+        "oracle_password": _password(),
+        "his_password": _password(),
+        "copy_password": _password(),
+        "bmc_addresses": dict(bmcs),
+        "bmc_passwords": {server: _password() for server in bmcs},
+        "bmc_tls": {server: {"key": key, "certificate": certificate} for server, (key, certificate) in issued.items()},
+        "bmc_authority": authority.certificate,
+        "dump_password": _password(),
+        "seal_key": secrets.token_urlsafe(24),  # 32 characters
+        "corosync_authkey": base64.b64encode(secrets.token_bytes(128)).decode(),
+        # Corosync asks for these names.
+        "quorum_keys": {
+            end: "".join((*pair.issue(name), pair.certificate))
+            for end, name in {"server": "Qnetd Server", "node": _cluster_name()}.items()
+        },
+    }
+
+
+def _cluster_name() -> str:
+    defaults = ANSIBLE / "roles" / "db_cluster" / "defaults" / "main.yml"
+    return str(yaml.safe_load(defaults.read_text(encoding="utf-8"))["db_cluster_name"])
+
+
+def _password() -> str:
+    """24 characters that need no quoting anywhere, starting with a letter (Oracle asks for that)."""
+    return "L" + secrets.token_hex(12)[:23]

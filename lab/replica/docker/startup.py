@@ -1,0 +1,134 @@
+"""Why a replica does not start: failed cluster resources and systemd units, with their last log lines."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from xml.etree import ElementTree as ET
+
+from lab.core.errors import FinalFailure, LabError, TimedOut
+from lab.core.text import COMMA, Say, Text
+from lab.core.topology import Host, Topology
+from lab.core.wait import wait_until
+from lab.replica.docker.execution import run_in_container
+
+SERVICE = ("storage", "database", "vip")  # the cluster's resources
+CHECK_INTERVAL_S = 5.0
+CRASH_LOOP = 5  # restarts
+LOG_LINES = 6
+# Group of servers -> units and resources. If one of them has failed on every server of the group, nothing can serve.
+# The application is not among them: it may exit again and again until the database is there.
+ESSENTIAL = {
+    "disks": ("disk-array.service",),
+    "controllers": ("disk-array.service",),
+    "dbservers": ("corosync.service", "pacemaker.service", *SERVICE),
+    "appservers": ("haproxy.service",),
+}
+UNITS = "systemctl show --state=failed,auto-restart --property=Id,ActiveState,NRestarts,Job '*.service'"
+RESOURCE_LOG = "grep -hE '{}_start_0.*(error output|stderr)' /var/log/pacemaker/pacemaker.log"
+TODO = Text(
+    "`lab status` says what is wrong, and `lab reset` restores the hospital's initial data",
+    "可用 `lab status` 查看问题，用 `lab reset` 恢复医院的初始数据",
+)
+
+
+@dataclass(frozen=True)
+class StartFailure:
+    """A systemd unit or cluster resource that does not start on a server."""
+
+    host: Host
+    name: str
+
+    def summary(self) -> Text:
+        """Name the unit or resource and its server."""
+        return Text("{} failed on {}", "{} 在 {} 上启动失败").format(self.name, self.host.name)
+
+    def log(self) -> str:
+        """Read the last log lines from the server, under the summary as their heading."""
+        journal = f"journalctl --no-pager --output=cat --lines=30 _SYSTEMD_UNIT={self.name}"
+        lines = _output(self.host, RESOURCE_LOG.format(self.name) if self.name in SERVICE else journal).splitlines()
+        return "\n  ".join([f"{self.summary()}:", *lines[-LOG_LINES:]])
+
+
+@dataclass
+class StartupWatch:
+    """Waits for a starting replica, and looks for failures meanwhile.
+
+    Attributes:
+        since: Unix time. Older failures of resources are not final, because the cluster will try those again.
+    """
+
+    topology: Topology
+    say: Say
+    since: float = field(default_factory=time.time)
+    _reported: set[str] = field(default_factory=set)
+
+    def wait(self, condition: Callable[[], object], timeout_s: float, what: str) -> None:
+        """Wait as `wait_until` does.
+
+        Raises:
+            FinalFailure: The replica cannot start. The error has the last log lines of what failed.
+            TimedOut: The same, if no failure was final.
+        """
+        checked = time.monotonic()
+
+        def probe() -> object:
+            nonlocal checked
+            if time.monotonic() - checked > CHECK_INTERVAL_S:
+                self._check()
+                checked = time.monotonic()
+            return condition()
+
+        try:
+            wait_until(probe, timeout_s, what)
+        except TimedOut as error:
+            raise _explained(TimedOut, error.what, self._failures(since=0), error.where) from None
+
+    def _check(self) -> None:
+        failures = self._failures(self.since)
+        for group, names in ESSENTIAL.items():
+            failed = {failure.host.name for failure in failures if failure.name in names}
+            if all(host.name in failed for host in self.topology.group(group)):
+                raise _explained(FinalFailure, Text("The replica cannot start", "副本无法启动"), failures)
+        for failure in failures:
+            if failure.summary() not in self._reported:
+                self._reported.add(failure.summary())
+                self.say(Text("warning: {}", "警告：{}").format(failure.log()))
+
+    def _failures(self, since: float) -> list[StartFailure]:
+        hosts = [host for host in self.topology.manned if host.server_class != "bmc"]
+        failures = [StartFailure(host, unit) for host in hosts for unit in failed_units(_output(host, UNITS))]
+        for host in self.topology.group("dbservers"):
+            status = _output(host, "cibadmin --query --scope status")
+            failures += [StartFailure(host, name) for name in failed_resources(status, host.name, since)]
+        return failures
+
+
+def failed_units(output: str) -> Iterator[str]:
+    """Yield the units in the output of UNITS that have failed and are not about to start, or that keep crashing."""
+    for block in filter(None, output.strip().split("\n\n")):
+        unit = dict(line.partition("=")[::2] for line in block.splitlines())
+        if (unit["ActiveState"] == "failed" and not unit.get("Job")) or int(unit["NRestarts"]) >= CRASH_LOOP:
+            yield unit["Id"]
+
+
+def failed_resources(status: str, node: str, since: float) -> Iterator[str]:
+    """Yield the resources whose start on this node has failed since this Unix time, from the CIB's status section."""
+    with suppress(ET.ParseError):  # the cluster is not up yet
+        for name in SERVICE:
+            path = f"node_state[@uname='{node}']//lrm_rsc_op[@id='{name}_last_failure_0'][@operation='start']"
+            if any(int(start.get("last-rc-change", 0)) >= int(since) for start in ET.fromstring(status).findall(path)):
+                yield name
+
+
+def _explained(kind: type[LabError], what: str, failures: list[StartFailure], otherwise: str = "") -> LabError:
+    where = COMMA.join(failure.summary() for failure in failures) or otherwise
+    return kind(what, where=where, todo=TODO, log="\n".join(failure.log() for failure in failures))
+
+
+def _output(host: Host, script: str) -> str:
+    with suppress(LabError):
+        return run_in_container(host.container, ["sh", "-c", script], timeout=10).stdout
+    return ""

@@ -1,0 +1,158 @@
+"""The state of a lab: its hosts, the active node, and whether it serves."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from dataclasses import dataclass
+from http import HTTPStatus
+from http.client import HTTPConnection, HTTPException
+from itertools import compress
+
+import docker
+
+from lab.core.errors import LabError
+from lab.core.problems import Code, Problem, Severity
+from lab.core.terms import term
+from lab.core.text import restored
+from lab.core.topology import Host, Topology
+from lab.replica.docker.array import ArrayStatus, array_status, console_status
+from lab.replica.docker.containers import RUNNING, SWITCHED_OFF, find
+from lab.replica.docker.execution import run_in_container
+
+CONNECT_SECONDS, ANSWER_SECONDS = 1.0, 3.0
+
+
+@dataclass(frozen=True)
+class HostStatus:
+    """One server. state: running, paused, exited, created or missing. cold: it is a spare that should be off."""
+
+    name: str
+    state: str
+    cold: bool = False
+
+    @property
+    def as_expected(self) -> bool:
+        """Whether it runs; for a cold spare, whether it exists and is off."""
+        return self.state in SWITCHED_OFF if self.cold else self.state == RUNNING
+
+
+@dataclass(frozen=True)
+class LabStatus:
+    """The whole lab.
+
+    Attributes:
+        active: The database server that holds the service address, if the servers were asked.
+        serving: The application servers that can commit now.
+        expected: Those that should be able to.
+        checked: What the health checks found, if they were run; see `lab.replica.health.runner.check_replica`.
+    """
+
+    lab: str
+    engine: str
+    array: ArrayStatus
+    hosts: tuple[HostStatus, ...]
+    active: str | None
+    serving: tuple[str, ...]
+    expected: tuple[str, ...]
+    checked: tuple[Problem, ...] = ()
+
+    @property
+    def up(self) -> bool:
+        """Whether at least one of its containers exists."""
+        return any(host.state != "missing" for host in self.hosts)
+
+    @property
+    def problems(self) -> list[Problem]:
+        """All errors and warnings."""
+        power = [Code.SERVER_STATE(term(host.state), host=host.name) for host in self.hosts if not host.as_expected]
+        idle = [Code.COMMIT_FAILS(host=name) for name in self.expected if name not in self.serving]
+        checked = [problem for problem in self.checked if problem.severity is not Severity.NOT_CHECKED]
+        return list(dict.fromkeys([*power, *self.array.problems, *checked, *idle]))
+
+    @property
+    def errors(self) -> list[Problem]:
+        """The problems that fail a rehearsal."""
+        return [problem for problem in self.problems if problem.severity is Severity.ERROR]
+
+
+@dataclass(frozen=True)
+class EmergencyStatus:
+    """The emergency server. age_s: the age of its copy, None without one. in_use: opened and not merged yet."""
+
+    age_s: float | None
+    problems: tuple[Problem, ...]
+    in_use: bool
+
+
+def emergency_status(topology: Topology, *, verify: bool = False) -> EmergencyStatus | None:
+    """Return what `lab-emergency status` reports, or None without an answer. verify: it also reads its whole copy."""
+    host, command = topology.group("emergency")[0], ["lab-emergency", "status", *(["--verify"] if verify else [])]
+    try:
+        report = json.loads(run_in_container(host.container, command, check=False).stdout)
+    except (LabError, ValueError):
+        return None
+    texts = restored(report["concerns"], report["zh"]) if report["current"] or report["alarm"] else []
+    stage = report["alarm"]["stage"] if report["alarm"] else "stored"
+    problems = tuple(Code.NIGHTLY_COPY(stage, text, host=host.name) for text in texts)
+    return EmergencyStatus(report["age_s"], problems, bool(report["opening"] and not report["opening"]["merged"]))
+
+
+def status(
+    client: docker.DockerClient, topology: Topology, expected: tuple[str, ...], *, ask_servers: bool
+) -> LabStatus:
+    """Read the state of all hosts; see `Lab.status`. expected: the application servers that should commit."""
+    hosts = tuple(_outside(client, host) for host in topology.hosts.values())
+    running = {host.name for host in hosts if host.state == RUNNING}
+    with ThreadPoolExecutor() as pool:
+        serving = tuple(
+            compress(expected, pool.map(lambda name: name in running and commits(topology, name), expected))
+        )
+    array = (array_status if ask_servers else console_status)(topology, running)
+    settings, active = topology.settings, _holder(topology, running) if ask_servers else None
+    return LabStatus(settings.name, settings.engine, array, hosts, active, serving, expected)
+
+
+def active_node(client: docker.DockerClient, topology: Topology) -> str | None:
+    """The database server that holds the service address now."""
+    pair = [_outside(client, host) for host in topology.group("dbservers")]
+    return _holder(topology, {host.name for host in pair if host.state == RUNNING})
+
+
+def commits(topology: Topology, appserver: str) -> bool:
+    """Whether a commit through this application server and the service address succeeds now."""
+    return http_get(topology, appserver, "/health")[0] == HTTPStatus.OK
+
+
+def http_get(topology: Topology, appserver: str, path: str, **headers: str) -> tuple[int, bytes]:
+    """HTTP status and text; 0 where there was no answer."""
+    with closing(HTTPConnection(topology.host(appserver).addresses["lan"], timeout=CONNECT_SECONDS)) as connection:
+        try:
+            connection.connect()
+            connection.sock.settimeout(ANSWER_SECONDS)
+            connection.request("GET", path, headers=headers)
+            response = connection.getresponse()
+            return response.status, response.read()
+        except (OSError, HTTPException):
+            return 0, b""
+
+
+def _outside(client: docker.DockerClient, host: Host) -> HostStatus:
+    container = find(client, host.container)
+    return HostStatus(host.name, container.status if container else "missing", cold=host.cold)
+
+
+def _holder(topology: Topology, running: Collection[str]) -> str | None:
+    pair = (host for host in topology.group("dbservers") if host.name in running)
+    return next((host.name for host in pair if _holds_vip(topology, host)), None)
+
+
+def _holds_vip(topology: Topology, host: Host) -> bool:
+    address = topology.service_addresses["db_vip"]
+    try:
+        answer = run_in_container(host.container, ["ip", "-4", "-o", "addr", "show", "to", address], timeout=5)
+    except LabError:
+        return False
+    return address in answer.stdout

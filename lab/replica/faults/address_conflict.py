@@ -1,0 +1,35 @@
+"""Another machine on the hospital's network gets the database's service address and announces it.
+
+As after a laptop with a typed-in address, or a server restored from a backup: RFC 5227 describes what follows.
+"""
+
+from __future__ import annotations
+
+from shlex import quote
+
+from lab.replica.faults.shell import ShellFault
+
+# Takes the address on the LAN's interface, and says so once to everybody, as a machine does that starts.
+TAKE = """
+import socket, struct, subprocess, sys
+address, own = sys.argv[1:]
+addresses = subprocess.run(["ip", "-o", "-4", "addr"], capture_output=True, text=True, check=True).stdout
+device = next(line.split()[1] for line in addresses.splitlines() if f" {own}/" in line)
+subprocess.run(["ip", "addr", "add", f"{address}/24", "dev", device], check=True)
+with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as raw:
+    raw.bind((device, 0x0806))
+    mac, ip = raw.getsockname()[4], socket.inet_aton(address)
+    arp = struct.pack("!HHBBH6s4s6s4s", 1, 0x0800, 6, 4, 1, mac, ip, b"\\0" * 6, ip)
+    raw.send(b"\\xff" * 6 + mac + struct.pack("!H", 0x0806) + arp)
+"""
+HOLDS = 'ip -brief -4 addr show to "$service_address"'
+FAULT = ShellFault(
+    name="address-conflict",
+    en="another server takes the database's service address, and announces it",
+    zh="另一台服务器占用了数据库的服务地址，并向全网通告",
+    symptom="address-conflict",
+    fits=("appserver", "emergency"),
+    inject=f"python3 -c {quote(TAKE)} $service_address $address",
+    heal=f"{HOLDS} | while read -r device _; do ip addr del $service_address/24 dev ${{device%@*}}; done",
+    shows=f'{HOLDS} | grep -F "$service_address/"',
+)

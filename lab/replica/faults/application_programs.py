@@ -1,0 +1,158 @@
+"""A program of an application server crashes or hangs: CE00, CE01, or the HttpServer in front of them."""
+
+from __future__ import annotations
+
+import signal
+from contextlib import suppress
+from dataclasses import dataclass
+
+from lab.core.text import Text
+from lab.replica.faults import processes
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.processes import (
+    PROC,
+    command_line,
+    exists,
+    first_process,
+    is_running,
+    namespace_of,
+    processes_in,
+)
+
+PROGRAMS = ("CE00", "CE01")
+HTTP_SERVER = "haproxy.service"
+MASK = f"/run/systemd/system/{HTTP_SERVER}"
+
+
+@dataclass(frozen=True, kw_only=True)
+class ProgramFault(Fault):
+    """A fault of one application program. instance: CE00 or CE01."""
+
+    instance: str
+    fits: tuple[str, ...] = ("appserver",)
+    clauses: tuple[str, ...] = ("3.1.2-trigger-program",)
+
+    @property
+    def unit(self) -> str:
+        """The program's systemd unit."""
+        return unit_of(self.instance)
+
+
+class KillProgram(ProgramFault):
+    """SIGKILL to the program, which systemd then restarts."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        return processes.kill(program_processes(lab, host, self.instance), self.instance)
+
+    def heal(self, lab: Replica, host: str) -> None:
+        _forget_crash(lab, host, self.unit)
+
+
+class HangProgram(ProgramFault):
+    """SIGSTOP to the program: connections are accepted and never answered."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        return processes.stop(program_processes(lab, host, self.instance), self.instance)
+
+    def heal(self, lab: Replica, host: str) -> None:
+        processes.signal_all(program_processes(lab, host, self.instance), signal.SIGCONT)
+
+    def shows(self, lab: Replica, host: str) -> str:
+        return processes.stopped(program_processes(lab, host, self.instance), self.instance)
+
+
+class KillHttpServer(Fault):
+    """SIGKILL to the HttpServer, which systemd then restarts."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        pids = [pid for pid in _processes(lab, host) if command_line(pid).startswith("/usr/sbin/haproxy ")]
+        return processes.kill(pids, Text("the HttpServer", "HttpServer 服务"))
+
+    def heal(self, lab: Replica, host: str) -> None:
+        _forget_crash(lab, host, HTTP_SERVER)
+
+
+class DeadHttpServer(KillHttpServer):
+    """The same with its unit masked, so that systemd cannot restart it."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        lab.exec(host, ["systemctl", "mask", "--runtime", HTTP_SERVER], timeout=30)
+        gone, masked = super().inject(lab, host), self.shows(lab, host)
+        return f"{gone}, {masked}" if gone and masked else ""
+
+    def heal(self, lab: Replica, host: str) -> None:
+        if self.shows(lab, host):
+            lab.exec(host, ["systemctl", "unmask", "--runtime", HTTP_SERVER], timeout=30)
+            lab.exec(host, ["systemctl", "start", HTTP_SERVER], timeout=30)
+
+    def shows(self, lab: Replica, host: str) -> str:
+        return Text("{} is masked", "{} 已被屏蔽").format(HTTP_SERVER) if exists(lab, host, MASK) else ""
+
+
+def unit_of(program: str) -> str:
+    """`ce@00.service` for CE00."""
+    return f"ce@{program[2:]}.service"
+
+
+def _forget_crash(lab: Replica, host: str, unit: str) -> None:
+    if is_running(lab, host):
+        lab.exec(host, ["systemctl", "reset-failed", unit], check=False)
+
+
+def program_processes(lab: Replica, host: str, instance: str) -> list[int]:
+    """The process ids, as the machine sees them, of an instance on a server; none where it is off or runs none. They
+    are known by their unit's environment, which a site's own application has too."""
+    return [pid for pid in _processes(lab, host) if f"HIS_INSTANCE={instance}" in environment(pid)]
+
+
+def environment(pid: int) -> list[str]:
+    """NAME=value of each variable that the process began with; none for one that has ended."""
+    with suppress(OSError):
+        return (PROC / str(pid) / "environ").read_text(errors="replace").split("\0")
+    return []
+
+
+def _processes(lab: Replica, host: str) -> list[int]:
+    namespace = namespace_of(first_process(lab, host))
+    return list(processes_in(namespace)) if namespace else []
+
+
+FAULTS = (
+    *(
+        KillProgram(
+            name=f"kill-{ce.lower()}",
+            en=f"{ce} crashes",
+            zh=f"{ce} 崩溃",
+            symptom=f"unit-crashed:{unit_of(ce)}",
+            mended_by=Mender.SYSTEM,
+            instance=ce,
+        )
+        for ce in PROGRAMS
+    ),
+    *(
+        HangProgram(
+            name=f"hang-{ce.lower()}",
+            en=f"{ce} hangs and answers nothing",
+            zh=f"{ce} 卡死",
+            symptom=f"unit-hangs:{unit_of(ce)}",
+            instance=ce,
+        )
+        for ce in PROGRAMS
+    ),
+    KillHttpServer(
+        name="kill-httpserver",
+        en="the HttpServer crashes and is restarted",
+        zh="HttpServer 崩溃后自动重启",
+        symptom=f"unit-crashed:{HTTP_SERVER}",
+        fits=("appserver",),
+        mended_by=Mender.SYSTEM,
+    ),
+    DeadHttpServer(
+        name="httpserver-dead",
+        en="the HttpServer crashes and cannot be restarted",
+        zh="HttpServer 崩溃且无法重启",
+        symptom="commit-fails",
+        fits=("appserver",),
+        clauses=("3.1.2-trigger-server",),
+    ),
+)

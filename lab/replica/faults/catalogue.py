@@ -1,0 +1,104 @@
+"""Finds the faults: a file here, of a plug-in or in a site's `faults/` defines one as FAULT, or several as FAULTS."""
+
+from __future__ import annotations
+
+import re
+import sys
+import traceback
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cache
+from importlib import import_module
+from pathlib import Path
+from types import ModuleType
+
+import lab.replica.faults
+from lab.core.errors import BadInput
+from lab.core.plugins import Plugin, load_plugin
+from lab.core.settings import chosen_site
+from lab.core.text import Text, labelled
+from lab.replica.docker.servers import NEEDS
+from lab.replica.faults.fault import Fault, Mender
+
+
+@dataclass(frozen=True)
+class FaultsPlugin(Plugin):
+    """The package with the faults that need the default site's programs or tables."""
+
+    module = "faults"
+    package: ModuleType
+
+
+def read_faults(site: Path | str | None = None) -> Mapping[str, Fault]:
+    """Every fault by name, in alphabetical order. site: a site's folder, whose `faults/*.py` are added; by default that
+    of `lab --site`. Raises BadInput, which names the wrong file."""
+    return _read(Path(site) if site else chosen_site())
+
+
+def fault_title(name: str) -> str:
+    """A fault in the reader's words, as a `Text`; any other name stays as it is."""
+    fault = read_faults().get(name)
+    return Text(fault.en, fault.zh) if fault else name
+
+
+@cache
+def _read(site: Path | None) -> Mapping[str, Fault]:
+    files = _of_a_package(lab.replica.faults) | _of_a_package(load_plugin(FaultsPlugin).package)
+    files |= {path: _of_a_site(path) for path in (_files(site / "faults") if site else ())}
+    found: dict[str, Fault] = {}
+    for path, faults in files.items():
+        for fault in faults:
+            if mistake := _mistake(fault, found):
+                raise BadInput(f"{path.parent.name}/{path.name}: {mistake}")
+            found[fault.name] = fault
+    return dict(sorted(found.items()))
+
+
+def _files(folder: Path) -> list[Path]:
+    return sorted(folder.glob("[!_.]*.py"))
+
+
+def _declared(module: ModuleType) -> list[Fault]:
+    return [module.FAULT] if hasattr(module, "FAULT") else list(getattr(module, "FAULTS", ()))
+
+
+def _of_a_package(package: ModuleType) -> dict[Path, list[Fault]]:
+    files = _files(Path(package.__path__[0]))
+    return {path: _declared(import_module(f"{package.__name__}.{path.stem}")) for path in files}
+
+
+def _of_a_site(path: Path) -> list[Fault]:
+    module = ModuleType(f"site_fault_{path.stem}")
+    module.__file__, sys.modules[module.__name__] = str(path), module  # dataclasses look their module up
+    try:
+        exec(compile(path.read_bytes(), path, "exec"), vars(module))
+        faults = _declared(module)
+    except Exception as error:
+        lines = [f":{one.lineno}" for one in traceback.extract_tb(error.__traceback__) if one.filename == str(path)]
+        raise BadInput(f"faults/{path.name}{''.join(lines[-1:])}: {type(error).__name__}: {error}") from None
+    if not faults:
+        raise BadInput(
+            Text(f"faults/{path.name}: it defines no fault", f"faults/{path.name}：没有定义故障"),
+            todo=Text("Write `FAULT = ShellFault(...)`", "请写 `FAULT = ShellFault(...)`"),
+        )
+    return faults
+
+
+def _mistake(fault: object, known: Mapping[str, Fault]) -> str:
+    if not isinstance(fault, Fault):
+        return Text(
+            f"{fault!r} is not a fault. Write `FAULT = ShellFault(...)`",
+            f"{fault!r} 不是故障。请写 `FAULT = ShellFault(...)`",
+        )
+    rules = {
+        Text("the name is taken. Choose another one", "名称已被占用，请换一个"): fault.name not in known,
+        Text("use only a-z, 0-9 and '-' in the name", "名称只能用小写字母、数字和“-”"): re.fullmatch(
+            r"[a-z][a-z0-9-]*", str(fault.name)
+        ),
+        Text("`fits` must be a tuple of {}", "`fits` 应为元组，可选：{}").format(", ".join(NEEDS)): set(fault.fits)
+        <= set(NEEDS),
+        Text("`mended_by` must be one of {}", "`mended_by` 应为 {} 之一").format(", ".join(Mender)): fault.mended_by
+        in set(Mender),
+        Text("`clauses` must be a tuple", "`clauses` 应为元组"): not isinstance(fault.clauses, str),
+    }
+    return next((labelled(fault.name, rule) for rule, kept in rules.items() if not kept), "")

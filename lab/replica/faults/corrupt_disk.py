@@ -1,0 +1,60 @@
+"""Blocks of a disk are silently corrupted: they return wrong data, and no error."""
+
+from __future__ import annotations
+
+from lab.core.text import Text
+from lab.replica.docker.servers import PLATTERS
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.services.array.block_store import BLOCK
+from lab.services.array.metadata import DATA
+
+BLOCKS = 64
+ROT = f"""
+import os, random
+file = os.open("{PLATTERS}/platters", os.O_RDWR)
+size, written, at = os.fstat(file).st_size, [], {DATA}
+while at < size:
+    try:
+        begin = os.lseek(file, at, os.SEEK_DATA)
+    except OSError:
+        break
+    at = os.lseek(file, begin, os.SEEK_HOLE)
+    written += range(-(-begin // {BLOCK}) * {BLOCK}, at - {BLOCK} + 1, {BLOCK})
+for block in random.SystemRandom().sample(written, min({BLOCKS}, len(written))):
+    before = os.pread(file, {BLOCK}, block)
+    os.pwrite(file, os.urandom({BLOCK}), block)
+    if os.pread(file, {BLOCK}, block) != before:
+        print(block)
+"""
+
+
+class CorruptDisk(Fault):
+    """Corrupts random blocks among those that have been written, without the disk noticing. There is nothing to undo:
+    the array reads from the mirror and corrects what it finds."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        changed = lab.exec(host, ["python3", "-c", ROT], timeout=60).stdout.split()
+        return (
+            Text(
+                f"{len(changed)} written blocks read back differently", f"{len(changed)} 个数据块读出的内容与写入的不同"
+            )
+            if changed
+            else ""
+        )
+
+    def shows(self, lab: Replica, host: str) -> str:
+        """Only a scrub could tell, so it counts as present for as long as it is on record."""
+        return Text("not known to be corrected", "尚未确认已纠正")
+
+    def left(self, lab: Replica) -> list[str]:
+        return []
+
+
+FAULT = CorruptDisk(
+    name="corrupt-disk",
+    en=f"{BLOCKS} blocks on a disk of the array are silently corrupted",
+    zh=f"阵列中一块磁盘的 {BLOCKS} 个数据块静默损坏",
+    fits=("disk",),
+    mended_by=Mender.ENGINEER,
+    clauses=("3.1.1-trigger-disk",),
+)

@@ -1,0 +1,86 @@
+"""Cables pulled: all of a server's, or the one to a single network."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from lab.core.text import Text
+from lab.core.topology import Host
+from lab.replica.faults.cables import any_pulled, cables, plug, pull
+from lab.replica.faults.fault import Fault, Mender, Replica
+
+
+@dataclass(frozen=True, kw_only=True)
+class CutNetworks(Fault):
+    """Unplugs a server from these networks; from all of them if none is named."""
+
+    networks: tuple[str, ...] = ()
+    mended_by: Mender = Mender.ENGINEER
+
+    def can_strike(self, host: Host) -> bool:
+        return super().can_strike(host) and set(self.networks) <= set(host.addresses)
+
+    def inject(self, lab: Replica, host: str) -> None:
+        for cable in cables(lab, host, self.networks):
+            pull(cable)
+
+    def heal(self, lab: Replica, host: str) -> None:
+        for cable in cables(lab, host, self.networks):
+            if not cable.plugged:
+                plug(cable)
+
+    def shows(self, lab: Replica, host: str) -> str:
+        wanted = self.networks or tuple(lab.topology.host(host).addresses)
+        return (
+            Text("cable out: {}", "网线已拔出：{}").format(", ".join(wanted))
+            if set(wanted) <= set(_pulled(lab, host))
+            else ""
+        )
+
+    def left(self, lab: Replica) -> list[str]:
+        """A server's pulled cables are one fault: the one that pulls just these, or else the one that pulls all."""
+        pulled = {host: _pulled(lab, host) for host in self.hosts(lab.topology)} if any_pulled() else {}
+        named = {fault.networks for fault in (self, *FAULTS)}
+        return [host for host, out in pulled.items() if out and self.networks == (out if out in named else ())]
+
+
+def _pulled(lab: Replica, host: str) -> tuple[str, ...]:
+    out = {cable.address for cable in cables(lab, host) if not cable.plugged}
+    return tuple(network for network, address in lab.topology.host(host).addresses.items() if address in out)
+
+
+FAULTS = (
+    CutNetworks(
+        name="cut-all-networks",
+        en="every network cable of the server is pulled",
+        zh="服务器的所有网线被拔出",
+        symptom="unplugged|server-state:exited",
+        clauses=("3.1-one-trigger-hardware", "3.1.2-trigger-server"),
+    ),
+    CutNetworks(
+        name="cut-lan",
+        en="the server's cable to the hospital's network is pulled",
+        zh="服务器连接医院网络的网线被拔出",
+        symptom="unplugged:lan",
+        clauses=("3.1-one-trigger-hardware", "3.3.1-trigger-network"),
+        networks=("lan",),
+    ),
+    CutNetworks(
+        name="cut-interconnect",
+        en="only the cluster's interconnect is pulled",
+        zh="只有集群的心跳线被拔出",
+        symptom="unplugged:interconnect",
+        networks=("interconnect",),
+    ),
+    *(
+        CutNetworks(
+            name=f"cut-fabric{number}",
+            en=f"the server's cable to storage switch {number} is pulled",
+            zh=f"服务器连接 {number} 号光纤交换机的线缆被拔出",
+            symptom=f"unplugged:fabric{number}",
+            clauses=("3.1.1-trigger-switch",),
+            networks=(f"fabric{number}",),
+        )
+        for number in (1, 2)
+    ),
+)

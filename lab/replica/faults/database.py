@@ -1,0 +1,51 @@
+"""The database instance crashes or hangs, while the operating system is well."""
+
+from __future__ import annotations
+
+import signal
+
+from lab.core.text import Text
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.processes import database_processes, kill, open_database, signal_all, stop, stopped
+
+
+class KillDatabase(Fault):
+    """SIGKILL to every process of the instance. The cluster starts it again where it wants it."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        return kill(open_database(lab, host), Text("the database", "数据库"))
+
+
+class HangDatabase(Fault):
+    """SIGSTOP to every process of the instance: connections are accepted and never answered."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        return stop(open_database(lab, host), Text("the database", "数据库"))
+
+    def heal(self, lab: Replica, host: str) -> None:
+        signal_all(database_processes(lab, host), signal.SIGCONT)
+
+    def shows(self, lab: Replica, host: str) -> str:
+        return stopped(database_processes(lab, host), Text("the database", "数据库"))
+
+
+FAULTS = (
+    KillDatabase(
+        name="kill-database",
+        en="the database's processes are killed",
+        zh="数据库进程被终止",
+        symptom="resource-failed:database*",
+        fits=("dbserver",),
+        mended_by=Mender.SYSTEM,
+        clauses=("3.1-one-trigger-database",),
+    ),
+    HangDatabase(
+        name="hang-database",
+        en="the database hangs while the operating system runs",
+        zh="数据库卡死，操作系统仍在运行",
+        symptom="resource-failed:database*",
+        fits=("dbserver",),
+        mended_by=Mender.SYSTEM,
+        clauses=("3.1-one-trigger-database",),
+    ),
+)

@@ -1,0 +1,72 @@
+"""A blue screen: the server is powered on and answers nothing, but keeps everything that it holds."""
+
+from __future__ import annotations
+
+from docker.errors import APIError
+from docker.models.containers import Container
+
+from lab.core.errors import StepFailed
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.processes import status
+
+FREEZE_SECONDS = 10.0
+
+
+class Freeze(Fault):
+    """The kernel's freezer stops every process of the server."""
+
+    def inject(self, lab: Replica, host: str) -> None:
+        container = lab.container(host)
+        refused = wait_until(
+            lambda: _pause(container), FREEZE_SECONDS, Text(f"{host} to freeze", f"{host} 冻结"), interval=0.05
+        )
+        if isinstance(refused, APIError):
+            raise StepFailed(
+                Text(f"{self.name} did not strike {host}", f"{self.name} 没有在 {host} 上生效"),
+                where=str(refused.explanation or refused),
+            )
+
+    def heal(self, lab: Replica, host: str) -> None:
+        container = lab.container(host)
+        if container.status != "paused":
+            return
+        try:
+            container.unpause()
+        except APIError as error:
+            if "not paused" not in str(error) and "not running" not in str(error):
+                raise
+
+    def shows(self, lab: Replica, host: str) -> str:
+        return (
+            Text("power on, every process frozen", "电源开启，所有进程已冻结") if status(lab, host) == "paused" else ""
+        )
+
+
+def _pause(container: Container) -> bool | APIError:
+    """False if a process was inside the kernel at that moment: the engine gives up after a few milliseconds."""
+    try:
+        container.pause()
+    except APIError as error:
+        if "unable to freeze" in str(error):
+            return False
+        return True if "already paused" in str(error) else error
+    return True
+
+
+FAULT = Freeze(
+    name="freeze",
+    en="the server freezes (blue screen): powered on, but doing nothing",
+    zh="服务器死机（蓝屏）：电源开着，但毫无反应",
+    symptom="server-state",
+    mended_by=Mender.ENGINEER,
+    clauses=(
+        "3.1-one-trigger-crash",
+        "3.1-one-trigger-bluescreen",
+        "3.1-both-trigger",
+        "3.1.1-trigger-disk",
+        "3.1.1-trigger-controller",
+        "3.1.2-trigger-server",
+    ),
+)

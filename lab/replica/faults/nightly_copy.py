@@ -1,0 +1,215 @@
+"""Faults of the nightly copy to the emergency server: at its source, during the transfer, and at the import.
+
+No fault tells the nightly copy to fail. Each spoils something that the copy relies on; Data Pump, the network or the
+clock does the rest. So their proof is that the trap is set; the checker `nightly-copy` judges what it does to a night.
+"""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from contextlib import suppress
+from typing import Any
+
+from lab.core.errors import MachineNotReady
+from lab.core.text import Text
+from lab.replica.docker.execution import PATH
+from lab.replica.docker.servers import COPIES, EMERGENCY_SETTINGS
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.processes import PROC, first_process
+from lab.replica.faults.shell import ShellFault
+
+SHADOWS = "/usr/local/sbin"  # comes first in the PATH of systemd's units
+SOURCE, SOURCE_SETTINGS = "/usr/local/bin/lab-dump-source", "/etc/lab-dump-source.env"
+EXPORT, TRANSFER, IMPORT = ("3.2.1-A",), ("3.2.1-B",), ("3.2.1-C",)
+PRELUDE = r"""
+program() { printf '#!/bin/bash\n%s\n' "$2" >"$1.new"; chmod 755 "$1.new"; mv -f "$1.new" "$1"; }
+put_back() { [ ! -e "$1.before" ] || mv -f "$1.before" "$1"; }
+"""
+FETCHED = """real={source}.before
+case "${{SSH_ORIGINAL_COMMAND:-$*}}" in
+  fetch\\ *) {spoil} ;;
+  *) exec $real "$@" ;;
+esac"""
+# When the connection for the copy stands and nothing has come through it.
+CUT = r"""
+for word; do [ "$word" != fetch ] || fetch=1; done
+[ -n "${fetch:-}" ] || exec $real "$@"
+exec $real -o PermitLocalCommand=yes -o "LocalCommand=for one in /sys/class/net/*; do
+  [ \$one = /sys/class/net/lo ] || ip link set \${one##*/} down; done" "$@" """
+LINKS_UP = "for device in /sys/class/net/*; do ip link set ${device##*/} up; done"
+SECONDS_LEFT = 15
+AGE = r"""
+import datetime, json, pathlib, sys
+verb, state = sys.argv[1], pathlib.Path(sys.argv[2])
+copies, moment = state / "copies.json", state / "copies.moment"
+record = json.loads(copies.read_text())
+current, earlier = record["current"], lambda text: datetime.datetime.fromisoformat(text) - datetime.timedelta(days=3)
+if verb == "age" and not moment.exists():
+    moment.write_text(current["moment"])
+    current["moment"] = earlier(moment.read_text()).isoformat()
+aged = moment.exists() and datetime.datetime.fromisoformat(current["moment"]) == earlier(moment.read_text())
+if verb == "aged":
+    print("the copy in use is of", current["moment"])
+    sys.exit(not aged)
+if verb == "restore" and moment.exists():
+    if aged:
+        current["moment"] = moment.read_text()
+    moment.unlink()
+copies.write_text(json.dumps(record, indent=1, ensure_ascii=False) + "\n")
+"""
+AGED = f"python3 -c '{AGE}'"
+TIMER, NIGHT = "emergency-nightly.timer", "emergency-nightly.service"
+
+
+class FullDumps(Fault):
+    """Mounts a file system of a few mebibytes where the dump is stored."""
+
+    def inject(self, lab: Replica, host: str) -> None:
+        if not self.shows(lab, host):
+            self._inside(lab, host, "mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", self._place(lab, host))
+
+    def heal(self, lab: Replica, host: str) -> None:
+        if self.shows(lab, host):
+            self._inside(lab, host, "umount", self._place(lab, host))
+
+    def shows(self, lab: Replica, host: str) -> str:
+        with suppress(OSError):
+            place = self._place(lab, host)
+            for line in (PROC / str(first_process(lab, host)) / "mounts").read_text().splitlines():
+                if line.split()[1] == place:
+                    return Text("mounted: {}", "已挂载：{}").format(line)
+        return ""
+
+    def _place(self, lab: Replica, host: str) -> str:
+        settings = PROC / str(first_process(lab, host)) / "root" / EMERGENCY_SETTINGS.lstrip("/")
+        return str(json.loads(settings.read_text())["dumps"])
+
+    def _inside(self, lab: Replica, host: str, *words: str) -> None:
+        command = ["nsenter", "-t", str(first_process(lab, host)), "-m", *words]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=10)
+        if done.returncode:
+            raise MachineNotReady(
+                Text("The servers' disks cannot be reached", "无法访问服务器的磁盘"),
+                where=done.stderr.strip(),
+                todo=Text("Run the lab as root", "请以 root 身份运行"),
+            )
+
+
+def _at_source(spoil: str, **about: Any) -> ShellFault:
+    """The main database's server sends its dump through this command."""
+    script = FETCHED.format(source=SOURCE, spoil=spoil)
+    return ShellFault(
+        fits=("dbserver",),
+        clauses=TRANSFER,
+        inject=f"{PRELUDE}[ -e {SOURCE}.before ] || cp -a {SOURCE} {SOURCE}.before; program {SOURCE} '{script}'",
+        heal=f"{PRELUDE}put_back {SOURCE}",
+        shows=f"grep -HoF '{spoil}' {SOURCE}",
+        **about,
+    )
+
+
+def _in_place_of(program: str, script: str, *, also: str = "", undo: str = "", **about: Any) -> ShellFault:
+    """A script takes the place of a program on the emergency server, and knows the original as $real."""
+    shadow, real = f"{SHADOWS}/{program}", f"real=$(type -aP {program} | grep -v ^{SHADOWS}/ | head -n 1)"
+    return ShellFault(
+        fits=("emergency",),
+        inject=f"{PRELUDE}program {shadow} '{real}\n{script}'\n{also}",
+        heal=f"{PRELUDE}rm -f {shadow}\n{undo}",
+        shows=f'[ "$(PATH={PATH} type -P {program})" = {shadow} ] && echo {program} is now the script {shadow}',
+        **about,
+    )
+
+
+FAULTS = (
+    ShellFault(
+        name="export-fails",
+        en="the main database cannot write its export",
+        zh="主数据库无法写入导出文件",
+        symptom="nightly-copy:export",
+        fits=("dbserver",),
+        clauses=EXPORT,
+        inject=f". {SOURCE_SETTINGS}; [ -e $DIRECTORY.mode ] || stat -c %a $DIRECTORY >$DIRECTORY.mode\n"
+        "chmod 0000 $DIRECTORY",
+        heal=f". {SOURCE_SETTINGS}; [ ! -e $DIRECTORY.mode ] || chmod $(cat $DIRECTORY.mode) $DIRECTORY\n"
+        "rm -f $DIRECTORY.mode",
+        shows=f". {SOURCE_SETTINGS}; stat -c '%A %n' $DIRECTORY | grep ^d---",
+    ),
+    _at_source(
+        '$real "$@" | head -c -1024',
+        name="dump-truncated",
+        en="the dump is cut off a kilobyte before its end",
+        zh="导出文件缺少最后 1 KB",
+        symptom="nightly-copy:copy",
+    ),
+    _at_source(
+        '{ head -c 20000; head -c 1 | tr "\\000-\\377" "\\001-\\377\\000"; cat; } < <($real "$@")',
+        name="dump-damaged",
+        en="one byte in the middle of the dump is changed",
+        zh="导出文件中间有一个字节被改动",
+        symptom="nightly-copy:copy",
+    ),
+    _in_place_of(
+        "ssh",
+        CUT,
+        undo=LINKS_UP,
+        name="cut-in-copy",
+        en="the emergency server's cable is pulled while the dump is being copied",
+        zh="复制导出文件时，应急服务器的网线被拔出",
+        symptom="nightly-copy:copy",
+        mended_by=Mender.ENGINEER,
+        clauses=TRANSFER,
+    ),
+    _in_place_of(
+        "impdp",
+        '/usr/local/sbin/lab-engine kill; exec $real "$@"',
+        undo="systemctl restart emergency-database.service",
+        name="import-fails",
+        en="the emergency server's database crashes when the import begins",
+        zh="导入开始时，应急服务器的数据库崩溃",
+        symptom="nightly-copy:import",
+        clauses=IMPORT,
+    ),
+    _in_place_of(
+        "impdp",
+        "exec sleep 3600",
+        also=f"cp -an {EMERGENCY_SETTINGS} {EMERGENCY_SETTINGS}.before\n"
+        f'sed -i \'s/"limit_hours": [0-9.]*/"limit_hours": {SECONDS_LEFT / 3600:.6f}/\' {EMERGENCY_SETTINGS}',
+        undo=f"put_back {EMERGENCY_SETTINGS}",
+        name="import-hangs",
+        en=f"the import hangs, and the copy must be ready in {SECONDS_LEFT} s",
+        zh=f"导入卡住，而拷贝必须在 {SECONDS_LEFT} 秒内完成",
+        symptom="nightly-copy:import",
+        clauses=IMPORT,
+    ),
+    FullDumps(
+        name="dumps-full",
+        en="the emergency server's disk has no room for a dump",
+        zh="应急服务器的磁盘放不下导出文件",
+        symptom="nightly-copy",
+        fits=("emergency",),
+        clauses=TRANSFER,
+    ),
+    ShellFault(
+        name="timer-off",
+        en="the timer of the nightly copy is disabled",
+        zh="夜间拷贝的定时器被禁用",
+        symptom=f"unit-disabled:{TIMER}",
+        fits=("emergency",),
+        clauses=("3.2.1-D",),
+        inject=f"systemctl disable --now {TIMER}",
+        heal=f"systemctl enable --now {TIMER}",
+        shows=f"! state=$(systemctl is-enabled {TIMER}) && echo {TIMER} is $state",
+    ),
+    ShellFault(
+        name="stale-copy",
+        en="no nightly copy has run for three days",
+        zh="夜间拷贝已有三天没有运行",
+        symptom="nightly-copy:stored",
+        fits=("emergency",),
+        clauses=("3.2.1-D",),
+        inject=f"[ -e {COPIES}/copies.json ] || systemctl start {NIGHT}; {AGED} age {COPIES}",  # a new replica has none
+        heal=f"[ ! -e {COPIES}/copies.moment ] || {AGED} restore {COPIES}",
+        shows=f"{AGED} aged {COPIES}",
+    ),
+)

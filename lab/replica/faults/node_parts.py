@@ -1,0 +1,51 @@
+"""A part of a database server that the cluster rests on goes away, while the database itself is well."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.processes import command_line, first_process, kill, namespace_of, processes_in
+from lab.replica.faults.shell import ShellFault
+
+
+@dataclass(frozen=True, kw_only=True)
+class KillPart(Fault):
+    """SIGKILL to the server's processes whose command line contains `command`."""
+
+    command: str
+    fits: tuple[str, ...] = ("dbserver",)
+
+    def inject(self, lab: Replica, host: str) -> str:
+        own = processes_in(namespace_of(first_process(lab, host)))
+        return kill([pid for pid in own if self.command in command_line(pid)], self.command)
+
+
+FAULTS = (
+    KillPart(
+        name="kill-corosync",
+        en="Corosync crashes, and the other node takes the server for lost",
+        zh="Corosync 崩溃，另一个节点认为这台服务器已失联",
+        symptom="server-state:exited",
+        command="/usr/sbin/corosync -f",
+    ),
+    KillPart(
+        name="kill-multipath",
+        en="the multipath driver crashes, and the server loses the shared disk",
+        zh="多路径程序崩溃，服务器失去共享磁盘",
+        symptom="unit-failed:lab-array-host*|resource-failed|server-state:exited",
+        mended_by=Mender.SYSTEM,
+        command="-m lab.services.array host",
+    ),
+    ShellFault(
+        name="address-lost",
+        en="a restart of the network takes the service address off the server",
+        zh="重启网络后，服务器上的服务地址丢失",
+        symptom="resource-failed:vip*",
+        fits=("dbserver",),
+        mended_by=Mender.SYSTEM,
+        inject="ip addr flush to $service_address/32",
+        heal=":",
+        shows="ip addr show to $service_address | grep -q . && exit 1; mountpoint /opt/oracle/oradata/",
+    ),
+)

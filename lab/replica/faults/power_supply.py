@@ -1,0 +1,69 @@
+"""A BMC that does not answer, alone or together with its server: fencing cannot confirm that the server is off.
+
+The classic weakness of fencing by a BMC that has the server's own power supply: Pacemaker Explained, "Fencing".
+"""
+
+from __future__ import annotations
+
+from lab.core.text import Text
+from lab.core.topology import Host
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.power_loss import cut_power
+from lab.replica.faults.processes import first_process, is_off
+from lab.services.bmc.silence import silence, unsilence
+
+
+class BmcDead(Fault):
+    """The BMC's container is killed; the server goes on."""
+
+    def can_strike(self, host: Host) -> bool:
+        return "bmc" in host.vars
+
+    def inject(self, lab: Replica, host: str) -> str:
+        off = cut_power(lab, _bmc(lab, host))
+        return off and f"BMC's {off}"
+
+    def heal(self, lab: Replica, host: str) -> None:
+        """Where there is power, a BMC starts by itself."""
+        for name in (host, _bmc(lab, host)):
+            unsilence(first_process(lab, name))
+        lab.container(_bmc(lab, host)).start()
+
+    def shows(self, lab: Replica, host: str) -> str:
+        return Text("BMC's power off", "BMC 已断电") if is_off(lab, _bmc(lab, host)) else ""
+
+
+class PowerSupply(BmcDead):
+    """The server falls silent, and both containers are killed."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        silence(first_process(lab, host))
+        bmc, server = super().inject(lab, host), cut_power(lab, host)
+        return f"{server}, {bmc}" if bmc and server else ""
+
+    def left(self, lab: Replica) -> list[str]:
+        """It is found as a dead BMC; a server that is off is not broken."""
+        return []
+
+
+def _bmc(lab: Replica, host: str) -> str:
+    return str(lab.topology.host(host).vars["bmc"])
+
+
+FAULTS = (
+    BmcDead(
+        name="bmc-dead",
+        en="the server's BMC no longer answers",
+        zh="BMC 不再应答",
+        symptom="bmc-unreachable",
+        mended_by=Mender.ENGINEER,
+    ),
+    PowerSupply(
+        name="power-supply",
+        en="the server's power supply dies, and its BMC is off with it",
+        zh="服务器电源损坏，BMC 随之断电",
+        symptom="server-state:exited",
+        mended_by=Mender.ENGINEER,
+        clauses=("3.1-one-trigger-hardware",),
+    ),
+)

@@ -1,0 +1,147 @@
+"""Injecting, proving and healing faults by name, with a record that outlives the process that injected them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+
+from lab.core.errors import BadInput, LabError, StepFailed, TimedOut, one_of
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.replica.docker.containers import find
+from lab.replica.faults.catalogue import read_faults
+from lab.replica.faults.fault import Fault, Replica
+from lab.replica.faults.processes import SHOWS_SECONDS, first_process, has_ended, is_off, one_look
+from lab.results.store import write_whole
+
+WORK_SECONDS = 60.0  # until a fault that needs some work takes effect
+FENCED = Text(
+    "injected, and the server was switched off before more could be seen", "已注入，但服务器随即被关机，未能继续观察"
+)
+
+
+def fault_named(name: str, site: Path | str | None = None) -> Fault:
+    """The fault of this name; site: as for `read_faults`. Raises BadInput, which lists the known ones."""
+    known = read_faults(site)
+    if name not in known:
+        raise BadInput(Text(f"Unknown fault {name!r}", f"没有故障 {name!r}"), todo=one_of(known))
+    return known[name]
+
+
+def begin(lab: Replica, name: str, hosts: Sequence[str]) -> None:
+    """Let a fault begin on several servers at once; `inject` must follow for each. It is recorded first."""
+    fault = fault_named(name, lab.settings.site)
+    if len(hosts) > 1 and set(hosts) <= set(fault.hosts(lab.topology)):
+        _write(lab, {*recorded(lab), *((name, host) for host in hosts)})
+        with ThreadPoolExecutor(len(hosts)) as pool:
+            list(pool.map(partial(fault.begin, lab), hosts))
+
+
+def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> str:
+    """Inject a fault and return its proof: what was observed on the server, in a line.
+
+    The fault is recorded first, so that it will be healed even if this process dies or the proof fails. desks_open: if
+    the fault needs some work, wait for its effect too. Raises BadInput for a server that cannot have this fault, and
+    StepFailed if the fault did not strike."""
+    fault, before = fault_named(name, lab.settings.site), recorded(lab)
+    if not fault.can_strike(lab.topology.host(host)):
+        raise BadInput(
+            Text("{} cannot have {}", "{} 上不会发生 {}").format(host, name), todo=one_of(fault.hosts(lab.topology))
+        )
+    _write(lab, {*before, (name, host)})
+    try:
+        proof = _strike(lab, fault, host)
+    except BadInput:
+        _write(lab, set(before))
+        raise
+    if proof and desks_open and fault.needs_work:
+        proof = _observed(lambda: fault.effect(lab, host), WORK_SECONDS)
+    if not proof:
+        raise StepFailed(
+            Text("{} did not strike {}", "{} 没有在 {} 上生效").format(name, host),
+            todo=Text("See `lab status`", "请查看 `lab status`"),
+        )
+    return " ".join(proof.split())
+
+
+def _strike(lab: Replica, fault: Fault, host: str) -> str:
+    """On a busy machine, the cluster may answer a fault by fencing the server before the lab has looked at it."""
+    first = first_process(lab, host)
+    proof = fault.inject(lab, host)
+    if proof is not None:
+        return proof
+    if not first:
+        return fault.shows(lab, host)
+    return _observed(lambda: FENCED if has_ended(first) else fault.shows(lab, host), SHOWS_SECONDS)
+
+
+def _observed(look: Callable[[], str], seconds: float) -> str:
+    try:
+        return wait_until(look, seconds, Text("the fault to show", "故障生效"))
+    except TimedOut:
+        return look()  # if the look itself fails, its error says more than the time-out
+
+
+def heal(lab: Replica, name: str, host: str) -> None:
+    """Heal one fault and delete it from the record. A server that was removed has taken its faults with it."""
+    fault = fault_named(name, lab.settings.site)
+    if find(lab.client, lab.topology.host(host).container) is not None:
+        fault.heal(lab, host)
+    _write(lab, set(recorded(lab)) - {(name, host)})
+
+
+def heal_all(lab: Replica, *, look: bool = True) -> list[str]:
+    """Heal every recorded fault and, with `look`, every fault that is visible on the machine; returns a line `fault on
+    host` for each. If one cannot be healed, the others are healed all the same, and its error is raised at the end."""
+    healed, errors = list[str](), []
+    for name, host in sorted({*recorded(lab), *(_visible(lab) if look else ())}):
+        try:
+            heal(lab, name, host)
+            healed.append(Text("{} on {}", "{1} 上的 {0}").format(name, host))
+        except LabError as error:
+            errors.append(error)
+    if errors:
+        raise errors[0]
+    return healed
+
+
+def left(lab: Replica) -> list[str]:
+    """The faults that are present now, as `fault on host`. They are looked for, and not taken from the record."""
+    known = [(name, host) for name, host in recorded(lab) if fault_named(name, lab.settings.site).shows(lab, host)]
+    return sorted({Text("{} on {}", "{1} 上的 {0}").format(name, host) for name, host in {*known, *_visible(lab)}})
+
+
+def switch_on(lab: Replica) -> list[str]:
+    """Start every server that is off, except cold spares; returns their names."""
+    off = [host.name for host in lab.topology.manned if is_off(lab, host.name)]
+    for name in off:
+        lab.container(name).start()
+    return off
+
+
+def recorded(lab: Replica) -> list[tuple[str, str]]:
+    """The faults on record: (fault, host)."""
+    try:
+        entries = json.loads(_record(lab).read_text(encoding="utf-8"))
+    except (FileNotFoundError, ValueError):
+        return []
+    known = read_faults(lab.settings.site)
+    return [(name, host) for name, host in entries if name in known and host in lab.topology.hosts]
+
+
+def _visible(lab: Replica) -> list[tuple[str, str]]:
+    with one_look():
+        return [(fault.name, host) for fault in read_faults(lab.settings.site).values() for host in fault.left(lab)]
+
+
+def _write(lab: Replica, entries: set[tuple[str, str]]) -> None:
+    path = _record(lab)
+    path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+    write_whole(path, json.dumps(sorted(entries)) + "\n")
+
+
+def _record(lab: Replica) -> Path:
+    return lab.settings.state / "faults.json"

@@ -1,0 +1,30 @@
+"""An operator restarts a server that is in use."""
+
+from __future__ import annotations
+
+from lab.core.text import Text
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.processes import first_process, has_ended
+
+STOP_SECONDS = 10
+
+
+class Restart(Fault):
+    """Shut down in order, then started at once."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        first = first_process(lab, host)
+        if not first:
+            return ""
+        lab.container(host).restart(timeout=STOP_SECONDS)
+        return (
+            Text("every process from before the restart is gone", "重启前的进程均已不存在") if has_ended(first) else ""
+        )
+
+
+FAULT = Restart(
+    name="restart",
+    en="the server is shut down properly and restarted at once",
+    zh="服务器正常关机后立即重启",
+    mended_by=Mender.SYSTEM,
+)

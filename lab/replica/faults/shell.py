@@ -1,0 +1,92 @@
+"""A fault made of three shell scripts: the easy way to write one."""
+
+from __future__ import annotations
+
+import zlib
+from typing import Any
+
+from lab.core.errors import LabError, StepFailed
+from lab.core.text import Text
+from lab.core.topology import LAN
+from lab.replica.docker.execution import Completed
+from lab.replica.faults.fault import Fault, Replica
+from lab.replica.faults.processes import exists, is_running
+
+MARKS = "/var/lib/misc"
+SECONDS = 60.0  # for one script
+
+
+class ShellFault(Fault):
+    """The scripts run on the server as root, in `bash -eu`, with $node (the struck server's name), $address (its
+    address on the hospital's network), $service_address (the database's) and $pair (both nodes', with a comma).
+
+    inject: causes the fault. heal: removes it, and must also succeed if it is gone already. shows: succeeds only while
+    the fault is present; its output is the proof. cluster: the fault belongs to the database pair, and either node can
+    see and heal it. about: the fields of `Fault`.
+
+    A marker file stays on the server until the fault no longer shows. So a fault is found again if it outlasts `heal`,
+    or if its server was off then, and no script has to run on the other servers.
+    """
+
+    def __init__(self, *, inject: str, heal: str, shows: str, cluster: bool = False, **about: Any) -> None:
+        super().__init__(**about)
+        self._inject, self._heal, self._shows, self._cluster = inject, heal, shows, cluster
+
+    def inject(self, lab: Replica, host: str) -> None:
+        if self._is_marked(lab, host) and self.shows(lab, host):
+            return
+        for server in self._running(lab, host):
+            lab.exec(server, ["install", "-D", "/dev/null", self._mark(host)])
+        self._run(lab, host, host, self._inject, failure=Text("cannot be injected", "无法注入"))
+
+    def heal(self, lab: Replica, host: str) -> None:
+        """On every node: two that have just found each other again may each have a configuration of their own."""
+        if not self._is_marked(lab, host) and not self.shows(lab, host):
+            return
+        servers, errors = self._running(lab, host), []
+        for server in servers:
+            try:
+                self._run(lab, server, host, self._heal, failure=Text("cannot be healed", "无法清除"))
+            except LabError as error:
+                errors.append(error)
+        if errors and len(errors) == len(servers):
+            raise errors[0]
+        if not self.shows(lab, host):
+            for server in servers:
+                lab.exec(server, ["rm", "-f", self._mark(host)], check=False)  # it may have been fenced since
+
+    def shows(self, lab: Replica, host: str) -> str:
+        for server in self._running(lab, host):
+            done = self._run(lab, server, host, self._shows)
+            if not done.status:
+                return done.stdout.strip() or Text("`{}` succeeds", "`{}` 执行成功").format(self._shows)
+        return ""
+
+    def left(self, lab: Replica) -> list[str]:
+        return [host for host in self.hosts(lab.topology) if self._is_marked(lab, host) and self.shows(lab, host)]
+
+    def _servers(self, lab: Replica, host: str) -> list[str]:
+        return [node.name for node in lab.topology.group("dbservers")] if self._cluster else [host]
+
+    def _running(self, lab: Replica, host: str) -> list[str]:
+        return [server for server in self._servers(lab, host) if is_running(lab, server)]
+
+    def _is_marked(self, lab: Replica, host: str) -> bool:
+        return any(exists(lab, server, self._mark(host)) for server in self._servers(lab, host))
+
+    def _mark(self, host: str) -> str:
+        """Its name does not give the fault away to a trainee."""
+        return f"{MARKS}/.{zlib.crc32(f'{self.name} {host}'.encode()):08x}"
+
+    def _run(self, lab: Replica, server: str, host: str, script: str, failure: str = "") -> Completed:
+        """The script goes by standard input, or a `pgrep -f` in it would find its own text."""
+        address, service = lab.topology.host(host).addresses.get(LAN, ""), lab.topology.service_addresses["db_vip"]
+        pair = ",".join(one.addresses[LAN] for one in lab.topology.group("dbservers"))
+        text = f"node={host} address={address} pair={pair} service_address={service}; {script}"
+        done = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=SECONDS, check=False)
+        if failure and done.status:
+            said = done.stderr.strip() or done.stdout.strip() or Text("exit status {}", "退出码 {}").format(done.status)
+            raise StepFailed(
+                Text("{} {} on {}", "{0} 在 {2} 上{1}").format(self.name, failure, server), where=said.splitlines()[-1]
+            )
+        return done

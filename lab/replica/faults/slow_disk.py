@@ -1,0 +1,43 @@
+"""A disk of the array wears out: it still works, but slowly."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from lab.core.errors import StepFailed
+from lab.core.text import Text
+from lab.replica.docker.array import ask_disk
+from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.processes import first_process
+
+SECONDS = 0.4
+
+
+class SlowDisk(Fault):
+    """The disk answers each read, write and flush this much later."""
+
+    def inject(self, lab: Replica, host: str) -> None:
+        ask_disk(lab.topology, host, {"op": "delay", "seconds": SECONDS})
+
+    def heal(self, lab: Replica, host: str) -> None:
+        """If the disk is off or does not answer, there is nothing to do: it will start without the delay."""
+        if first_process(lab, host):
+            with suppress(StepFailed):
+                ask_disk(lab.topology, host, {"op": "delay", "seconds": 0})
+
+    def shows(self, lab: Replica, host: str) -> str:
+        with suppress(StepFailed):
+            if first_process(lab, host) and (delay := ask_disk(lab.topology, host, {"op": "status"})["delay"]):
+                return Text("the disk reports a delay of {} s", "磁盘报告延迟 {} 秒").format(delay)
+        return ""
+
+
+FAULT = SlowDisk(
+    name="slow-disk",
+    en=f"a disk of the array answers every read and write {SECONDS} s late",
+    zh=f"阵列中一块磁盘的每次读写都慢 {SECONDS} 秒",
+    symptom="array-disk",
+    fits=("disk",),
+    mended_by=Mender.ENGINEER,
+    clauses=("3.1.1-trigger-disk",),
+)

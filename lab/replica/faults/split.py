@@ -1,0 +1,68 @@
+"""A network partition: the database servers lose each other, or the two halves of the disk array do."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from lab.core.text import Text
+from lab.core.topology import Topology
+from lab.replica.faults.fault import Fault, Replica
+from lab.replica.faults.processes import is_running
+
+
+@dataclass(frozen=True, kw_only=True)
+class Split(Fault):
+    """Blackhole routes on one server. lost: the addresses that this server no longer reaches."""
+
+    lost: Callable[[Topology, str], list[str]]
+
+    def inject(self, lab: Replica, host: str) -> None:
+        for address in self.lost(lab.topology, host):
+            lab.exec(host, ["ip", "route", "replace", "blackhole", address])
+
+    def heal(self, lab: Replica, host: str) -> None:
+        for address in self._dropped(lab, host):
+            lab.exec(host, ["ip", "route", "delete", "blackhole", address], check=False)  # it may be fenced now
+
+    def shows(self, lab: Replica, host: str) -> str:
+        dropped = self._dropped(lab, host)
+        return Text("packets to {} are dropped", "发往 {} 的数据包被丢弃").format(", ".join(dropped)) if dropped else ""
+
+    def _dropped(self, lab: Replica, host: str) -> list[str]:
+        if not is_running(lab, host):
+            return []
+        routes = lab.exec(host, ["ip", "route", "show", "type", "blackhole"], check=False).stdout.split()
+        return [address for address in self.lost(lab.topology, host) if address in routes]
+
+
+def _other_node(topology: Topology, host: str) -> list[str]:
+    """On both rings. The BMCs stay within reach: this is the split brain that fencing is there for."""
+    (other,) = (one for one in topology.group("dbservers") if one.name != host)
+    return [other.addresses[ring] for ring in ("interconnect", "management")]
+
+
+def _other_half(topology: Topology, host: str) -> list[str]:
+    """The other controller and its disk. The controllers still hear of each other by the storage switches."""
+    halves = zip(topology.group("controllers"), topology.group("disks"), strict=True)
+    return [part.addresses["backplane"] for half in halves if half[0].name != host for part in half]
+
+
+FAULTS = (
+    Split(
+        name="split-brain",
+        en="the database servers do not hear of each other any more, and both are at work",
+        zh="两台数据库服务器互相失去联系，但都在运行（脑裂）",
+        symptom="server-state:exited",
+        fits=("dbserver",),
+        lost=_other_node,
+    ),
+    Split(
+        name="array-split",
+        en="inside the disk array, the controller reaches one disk only, and not the other controller",
+        zh="磁盘阵列内部，控制器只能连到一块磁盘，也连不上另一个控制器",
+        symptom="array-controller|array-disk|array-down|array-path",
+        fits=("controller",),
+        lost=_other_half,
+    ),
+)

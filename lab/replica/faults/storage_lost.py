@@ -1,0 +1,46 @@
+"""The shared storage is lost for good: both nodes lose their database, and neither can take the storage again."""
+
+from __future__ import annotations
+
+from lab.core.text import Text
+from lab.replica.faults.cables import Cable, any_pulled, cables, plug, pull
+from lab.replica.faults.fault import Mender, Replica
+from lab.replica.faults.power_loss import CutsPower, cut_power
+
+
+class StorageLost(CutsPower):
+    """The controllers lose all disks, and no longer present a LUN. The data stay intact. The server that had the
+    database open loses power."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        off = cut_power(lab, host)
+        for cable in _disk_cables(lab):
+            pull(cable)
+        out = self.shows(lab, host)
+        return f"{off}, {out}" if off and out else ""
+
+    def heal(self, lab: Replica, host: str) -> None:
+        super().heal(lab, host)
+        for cable in _disk_cables(lab):
+            if not cable.plugged:
+                plug(cable)
+
+    def shows(self, lab: Replica, host: str) -> str:
+        disk_cables = _disk_cables(lab) if any_pulled() else []
+        lost = bool(disk_cables) and not any(cable.plugged for cable in disk_cables)
+        return Text("every disk's cable out", "所有磁盘的线缆均已拔出") if lost else ""
+
+
+def _disk_cables(lab: Replica) -> list[Cable]:
+    return [cable for disk in lab.topology.group("disks") for cable in cables(lab, disk.name)]
+
+
+FAULT = StorageLost(
+    name="storage-lost",
+    en="the disk array no longer presents its LUN: the database cannot be opened on either node",
+    zh="磁盘阵列不再提供 LUN：两台服务器都无法打开数据库",
+    symptom="commit-fails",
+    fits=("dbserver",),
+    mended_by=Mender.ENGINEER,
+    clauses=("3.1-both-trigger", "3.2.1-trigger", "3.3.1-trigger-storage"),
+)

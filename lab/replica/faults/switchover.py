@@ -1,0 +1,54 @@
+"""Nothing fails: the administrator moves the database to the other node, as for a failback or for maintenance."""
+
+from __future__ import annotations
+
+import re
+
+from lab.core.errors import LabError
+from lab.core.text import Text
+from lab.replica.faults.fault import Fault, Replica
+
+GROUP = "g-db"
+BANNED = re.compile(r'id="cli-ban-g-db-on-([\w-]+)"')
+
+
+class Switchover(Fault):
+    """Bans the database's resource group from this node until healed."""
+
+    def inject(self, lab: Replica, host: str) -> None:
+        lab.exec(host, ["crm_resource", "--ban", "-r", GROUP, "-N", host], timeout=20)
+
+    def heal(self, lab: Replica, host: str) -> None:
+        for node in lab.topology.group("dbservers"):
+            if _try(lab, node.name, ["crm_resource", "--clear", "-r", GROUP, "-N", host]) is not None:
+                return
+
+    def shows(self, lab: Replica, host: str) -> str:
+        return (
+            Text("the cluster bans {} from {}", "集群禁止 {} 在 {} 上运行").format(GROUP, host)
+            if host in self.left(lab)
+            else ""
+        )
+
+    def left(self, lab: Replica) -> list[str]:
+        for node in lab.topology.group("dbservers"):
+            text = _try(lab, node.name, ["cibadmin", "--query", "--scope", "constraints"])
+            if text is not None:
+                return sorted(set(BANNED.findall(text)))
+        return []
+
+
+def _try(lab: Replica, host: str, argv: list[str]) -> str | None:
+    try:
+        return lab.exec(host, argv, timeout=10).stdout if lab.container(host).status == "running" else None
+    except LabError:
+        return None
+
+
+FAULT = Switchover(
+    name="switchover",
+    en="the database is moved to the other node on purpose (failback)",
+    zh="有计划地把数据库切换到另一台服务器（回切）",
+    symptom="resource-banned:g-db",
+    fits=("dbserver",),
+)

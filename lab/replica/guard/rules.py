@@ -1,0 +1,75 @@
+"""What a playbook may do. Each `require_…` function raises AnsibleError, naming what it refuses."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import ansible.release
+from ansible.errors import AnsibleError
+from ansible.plugins.loader import action_loader, module_loader
+
+from lab.core.settings import ANSIBLE
+from lab.replica.guard import PROMISE
+
+CORE = Path(ansible.release.__file__).resolve().parent
+LOCALHOST = ("localhost", "127.0.0.1", "::1")
+# The only actions for the control machine, which is on the hospital's network.
+COMPUTING = {
+    *("add_host", "assert", "debug", "fail", "group_by", "meta", "pause", "set_fact", "set_stats"),
+    *("import_role", "import_tasks", "include_role", "include_tasks", "include_vars", "validate_argument_spec"),
+}
+# Lookups always run on the control machine. These only compute, or read its files.
+LOOKUPS = {
+    *("config", "csvfile", "dict", "env", "file", "fileglob", "first_found", "indexed_items", "ini"),
+    *("inventory_hostnames", "items", "list", "nested", "random_choice", "sequence", "subelements", "template"),
+    *("together", "unvault", "varnames", "vars"),
+}
+# So do filters and tests. Those of other collections may start programs, as community.sops.decrypt does.
+FILTERS = ("ansible/plugins", "ansible/utils/plugins", "community/general/plugins")
+HUMAN_STEP, SERVER_POWER = "human_step", "server_power"  # the lab's roles that work on the control machine
+
+
+def refusal(what: str) -> AnsibleError:
+    """Make the error for something that is not allowed."""
+    return AnsibleError(f"{what}, and {PROMISE}")
+
+
+def short_name(plugin: object) -> str:
+    """Remove the collection from the name of one of Ansible's own plugins."""
+    return str(plugin).removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
+
+
+def own_role(task: Any) -> str:
+    """Name the lab's role in whose files the task is written; "" for any other task."""
+    source, roles = Path(task.get_path()).resolve(), ANSIBLE / "roles"
+    return source.relative_to(roles).parts[0] if source.is_relative_to(roles) else ""
+
+
+def require_action(task: Any, *, local: bool) -> None:
+    """Check a task for the control machine (`local`), or for a server of the replica.
+
+    An action plugin runs on the control machine whatever its task's host is, so only Ansible's own are allowed.
+    """
+    action = short_name(task.action)
+    if local:
+        allowed = action in COMPUTING or own_role(task) in (HUMAN_STEP, SERVER_POWER)
+    else:
+        module = module_loader.find_plugin_with_context(task.action, collection_list=task.collections)
+        plugin = action_loader.find_plugin(module.action_plugin or task.action, collection_list=task.collections)
+        allowed = action != "fetch" and (not plugin or Path(plugin).resolve().is_relative_to(CORE))
+    if not allowed:
+        raise refusal(f"`{action}` in the task {task.get_name()!r} would run on the control machine")
+
+
+def require_lookup(name: str) -> None:
+    """Check a lookup, or the `NAME` of a `with_NAME` loop."""
+    if short_name(name) not in LOOKUPS:
+        raise refusal(f"the lookup `{name}` would run on the control machine")
+
+
+def require_installed(plugin: Path) -> None:
+    """Check that a plugin's Python came with the lab, and not with a playbook, and that a filter only computes."""
+    other_filter = plugin.parent.name in ("filter", "test") and not any(map(plugin.parents[1].match, FILTERS))
+    if other_filter or not any(plugin.resolve().is_relative_to(folder) for folder in (CORE.parent, ANSIBLE)):
+        raise refusal(f"the plugin {plugin} would run on the control machine")

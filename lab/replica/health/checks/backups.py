@@ -1,0 +1,83 @@
+"""Checks of backups: is there room for one, and did last night's jobs succeed?"""
+
+import posixpath
+import time
+
+from lab.core.problems import Code
+from lab.core.text import Text
+from lab.plan.production import NightlyJob
+from lab.replica.health.check import (
+    ARRAY,
+    BOTH_NODES,
+    DESKTOP,
+    EMERGENCY,
+    NIGHTLY,
+    ONE_NODE,
+    PAIR,
+    Check,
+    Problems,
+    described,
+)
+from lab.replica.health.server import ProbedServer
+
+LAST_LINES = 3
+
+
+@Check(PAIR, [ONE_NODE, ARRAY, NIGHTLY])
+def room_for_backup(server: ProbedServer) -> Problems:
+    """Check both nodes, because the backup is made after a failover. Only the active node sees the data."""
+    folder = posixpath.dirname(described(server.described.backup, "backup").files)
+    data = described(server.described.data, "data")
+    nodes = [node for node in server.group if node.run("stat %s", data).rc == 0]
+    if not nodes or not server.host.file(folder).is_directory:
+        yield Code.PATH_MISSING(folder if nodes else data)
+    elif server.holders or not server.lab:  # without the LUN, a replica's folder is on this machine's disk
+        active = max(nodes, key=lambda node: len(node.output("df --output=target %s", data)))  # not a bare mount point
+        needed, free = _mebibytes(active, "used", data), _mebibytes(server, "avail", folder)
+        if free < needed:
+            yield Code.NO_ROOM(folder, free, needed)
+
+
+@Check(PAIR, [BOTH_NODES, ARRAY], history=True)
+def last_backup(server: ProbedServer) -> Problems:
+    """Check that the last backup is recent and succeeded."""
+    return _job(server, Text("the backup", "备份"), described(server.described.backup, "backup"))
+
+
+@Check(["emergency"], [NIGHTLY, EMERGENCY], history=True)
+def nightly_copy(server: ProbedServer) -> Problems:
+    """Check that the last nightly copy is recent and succeeded."""
+    return _job(server, Text("the nightly copy", "夜间拷贝"), described(server.described.nightly_copy, "nightly_copy"))
+
+
+@Check(PAIR, [DESKTOP], history=True)
+def price_list(server: ProbedServer) -> Problems:
+    """Check that the export for the cashiers' PCs is recent."""
+    return _job(server, Text("the price list", "价格表"), described(server.described.base_data, "base_data"))
+
+
+def _job(server: ProbedServer, what: str, job: NightlyJob) -> Problems:
+    """Check a job on the server of its group that has the newest file."""
+    if server is not max(server.group, key=lambda peer: _newest(peer, job.files)):
+        return
+    for pattern in filter(None, (job.files, job.log)):
+        written, size, path = _newest(server, pattern)
+        if not path:
+            yield Code.JOB_MISSING(pattern, what)
+        elif (hours := (time.time() - written) / 3600) > job.hours:
+            yield Code.JOB_OLD(path, what, hours)
+        elif not size:
+            yield Code.JOB_EMPTY(path, what)
+        elif pattern == job.log and job.success not in server.output(f"tail -n {LAST_LINES} %s", path):
+            yield Code.JOB_FAILED(path, what)
+
+
+def _newest(server: ProbedServer, pattern: str) -> tuple[float, int, str]:
+    """Unix time, bytes and path of the newest file that matches; zeros if none does."""
+    found = server.run("find -L %s -maxdepth 1 -type f -name %s -printf %s", *posixpath.split(pattern), r"%T@ %s %p\n")
+    files = (line.split(maxsplit=2) for line in found.stdout.splitlines())
+    return max(((float(written), int(size), path) for written, size, path in files), default=(0, 0, ""))
+
+
+def _mebibytes(server: ProbedServer, column: str, path: str) -> int:
+    return int(server.output(f"df --block-size=1M --output={column} %s", path).split()[-1])

@@ -1,0 +1,156 @@
+"""Checks of Pacemaker and Corosync: is the service up, and could the other node take it over?"""
+
+from __future__ import annotations
+
+import re
+from xml.etree.ElementTree import Element, fromstring
+
+from lab.core.problems import Code
+from lab.core.terms import term
+from lab.replica.health.check import ARRAY, ONE_NODE, PAIR, Check, Problems, described
+from lab.replica.health.server import ProbedServer
+
+NODES = 2
+VOTES = re.compile(r"^(Nodes|Expected votes|Total votes): +(\d+)", re.MULTILINE)
+NO_MATCH, NOT_FOUND = 105, 127  # exit statuses of cibadmin, and of the shell
+# XPath in crm_mon's output -> the problem.
+SUMMARY = {
+    "cluster_options[@stonith-enabled='false']": Code.FENCING_OFF,
+    "cluster_options[@maintenance-mode='true']": Code.MAINTENANCE_MODE,
+    "cluster_options[@no-quorum-policy='ignore']": Code.QUORUM_IGNORED,
+    "cluster_options[@stop-all-resources='true']": Code.ALL_STOPPED,
+}
+OF_A_NODE = {
+    "nodes/node[@online='false']": Code.NODE_OFFLINE,
+    # The resource agent service_check sets these attributes.
+    "node_attributes/node/attribute[@name='reach'][@value='0']/..": Code.LAN_UNREACHABLE,
+    "node_attributes/node/attribute[@name='no_answer']/..": Code.NODE_GETS_NO_ANSWER,
+    "node_attributes/node/attribute[@name='unserved']/..": Code.NODE_DID_NOT_SERVE,
+}
+
+
+@Check(PAIR, [ONE_NODE, ARRAY])
+def service(server: ProbedServer) -> Problems:
+    """Check that the cluster has quorum, and runs each resource of the database on exactly one node."""
+    if not server.cluster.findall("summary/current_dc[@with_quorum='true']"):
+        yield Code.NO_QUORUM()
+    for name in server.described.cluster_resources:
+        resource = server.cluster.find(f"resources//resource[@id='{name}']")
+        if resource is None:
+            yield Code.RESOURCE_MISSING(name)
+        elif resource.get("role") != "Started":
+            yield Code.RESOURCE_STOPPED(name)
+        elif len(resource.findall("node")) > 1:
+            yield Code.RESOURCE_TWICE(name)
+
+
+@Check(PAIR, [ONE_NODE], quick=True)
+def nodes(server: ProbedServer) -> Problems:
+    """Check that both nodes are in service, and that no cluster option prevents a failover."""
+    cluster = server.cluster
+    yield from (code() for path, code in SUMMARY.items() if cluster.findall(f"summary/{path}"))
+    if len(cluster.findall("nodes/node")) < NODES:
+        yield Code.CLUSTER_TOO_SMALL()
+    for path, code in OF_A_NODE.items():
+        yield from (code(node.get("name"), host=node.attrib["name"]) for node in cluster.findall(path))
+    for state in ("standby", "maintenance", "unclean", "pending"):
+        for node in cluster.findall(f"nodes/node[@{state}='true']"):
+            yield Code.NODE_STATE(term(state), node.get("name"), host=node.attrib["name"])
+
+
+@Check(PAIR, [ONE_NODE], quick=True)
+def resources(server: ProbedServer) -> Problems:
+    """Check that all resources and fence devices run, are managed, and have no ban or recorded failure."""
+    cluster = server.cluster
+    in_maintenance = cluster.findall("summary/cluster_options[@maintenance-mode='true']")
+    fence_devices = {name for name, agent in _agents(cluster).items() if agent[0] == "stonith"}
+    if not fence_devices:
+        yield Code.NO_FENCE_DEVICE()
+    for resource in cluster.findall("resources//resource"):
+        if resource.get("managed") == "false" and not in_maintenance:
+            yield Code.RESOURCE_UNMANAGED(resource.get("id"))
+        if resource.get("role") not in ("Started", "Promoted", "Unpromoted", "Master", "Slave"):
+            yield Code.RESOURCE_STOPPED(resource.get("id"))
+        if resource.get("failed") == "true":
+            yield Code.RESOURCE_FAILED(resource.get("id"))
+    for ban in cluster.iter("ban"):
+        if ban.get("resource") not in fence_devices or ban.attrib["id"].startswith("cli-ban-"):
+            yield Code.RESOURCE_BANNED(ban.get("resource"), ban.get("node"), host=ban.attrib["node"])
+    for failure in cluster.iter("failure"):
+        yield Code.RESOURCE_FAILED(failure.get("op_key"), host=failure.get("node", ""))
+
+
+@Check(PAIR, [ONE_NODE])
+def agents(server: ProbedServer) -> Problems:
+    """Check that this node has the agent of every resource and fence device."""
+    folders = {"ocf": "/usr/lib/ocf/resource.d", "stonith": "/usr/sbin"}
+    for standard, *names in _agents(server.cluster).values():
+        if standard in folders and "/" not in names[-1]:  # external/ipmi and its kin are plug-ins
+            path = "/".join([folders[standard], *names])
+            if not server.run("find -L %s -perm /111 -size +0", path).stdout:
+                yield Code.AGENT_MISSING(path)
+
+
+@Check(PAIR, [ONE_NODE])
+def monitors(server: ProbedServer) -> Problems:
+    """Check that no monitor operation is disabled."""
+    for operation in _configured(server, "op"):
+        if operation.get("enabled", "").lower() in ("false", "no", "off", "n", "0"):
+            yield Code.MONITOR_OFF(operation.get("id"))
+
+
+@Check(PAIR, [ONE_NODE])
+def constraints(server: ProbedServer) -> Problems:
+    """Check that no resource is pinned to a node, as `crm_resource --move` leaves it."""
+    for location in _configured(server, "rsc_location"):
+        is_fence_device = _agents(server.cluster).get(location.get("rsc", ""), [""])[0] == "stonith"
+        if location.get("score") in ("INFINITY", "+INFINITY") and not is_fence_device:
+            yield Code.RESOURCE_PINNED(location.get("rsc"), location.get("node"), host=location.get("node", ""))
+
+
+@Check(PAIR, [ONE_NODE])
+def quorum_device(server: ProbedServer) -> Problems:
+    """Check that the quorum device votes, if the cluster has one."""
+    nodes_configured = len(server.cluster.findall("nodes/node"))
+    output = server.run("corosync-quorumtool -s", root=True).stdout  # its exit status differs between versions
+    votes = {name: int(number) for name, number in VOTES.findall(output)}
+    if votes["Expected votes"] > nodes_configured and votes["Total votes"] <= votes["Nodes"]:
+        yield Code.QUORUM_DEVICE_LOST()
+
+
+@Check(PAIR, [ONE_NODE])
+def rings(server: ProbedServer) -> Problems:
+    """Check that every Corosync link reaches the other node."""
+    if _both_online(server):
+        for link in server.output("corosync-cfgtool -s", root=True).split("LINK ID ")[1:]:
+            if re.search("disconnected|link connected:0", link):
+                yield Code.RING_DOWN(link.split()[0])
+
+
+@Check(PAIR, [ONE_NODE])
+def fencing(server: ProbedServer) -> Problems:
+    """Check that this node's fence agent can read the other node's power state.
+
+    `stonith_admin --query` cannot do this: it exits with 0 even if the agent fails (Pacemaker 2.1.5).
+    """
+    if _both_online(server) and (
+        status := server.run(described(server.described.fence_test, "fence_test"), root=True).rc
+    ):
+        yield Code.NOT_DESCRIBED("fence_test") if status == NOT_FOUND else Code.CANNOT_FENCE()
+
+
+def _both_online(server: ProbedServer) -> bool:
+    return len(server.cluster.findall("nodes/node[@online='true']")) >= NODES
+
+
+def _agents(cluster: Element) -> dict[str, list[str]]:
+    """Map each resource to its agent's standard, provider and type."""
+    return {item.attrib["id"]: re.split(":+", item.attrib["resource_agent"]) for item in cluster.iter("resource")}
+
+
+def _configured(server: ProbedServer, tag: str) -> list[Element]:
+    """Read one kind of element from the CIB. The whole CIB would show the fence devices' passwords."""
+    query = f"cibadmin --query --xpath //{tag}"
+    if not _agents(server.cluster) or server.run(query, root=True).rc == NO_MATCH:
+        return []
+    return list(fromstring(server.output(query, root=True)).iter(tag))

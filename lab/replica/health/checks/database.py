@@ -1,0 +1,104 @@
+"""Checks inside the database: accounts, sequences and locks."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Sequence
+from dataclasses import replace
+
+import oracledb
+
+from lab.core.errors import BadInput
+from lab.core.problems import Code, Problem
+from lab.core.text import Text
+from lab.replica.health.check import ARRAY, BOTH_NODES, NIGHTLY, ONE_NODE, PAIR, Check, Problems, described
+from lab.replica.health.checks.expiry import expiry
+from lab.replica.health.refusals import remember_refusal, require_not_refused
+from lab.replica.health.server import ProbedServer
+
+LOCK_HELD_S = 3
+ACCOUNTS = "SELECT username, account_status, expiry_date FROM dba_users"
+EXHAUSTED = """SELECT sequence_owner, sequence_name FROM dba_sequences
+WHERE cycle_flag = 'N' AND last_number NOT BETWEEN min_value AND max_value"""
+# Sessions that block others, or that lock a whole table (modes 4 to 6).
+BLOCKERS = """SELECT l.id1, l.sid, s.serial#, s.username, s.program, s.machine, l.ctime
+FROM v$lock l LEFT JOIN v$session s ON s.sid = l.sid
+WHERE l.type = 'TM' AND l.ctime >= :held AND s.blocking_session IS NULL
+  AND (l.lmode >= 4 OR l.sid IN (SELECT blocking_session FROM v$session))"""
+OBJECT = "SELECT owner || '.' || object_name FROM dba_objects WHERE object_id = :id"
+
+
+@Check(PAIR, [ONE_NODE, BOTH_NODES, ARRAY, NIGHTLY])
+def database(server: ProbedServer) -> Problems:
+    """Check that the applications could log on again, and that no lock or exhausted sequence stops them."""
+    described(server.described.database, "database")
+    holders = [name for node in server.site for name in node.holders]
+    yield from (replace(problem, host=min(holders, default="")) for problem in query_database(server)[1])
+
+
+def query_database(server: ProbedServer) -> tuple[str, list[Problem]]:
+    """Return the database's version and problems, from one logon for all servers that share it."""
+    first = next(node for node in server.site if node.described.database == server.described.database)
+    return first.cached("database", lambda: asyncio.run(_log_on(first)))
+
+
+async def _log_on(server: ProbedServer) -> tuple[str, list[Problem]]:
+    if (access := server.described.database) is None:
+        return "", []
+    account = f"{access.user}@{access.dsn}", access.password_file
+    try:
+        require_not_refused(*account)
+        password = server.described.password("database", access.password_file)
+        async with (
+            asyncio.timeout(server.timeout_s),
+            oracledb.connect_async(access.dsn, user=access.user, password=password) as session,
+        ):
+            return session.version, await database_problems(session, [access.user, *access.accounts])
+    except (OSError, oracledb.Error, BadInput) as error:
+        if "ORA-01017" in str(error):
+            remember_refusal(*account)
+        reason = error if isinstance(error, BadInput) else " ".join(str(error).splitlines()[:2])
+        return "", [Code.DATABASE_UNREACHABLE(reason or Code.NOT_REACHED.message)]
+
+
+async def database_problems(session: oracledb.AsyncConnection, accounts: Sequence[str]) -> list[Problem]:
+    """Query the problems of these accounts and their schemas. Raises oracledb.Error."""
+    names, problems = [name.upper() for name in accounts], []
+    queries = {
+        "DBA_USERS": _accounts(session, names),
+        "DBA_SEQUENCES": _sequences(session, names),
+        "V_$LOCK, V_$SESSION, DBA_OBJECTS": _locks(session),
+    }
+    for views, query in queries.items():
+        try:
+            problems += [problem async for problem in query]
+        except oracledb.DatabaseError as error:
+            if error.args[0].full_code not in ("ORA-00942", "ORA-01031"):
+                raise
+            problems.append(Code.NO_RIGHT(f"SELECT ON {views}"))
+    return problems
+
+
+async def _accounts(session: oracledb.AsyncConnection, names: list[str]) -> AsyncIterator[Problem]:
+    existing = {name: (status, expires) for name, status, expires in await session.fetchall(ACCOUNTS)}
+    for name in names:
+        status, expires = existing.get(name, ("missing", None))
+        if not status.startswith("OPEN"):
+            yield Code.ACCOUNT_CLOSED(name, status)
+        elif expires:
+            for problem in expiry(
+                Text("the database password of {}", "数据库账号 {} 的密码").format(name), expires.date()
+            ):
+                yield replace(problem, subject=name)
+
+
+async def _sequences(session: oracledb.AsyncConnection, owners: list[str]) -> AsyncIterator[Problem]:
+    for owner, name in await session.fetchall(EXHAUSTED):
+        if owner in owners:
+            yield Code.SEQUENCE_EXHAUSTED(f"{owner}.{name}")
+
+
+async def _locks(session: oracledb.AsyncConnection) -> AsyncIterator[Problem]:
+    for object_id, *blocker in await session.fetchall(BLOCKERS, [LOCK_HELD_S]):
+        (table,) = await session.fetchone(OBJECT, [object_id]) or [object_id]
+        yield Code.LOCK_HELD(table, *("?" if value is None else value for value in blocker))

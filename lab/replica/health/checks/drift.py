@@ -1,0 +1,35 @@
+"""Checks of drift: does the last verdict still apply to these servers?"""
+
+from __future__ import annotations
+
+from lab.core.problems import Code
+from lab.core.text import Text
+from lab.plan.catalogue import read_catalogue
+from lab.plan.procedure import Procedure
+from lab.replica.health.check import Check, Problems
+from lab.replica.health.server import ProbedServer
+from lab.replica.health.versions import timeouts, versions_and_timeouts
+
+
+@Check(history=True)
+def as_described(server: ProbedServer) -> Problems:
+    """Compare versions and time-outs with the description."""
+    actual, versions = versions_and_timeouts(server), server.described.versions
+    for name, value in (timeouts(server.described) | versions).items():
+        if actual.get(name, value) != value and not (name in versions and actual[name].startswith(f"{value}.")):
+            yield Code.NOT_AS_DESCRIBED(name, actual[name], value)
+
+
+@Check(history=True)
+def as_rehearsed(server: ProbedServer, procedure: Procedure) -> Problems:
+    """Compare the plan, versions and time-outs with the last rehearsal that passed."""
+    run = server.rehearsed.get(procedure.id, {})
+    if run and run.get("plan_hash") != read_catalogue().hash:
+        yield Code.PLAN_CHANGED()
+    if (rehearsed := run.get("facts", {}).get(server.described.group)) is None:
+        yield Code.NOT_REHEARSED()
+        return
+    rehearsed = dict.fromkeys(timeouts(server.described), Text("the default", "默认值")) | rehearsed
+    for name, value in versions_and_timeouts(server).items():
+        if rehearsed.get(name, value) != value:
+            yield Code.NOT_AS_REHEARSED(name, value, rehearsed[name])

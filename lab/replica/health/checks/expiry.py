@@ -1,0 +1,97 @@
+"""Checks of certificates, accounts and the BMC: do they work now, and for another month?"""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+import ssl
+from contextlib import closing
+from datetime import UTC, date, datetime, timedelta
+from http import HTTPStatus
+from http.client import HTTPException, HTTPSConnection
+from typing import Any, cast
+from urllib.parse import urlsplit
+
+from lab.core.errors import BadInput
+from lab.core.problems import Code
+from lab.core.text import Text
+from lab.plan.procedure import Procedure
+from lab.replica.health.check import RUNNING, Check, Problems, described
+from lab.replica.health.refusals import remember_refusal, require_not_refused
+from lab.replica.health.server import ProbedServer
+
+MONTH = timedelta(days=31)
+AGEING = {"Password": Text("the password of {}", "{} 的密码"), "Account": Text("the account {}", "账号 {}")}
+
+
+def expiry(what: str, day: date) -> Problems:
+    """Yield a problem if the day has come, or comes within a month."""
+    if day <= date.today():
+        yield Code.EXPIRED(what)
+    elif day <= date.today() + MONTH:
+        yield Code.EXPIRING(what, day)
+
+
+@Check()
+def certificates(server: ProbedServer) -> Problems:
+    """Check the end dates of the described certificates."""
+    for path in server.described.certificates:
+        end = server.output("openssl x509 -noout -enddate -in %s", path).partition("=")[2]
+        yield from expiry(Text("the certificate {}", "证书 {}").format(path), _openssl_date(end))
+
+
+@Check()
+def accounts(server: ProbedServer, procedure: Procedure) -> Problems:
+    """Check that the runbook's accounts, and the one that runs these checks, can log on."""
+    existing = []
+    for name in sorted({server.output("id -un"), *(hand.user for hand in server.hands(procedure) if hand.run)}):
+        if not (entry := server.run("getent passwd %s", name).stdout.strip()):
+            yield Code.ACCOUNT_MISSING(name)
+        elif entry.endswith(("/nologin", "/false")):
+            yield Code.NO_SHELL(name)
+        else:
+            existing.append(name)
+    for name in existing:
+        ageing = server.output("chage -l %s", name, root=True).replace("password must be changed", "Jan 01, 1970")
+        for what, day in re.findall(r"^(Password|Account) expires\s*: (\w+ \d+, \d+)", ageing, re.MULTILINE):
+            yield from expiry(AGEING[what].format(name), datetime.strptime(day, "%b %d, %Y").date())
+
+
+@Check((*RUNNING, "spares"))
+def bmc(server: ProbedServer, procedure: Procedure) -> Problems:
+    """Read the power state with one GET. The password is sent only after the certificate has been verified."""
+    needed = any(hand.power for hand in server.hands(procedure))
+    if needed or server.described.bmc:
+        described(server.described.bmc, "bmc")
+        problems = server.cached("bmc", lambda: list(_query_bmc(server)))
+        yield from (problem for problem in problems if needed or problem.code is Code.EXPIRING)
+
+
+def _query_bmc(server: ProbedServer) -> Problems:
+    own, url = server.described, urlsplit(server.described.bmc)
+    account = f"{own.bmc_user}@{url.netloc}", own.bmc_password_file
+    try:
+        require_not_refused(*account)
+        token = base64.b64encode(f"{own.bmc_user}:{own.password('bmc', own.bmc_password_file)}".encode()).decode()
+        trust = ssl.create_default_context(cafile=own.bmc_authority)
+        with closing(HTTPSConnection(url.netloc, timeout=server.timeout_s, context=trust)) as connection:
+            connection.request("GET", url.path, headers={"Authorization": f"Basic {token}"})
+            end = _openssl_date(cast(Any, connection.sock).getpeercert()["notAfter"])
+            yield from expiry(Text("the BMC's certificate", "BMC 的证书"), end)
+            response = connection.getresponse()
+            if response.status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
+                remember_refusal(*account)
+                yield Code.BMC_REFUSES()
+            elif response.status != HTTPStatus.OK or "PowerState" not in json.load(response):
+                yield Code.BMC_UNREACHABLE(
+                    Text("HTTP {}, no power state", "HTTP {}，无电源状态").format(response.status)
+                )
+    except FileNotFoundError:
+        yield Code.BMC_UNREACHABLE(Code.PATH_MISSING(own.bmc_authority).text)
+    except (OSError, HTTPException, ValueError, BadInput) as error:
+        yield Code.BMC_UNREACHABLE(error)
+
+
+def _openssl_date(text: str) -> date:
+    return datetime.fromtimestamp(ssl.cert_time_to_seconds(text), UTC).date()

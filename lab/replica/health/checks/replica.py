@@ -1,0 +1,143 @@
+"""Checks that need the lab's own programs or networks, and so run only on a replica."""
+
+from __future__ import annotations
+
+import json
+import re
+import socket
+import time
+from contextlib import suppress
+from http import HTTPStatus
+from statistics import median
+
+from lab.core.capabilities import CAPABILITIES
+from lab.core.problems import CODES, Code, Problem
+from lab.core.topology import LAN
+from lab.replica.docker.status import commits, emergency_status, http_get
+from lab.replica.faults.application_programs import PROGRAMS
+from lab.replica.faults.cables import unplugged
+from lab.replica.health.check import APPLIANCES, APPSERVERS, PAIR, RUNNING, Check, Problems
+from lab.replica.health.server import ProbedServer
+from lab.replica.provision import Lab
+from lab.results.store import write_whole
+
+HAPROXY = "/etc/haproxy/haproxy.cfg"
+LISTENER_PORT = 1521
+SLOW_STORAGE = 3  # exit status of `lab-engine probe`
+SLOW_S, SLOW_FACTOR, COMMITS_KEPT = 0.4, 10, 100  # a commit is slow if it takes this long, and so many times the usual
+FAILURES, FAILURES_REPORTED_S = 3, 600  # so many operations of one kind in a row, the last of them this recent
+DUPLICATE = "timeout 0.5 arping -D -f -I $(ip -o addr show to $0 | cut -d' ' -f2) $0"
+PING = "for size in 56 1472; do timeout -s INT 2 ping -nq -c 50 -i 0.004 -W 0.5 -s $size %s; done"
+LOSS_REPORTED = 0.05
+
+
+@Check((*RUNNING, *APPLIANCES, "spares"))
+def hardware(server: ProbedServer, lab: Lab) -> Problems:
+    """Check power, cables, the disk array, and a test transaction through each application server."""
+    yield from server.external
+    yield from map(Code.UNPLUGGED, unplugged(lab, server.name))
+
+
+@Check(PAIR)
+def engine(server: ProbedServer, lab: Lab) -> Problems:
+    """Check that the database could be started on this node, and that its data files are intact."""
+    for line in server.run("lab-engine ready --codes").stdout.splitlines():
+        code, subject = line.split(maxsplit=1)
+        yield CODES[code](subject)
+    if server.name in server.holders:
+        if not (verify := CAPABILITIES[lab.settings.engine].verify_files):
+            yield Code.FILES_NOT_VERIFIED()
+        elif damaged := server.output(f"timeout 20 {verify}").split():
+            yield Code.DATA_CORRUPT(", ".join(damaged[:3]) + (f" (+{len(damaged) - 3})" if damaged[3:] else ""))
+
+
+@Check(PAIR, measures=True)
+def active_node(server: ProbedServer, lab: Lab) -> Problems:
+    """Check that the storage is fast enough, and that no other machine has the service address."""
+    if server.name == lab.active():
+        if server.run("lab-engine probe").rc == SLOW_STORAGE:
+            yield Code.STORAGE_SLOW()
+        if "Unicast reply" in server.run("sh -c %s %s", DUPLICATE, lab.topology.service_addresses["db_vip"]).stdout:
+            yield Code.ADDRESS_CONFLICT()
+
+
+@Check(PAIR, measures=True)
+def network(server: ProbedServer, lab: Lab) -> Problems:
+    """Check the node's LAN. A problem is the node's own only if it shows with every application server."""
+    problem = None
+    for client in (peer for peer in server.site if peer.described.group in APPSERVERS and not peer.is_down):
+        if not (problem := _ping(server, lab.topology.host(client.name).addresses[LAN])):
+            break
+    if problem:
+        yield problem
+    elif not server.is_down:
+        try:
+            socket.create_connection((lab.topology.host(server.name).addresses[LAN], LISTENER_PORT), timeout=2).close()
+        except TimeoutError:
+            yield Code.PORT_BLOCKED(LISTENER_PORT)
+        except OSError:
+            pass  # the passive node refuses the connection
+
+
+def _ping(server: ProbedServer, address: str) -> Problem | None:
+    counts = re.findall(r"(\d+) packets transmitted, (\d+)", server.run(PING, address).stdout)
+    small, large = [1 - int(received) / max(1, int(sent)) for sent, received in counts] or (1, 1)
+    if 1 in (small, large):
+        return Code.LAN_UNREACHABLE(server.name) if small == 1 else Code.MTU_WRONG()
+    return Code.PACKET_LOSS(loss) if (loss := (small + large) / 2) >= LOSS_REPORTED else None
+
+
+@Check((*APPSERVERS, "emergency"))
+def application(server: ProbedServer, lab: Lab) -> Problems:
+    """Check the release, the HttpServer's configuration, a new logon, and operations that keep failing."""
+    release = server.run("readlink /opt/his/lib").stdout.strip().rpartition("/")[2]
+    if release != (latest := server.run("cat /opt/his/releases/.latest").stdout.strip()):
+        yield Code.OLD_RELEASE(release, latest)
+    if server.run("haproxy -c -f %s", HAPROXY).rc:
+        yield Code.HTTP_CONFIGURATION(HAPROXY)
+    for line in server.run(
+        "cat /run/his-*/failures.json"
+    ).stdout.splitlines():  # from lab/services/dbclient/failures.py
+        for operation, streak in json.loads(line).items():
+            if len(streak["keys"]) >= FAILURES and time.time() - streak["time"] < FAILURES_REPORTED_S:
+                yield Code.OPERATION_FAILS(operation, streak["code"])
+    if server.described.group in APPSERVERS and not server.external:
+        status, body = http_get(lab.topology, server.name, "/health/logon")
+        with suppress(ValueError, LookupError, TypeError):  # a site's application does not have this page
+            if status == HTTPStatus.SERVICE_UNAVAILABLE:
+                yield Code.LOGON_REFUSED(json.loads(body)["error"]["message"].split(": ", 1)[-1])
+
+
+@Check(APPSERVERS, measures=True)
+def speed(server: ProbedServer, lab: Lab) -> Problems:
+    """Check each program's latest operations, and compare the best of three commits with earlier ones."""
+    if server.external:
+        return
+    for program in PROGRAMS:
+        body = http_get(lab.topology, server.name, "/health/business", Cookie=f"HIS_CE={program.lower()}")[1]
+        with suppress(ValueError, LookupError, TypeError):  # it is idle, or does not have this page
+            if (answer := json.loads(body))["instance"] == program and answer["quickest_s"] > SLOW_S:
+                yield Code.SLOW(program, answer["quickest_s"])
+    path, earlier = lab.settings.state / f"commits-{server.name}.json", []
+    with suppress(OSError, ValueError):
+        earlier = json.loads(path.read_text())
+    seconds = min(_commit_seconds(lab, server.name) for _attempt in range(3))
+    if seconds > max(SLOW_S, SLOW_FACTOR * median(earlier or [0])):
+        yield Code.SLOW("COMMIT", seconds)
+    else:
+        with suppress(OSError):  # another check writes at the same moment
+            write_whole(path, json.dumps([*earlier[-COMMITS_KEPT:], seconds]))
+
+
+def _commit_seconds(lab: Lab, appserver: str) -> float:
+    start = time.monotonic()
+    commits(lab.topology, appserver)
+    return time.monotonic() - start
+
+
+@Check(["emergency"], measures=True)
+def emergency_copy(server: ProbedServer, lab: Lab) -> Problems:
+    """Check that the last nightly copy succeeded and is recent."""
+    if not server.unreachable:
+        status = emergency_status(lab.topology)
+        yield from status.problems if status else [Code.CHECK_FAILED("lab-emergency", Code.NOT_REACHED.message)]

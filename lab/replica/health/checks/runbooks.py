@@ -1,0 +1,67 @@
+"""Checks of the runbooks' commands. None of these commands is run."""
+
+import re
+import shlex
+from collections.abc import Iterator
+from itertools import takewhile
+from pathlib import PurePosixPath
+
+from lab.core.problems import Code
+from lab.plan.clause import Hand
+from lab.plan.procedure import Procedure
+from lab.replica.health.check import Check, Problems
+from lab.replica.health.server import ProbedServer
+
+FIND = (
+    'case $0 in /*) readlink -e "$0";; *) IFS=:; for d in $1 /usr/local/sbin $PATH; do readlink -e "$d/$0"; done; esac'
+)
+OPERATORS = ("&&", "||", ";", "|")
+
+
+@Check()
+def programs(server: ProbedServer, procedure: Procedure) -> Problems:
+    """Check that the runbook's programs and units exist, and that its accounts may run them."""
+    for hand in server.hands(procedure):
+        for words in _commands(hand):
+            yield from _obstacles(server, hand.user, words)
+
+
+def _commands(hand: Hand) -> Iterator[list[str]]:
+    """The commands of a line, without the variables that are set for them."""
+    line = shlex.shlex(hand.run, posix=True, punctuation_chars=True)
+    line.whitespace_split = True
+    while words := list(takewhile(lambda word: word not in OPERATORS, line)):
+        while words and re.match(r"\w+=", words[0]):
+            del words[0]
+        if words and words[0] not in ("cd", ".", "source", "export"):
+            yield words
+
+
+def _obstacles(server: ProbedServer, account: str, words: list[str]) -> Problems:
+    program, *arguments = words
+    found = server.run("sh -c %s %s %s", FIND, program, ":".join(server.described.path)).stdout.splitlines()
+    if not found:
+        yield Code.PROGRAM_MISSING(program)
+    elif not _may_execute(server, account, PurePosixPath(found[0])):
+        yield Code.PROGRAM_FORBIDDEN(found[0], account)
+    elif program == "sudo":
+        if server.run("sudo -l -U %s" + " %s" * len(arguments), account, *arguments, root=True).rc:
+            yield Code.PROGRAM_FORBIDDEN(shlex.join(words), account)
+        elif arguments and not arguments[0].startswith("-"):
+            yield from _obstacles(server, "root", arguments)
+    elif program == "systemctl":
+        for unit in [word for word in arguments if not word.startswith("-")][1:]:
+            state = server.output("systemctl show -p LoadState %s", unit).partition("=")[2]
+            if state != "loaded":
+                yield Code.UNIT_NOT_LOADED(unit, state)
+
+
+def _may_execute(server: ProbedServer, account: str, program: PurePosixPath) -> bool:
+    """By the modes of the file and of the directories above it; access control lists are not read."""
+    groups, paths = server.run("id -G %s", account).stdout.split(), [str(program), *map(str, program.parents)]
+    for line in server.output("stat -c %s" + " %s" * len(paths), "%a %g %U", *paths).splitlines():
+        mode, group, owner = line.split(maxsplit=2)
+        bit = 0o111 if account == "root" else 0o100 if owner == account else 0o010 if group in groups else 0o001
+        if not int(mode, 8) & bit:
+            return False
+    return True

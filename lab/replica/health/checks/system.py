@@ -1,0 +1,129 @@
+"""Checks of the operating system: logon, clock, disks, units, and equal files within a group."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import replace
+from fnmatch import fnmatchcase
+
+from lab.core.problems import Code, Severity
+from lab.core.terms import term
+from lab.core.text import Text
+from lab.replica.docker.changes import is_harmless, without_comments
+from lab.replica.health.check import APPLIANCES, APPSERVERS, PAIR, RUNNING, Check, CheckStopped, Problems
+from lab.replica.health.server import ProbedServer
+
+MAX_CLOCK_SKEW_S = 5.0
+WARNING_PERCENT, ERROR_PERCENT = 90, 98
+# A container's /etc/hosts is mounted from the machine's disk, which is not the server's own.
+DISKS = """foreign=$(mountpoint -q /etc/hosts && df --output=source /etc/hosts | tail -n 1)
+df -l --output=source,pcent,target -x overlay -x devtmpfs -x squashfs -x iso9660 -x efivarfs |
+  awk -v foreign="$foreign" 'NR > 1 && $1 != foreign { print $2 + 0, $3 }'"""
+NIGHTLY_TIMER = "emergency-nightly.timer"  # stopped during every rehearsal, but never disabled
+UNITS = rf"""cd /etc/systemd/system
+systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID,NRestarts,InactiveExitTimestampMonotonic \
+  -- $({{ find multi-user.target.wants sockets.target.wants timers.target.wants -type l -printf '%f\n'
+  ls {NIGHTLY_TIMER}; systemctl list-units --state=running,exited,failed --plain --no-legend | cut -d' ' -f1
+  }} 2>/dev/null | sort -u) || exit
+echo; echo "Uptime=$(cut -d' ' -f1 /proc/uptime)"; echo Stopped=$(ps -eo s,pid | sed -n 's/^T//p')"""
+# systemd restarts these, so nothing else shows a crash. It is reported for a while, or until `systemctl reset-failed`.
+RESTARTED, CRASH_REPORTED_S = ("ce@", "haproxy."), 600
+CLUSTER_FILES = ("/etc/corosync/corosync.conf", "/etc/corosync/authkey")
+# Per-server files, and links that the check of units covers.
+SKIP = r"\( -name nssdb -o -name '*.wants' -o -name host.json -o -name __pycache__ \) -prune -o"
+MODES = rf"""find "$@" {SKIP} ! -type d -printf '%p\t%m%l\n'"""
+CHECKSUMS = rf"""find "$@" {SKIP} -type f -exec sha256sum {{}} +"""
+
+
+@Check((*RUNNING, *APPLIANCES))
+def logon(server: ProbedServer) -> Problems:
+    """Check that a command can be run on the server."""
+    if server.unreachable and not server.is_down:
+        yield Code.UNREACHABLE(server.unreachable)
+
+
+@Check()
+def clock(server: ProbedServer) -> Problems:
+    """Compare the server's clock with this machine's."""
+    sent, reading, received = time.time(), float(server.output("date +%s.%N")), time.time()
+    for direction, seconds in (("slow", sent - reading), ("fast", reading - received)):
+        if seconds > MAX_CLOCK_SKEW_S:
+            yield Code.CLOCK_WRONG(term(direction), seconds)
+
+
+@Check()
+def disk_space(server: ProbedServer) -> Problems:
+    """Check that no local file system is nearly full."""
+    for percent, mount_point in map(str.split, server.output(DISKS).splitlines()):
+        if int(percent) >= WARNING_PERCENT:
+            severity = Severity.ERROR if int(percent) >= ERROR_PERCENT else Severity.WARNING
+            yield replace(Code.DISK_FULL(mount_point, percent), severity=severity)
+
+
+@Check((*RUNNING, *APPLIANCES))
+def units(server: ProbedServer) -> Problems:
+    """Check that the described systemd units run, and would start at boot."""
+    blocks = server.output(UNITS).split("\n\n")
+    *states, system = (dict(line.split("=", 1) for line in block.splitlines()) for block in blocks)
+    for unit in states:
+        name, enabled, active = unit["Id"], unit.get("UnitFileState"), unit["ActiveState"]
+        if not any(fnmatchcase(name, pattern) or name == f"{pattern}.service" for pattern in server.described.units):
+            continue
+        if active == "failed":
+            yield Code.UNIT_FAILED(name)
+        if (unit.get("Type"), unit.get("RemainAfterExit")) == ("oneshot", "no"):
+            continue
+        if (enabled, active) == ("enabled", "inactive") and name != NIGHTLY_TIMER:
+            yield Code.UNIT_STOPPED(name)
+        if enabled in ("disabled", "masked") and (active == "active" or name == NIGHTLY_TIMER):
+            yield Code.UNIT_DISABLED(name)
+        if unit.get("MainPID") in system["Stopped"].split():
+            yield Code.UNIT_HANGS(name)
+        if name.startswith(RESTARTED) and int(unit.get("NRestarts", 0)):
+            age_s = float(system["Uptime"]) - int(unit["InactiveExitTimestampMonotonic"]) / 1e6
+            if age_s < CRASH_REPORTED_S:
+                yield Code.UNIT_CRASHED(name, age_s, unit["NRestarts"])
+
+
+@Check((*PAIR, *APPSERVERS))
+def same_files(server: ProbedServer) -> Problems:
+    """Compare the time zone and the described files with the other servers of the group."""
+    for peer in (peer for peer in server.group if peer is not server):
+        names = sorted([server.name, peer.name])
+        if server.output("date +%z") != peer.output("date +%z"):
+            yield replace(Code.SERVERS_DIFFER(Text("the time zone", "时区"), *names), subject="/etc/localtime")
+        if not (roots := server.described.same_files + (CLUSTER_FILES if _is_node(server) else ())):
+            yield Code.NOT_DESCRIBED("same_files")
+            continue
+        ours, theirs = _files(server, roots), _files(peer, roots)
+        paths = ours.keys() | theirs.keys()
+        paths |= {root for root in roots if not any(path.startswith(root) for path in paths)}  # missing, or hidden
+        for path in sorted(path for path in paths if not is_harmless(path)):
+            try:
+                if not _equal(path, server, peer, ours.get(path, ("", "")), theirs.get(path, ("", ""))):
+                    yield Code.SERVERS_DIFFER(path, *names)
+            except CheckStopped as stopped:
+                yield stopped.problem
+
+
+def _is_node(server: ProbedServer) -> bool:
+    return server.described.group in PAIR and bool(server.described.cluster_resources)
+
+
+def _files(server: ProbedServer, roots: tuple[str, ...]) -> dict[str, tuple[str, str]]:
+    """Map each visible file to its mode and checksum. The checksum is empty if the account cannot read it."""
+    command = "sh -c %s sh" + " %s" * len(roots)
+    modes, sums = (server.run(command, script, *roots).stdout.splitlines() for script in (MODES, CHECKSUMS))
+    checksums = {path: checksum for checksum, path in (line.split(maxsplit=1) for line in sums)}
+    return {path: (mode, checksums.get(path, "")) for path, mode in (line.rsplit("\t", 1) for line in modes)}
+
+
+def _equal(path: str, server: ProbedServer, peer: ProbedServer, ours: tuple[str, str], theirs: tuple[str, str]) -> bool:
+    if ours[0] != theirs[0]:
+        return False
+    if ours[1] and theirs[1]:
+        contents = (without_comments(side.run("cat %s", path).stdout_bytes) for side in (server, peer))
+        return ours == theirs or len(set(contents)) == 1
+    if server.is_root:  # it is a link, or missing on both
+        return True
+    return len({side.run("sha256sum %s", path, root=True).stdout for side in (server, peer)}) == 1

@@ -1,0 +1,119 @@
+"""The health checks' results by procedure: as text, as JSON, and as metrics."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any
+
+from prometheus_client import CollectorRegistry, Gauge, generate_latest
+from rich.box import SIMPLE_HEAD
+from rich.table import Table
+
+from lab.core.problems import Code, Problem, Severity, problem_lines
+from lab.core.terms import term
+from lab.core.text import Text, labelled, local
+from lab.replica.health.runner import CheckResult, procedures
+from lab.replica.health.targets import Runs
+
+
+class ReadyState(StrEnum):
+    """Whether a procedure could be carried out."""
+
+    BLOCKED = "not ready"
+    WARNING = "warning"
+    READY = "ready"
+    UNCHECKED = "not checked"
+
+
+STATES = dict(zip(Severity, (ReadyState.BLOCKED, ReadyState.WARNING, ReadyState.UNCHECKED), strict=True))
+COLUMNS = (
+    Text("procedure", "处置流程"),
+    Text("state", "状态"),
+    Text("last passed", "上次演练通过"),
+    Text("reason", "原因"),
+)
+
+
+@dataclass(frozen=True)
+class Readiness:
+    """The answer of `lab ready`. `holder` is the node that runs the database, if that is known."""
+
+    results: Sequence[CheckResult]
+    holder: str
+    rehearsed: Runs
+
+    @property
+    def ready(self) -> bool:
+        """Whether no check found an error."""
+        return not self.problems(ReadyState.BLOCKED)
+
+    @property
+    def states(self) -> dict[str, ReadyState]:
+        """Procedure -> its state."""
+        return {procedure.id: self._state(procedure.id) for procedure in procedures()}
+
+    def _state(self, procedure: str) -> ReadyState:
+        if self.problems(ReadyState.BLOCKED, procedure):
+            return ReadyState.BLOCKED
+        if any(problem.code is Code.NO_RIGHT for problem in self.problems(ReadyState.UNCHECKED, procedure)):
+            return ReadyState.UNCHECKED
+        if self.problems(ReadyState.WARNING, procedure):
+            return ReadyState.WARNING
+        passed = any(procedure in result.procedures and not result.problems for result in self.results)
+        return ReadyState.READY if passed else ReadyState.UNCHECKED
+
+    def problems(self, state: ReadyState, procedure: str = "") -> list[Problem]:
+        """List the problems that lead to this state, for one procedure or for all."""
+        results = (result for result in self.results if procedure in ("", *result.procedures))
+        problems = dict.fromkeys(problem for result in results for problem in result.problems)
+        leading = (problem for problem in problems if STATES[problem.severity] is state)
+        return sorted(leading, key=lambda problem: problem.code is not Code.NO_RIGHT)
+
+    def printed(self) -> Iterator[str | Table]:
+        """Yield the report: errors and warnings, the table of procedures, and what was not checked."""
+        yield from self._lines(ReadyState.BLOCKED, ReadyState.WARNING)
+        table = Table(*map(local, COLUMNS), box=SIMPLE_HEAD, show_edge=False)
+        for column in table.columns[:-1]:
+            column.no_wrap = True
+        for name, state in self.states.items():
+            reasons = problem_lines(self.problems(state, name))
+            first = "".join(map(local, reasons[:1])) + (f" (+{len(reasons) - 1})" if reasons[1:] else "")
+            table.add_row(name, local(term(state)), self._last_passed(name) or local(Text("never", "从未")), first)
+        yield table
+        yield local(labelled(Text("the database is on", "数据库所在节点"), self.holder or "?"))
+        yield from self._lines(ReadyState.UNCHECKED)
+
+    def as_dict(self) -> dict[str, Any]:
+        """Return plain values for JSON."""
+
+        def lists(procedure: str = "") -> dict[str, Any]:
+            keys = zip(("problems", "warnings", "not_checked"), STATES.values(), strict=True)
+            return {key: [problem.as_dict() for problem in self.problems(state, procedure)] for key, state in keys}
+
+        by_procedure = {
+            name: {"state": state, "last_passed": self._last_passed(name), **lists(name)}
+            for name, state in self.states.items()
+        }
+        checks = [vars(result) | {"problems": len(result.problems)} for result in self.results]
+        return {"ready": self.ready, **lists(), "holder": self.holder, "procedures": by_procedure, "checks": checks}
+
+    def metrics(self) -> str:
+        """Return Prometheus' text format. A procedure that was not checked has no `lab_ready`."""
+        registry = CollectorRegistry()
+        ready = Gauge("lab_ready", "Whether the procedure could be carried out now.", ["procedure"], registry=registry)
+        reasons = Gauge("lab_ready_reasons", "Reasons for this state.", ["procedure", "state"], registry=registry)
+        for name, state in self.states.items():
+            if state is not ReadyState.UNCHECKED:
+                ready.labels(name).set(state is not ReadyState.BLOCKED)
+            for kind in STATES.values():
+                reasons.labels(name, kind).set(len(self.problems(kind, name)))
+        return generate_latest(registry).decode().rstrip()
+
+    def _lines(self, *states: ReadyState) -> list[str]:
+        return [local(labelled(term(state), line)) for state in states for line in problem_lines(self.problems(state))]
+
+    def _last_passed(self, procedure: str) -> str:
+        run = self.rehearsed.get(procedure)
+        return f"{run['started'][:10]} {run['engine']}" if run else ""

@@ -1,0 +1,33 @@
+"""Passwords that a real BMC or database has refused. Trying one again every morning would lock the account."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from lab.core.digest import digest
+from lab.core.errors import BadInput
+from lab.core.settings import state_root
+from lab.core.text import Text
+
+
+def remember_refusal(account: str, password_file: Path | None) -> None:
+    """Record that this version of the file was refused. Nothing derived from the password is stored. Raises OSError."""
+    if marker := _marker(account, password_file):
+        marker.parent.mkdir(parents=True, exist_ok=True)
+        marker.touch()
+
+
+def require_not_refused(account: str, password_file: Path | None) -> None:
+    """Raise BadInput if the file has not changed since it was refused for this account."""
+    if (marker := _marker(account, password_file)) and marker.exists():
+        raise BadInput(
+            Text("it refused the password before, so it is not tried again", "该密码此前已被拒绝，不再重试"),
+            todo=Text("Correct {}, or `touch` it", "请更正 {}，或对它执行 `touch`").format(password_file),
+        )
+
+
+def _marker(account: str, password_file: Path | None) -> Path | None:
+    if password_file is None or not password_file.is_file():  # a replica has no password files
+        return None
+    version = f"{account} {password_file.resolve()} {password_file.stat().st_mtime_ns}"
+    return state_root() / ".refused" / digest(version.encode())

@@ -1,0 +1,107 @@
+"""Running the health checks on all servers at once."""
+
+from __future__ import annotations
+
+import importlib
+import inspect
+import pkgutil
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
+
+from lab.core.problems import Code, Problem
+from lab.plan.catalogue import read_catalogue
+from lab.plan.procedure import Procedure
+from lab.replica.docker.status import LabStatus
+from lab.replica.health import checks
+from lab.replica.health.check import CHECKS, Check, CheckFunction, CheckStopped
+from lab.replica.health.server import ProbedServer
+from lab.replica.health.targets import replica
+from lab.replica.provision import Lab
+
+for _module in pkgutil.iter_modules(checks.__path__, f"{checks.__name__}."):
+    importlib.import_module(_module.name)
+
+
+@dataclass(frozen=True)
+class CheckResult:
+    """The problems that one check found on one server, and the procedures that depend on it."""
+
+    check: str
+    server: str
+    procedures: tuple[str, ...]
+    problems: tuple[Problem, ...]
+
+
+@dataclass(frozen=True)
+class CheckCase:
+    """One call of a check."""
+
+    function: CheckFunction
+    server: ProbedServer
+    procedures: tuple[Procedure, ...]
+
+    def __str__(self) -> str:
+        return f"{self.function.__name__}:{self.server.name}:{'+'.join(procedure.id for procedure in self.procedures)}"
+
+    def run(self) -> CheckResult:
+        """Run the check. If it crashes, that is an error."""
+        name, hosts = self.server.name, {server.name for server in self.server.site}
+        problems = (problem if problem.host in hosts else replace(problem, host=name) for problem in self._problems())
+        dependants = tuple(procedure.id for procedure in self.procedures)
+        return CheckResult(self.function.__name__, name, dependants, tuple(dict.fromkeys(problems)))
+
+    def _problems(self) -> Iterator[Problem]:
+        arguments = {"server": self.server, "lab": self.server.lab, "procedure": next(iter(self.procedures), None)}
+        try:
+            yield from self.function(*(arguments[name] for name in inspect.signature(self.function).parameters))
+        except CheckStopped as stopped:
+            yield stopped.problem
+        except Exception as error:
+            yield Code.CHECK_FAILED(self.function.__name__, repr(error))
+
+
+def procedures() -> list[Procedure]:
+    """List the plan's procedures that apply to this hospital."""
+    plan = read_catalogue().procedures.values()
+    return [procedure for procedure in plan if not all(clause.struck for clause in procedure.clauses)]
+
+
+def cases(server: ProbedServer) -> Iterator[CheckCase]:
+    """List every call of a check for this server."""
+    plan = procedures()
+    performed_here = [procedure.id for procedure in plan if server.hands(procedure)]
+    for function, check in CHECKS.items():
+        parameters = inspect.signature(function).parameters
+        dependants = tuple(procedure for procedure in plan if procedure.id in (check.needed_by or performed_here))
+        if server.described.group not in check.on or ("lab" in parameters and not server.lab):
+            continue
+        if "procedure" in parameters:
+            yield from (CheckCase(function, server, (procedure,)) for procedure in dependants)
+        elif dependants or server.lab:
+            yield CheckCase(function, server, dependants)
+
+
+def run_checks(servers: Sequence[ProbedServer], wanted: Callable[[Check], bool] = bool) -> list[CheckResult]:
+    """Run all checks, or the wanted ones."""
+
+    def run_on(server: ProbedServer) -> list[CheckResult]:
+        return [case.run() for case in cases(server) if wanted(CHECKS[case.function])]
+
+    with ThreadPoolExecutor(6) as pool:
+        return [result for results in pool.map(run_on, servers) for result in results]
+
+
+def check_replica(lab: Lab, *, measure: bool = True) -> LabStatus:
+    """Return a replica's status with all its present problems. Raises LabError.
+
+    Args:
+        lab: The replica.
+        measure: Also run the checks that put load on the servers; see `Check.measures`.
+    """
+    status = lab.status(ask_servers=True)
+    if not status.up:
+        return status
+    results = run_checks(replica(lab, status), lambda check: not check.history and (measure or not check.measures))
+    problems = (problem for result in results for problem in result.problems if problem.code is not Code.NOT_REACHED)
+    return replace(status, checked=(*status.checked, *problems))

@@ -1,0 +1,140 @@
+"""A server under check: testinfra's host, its description, and the answers that several checks share."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any, cast
+from xml.etree import ElementTree
+
+from testinfra.backend.base import CommandResult
+from testinfra.host import Host
+
+from lab.core.problems import Code, Problem
+from lab.core.text import Text
+from lab.plan.clause import Hand
+from lab.plan.procedure import Procedure
+from lab.plan.production import Description, plan_groups
+from lab.replica.health.check import CheckStopped, T, described
+from lab.replica.provision import Lab
+
+
+@dataclass(eq=False, repr=False)
+class ProbedServer:
+    """One server during one round of checks. Each command is run only once.
+
+    Attributes:
+        site: All servers of the round.
+        rehearsed: Procedure -> `run.json` of its last rehearsal that passed.
+        lab: The replica; None for a real server.
+        external: A replica's problems that show without logging on: power, disk array, test transaction.
+    """
+
+    described: Description
+    host: Host
+    site: list[ProbedServer]
+    rehearsed: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    lab: Lab | None = None
+    external: tuple[Problem, ...] = ()
+    _lock: threading.RLock = field(default_factory=threading.RLock)  # a node's checks also query its partner
+    _answers: dict[object, Any] = field(default_factory=dict)
+
+    @property
+    def name(self) -> str:
+        """The server's name in the inventory."""
+        return self.described.name
+
+    @property
+    def timeout_s(self) -> int:
+        """How long its BMC or database may take to answer."""
+        return 5 if self.lab else 10
+
+    def cached(self, key: object, compute: Callable[[], T]) -> T:
+        """Compute a value once in this round."""
+        with self._lock:
+            if key not in self._answers:
+                self._answers[key] = compute()
+            return cast(T, self._answers[key])
+
+    def run(self, command: str, *args: str, root: bool = False) -> CommandResult:
+        """Run a command, with `args` quoted into its `%s`.
+
+        Raises:
+            CheckStopped: The server is unreachable, or `root` is set and the account lacks the right.
+        """
+        if self.unreachable:
+            raise CheckStopped(Code.NOT_REACHED())
+        line = self.host.backend.quote(command, *args)
+        if not root or self.is_root:
+            return self._run(line)
+        if self.described.sudo and self._run(f"sudo -n -l {line}").rc == 0:  # a refused attempt would raise an alarm
+            return self._run(f"sudo -n {line}")
+        if self._run(line).rc:  # the group haclient may be enough
+            raise CheckStopped(Code.NO_RIGHT(f"sudo {line}"))
+        return self._run(line)
+
+    def _run(self, line: str) -> CommandResult:
+        return self.cached(line, lambda: self.host.run(line))
+
+    def output(self, command: str, *args: str, root: bool = False) -> str:
+        """Return what a command prints. Raises CheckStopped unless it succeeds."""
+        result = self.run(command, *args, root=root)
+        if result.rc:
+            raise CheckStopped(Code.CHECK_FAILED(command.split()[0], _error_line(result)))
+        return str(result.stdout.strip())
+
+    def hands(self, procedure: Procedure) -> list[Hand]:
+        """List the runbook's commands for this server. A command for one server of a group counts for all."""
+        hands = [hand for clause in procedure.clauses if not clause.struck for hand in clause.hand]
+        return [self.described.own(hand) for hand in hands if self.described.group in map(plan_groups().get, hand.at)]
+
+    @property
+    def is_root(self) -> bool:
+        """Whether the account is root."""
+        return self.output("id -u") == "0"
+
+    @property
+    def is_down(self) -> bool:
+        """Whether it is known to be off or frozen."""
+        return any(problem.code is Code.SERVER_STATE for problem in self.external)
+
+    @property
+    def unreachable(self) -> str:
+        """Why no command can be run here; empty if one can."""
+
+        def log_on() -> str:
+            try:
+                return _error_line(result) if (result := self._run("id -u")).rc else ""
+            except OSError as error:
+                return str(error) or Code.NOT_REACHED.message
+
+        return Code.NOT_REACHED.message if self.is_down else self.cached("unreachable", log_on)
+
+    @property
+    def cluster(self) -> ElementTree.Element:
+        """The output of `crm_mon` on this node. Raises CheckStopped if Pacemaker is not described or not running."""
+        described(self.described.cluster_resources, "cluster_resources")
+        if self.run("systemctl is-active pacemaker").rc:
+            raise CheckStopped(Code.CLUSTER_STOPPED())
+        return ElementTree.fromstring(self.output("crm_mon -1 --output-as=xml", root=True))
+
+    @property
+    def holders(self) -> list[str]:
+        """The cluster's names of the nodes that run the database; empty if this server cannot tell."""
+        if self.described.group == "dbservers" and (resources := self.described.cluster_resources):
+            with suppress(CheckStopped, OSError, ElementTree.ParseError):
+                started = f"./resources//resource[@id='{resources[0]}'][@role='Started']/node"
+                return [node.attrib["name"] for node in self.cluster.findall(started)]
+        return []
+
+    @property
+    def group(self) -> list[ProbedServer]:
+        """The reachable servers of its group, itself included. Raises CheckStopped if it is unreachable itself."""
+        self.run("id -u")
+        return [peer for peer in self.site if peer.described.group == self.described.group and not peer.unreachable]
+
+
+def _error_line(result: CommandResult) -> str:
+    return str(result.stderr).strip().partition("\n")[0] or Text("status {}", "退出码 {}").format(result.rc)

@@ -1,0 +1,48 @@
+"""Reaching a real server: one SSH connection, a known host key, and a time limit for every command."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from testinfra.backend.base import CommandResult
+from testinfra.backend.ssh import SshBackend
+from testinfra.host import Host
+
+from lab.core.text import Text
+from lab.plan.production import Description
+
+OPTIONS = "-o BatchMode=yes -o StrictHostKeyChecking=yes -o ForwardAgent=no -o ServerAliveInterval=5"
+SECONDS, TIMED_OUT = 20, 124
+LIMITED = f'env LC_ALL=C PATH="$PATH:/usr/sbin:/sbin" timeout -k 2 {SECONDS} sh -c %s'
+
+
+class _Ssh(SshBackend):  # type: ignore[misc]
+    def run(self, command: str, *args: str, **options: Any) -> CommandResult:
+        asked = self.get_command(command, *args)
+        try:
+            done = self.run_ssh(self.quote(LIMITED, asked))
+        except RuntimeError as error:  # testinfra's word for ssh's own failure
+            raise ConnectionError(error.args[0].stderr.strip().rpartition("\n")[2]) from None
+        if done.rc == TIMED_OUT:
+            raise TimeoutError(Text("`{}` did not finish in {} s", "`{}` 未能在 {} 秒内完成").format(asked, SECONDS))
+        return done
+
+
+@contextmanager
+def over_ssh(server: Description) -> Iterator[Host]:
+    """testinfra's host for this server. It connects at the first command, and leaves no session behind."""
+    with tempfile.TemporaryDirectory(prefix="lab-ready-") as folder:
+        backend = _Ssh(
+            f"[{server.ansible_host}]" if ":" in server.ansible_host else server.ansible_host,
+            ssh_identity_file=str(server.ansible_ssh_private_key_file or ""),
+            controlpath=f"{folder}/ssh",
+            ssh_extra_args=f"{OPTIONS} {server.ansible_ssh_common_args}",
+        )
+        backend.host.user, backend.host.port = server.ansible_user, str(server.ansible_port or "")
+        try:
+            yield Host(backend)
+        finally:
+            backend.run_local("ssh -S %s -O exit %s", f"{folder}/ssh", server.ansible_host)

@@ -1,0 +1,30 @@
+"""Gives pytest the same cases that `lab ready` runs."""
+
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from lab.core.errors import BadInput
+from lab.replica.health.runner import CheckCase, cases
+from lab.replica.health.targets import production
+
+CASES = pytest.StashKey[list[CheckCase]]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--inventory", type=Path, help="description of the real servers")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    connections = ExitStack()
+    config.add_cleanup(connections.close)
+    try:
+        servers = connections.enter_context(production(config.getoption("inventory")))
+    except BadInput as error:
+        raise pytest.UsageError(error.line()) from None
+    config.stash[CASES] = [case for server in servers for case in cases(server)]
+
+
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    metafunc.parametrize("case", metafunc.config.stash[CASES], ids=str)

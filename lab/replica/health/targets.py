@@ -1,0 +1,97 @@
+"""The servers to check: the real ones over SSH, or a replica's."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, contextmanager
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from testinfra.host import Host
+
+from lab.core.errors import BadInput
+from lab.core.text import Text
+from lab.plan import commands
+from lab.plan.production import TIMES, Description, own_inventory, read_production
+from lab.replica.docker.backend import LabBackend
+from lab.replica.docker.servers import COPIES, ORADATA
+from lab.replica.docker.status import LabStatus
+from lab.replica.health.server import ProbedServer
+from lab.replica.health.ssh import over_ssh
+from lab.replica.images.engines.registry import engine
+from lab.replica.provision import Lab
+from lab.results.store import stored_runs
+from lab.results.verdict import Outcome
+
+Runs = Mapping[str, Mapping[str, Any]]
+RECORD = f"{COPIES}/copies.json"
+SAME_FILES = """/etc/array /etc/corosync /etc/default /etc/haproxy/errors /etc/his /etc/lab-engine.env
+/etc/lab-storage.json /etc/pacemaker /etc/systemd/system /usr/lib/ocf/resource.d/lab /usr/local/bin /usr/local/sbin
+/usr/sbin/fence_lab_bmc /usr/sbin/fence_lab_storage /usr/sbin/fence_redfish"""
+# Runs the fence agent as Pacemaker does, but with the action `status`.
+FENCE_TEST = r"""{ echo action=status; cibadmin --query --xpath "//instance_attributes[@id='fence-$0-params']" |
+  sed -nE '/pcmk_/d; s/.* name="([^"]*)" value="([^"]*)".*/\1=\2/p'; } |
+env $(systemctl show -p Environment --value pacemaker) timeout 8 fence_lab_bmc | grep 'Status: ON'"""
+
+
+def last_rehearsals() -> Runs:
+    """Procedure -> `run.json` of its last stored rehearsal that passed."""
+    passed = (one.run for one in stored_runs() if one.verdict and one.verdict.verdict is Outcome.PASS)
+    return {run["procedure"]: run for run in passed}
+
+
+@contextmanager
+def production(inventory: Path | None) -> Iterator[list[ProbedServer]]:
+    """The servers of this description, or of the one in its usual place. Raises BadInput."""
+    if not (place := inventory or own_inventory()):
+        raise BadInput(
+            Text("Your servers are not described yet", "尚未描述贵院的服务器"),
+            todo=Text("See docs/real-servers.md, or add --replica", "请参阅 docs/real-servers.md，或加上 --replica"),
+        )
+    rehearsed, servers = last_rehearsals(), list[ProbedServer]()
+    with ExitStack() as stack:
+        for one in read_production(place):
+            servers.append(ProbedServer(one, stack.enter_context(over_ssh(one)), servers, rehearsed))
+        yield servers
+
+
+def replica(lab: Lab, status: LabStatus, rehearsed: Runs | None = None) -> list[ProbedServer]:
+    """List the servers of a running lab, whose status has just been read."""
+    servers: list[ProbedServer] = []
+    for values in _descriptions(lab):
+        external = tuple(problem for problem in status.problems if problem.host == values["name"])
+        host = _host(values["ansible_host"])
+        servers.append(ProbedServer(Description(**values), host, servers, rehearsed or {}, lab, external))
+    return servers
+
+
+@cache
+def _host(container: str) -> Host:
+    """Reuse the host, since testinfra takes several commands to learn what system it runs."""
+    return Host(LabBackend(container))
+
+
+def _descriptions(lab: Lab) -> Iterator[dict[str, Any]]:
+    secrets, containers = lab.secrets, commands.replica(lab.settings)
+    dsn = f"{lab.topology.service_addresses['db_vip']}/{engine(lab.settings.engine).service}"
+    for host in lab.topology.hosts.values():
+        values = {"name": host.name, "group": host.groups[0], "ansible_host": host.container, "units": ["*"]}
+        if "bmc" not in host.vars:
+            yield values
+            continue
+        database = {"dsn": dsn, "user": "system", "accounts": [lab.hospital.account[0]]}
+        partner = next(node.name for node in lab.topology.group("dbservers") if node is not host)
+        yield values | {
+            "timeouts": {name: value for name, value in host.vars.items() if name.endswith(TIMES)},
+            "passwords": {"bmc": secrets["bmc_passwords"][host.name], "database": secrets["oracle_password"]},
+            "bmc": containers[host.name].bmc,
+            "bmc_authority": lab.settings.bmc_authority,
+            "fence_test": shlex.join(["sh", "-c", FENCE_TEST, partner]),
+            "same_files": SAME_FILES.split(),
+            "database": database if "dbservers" in host.groups else None,
+            "data": ORADATA,
+            "backup": {"files": "/opt/oracle/admin/dpdump/*.dmp"},
+            "nightly_copy": {"files": RECORD, "log": RECORD, "success": '"alarm": null'},
+        }

@@ -1,0 +1,60 @@
+"""The versions and time-outs on which a verdict rests, measured in the same way on a replica and on a real server."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+
+from lab.plan.production import Description
+from lab.replica.health.check import RUNNING, CheckStopped
+from lab.replica.health.checks.database import query_database
+from lab.replica.health.server import ProbedServer
+from lab.replica.health.targets import replica
+from lab.replica.provision import Lab
+
+TOTEM = "corosync-cmapctl runtime.config.totem"
+VERSION = "dpkg-query -W -f '${Version}' %s 2>/dev/null || rpm -q --qf '%%{VERSION}' %s"
+
+
+def timeouts(described: Description) -> dict[str, str]:
+    """The time-outs that a description states; the cluster's by their short names, such as `token`."""
+    groups = (value if isinstance(value, dict) else {name: value} for name, value in described.timeouts.items())
+    return {name: str(value).removesuffix(".0") for group in groups for name, value in group.items()}
+
+
+def versions_and_timeouts(server: ProbedServer) -> dict[str, str]:
+    """Name -> value: measured where that is possible, else as described. Raises CheckStopped."""
+    own = server.described
+    clustered = own.group == "dbservers" and own.cluster_resources
+    packages = {*own.versions, *(("pacemaker", "corosync") if clustered else ())} - {"database"}
+    found = timeouts(own) | {name: _version(server, name) for name in sorted(packages)}
+    found |= {"database": version} if (version := query_database(server)[0]) else {}
+    return found | (_of_the_cluster(server) if clustered else {})
+
+
+def versions_by_group(lab: Lab) -> dict[str, dict[str, str]]:
+    """Collect the versions and time-outs that a run stores, so that `lab ready` can detect drift later."""
+    groups: dict[str, dict[str, str]] = {}
+    for server in replica(lab, lab.status(ask_servers=False)):
+        if server.described.group in RUNNING:
+            with suppress(CheckStopped):  # the health checks report it
+                groups.setdefault(server.described.group, {}).update(versions_and_timeouts(server))
+    return groups
+
+
+def _version(server: ProbedServer, package: str) -> str:
+    """The makers' version, without the distribution's epoch and revision."""
+    done = server.run(VERSION, package, package)
+    return re.sub(r"^\d+:|-[^-]*$", "", done.stdout) if done.rc == 0 and done.stdout else "missing"
+
+
+def _of_the_cluster(server: ProbedServer) -> dict[str, str]:
+    """In the units of the role db_cluster: token and consensus in milliseconds, the others in seconds."""
+    cluster, database = server.cluster, server.described.cluster_resources[0]
+    found = dict(re.findall(r"totem\.(token|consensus) \(u32\) = (\d+)", server.output(TOTEM, root=True)))
+    monitors = cluster.findall(f".//resource_history[@id='{database}']/*[@task='monitor'][@interval]")
+    if monitors:
+        found["probe_interval"] = f"{min(int(one.attrib['interval'].removesuffix('ms')) for one in monitors) / 1000:g}"
+    for options in cluster.findall("./summary/cluster_options[@stonith-timeout-ms]"):
+        found["stonith-timeout"] = f"{int(options.attrib['stonith-timeout-ms']) / 1000:g}"
+    return found

@@ -1,0 +1,136 @@
+"""This machine's apt mirror, proxy, credentials and certificate authorities, for apt inside an image build."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from lab.replica.docker.programs import DEBIAN_KEYRING
+
+SUITE = "bookworm"
+AUTHORITIES = Path("/etc/ssl/certs/ca-certificates.crt")
+FORGET_CONFIG = 'ENV APT_CONFIG=""'
+PROBE_TIMEOUT_S = 15
+HOOKS = ("Pre-Invoke", "Post-Invoke", "Post-Invoke-Success")  # of `apt-get update`; a probe must not run them
+
+
+@dataclass(frozen=True)
+class AptConfig:
+    """Temporary files that configure apt. They may hold passwords, so they are mounted, never copied into an image.
+
+    Attributes:
+        options: An apt.conf that names the other files in its folder.
+        sources: A sources.list; None if no mirror is known, and Debian's default applies.
+    """
+
+    options: Path
+    sources: Path | None
+
+    @property
+    def binds(self) -> tuple[str, ...]:
+        """The mount that gives a container the files."""
+        return (f"{self.options.parent}:{self.options.parent}:ro",)
+
+    @property
+    def environment(self) -> dict[str, str]:
+        """The variable that makes a container's apt read them. An image must reset it with FORGET_CONFIG."""
+        return {"APT_CONFIG": str(self.options)}
+
+
+@contextmanager
+def apt_config() -> Iterator[AptConfig]:
+    """Write the configuration to a private folder for the duration of the block. Needs root."""
+    with tempfile.TemporaryDirectory(prefix="lab-apt-", dir="/run") as name:
+        folder = Path(name)
+        options = ['APT::Sandbox::User "root";', 'Acquire::Retries "3";', *proxy_options()]
+        credentials = [Path("/etc/apt/auth.conf"), *Path("/etc/apt/auth.conf.d").glob("*.conf")]
+        for option, filename, content in (
+            ("Acquire::https::CaInfo", "ca.crt", _read(AUTHORITIES)),
+            ("Dir::Etc::netrc", "auth.conf", _read(*credentials)),
+            ("Dir::Etc::SourceList", "sources.list", sources := sources_list()),
+        ):
+            if content:
+                (folder / filename).write_text(content)
+                options.append(f'{option} "{folder / filename}";')
+        options += ['Dir::Etc::SourceParts "/dev/null";'] if sources else []
+        (folder / "apt.conf").write_text("\n".join(options) + "\n")
+        yield AptConfig(folder / "apt.conf", folder / "sources.list" if sources else None)
+
+
+def proxy_options() -> list[str]:
+    """Return apt.conf lines for the proxies in the environment and in apt's own configuration, which wins."""
+    options = []
+    for scheme in ("http", "https"):
+        if proxy := _variable(f"{scheme}_proxy"):
+            options.append(f'Acquire::{scheme}::Proxy "{proxy}";')
+            exempt = tuple(filter(None, re.split(r"[,\s*]+", _variable("no_proxy"))))
+            hosts = {urlsplit(uri).hostname or "" for uri in [*_repositories(), _variable("LAB_APT_MIRROR")]}
+            options += [f'Acquire::{scheme}::Proxy::{host} "DIRECT";' for host in hosts if host.endswith(exempt)]
+    return options + re.findall(r'(?im)^Acquire::https?::Proxy(?:::\S+)? ".+";$', _output("apt-config", "dump"))
+
+
+def sources_list() -> str:
+    """Return Debian 12's sources on $LAB_APT_MIRROR or else on this machine's own mirror; "" if there is none.
+
+    Mirrors keep `debian` and `debian-security` beside `ubuntu`, so these are tried too.
+    """
+    named = _variable("LAB_APT_MIRROR").rstrip("/")
+    candidates = [named] if named else [re.sub(r"/ubuntu(-ports)?$", "/debian", uri) for uri in _repositories()]
+    candidates = sorted(dict.fromkeys(candidates), key=lambda uri: not uri.endswith("/debian"))
+    mirror = named or next((uri for uri in candidates if _serves(uri, SUITE)), "")
+    if not mirror:
+        return ""
+    candidates = [*(uri for uri in candidates if "security" in uri), f"{mirror}-security"]
+    security = next((uri for uri in candidates if _serves(uri, f"{SUITE}-security")), "")
+    suites = {SUITE: mirror, f"{SUITE}-security": security}
+    return "".join(f"deb [signed-by={DEBIAN_KEYRING}] {uri} {suite} main\n" for suite, uri in suites.items() if uri)
+
+
+def _repositories() -> Iterator[str]:
+    """Yield the addresses of this machine's sources. apt itself reads them, so their file format does not matter."""
+    query = ("indextargets", "--no-release-info", "--format", "$(REPO_URI)", "Created-By: Packages", "Component: main")
+    for uri in dict.fromkeys(_output("apt-get", *query).split()):
+        addresses = _read(Path(uri.removeprefix("mirror+file:"))) if uri.startswith("mirror+file:") else uri
+        yield from (address.rstrip("/") for address in re.findall(r"(?m)^https?://\S+", addresses))
+
+
+def _serves(uri: str, suite: str) -> bool:
+    """Tell whether this is a mirror of Debian itself. Other vendors name their suites after Debian's too."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        (folder / "sources.list").write_text(f"deb [trusted=yes target=none] {uri} {suite} main\n")
+        options = {
+            "Dir::Etc::SourceList": folder / "sources.list",
+            "Dir::Etc::SourceParts": os.devnull,
+            "Dir::State::Lists": folder,
+            "Dir::Cache": folder,
+            "Acquire::Retries": 0,
+        }
+        (folder / "apt.conf").write_text("".join(f"#clear APT::Update::{hook};\n" for hook in HOOKS))
+        _output("apt-get", "update", f"-c{folder}/apt.conf", *(f"-o{key}={value}" for key, value in options.items()))
+        return "Origin: Debian\n" in _read(*folder.glob("*Release"))
+
+
+def _variable(name: str) -> str:
+    return os.environ.get(name) or os.environ.get(name.upper(), "")
+
+
+def _read(*paths: Path) -> str:
+    return "\n".join(path.read_text(errors="replace") for path in paths if path.is_file())
+
+
+def _output(*command: str) -> str:
+    """Return what the command prints; "" on a machine without apt, or behind a silent firewall."""
+    proxies = {name: _variable(name) for name in ("http_proxy", "https_proxy", "no_proxy") if _variable(name)}
+    with suppress(FileNotFoundError, subprocess.TimeoutExpired):
+        return subprocess.run(
+            command, env=os.environ | proxies, capture_output=True, text=True, timeout=PROBE_TIMEOUT_S
+        ).stdout
+    return ""

@@ -1,0 +1,273 @@
+"""The base image: Debian with systemd and what Ansible needs, from wherever it can be had."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import shlex
+import subprocess
+import tempfile
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from typing import Any
+
+import docker
+from docker.errors import DockerException, ImageNotFound
+from docker.models.containers import Container
+
+from lab.core.errors import BadInput, LabError, MachineNotReady, StepFailed
+from lab.core.settings import state_root
+from lab.core.text import SEMICOLON, Say, Text, labelled
+from lab.replica.docker import programs
+from lab.replica.docker.containers import find, remove_all
+from lab.replica.docker.labels import of_cache
+from lab.replica.images.apt import FORGET_CONFIG, SUITE, apt_config
+from lab.replica.images.content import digest
+
+REFERENCE = f"debian:{SUITE}-slim"
+PULL_SECONDS = 60
+PACKAGES = (
+    # What makes it a server that Ansible can configure.
+    "ca-certificates",
+    "dbus",
+    "e2fsprogs",
+    "iproute2",
+    "iputils-arping",
+    "iputils-ping",
+    "nftables",
+    "procps",
+    "python3",
+    "python3-apt",
+    "systemd",
+    "systemd-sysv",
+    # What the stand-in and the roles would install one after the other: here it is one transaction.
+    "corosync",
+    "corosync-qdevice",
+    "corosync-qnetd",
+    "curl",
+    "fence-agents",
+    "fscrypt",
+    "haproxy",
+    "locales",
+    "openssh-client",
+    "openssh-server",
+    "openssh-sftp-server",
+    "openssl",
+    "pacemaker",
+    "pacemaker-cli-utils",
+    "postgresql-15",
+    "python3-packaging",
+    "python3-venv",
+    "resource-agents",
+    "sshfs",
+    # Troubleshooting tools (`lab shell`).
+    "less",
+    "vim-tiny",
+)
+# What the packages bring and a replica never uses: texts, the database's just-in-time compiler, the fence agents'
+# libraries for clouds.
+UNUSED = (
+    "/usr/share/doc/*",
+    "/usr/share/man/*",
+    "/usr/share/locale/*/*",
+    "/usr/lib/*-linux-gnu/libLLVM-*",
+    "/usr/lib/*-linux-gnu/libz3.*",
+    "/usr/lib/postgresql/*/lib/llvmjit*",
+    "/usr/lib/postgresql/*/lib/bitcode/*",
+    *(
+        f"/usr/lib/python3/dist-packages/{name}/*"
+        for name in ("boto3", "botocore", "googleapiclient", "oauth2client", "s3transfer", "sqlalchemy", "suds")
+    ),
+)
+# Nothing is lost in an image if the machine dies while it is made: dpkg need not wait for the disk.
+DPKG = ("force-unsafe-io", *(f"path-exclude={path}" for path in UNUSED))
+# Keys that the SSH server's package would make, which takes it seconds: a server has its own, or needs none.
+KEYS = tuple(f"/etc/ssh/ssh_host_{kind}_key" for kind in ("rsa", "ecdsa", "ed25519"))
+# Services that packages start by themselves: which server has which, its configuration says.
+SERVICES = ("corosync", "corosync-qdevice", "corosync-qnetd", "haproxy", "logd", "pacemaker", "postgresql", "ssh")
+# Before the packages come, and after; $ROOT: where the image's files lie. Databases are made by the engine. Python is
+# compiled once, not package by package; uncompiled, what a takeover starts would take twice as long.
+BEFORE = (
+    "set -e; "
+    f"printf '%s\\n' {' '.join(map(shlex.quote, DPKG))} >\"$ROOT/etc/dpkg/dpkg.cfg.d/lab\"; "
+    f'for key in {" ".join(KEYS)}; do install -D /dev/null "$ROOT$key"; done; '
+    'mkdir -p "$ROOT/etc/postgresql-common"; '
+    'echo create_main_cluster=false >"$ROOT/etc/postgresql-common/createcluster.conf"; '
+    'chroot "$ROOT/" dpkg-divert --quiet --local --rename --add /usr/bin/py3compile; '
+    'ln -s /bin/true "$ROOT/usr/bin/py3compile"'
+)
+AFTER = (
+    "set -e; "
+    f'chroot "$ROOT/" systemctl --quiet disable {" ".join(SERVICES)}; '
+    f'for key in {" ".join(KEYS)}; do rm "$ROOT$key"; done; rm "$ROOT/usr/bin/py3compile"; '
+    'chroot "$ROOT/" dpkg-divert --quiet --local --rename --remove /usr/bin/py3compile; '
+    'chroot "$ROOT/" python3 -m compileall -q -j 0 /usr/lib/python3 /usr/share/fence'
+)
+INSTALL = (
+    f"{BEFORE}; apt-get update -qq --error-on=any; "
+    f"DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends {' '.join(PACKAGES)}; "
+    f"{AFTER}; rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin"
+)
+INSPECT = (
+    f"for name in {' '.join(PACKAGES)}; do "
+    """[ "$(dpkg-query -W -f '${db:Status-Status}' $name)" = installed ] || { echo "no $name" >&2; exit 1; }; done; """
+    "ls -L /sbin/init; python3 -c 'import apt'"
+)
+# mmdebstrap copies its options and sources into the image, and both may hold passwords.
+FORGET_PASSWORDS = (
+    'set -e; rm "$1/etc/apt/apt.conf.d/99mmdebstrap"; '
+    """find "$1/etc/apt" -name '*.list' -exec sed -i 's|://[^/]*@|://|' {} +"""
+)
+# Unpacked in memory, the packages are installed in five sixths of the time. What is mounted goes with the process.
+IN_MEMORY = (
+    "unshare",
+    "--mount",
+    "sh",
+    "-c",
+    'mount -t tmpfs -o mode=1777 lab-base /tmp && export TMPDIR=/tmp && exec "$@"',
+    "sh",
+)
+RECIPE_VERSION = 4
+
+
+def recipe_hash() -> str:
+    """Changes whenever the base image should be made anew."""
+    recipe = [RECIPE_VERSION, SUITE, PACKAGES, BEFORE, AFTER]
+    return hashlib.sha256(json.dumps(recipe).encode()).hexdigest()[:16]
+
+
+def ensure_base(client: docker.DockerClient, say: Say) -> str:
+    """Return the base image's tag, and build the image first if it is missing.
+
+    It is built from $LAB_BASE_IMAGE if that is set, else from Debian's published image, else with mmdebstrap.
+
+    Raises:
+        BadInput: $LAB_BASE_IMAGE is not on this machine.
+        MachineNotReady: No method gave a complete image. Nothing is cached.
+    """
+    named = os.environ.get("LAB_BASE_IMAGE")
+    tag = f"lab-base:{recipe_hash()}" + (f"-{_image_id(client, named)[-12:]}" if named else "")
+    if client.images.list(name=tag):
+        return tag
+    methods: dict[str, Callable[[], str]] = (
+        {named: lambda: _from_image(client, named)}
+        if named
+        else {
+            REFERENCE: lambda: _from_image(client, _pull()),
+            "mmdebstrap": lambda: from_packages(PACKAGES, say, BEFORE, AFTER),
+        }
+    )
+    failures = []
+    for name, build in methods.items():
+        say(Text("building the base image with {}", "正在用 {} 构建基础镜像").format(name))
+        try:
+            _tag_if_complete(client, build(), tag)
+            return tag
+        except (LabError, DockerException, OSError, subprocess.SubprocessError) as error:
+            failures.append(labelled(name, error))
+    raise MachineNotReady(
+        Text("The base image cannot be built", "基础镜像构建失败"),
+        where=SEMICOLON.join(failures),
+        todo=Text(
+            "Check apt's mirror and proxy, or set LAB_APT_MIRROR; see docs/machines.md",
+            "请检查 apt 的镜像源和代理，或设置 LAB_APT_MIRROR；详见 docs/machines.md",
+        ),
+    )
+
+
+def _image_id(client: docker.DockerClient, name: str) -> str:
+    try:
+        return str(client.images.get(name).id)
+    except ImageNotFound:
+        raise BadInput(
+            Text(f"LAB_BASE_IMAGE {name!r} is not on this machine", f"本机没有 LAB_BASE_IMAGE 指定的镜像 {name!r}"),
+            todo=Text("Pull or build it, or unset it", "请下载或构建它，或取消该变量"),
+        ) from None
+
+
+def _tag_if_complete(client: docker.DockerClient, image: str, tag: str) -> None:
+    try:
+        with _after_script(client, image, INSPECT):
+            client.images.get(image).tag(*tag.split(":"))
+    except BaseException:
+        client.images.remove(image, force=True)
+        raise
+
+
+def _pull() -> str:
+    result = subprocess.run(["docker", "pull", "-q", REFERENCE], capture_output=True, text=True, timeout=PULL_SECONDS)
+    if result.returncode:
+        raise StepFailed(_cause(result.stderr))
+    return REFERENCE
+
+
+def _from_image(client: docker.DockerClient, source: str) -> str:
+    """Install the packages on top of a Debian 12 image, unless it has them, and return the new image's id."""
+    script = f"if sh -ec {shlex.quote(INSPECT)} 2>/dev/null; then exit; fi; {INSTALL}"
+    with (
+        apt_config() as apt,
+        _after_script(client, source, script, volumes=[*apt.binds], environment=apt.environment) as container,
+    ):
+        return str(container.commit(changes=[*_metadata(), FORGET_CONFIG]).id)
+
+
+def from_packages(packages: Sequence[str], say: Say, before: str = ":", after: str = ":") -> str:
+    """Build a minimal Debian 12 with these packages, without a registry, and return the image's id.
+
+    `before` and `after` are shell scripts around the installation, which find the image's files in $ROOT.
+    """
+    programs.install("mmdebstrap", "unshare", programs.DEBIAN_KEYRING, say=say)
+    with apt_config() as apt, tempfile.TemporaryFile("w+") as log:
+        command = [
+            *IN_MEMORY,
+            "mmdebstrap",
+            "--variant=minbase",
+            f"--include={','.join(packages)}",
+            f"--aptopt={apt.options}",
+            f"--essential-hook=ROOT=$1; {before}",
+            f"--customize-hook=ROOT=$1; {after}",
+            f"--customize-hook={FORGET_PASSWORDS}",
+            SUITE,
+            "-",
+            *([str(apt.sources)] if apt.sources else []),
+        ]
+        load = ["docker", "import", *(f"--change={change}" for change in _metadata()), "-"]
+        with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log) as builder:
+            imported = subprocess.run(load, stdin=builder.stdout, capture_output=True, text=True)
+        if builder.returncode or imported.returncode:
+            subprocess.run(["docker", "rmi", imported.stdout.strip()], capture_output=True)
+            log.seek(0)
+            raise StepFailed(_cause(imported.stderr or log.read()))
+    return imported.stdout.strip()
+
+
+def _metadata() -> list[str]:
+    labels = of_cache("base", recipe_hash())
+    return [*(f"LABEL {key}={json.dumps(value)}" for key, value in labels.items()), 'CMD ["/sbin/init"]']
+
+
+@contextmanager
+def _after_script(client: docker.DockerClient, image: str, script: str, **options: Any) -> Iterator[Container]:
+    """Run a script in a temporary container, and yield the container. Raises StepFailed if any step fails.
+
+    It uses this machine's network, so that it reaches a proxy on the loopback interface.
+    """
+    name = f"lab-base-{digest(state_root())}"  # fixed, so that the next build removes what a killed one left
+    remove_all(client, filter(None, [find(client, name)]))
+    container = client.containers.create(
+        image, ["sh", "-ec", script], name=name, network_mode="host", use_config_proxy=False, **options
+    )
+    try:
+        container.start()
+        if container.wait()["StatusCode"]:
+            raise StepFailed(_cause(container.logs(tail=200).decode(errors="replace")))
+        yield container
+    finally:
+        container.remove(force=True, v=True)
+
+
+def _cause(log: str) -> str:
+    """Return apt's first error, or else the last line."""
+    lines = log.strip().splitlines() or ["failed"]
+    return next((line for line in lines if line.startswith("E: ")), lines[-1])[:200]

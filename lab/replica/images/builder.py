@@ -1,0 +1,144 @@
+"""Building images: start a container, let Ansible install and configure, keep it as an image."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import docker
+import yaml
+from docker.models.containers import Container
+
+from lab.replica.docker.boot import wait_booted
+from lab.replica.docker.containers import ContainerSpec, find, make, remove_all
+from lab.replica.docker.execution import run_in_container
+from lab.replica.docker.labels import of_lab
+from lab.replica.images.apt import FORGET_CONFIG, AptConfig
+from lab.replica.playbook import HasSettings, run_playbook
+
+# Part of every built image's hash: raise it when this file builds otherwise.
+BUILDING_VERSION = 4
+RIGHTS = ("NET_ADMIN", "SYS_NICE", "IPC_LOCK")
+# Nothing boots while an image is built: systemctl then only enables and disables, as in a chroot.
+IDLE, OFFLINE = ("sleep", "infinity"), "SYSTEMD_OFFLINE"
+# Services that are enabled must not run, and write their state, where a database is filled.
+QUIET_INIT = ("/sbin/init", "systemd.unit=basic.target")
+TIDY = (
+    "rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /var/cache/apt/*.bin /root/.ansible; "
+    "find /var/log -type f -exec truncate -s 0 {} +; : > /etc/machine-id; "
+    "python3 -m compileall -q -j 0 /opt"
+)
+
+
+@dataclass(frozen=True)
+class ImageRecipe:
+    """One image to build. host, group: its place in the inventory; source: the image to start from; tag, labels: of the
+    result."""
+
+    host: str
+    source: str
+    tag: str
+    labels: dict[str, str]
+    group: str
+
+
+def container_name(lab: HasSettings, host: str) -> str:
+    """The temporary container's name."""
+    return f"{lab.settings.name}-build-{host}"
+
+
+def build_images(
+    client: docker.DockerClient,
+    lab: HasSettings,
+    playbook: Path,
+    plans: Sequence[ImageRecipe],
+    *,
+    inventory: Mapping[str, Any],
+    tag: str,
+    extra_vars: Mapping[str, Any] | None = None,
+    apt: AptConfig | None = None,
+) -> None:
+    """Run the playbook's tasks of this tag on a container for each plan, and keep the containers as images.
+
+    inventory: the servers' own; the containers take their places. apt: with it, they can download packages through
+    this machine's network; otherwise they have no network. Raises StepFailed; no container is left either way.
+    """
+    access: dict[str, Any] = {"networks": (("host" if apt else "none", ""),), "binds": apt.binds if apt else ()}
+    access["environment"] = {OFFLINE: "1", **(apt.environment if apt else {})}
+    specs = {plan.host: _spec(lab, plan.host, plan.source, IDLE, capabilities=(), **access) for plan in plans}
+    name = f"{tag}-{plans[0].host}"
+    with _temporary(client, specs) as containers:
+        run_playbook(
+            lab,
+            playbook,
+            extra_vars,
+            inventory=_write_inventory(lab, plans, inventory, name),
+            limit=",".join(plan.host for plan in plans),
+            tags=[tag],
+            log_name=name,
+        )
+        with ThreadPoolExecutor(max_workers=4) as pool:
+            list(pool.map(lambda plan: _keep(containers[plan.host], plan.tag, plan.labels), plans))
+
+
+@contextmanager
+def booted_container(
+    client: docker.DockerClient, lab: HasSettings, host: str, image: str, **more: Any
+) -> Iterator[Container]:
+    """A container of this image in which systemd runs, and nothing that a role enabled; it is gone at the end. more: of
+    its ContainerSpec."""
+    spec = _spec(lab, host, image, QUIET_INIT, **more)
+    with _temporary(client, {host: spec}) as containers:
+        wait_booted(spec.name)
+        yield containers[host]
+
+
+def _spec(lab: HasSettings, host: str, image: str, command: tuple[str, ...], **more: Any) -> ContainerSpec:
+    name, labels = container_name(lab, host), of_lab(lab.settings, "build")
+    return ContainerSpec(name, image, labels, host, **{"capabilities": RIGHTS, "command": command, **more})
+
+
+@contextmanager
+def _temporary(client: docker.DockerClient, specs: Mapping[str, ContainerSpec]) -> Iterator[dict[str, Container]]:
+    """Containers, host -> container, that are removed whatever happens."""
+    _remove(client, specs)
+    try:
+        with ThreadPoolExecutor(max_workers=4) as pool:
+            made = pool.map(lambda spec: _start(client, spec), specs.values())
+            containers = dict(zip(specs, made, strict=True))
+        yield containers
+    finally:
+        _remove(client, specs)
+
+
+def _remove(client: docker.DockerClient, specs: Mapping[str, ContainerSpec]) -> None:
+    remove_all(client, (c for c in (find(client, spec.name) for spec in specs.values()) if c is not None))
+
+
+def _start(client: docker.DockerClient, spec: ContainerSpec) -> Container:
+    container = make(client, spec)
+    container.start()
+    return container
+
+
+def _keep(container: Container, tag: str, labels: Mapping[str, str]) -> None:
+    """Keep the container's files as an image that boots."""
+    run_in_container(str(container.name), ["sh", "-ec", TIDY], timeout=300)
+    repository, version = tag.rsplit(":", 1)
+    changes = [f'LABEL {key}="{value}"' for key, value in labels.items()]
+    container.commit(repository, version, changes=[*changes, 'CMD ["/sbin/init"]', f"ENV {OFFLINE}=0", FORGET_CONFIG])
+
+
+def _write_inventory(lab: HasSettings, plans: Sequence[ImageRecipe], inventory: Mapping[str, Any], name: str) -> Path:
+    """The inventory with the temporary containers instead of the servers."""
+    changed = copy.deepcopy(dict(inventory))
+    for plan in plans:
+        changed["all"]["children"][plan.group]["hosts"][plan.host]["ansible_host"] = container_name(lab, plan.host)
+    path = lab.settings.state / f"{name}-inventory.yml"
+    path.write_text(yaml.safe_dump(changed, sort_keys=False, allow_unicode=True))
+    return path

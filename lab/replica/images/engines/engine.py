@@ -1,0 +1,78 @@
+"""One engine: its image, its builder, what it can do."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Any
+
+import docker
+import yaml
+
+from lab.core.capabilities import CAPABILITIES, Capabilities
+from lab.core.errors import BadInput
+from lab.core.settings import ANSIBLE
+from lab.core.text import Say, Text
+
+Build = Callable[["Engine", docker.DockerClient, str, Say], str]
+
+
+@dataclass(frozen=True)
+class Engine:
+    """An engine of the lab. references: where the image that it derives from is published, none when it is built from
+    the base image. environment: what the container contract needs beside the passwords. service: the name clients
+    connect to. processors: what its image is published for, as `uname -m` has them."""
+
+    name: str
+    references: tuple[str, ...]
+    sid: str
+    build: Build
+    service: str
+    data: str = "/opt/oracle/oradata"
+    environment: Mapping[str, str] = field(default_factory=dict)
+    processors: tuple[str, ...] = ("x86_64", "aarch64")
+
+    def image(self, client: docker.DockerClient, base: str, say: Say) -> str:
+        """The image that database servers are made from. Raises MachineNotReady, StepFailed."""
+        return self.build(self, client, base, say)
+
+    @property
+    def can(self) -> Capabilities:
+        """What it can do."""
+        return CAPABILITIES[self.name]
+
+    @cached_property
+    def _role(self) -> dict[str, Any]:
+        return self._variables(self.name)
+
+    def _variables(self, file: str) -> dict[str, Any]:
+        path = ANSIBLE / "roles" / "db_engine" / "vars" / f"{file}.yml"
+        try:
+            document = yaml.safe_load(path.read_text())
+        except (OSError, yaml.YAMLError) as error:
+            raise BadInput(
+                Text(f"The engine {self.name} has no usable variables", f"数据库引擎 {self.name} 没有可用的变量"),
+                where=f"{path}: {error}",
+            ) from None
+        return dict(document)
+
+    @property
+    def seconds(self) -> dict[str, int]:
+        """What it may take by itself, unless a lab says otherwise: start, stop, probe."""
+        return dict(self._variables("main")["__db_engine_seconds"][self.name])
+
+    @property
+    def user(self) -> str:
+        """The OS user that the database runs as."""
+        return str(self._role["db_engine_user"])
+
+    @property
+    def process_pattern(self) -> str:
+        """For `pgrep -f`: the processes of an open database. From the role's variables, which the server uses too."""
+        return str(self._role["db_engine_process_pattern"])
+
+    @property
+    def verbs(self) -> dict[str, str]:
+        """start, stop, probe, … -> the command in the image."""
+        return dict(self._role["db_engine_verbs"])

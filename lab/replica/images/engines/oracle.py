@@ -1,0 +1,178 @@
+"""Database servers with a published Oracle image's files inside: all else of theirs is as with every engine."""
+
+from __future__ import annotations
+
+import io
+import os
+import platform
+import shlex
+import subprocess
+import tarfile
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import docker
+from docker.errors import APIError, BuildError
+
+from lab.core.errors import MachineNotReady, StepFailed
+from lab.core.text import SEMICOLON, Say, Text, labelled
+from lab.replica.docker.labels import of_cache
+from lab.replica.images.content import add_file, cause_of, digest, source_files, tree_digest
+from lab.replica.images.engines.engine import Engine
+
+HERE = Path(__file__).resolve().parent / "oracle_image"
+PULL_SECONDS = 1800
+ASK_SECONDS = 30
+
+
+def references(engine: Engine) -> tuple[str, ...]:
+    """Where the image is looked for, in this order: what LAB_ORACLE_IMAGE names, or else where it is published.
+    Nowhere for an engine that is built here."""
+    named = os.environ.get("LAB_ORACLE_IMAGE")
+    return (named,) if named and engine.references else engine.references
+
+
+def image_environment(engine: Engine, declared: Mapping[str, Any]) -> str:
+    """What the image's programs are run with, as a part of our scripts. declared: the `Config` of the image."""
+    arrays = {
+        "DECLARED": declared.get("Env") or (),
+        "ENTRYPOINT": [*(declared.get("Entrypoint") or ()), *(declared.get("Cmd") or ())],
+        "NEW_DATABASE": [f"{key}={value}" for key, value in engine.environment.items()],
+    }
+    lines = [f"{name}=({' '.join(map(shlex.quote, words))})" for name, words in arrays.items()]
+    return "\n".join([*lines, f"LAB_SERVICE={engine.service}", ""])
+
+
+def build_oracle_image(engine: Engine, client: docker.DockerClient, base: str, say: Say) -> str:
+    """The image's tag; built unless one of the same content is there. Raises MachineNotReady (Oracle's image cannot be
+    had), StepFailed (its files are not as expected)."""
+    reference = _obtained(engine, client, say)
+    published = client.images.get(reference)
+    environment = image_environment(engine, published.attrs["Config"])
+    content = digest(published.id, client.images.get(base).id, environment, tree_digest(HERE))
+    tag = f"lab-{engine.name}:{content}"
+    if not client.images.list(name=tag):
+        say(
+            Text(f"building the database server's image from {reference}", f"正在用 {reference} 构建数据库服务器的镜像")
+        )
+        _build(engine, client, tag, content, environment, {"PUBLISHED": reference, "BASE_IMAGE": base})
+    return tag
+
+
+def _obtained(engine: Engine, client: docker.DockerClient, say: Say) -> str:
+    """The first of the references that is on this machine, or can be pulled."""
+    wanted = references(engine)
+    for reference in wanted:
+        if client.images.list(name=reference):
+            return reference
+    if foreign := _foreign(engine):
+        raise unobtainable(engine, foreign)
+    failures = []
+    for reference in wanted:
+        say(Text(f"pulling {reference}", f"正在下载 {reference}"))
+        failure = _pull(reference)
+        if not failure:
+            return reference
+        failures.append(labelled(reference, failure))
+    raise unobtainable(engine, SEMICOLON.join(failures))
+
+
+def _foreign(engine: Engine) -> str:
+    """Empty where the published image is for this machine's processor, else why it is not."""
+    own = platform.machine()
+    fits = own in engine.processors or references(engine) != engine.references
+    return (
+        ""
+        if fits
+        else Text("it is published for {}, and this machine is {}", "它只适用于 {}，而本机是 {}").format(
+            ", ".join(engine.processors), own
+        )
+    )
+
+
+def unobtainable(engine: Engine, why: str) -> MachineNotReady:
+    """What to do where no image can be had."""
+    registry = Text(
+        "Give Docker a registry that has {}, or `docker load` it, or name another one in LAB_ORACLE_IMAGE, or use "
+        "--engine standin",
+        "请为 Docker 配置含有 {} 的镜像仓库，或用 `docker load` 导入，或在 LAB_ORACLE_IMAGE 中另行指定，或使用 "
+        "--engine standin",
+    ).format(references(engine)[0])
+    return MachineNotReady(
+        Text("The image of the engine {} is not available", "无法获取数据库引擎 {} 的镜像").format(engine.name),
+        where=why,
+        todo=Text("Use --engine oracle-free, or --engine standin", "请使用 --engine oracle-free 或 --engine standin")
+        if _foreign(engine)
+        else registry,
+    )
+
+
+def digest_of(engine: Engine, client: docker.DockerClient) -> str:
+    """Which of the images it is that is on this machine: its name in a registry by content, or its own number."""
+    for reference in references(engine):
+        for image in client.images.list(name=reference):
+            return str((image.attrs.get("RepoDigests") or [image.id])[0])
+    return ""
+
+
+def obtainable(engine: Engine, client: docker.DockerClient) -> str:
+    """Empty where the engine's image is on this machine, or a registry has it; else why not. Nothing is pulled."""
+    failures = []
+    for reference in references(engine):
+        if client.images.list(name=reference) or not (failure := _foreign(engine) or _asked(reference)):
+            return ""
+        failures.append(labelled(reference, failure))
+    return SEMICOLON.join(failures)
+
+
+def _asked(reference: str) -> str:
+    """Empty where a registry has it, else the last line of what went wrong."""
+    return _docker(["manifest", "inspect", reference], ASK_SECONDS)
+
+
+def _pull(reference: str) -> str:
+    """The same of pulling it."""
+    return _docker(["pull", "--quiet", reference], PULL_SECONDS)
+
+
+def _docker(words: list[str], seconds: int) -> str:
+    command = ["docker", *words]
+    try:
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=seconds)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return str(error)
+    return (done.stderr.strip().splitlines() or [Text("no output", "没有输出")])[-1][:200] if done.returncode else ""
+
+
+def _build(
+    engine: Engine, client: docker.DockerClient, tag: str, content: str, environment: str, arguments: dict[str, str]
+) -> None:
+    with io.BytesIO(build_context(environment)) as context:
+        try:
+            client.images.build(
+                fileobj=context,
+                custom_context=True,
+                tag=tag,
+                buildargs=arguments,
+                labels=of_cache(engine.name, content),
+                rm=True,
+                forcerm=True,
+            )
+        except (BuildError, APIError) as error:
+            reference = arguments["PUBLISHED"]
+            raise StepFailed(
+                Text(f"{reference} could not be made a database server", f"无法用 {reference} 构建数据库服务器"),
+                where=cause_of(error),
+            ) from None
+
+
+def build_context(environment: str) -> bytes:
+    """A tar of the Dockerfile, our scripts and what `image_environment` gave."""
+    target = io.BytesIO()
+    with tarfile.open(fileobj=target, mode="w") as archive:
+        add_file(archive, "Dockerfile", (HERE / "Dockerfile").read_bytes())
+        add_file(archive, "image.env", environment.encode())
+        for path in source_files(HERE / "bin"):
+            add_file(archive, f"bin/{path.name}", path.read_bytes(), path.stat().st_mode & 0o111)
+    return target.getvalue()

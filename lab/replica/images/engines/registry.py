@@ -1,0 +1,53 @@
+"""Every engine there is."""
+
+from __future__ import annotations
+
+import docker
+
+from lab.core.errors import BadInput, one_of
+from lab.core.text import Say, Text
+from lab.replica.images.engines.engine import Engine
+from lab.replica.images.engines.oracle import build_oracle_image
+from lab.replica.images.standin import build_standin_image
+
+
+def _standin(engine: Engine, client: docker.DockerClient, base: str, say: Say) -> str:
+    return build_standin_image(client, base, say)
+
+
+ENGINES = {
+    engine.name: engine
+    for engine in (
+        Engine(
+            name="standin",
+            references=(),
+            sid="XE",
+            build=_standin,
+            service="XEPDB1",
+        ),
+        Engine(
+            name="oracle-xe",
+            references=("gvenzl/oracle-xe:21", "ghcr.io/gvenzl/oracle-xe:21"),
+            sid="XE",
+            build=build_oracle_image,
+            service="XEPDB1",
+            processors=("x86_64",),
+        ),
+        Engine(
+            name="oracle-free",
+            references=("gvenzl/oracle-free:23", "ghcr.io/gvenzl/oracle-free:23"),
+            sid="FREE",
+            build=build_oracle_image,
+            service="XEPDB1",
+            # This image's own pluggable database is FREEPDB1; the lab's clients ask for XEPDB1 on every engine.
+            environment={"ORACLE_DATABASE": "XEPDB1"},
+        ),
+    )
+}
+
+
+def engine(name: str) -> Engine:
+    """The engine of this name. Raises BadInput."""
+    if name not in ENGINES:
+        raise BadInput(Text(f"Unknown engine {name!r}", f"没有数据库引擎 {name!r}"), todo=one_of(ENGINES))
+    return ENGINES[name]

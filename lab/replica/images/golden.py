@@ -1,0 +1,109 @@
+"""The golden data: a database with the hospital's schema and data in it, made once and copied into each new lab."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import Any
+
+import docker
+import yaml
+
+from lab.core.settings import ANSIBLE
+from lab.core.text import Say, Text
+from lab.core.topology import Topology
+from lab.replica.docker.execution import run_in_container
+from lab.replica.docker.labels import of_cache, of_lab
+from lab.replica.docker.servers import NEEDS, ORADATA
+from lab.replica.docker.volume import pack
+from lab.replica.images.builder import booted_container, container_name
+from lab.replica.images.content import digest, roles_digest, roles_of
+from lab.replica.images.payload import payload_digest, payload_variables
+from lab.replica.playbook import HasSettings, run_playbook
+
+PLAYBOOK, GROUP, HOST = ANSIBLE / "golden.yml", "dbservers", "golden"
+ON_A_VOLUME = ("env", "LAB_STORAGE_KIND=volume")  # there is no array yet whose LUN could be used
+
+
+@dataclass(frozen=True)
+class Golden:
+    """Makes and names one lab's golden image. image: of a server with a database."""
+
+    client: docker.DockerClient
+    lab: HasSettings
+    topology: Topology
+    image: str
+    secrets: dict[str, Any]
+    say: Say
+
+    def ensure(self) -> str:
+        """The golden image's name, made if need be. Raises StepFailed; nothing half made is left."""
+        tag = self.tag()
+        if not self.client.images.list(name=tag):
+            self._make(tag)
+        return tag
+
+    def tag(self) -> str:
+        """Changes with the engine, the schema, the data's size and the passwords inside."""
+        roles = roles_of(PLAYBOOK, GROUP)
+        content = digest(
+            self.client.images.get(self.image).id,
+            roles_digest(roles, PLAYBOOK),
+            [payload_digest(role) for role in roles],
+            self.topology.settings.size,
+            [self.secrets["oracle_password"], self.secrets["his_password"]],
+            self.topology.lun_bytes,
+        )
+        return f"lab-{self.topology.settings.name}-oradata:{content}"
+
+    def _make(self, tag: str) -> None:
+        self.say(Text("creating the hospital's database", "正在生成医院的数据库"))
+        with self.volume() as volume:
+            with self.server(volume) as name:
+                self.create(name)
+                self.fill(name)
+                run_in_container(name, [*ON_A_VOLUME, "lab-engine", "stop"], timeout=120)
+                run_in_container(name, [*ON_A_VOLUME, "lab-storage", "detach"], timeout=60)
+            settings = self.topology.settings
+            labels = {**of_cache("golden", tag.rsplit(":", 1)[1]), **of_lab(settings, "golden")}
+            pack(self.client, settings, volume, self.image, tag, labels, self.topology.lun_bytes)
+
+    @contextmanager
+    def volume(self) -> Iterator[str]:
+        """A volume for a database, for a while."""
+        name = f"{self.topology.settings.name}-build-oradata"
+        self._remove(name)
+        self.client.volumes.create(name, labels=of_lab(self.topology.settings, "build"))
+        try:
+            yield name
+        finally:
+            self._remove(name)
+
+    @contextmanager
+    def server(self, volume: str) -> Iterator[str]:
+        """The name of a database server's container by itself, with the rights that one has."""
+        needs = NEEDS["dbserver"]
+        rights = {"capabilities": needs.capabilities, "mounts": needs.mounts, "binds": (f"{volume}:{ORADATA}:rw",)}
+        with booted_container(self.client, self.lab, HOST, self.image, **rights):
+            yield container_name(self.lab, HOST)
+
+    def create(self, container: str) -> None:
+        """A new database, open. Raises StepFailed."""
+        run_in_container(container, [*ON_A_VOLUME, "lab-storage", "attach"], timeout=60)
+        run_in_container(container, [*ON_A_VOLUME, "lab-engine", "start"], timeout=900)
+        run_in_container(container, ["resetPassword"], timeout=60, stdin=self.secrets["oracle_password"] + "\n")
+
+    def fill(self, container: str) -> None:
+        """The hospital's schema and data in it. Raises StepFailed."""
+        inventory = self.lab.settings.state / "golden-inventory.yml"
+        shared = self.topology.inventory["all"]["vars"]
+        hosts = {HOST: {"ansible_host": container}}
+        inventory.write_text(yaml.safe_dump({"all": {"vars": shared, "children": {GROUP: {"hosts": hosts}}}}))
+        variables = payload_variables(roles_of(PLAYBOOK, GROUP))
+        run_playbook(self.lab, PLAYBOOK, variables, inventory=inventory, log_name="golden", tags=["run"], timeout=900)
+
+    def _remove(self, volume: str) -> None:
+        for leftover in self.client.volumes.list(filters={"name": volume}):
+            if leftover.name == volume:
+                leftover.remove(force=True)

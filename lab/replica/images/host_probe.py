@@ -1,0 +1,106 @@
+"""Try on one throwaway server what a replica needs of this machine."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+
+import docker
+from docker.errors import DockerException
+from docker.models.containers import Container
+
+from lab.core.errors import LabError, MachineNotReady
+from lab.core.text import Say, Text
+from lab.replica.docker.execution import run_in_container
+from lab.replica.docker.labels import of_lab
+from lab.replica.docker.lock import build_lock
+from lab.replica.docker.servers import NEEDS
+from lab.replica.images.base import ensure_base
+from lab.replica.images.builder import booted_container
+from lab.replica.images.payload import make_payload
+from lab.replica.playbook import HasSettings
+from lab.services.bmc.silence import silence
+
+PORT = 1521
+BOOT = Text("boot a server", "启动服务器")
+TODO = Text("Correct that, or use the virtual machine: `vagrant up`", "请排除该问题，或改用虚拟机：`vagrant up`")
+
+
+def missing_abilities(client: docker.DockerClient, lab: HasSettings, say: Say) -> Iterator[LabError]:
+    """Yield an error for each thing that this machine cannot do. Raises LabError if no base image can be built."""
+    with build_lock(say):
+        image = ensure_base(client, say)
+    with ExitStack() as stack:
+        try:
+            with _trying(BOOT, say):
+                server = stack.enter_context(_server(client, lab, image))
+        except MachineNotReady as error:
+            yield error
+            return
+        for ability, attempt in ABILITIES.items():
+            try:
+                with _trying(ability, say):
+                    attempt(server)
+            except MachineNotReady as error:
+                yield error
+
+
+@contextmanager
+def _trying(ability: str, say: Say) -> Iterator[None]:
+    say(Text("trying to {}", "正在尝试{}").format(ability))
+    try:
+        yield
+    except (LabError, DockerException, OSError) as error:
+        cause = error.where or error.what if isinstance(error, LabError) else str(error)
+        raise MachineNotReady(
+            Text("This machine cannot {}", "本机无法{}").format(ability), where=cause, todo=TODO
+        ) from None
+
+
+@contextmanager
+def _server(client: docker.DockerClient, lab: HasSettings, image: str) -> Iterator[Container]:
+    """Boot a server with a database server's rights, on an internal network as the replica has them."""
+    name = f"{lab.settings.name}-doctor"
+    leftovers = [network for network in client.networks.list() if network.name == name]
+    network = (
+        leftovers[0] if leftovers else client.networks.create(name, internal=True, labels=of_lab(lab.settings, "build"))
+    )
+    rights = {"capabilities": NEEDS["dbserver"].capabilities, "mounts": True, "networks": ((name, ""),)}
+    try:
+        with booted_container(client, lab, "doctor", image, **rights) as server:
+            server.reload()
+            yield server
+    finally:
+        network.remove()
+
+
+def _enter(server: Container) -> None:
+    for user in (None, "root"):  # with nsenter, as the lab does, and with `docker exec`, as Ansible does
+        run_in_container(str(server.name), ["true"], user=user)
+
+
+def _reach(server: Container) -> None:
+    run_in_container(str(server.name), ["systemd-run", f"--socket-property=ListenStream=0.0.0.0:{PORT}", "sleep", "60"])
+    (network,) = server.attrs["NetworkSettings"]["Networks"].values()
+    socket.create_connection((network["IPAddress"], PORT), timeout=5).close()
+
+
+def _filter(server: Container) -> None:
+    silence(server.attrs["State"]["Pid"])
+
+
+def _mount(server: Container) -> None:
+    payload = make_payload("db_storage")
+    assert payload
+    server.put_archive("/opt", payload.tarball.read_bytes())
+    command = ["unshare", "--mount", "env", "PYTHONPATH=/opt", "python3", "-m", "lab.services.array.selftest"]
+    run_in_container(str(server.name), command, user="root")  # with a user, it has only the container's own rights
+
+
+ABILITIES: dict[str, Callable[[Container], None]] = {
+    Text("run a command on a server", "在服务器上执行命令"): _enter,
+    Text("reach a server's address", "访问服务器的地址"): _reach,
+    Text("filter a server's packets", "过滤服务器的数据包"): _filter,
+    Text("mount a loop device over FUSE", "挂载基于 FUSE 的回环设备"): _mount,
+}

@@ -1,0 +1,216 @@
+"""What roles install of our own: a tarball of a package, and one of the libraries that it needs, both made here.
+
+`python -m lab.replica.images.payload` makes them all, and prints the variables that `ansible/site.yml` takes for them.
+"""
+
+from __future__ import annotations
+
+import gzip
+import io
+import json
+import platform
+import re
+import tarfile
+import tempfile
+import threading
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from lab.core.errors import StepFailed
+from lab.core.plugins import DEFAULT_SITE_FOLDER, LOADER_FILES
+from lab.core.settings import PROJECT, state_root
+from lab.core.text import CATALOGUE, Text
+from lab.replica.images import installer
+from lab.replica.images.content import digest, source_files, tree_digest
+
+# role -> the package below lab/ that it installs, and modules beside it that the package imports.
+PACKAGES = {
+    "app_server": "sample/his",
+    "his_schema": "sample/his",
+    "bmc": "services/bmc",
+    "emergency_server": "services/emergency",
+    "db_storage": "services/array",
+    "disk_array": "services/array",
+}
+# What a package imports beside itself.
+BESIDE = {
+    "services/emergency": ("core/errors.py", "core/text.py"),
+    "sample/his": ("services/dbclient/*.py", "core/text.py"),
+}
+# The Python of the servers (Debian 12), whatever Python this machine has.
+PIP_PLATFORMS = ("manylinux_2_28", "manylinux_2_17", "manylinux2014")
+LOCKED = ("--python-version", "3.11", "--only-binary", ":all:", "--no-deps", "--require-hashes")
+TARBALLS = (".tar", ".tar.gz", ".tgz", ".tar.xz", ".tar.bz2")
+NOT_PACKED = ("bin", ".lock")
+# Of the replica's servers, which are containers on this machine.
+PROCESSOR = platform.machine()
+
+
+@dataclass(frozen=True)
+class Payload:
+    """The files for one role: `<role>_payload` and `<role>_libraries` are these paths."""
+
+    role: str
+    tarball: Path
+    libraries: Path | None
+
+    def variables(self) -> dict[str, str]:
+        """As the role's Ansible variables."""
+        made = {f"{self.role}_payload": str(self.tarball)}
+        return {**made, f"{self.role}_libraries": str(self.libraries)} if self.libraries else made
+
+
+def payload_digest(role: str) -> str:
+    """Changes when the code that the role installs, or its locked packages, change."""
+    package = PACKAGES.get(role)
+    return _package_digest(package) if package else ""
+
+
+def make_payload(role: str, project: Path = PROJECT) -> Payload | None:
+    """The role's tarballs, from the cache where nothing changed. project: the checkout whose code it is.
+    Raises StepFailed (no package index)."""
+    package = PACKAGES.get(role)
+    if package is None:
+        return None
+    source = project / "lab" / package
+    tarball = _cache("payloads") / f"lab-{source.name}-{_package_digest(package, project)}.tar.gz"
+    if not tarball.exists():
+        _write(tarball, _tar(package, project))
+    lock = source / "requirements.lock"
+    return Payload(role, tarball, library_tarball(lock) if lock.exists() else None)
+
+
+def payload_variables(roles: Iterable[str]) -> dict[str, str]:
+    """`<role>_payload` and `<role>_libraries` for these roles, made if need be. Raises StepFailed."""
+    payloads = [make_payload(role) for role in roles]
+    return {key: value for payload in payloads if payload for key, value in payload.variables().items()}
+
+
+def library_tarball(lock: Path) -> Path:
+    """The libraries of a lock file as the servers' Python imports them, made once per content of the lock. Raises
+    StepFailed."""
+    tarball = _cache("libraries") / f"{digest(lock.read_text())}-{PROCESSOR}.tar.gz"
+    if not tarball.exists():
+        with tempfile.TemporaryDirectory(prefix="lab-libraries-") as directory:
+            root = Path(directory)
+            _install(lock, root)
+            files = (path for path in sorted(root.rglob("*")) if path.is_file())
+            _write(tarball, _packed((f for f in files if f.relative_to(root).parts[0] not in NOT_PACKED), root))
+    return tarball
+
+
+def release_tarball(folder: Path) -> Path:
+    """Your application: the tarball that is all of this folder, or its files, packed once per content."""
+    files, tarball = source_files(folder), _cache("payloads") / f"own-{tree_digest(folder)}.tar.gz"
+    if len(files) == 1 and files[0].name.endswith(TARBALLS):
+        return files[0]
+    if not tarball.exists():
+        _write(tarball, _packed(files, folder))
+    return tarball
+
+
+def business_file(business: Mapping[str, Any]) -> Path:
+    """What the emergency server is told of your application (`lab.services.emergency.own.OwnBusiness`), as JSON."""
+    text = json.dumps(business, ensure_ascii=False, indent=1)
+    path = _cache("payloads") / f"own-{digest(text)}.json"
+    if not path.exists():
+        _write(path, text.encode())
+    return path
+
+
+def _install(lock: Path, directory: Path) -> None:
+    platforms = [item for name in PIP_PLATFORMS for item in ("--platform", f"{name}_{PROCESSOR}")]
+    result = installer.install(
+        [*LOCKED, "--target", str(directory), "-r", str(lock)],
+        for_uv=["--python-platform", f"{PROCESSOR}-manylinux_2_28"],
+        for_pip=["--no-compile", *platforms],
+    )
+    if result.returncode:
+        last = (result.stderr.strip().splitlines() or [Text("no output", "没有输出")])[-1]
+        raise StepFailed(
+            Text("pip could not install the locked packages", "pip 无法安装所需的软件包"),
+            where=f"{lock}: {last}",
+            todo=Text("Check pip's index", "请检查 pip 的软件源"),
+        )
+
+
+def _cache(kind: str) -> Path:
+    directory = state_root() / "cache" / kind
+    directory.mkdir(parents=True, exist_ok=True)
+    return directory
+
+
+def _package_digest(package: str, project: Path = PROJECT) -> str:
+    root = project / "lab"
+    beside = [path.read_text(encoding="utf-8") for path in _beside(package, root)]
+    beside += _catalogues(package, project).values()
+    own = tree_digest(root / package)
+    return digest(own, beside) if beside else own
+
+
+def _plugin_files(name: str) -> list[Path]:
+    """List the default site's plug-in for a program, its package of the same name, and what loads them."""
+    plugin = DEFAULT_SITE_FOLDER / "plugins" / f"{name}.py"
+    if not plugin.exists():
+        return []
+    packages = [folder / "__init__.py" for folder in (DEFAULT_SITE_FOLDER, plugin.parent)]
+    return [*LOADER_FILES, *packages, plugin, *source_files(DEFAULT_SITE_FOLDER / name)]
+
+
+def _beside(package: str, root: Path) -> list[Path]:
+    imported = [path for pattern in BESIDE.get(package, ()) for path in root.glob(pattern)]
+    return sorted(imported + _plugin_files(Path(package).name))
+
+
+def _catalogues(package: str, project: Path) -> dict[Path, str]:
+    """Cut the catalogue down to the messages of the shipped files, so that no other message rebuilds an image."""
+    root, catalogue = project / "lab", project / CATALOGUE.relative_to(PROJECT)
+    beside = _beside(package, root)
+    if catalogue.with_name("text.py") not in beside or not catalogue.exists():
+        return {}
+    shipped = [f" lab/{package}/", *(f" {path.relative_to(project)}" for path in beside)]
+    entries = catalogue.read_text(encoding="utf-8").split("\n\n")
+    used = (entry for entry in entries if any(location in entry for location in shipped))
+    return {catalogue: "".join(sorted(re.sub(r"\n#(?!,).*", "", f"\n{entry.strip()}\n") for entry in used))}
+
+
+def _tar(package: str, project: Path) -> bytes:
+    """The package, and what it imports beside itself."""
+    root = project / "lab"
+    files = {*_beside(package, root), *source_files(root / package)}
+    markers = {root / folder / "__init__.py" for path in files for folder in path.relative_to(root).parents}
+    files.update(filter(Path.exists, markers))
+    return _packed(sorted(files), project, _catalogues(package, project))
+
+
+def _packed(files: Iterable[Path], root: Path, excerpts: Mapping[Path, str] | None = None) -> bytes:
+    """Pack a reproducible tarball. excerpts: further files, each with the text to pack in place of its own."""
+    plain = io.BytesIO()
+    with tarfile.open(fileobj=plain, mode="w", format=tarfile.PAX_FORMAT) as archive:
+        for path in files:
+            archive.addfile(_entry(path, root), io.BytesIO(path.read_bytes()))
+        for path, text in (excerpts or {}).items():
+            entry = _entry(path, root)
+            entry.size = len(text.encode())
+            archive.addfile(entry, io.BytesIO(text.encode()))
+    return gzip.compress(plain.getvalue(), compresslevel=1, mtime=0)
+
+
+def _entry(path: Path, root: Path) -> tarfile.TarInfo:
+    entry = tarfile.TarInfo(str(path.relative_to(root)))
+    entry.size = path.stat().st_size
+    entry.mode = 0o755 if path.stat().st_mode & 0o100 else 0o644
+    return entry
+
+
+def _write(path: Path, content: bytes) -> None:
+    """Whole or not at all; another thread may be writing the same."""
+    fresh = path.with_suffix(f".{threading.get_ident()}.new")
+    fresh.write_bytes(content)
+    fresh.rename(path)
+
+
+if __name__ == "__main__":
+    print(json.dumps(payload_variables(sorted(PACKAGES)), indent=1))

@@ -1,0 +1,61 @@
+"""The stand-in's image: the base, PostgreSQL, the locked libraries and lab/standin, made once per content."""
+
+from __future__ import annotations
+
+import tarfile
+import tempfile
+from pathlib import Path
+from typing import IO
+
+import docker
+from docker.errors import APIError, BuildError
+
+from lab.core.errors import StepFailed
+from lab.core.settings import PROJECT
+from lab.core.text import Say, Text
+from lab.replica.docker.labels import of_cache
+from lab.replica.images.content import add_file, cause_of, digest, source_files, tree_digest
+from lab.replica.images.payload import library_tarball
+
+STANDIN = PROJECT / "lab" / "standin" / "src" / "standin"
+IMAGE = PROJECT / "lab" / "standin" / "image"
+
+
+def build_standin_image(client: docker.DockerClient, base_image: str, say: Say = lambda line: None) -> str:
+    """The image's tag; built unless one of the same content is there. Raises StepFailed."""
+    content = digest(client.images.get(base_image).id, tree_digest(STANDIN), tree_digest(IMAGE))
+    tag = f"lab-standin:{content}"
+    if client.images.list(name=tag):
+        return tag
+    say(Text("building the stand-in's image", "正在构建替身数据库的镜像"))
+    with tempfile.TemporaryFile() as context:
+        write_context(context, library_tarball(IMAGE / "requirements.lock"))
+        context.seek(0)
+        try:
+            client.images.build(
+                fileobj=context,
+                custom_context=True,
+                tag=tag,
+                buildargs={"BASE_IMAGE": base_image},
+                labels=of_cache("standin", content),
+                rm=True,
+                forcerm=True,
+            )
+        except (BuildError, APIError) as error:
+            raise StepFailed(
+                Text("The stand-in's image could not be built", "替身数据库的镜像构建失败"), where=cause_of(error)
+            ) from None
+    return tag
+
+
+def write_context(target: IO[bytes], libraries: Path) -> None:
+    """The build context as a tar: Dockerfile, files/, lab/standin, and the libraries' tarball."""
+    with tarfile.open(fileobj=target, mode="w", format=tarfile.PAX_FORMAT) as archive:
+        add_file(archive, "Dockerfile", (IMAGE / "Dockerfile").read_bytes())
+        for path in source_files(IMAGE / "files"):
+            add_file(
+                archive, f"files/{path.relative_to(IMAGE / 'files')}", path.read_bytes(), path.stat().st_mode & 0o111
+            )
+        for path in source_files(STANDIN):
+            add_file(archive, f"standin/{path.relative_to(STANDIN)}", path.read_bytes())
+        add_file(archive, "libraries.tar.gz", libraries.read_bytes())

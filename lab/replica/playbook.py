@@ -1,0 +1,234 @@
+"""Running a playbook: the one place that calls ansible-runner."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Protocol
+
+from lab.core.errors import StepFailed
+from lab.core.interruption import interruptible, kill_processes_with_env, work_of
+from lab.core.settings import ANSIBLE, PROJECT, LabSettings
+from lab.core.text import Text
+
+Event = dict[str, Any]
+OnEvent = Callable[[Event], None]
+GUARDED = ("-P", "-m", "lab.replica.guard")  # Python's arguments for ansible-playbook
+LAST_LINES = 15  # of a log, shown with a failure
+KEPT = ("playbook_on_task_start", "playbook_on_play_start", "runner_on_ok", "runner_on_failed", "runner_on_unreachable")
+
+
+class HasSettings(Protocol):
+    """What a playbook needs of a lab."""
+
+    @property
+    def settings(self) -> LabSettings: ...
+
+
+@dataclass(frozen=True)
+class Task:
+    """One finished task on one host. start/end: Unix seconds. status: ok, changed, skipped, failed or unreachable."""
+
+    play: str
+    name: str
+    host: str
+    status: str
+    start: float
+    end: float
+    message: str = ""
+
+
+@dataclass(frozen=True)
+class PlaybookResult:
+    """How a playbook ended. status: `successful`, `failed`, `canceled` or `timeout`; stats: host -> changed, ok, ..."""
+
+    status: str
+    plays: tuple[str, ...] = ()
+    tasks: tuple[Task, ...] = ()
+    failed: tuple[Task, ...] = ()
+    log: Path = Path()
+    stats: dict[str, dict[str, int]] = field(default_factory=dict)
+
+    @property
+    def ok(self) -> bool:
+        """True where every task on every host passed."""
+        return self.status == "successful"
+
+
+def run_playbook(
+    lab: HasSettings,
+    path: Path,
+    extra_vars: Mapping[str, Any] | None = None,
+    on_event: OnEvent | None = None,
+    *,
+    inventory: Path | None = None,
+    limit: str = "",
+    tags: Sequence[str] = (),
+    check: bool = True,
+    log_name: str = "",
+    timeout: int | None = None,
+) -> PlaybookResult:
+    """Run one playbook against the lab, with its secrets as variables, and wait for its end.
+
+    on_event: called with every ansible-runner event as it happens. The log is `<state>/logs/<log_name>.log`.
+    Raises StepFailed where `check` and a task failed; the line names the first failed task and the log. Ctrl-C ends the
+    playbook and is raised afterwards.
+    """
+    import ansible_runner  # slow to import, and not needed by a command that runs no playbook
+
+    settings = lab.settings
+    name = log_name or path.stem
+    log = settings.state / "logs" / f"{name}.log"
+    log.parent.mkdir(parents=True, exist_ok=True)
+    collector = _Collector(on_event)
+    with (
+        interruptible() as stop,
+        tempfile.TemporaryDirectory(prefix="lab-ansible-", ignore_cleanup_errors=True) as private,
+    ):
+        try:
+            runner = ansible_runner.run(
+                private_data_dir=private,
+                binary=sys.executable,
+                inventory=str(inventory or settings.inventory),
+                cmdline=shlex.join([*GUARDED, str(path), *_options(settings, limit, tags, extra_vars, Path(private))]),
+                envvars=_environment(settings),
+                event_handler=collector,
+                cancel_callback=stop,
+                quiet=True,
+                settings={"suppress_env_files": True, "pexpect_timeout": 1},  # how soon it looks for Ctrl-C
+                timeout=timeout,
+                project_dir=str(ANSIBLE),
+            )
+        finally:
+            kill_processes_with_env(private)
+        _keep_log(Path(private), log)
+    result = collector.result(runner.status, log)
+    if check and not result.ok:
+        raise _failure(path, result)
+    return result
+
+
+def review_playbook(path: Path) -> str:
+    """Return a playbook's first syntax error, or the first thing in it that the guard refuses; "" if there is none."""
+    command, configuration = [sys.executable, *GUARDED, "--review", str(path)], _own_configuration()
+    result = subprocess.run(command, env=os.environ | configuration, input="", capture_output=True, text=True)
+    return (result.stdout.strip() or result.stderr.strip().rpartition("\n")[2] or "failed") if result.returncode else ""
+
+
+class _Collector:
+    """Turns the stream of events into tasks."""
+
+    def __init__(self, on_event: OnEvent | None) -> None:
+        self._on_event, self._plays, self._tasks = on_event, list[str](), list[Task]()
+        self._stats: dict[str, dict[str, int]] = {}
+
+    def __call__(self, event: Event) -> bool:
+        data = event.get("event_data") or {}
+        kind = event.get("event", "")
+        if kind == "playbook_on_play_start":
+            self._plays.append(str(data.get("play", "")))
+        elif kind == "playbook_on_stats":
+            self._stats = {key: dict(data.get(key) or {}) for key in ("ok", "changed", "failures", "dark", "skipped")}
+        elif kind.startswith("runner_on_") and kind not in ("runner_on_start",):
+            self._tasks.append(_task(kind, data))
+        if self._on_event is not None:
+            self._on_event(event)
+        return False
+
+    def result(self, status: str, log: Path) -> PlaybookResult:
+        failed = tuple(task for task in self._tasks if task.status in ("failed", "unreachable"))
+        hosts = sorted({host for counts in self._stats.values() for host in counts})
+        stats = {host: {key: counts.get(host, 0) for key, counts in self._stats.items()} for host in hosts}
+        return PlaybookResult(status, tuple(self._plays), tuple(self._tasks), failed, log, stats)
+
+
+def _task(kind: str, data: dict[str, Any]) -> Task:
+    answer = data.get("res") or {}
+    status = {"runner_on_failed": "failed", "runner_on_unreachable": "unreachable", "runner_on_skipped": "skipped"}.get(
+        kind, "changed" if answer.get("changed") else "ok"
+    )
+    if status == "failed" and data.get("ignore_errors"):
+        status = "ok"
+    message = str(answer.get("msg") or answer.get("stderr") or "") if status in ("failed", "unreachable") else ""
+    start, end = _seconds(data.get("start")), _seconds(data.get("end"))
+    return Task(
+        str(data.get("play", "")), str(data.get("task", "")), str(data.get("host", "")), status, start, end, message
+    )
+
+
+def _seconds(text: str | None) -> float:
+    from datetime import UTC, datetime
+
+    return datetime.fromisoformat(text).replace(tzinfo=UTC).timestamp() if text else 0.0
+
+
+def _options(
+    settings: LabSettings, limit: str, tags: Sequence[str], extra_vars: Mapping[str, Any] | None, private: Path
+) -> list[str]:
+    parts = [f"--limit={limit}"] if limit else []
+    parts += [f"--tags={','.join(tags)}"] if tags else []
+    if settings.secrets.exists():
+        parts.append(f"-e@{settings.secrets}")
+    if extra_vars:
+        file = private / "extra.json"
+        file.touch(mode=0o600)
+        file.write_text(json.dumps(dict(extra_vars), default=str))
+        parts.append(f"-e@{file}")
+    return parts
+
+
+def _environment(settings: LabSettings) -> dict[str, str]:
+    binaries, (mark, _, lab) = str(Path(sys.executable).parent), work_of(settings.state).partition("=")
+    return {
+        mark: lab,
+        "PATH": f"{binaries}:{os.environ.get('PATH', '/usr/bin:/bin')}",
+        **_own_configuration(),
+        **strategy_environment(),
+    }
+
+
+def _own_configuration() -> dict[str, str]:
+    """Select the lab's ansible.cfg, and drop the user's settings for production, which ansible-runner would pass on."""
+    for name in [name for name in os.environ if name.startswith("ANSIBLE_")]:
+        os.environ.pop(name, None)
+    return {"ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"), "LC_ALL": "C.UTF-8", "PYTHONPATH": str(PROJECT)}
+
+
+def strategy_environment() -> dict[str, str]:
+    """Mitogen's strategy, some four times as fast; Ansible's own where LAB_MITOGEN=0 asks for it."""
+    if os.environ.get("LAB_MITOGEN") == "0":
+        return {}
+    import ansible_mitogen
+
+    plugins = Path(ansible_mitogen.__file__).parent / "plugins" / "strategy"
+    return {"ANSIBLE_STRATEGY_PLUGINS": str(plugins), "ANSIBLE_STRATEGY": "mitogen_linear"}
+
+
+def _keep_log(private: Path, log: Path) -> None:
+    written = sorted(private.glob("artifacts/*/stdout"))
+    log.write_text("".join(path.read_text(errors="replace") for path in written))
+
+
+def _failure(path: Path, result: PlaybookResult) -> StepFailed:
+    last = "\n".join(result.log.read_text(errors="replace").rstrip().splitlines()[-LAST_LINES:])
+    if not result.failed:
+        return StepFailed(
+            Text("{} ended with the status {}", "{} 结束时的状态为 {}").format(path.name, result.status),
+            where=str(result.log),
+            todo=Text("Read the log", "请查看日志"),
+            log=last,
+        )
+    first = result.failed[0]
+    return StepFailed(
+        Text("{}: task {!r} failed on {}", "{}：任务 {!r} 在 {} 上失败").format(path.name, first.name, first.host),
+        where=first.message[:300],
+        todo=Text("See {}", "详见 {}").format(result.log),
+        log=last,
+    )

@@ -1,0 +1,341 @@
+"""One lab: building it, running commands in it, and removing it without a trace."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
+from pathlib import Path
+from typing import Any
+
+import docker
+from docker.errors import DockerException
+from docker.models.containers import Container
+
+from lab.core import settings as lab_settings
+from lab.core.errors import LabNotRunning, MachineNotReady
+from lab.core.settings import LabSettings, Variables
+from lab.core.text import Say, Text
+from lab.core.topology import Topology, read_topology
+from lab.replica.docker import cleanup, preflight
+from lab.replica.docker.array import console_status, replace_failed
+from lab.replica.docker.boot import start_services
+from lab.replica.docker.containers import RUNNING, ensure_all, find, remove_all
+from lab.replica.docker.engine import connect
+from lab.replica.docker.execution import Completed, run_in_container
+from lab.replica.docker.lock import lab_lock, others_at_work
+from lab.replica.docker.networks import check_subnet, ensure_networks, used_subnets
+from lab.replica.docker.orphans import remove_orphans
+from lab.replica.docker.secrets import ensure_secrets, read_secrets
+from lab.replica.docker.servers import Rack, volumes_of_class
+from lab.replica.docker.startup import StartupWatch
+from lab.replica.docker.status import EmergencyStatus, LabStatus, active_node, commits, emergency_status, status
+from lab.replica.docker.volume import ensure_disks, ensure_volume, filled_from, forget_fill
+from lab.replica.faults import registry
+from lab.replica.images.cleanup import prune
+from lab.replica.images.engines.registry import engine
+from lab.replica.images.payload import PACKAGES, payload_variables
+from lab.replica.images.store import Images, ImageStore
+from lab.replica.playbook import PlaybookResult, run_playbook
+from lab.replica.site.hospital import HospitalDatabase, hospital_of
+from lab.replica.site.loader import read_site
+
+
+def silent(_: str) -> None:
+    """A progress callback that says nothing."""
+
+
+@dataclass(frozen=True)
+class UpReport:
+    """What `up` did. started: hosts that were not running before; seconds: phase -> duration."""
+
+    started: list[str]
+    seconds: dict[str, float]
+
+
+@dataclass
+class Lab:
+    """A replica of the hospital's servers on this machine. Everything above the machine uses this class."""
+
+    settings: LabSettings
+    _seconds: dict[str, float] = field(default_factory=dict)
+    _say: Say = print
+
+    @cached_property
+    def topology(self) -> Topology:
+        """Hosts, networks and addresses. Raises BadInput."""
+        return read_topology(self.settings)
+
+    @cached_property
+    def client(self) -> docker.DockerClient:
+        """The Docker engine. Raises MachineNotReady."""
+        return connect(self._say)
+
+    @cached_property
+    def hospital(self) -> HospitalDatabase:
+        """Whose replica this is. Raises BadInput where something is wrong with your hospital's folder."""
+        return hospital_of(self)
+
+    @property
+    def secrets(self) -> dict[str, Any]:
+        """The lab's secrets. Raises BadInput before the first `up`."""
+        return read_secrets(self.settings.secrets)
+
+    def up(self, progress: Say = silent, *, new_data: bool = False) -> UpReport:
+        """Build what is missing, start what is down, and wait until the replica serves. Existing data are kept; with
+        `new_data`, data of another build are replaced by this build's. Raises LabError."""
+        self._seconds, self._say = {}, progress
+        with lab_lock(self.settings), engine_errors():
+            with self._phase("prepare"):
+                self._prepare(progress)
+            with self._phase("images"):
+                images = self.images(progress).ensure()
+            watch = StartupWatch(self.topology, progress)
+            with self._phase("start"):
+                progress(Text("starting the servers", "正在启动服务器"))
+                ensure_networks(self.client, self.topology)
+                self._storage(images.golden, progress, new_data)
+                started = self._start(images.hosts)
+                self._keep_record(images)
+            with self._phase("serve"):
+                self._wait_ready(watch, new_data=new_data)
+        return UpReport(started, self._seconds)
+
+    def _prepare(self, progress: Say) -> None:
+        running = sum(c.status == RUNNING for c in cleanup.containers_of(self.client, self.settings, "server"))
+        preflight.prepare(progress)
+        if missing := len(self.topology.manned) - running:
+            read_site(self.settings.site).review_playbooks()
+            self._look_at_the_machine(progress, missing)
+        cleanup.remove_leftovers(self.client, self.settings)
+        lab_settings.save(self.settings)
+        for warning in self.topology.warnings:
+            progress(Text("warning: {}", "警告：{}").format(warning))
+        for fault in registry.heal_all(self, look=False):
+            progress(
+                Text("healed {}, which a killed command left behind", "已清除上次中断时留下的故障：{}").format(fault)
+            )
+
+    def _look_at_the_machine(self, progress: Say, missing: int) -> None:
+        """Check that so many more servers can run on this machine. Raises MachineNotReady."""
+        progress(Text("checking this machine", "正在检查本机"))
+        if gone := remove_orphans(self.client, self.settings):
+            progress(Text("removed {} leftovers of deleted checkouts", "已清理残留 {} 项").format(gone))
+        preflight.check_no_namesake(self.client, self.settings)
+        check_subnet(self.settings, used_subnets(self.client, self.settings))
+        preflight.check(preflight.look(self.client), self.settings, missing)
+
+    def images(self, progress: Say = silent) -> ImageStore:
+        """The images of this lab, whose secrets and inventory are written for them."""
+        bmcs = self.topology.group("bmcs")
+        secrets = ensure_secrets(self.settings, {bmc.vars["powers"]: bmc.addresses["management"] for bmc in bmcs})
+        self.settings.bmc_authority.write_text(secrets["bmc_authority"])
+        self.topology.write_inventory()
+        return ImageStore(self.client, self, self.topology, secrets, progress)
+
+    def _keep_record(self, images: Images) -> None:
+        """Record the images that the servers run from, and remove the former ones, which nothing uses any more."""
+        record = json.dumps({"hosts": images.hosts, "golden": images.golden})
+        if not self._record.exists() or self._record.read_text() != record:
+            self._record.write_text(record)
+            prune(self.client, self.settings, images.all())
+
+    @property
+    def _record(self) -> Path:
+        """The images that the running lab was started from, so that `reset` needs no source."""
+        return self.settings.state / "images.json"
+
+    def _recorded(self) -> tuple[dict[str, str], str]:
+        try:
+            record = json.loads(self._record.read_text())
+            return record["hosts"], record["golden"]
+        except (OSError, ValueError, KeyError):
+            raise LabNotRunning(
+                Text(f"Lab {self.settings.name!r} is not up", f"环境 {self.settings.name!r} 没有启动"),
+                todo=Text("Run `lab up`", "请运行 `lab up`"),
+            ) from None
+
+    def _storage(self, golden: str, progress: Say, new_data: bool = True) -> None:
+        """Fill the shared storage with the hospital's data; a pair that runs on other data is stopped first."""
+        disks = volumes_of_class(self.topology, "disk")
+        there = filled_from(self.client, self.settings, disks)
+        if there is None or (new_data and there != golden):
+            progress(
+                Text("filling the disk array with the hospital's initial data", "正在向磁盘阵列写入医院的初始数据")
+            )
+            remove_all(self.client, self._servers_on_the_array())
+            ensure_disks(self.client, self.settings, disks, golden)
+        elif there != golden:
+            progress(
+                Text(
+                    "keeping the hospital's data, which an earlier build made; `lab reset` replaces them",
+                    "沿用以前生成的医院数据；`lab reset` 可重新生成",
+                )
+            )
+        for own in (*volumes_of_class(self.topology, "emergency"), *volumes_of_class(self.topology, "bmc")):
+            ensure_volume(self.client, self.settings, own)
+
+    def _start(self, images: Mapping[str, str]) -> list[str]:
+        """Switch everything on; returns the servers that were off. images: host -> image."""
+        rack = Rack(self.client, self.topology, dict(images))
+        ensure_all(self.client, [rack.engine_proxy()])
+        return ensure_all(self.client, rack.specs())
+
+    def _servers_on_the_array(self) -> list[Container]:
+        classes = ("dbserver", "controller", "disk")
+        names = {host.container for host in self.topology.hosts.values() if host.server_class in classes}
+        servers = cleanup.containers_of(self.client, self.settings, "server")
+        return [c for c in servers if c.name in names]
+
+    def await_boot(self, *hosts: str) -> None:
+        """Until these servers have booted, with every service that a boot starts. Raises TimedOut."""
+        containers = (self.topology.host(host).container for host in hosts)
+        start_services(containers, engine(self.settings.engine).seconds["start"])
+
+    def _wait_ready(self, watch: StartupWatch, *, new_data: bool = True) -> None:
+        progress = watch.say
+        progress(Text("waiting for the servers to boot", "正在等待服务器启动"))
+        self.await_boot(*(host.name for host in self.topology.manned))
+        watch.wait(
+            lambda: console_status(self.topology).owner,
+            60,
+            Text("a controller to own the disk array", "控制器接管磁盘阵列"),
+        )
+        for slot in replace_failed(self.topology):
+            progress(
+                Text(
+                    "disk {} of the array had failed and is being rebuilt", "磁盘阵列的 {} 号盘曾经失效，正在重建"
+                ).format(slot + 1)
+            )
+        progress(Text("waiting for the cluster to start the database", "正在等待集群启动数据库"))
+        timeout_s = 60 + max(60, engine(self.settings.engine).seconds["start"])
+        watch.wait(self.active, timeout_s, Text("the cluster to start the database", "集群启动数据库"))
+        self.hospital.prepare(progress, anew=new_data)
+        for name in self._should_serve():
+            progress(Text("waiting for a commit through {}", "正在等待 {} 恢复业务").format(name))
+            watch.wait(partial(commits, self.topology, name), 120, Text("{} to commit", "{} 恢复业务").format(name))
+        self.hospital.try_out(progress)
+
+    def _should_serve(self) -> tuple[str, ...]:
+        return tuple(host.name for host in self.topology.manned if host.server_class == "appserver")
+
+    def reset(self, progress: Say = silent) -> UpReport:
+        """Recreate every server from its image, with the initial data. Raises LabNotRunning, LabError."""
+        self._seconds = {}
+        with lab_lock(self.settings), engine_errors():
+            images, golden = self._recorded()
+            with self._phase("refill"):
+                progress(Text("restoring all servers and the initial data", "正在恢复所有服务器和初始数据"))
+                remove_all(self.client, cleanup.containers_of(self.client, self.settings, "server"))
+                for volume in volumes_of_class(self.topology, "emergency"):
+                    self.client.api.remove_volume(volume, force=True)
+                forget_fill(self.settings)
+                self._storage(golden, progress)
+            watch = StartupWatch(self.topology, progress)
+            with self._phase("start"):
+                started = self._start(images)
+            with self._phase("serve"):
+                self._wait_ready(watch)
+        return UpReport(started, self._seconds)
+
+    def status(self, *, ask_servers: bool = True) -> LabStatus:
+        """Read the servers' power, the disk array, and which application servers commit; `lab.replica.health` checks
+        the rest.
+
+        Without `ask_servers`, no command runs on any server: the active node and the storage paths stay unknown.
+        """
+        with engine_errors():
+            return status(self.client, self.topology, self._should_serve(), ask_servers=ask_servers)
+
+    def active(self) -> str | None:
+        """The database server that holds the service address now."""
+        with engine_errors():
+            return active_node(self.client, self.topology)
+
+    def emergency_status(self) -> EmergencyStatus | None:
+        """The state of the emergency server; None where it does not answer."""
+        return emergency_status(self.topology)
+
+    def apply(self, playbook: Path, variables: Mapping[str, str] | None = None, **options: Any) -> PlaybookResult:
+        """Run a playbook of ansible/ against the running lab, with every role's payload at hand, and these variables
+        above all others. Cold spares are left out unless `limit` names them."""
+        cold = [f"!{host.name}" for host in self.topology.hosts.values() if host.cold]
+        options.setdefault("limit", ":".join(["all", "localhost", *cold]))
+        return run_playbook(self, playbook, payload_variables(sorted(PACKAGES)) | dict(variables or {}), **options)
+
+    def reconfigure(self, variables: Variables) -> None:
+        """Other variables of the servers' roles; they hold from the next playbook on."""
+        self.settings = replace(self.settings, variables=variables)
+        self.__dict__.pop("topology", None)
+        lab_settings.save(self.settings)
+        self.topology.write_inventory()
+
+    def down(self, *, purge: bool = False, progress: Say = silent) -> dict[str, int]:
+        """Remove every container, network and volume; with purge also images, secrets and state."""
+        with lab_lock(self.settings), engine_errors():
+            progress(Text("removing the servers", "正在删除服务器"))
+            removed = cleanup.remove_lab(self.client, self.settings, progress)
+            forget_fill(self.settings)
+            self._record.unlink(missing_ok=True)
+            if purge:
+                if others := others_at_work(self.settings):
+                    progress(
+                        Text("leaving the images that {} may be about to use", "保留 {} 可能要用的镜像").format(
+                            ", ".join(others)
+                        )
+                    )
+                removed["images"] = cleanup.remove_images(self.client, self.settings.name if others else "")
+        if purge:
+            shutil.rmtree(self.settings.state, ignore_errors=True)
+        return removed
+
+    def container(self, host: str) -> Container:
+        """The container of a host, whatever its state. Raises BadInput for an unknown host, LabNotRunning."""
+        with engine_errors():
+            container = find(self.client, self.topology.host(host).container)
+        if container is None:
+            raise LabNotRunning(
+                Text(f"Lab {self.settings.name!r} has no {host}", f"环境 {self.settings.name!r} 中没有 {host}"),
+                todo=Text("Run `lab up`", "请运行 `lab up`"),
+            )
+        return container
+
+    def exec(
+        self,
+        host: str,
+        argv: Sequence[str],
+        *,
+        timeout: float = 30.0,
+        check: bool = True,
+        stdin: str = "",
+        user: str | None = None,
+    ) -> Completed:
+        """Run a command on a host; see `run_in_container`."""
+        return run_in_container(
+            self.topology.host(host).container, argv, timeout=timeout, check=check, stdin=stdin, user=user
+        )
+
+    @contextmanager
+    def _phase(self, name: str) -> Iterator[None]:
+        begin = time.monotonic()
+        try:
+            yield
+        finally:
+            self._seconds[name] = round(time.monotonic() - begin, 2)
+
+
+@contextmanager
+def engine_errors() -> Iterator[None]:
+    """Turns the Docker engine's own errors into one line."""
+    try:
+        yield
+    except DockerException as error:
+        raise MachineNotReady(
+            Text("The Docker engine refused", "Docker 拒绝了操作"),
+            where=str(error),
+            todo=Text("See the engine's log", "详见 Docker 的日志"),
+        ) from error

@@ -1,0 +1,402 @@
+"""The schema of your hospital in the replica's database, and the lab's ledger beside it.
+
+Each operation's transaction also writes its key into the ledger: this is how lost and doubled operations are found
+without knowing anything of the schema.
+"""
+
+from __future__ import annotations
+
+import re
+import uuid
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from dataclasses import asdict, dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+import httpx
+import oracledb
+
+from lab.core.errors import BadInput, StepFailed
+from lab.core.privacy import keys_only, masked
+from lab.core.text import SEMICOLON, Say, Text
+from lab.core.wait import wait_until
+from lab.replica.comparison import Contents, Writes
+from lab.replica.images.content import digest
+from lab.replica.site.dump import is_dump
+from lab.replica.site.operation import HTTP, KEY, LEDGER, Operation, statements_of
+from lab.replica.site.reach import (
+    changed_by,
+    changes,
+    inserted_binds,
+    lasting_data,
+    read_reach,
+    read_writes,
+    stored_code,
+)
+from lab.replica.site.request import HttpRequest
+from lab.replica.site.rows import fill
+from lab.replica.site.site import DATABASE, Site
+from lab.replica.snapshot import Snapshot
+from lab.replica.statements import run_script, uncompiled
+from lab.services.dbclient.owner import ensure_owner
+
+# As lab/services/dbclient/operations.py uses it; the name of the constraint is how a key that is there already is
+# noticed.
+TABLE = f"""
+CREATE TABLE {LEDGER} (
+  op_key        VARCHAR2(64 CHAR)  CONSTRAINT {LEDGER}_pk PRIMARY KEY,
+  kind          VARCHAR2(30 CHAR)  NOT NULL,
+  request_hash  VARCHAR2(64 CHAR),
+  answer        VARCHAR2(4000 CHAR),
+  instance      VARCHAR2(30 CHAR),
+  created_at    TIMESTAMP(6)       DEFAULT SYSTIMESTAMP NOT NULL
+)"""
+WRITE = f"INSERT INTO {LEDGER} (op_key, kind) VALUES (:1, :2)"
+KEY_COLUMNS = """SELECT LOWER(column_name) FROM user_cons_columns
+  WHERE constraint_name IN (SELECT constraint_name FROM user_constraints WHERE constraint_type IN ('P', 'R'))"""
+SCHEMA = "(schema)"  # the kind of the row that says which schema this is; written when it is complete
+NO_SUCH_TABLE = 942
+MOST = 1000  # rows that are looked at, of any SELECT of the site's
+
+
+@dataclass(frozen=True)
+class SiteDatabase:
+    """dsn: the service address. password: of the schema's owner; administrator: SYSTEM's. appservers: the application
+    servers that have patients, with their URLs. load: imports a Data Pump file, and says what it held.
+    alone: as long as it lasts, the site's application is not logged on."""
+
+    site: Site
+    dsn: str
+    password: str = field(repr=False)
+    administrator: str = field(repr=False)
+    appservers: Mapping[str, str] = field(default_factory=dict)
+    load: Callable[[Path], str] = field(default=lambda _: "")
+    alone: Callable[[], AbstractContextManager[None]] = nullcontext
+
+    @contextmanager
+    def connect(self, user: str = "") -> Iterator[oracledb.Connection]:
+        """A session of the owner, or another account. Raises StepFailed for whatever the database refuses in it."""
+        name, password = (user, self.administrator) if user else self.account
+        try:
+            with oracledb.connect(user=name, password=password, dsn=self.dsn, tcp_connect_timeout=3) as connection:
+                yield connection
+        except oracledb.Error as error:
+            raise StepFailed(
+                Text("{} cannot work in the replica's database", "{} 无法使用副本的数据库").format(name.upper()),
+                where=str(error),
+            ) from None
+
+    @property
+    def account(self) -> tuple[str, str]:
+        """The schema's owner, and the password."""
+        return self.site.owner, self.password
+
+    def prepare(self, say: Say, *, anew: bool) -> None:
+        """Have the schema there as soon as the database answers. Raises LabError."""
+        say(Text("waiting for the database, and creating your hospital's schema", "正在等待数据库，并创建贵院的数据表"))
+        wait_until(self.answers, 120, Text("the database to answer", "数据库应答"), interval=0.3)
+        if done := self.ensure(anew=anew):
+            say(done)
+
+    def answers(self) -> bool:
+        """Whether one can log on. Raises StepFailed where not."""
+        with self.connect("system"):
+            return True
+
+    def ensure(self, *, anew: bool) -> str:
+        """Have the schema there, with a ledger. anew: replace one that other files made, and its data. What was done,
+        in words, or nothing. Raises StepFailed, which names the refused statement."""
+        wanted = digest(TABLE, self.site.rows, [_content(path) for path in self.site.schema])
+        with self.connect("system") as connection:
+            missing = ensure_owner(connection, self.site.owner, self.password)
+            there = None if missing else self._applied()
+            if there == wanted:
+                return ""
+            if there and not anew:
+                return Text(
+                    "keeping the data of a schema that has changed since; `lab reset` replaces them",
+                    "表结构已有改动，仍沿用原有数据；`lab reset` 可重新生成",
+                )
+        with self.alone():
+            if not missing:
+                with self.connect("system") as connection:
+                    connection.cursor().execute(f"DROP USER {self.site.owner} CASCADE")
+                    ensure_owner(connection, self.site.owner, self.password)
+            return SEMICOLON.join(
+                [Text("made the schema of {}", "已创建 {} 的数据表").format(self.site.owner), *self._apply(wanted)]
+            )
+
+    def _applied(self) -> str | None:
+        """Which schema is complete here."""
+        with self.connect() as connection, connection.cursor() as cursor:
+            try:
+                cursor.execute(f"SELECT op_key FROM {LEDGER} WHERE kind = :1", [SCHEMA])
+            except oracledb.DatabaseError as error:
+                if error.args[0].code != NO_SUCH_TABLE:
+                    raise
+                return None
+            row = cursor.fetchone()
+            return str(row[0]) if row else None
+
+    def _apply(self, version: str) -> Iterator[str]:
+        """What there is to say of it, in words."""
+        with self.connect() as connection:
+            for path in self.site.schema:
+                if is_dump(path):
+                    yield self.load(path)
+                else:
+                    run_script(connection, path)
+            if self.site.rows:
+                yield Text("{} rows made for its empty tables", "已为空表生成 {} 行数据").format(
+                    fill(connection, self.site.rows)
+                )
+            with connection.cursor() as cursor:
+                cursor.execute(TABLE)
+                cursor.execute(WRITE, [version, SCHEMA])
+            connection.commit()
+
+    def try_out(self, say: Say) -> None:
+        """Do every operation once, and see that no check has anything to say yet. What is done by statements is undone.
+        Raises BadInput, which names every file that does not work."""
+        say(Text("trying your hospital's operations", "正在试办贵院的业务"))
+        with self.connect() as connection:
+            invalid = uncompiled(connection, [path for path in self.site.schema if not is_dump(path)])
+        for problem in invalid.values():
+            say(Text("warning: {}", "警告：{}").format(problem))
+        values, wrong = self.values(), list[BadInput]()
+        for operation in self.site.operations:
+            try:
+                self._try(operation, {name: drawn[0] for name, drawn in values[operation.name].items()})
+            except BadInput as error:
+                named = re.findall(r"[\w$#]+", f"{error} {operation.statements}".upper())
+                wrong.append(next((BadInput(invalid[name]) for name in named if name in invalid), error))
+        if wrong:
+            first, *more = wrong
+            others = "".join(f"; {error.what}: {error.where}" for error in more)
+            raise BadInput(first.what, where=f"{first.where}{others}", todo=first.todo)
+        for answer in self.questions():
+            if answer["rows"]:
+                raise BadInput(
+                    Text(
+                        "checks/{} returns a row before anything has happened", "checks/{} 在演练开始前就查出了问题"
+                    ).format(answer["check"]),
+                    where=answer["first"],
+                    todo=Text("Try `lab reset`, which restores the initial data", "可用 `lab reset` 恢复初始数据"),
+                )
+
+    def _try(self, operation: Operation, values: Mapping[str, Any]) -> None:
+        if operation.request:
+            self._ask_twice(operation, operation.request, values)
+            return
+        with self.connect() as connection:
+            _do_and_undo(connection, operation, values)
+
+    def enter(self, name: str, key: str, values: Mapping[str, Any]) -> None:
+        """Do an operation now that was written down under this key. Raises BadInput, StepFailed where it is refused."""
+        operation = next(one for one in self.site.operations if one.name == name)
+        if operation.request:
+            self._ask(operation, operation.request, key, values)
+            return
+        with self.connect() as connection, connection.cursor() as cursor:
+            _do(cursor, operation, key, values)
+            connection.commit()
+
+    def _ask(self, operation: Operation, request: HttpRequest, key: str, values: Mapping[str, Any]) -> None:
+        where = f"operations/{operation.name}{HTTP}"
+        server = httpx.URL(next(iter(self.appservers.values())))
+        with httpx.Client(timeout=10, trust_env=False) as client:
+            try:
+                answer = client.send(request.made(server, {**values, KEY: key}))
+            except httpx.HTTPError as error:
+                raise BadInput(
+                    Text("{}: the application does not answer it", "{}：应用没有应答").format(where), where=str(error)
+                ) from None
+        if not answer.is_success:
+            said = masked(" ".join(answer.text.split()))[:200]
+            raise BadInput(
+                Text("{}: the application answers it with {}", "{}：应用的应答是 {}").format(where, answer.status_code),
+                where=said,
+            )
+
+    def _ask_twice(self, operation: Operation, request: HttpRequest, values: Mapping[str, Any]) -> None:
+        """As a client does that has lost the first answer."""
+        key = f"try-{uuid.uuid4().hex[:8]}-{operation.name}"
+        for _ in range(2):
+            self._ask(operation, request, key, values)
+        if (kept := self._kept(operation).count(key)) != 1:
+            raise BadInput(
+                Text(
+                    "operations/{}{}: asked for twice with the same key, it is there {} times",
+                    "operations/{}{}：用同一个键请求两次后，共有 {} 条记录",
+                ).format(operation.name, HTTP, kept),
+                todo=Text(
+                    "Have the application do it once for each key, and `kept` return the keys",
+                    "应用对每个键应只办理一次，`kept` 应返回这些键",
+                ),
+            )
+
+    def _kept(self, operation: Operation) -> list[str]:
+        """The keys of those that are done, of the lab's own making: each ends with the operation's name."""
+        with self.connect() as connection, connection.cursor() as cursor:
+            cursor.arraysize = cursor.prefetchrows = 2_000
+            with _named(f"operations/{operation.name}{HTTP}: kept"):
+                cursor.execute(operation.kept)
+                return [str(row[0]) for row in cursor if str(row[0]).endswith(f"-{operation.name}")]
+
+    def values(self) -> dict[str, dict[str, list[Any]]]:
+        """Operation -> bind -> what it is drawn from. Raises BadInput where a SELECT finds nothing."""
+        with self.connect() as connection:
+            return {
+                operation.name: {name: _drawn(connection, operation, name) for name in operation.binds}
+                for operation in self.site.operations
+            }
+
+    def orders(self) -> dict[str, Any]:
+        """What the clients are told (`lab.replica.site.clients`). at: the servers where an operation is asked for."""
+        values = self.values()
+        operations = {
+            one.name: {
+                "every": one.every,
+                "values": values[one.name],
+                "at": [*self.appservers] if one.request else [DATABASE],
+                "statements": one.statements,
+                "request": asdict(one.request) if one.request else None,
+            }
+            for one in self.site.operations
+        }
+        return {
+            "user": self.site.owner,
+            "password": self.password,
+            "operations": operations,
+            "probed_key": self._applied(),
+        }
+
+    def clients(self, desks_of: Sequence[str] | None) -> tuple[str, dict[str, Any]]:
+        """`lab.replica.site.clients`, at every server that they know."""
+        return "lab.replica.site.clients", {"servers": self.servers(), "own": self.orders()}
+
+    def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, dict[str, Any]]:
+        """Those who use the database itself, at the emergency server, with what the copy holds."""
+        direct = tuple(one for one in self.site.operations if one.statements)
+        own = replace(
+            self, dsn=dsn, password=password, site=replace(self.site, owner=schema, operations=direct)
+        ).orders()
+        own["operations"] = {name: {**one, "at": [server]} for name, one in own["operations"].items()}
+        return "lab.replica.site.clients", {"servers": {server: dsn}, "own": own}
+
+    def servers(self) -> dict[str, str]:
+        """Where the clients are served: server -> how it is reached."""
+        direct = {DATABASE: self.dsn} if self.site.asks_the_database else {}
+        return {**direct, **(self.appservers if self.site.asks_the_application else {})}
+
+    def writes(self, connection: oracledb.Connection) -> Writes:
+        """Return what the clients can do to existing rows."""
+        return read_writes(connection, self.site.operations)
+
+    def changed_by_opening(self, connection: oracledb.Connection) -> set[str]:
+        """Name the tables that opening the emergency system may change."""
+        return changed_by(connection, self.site.opening)
+
+    def merged_columns(self, connection: oracledb.Connection, copy: Contents) -> dict[str, set[str]]:
+        """Return table -> the columns whose values a merge must bring over unchanged."""
+        return inserted_binds(self.site.operations, self.writes(connection), stored_code(connection))
+
+    def snapshot(self, connection: oracledb.Connection) -> Snapshot:
+        """What its operations do not update."""
+        return lasting_data(connection, read_reach(connection, self.site.operations))
+
+    def changes(self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
+        """How many rows of each table are gone or new."""
+        with self.connect() as connection:
+            return changes(before, after, read_reach(connection, self.site.operations))
+
+    def final_rows(self, before: Snapshot, after: Snapshot) -> dict[str, list[Mapping[str, Any]]]:
+        """What a run is judged by: the ledger and what the application kept as `operations`, and `questions`."""
+        with self.connect() as connection, connection.cursor() as cursor:
+            cursor.arraysize = cursor.prefetchrows = 2_000
+            cursor.execute(f"SELECT op_key, kind FROM {LEDGER} WHERE kind <> :1 ORDER BY op_key", [SCHEMA])
+            operations: list[Mapping[str, Any]] = [{"op_key": key, "kind": kind} for key, kind in cursor]
+        for one in self.site.operations:
+            operations += [{"op_key": key, "kind": one.name} for key in (self._kept(one) if one.request else ())]
+        return {"operations": operations, "questions": list(self.questions())}
+
+    def questions(self) -> Iterator[Mapping[str, Any]]:
+        """For each statement of the site's checks: `check`, its file; `rows`, how many it returns; `first`, the keys
+        of the first one, whose other values may be a patient's."""
+        with self.connect() as connection:
+            for path in self.site.questions:
+                for statement in statements_of(path):
+                    with _named(f"checks/{path.name}"), connection.cursor() as cursor:
+                        cursor.execute(statement)
+                        rows = cursor.fetchmany(MOST)
+                        names = [column.name.lower() for column in cursor.description or ()]
+                        keys = {name for (name,) in cursor.execute(KEY_COLUMNS)} if rows else ()
+                    first = keys_only(dict(zip(names, rows[0], strict=True)), keys) if rows else ""
+                    yield {"check": path.name, "rows": len(rows), "first": first[:200]}
+
+
+def _content(path: Path) -> str:
+    """What changes with the file; a Data Pump file may be too large to be read each time."""
+    size, changed = path.stat().st_size, path.stat().st_mtime_ns
+    return f"{size} {changed}" if is_dump(path) else path.read_text(encoding="utf-8")
+
+
+def _drawn(connection: oracledb.Connection, operation: Operation, name: str) -> list[Any]:
+    """What a bind's values are drawn from: numbers and texts, as the clients' orders and the run's ledger hold them."""
+    source, where = operation.binds[name], f"operations/{operation.name}.sql: {name}"
+    values = list(source)
+    if isinstance(source, str):
+        with _named(where), connection.cursor() as cursor:
+            cursor.execute(source)
+            values = [row[0] for row in cursor.fetchmany(MOST)]
+    if not values:
+        todo = Text(
+            "Where your schema comes without its data, write `rows: 200` into site.yml",
+            "如果只有表结构而没有数据，请在 site.yml 中写 `rows: 200`",
+        )
+        raise BadInput(Text("{}: its SELECT returns no row", "{}：其 SELECT 没有返回数据").format(where), todo=todo)
+    for value in values:
+        if not isinstance(value, int | float | str | None):
+            raise BadInput(
+                Text("{}: it is a {}", "{}：其类型是 {}").format(where, type(value).__name__),
+                todo=Text("Use texts, and e.g. TO_DATE in the operation", "请使用字符串，并在语句中用 TO_DATE 等转换"),
+            )
+    return values
+
+
+def _do(cursor: oracledb.Cursor, operation: Operation, key: str, values: Mapping[str, Any]) -> None:
+    cursor.execute(WRITE, [key, operation.name])
+    for statement, binds in operation.statements:
+        cursor.execute(statement, {name: key if name == KEY else values[name] for name in binds})
+
+
+def _do_and_undo(connection: oracledb.Connection, operation: Operation, values: Mapping[str, Any]) -> None:
+    where, key = f"operations/{operation.name}.sql", f"try-{operation.name}"
+    with connection.cursor() as cursor:
+        with _named(where):
+            _do(cursor, operation, key, values)
+        connection.rollback()
+        cursor.execute(f"DELETE FROM {LEDGER} WHERE op_key = :1", [key])
+        committed = cursor.rowcount
+        connection.commit()
+    if committed:
+        raise BadInput(
+            Text("{} commits by itself", "{} 自行提交了事务").format(where),
+            todo=Text(
+                "Leave that to the lab: it has to write into the same transaction. `lab reset` undoes what has been "
+                "committed now",
+                "请交由演练环境提交，台账须写入同一事务。`lab reset` 可撤销刚才提交的内容",
+            ),
+        )
+
+
+@contextmanager
+def _named(where: str) -> Iterator[None]:
+    """The database's refusal in here is a person's to mend, and this is where."""
+    try:
+        yield
+    except oracledb.DatabaseError as error:
+        raise BadInput(
+            Text("{}: the database refuses it", "{}：数据库拒绝执行").format(where), where=str(error).splitlines()[0]
+        ) from None

@@ -1,0 +1,173 @@
+"""A Data Pump file of the real schema, read by the replica's own impdp. It stays encrypted, and no copy is kept.
+
+Where the edition that exports it cannot encrypt, `openssl enc` does: `real.dmp.enc`."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import tarfile
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import IO
+
+from lab.core.errors import BadInput, StepFailed
+from lab.core.text import Text
+from lab.core.wait import wait_until
+from lab.replica.docker.status import active_node
+from lab.replica.faults.fault import Replica
+from lab.replica.images.engines.registry import engine as engine_named
+from lab.services.emergency.datapump import COMPLETED, SYSDBA, cause
+
+DUMP, ENCRYPTED = ".dmp", ".dmp.enc"
+CIPHER = ("openssl", "enc", "-aes-256-ctr", "-pbkdf2", "-pass", "env:LAB_DUMP_PASSWORD")
+SALT = b"Salted__"  # what it begins with; as many bytes follow, and then the content, as long as it was
+PLACE = "/opt/oracle/admin/dpdump"  # DATA_PUMP_DIR of every database server
+PASSWORD = "LAB_DUMP_PASSWORD"  # the environment's, what the file was encrypted with
+SECONDS = 4 * 3600.0
+IMPORTED = re.compile(r'imported "(\w+)"\."([^"]+)"\s.*?(\d+) rows')
+OURS = b"STANDIN-DUMP"
+
+
+def is_dump(path: Path) -> bool:
+    """Whether a file of the schema is one, by its name."""
+    return path.name.endswith((DUMP, ENCRYPTED))
+
+
+def look_at(dump: Path, engine: str) -> None:
+    """Raises BadInput where others could read it, or the engine cannot."""
+    if dump.name.endswith(ENCRYPTED):
+        with dump.open("rb") as file:
+            if file.read(len(SALT)) != SALT:
+                raise BadInput(
+                    Text("openssl has not encrypted it", "不是用 openssl 加密的文件"),
+                    todo=Text("Encrypt it: `{} -in real.dmp -out {}`", "请加密：`{} -in real.dmp -out {}`").format(
+                        " ".join(CIPHER), dump.name
+                    ),
+                )
+        if not shutil.which(CIPHER[0]):
+            raise BadInput(Text("openssl is not installed", "没有安装 openssl"), todo=Text("Install it", "请先安装"))
+        return
+    if PASSWORD not in os.environ:
+        encrypt = f"{' '.join(CIPHER)} -in {dump.name} -out {dump.name}.enc"
+        todo = Text(
+            "Encrypt it: {}. Where Data Pump has, give the password as ${}",
+            "请加密：{}。如已由 Data Pump 加密，请通过 ${} 提供密码",
+        ).format(encrypt, PASSWORD)
+        raise BadInput(
+            Text("it may hold patients, and is not known to be encrypted", "可能含有患者信息，且无法确认已加密"),
+            todo=todo,
+        )
+    if dump.stat().st_mode & 0o077:
+        raise BadInput(
+            Text("others can read it", "其他用户可以读取"),
+            todo=Text(f"It may hold patients: chmod 600 {dump.name}", f"其中可能有患者信息：chmod 600 {dump.name}"),
+        )
+    with dump.open("rb") as file:
+        ours = file.read(len(OURS)) == OURS
+    if ours == engine_named(engine).can.oracle_dumps:
+        todo = Text(
+            "Set engine: oracle-xe, or put the SQL here that `impdp sqlfile=…` makes of it",
+            "请设置 engine: oracle-xe，或改放 `impdp sqlfile=…` 生成的 SQL",
+        )
+        raise BadInput(
+            Text("the engine {} cannot read it", "数据库引擎 {} 无法读取").format(engine),
+            todo=Text("Export it there again", "请重新导出") if ours else todo,
+        )
+
+
+def import_dump(lab: Replica, dump: Path, exported: str, owner: str) -> str:
+    """Have the file's schema `exported` as `owner`'s; what it held, in words. Raises BadInput, StepFailed."""
+    if PASSWORD not in os.environ:
+        raise BadInput(
+            Text(f"{dump.name} is encrypted", f"{dump.name} 已加密"),
+            todo=Text(f"Give its password as ${PASSWORD}", f"请通过 ${PASSWORD} 提供密码"),
+        )
+    host, name, word = (
+        str(
+            wait_until(
+                lambda: active_node(lab.client, lab.topology),
+                30,
+                Text("one server to have the database", "某台服务器打开数据库"),
+            )
+        ),
+        "site.dmp",
+        _password(dump),
+    )
+    words = [SYSDBA, "directory=DATA_PUMP_DIR", f"dumpfile={name}", "nologfile=y", "exclude=USER"]
+    words += [f"schemas={exported}", f"remap_schema={exported}:{owner}", *(["parfile=/dev/stdin"] if word else [])]
+    can = engine_named(lab.settings.engine).can
+    if can.oracle_dumps:
+        words.append("transform=segment_attributes:n")  # the real database's tablespaces are not there
+    try:
+        _put(lab, host, dump, name)
+        lab.exec(host, ["chown", f"--reference={PLACE}", f"{PLACE}/{name}"])
+        done = lab.exec(host, ["impdp", *words], timeout=SECONDS, check=False, stdin=word)
+    finally:
+        lab.exec(host, ["rm", "-f", f"{PLACE}/{name}"], check=False)
+    said = done.stdout + done.stderr
+    held = {table: int(rows) for _, table, rows in IMPORTED.findall(said)}
+    if done.status not in COMPLETED:
+        todo = (
+            Text(f"See whether ${PASSWORD} is right", f"请确认 ${PASSWORD} 是否正确")
+            if dump.name.endswith(ENCRYPTED)
+            else ""
+        )
+        if word and not can.encrypts_dumps:
+            todo = Text(
+                "This engine lacks Data Pump's encryption: export without it, and use openssl (docs/site.md)",
+                "此引擎不支持 Data Pump 加密：请不加密导出，再用 openssl 加密（docs/site.md）",
+            )
+        raise StepFailed(
+            Text(f"{dump.name} cannot be imported", f"{dump.name} 无法导入"),
+            where=cause(said) or Text("no reason", "原因不明"),
+            todo=todo,
+        )
+    warning = Text("; warning: {}", "；警告：{}").format(cause(said)) if cause(said) else ""
+    return Text("{} held {} rows in {} tables{}", "{0} 含 {2} 张表、{1} 行数据{3}").format(
+        dump.name, sum(held.values()), len(held), warning
+    )
+
+
+def _password(dump: Path) -> str:
+    """What Data Pump encrypted it with, as a parameter, which no list of processes shows."""
+    word = "" if dump.name.endswith(ENCRYPTED) else os.environ.get(PASSWORD)
+    return f'encryption_password="{word}"\n' if word else ""
+
+
+@contextmanager
+def _opened(dump: Path) -> Iterator[tuple[IO[bytes], int]]:
+    """The dump as impdp reads it, and its size in bytes. Raises StepFailed."""
+    size = dump.stat().st_size
+    if not dump.name.endswith(ENCRYPTED):
+        with dump.open("rb") as file:
+            yield file, size
+        return
+    with subprocess.Popen([*CIPHER, "-d", "-in", str(dump)], stdout=subprocess.PIPE, stderr=subprocess.PIPE) as openssl:
+        assert openssl.stdout is not None
+        yield openssl.stdout, size - 2 * len(SALT)
+
+
+def _put(lab: Replica, host: str, dump: Path, name: str) -> None:
+    """Into the server, for its owner's eyes alone, while it is being packed: it may be large."""
+    out, into = os.pipe()
+
+    def pack() -> None:
+        with (
+            os.fdopen(into, "wb") as stream,
+            tarfile.open(fileobj=stream, mode="w|") as archive,
+            _opened(dump) as (file, size),
+        ):
+            entry = tarfile.TarInfo(name)
+            entry.size, entry.mode = size, 0o600
+            archive.addfile(entry, file)
+
+    packing = threading.Thread(target=pack, daemon=True)
+    packing.start()
+    with os.fdopen(out, "rb") as stream:
+        lab.container(host).put_archive(PLACE, stream)
+    packing.join()

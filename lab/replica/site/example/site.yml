@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../../../../docs/schemas/site.json
+# Your hospital for the failover lab. `lab site check` says what is missing or wrong here.
+
+# The lab's name; its servers are called after it.
+name: staff-office
+# Your hospital's name, in any language, for papers and reports; without it they bear the lab's name.
+# title: 市第一人民医院
+# The account that owns your schema in the database.
+owner: STAFF
+# standin, oracle-xe or oracle-free.
+engine: standin
+# A private network of /20 or larger. The hospital's LAN is the second /24 of it.
+subnet: 10.229.0.0/20
+
+# Last numbers of addresses on the LAN, where yours are others. db_vip is what clients connect to, whichever server has the database.
+addresses:
+  db_vip: 10
+  dbserver-a: 11
+  dbserver-b: 12
+
+# Time-outs of the cluster, by the names in ansible/roles/db_cluster/vars/main.yml: after how many milliseconds a silent server is given up.
+cluster:
+  token: 1000
+
+# What your plan allows, by the names in lab/plan/limits.py: how many seconds the service may be away after a fault.
+limits:
+  rto_s: 10
+
+# Rows to be made in each table that is empty when schema/ is done: for a schema that comes without its data.
+rows: 0

@@ -1,0 +1,173 @@
+"""An operation of your application: a file of SQL statements, or with an HTTP request, whose first comment says in
+YAML how often it comes, and what its binds are."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, TypeVar
+
+from pydantic import Field
+
+from lab.core.errors import BadInput
+from lab.core.text import SEMICOLON, Text
+from lab.core.yamlfile import Model, Seconds, parse_yaml, validated
+from lab.replica.site.request import HttpRequest, read_request
+from lab.services.dbclient.script import COMMAND, split_statements
+
+HEAD = re.compile(r"\s*/\*(.*?)\*/", re.DOTALL)
+HTTP_HEAD = re.compile(r"(?:[ \t]*(?:#[^\n]*)?\n)*")
+BIND = re.compile(r"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|\"[^\"]*\"|(?<!:):([^\W\d_]\w*)", re.DOTALL)
+QUERY = re.compile(r"(SELECT|WITH)\b", re.IGNORECASE)
+NOT_ITS_OWN = re.compile(r"(COMMIT|ROLLBACK|CREATE|ALTER|DROP|TRUNCATE|RENAME|GRANT|REVOKE|COMMENT)\b", re.IGNORECASE)
+HTTP = ".http"
+LEDGER = "lab_operations"  # in the site's schema: a row for each operation that is done by statements
+KEY = "lab_key"  # a bind that every operation has: its key in the ledger
+LONGEST = 10.0  # seconds between two of a kind: a rehearsal waits for some of each
+NAME = re.compile(r"[a-z][a-z0-9_-]{0,29}")
+
+
+@dataclass(frozen=True)
+class Operation:
+    """One transaction. every: seconds from one to the next. binds: name -> a SELECT, from whose first column a value is
+    drawn each time, or the values themselves. statements: each with the names of its binds. request: what the
+    application servers are asked for instead, and kept: a SELECT of the keys of all that are done. paper: who writes it
+    down while there is no computer, a role of the plan's; empty if it is not. title: of its paper form."""
+
+    name: str
+    every: float
+    binds: Mapping[str, str | Sequence[Any]]
+    statements: tuple[tuple[str, tuple[str, ...]], ...] = ()
+    request: HttpRequest | None = None
+    kept: str = ""
+    paper: str = ""
+    title: str = ""
+
+
+class SqlHead(Model):
+    """The first comment of an SQL file; see `Operation`."""
+
+    every: Seconds = Field(ge=0.05, le=LONGEST)
+    binds: dict[str, Any] | None = None
+    paper: str = ""
+    title: str = ""
+
+    @property
+    def lowercase_binds(self) -> dict[str, Any]:
+        """Names of binds are not case-sensitive."""
+        return {name.lower(): value for name, value in (self.binds or {}).items()}
+
+
+class HttpHead(SqlHead):
+    """The first comment of an HTTP file."""
+
+    kept: str = ""
+
+
+Head = TypeVar("Head", bound=SqlHead)
+
+
+def read_operation(path: Path) -> Operation:
+    """The operation of a file, whose name it has. Raises BadInput: what is wrong with it."""
+    operation = _http(path) if path.suffix == HTTP else _sql(path)
+    if problems := list(_problems(operation)):
+        raise BadInput(SEMICOLON.join(problems))
+    return operation
+
+
+def _sql(path: Path) -> Operation:
+    statements = tuple((one, binds_of(one)) for one in statements_of(path))
+    head = HEAD.match(_text(path))
+    values = _head(head.group(1) if head else "", SqlHead, "/* every: 0.5 */")
+    return Operation(
+        path.stem, values.every, values.lowercase_binds, statements, paper=values.paper, title=values.title
+    )
+
+
+def _http(path: Path) -> Operation:
+    text = _text(path)
+    head = HTTP_HEAD.match(text)
+    assert head is not None  # it may be empty
+    words = "\n".join(line.strip().removeprefix("#") for line in head.group().splitlines())
+    values = _head(words, HttpHead, "# every: 0.5")
+    request = read_request(text[head.end() :])
+    return Operation(
+        path.stem, values.every, values.lowercase_binds, (), request, values.kept, values.paper, values.title
+    )
+
+
+def statements_of(path: Path) -> list[str]:
+    """The statements of an SQL file. Raises BadInput where it has none, or cannot be read."""
+    statements = list(split_statements(_text(path)))
+    if not statements:
+        raise BadInput(Text("the file has no statement", "文件中没有语句"))
+    for command in filter(COMMAND.match, statements):
+        what = Text("only SQL*Plus can run `{}`", "`{}` 只有 SQL*Plus 才能执行").format(command.split()[0])
+        raise BadInput(
+            what, todo=Text("Remove the line, or write out what it stands for", "请删除此行，或写出它所代表的内容")
+        )
+    return statements
+
+
+def _text(path: Path) -> str:
+    try:
+        return path.read_text(encoding="utf-8-sig")
+    except UnicodeDecodeError:
+        raise BadInput(
+            Text("the file is not UTF-8", "文件不是 UTF-8 编码"),
+            todo=Text("Convert it, e.g. with `iconv -f gb18030`", "请转换编码，例如用 `iconv -f gb18030`"),
+        ) from None
+    except OSError as error:
+        raise BadInput(str(error)) from None
+
+
+def binds_of(statement: str) -> tuple[str, ...]:
+    """The names of a statement's binds, once each, in small letters."""
+    return tuple(dict.fromkeys(name.lower() for name in BIND.findall(statement) if name))
+
+
+def _head(text: str, shape: type[Head], example: str) -> Head:
+    """What the first comment says."""
+    values = parse_yaml(text)
+    if not isinstance(values, dict) or not values:
+        raise BadInput(
+            Text("`every` is missing", "缺少 `every`"),
+            todo=Text("Begin the file with {}", "请在文件开头写 {}").format(example),
+        )
+    return validated(shape, values)
+
+
+def _problems(operation: Operation) -> Iterator[str]:
+    if not NAME.fullmatch(operation.name):
+        yield Text(
+            "the file's name must be up to 30 of a-z, 0-9, '_' and '-', a letter first",
+            "文件名须以字母开头，只含小写字母、数字、“_”和“-”，不超过 30 个字符",
+        )
+    for text, _ in operation.statements:
+        if own := NOT_ITS_OWN.match(text):
+            yield Text(
+                "{} is not allowed in an operation: the lab commits it, with its own row in the ledger",
+                "业务中不能使用 {}：事务由演练环境连同台账记录一起提交",
+            ).format(own.group().upper())
+    used = {bind for _, names in operation.statements for bind in names}
+    if operation.request:
+        used = operation.request.names
+        if KEY not in used:
+            yield Text(
+                "the request must send {{{{{}}}}}, by which the application recognises a retry",
+                "请求须带上 {{{{{}}}}}，应用据此识别重试",
+            ).format(KEY)
+        if not QUERY.match(operation.kept.strip()):
+            yield Text(
+                "`kept` must be a SELECT that returns the key of each completed operation",
+                "`kept` 应为 SELECT，返回每笔已办业务的键",
+            )
+    for bind in sorted(used - operation.binds.keys() - {KEY}):
+        yield Text(f":{bind} is not defined: add it to `binds`", f":{bind} 未定义，请写在 `binds` 下")
+    for bind, value in operation.binds.items():
+        if bind not in used:
+            yield Text(f":{bind} is never used", f":{bind} 未被使用")
+        elif not (QUERY.match(value.strip()) if isinstance(value, str) else isinstance(value, list) and value):
+            yield Text(f":{bind} is neither a SELECT nor a list of values", f":{bind} 既不是 SELECT，也不是取值列表")

@@ -1,0 +1,143 @@
+"""What a site's operations can change, read from their statements and the schema's stored code. All else must stay."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+import oracledb
+
+from lab.replica.comparison import DEFINITIONS, SEQUENCES, Writes
+from lab.replica.site.operation import LEDGER, Operation
+from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, read_snapshot
+
+MOST_ROWS = 50_000  # a larger table is only counted
+SOURCE = "SELECT text FROM user_source ORDER BY name, type, line"
+TRIGGERS = "SELECT trigger_body FROM user_triggers"
+COLUMNS = "SELECT table_name, column_name, virtual_column FROM user_tab_cols"
+DEPENDENT = "SELECT table_name FROM user_constraints WHERE delete_rule IN ('CASCADE', 'SET NULL')"
+INDIRECT = """
+SELECT object_name, object_type FROM user_objects WHERE object_type IN ('VIEW', 'SYNONYM', 'MATERIALIZED VIEW')"""
+REMARKS = re.compile(r"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|\"", re.DOTALL)
+TARGET = r"(?=\s+(?:[\w$#]+\.)?([\w$#]+))"
+INSERT = re.compile(r"\s*insert\s+into\s+([\w$#]+)\s*\(([^()]*)\)\s*values\s*\((.*)\)\s*", re.DOTALL)
+DML = re.compile(r"\s*(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
+UNREADABLE = re.compile(r"EXECUTE\s+IMMEDIATE|DBMS_SQL|\bWRAPPED\b|SET\s+ROW\b|\b(UPDATE|DELETE(\s+FROM)?|INTO)\s*\(")
+
+
+@dataclass(frozen=True)
+class Reach:
+    """Names in upper case. inserts, deletes: tables. updates: table -> the words that may name an updated column."""
+
+    inserts: set[str]
+    deletes: set[str]
+    updates: dict[str, set[str]]
+
+
+def read_reach(connection: oracledb.Connection, operations: tuple[Operation, ...]) -> Reach | None:
+    """None where it cannot be told: with an application's requests, dynamic SQL, or changes through a view. In doubt
+    it is too wide. Raises oracledb.Error."""
+    with connection.cursor() as cursor:
+        dependent = {name for (name,) in cursor.execute(DEPENDENT).fetchall()}
+        indirect = dict(cursor.execute(INDIRECT).fetchall())
+    statements = [statement for one in operations for statement, _ in one.statements]
+    text = REMARKS.sub(
+        lambda found: "" if found[0] == '"' else " ", "\n;".join([*statements, stored_code(connection)])
+    ).upper()
+    updates: dict[str, set[str]] = {}
+    for table, rest in re.findall(rf"\bUPDATE{TARGET}(?=([^;]*))", text):
+        updates.setdefault(table, set()).update(re.findall(r"[\w$#]+", rest), re.findall(r":\w+\.([\w$#]+)", text))
+    inserts = set(re.findall(rf"\bINTO{TARGET}", text))
+    deletes = set(re.findall(rf"\b(?:DELETE(?:\s+FROM)?|MERGE\s+INTO){TARGET}", text))
+    through_views = indirect.keys() & {*inserts, *deletes, *updates}
+    if through_views or UNREADABLE.search(text) or any(one.request for one in operations):
+        return None
+    free = {name for name, kind in indirect.items() if kind == "MATERIALIZED VIEW"} | (dependent if deletes else set())
+    return Reach(inserts | free | {LEDGER.upper()}, deletes | free, updates)
+
+
+def stored_code(connection: oracledb.Connection) -> str:
+    """Return the text of all procedures, packages and triggers. Raises oracledb.Error."""
+    with connection.cursor() as cursor:
+        return "".join(text or "" for query in (SOURCE, TRIGGERS) for (text,) in cursor.execute(query).fetchall())
+
+
+def read_writes(connection: oracledb.Connection, operations: tuple[Operation, ...]) -> Writes:
+    """Return the operations' reach in the form that the comparison of copies needs. Raises oracledb.Error."""
+    if (reach := read_reach(connection, operations)) is None:
+        return Writes(known=False)
+    updates = {table.lower(): set(map(str.lower, words)) for table, words in reach.updates.items()}
+    with connection.cursor() as cursor:
+        for table, column, virtual in cursor.execute(COLUMNS):
+            if virtual == "YES" and table.lower() in updates:
+                updates[table.lower()].add(column.lower())
+    return Writes(updates, set(map(str.lower, reach.deletes)))
+
+
+def changed_by(connection: oracledb.Connection, statements: Sequence[str]) -> set[str]:
+    """Name the ledger and the tables and definitions that these statements can change; in doubt, every table."""
+    if not statements:
+        return {LEDGER}
+    reach = read_reach(connection, (Operation("", 0, {}, tuple((text, ()) for text in statements)),))
+    with connection.cursor() as cursor:
+        names = (
+            [*reach.inserts, *reach.deletes, *reach.updates] if reach else [row[0] for row in cursor.execute(TABLES)]
+        )
+    if others := " ".join(text for text in statements if not DML.match(text)):
+        names += [*re.findall(r"[\w$#]+", others), *DEFINITIONS, SEQUENCES]
+    return set(map(str.lower, names))
+
+
+def inserted_binds(operations: tuple[Operation, ...], writes: Writes, code: str) -> dict[str, set[str]]:
+    """Return table -> the columns that every insert fills with a client's value, and that nothing changes later.
+
+    Only these are sure to be equal when an operation is repeated in another database. code: the stored code."""
+    columns: dict[str, set[str]] = {}
+    assigned = set(re.findall(r"(?:into\s+:new\.|:new\.(?=[\w$#]+\s*:=))([\w$#]+)", code.lower()))
+    for statement in (code, *(text for operation in operations for text, _ in operation.statements)):
+        text, bound = REMARKS.sub(lambda match: "" if match[0] == '"' else " ", statement).lower(), set()
+        if insert := INSERT.fullmatch(text):
+            values, nested = insert[3], 1
+            while nested:
+                values, nested = re.subn(r"\([^()]*\)", "?", values)
+            pairs = zip(insert[2].split(","), values.split(","), strict=False)
+            bound = {name.strip() for name, value in pairs if re.fullmatch(r"\s*:\w+\s*", value)}
+        for table in re.findall(rf"\binto{TARGET}", text):
+            columns[table] = (columns.get(table, bound) & bound) - assigned - set(writes.updates.get(table, ()))
+    lasting = {table: names for table, names in columns.items() if writes.known and table not in writes.deletes}
+    return {**lasting, LEDGER: {"op_key", "kind", "request_hash", "answer"}}
+
+
+def lasting_data(connection: oracledb.Connection, reach: Reach | None) -> Snapshot:
+    """The columns that no operation updates; nothing where the reach is unknown. Raises oracledb.Error."""
+    if reach is None:
+        return {}
+    with connection.cursor() as cursor:
+        names = [name for (name,) in cursor.execute(TABLES).fetchall()]
+        small = {name for name in names if cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0] <= MOST_ROWS}
+        computed = {
+            (table, column) for table, column, virtual in cursor.execute(COLUMNS).fetchall() if virtual == "YES"
+        }
+
+    def lasts(table: str, column: str) -> bool:
+        updated = column.upper() in reach.updates.get(table.upper(), ())
+        return table in small and not updated and (table, column) not in computed
+
+    return read_snapshot(connection, lasts)
+
+
+def changes(before: Snapshot, after: Snapshot, reach: Reach | None) -> dict[str, dict[str, Any]]:
+    """Table -> how many rows it had, how many of them are `gone` or changed, how many are `new`, and which of the two
+    its operations `explain`. No values are kept: they may be those of real patients."""
+    if reach is None:
+        return {}
+    tables = {}
+    for name, old in before.items():
+        now = after.get(name, NO_TABLE)
+        had, has = old.rows.total(), now.rows.total()
+        kept = (old.rows & now.rows).total() if old.scales == now.scales else min(had, has)
+        explain = [what for what, names in (("gone", reach.deletes), ("new", reach.inserts)) if name.upper() in names]
+        tables[name] = {"rows": had, "gone": had - kept, "new": has - kept, "explain": explain}
+    return tables

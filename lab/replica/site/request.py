@@ -1,0 +1,63 @@
+"""An operation of your application as an HTTP request, written as in the `.http` files of editors."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import quote
+
+import httpx
+
+from lab.core.errors import BadInput
+from lab.core.text import Text
+
+NAMED = re.compile(r"\{\{\s*(\w+)\s*\}\}")
+LINE = re.compile(r"(GET|POST|PUT|PATCH|DELETE)\s+(/\S*)(?:\s+HTTP/\S+)?\s*\n?")
+HEADER = re.compile(r"([\w-]+):[ \t]*(.*)\n?")
+
+
+@dataclass(frozen=True)
+class HttpRequest:
+    """What the application is asked for. `{{name}}` stands for a value, anywhere but in the method."""
+
+    method: str
+    path: str
+    headers: Mapping[str, str]
+    body: str
+
+    @property
+    def names(self) -> set[str]:
+        """Of the values, in small letters."""
+        return {name.lower() for text in (self.path, *self.headers.values(), self.body) for name in NAMED.findall(text)}
+
+    def made(self, server: httpx.URL, values: Mapping[str, Any], **options: Any) -> httpx.Request:
+        """The request to this server with these values: escaped in its path, and as JSON has them in its body."""
+        path = _filled(self.path, values, lambda value: quote(str(value), safe=""))
+        headers = {name: _filled(text, values, str) for name, text in self.headers.items()}
+        body = _filled(
+            self.body, values, lambda value: json.dumps(value, ensure_ascii=False).removeprefix('"').removesuffix('"')
+        )
+        return httpx.Request(self.method, server.join(path), headers=headers, content=body.encode(), **options)
+
+
+def read_request(text: str) -> HttpRequest:
+    """The request that a text is. Raises BadInput."""
+    line = LINE.match(text)
+    if line is None:
+        raise BadInput(
+            Text("the file has no request", "文件中没有请求"),
+            todo=Text(
+                "Write e.g. POST /payments below its first comment", "请在开头的注释下面写请求，例如 POST /payments"
+            ),
+        )
+    position, headers = line.end(), {}
+    while header := HEADER.match(text, position):
+        headers[header[1]], position = header[2].strip(), header.end()
+    return HttpRequest(line[1], line[2], headers, text[position:].strip())
+
+
+def _filled(text: str, values: Mapping[str, Any], written: Any) -> str:
+    return NAMED.sub(lambda name: str(written(values[name[1].lower()])), text)

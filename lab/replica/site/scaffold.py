@@ -1,0 +1,65 @@
+"""Making your hospital's folder: a copy of the example, with your answers in `site.yml`."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Mapping
+from pathlib import Path
+
+from lab.core.errors import BadInput
+from lab.core.settings import DEFAULT_NAME, PROJECT, default_subnet
+from lab.core.text import Text
+from lab.replica.images.content import source_files
+from lab.replica.site.loader import SITE
+
+EXAMPLE = Path(__file__).parent / "example"
+SCHEMAS = PROJECT / "docs" / "schemas"
+RUNS = "runs"  # what rehearsals with the example left there
+KEPT = (".github", ".gitignore", ".gitlab-ci.yml", RUNS)
+# What is asked for: the keys of site.yml, with the question.
+QUESTIONS = {
+    "name": Text("Name of the lab", "环境名称"),
+    "owner": Text("Account that owns your schema", "数据表所属的数据库账号"),
+    "engine": Text(
+        "Database engine (standin, oracle-xe, oracle-free)", "数据库引擎（standin、oracle-xe、oracle-free）"
+    ),
+    "subnet": Text("Private network for the servers, /20 or larger", "服务器使用的私有网段，/20 或更大"),
+    "rto_s": Text("Longest outage that your plan allows, in seconds", "预案允许的最长中断时间（秒）"),
+}
+
+
+def proposals(folder: Path) -> dict[str, str]:
+    """An answer to each question that works as it is. Raises BadInput where the folder holds some of a site already."""
+    for part in sorted(source.name for source in EXAMPLE.iterdir()):
+        if part not in KEPT and (folder / part).exists():
+            raise BadInput(
+                Text("{} is there already, and stays as it is", "{} 已存在，未作改动").format(folder / part),
+                todo=Text("Name another folder", "请另选目录"),
+            )
+    name = re.sub(r"[^a-z0-9]+", "-", folder.resolve().name.lower()).lstrip("0123456789-")[:20].strip("-")
+    name = name if name not in ("", DEFAULT_NAME) else "own-hospital"
+    return {"name": name, "owner": "STAFF", "engine": "standin", "subnet": default_subnet(name), "rto_s": "10"}
+
+
+def make_site(folder: Path, answers: Mapping[str, str]) -> list[Path]:
+    """Write the files, and say which. No file that is there already is changed."""
+    made = []
+    for source in source_files(EXAMPLE):
+        path = folder / source.relative_to(EXAMPLE)
+        if not path.exists() and EXAMPLE / RUNS not in source.parents:
+            text = source.read_text(encoding="utf-8")
+            text = text.replace(f"$schema={os.path.relpath(SCHEMAS, source.parent)}", f"$schema={SCHEMAS.as_uri()}")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(_answered(text, answers) if path.name == SITE else text, encoding="utf-8")
+            made.append(path)
+    return made
+
+
+def _answered(text: str, answers: Mapping[str, str]) -> str:
+    """site.yml with these values for its keys."""
+    lines = []
+    for line in text.splitlines():
+        key = line.partition(":")[0]
+        lines.append(f"{key}: {answers[key.strip()]}" if key.strip() in answers else line)
+    return "\n".join(lines) + "\n"

@@ -1,0 +1,36 @@
+"""Files that must not be on a training machine, where a trainee's shell is as good as root."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from lab.core.errors import BadInput
+from lab.core.settings import chosen_site
+from lab.core.text import Text, escaped
+from lab.plan.production import EXAMPLE, read_production
+from lab.replica.site.dump import is_dump
+
+WARNING = Text(
+    "warning: a training machine must hold no production passwords and no real patients. These files may: {}",
+    "警告：培训用机不得存放生产密码或真实患者数据。以下文件可能含有这些内容：{}",
+)
+
+
+def training_warnings() -> list[Text]:
+    """Return a warning if production's credentials or a site's Data Pump files can be read here."""
+    site = chosen_site()
+    files = [file for folder in filter(None, (site, EXAMPLE.parent)) for file in _credentials(folder / "production")]
+    files += filter(is_dump, site.glob("schema/*")) if site else ()
+    readable = sorted({str(file) for file in files if os.access(file, os.R_OK)})
+    return [WARNING.format(escaped(", ".join(readable)))] if readable else []
+
+
+def _credentials(inventory: Path) -> Iterator[Path]:
+    yield from inventory.rglob("*.password")
+    with suppress(BadInput):  # there is no description, or `lab ready` says what is wrong with it
+        for server in read_production(inventory):
+            database = server.database.password_file if server.database else None
+            yield from filter(None, (server.bmc_password_file, server.ansible_ssh_private_key_file, database))

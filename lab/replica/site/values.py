@@ -1,0 +1,94 @@
+"""The shape of a site's `site.yml`."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from typing import Annotated, Any
+
+from pydantic import AfterValidator, Field, StrictInt, StringConstraints, create_model
+
+from lab.core.errors import BadInput
+from lab.core.settings import ANSIBLE, DEFAULT_NAME, ENGINES, LabSettings, checked
+from lab.core.text import Text
+from lab.core.topology import read_topology
+from lab.core.yamlfile import NOT_BLANK, Count, Model, load_yaml, rule, validated
+from lab.plan.limits import FIELDS
+
+TIMINGS = load_yaml(ANSIBLE / "roles" / "db_cluster" / "vars" / "main.yml")["__db_cluster_timings"]["lab"]
+MOST_ROWS = 100_000
+TAKEN = ("HIS", "SYS", "SYSTEM", "PUBLIC")  # accounts of the sample's application and of the database itself
+
+
+def _setting(name: str) -> AfterValidator:
+    return rule(lambda value: getattr(checked(replace(LabSettings(), **{name: value})), name))
+
+
+def _not_the_sample(name: str) -> str:
+    if name == DEFAULT_NAME:
+        raise BadInput(
+            Text("{} is the sample's name", "{} 是示例医院的名称").format(name),
+            todo=Text("Use another one", "请换一个"),
+        )
+    return name
+
+
+def _account(name: str) -> str:
+    if not re.fullmatch(r"[A-Z][A-Z0-9_]{0,29}", name.upper()):
+        raise BadInput(
+            Text(f"{name!r} is not a valid account name", f"{name!r} 不是有效的账号名"),
+            todo=Text("Use up to 30 letters, digits and '_'", "只能用字母、数字和“_”，不超过 30 个字符"),
+        )
+    return name.upper()
+
+
+def _not_taken(name: str) -> str:
+    if name in TAKEN:
+        raise BadInput(
+            Text("the replica already has an account {}", "副本中已有账号 {}").format(name),
+            todo=Text("Use another one, e.g. CLINIC", "请换一个，例如 CLINIC"),
+        )
+    return name
+
+
+def _addresses(numbers: dict[str, int]) -> dict[str, int]:
+    read_topology(replace(LabSettings(), addresses=numbers))
+    return numbers
+
+
+_TIMINGS: dict[str, Any] = {name: (StrictInt, Field(value, gt=0)) for name, value in TIMINGS.items()}
+_TIMES = {name: shape for name, shape in FIELDS.items() if name.endswith("_s")}
+ClusterTimings: Any = create_model("ClusterTimings", __base__=Model, **_TIMINGS)
+TimeLimits: Any = create_model("TimeLimits", __base__=Model, **_TIMES)
+Account = Annotated[str, rule(_account)]
+Stripped = Annotated[str, StringConstraints(strip_whitespace=True)]
+Package = Annotated[str, StringConstraints(pattern="^[a-z0-9][a-z0-9+.-]+$")]
+
+
+class ApplicationEntry(Model):
+    """How the program in application/ is run."""
+
+    start: Stripped = Field(pattern=NOT_BLANK, description="Serves on $PORT.", examples=["start: python3 server.py"])
+    health: Stripped = Field(pattern="^/", description="Answers 200 while it works.", examples=["health: /health"])
+    packages: list[Package] = Field([], description="From Debian 12.", examples=["packages: [default-jre-headless]"])
+
+
+class SiteFile(Model):
+    """Your hospital."""
+
+    name: Annotated[str, rule(_not_the_sample), _setting("name")] = Field(description="The lab's name.")
+    title: Stripped = Field("", description="Your hospital's name, for papers and reports.")
+    owner: Annotated[Account, rule(_not_taken)] = Field(description="The account that owns your schema.")
+    engine: Annotated[str, _setting("engine")] = Field("standin", json_schema_extra={"enum": [*ENGINES]})
+    subnet: Annotated[str, _setting("subnet")] = Field("", description="A private network of /20 or larger.")
+    addresses: Annotated[dict[str, StrictInt], rule(_addresses)] = Field({}, description="Last numbers on the LAN.")
+    cluster: ClusterTimings | None = Field(None, description="The cluster's time-outs.")
+    limits: TimeLimits | None = Field(None, description="What your plan allows, in seconds.")
+    application: ApplicationEntry | None = None
+    exported: Account = Field("", description="The account that the Data Pump files are from, if not the owner.")
+    rows: Count = Field(0, le=MOST_ROWS, description="Rows to generate in each empty table.")
+
+
+def read_value(name: str, value: Any) -> Any:
+    """The value of one key in its normal form, whatever the others are. Raises BadInput."""
+    return validated(SiteFile, {"name": "any", "owner": "ANY", name: value}).model_dump(exclude_unset=True)[name]

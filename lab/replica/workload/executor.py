@@ -1,0 +1,110 @@
+"""Carries out one operation: it repeats the request with the same key until the outcome is known, and records every
+attempt in the ledger."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+import httpx
+
+from lab.core.plugins import load_plugin
+from lab.core.wait import pace_async
+from lab.plan.areas import PROBE_PATH, READ_ATTEMPTS, OperationsPlugin
+from lab.replica.workload.config import Pace
+from lab.replica.workload.ledger import Ledger
+from lab.replica.workload.outcome import RequestOutcome, of_answer, of_error
+from lab.results.history import PROBE, READ, Phase, Record
+
+Content = Callable[[httpx.Response], dict[str, Any]]
+
+
+@dataclass
+class Counter:
+    """One desk's line to its application server. paths: where that takes each operation."""
+
+    server: str
+    client: httpx.AsyncClient
+    ledger: Ledger
+    pace: Pace
+    in_flight: int = 0
+    paths: Mapping[str, str] = field(default_factory=lambda: load_plugin(OperationsPlugin).paths)
+
+    def move(self, server: str, url: str) -> None:
+        """Use another application server from the next attempt on, the same operation's included."""
+        self.server, self.client.base_url = server, httpx.URL(url)
+
+    async def carry_out(self, desk: str, operation: str, key: str, body: dict[str, Any]) -> dict[str, Any] | None:
+        """The operation's answer, or None where it was refused, given up, or the desks stopped working first. It begins
+        when they work."""
+        await self.ledger.working.wait()
+        deadline = time.monotonic() + self.pace.patience
+        attempt = 0
+        while True:
+            attempt += 1
+            record = Record(self.ledger.now(), Phase.INVOKE, desk, operation, key, attempt, self.server, body)
+            self.ledger.append(record)
+            outcome = await self._ask(operation, key, body)
+            self.ledger.append(self._answered(record, outcome))
+            if not outcome.again:
+                return outcome.response
+            await pace_async(self.pace.retry_after)
+            if not self.ledger.working.is_set() or time.monotonic() >= deadline:
+                return None
+
+    async def probe(self, desk: str, key: str) -> None:
+        """Send one request of the availability probe, and record it. It is never repeated."""
+        record = Record(self.ledger.now(), Phase.INVOKE, desk, PROBE, key, 1, self.server)
+        self.ledger.append(record)
+        outcome = await self._outcome(self.client.get(PROBE_PATH))
+        self.ledger.append(self._answered(record, replace(outcome, response=None)))
+
+    async def read(self, desk: str, key: str, request: dict[str, Any], content: Content) -> None:
+        """Fetch the request's `path`, and record every attempt. content: extracts what to keep of a good answer."""
+        for attempt in range(1, READ_ATTEMPTS + 1):
+            if not self.ledger.working.is_set():
+                return
+            record = Record(self.ledger.now(), Phase.INVOKE, desk, READ, key, attempt, self.server, request)
+            self.ledger.append(record)
+            outcome = await self._outcome(self.client.get(request["path"]), content)
+            self.ledger.append(self._answered(record, outcome))
+            if not outcome.again:
+                return
+            await pace_async(self.pace.retry_after)
+
+    async def _ask(self, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
+        return await self._outcome(self.client.post(self.paths[operation], json=body, headers={"Idempotency-Key": key}))
+
+    async def _outcome(self, request: Awaitable[httpx.Response], content: Content | None = None) -> RequestOutcome:
+        self.in_flight += 1
+        try:
+            async with asyncio.timeout(self.pace.request_timeout):
+                answer = await request
+            return of_answer(answer.status_code, content(answer) if content and answer.is_success else _json(answer))
+        except (TimeoutError, httpx.HTTPError) as error:
+            return of_error(error)
+        finally:
+            self.in_flight -= 1
+
+    def _answered(self, asked: Record, outcome: RequestOutcome) -> Record:
+        return Record(
+            self.ledger.now(),
+            outcome.phase,
+            asked.desk,
+            asked.operation,
+            asked.key,
+            asked.attempt,
+            asked.server,
+            response=outcome.response,
+            error=outcome.error,
+        )
+
+
+def _json(answer: httpx.Response) -> Any:
+    try:
+        return answer.json()
+    except ValueError:
+        return None

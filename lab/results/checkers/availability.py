@@ -1,0 +1,218 @@
+"""What each group of clients lived through: every second of a run in exactly one class.
+
+Every outage figure of a rehearsal comes from `availability`. docs/green.md explains the rules for users.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from itertools import groupby, pairwise
+from typing import NamedTuple
+
+from lab.plan.areas import PROBE_INTERVAL_S
+from lab.results.checkers.attempts import Attempt, attempts
+from lab.results.checkers.emergency_opened import SYSTEM as EMERGENCY_SERVER
+from lab.results.checkers.windows import workload_end
+from lab.results.history import PROBE, Phase
+from lab.results.run_data import Evidence
+
+RESOLUTION_S = 0.1  # a shorter delay of the probe's next answer is no outage
+HANGING_S = 1.0  # a client that waits longer has noticed it
+# Where no probe runs, a pause without any failure says little: patients arrive at random. These are the longest such
+# pauses that still count as service. The emergency server's first users are a few people, before its probe starts.
+UNPROBED_PAUSE_S, FALLBACK_PAUSE_S = 2.0, 10.0
+
+
+class ServiceClass(StrEnum):
+    """The class of a period. A fallback is the emergency server, or paper and the cashiers' PCs."""
+
+    SERVED = "served"
+    FALLBACK = "fallback"
+    PLANNED = "planned stop"
+    OUTAGE = "outage"
+
+
+class Period(NamedTuple):
+    """A stretch of a run, in seconds since the run began."""
+
+    start: float
+    end: float
+
+    @property
+    def seconds(self) -> float:
+        """Its length."""
+        return self.end - self.start
+
+
+@dataclass(frozen=True)
+class ClientGroup:
+    """The clients that normally use the same server, wherever they work during the run.
+
+    Attributes:
+        name: `outpatient` or `inpatient`; for a site, the name of that server.
+        periods: By class, in order. Together they cover the workload's time without overlap.
+        recovered: Whether the main system served the group at the end.
+        left_behind_s: The longest time for which one operation waited while the rest of the group was served.
+    """
+
+    name: str
+    periods: dict[ServiceClass, list[Period]]
+    recovered: bool
+    left_behind_s: float
+
+    def seconds(self, service: ServiceClass) -> float:
+        """Sum up the time in one class."""
+        return sum(period.seconds for period in self.periods[service])
+
+    @property
+    def longest_outage(self) -> Period:
+        """The longest unplanned outage; of no length if there was none."""
+        return max(self.periods[ServiceClass.OUTAGE], key=lambda period: period.seconds, default=Period(0.0, 0.0))
+
+
+def availability(evidence: Evidence) -> list[ClientGroup]:
+    """Classify the workload's time for every group of clients, from the ledger and the timeline."""
+    names = (evidence.run.get("parameters") or {}).get("groups") or {}
+    homes = list(dict.fromkeys([*names, *evidence.limits.servers]))
+    by_home, fallbacks = defaultdict[str, list[Attempt]](list), defaultdict[str, list[Attempt]](list)
+    for attempt in attempts((*evidence.history, *evidence.probes)):
+        home = next((name for name in (attempt.desk.partition(" ")[0], attempt.server) if name in homes), None)
+        (by_home[home] if home else fallbacks[attempt.server]).append(attempt)
+    groups = []
+    for home in homes:
+        # A fallback serves the groups whose kind of business it does.
+        own = {server: tries for server, tries in fallbacks.items() if _operations(tries) & _operations(by_home[home])}
+        groups.append(_classify(names.get(home, home), by_home[home], own, evidence))
+    return groups
+
+
+def planned_stops(evidence: Evidence) -> list[Period]:
+    """Return the planned stops in which nothing failed: no fault was injected, and no step failed."""
+    failures = [mark.time for mark in evidence.timeline if mark.kind in ("fault", "loss")]
+    failures += [mark.end for mark in evidence.marks("step") if mark.detail.get("status") == "failed"]
+    stops = [Period(mark.time, mark.end) for mark in evidence.marks("planned_stop")]
+    return [stop for stop in stops if not any(stop.start <= time <= stop.end for time in failures)]
+
+
+def _classify(name: str, main: list[Attempt], fallbacks: dict[str, list[Attempt]], evidence: Evidence) -> ClientGroup:
+    sustained_s = evidence.limits.sustained_s
+    run = Period(min((mark.time for mark in evidence.marks("workload")), default=0.0), workload_end(evidence))
+    probed = any(attempt.operation == PROBE and attempt.phase is Phase.OK for attempt in main)
+    down = _unserved(main, run, RESOLUTION_S if probed else UNPROBED_PAUSE_S, sustained_s)
+    # A stop does not turn an outage that is already under way into planned time.
+    stops = planned_stops(evidence)
+    planned = [
+        Period(max(gap.start, stop.start), min(gap.end, stop.end))
+        for gap in down
+        if any(stop.start - HANGING_S < gap.start < stop.end for stop in stops)
+        for stop in stops
+    ]
+    served = _between(down, run)
+    by_priority = {
+        ServiceClass.SERVED: served,
+        ServiceClass.FALLBACK: _on_fallback(fallbacks, served, run, sustained_s),
+        ServiceClass.PLANNED: planned,
+        ServiceClass.OUTAGE: [run],
+    }
+    recovered = bool(served) and run.end - served[-1].end < UNPROBED_PAUSE_S
+    return ClientGroup(name, _partition(run, by_priority), recovered, _left_behind_s(main, served))
+
+
+def _left_behind_s(tries: Sequence[Attempt], served: Sequence[Period]) -> float:
+    waits = defaultdict[str, float](float)
+    since: dict[str, float] = {}  # when the operation's previous attempt failed
+    for attempt in (attempt for attempt in tries if attempt.operation != PROBE):
+        start = since.pop(attempt.key, attempt.invoked)
+        if not attempt.bad and attempt.ended - start < HANGING_S:
+            continue
+        waits[attempt.key] += sum(
+            max(0, min(attempt.ended, period.end) - max(start, period.start)) for period in served
+        )
+        if attempt.bad:
+            since[attempt.key] = attempt.ended
+    return max(waits.values(), default=0.0)
+
+
+def _unserved(tries: Sequence[Attempt], span: Period, pause_s: float, sustained_s: float) -> list[Period]:
+    """Find the periods within the span in which one system gave these clients no service.
+
+    Such a period begins when the probe's next answer was due, and ends with the next answer. It counts if business
+    failed in it, or if it is longer than `pause_s`. Less than `sustained_s` between failures or hangs is not service.
+    """
+    business = [attempt for attempt in tries if attempt.operation != PROBE]
+    failures = sorted(attempt.invoked for attempt in business if attempt.bad)
+    answers = [time for time in _answers(tries) if span.start < time < span.end]
+    periods, last_failed = list[Period](), None
+    for last, following in pairwise([span.start, *answers, span.end]):
+        gap = Period(min(last + PROBE_INTERVAL_S, following), following)
+        if bisect_left(failures, following) > bisect_left(failures, last) or gap.seconds > max(pause_s, HANGING_S):
+            if last_failed is not None and gap.start - periods[last_failed].end < sustained_s:
+                gap = Period(periods[last_failed].start, following)
+                del periods[last_failed:]
+            last_failed = len(periods)
+            periods.append(gap)
+        elif gap.seconds > pause_s:
+            periods.append(gap)
+    return [period for period in periods if period.seconds > 0]
+
+
+def _answers(tries: Sequence[Attempt]) -> Iterator[float]:
+    """Yield the moments of service, in order.
+
+    The probe's answers do not count from a business request that fails or hangs until the next business answer.
+    """
+    business = [attempt for attempt in tries if attempt.operation != PROBE]
+    trouble = sorted(attempt.invoked for attempt in business if attempt.bad or attempt.seconds > HANGING_S)
+    answered = 0.0
+    for attempt in tries:
+        if attempt.operation != PROBE and not attempt.bad:
+            yield (answered := attempt.ended)
+        elif attempt.phase is Phase.OK and bisect_right(trouble, attempt.ended) == bisect_left(trouble, answered):
+            yield attempt.ended
+
+
+def _on_fallback(
+    fallbacks: dict[str, list[Attempt]], served: list[Period], run: Period, sustained_s: float
+) -> list[Period]:
+    """The emergency server counts while it answers; paper or a PC from an entry until it fails or a system serves."""
+    online = []
+    if answers := list(_answers(fallbacks.get(EMERGENCY_SERVER, ()))):
+        opened = Period(answers[0], answers[-1])
+        online = _between(_unserved(fallbacks[EMERGENCY_SERVER], opened, FALLBACK_PAUSE_S, sustained_s), opened)
+    offline = (tries for server, tries in fallbacks.items() if server != EMERGENCY_SERVER)
+    returns = [period.start for period in (*served, *online)]
+    periods = list(online)
+    for tries in offline:
+        ends = [*returns, *(attempt.invoked for attempt in tries if attempt.bad)]
+        periods += [
+            Period(entry, min((end for end in ends if end > entry), default=run.end)) for entry in _answers(tries)
+        ]
+    return periods
+
+
+def _between(gaps: Iterable[Period], span: Period) -> list[Period]:
+    edges = [span.start, *(edge for gap in gaps for edge in gap), span.end]
+    return [Period(start, end) for start, end in zip(edges[::2], edges[1::2], strict=True) if start < end]
+
+
+def _partition(run: Period, by_priority: dict[ServiceClass, list[Period]]) -> dict[ServiceClass, list[Period]]:
+    """Give each moment of the run to the first class that has a period around it."""
+    claims = [(service, period) for service, periods in by_priority.items() for period in periods]
+    edges = sorted({edge for _, period in claims for edge in period if run.start <= edge <= run.end})
+
+    def service_of(piece: tuple[float, float]) -> ServiceClass:
+        return next(service for service, period in claims if period.start <= piece[0] < period.end)
+
+    partition: dict[ServiceClass, list[Period]] = {service: [] for service in ServiceClass}
+    for service, adjacent in groupby(pairwise(edges), service_of):
+        pieces = list(adjacent)
+        partition[service].append(Period(pieces[0][0], pieces[-1][1]))
+    return partition
+
+
+def _operations(tries: Iterable[Attempt]) -> set[str]:
+    return {attempt.operation for attempt in tries if attempt.phase is Phase.OK} - {PROBE}

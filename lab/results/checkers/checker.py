@@ -1,0 +1,79 @@
+"""What a checker says about itself, and the questions by which it decides whether a run concerns it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from lab.core.text import Text
+from lab.results.run_data import WITH_STATES, Evidence
+from lab.results.verdict import Finding
+
+Check = Callable[[Evidence], Finding]
+# `purpose` in run.json; an ordinary rehearsal has none. CHANGE: `lab verify` changes the replica on purpose.
+DRILL, EXERCISE, SOAK, MISHAPS, CHANGE = "drill", "exercise", "soak", "mishaps", "change"
+WITH_PEOPLE = (DRILL, EXERCISE)
+
+
+@dataclass(frozen=True)
+class Checker:
+    """A module in `lab/results/checkers/` that has one as CHECKER is found by the judge, and named after its file.
+
+    asks: its question. clause: the section or clause of the plan that it serves; empty for the plan as a whole.
+    when: whether a run concerns it. Decide by what the run set out to do (`run.json`), not by the evidence that `check`
+    reads: missing evidence must give "unknown" instead of switching the checker off. drills: it also judges drills
+    and exercises, where people decide what is done and when. timed: a slow machine alone can make it fail. sample: it
+    comes from the default site's plug-in, and judges only that site."""
+
+    check: Check
+    asks: Text
+    clause: str = ""
+    when: Callable[[Evidence], bool] = lambda evidence: True
+    drills: bool = False
+    timed: bool = False
+    sample: bool = False
+
+    def __call__(self, evidence: Evidence) -> Finding:
+        return self.check(evidence)
+
+    def applies(self, evidence: Evidence) -> bool:
+        """Whether the judge asks it about this run."""
+        if self.sample and evidence.run.get("site"):
+            return False
+        return (self.drills or purpose(evidence) not in WITH_PEOPLE) and self.when(evidence)
+
+
+def purpose(evidence: Evidence) -> str:
+    """DRILL, EXERCISE, SOAK, MISHAPS, CHANGE, or empty."""
+    return str(evidence.run.get("purpose", ""))
+
+
+def has_states(evidence: Evidence) -> bool:
+    """Whether it is of a version that records the data and the servers before and after, by any sign of that."""
+    return evidence.run.get("schema", 0) >= WITH_STATES or evidence.state is not None or bool(evidence.altered)
+
+
+def follows(evidence: Evidence, *beginnings: str) -> bool:
+    """Whether the id of the run's procedure, or of a step that it owes, begins with one of these."""
+    owed = (str(evidence.run.get("procedure")), *evidence.owed.procedure, *evidence.owed.inside)
+    return any(name.startswith(beginnings) for name in owed)
+
+
+def escalates(evidence: Evidence) -> bool:
+    """Whether the procedure fails on purpose, and leads to another one."""
+    return bool(evidence.owed.inside)
+
+
+def repairs_the_array(evidence: Evidence) -> bool:
+    """Whether the disk array loses a part and gets it back."""
+    return follows(evidence, "3.1.1-") and not escalates(evidence)
+
+
+def uses_the_emergency_system(evidence: Evidence) -> bool:
+    """Whether the outpatients move to the emergency server; its nightly copy alone does not count."""
+    return follows(evidence, "3.2.1-") and not follows(evidence, "3.2.1-nightly-copy")
+
+
+def works_offline(evidence: Evidence) -> bool:
+    """Whether the hospital goes on with PCs and paper."""
+    return follows(evidence, "3.3.1-")

@@ -1,0 +1,158 @@
+"""Running the checkers and drawing the verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+import lab.results.checkers
+from lab.core.errors import BadInput, CannotJudge, one_of
+from lab.core.plugins import load_plugin
+from lab.core.text import COMMA, Text
+from lab.plan.limits import Limits, read_limits
+from lab.results.checkers.checker import Check, has_states
+from lab.results.checkers.no_failures import given_up_early
+from lab.results.checkers.plugin import CheckersPlugin, checkers_in
+from lab.results.history import acknowledged
+from lab.results.run_data import Evidence
+from lab.results.verdict import Finding, Outcome, Verdict, worst
+
+CHECKERS = checkers_in(lab.results.checkers) | {
+    name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
+}
+OVERLOADED = 0.8  # of the time, some program waited for a processor
+SLOWER = 2.0  # how many times as long things may take then
+OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "planned_s", "simulated")
+STRETCHED = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
+
+
+def checkers_of(evidence: Evidence) -> list[str]:
+    """The names of the checkers that apply to a run."""
+    return [name for name, checker in CHECKERS.items() if checker.applies(evidence)]
+
+
+def judge(evidence: Evidence, limits: Limits | None = None, checkers: Sequence[str] | None = None) -> Verdict:
+    """The verdict on a run. limits: instead of the stored ones. checkers: names, instead of all those that
+    apply to it. A checker that crashed is unknown; no checker, or no operation, is a failure. Raises BadInput
+    for an unknown checker. A run that crashed (`crash` in run.json) shows nothing: unknown. So does one that only
+    missed a time limit narrowly on an overloaded machine."""
+    if limits is not None:
+        evidence = replace(evidence, limits=limits)
+    names = _names(evidence, checkers)
+    findings = tuple(run_checker(name, CHECKERS[name], evidence) for name in names)
+    figures = _figures(evidence, findings)
+    run = evidence.run
+    findings = (*_asserted(run), *findings, *_completed(run))
+    outcome = Outcome.FAIL if not figures["operations"] else worst(finding.verdict for finding in findings)
+    starved = not run.get("crash") and _starved(evidence, findings, figures)
+    outcome = Outcome.UNKNOWN if run.get("crash") or starved else outcome
+    return Verdict(
+        procedure=str(run.get("procedure", "")),
+        trigger=str(run.get("trigger", "")),
+        target=str(run.get("target", "")),
+        engine=str(run.get("engine", "")),
+        verdict=outcome,
+        findings=findings,
+        figures=figures,
+        limits=evidence.limits.as_dict(),
+        starved=starved,
+        caveats=tuple(_caveats(evidence, findings)),
+    )
+
+
+def time_may_explain(verdict: Verdict) -> bool:
+    """Whether a slow machine can be the only reason for a red verdict, so that a repetition may count instead. Lost or
+    wrong data, two open nodes and a failed assertion are final."""
+    excused = {name for name, checker in CHECKERS.items() if checker.timed}
+    if verdict.finding("completed"):  # then it never came to the rest of its steps
+        excused.add("steps-in-order")
+    return all(one.checker in excused for one in verdict.findings if one.verdict is Outcome.FAIL)
+
+
+def _asserted(run: Mapping[str, Any]) -> tuple[Finding, ...]:
+    """What the test itself found wrong on the servers."""
+    said, *details = str(run.get("assertion") or " ").splitlines()
+    return (Finding("assertions", Outcome.FAIL, said, details=tuple(details)),) if run.get("assertion") else ()
+
+
+def _starved(evidence: Evidence, findings: Sequence[Finding], figures: Mapping[str, Any]) -> bool:
+    """Whether the lack of processors explains every failure: with SLOWER times the time, there would be none."""
+    failed = [finding.checker for finding in findings if finding.verdict is Outcome.FAIL]
+    if not failed or set(failed) - CHECKERS.keys() or (figures["cpu_pressure"] or 0) < OVERLOADED:
+        return False
+    longer = {name: getattr(evidence.limits, name) * SLOWER for name in STRETCHED}
+    if "no-failures" in failed:
+        longer["failed_attempts"] = (evidence.limits.failed_attempts or 0) + given_up_early(evidence, SLOWER)
+    patient = replace(evidence, limits=replace(evidence.limits, **longer))
+    return all(run_checker(name, CHECKERS[name], patient).verdict is not Outcome.FAIL for name in failed)
+
+
+def _caveats(evidence: Evidence, findings: Sequence[Finding]) -> Iterator[str]:
+    used, plan = evidence.limits.as_dict(), evidence.run.get("plan_limits", {})
+    bounds = {name: value for name, value in plan.items() if not isinstance(value, list)}
+    if other := [
+        Text("{} {} (plan: {})", "{} {}（预案：{}）").format(name, used.get(name), value)
+        for name, value in bounds.items()
+        if name in evidence.limits.looser_than(read_limits(plan))
+    ]:
+        yield Text("judged by looser limits than the plan's: {}", "评判所用的限值比预案宽松：{}").format(
+            COMMA.join(other)
+        )
+    for reason, clauses in evidence.run.get("unproved", ()):
+        yield Text("no proof of {}: {}", "不能证明 {}：{}").format(", ".join(clauses), reason)
+    if any(finding.checker == "data-kept" and finding.verdict is Outcome.NOT_CHECKED for finding in findings):
+        yield Text("judged without comparing the tables with their state before", "未将数据表与演练前的状态比对")
+    if not has_states(evidence):
+        yield Text(
+            "stored by an earlier version: the data and the servers were not compared with their state before",
+            "由旧版本保存：数据和服务器未与演练前的状态比对",
+        )
+
+
+def _completed(run: Mapping[str, Any]) -> tuple[Finding, ...]:
+    """A rehearsal that did not complete cannot pass, whatever the checkers find in its data."""
+    why = run.get("crash") or run.get("problem")
+    return (
+        (
+            Finding(
+                "completed", Outcome.UNKNOWN, Text("The rehearsal did not complete: {}", "演练未完成：{}").format(why)
+            ),
+        )
+        if why
+        else ()
+    )
+
+
+def run_checker(name: str, check: Check, evidence: Evidence) -> Finding:
+    """One checker's finding under its registered name; unknown where it crashed or lacks what it needs."""
+    try:
+        return replace(check(evidence), checker=name)
+    except CannotJudge as error:
+        return Finding(name, Outcome.UNKNOWN, error.line())
+    except Exception as error:
+        return Finding(
+            name,
+            Outcome.UNKNOWN,
+            Text("The checker crashed: {}: {}", "检查程序出错：{}：{}").format(type(error).__name__, error),
+        )
+
+
+def _names(evidence: Evidence, checkers: Sequence[str] | None) -> list[str]:
+    names = checkers_of(evidence) if checkers is None else list(checkers)
+    for name in names:
+        if name not in CHECKERS:
+            raise BadInput(Text(f"Unknown checker {name!r}", f"没有检查项 {name!r}"), todo=one_of(CHECKERS))
+    return names
+
+
+def _figures(evidence: Evidence, findings: Sequence[Finding]) -> dict[str, Any]:
+    by_checker: Mapping[str, Finding] = {finding.checker: finding for finding in findings}
+    outage = by_checker.get("outage") or by_checker.get("departments-served")
+    return {
+        **{name: outage.figures.get(name) if outage else None for name in OUTAGE_FIGURES},
+        "lost": by_checker["lost-operations"].figures.get("lost") if "lost-operations" in by_checker else None,
+        "operations": len(acknowledged(evidence.history)),
+        "lasted_s": round(evidence.end, 1),
+        "cpu_pressure": next((mark.detail.get("cpu_pressure") for mark in evidence.marks("workload")), None),
+    }

@@ -1,0 +1,184 @@
+"""The timeline drawn: answers and failures of each server, who had the database open, and what happened when."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from lab.core.terms import term
+from lab.core.text import Text
+from lab.results.checkers.attempts import Attempt
+from lab.results.report.labels import Label, labels
+from lab.results.report.span import LEFT, RIGHT, WIDTH, Span
+from lab.results.run_data import Evidence, Mark, Sample
+
+PANEL, STRIP, LANE, GAP, ROW = 84, 20, 22, 14, 17
+STALE_S = 1.0
+
+
+@dataclass(frozen=True)
+class Panel:
+    """One server's bars. ok, bad: SVG path data. peak: most answers a second, in words."""
+
+    server: str
+    y: float
+    baseline: float
+    ok: str
+    bad: str
+    peak: str
+
+
+@dataclass(frozen=True)
+class ChartBar:
+    """A rectangle with words: a stretch with the database open, or a step. kind: a CSS class."""
+
+    x: float
+    y: float
+    width: float
+    height: float
+    kind: str
+    text: str
+    title: str
+
+
+@dataclass(frozen=True)
+class Chart:
+    """Everything that the SVG template draws, in its own units."""
+
+    id: str
+    title: str
+    description: str
+    width: int
+    height: float
+    left: int
+    right: int
+    top: float
+    bottom: float
+    bar_words: str
+    panels: tuple[Panel, ...]
+    names: tuple[tuple[float, str], ...]
+    blocks: tuple[ChartBar, ...]
+    marks: tuple[Label, ...]
+    ticks: tuple[tuple[float, str], ...]
+
+
+def draw(evidence: Evidence, tries: Sequence[Attempt], span: Span, name: str, title: str) -> Chart:
+    """The chart of one stretch of the run. name: unique in the page."""
+    zero = min([mark.time for mark in evidence.marks("fault")], default=0.0)
+    marks, rows = labels(evidence, span, zero)
+    top = rows * ROW + 8.0
+    panels, y = _panels(tries, span, top)
+    strips, strip_names, y = _strips(evidence, span, y)
+    steps, step_names, y = _steps(evidence, span, y)
+    servers = ", ".join(panel.server for panel in panels)
+    return Chart(
+        id=name,
+        title=title,
+        description=Text(
+            "Answers and failures per second of {}; database open; steps; {} marked moments.",
+            "{} 每秒的应答和失败次数；数据库所在节点；步骤；{} 个标记时刻。",
+        ).format(servers, len(marks)),
+        width=WIDTH,
+        height=y + 30,
+        left=LEFT,
+        right=WIDTH - RIGHT,
+        top=top,
+        bottom=y,
+        bar_words=Text(f"one bar is {span.bin:g} s", f"每格 {span.bin:g} 秒"),
+        panels=panels,
+        names=(*strip_names, *step_names),
+        blocks=(*strips, *steps),
+        marks=marks,
+        ticks=tuple(span.ticks(zero)),
+    )
+
+
+def _panels(tries: Sequence[Attempt], span: Span, top: float) -> tuple[tuple[Panel, ...], float]:
+    servers = sorted({attempt.server for attempt in tries})
+    counts = {server: _counts(tries, server, span) for server in servers}
+    most_ok = max((n for ok, _ in counts.values() for n in ok.values()), default=1)
+    most_bad = max((n for _, bad in counts.values() for n in bad.values()), default=0)
+    scale = (PANEL - GAP) / max(most_ok + most_bad, 1)
+    panels = []
+    for number, server in enumerate(servers):
+        ok, bad = counts[server]
+        y = top + number * PANEL
+        baseline = round(y + most_ok * scale, 1)
+        peak = Text("peak {:g}/s", "峰值 {:g}/秒").format(max(ok.values(), default=0) / span.bin)
+        panels.append(
+            Panel(server, y, baseline, _bars(ok, span, baseline, -scale), _bars(bad, span, baseline, scale), peak)
+        )
+    return tuple(panels), top + len(servers) * PANEL
+
+
+def _counts(tries: Sequence[Attempt], server: str, span: Span) -> tuple[Counter[int], Counter[int]]:
+    """How many attempts ended well and badly in each bar; one that never ended counts when it was sent."""
+    ok, bad = Counter[int](), Counter[int]()
+    for attempt in tries:
+        time = attempt.ended if attempt.ended != float("inf") else attempt.invoked
+        if attempt.server == server and span.holds(time):
+            (bad if attempt.bad else ok)[int((time - span.start) / span.bin)] += 1
+    return ok, bad
+
+
+def _bars(counts: Counter[int], span: Span, baseline: float, scale: float) -> str:
+    parts = []
+    for number, count in sorted(counts.items()):
+        x = span.x(span.start + number * span.bin)
+        width = max(span.x(span.start + (number + 1) * span.bin) - x - 0.6, 0.6)
+        parts.append(f"M{x:.1f} {baseline}h{width:.1f}v{count * scale:.1f}h-{width:.1f}z")
+    return "".join(parts)
+
+
+def _strips(evidence: Evidence, span: Span, y: float) -> tuple[list[ChartBar], list[tuple[float, str]], float]:
+    hosts = sorted({host for sample in evidence.samples for host in sample.open})
+    blocks, names = [], []
+    for number, host in enumerate(hosts):
+        top = y + number * STRIP
+        names.append((top + 11, host))
+        for start, end, double in _open_stretches(evidence.samples, host):
+            if end < span.start or start > span.end:
+                continue
+            x, width = span.x(start), max(span.x(end) - span.x(start), 1.5)
+            words = Text(
+                "{} had the database open{}, {:.2f} to {:.2f} s", "数据库在 {} 上打开{}，第 {:.2f} 至 {:.2f} 秒"
+            ).format(host, Text(" WITH ANOTHER", "（另一节点也同时打开）") if double else "", start, end)
+            blocks.append(ChartBar(x, top + 2, round(width, 1), STRIP - 6, "double" if double else "open", "", words))
+    return blocks, names, y + len(hosts) * STRIP + (GAP if hosts else 0)
+
+
+def _open_stretches(samples: Sequence[Sample], host: str) -> list[tuple[float, float, bool]]:
+    """When samples saw the host open: from, until, and whether another was open too. A stretch ends where the host, the
+    doubling or, for more than STALE_S seconds, the sampling changes."""
+    stretches: list[tuple[float, float, bool]] = []
+    last = float("-inf")
+    for sample in samples:
+        double = len(set(sample.open)) > 1
+        if host in sample.open:
+            if stretches and stretches[-1][1] == last and stretches[-1][2] == double and sample.time - last <= STALE_S:
+                stretches[-1] = (stretches[-1][0], sample.time, double)
+            else:
+                stretches.append((sample.time, sample.time, double))
+        last = sample.time
+    return stretches
+
+
+def _steps(evidence: Evidence, span: Span, y: float) -> tuple[list[ChartBar], list[tuple[float, str]], float]:
+    steps = [mark for mark in evidence.marks("step") if mark.end >= span.start and mark.time <= span.end]
+    if not steps:
+        return [], [], y
+    blocks = [_step(mark, span, y) for mark in steps]
+    return blocks, [(y + 13, Text("steps", "步骤"))], y + LANE + GAP
+
+
+def _step(mark: Mark, span: Span, y: float) -> ChartBar:
+    x = span.x(mark.time)
+    width = round(max(span.x(mark.end) - x, 3.0), 1)
+    letter = mark.clause.rsplit("-", 1)[-1]
+    status = str(mark.detail.get("status", "unknown"))
+    kind = "step" if status == "ok" else "step bad"
+    title = Text("{} {}: {}, {:.2f} to {:.2f} s", "{} {}：{}，第 {:.2f} 至 {:.2f} 秒").format(
+        mark.clause, mark.name, term(status), mark.time, mark.end
+    )
+    return ChartBar(x, y, width, LANE - 4, kind, letter if width >= 12 else "", title)

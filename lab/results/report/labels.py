@@ -1,0 +1,60 @@
+"""Labels of the moments that matter, placed so that no two overlap."""
+
+from __future__ import annotations
+
+import unicodedata
+from dataclasses import dataclass
+
+from lab.core.text import Language, Text, local
+from lab.results.report.span import RIGHT, WIDTH, Span
+from lab.results.run_data import Evidence, Mark
+
+CHARACTER = 6.3
+WORDS = {
+    "fault": Text("fault", "故障"),
+    "detected": Text("detected", "发现"),
+    "fenced": Text("fenced", "隔离"),
+    "takeover": Text("takeover", "接管"),
+    "heal": Text("healed", "已清除"),
+}
+
+
+@dataclass(frozen=True)
+class Label:
+    """A vertical line with words above. row: 0 is nearest to the drawing. anchor: SVG text-anchor. until: where a
+    shaded stretch ends (a planned stop), else equal to x."""
+
+    x: float
+    until: float
+    row: int
+    kind: str
+    text: str
+    anchor: str
+
+
+def labels(evidence: Evidence, span: Span, zero: float) -> tuple[tuple[Label, ...], int]:
+    """The labels within the span and how many rows they need. Times are told in seconds from `zero`."""
+    wanted = [mark for mark in evidence.timeline if mark.kind in (*WORDS, "planned_stop") and span.holds(mark.time)]
+    ends: list[float] = []
+    placed = []
+    for mark in sorted(wanted, key=lambda entry: entry.time):
+        text = _text(mark, zero)
+        width, x = max(_width(local(text, language)) for language in Language), span.x(mark.time)
+        anchor = "end" if x + width > WIDTH - RIGHT else "start"
+        left = x - width if anchor == "end" else x
+        row = next((i for i, end in enumerate(ends) if end + 10 <= left), len(ends))
+        ends[row : row + 1] = [left + width]
+        placed.append(Label(x, span.x(mark.end), row, mark.kind, text, anchor))
+    return tuple(placed), max(len(ends), 1)
+
+
+def _text(mark: Mark, zero: float) -> str:
+    when = f"{mark.time - zero:+.1f} s"
+    if mark.kind == "planned_stop":
+        return Text("planned stop {}", "计划停机 {}").format(when)
+    named = mark.detail.get("fault") or mark.name if mark.kind in ("fault", "heal") else mark.detail.get("to", "")
+    return WORDS[mark.kind] + f" {named} {when}".replace("  ", " ")
+
+
+def _width(text: str) -> float:
+    return sum(CHARACTER * (2 if unicodedata.east_asian_width(letter) in "WF" else 1) for letter in text)

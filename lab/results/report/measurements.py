@@ -1,0 +1,92 @@
+"""What stored runs of a procedure measured, as the "Measured times" of its runbook."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from statistics import median
+
+from lab.core.errors import BadInput
+from lab.core.text import Text
+from lab.plan.catalogue import Catalogue
+from lab.plan.engine_note import engine_note
+from lab.plan.procedure import Procedure
+from lab.results.report.steps import StepRow, step_rows
+from lab.results.report.table import footnotes, times
+from lab.results.run_data import Evidence, load_evidence
+from lab.results.store import StoredRun
+from lab.results.verdict import Outcome, Verdict
+
+UNTIMED = "depends on people"
+
+
+def measured_times(catalogue: Catalogue, procedure: Procedure, runs: Iterable[StoredRun]) -> str:
+    """Markdown: what each rehearsal's newest passing run says of outage and loss, how long each automatic step took in
+    the median of them, and what the engine proves. Raises BadInput where no run passed, or they are of more than one
+    engine, which no single figure may mix."""
+    if not procedure.steps:
+        raise BadInput(
+            Text(f"{procedure.id} has no rehearsal of its own", f"{procedure.id} 没有单独的演练"),
+            todo=Text("Measure the procedure that performs it", "请测量包含它的处置流程"),
+        )
+    newest = _newest(procedure.id, runs)
+    if not newest:
+        raise BadInput(
+            Text("No passed run to take times from", "没有可取用时的已通过演练"),
+            where=procedure.id,
+            todo=Text(f"Run `lab rehearse {procedure.id}`", f"请运行 `lab rehearse {procedure.id}`"),
+        )
+    engines = sorted({verdict.engine for _, verdict in newest})
+    if len(engines) > 1:
+        raise BadInput(
+            Text("The runs used several database engines", "这些演练用了多种数据库引擎"),
+            where=", ".join(engines),
+            todo=Text("Keep only one engine's runs in runs/", "runs/ 中请只保留一种引擎的演练"),
+        )
+    evidences = [load_evidence(run.path) for run, _ in newest]
+    return "\n\n".join([_rehearsals(newest), _steps(catalogue, evidences), engine_note(engines[0])])
+
+
+def _newest(procedure: str, runs: Iterable[StoredRun]) -> list[tuple[StoredRun, Verdict]]:
+    """By trigger and target; runs come oldest first."""
+    newest: dict[tuple[str, str], tuple[StoredRun, Verdict]] = {}
+    for run in runs:
+        verdict = run.verdict
+        if verdict is not None and verdict.procedure == procedure and verdict.verdict is Outcome.PASS:
+            newest[verdict.trigger, verdict.target] = (run, verdict)
+    return [newest[key] for key in sorted(newest)]
+
+
+def _rehearsals(newest: Sequence[tuple[StoredRun, Verdict]]) -> str:
+    rows = [
+        f"| {verdict.trigger} | {verdict.target or '-'} | {' | '.join(times(verdict.figures))} "
+        f"| {_number(verdict.figures.get('lost'))} | {verdict.figures.get('operations', 0)} "
+        f"| {str(run.run.get('started', ''))[:10]} |"
+        for run, verdict in newest
+    ]
+    head = [
+        "| trigger | target | outage, s | planned stops, s | operations lost | operations done | date |",
+        "|---" * 7 + "|",
+    ]
+    return "\n".join([*head, *rows, *(f"\n\\{note}" for note in footnotes(verdict.figures for _, verdict in newest))])
+
+
+def _steps(catalogue: Catalogue, evidences: Sequence[Evidence]) -> str:
+    rows: dict[str, list[StepRow]] = {}
+    human: set[str] = set()
+    for evidence in evidences:
+        human |= {mark.clause for mark in evidence.marks("step") if mark.detail.get("human")}
+        for row in step_rows(evidence, catalogue):
+            if row.good:
+                rows.setdefault(row.clause, []).append(row)
+    lines = ["| clause | median, s | longest, s | runs |", "|---|---|---|---|"]
+    for clause, timed in rows.items():
+        seconds = [row.seconds for row in timed if row.seconds is not None]
+        if clause in human or not seconds:
+            lines.append(f"| {clause} | {UNTIMED} | | {len(timed)} |")
+        else:
+            lines.append(f"| {clause} | {median(seconds):.1f} | {max(seconds):.1f} | {len(seconds)} |")
+    return "\n".join(lines)
+
+
+def _number(value: object) -> str:
+    return "-" if value is None else f"{value:.2f}" if isinstance(value, float) else str(value)

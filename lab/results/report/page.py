@@ -1,0 +1,192 @@
+"""The report of one run: a single HTML file that needs no network."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
+
+from lab.core.errors import CannotJudge
+from lab.core.terms import term
+from lab.core.text import Text, local, reader_language
+from lab.plan.catalogue import Catalogue, read_catalogue
+from lab.plan.engine_note import engine_note
+from lab.results.checkers.attempts import attempts
+from lab.results.checkers.availability import availability
+from lab.results.checkers.judge import CHECKERS
+from lab.results.report.chart import draw
+from lab.results.report.phases import Milestone, phases
+from lab.results.report.span import Span
+from lab.results.report.steps import step_rows
+from lab.results.report.table import footnotes, times
+from lab.results.report.trend import Picture, compared_with_the_last, picture, points_of, rehearsal_of
+from lab.results.run_data import Evidence, load_evidence
+from lab.results.store import runs_below, stored_verdict, write_whole
+from lab.results.verdict import Outcome, Verdict
+
+TEMPLATES = Path(__file__).parent
+SIGNS = {Outcome.PASS: "\u2713", Outcome.FAIL: "\u2715", Outcome.UNKNOWN: "?", Outcome.NOT_CHECKED: "\u2013"}
+BEFORE_S, AFTER_S = 4.0, 16.0
+
+
+@dataclass(frozen=True)
+class Figure:
+    """One of the headline's figures."""
+
+    value: str
+    name: str
+    note: str = ""
+
+
+def write_report(directory: Path) -> Path:
+    """Build `report.html` of a stored run from its files and return its path. Raises CannotJudge where it has no
+    verdict."""
+    verdict = stored_verdict(directory)
+    if verdict is None:
+        raise CannotJudge(
+            Text("The run has no verdict", "该演练还没有结论"),
+            where=str(directory),
+            todo=Text("Run `lab report --check` on it first", "请先对它运行 `lab report --check`"),
+        )
+    path = directory / "report.html"
+    write_whole(path, render(load_evidence(directory), verdict, history=_history(directory)))
+    return path
+
+
+@dataclass(frozen=True)
+class History:
+    """The same rehearsal's earlier runs. compared: this run's outage with the last one's, in words."""
+
+    compared: str = ""
+    picture: Picture | None = None
+
+
+def _history(directory: Path) -> History:
+    """Of the runs stored beside this one, up to it."""
+    runs = runs_below(directory.parent.parent, directory.parent.name)
+    own = next((run for run in runs if run.path == directory), None)
+    if own is None:
+        return History()
+    same = [run for run in runs[: runs.index(own) + 1] if rehearsal_of(run) == rehearsal_of(own)]
+    points = points_of(same)
+    return History(compared_with_the_last(points), picture(points))
+
+
+def render(
+    evidence: Evidence, verdict: Verdict, catalogue: Catalogue | None = None, history: History | None = None
+) -> str:
+    """The page's HTML, in the reader's language. Everything that came out of the run is escaped."""
+    catalogue = catalogue or read_catalogue()
+    procedure = catalogue.procedures.get(verdict.procedure)
+    return (
+        _environment()
+        .get_template("page.html.j2")
+        .render(
+            css=(TEMPLATES / "page.css").read_text(encoding="utf-8"),
+            evidence=evidence,
+            verdict=verdict,
+            checkers=CHECKERS,
+            title=procedure.title if procedure else None,
+            figures=_figures(evidence, verdict),
+            groups=availability(evidence) if verdict.finding("outage") else [],
+            footnotes=footnotes([verdict.figures]),
+            charts=_charts(evidence),
+            phases=_phases(evidence),
+            steps=step_rows(evidence, catalogue),
+            note=engine_note(verdict.engine),
+            history=history or History(),
+        )
+    )
+
+
+def _environment() -> Environment:
+    environment = Environment(
+        loader=FileSystemLoader(TEMPLATES),
+        autoescape=True,
+        finalize=local,
+        undefined=StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+    )
+    environment.globals["sign"] = lambda outcome: SIGNS[Outcome(outcome)]
+    environment.globals.update(Text=Text, term=term, language=reader_language())
+    return environment
+
+
+def _figures(evidence: Evidence, verdict: Verdict) -> list[Figure]:
+    figures, limits = verdict.figures, verdict.limits
+    lost = figures.get("lost")
+    outage, planned = (cell if cell == "-" else cell + Text(" s", " 秒") for cell in times(figures))
+    return [
+        Figure(
+            outage,
+            Text("longest outage (RTO)", "最长中断（RTO）"),
+            Text("limit {} s", "时限 {} 秒").format(figures.get("outage_limit_s") or limits.get("rto_s", "?")),
+        ),
+        Figure(planned, Text("planned stops", "计划停机")),
+        Figure(
+            "-" if lost is None else str(lost),
+            Text("acknowledged operations lost (RPO)", "已确认却丢失的业务（RPO）"),
+            Text("limit 0", "上限 0"),
+        ),
+        Figure(f"{figures.get('operations') or 0:,}", Text("operations acknowledged", "已确认的业务")),
+        Figure(
+            _count(verdict, "no-failures", "failed_attempts"),
+            Text("attempts failed after the fault", "故障后失败的请求"),
+        ),
+        Figure(
+            _count(verdict, "one-node-open", "two_open"),
+            Text("samples with two nodes open", "两个节点同时打开的采样"),
+            _samples(verdict),
+        ),
+        *_pressure(figures.get("cpu_pressure")),
+    ]
+
+
+def _pressure(share: float | None) -> list[Figure]:
+    """How short of processors the lab's machine was: what makes an outage long that the replica is not to blame for."""
+    return (
+        []
+        if share is None
+        else [
+            Figure(
+                f"{share:.0%}", Text("of the time some program waited for a processor", "有程序等待处理器的时间占比")
+            )
+        ]
+    )
+
+
+def _count(verdict: Verdict, checker: str, figure: str) -> str:
+    finding = verdict.finding(checker)
+    value: Any = finding.figures.get(figure) if finding else None
+    return "-" if value is None else str(value)
+
+
+def _samples(verdict: Verdict) -> str:
+    samples = _count(verdict, "one-node-open", "samples")
+    return "" if samples == "-" else Text("of {} samples", "共 {} 次采样").format(samples)
+
+
+def _charts(evidence: Evidence) -> list[Any]:
+    tries = attempts(evidence.history)
+    faults = evidence.marks("fault")
+    close = [
+        draw(
+            evidence,
+            tries,
+            Span(max(f.time - BEFORE_S, 0), f.time + AFTER_S),
+            f"fault-{i}",
+            Text(f"Around fault {i}", f"故障 {i} 前后"),
+        )
+        for i, f in enumerate(faults, 1)
+    ]
+    return [
+        *close,
+        draw(evidence, tries, Span(0.0, max(evidence.end, 1.0)), "whole", Text("The whole run", "演练全程")),
+    ]
+
+
+def _phases(evidence: Evidence) -> list[Milestone]:
+    return phases(evidence) if evidence.marks("fault") else []

@@ -1,0 +1,67 @@
+"""Where the time of a takeover went: from the fault to the first answer after it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from lab.core.terms import term
+from lab.core.text import Text
+from lab.results.checkers.availability import ServiceClass, availability
+from lab.results.checkers.windows import windows, workload_end
+from lab.results.run_data import Evidence
+
+WORDS = {
+    "detected": Text("the cluster detected the failure", "集群发现故障"),
+    "fenced": Text("the failed node was fenced", "故障节点被隔离"),
+    "takeover": Text("the database moved", "数据库完成切换"),
+}
+
+FIRST_COMMIT = Text("first commit through an application server", "经应用服务器的第一次提交")
+
+
+@dataclass(frozen=True)
+class Milestone:
+    """One moment after a fault. fault: its number. since: seconds after the fault; step: after the moment before."""
+
+    fault: int
+    name: str
+    since: float
+    step: float
+
+
+def phases(evidence: Evidence) -> list[Milestone]:
+    """List the moments after each fault: what the cluster did, and when each group's longest outage ended."""
+    listed, groups = [], availability(evidence)
+    for number, window in enumerate(windows(evidence), 1):
+        moments = [
+            (mark.time, WORDS[mark.kind])
+            for mark in evidence.timeline
+            if mark.kind in WORDS and window.start <= mark.time <= window.end
+        ]
+        for group in groups:
+            outages = [
+                gap for gap in group.periods[ServiceClass.OUTAGE] if window.start < gap.end and gap.start < window.end
+            ]
+            longest = max(outages, key=lambda gap: gap.seconds, default=None)
+            if longest and longest.end < workload_end(evidence):
+                moments.append((longest.end, Text("{} clients served again", "{}业务恢复").format(term(group.name))))
+        previous = window.start
+        for time, name in sorted(moments):
+            listed.append(Milestone(number, name, time - window.start, time - previous))
+            previous = time
+    return listed
+
+
+def first_moments(evidence: Evidence) -> dict[str, float]:
+    """Each kind of moment once, at its first: seconds after the fault. The first commit is that of the group that
+    was served first. Raises CannotJudge where there was no fault."""
+    moments = [(FIRST_COMMIT if p.name.endswith("served again") else p.name, p.since) for p in phases(evidence)]
+    fault = evidence.faults[0].time
+    moments += [
+        (Text("{} started", "{} 已启动").format(m.detail.get("resource")), m.time - fault)
+        for m in evidence.marks("started")
+    ]
+    first: dict[str, float] = {}
+    for name, since in sorted(moments, key=lambda item: item[1]):
+        first.setdefault(name, round(since, 3))
+    return first

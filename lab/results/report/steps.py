@@ -1,0 +1,49 @@
+"""The procedure's steps as they were performed, with the plan's words."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from lab.core.terms import term
+from lab.core.text import COLON, Text
+from lab.plan.catalogue import Catalogue
+from lab.results.run_data import Evidence, Mark
+
+BLANK = Text("", "")
+
+
+@dataclass(frozen=True)
+class StepRow:
+    """One row of the table. start: seconds after the first fault; None where the step was not performed."""
+
+    clause: str
+    text: Text
+    who: Text
+    start: float | None
+    seconds: float | None
+    result: str
+    good: bool
+
+
+def step_rows(evidence: Evidence, catalogue: Catalogue) -> list[StepRow]:
+    """The steps that the run owed, in the plan's order, and then any other that it performed."""
+    owed = list(evidence.owed.procedure)
+    steps = evidence.marks("step")
+    marks = {mark.clause: mark for mark in steps if mark.clause in owed or mark.detail.get("status") != "skipped"}
+    zero = min([mark.time for mark in evidence.marks("fault")], default=0.0)
+    return [_row(name, marks.get(name), catalogue, zero) for name in [*owed, *(m for m in marks if m not in owed)]]
+
+
+def _row(name: str, mark: Mark | None, catalogue: Catalogue, zero: float) -> StepRow:
+    clause = catalogue.clauses.get(name)
+    text = clause.text if clause else Text(mark.name, mark.name) if mark else BLANK
+    who = catalogue.roles[clause.who] if clause else BLANK
+    if mark is None:
+        return StepRow(name, text, who, None, None, Text("not performed", "未执行"), False)
+    status = str(mark.detail.get("status", Text("no result", "没有结果")))
+    answered = mark.detail.get("answered_by")
+    said = mark.detail.get("said")
+    result = Text("{}, confirmed by {}", "{}，由{}确认").format(term(status), answered) if answered else term(status)
+    result += COLON + said if said and said != "done" else ""
+    seconds = None if mark.until is None else mark.until - mark.time
+    return StepRow(name, text, who, mark.time - zero, seconds, result, status == "ok")

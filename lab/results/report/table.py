@@ -1,0 +1,191 @@
+"""The verdict table that ends every rehearsal."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from rich import box
+from rich.cells import cell_len
+from rich.console import Console
+from rich.table import Table
+from rich.text import Text as Styled
+
+from lab.core.privacy import masked_error
+from lab.core.terms import term
+from lab.core.text import Text, escaped, labelled, local
+from lab.results.checkers.judge import time_may_explain
+from lab.results.report.trend import Rehearsal, TrendPoint
+from lab.results.store import StoredRun
+from lab.results.verdict import SIMULATED, Outcome, Verdict
+
+STYLES = {Outcome.PASS: "green", Outcome.FAIL: "bold red", Outcome.UNKNOWN: "bold yellow"}
+COLUMNS = (
+    Text("procedure", "流程"),
+    Text("trigger", "触发故障"),
+    Text("verdict", "结论"),
+    Text("outage s", "中断(秒)"),
+    Text("planned s", "计划(秒)"),
+    Text("lost", "丢失"),
+    Text("operations", "业务笔数"),
+    Text("engine", "数据库引擎"),
+)
+PRESSURE = Text(
+    "this machine was short of processors: some program waited for one {:.0%} of the time",
+    "本机处理器过于繁忙：{:.0%} 的时间有程序在等待处理器",
+)
+FOOTNOTE = "* " + SIMULATED
+SCARCE = 0.3  # from there on it may be the cause of what has to do with time
+NUMBERS = {"outage s", "planned s", "lost", "operations"}
+WIDTHS = {"verdict": 8, "outage s": 8, "planned s": 9, "lost": 4, "operations": 10, "engine": 11}
+
+
+def times(figures: Mapping[str, Any]) -> tuple[str, str]:
+    """Format a verdict's longest outage and its planned time. `*` refers to FOOTNOTE; "-" was not measured."""
+    outage, planned = figures.get("outage_s"), figures.get("planned_s")
+    return (
+        "-" if outage is None else f"{'*' if figures.get('simulated') else ''}{outage:.2f}",
+        "-" if planned is None else f"{'*' if planned else ''}{planned:.2f}",
+    )
+
+
+def footnotes(figures: Iterable[Mapping[str, Any]]) -> list[Text]:
+    """Return FOOTNOTE if the times of one of these verdicts refer to it."""
+    return [FOOTNOTE] if any("*" in cell for values in figures for cell in times(values)) else []
+
+
+def row(verdict: Verdict) -> tuple[str, ...]:
+    """One verdict's cells, in the order of COLUMNS; "-" for what was not measured."""
+    figures = verdict.figures
+    lost = figures.get("lost")
+    return (
+        verdict.procedure,
+        f"{verdict.trigger}, {verdict.target}" if verdict.target else verdict.trigger,
+        term(verdict.verdict),
+        *times(figures),
+        "-" if lost is None else str(lost),
+        str(figures.get("operations") or "-"),
+        verdict.engine,
+    )
+
+
+def verdict_table(verdicts: Sequence[Verdict]) -> Table:
+    """The table for a terminal; printed without one it is plain text of the same columns."""
+    table = Table(box=box.SIMPLE_HEAD, pad_edge=False)
+    for name in COLUMNS:
+        table.add_column(local(name), justify="right" if name in NUMBERS else "left", no_wrap=name != "trigger")
+    for verdict in verdicts:
+        style = STYLES[verdict.verdict]
+        table.add_row(*(Styled(_shown(cell), style if cell == verdict.verdict else "") for cell in row(verdict)))
+    return table
+
+
+@dataclass
+class GrowingTable:
+    """The same table, printed row by row while rehearsals go on. names: what the first two columns will hold."""
+
+    names: Sequence[tuple[str, str]]
+    console: Console = field(default_factory=lambda: wide_console())
+
+    def __post_init__(self) -> None:
+        widths = [
+            max(map(cell_len, (local(title), *cells)))
+            for title, cells in zip(COLUMNS, zip(*self.names, strict=True), strict=False)
+        ]
+        self._widths = [*widths, *WIDTHS.values()]
+        self._line(COLUMNS)
+        self.console.print("─" * (sum(self._widths) + 2 * len(COLUMNS) - 2), soft_wrap=True)
+
+    def add(self, verdict: Verdict, note: str = "") -> None:
+        """Print one more row and, below it, why a verdict is not pass."""
+        self._line(row(verdict), STYLES[verdict.verdict], note)
+        for text in (*reasons(verdict), *verdict.caveats):
+            self.console.print(Styled(f"  {local(text)}", STYLES[verdict.verdict]), soft_wrap=True)
+
+    def _line(self, cells: Sequence[str], style: str = "", note: str = "") -> None:
+        text = Styled()
+        for name, width, cell in zip(COLUMNS, self._widths, cells, strict=True):
+            gap = " " * (width - cell_len(local(cell)))
+            padded = gap + local(cell) if name in NUMBERS else local(cell) + gap
+            text.append(padded, style if name == "verdict" else "").append("  ")
+        self.console.print(text.append(local(note)), soft_wrap=True)
+
+
+def reasons(verdict: Verdict) -> list[str]:
+    """Why a verdict is not pass: a line for each finding, with its first detail."""
+    failures = [finding for finding in verdict.findings if finding.red]
+    lines: list[str] = [
+        labelled(one.checker, one.summary) + (Text(" ({})", "（{}）").format(one.details[0]) if one.details else "")
+        for one in failures
+    ]
+    lines = [*map(masked_error, lines)]
+    short = verdict.figures.get("cpu_pressure")
+    busy = short is not None and short >= SCARCE and failures and time_may_explain(verdict)
+    return [*lines, PRESSURE.format(short)] if busy else lines
+
+
+def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) -> None:
+    """Print the table and, below it, why each verdict that is not pass is so."""
+    console = console or wide_console()
+    console.print(verdict_table(verdicts))
+    _print_footnotes(console, (verdict.figures for verdict in verdicts))
+    for verdict in verdicts:
+        for text in (*reasons(verdict), *verdict.caveats):
+            console.print(Styled(_shown(f"{verdict.procedure}: {row(verdict)[1]}: {local(text)}")), soft_wrap=True)
+
+
+def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> None:
+    """Print the stored runs, oldest first."""
+    table = Table(
+        *map(local, (Text("run", "演练"), Text("state", "状态"), *COLUMNS[1:])), box=box.SIMPLE_HEAD, pad_edge=False
+    )
+    for run in runs:
+        cells = row(run.verdict)[1:] if run.verdict else (str(run.run.get("trigger", "")), *["-"] * (len(COLUMNS) - 2))
+        table.add_row(
+            *(Styled(_shown(cell)) for cell in (f"{run.path.parent.name}/{run.path.name}", term(run.state), *cells))
+        )
+    console = console or wide_console()
+    console.print(table)
+    _print_footnotes(console, (run.verdict.figures for run in runs if run.verdict))
+
+
+def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Console | None = None) -> None:
+    """A table for each rehearsal: its outages, and where their time went, run by run."""
+    console = console or wide_console()
+    for (procedure, trigger, target, engine), points in trends.items():
+        names = list(dict.fromkeys(name for point in points for name in point.moments))
+        title = f"{procedure}: {trigger}, {target} ({engine})"
+        table = Table(box=box.SIMPLE_HEAD, title=Styled(_shown(title)), title_justify="left", pad_edge=False)
+        for name in (Text("started", "开始时间"), Text("commit", "提交"), Text("machine", "机器"), *COLUMNS[2:5]):
+            table.add_column(local(name), no_wrap=True)
+        for moment in names:
+            table.add_column(local(moment), justify="right", width=11)
+        for point in points:
+            moments = (f"{point.moments[name]:.1f}" if name in point.moments else "-" for name in names)
+            table.add_row(
+                point.started[:16].replace("T", " "),
+                point.commit,
+                point.machine,
+                local(term(point.verdict)),
+                *times(vars(point)),
+                *moments,
+            )
+        console.print(table)
+        _print_footnotes(console, map(vars, points))
+
+
+def _print_footnotes(console: Console, figures: Iterable[Mapping[str, Any]]) -> None:
+    for note in footnotes(figures):
+        console.print(local(note), soft_wrap=True)
+
+
+def _shown(text: str) -> str:
+    """Localise and escape: a stored run may come from a stranger."""
+    return local(escaped(text))
+
+
+def wide_console() -> Console:
+    """A console that never squeezes the table where the output is no terminal."""
+    console = Console(highlight=False)
+    return console if console.is_terminal else Console(highlight=False, width=160)

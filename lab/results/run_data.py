@@ -1,0 +1,199 @@
+"""A stored run as one value: everything that the checkers and the report may look at, and nothing else."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from lab.core.errors import CannotJudge
+from lab.core.text import Text, restored
+from lab.plan.limits import Limits, read_limits
+from lab.results.history import PROBE, READ, Record, business, read_ledger, records_written
+
+Row = Mapping[str, Any]
+WITH_STATES = 3  # run.json's `schema` since which a run has state.json and digests
+WITH_COMPARISONS = 4  # and since which it compares every copy of the data with its source
+FILES = ("history.jsonl", "timeline.json", "samples.jsonl", "final.json", "state.json")
+
+
+@dataclass(frozen=True)
+class Mark:
+    """One entry of the timeline. time, until: seconds since the run began; the kinds are listed in
+    docs/contracts.md."""
+
+    time: float
+    kind: str
+    name: str = ""
+    clause: str = ""
+    until: float | None = None
+    detail: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def end(self) -> float:
+        """When it ended: `until`, or `time` for a single moment."""
+        return self.time if self.until is None else self.until
+
+
+@dataclass(frozen=True)
+class Sample:
+    """One look at the database nodes. open: hosts on which database processes run. lock_refused: whether another node's
+    attempt to take the storage was refused; None where it was not tried."""
+
+    time: float
+    open: tuple[str, ...]
+    lock_refused: bool | None = None
+
+
+class Owed(NamedTuple):
+    """The lettered steps that a run set out to perform, as clause ids in the plan's order. procedure: of its own
+    procedure. inside: of those that it leads to. backup: the step that must prove a backup restorable, if any."""
+
+    procedure: Sequence[str] = ()
+    inside: Sequence[str] = ()
+    backup: str = ""
+
+
+@dataclass(frozen=True)
+class Evidence:
+    """Everything that a run left behind. final: None where the final reads never happened. written: the number of
+    records that the ledger's writers say they wrote; None where none of them closed it. state: the data and the
+    servers before and after. altered: the files, and the values of run.json, that no longer match their digests.
+    history, probes, reads: the ledger's records of business, of the availability probe, and of lookups."""
+
+    run: Mapping[str, Any]
+    limits: Limits
+    history: tuple[Record, ...] = ()
+    timeline: tuple[Mark, ...] = ()
+    samples: tuple[Sample, ...] = ()
+    final: Mapping[str, tuple[Row, ...]] | None = None
+    written: int | None = None
+    state: Mapping[str, Any] | None = None
+    altered: tuple[str, ...] = ()
+    probes: tuple[Record, ...] = ()
+    reads: tuple[Record, ...] = ()
+
+    @property
+    def states(self) -> Mapping[str, Any]:
+        """`state`. Raises CannotJudge where it is missing."""
+        if self.state is None:
+            raise CannotJudge(Text("The run has no record of the state before and after", "没有演练前后的状态记录"))
+        return self.state
+
+    @property
+    def owed(self) -> Owed:
+        """Return the steps that the run had to perform."""
+        return Owed(**self.run.get("owed", {}))
+
+    def marks(self, kind: str) -> list[Mark]:
+        """The timeline's entries of one kind, in order of time."""
+        return sorted((mark for mark in self.timeline if mark.kind == kind), key=lambda mark: mark.time)
+
+    @cached_property
+    def faults(self) -> list[Mark]:
+        """The faults injected, in order. Raises CannotJudge where there is none."""
+        faults = self.marks("fault")
+        if not faults:
+            raise CannotJudge(Text("The timeline has no fault", "时间线上没有故障"))
+        return faults
+
+    def rows(self, table: str) -> tuple[Row, ...]:
+        """The rows of one table at the end. Raises CannotJudge where they were not read."""
+        if self.final is None:
+            raise CannotJudge(Text("The run has no final reads", "没有演练结束时读取的数据"))
+        if table not in self.final:
+            raise CannotJudge(Text(f"The final reads lack table {table}", f"最终数据中缺少表 {table}"))
+        return self.final[table]
+
+    @cached_property
+    def end(self) -> float:
+        """The last moment anything was recorded, seconds since the run began."""
+        times = [mark.end for mark in self.timeline] + [record.time for record in self.history[-1:]]
+        return max(times + [sample.time for sample in self.samples[-1:]], default=0.0)
+
+
+def load_evidence(directory: Path) -> Evidence:
+    """Read a run's folder. Missing final reads, samples or timeline become empty, and the checkers say so; a run
+    without run.json or history raises CannotJudge."""
+    run = _json(directory / "run.json")
+    if not isinstance(run, dict):
+        raise CannotJudge(
+            Text("Not a stored run", "不是已保存的演练"),
+            where=str(directory),
+            todo=Text("Name a folder below runs/", "请指定 runs/ 下的目录"),
+        )
+    final, chinese = _json(directory / "final.json"), run.get("zh") or {}
+    ledger = read_ledger(directory / "history.jsonl")
+    return Evidence(
+        run=restored(run, chinese),
+        limits=read_limits(run.get("limits") or {}, str(directory / "run.json")),
+        history=tuple(business(ledger)),
+        probes=tuple(record for record in ledger if record.operation == PROBE),
+        reads=tuple(record for record in ledger if record.operation == READ),
+        timeline=_marks(directory / "timeline.json", chinese),
+        samples=_samples(directory / "samples.jsonl"),
+        final=None if final is None else {table: tuple(rows) for table, rows in final.items()},
+        written=records_written(directory / "history.jsonl"),
+        state=_json(directory / "state.json"),
+        altered=_altered(directory, run),
+    )
+
+
+def digests(directory: Path, run: Mapping[str, Any]) -> dict[str, str]:
+    """Of each file of evidence and each value of run.json. They reveal an edit or a mix-up of runs; they are no
+    signature, so a forger can compute them again."""
+    parts = {name: json.dumps(value, default=str).encode() for name, value in run.items() if name != "digests"}
+    parts |= {name: (directory / name).read_bytes() for name in FILES if (directory / name).exists()}
+    return {name: hashlib.sha256(content).hexdigest()[:16] for name, content in parts.items()}
+
+
+def _altered(directory: Path, run: Mapping[str, Any]) -> tuple[str, ...]:
+    if "digests" not in run:
+        return ("run.json",) if "finished" in run and run.get("schema", 0) >= WITH_STATES else ()
+    return tuple(sorted({name for name, _ in run["digests"].items() ^ digests(directory, run).items()}))
+
+
+def _json(path: Path) -> Any:
+    try:
+        return json.loads(path.read_text(encoding="utf-8"))
+    except FileNotFoundError:
+        return None
+    except (OSError, ValueError) as error:
+        raise CannotJudge(
+            Text("A file of the run cannot be read", "演练记录中有文件无法读取"),
+            where=f"{path}: {error}",
+            todo=Text("Rehearse again", "请重新演练"),
+        ) from None
+
+
+def _marks(path: Path, chinese: Mapping[str, str]) -> tuple[Mark, ...]:
+    try:
+        return tuple(Mark(**entry) for entry in restored(_json(path), chinese) or [])
+    except TypeError as error:
+        raise CannotJudge(
+            Text("The timeline is damaged", "时间线已损坏"),
+            where=f"{path}: {error}",
+            todo=Text("Rehearse again", "请重新演练"),
+        ) from None
+
+
+def _samples(path: Path) -> tuple[Sample, ...]:
+    """The samples; a half-written last line (a killed run) is left out."""
+    if not path.exists():
+        return ()
+    lines = path.read_text(encoding="utf-8").splitlines()
+    samples = []
+    for number, line in enumerate(lines, 1):
+        try:
+            entry = json.loads(line)
+            samples.append(Sample(float(entry["time"]), tuple(entry["open"]), entry.get("lock_refused")))
+        except (ValueError, KeyError, TypeError) as error:
+            if number < len(lines):
+                raise CannotJudge(
+                    Text("The samples are damaged", "采样记录已损坏"), where=f"{path}:{number}: {error}"
+                ) from None
+    return tuple(samples)

@@ -1,0 +1,163 @@
+"""Sealing a run's folder and inspecting its seal. No checker looks at the seal: each judges the evidence as it is."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from lab.core.errors import BadInput
+from lab.core.text import SEMICOLON, Text, escaped
+from lab.results.history import broken_link
+from lab.results.seal.outline import differences, outline, parsed
+from lab.results.seal.signature import Key, own_fingerprint, signer, signing_key, write_signed
+from lab.results.verdict import Finding, Outcome, Verdict, worst
+
+SEAL, DRILL = "seal.json", "drill.json"
+ORIGINAL = "original-seal.json"  # in a pseudonymised copy: the seal that the run got when it ended
+# Not report.html, which is made from these, nor logs/, to which a whole day's desks go on writing.
+SEALED = {
+    "run.json": Text("the run's description", "演练说明"),
+    "history.jsonl": Text("the ledger", "台账"),
+    "timeline.json": Text("the timeline", "时间线"),
+    "samples.jsonl": Text("the samples of the nodes", "节点采样"),
+    "final.json": Text("the final reads", "终态数据"),
+    "state.json": Text("the state before and after", "演练前后的状态"),
+    "verdict.json": Text("the verdict", "演练结论"),
+    "plan.json": Text("the plan's text", "预案文本"),
+}
+TRUST_IT = Text("If you know that key, name it with --trust", "如果认可该密钥，请用 --trust 指定")
+LIMITS_OF_A_SEAL = Text(
+    "A seal shows that nothing was changed without this key. It cannot show that the key's holder was honest or that "
+    "the machine's clock was right; witnesses do that, by signing the sign-in sheet on the day.",
+    "封存只能证明未持有该密钥的人没有改动过记录，不能证明密钥持有人未作假，也不能证明计算机时钟准确；"
+    "这两点由在场人员当天在签到表上签字见证。",
+)
+
+
+@dataclass(frozen=True)
+class Seal:
+    """What an inspection found. signer: the key's fingerprint; empty for a run without a valid seal. changes: what
+    was done to the run since, a line each."""
+
+    signer: str = ""
+    changes: tuple[Text, ...] = ()
+
+    def trusted(self, others: Collection[str] = ()) -> bool:
+        """Whether the run is unchanged, and sealed with this machine's key, one of these, or one in $LAB_TRUST."""
+        others = (*others, *os.environ.get("LAB_TRUST", "").split())
+        return bool(self.signer) and not self.changes and self.signer in (own_fingerprint(), *others)
+
+    def line(self) -> Text:
+        """Its state in one line."""
+        if self.changes:
+            return Text("changed after it was recorded: ", "记录被改动过：") + escaped(SEMICOLON.join(self.changes))
+        if not self.signer:
+            return Text(
+                "NOT SEALED: nothing shows that this run is unchanged", "未封存：无法证明这次演练的记录未被改动"
+            )
+        if self.signer == own_fingerprint():
+            return Text("sealed with this machine's key {}", "已用本机密钥封存：{}").format(self.signer)
+        return Text("sealed with ANOTHER machine's key {}", "封存所用的不是本机密钥：{}").format(self.signer)
+
+    @property
+    def outcome(self) -> Outcome:
+        """pass for a trusted run, fail for a changed one, unknown without a seal or with a stranger's."""
+        return Outcome.FAIL if self.changes else Outcome.PASS if self.trusted() else Outcome.UNKNOWN
+
+    def applied_to(self, verdict: Verdict) -> Verdict:
+        """Return the verdict as it may be shown: no better than the seal, and without a changed run's claims."""
+        if (outcome := self.outcome) is Outcome.PASS:
+            return verdict
+        if self.changes:
+            verdict = replace(verdict, engine="?", findings=(), figures=dict.fromkeys(verdict.figures))
+        advice = (TRUST_IT,) if self.trusted([self.signer]) else ()
+        return replace(
+            verdict,
+            verdict=worst([verdict.verdict, outcome]),
+            findings=(Finding("seal", outcome, self.line(), details=advice), *verdict.findings),
+            starved=False,
+        )
+
+
+def seal(path: Path, key: Key, run_json: str = "") -> None:
+    """Sign a run's files. run_json: what run.json is about to become. Raises OSError."""
+    files = _files(path) | ({"run.json": run_json.encode()} if run_json else {})
+    values = {"sha256": _digests(files), "outline": outline(files)}
+    write_signed(path / SEAL, json.dumps(values, indent=1).encode(), key)
+
+
+def attach_drill(path: Path, record: Mapping[str, Any], key: Key) -> None:
+    """Sign who practised and how they did, which is known only after the run was sealed. Raises OSError."""
+    values = {**record, "seal": sha256((path / SEAL).read_bytes())}
+    write_signed(path / DRILL, json.dumps(values, ensure_ascii=False, indent=1).encode(), key)
+
+
+def seal_drill(entry: str) -> None:
+    """Attach a drill's entry in the register (JSON) to its `run`. A drill without a seal still gets its mark."""
+    record = json.loads(entry)
+    with suppress(BadInput, OSError):
+        if record.get("run") and signer(Path(record["run"], SEAL)):
+            attach_drill(Path(record["run"]), record, signing_key())
+
+
+def inspect(path: Path, *, quick: bool = False) -> Seal:
+    """Check a run's seal; a run that was killed has none. quick: skip the hash chain of a ledger that is signed."""
+    files, key = _files(path), signer(path / SEAL)
+    run = parsed(files.get("run.json", b""))
+    if key and run.get("state") != "running":
+        return Seal(key, (*_changes(path, files), *(() if quick else _chain(files)), *_same_key(path, run, key)))
+    if run.get("state") != "running" and (path / SEAL).exists():
+        return Seal(changes=(Text("the seal does not match its signature", "封存文件与其签名不符"),))
+    removed = [Text("the seal was removed", "封存文件被删除")] if "signer" in run else []
+    return Seal(changes=(*removed, *_chain(files)))
+
+
+def sha256(content: bytes) -> str:
+    """In hexadecimal digits."""
+    return hashlib.sha256(content).hexdigest()
+
+
+def outline_of(path: Path) -> Mapping[str, Any]:
+    """The outline of a run as it is now."""
+    return outline(_files(path))
+
+
+def _changes(path: Path, files: Mapping[str, bytes]) -> Iterator[Text]:
+    sealed, now = parsed((path / SEAL).read_bytes()), _digests(files)
+    try:
+        other = [name for name in SEALED if sealed["sha256"].get(name) != now.get(name)]
+        yield from differences(sealed["outline"], outline(files)) if other else ()
+    except (KeyError, TypeError, AttributeError):
+        yield Text("the seal cannot be read", "封存文件无法读取")
+        return
+    for name in other:
+        how = Text("is not the file that was sealed", "与封存时不同") if name in now else Text("is missing", "缺失")
+        yield Text("{} ({}) {}", "{}（{}）{}").format(name, SEALED[name], how)
+
+
+def _chain(files: Mapping[str, bytes]) -> Iterator[Text]:
+    if line := broken_link(files.get("history.jsonl", b"")):
+        yield Text(f"the ledger's hash chain breaks at line {line}", f"台账的哈希链在第 {line} 行断开")
+
+
+def _same_key(path: Path, run: Mapping[str, Any], key: str) -> Iterator[Text]:
+    if run.get("signer", key) != key:
+        yield Text("it was sealed again with another key", "记录被另一把密钥重新封存")
+    if (path / DRILL).exists() or (path / f"{DRILL}.sig").exists():
+        signed = parsed((path / DRILL).read_bytes()) if signer(path / DRILL) == key else {}
+        if signed.get("seal") != sha256((path / SEAL).read_bytes()):
+            yield Text("the drill's record was changed, or is another run's", "培训记录被改动，或属于另一次演练")
+
+
+def _files(path: Path) -> dict[str, bytes]:
+    return {name: (path / name).read_bytes() for name in SEALED if (path / name).is_file()}
+
+
+def _digests(files: Mapping[str, bytes]) -> dict[str, str]:
+    return {name: sha256(content) for name, content in files.items()}

@@ -1,0 +1,98 @@
+"""Files signed as `ssh-keygen -Y sign` signs them (OpenSSH's PROTOCOL.sshsig, Ed25519), but without needing it."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import os
+import tempfile
+import textwrap
+from contextlib import suppress
+from pathlib import Path
+
+from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, load_ssh_private_key
+
+from lab.core.errors import BadInput
+from lab.core.settings import state_root
+from lab.core.text import Text
+
+Key = Ed25519PrivateKey
+NAMESPACE = "hospital-lab"
+MAGIC, VERSION, ALGORITHM = b"SSHSIG", (1).to_bytes(4), b"ssh-ed25519"
+CONTEXT = (NAMESPACE.encode(), b"", b"sha512")  # namespace, reserved, hash algorithm
+PUBLIC_KEY, SIGNATURE = slice(33, 65), slice(-64, None)  # in a blob, all of whose fields have a fixed length
+
+
+def key_file() -> Path:
+    """$LAB_SIGNING_KEY, or one key for all labs of this checkout; `lab down --purge` keeps it."""
+    return Path(os.environ.get("LAB_SIGNING_KEY") or state_root() / "signing-key")
+
+
+def signing_key() -> Key:
+    """This machine's key; the default one is made on first use. Raises BadInput."""
+    path = key_file()
+    with suppress(OSError, ValueError, TypeError, UnsupportedAlgorithm):
+        if not path.exists() and not os.environ.get("LAB_SIGNING_KEY"):
+            _create(path)
+        if isinstance(key := load_ssh_private_key(path.read_bytes(), None), Key):
+            return key
+    todo = Text("Provide a readable Ed25519 key without a passphrase", "请提供可读取、无口令的 Ed25519 密钥")
+    raise BadInput(Text("The signing key cannot be used", "签名密钥无法使用"), where=str(path), todo=todo)
+
+
+def own_fingerprint() -> str:
+    """That of this machine's key; empty where it has no usable one. Makes none."""
+    with suppress(BadInput, OSError):
+        return fingerprint(signing_key().public_key()) if key_file().exists() else ""
+    return ""
+
+
+def fingerprint(key: Ed25519PublicKey) -> str:
+    """As `ssh-keygen -l` prints it."""
+    digest = hashlib.sha256(_strings(ALGORITHM, key.public_bytes_raw())).digest()
+    return f"SHA256:{base64.b64encode(digest).decode().rstrip('=')}"
+
+
+def write_signed(path: Path, content: bytes, key: Key) -> None:
+    """Write a file, and its signature as NAME.sig."""
+    blob = _blob(key.public_key().public_bytes_raw(), key.sign(_message(content)))
+    lines = textwrap.fill(base64.b64encode(blob).decode(), 70)
+    Path(f"{path}.sig").write_text(f"-----BEGIN SSH SIGNATURE-----\n{lines}\n-----END SSH SIGNATURE-----\n")
+    path.write_bytes(content)
+
+
+def signer(path: Path) -> str:
+    """The fingerprint of the key that signed this very file; empty where NAME.sig is missing or does not match."""
+    with suppress(OSError, ValueError, InvalidSignature):
+        blob = base64.b64decode("".join(Path(f"{path}.sig").read_text().splitlines()[1:-1]))
+        key = Ed25519PublicKey.from_public_bytes(blob[PUBLIC_KEY])
+        key.verify(blob[SIGNATURE], _message(path.read_bytes()))
+        return fingerprint(key) if blob == _blob(blob[PUBLIC_KEY], blob[SIGNATURE]) else ""
+    return ""
+
+
+def _create(path: Path) -> None:
+    """Linked into place once it is whole (mode 0600): of several first users one wins, and none sees half a key."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.NamedTemporaryFile(dir=path.parent, prefix=".key-", buffering=0) as part, suppress(FileExistsError):
+        part.write(Key.generate().private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()))
+        os.fsync(part.fileno())
+        os.link(part.name, path)
+
+
+def _message(content: bytes) -> bytes:
+    return MAGIC + _strings(*CONTEXT, hashlib.sha512(content).digest())
+
+
+def _blob(public: bytes, signature: bytes) -> bytes:
+    return MAGIC + VERSION + _strings(_strings(ALGORITHM, public), *CONTEXT, _strings(ALGORITHM, signature))
+
+
+def _strings(*parts: bytes) -> bytes:
+    return b"".join(len(part).to_bytes(4) + part for part in parts)
+
+
+if __name__ == "__main__":
+    print(own_fingerprint())

@@ -1,0 +1,252 @@
+"""Stored runs: `runs/<procedure>/<UTC time>/`, written so that a killed run leaves a readable, unfinished folder."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, field
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any
+
+from lab.core.errors import BadInput, CannotJudge
+from lab.core.settings import runs_root
+from lab.core.text import Text, translations
+from lab.results.run_data import Mark, Sample, digests
+from lab.results.seal.runs import Seal, inspect, seal
+from lab.results.seal.signature import fingerprint, signing_key
+from lab.results.verdict import Verdict, read_verdict
+
+SCHEMA = 4  # 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies
+FINISHED = "finished"
+RUNNING = "running"
+
+
+@dataclass
+class RunFolder:
+    """A run being written. Every file is replaced whole or appended to by whole lines, so it can be read at any
+    moment."""
+
+    path: Path
+    run: dict[str, Any]
+    timeline: list[Mark] = field(default_factory=list)
+
+    @property
+    def history(self) -> Path:
+        """Where the ledger goes (`lab.results.history.HistoryWriter`)."""
+        return self.path / "history.jsonl"
+
+    @property
+    def logs(self) -> Path:
+        """The folder for log files of the run."""
+        return self.path / "logs"
+
+    def update(self, **values: Any) -> None:
+        """Add values to `run.json`, with the Chinese of its texts and the timeline's; to that of a finished run also
+        the digests of its evidence."""
+        self.run.update(values)
+        self._keep_chinese()
+        if self.run["state"] == FINISHED:
+            self.run["digests"] = digests(self.path, self.run)
+        self.write("run.json", self.run)
+
+    def mark(self, *marks: Mark) -> None:
+        """Add entries to the timeline; an entry of the same kind, name, clause and time is replaced (its `until`
+        came)."""
+        identities = {(m.kind, m.name, m.clause, m.time) for m in marks}
+        self.timeline = [*(m for m in self.timeline if (m.kind, m.name, m.clause, m.time) not in identities), *marks]
+        self.timeline.sort(key=lambda entry: entry.time)
+        self.write("timeline.json", [asdict(entry) for entry in self.timeline])
+
+    def sample(self, sample: Sample) -> None:
+        """Append one look at who has the database open."""
+        with (self.path / "samples.jsonl").open("a", encoding="utf-8") as file:
+            file.write(json.dumps(asdict(sample)) + "\n")
+
+    def final(self, tables: Mapping[str, Sequence[Mapping[str, Any]]]) -> None:
+        """Store the final reads."""
+        self.write("final.json", {table: [dict(row) for row in rows] for table, rows in tables.items()}, indent=None)
+
+    def finish(self, verdict: Verdict) -> None:
+        """Store the verdict, seal the run, mark it as finished, and let `latest` point to it. A run that cannot be
+        sealed is finished all the same; `unsealed` in run.json says why."""
+        self.write("verdict.json", verdict.as_dict())
+        self.run.update(state=FINISHED, finished=_now().isoformat(timespec="seconds"))
+        try:
+            self._seal()
+        except (BadInput, OSError) as error:
+            self.run.pop("signer", None)
+            self.update(unsealed=str(error))
+        for link in (self.path.parent / "latest", self.path.parent.parent / "latest"):
+            _point(link, self.path)
+
+    def _keep_chinese(self) -> None:
+        if chinese := translations([self.run, *map(vars, self.timeline)]):
+            self.run["zh"] = chinese
+
+    def _seal(self) -> None:
+        """run.json comes last, so a run that is killed here is unfinished, and never finished without its seal."""
+        key = signing_key()
+        self._keep_chinese()
+        self.run["signer"] = fingerprint(key.public_key())
+        self.run["digests"] = digests(self.path, self.run)
+        text = json.dumps(self.run, ensure_ascii=False, indent=1, default=str) + "\n"
+        seal(self.path, key, text)
+        write_whole(self.path / "run.json", text)
+
+    def write(self, name: str, value: Any, indent: int | None = 1) -> None:
+        """Replace one JSON file of the run at once. indent: as of `json.dumps`, which takes far longer with one."""
+        write_whole(self.path / name, json.dumps(value, ensure_ascii=False, indent=indent, default=str) + "\n")
+
+
+@dataclass(frozen=True)
+class StoredRun:
+    """One line of the list of runs. verdict: with the seal applied, so it is no pass unless the seal is trusted."""
+
+    path: Path
+    run: Mapping[str, Any]
+    verdict: Verdict | None
+    seal: Seal = Seal()
+
+    @property
+    def state(self) -> str:
+        """finished, or unfinished for a run that was killed or still goes on."""
+        return FINISHED if self.run.get("state") == FINISHED and self.verdict else "unfinished"
+
+
+def new_run(
+    procedure: str,
+    runs: Path | None = None,
+    *,
+    trigger: str,
+    target: str,
+    engine: str,
+    limits: Mapping[str, Any],
+    **values: Any,
+) -> RunFolder:
+    """Make the folder of a new run and its `run.json`. runs: where, if not in `runs/`. values: versions, git,
+    plan_hash, seed, parameters."""
+    started = _now()
+    run = {
+        "schema": SCHEMA,
+        "state": RUNNING,
+        "procedure": procedure,
+        "trigger": trigger,
+        "target": target,
+        "engine": engine,
+        "started": started.isoformat(timespec="seconds"),
+        "limits": dict(limits),
+        **values,
+    }
+    folder = RunFolder(dated_folder((runs or private_runs()) / procedure, started), run)
+    folder.logs.mkdir()
+    folder.update()
+    return folder
+
+
+def private_runs() -> Path:
+    """The folder of runs, made if need be, and readable by its owner alone: a ledger holds what the desks entered. If
+    $LAB_RUNS names a folder with other uses, such as /tmp, it keeps its mode, and only each run is private."""
+    root = runs_root()
+    root.mkdir(parents=True, exist_ok=True, mode=0o700)
+    if root.name == "runs" or not any(root.iterdir()):
+        with contextlib.suppress(PermissionError):  # another user's
+            root.chmod(0o700)
+    return root
+
+
+def stored_runs(procedure: str | None = None) -> list[StoredRun]:
+    """The stored runs, oldest first. Folders without a run are skipped."""
+    return runs_below(runs_root(), procedure or "*")
+
+
+def runs_below(root: Path, procedure: str = "*") -> list[StoredRun]:
+    """Those of a folder `runs`, wherever it is; oldest first."""
+    runs = [run for path in root.glob(f"{procedure}/*") if (run := _stored(path))]
+    return sorted(runs, key=lambda run: (str(run.run.get("started")), run.path.name))
+
+
+def find_run(name: str | None) -> Path:
+    """The folder of a run: a path, `<procedure>/<time>`, a procedure (its newest finished run), or None for the
+    newest of all. Raises BadInput."""
+    root = runs_root()
+    candidates = [Path(name), root / name, root / name / "latest"] if name else [root / "latest"]
+    for path in candidates:
+        if (path / "run.json").is_file():
+            return path.resolve()
+    what = Text(f"No stored run {name!r}", f"没有演练记录 {name!r}") if name else Text("No stored run", "没有演练记录")
+    raise BadInput(
+        what,
+        where=str(root),
+        todo=Text("Name a folder below runs/, or rehearse first", "请指定 runs/ 下的目录，或先进行演练"),
+    )
+
+
+def stored_verdict(path: Path) -> Verdict | None:
+    """Read a run's verdict and apply its seal; None where it has no verdict. Raises CannotJudge."""
+    verdict = unchecked_verdict(path)
+    return verdict and inspect(path, quick=True).applied_to(verdict)
+
+
+def unchecked_verdict(path: Path) -> Verdict | None:
+    """Read verdict.json as it is, for a caller that checks the seal itself. Raises CannotJudge if it is damaged."""
+    try:
+        return read_verdict(json.loads((path / "verdict.json").read_text(encoding="utf-8")))
+    except FileNotFoundError:
+        return None
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        raise CannotJudge(
+            Text("The stored verdict is damaged", "已保存的结论已损坏"),
+            where=f"{path}: {error}",
+            todo=Text("Run `lab report --check`", "请运行 `lab report --check`"),
+        ) from None
+
+
+def rejudge(path: Path, verdict: Verdict) -> None:
+    """Replace a stored run's verdict."""
+    write_whole(path / "verdict.json", json.dumps(verdict.as_dict(), ensure_ascii=False, indent=1, default=str) + "\n")
+
+
+def write_whole(path: Path, text: str) -> None:
+    """Replace a file at once: a reader sees the old text or the new one, never half of it."""
+    part = path.with_name(f".{path.name}.part")
+    part.write_text(text, encoding="utf-8")
+    os.replace(part, path)
+
+
+def _stored(path: Path) -> StoredRun | None:
+    if path.is_symlink() or not (path / "run.json").is_file():
+        return None
+    sealed = inspect(path, quick=True)
+    try:
+        run, verdict = dict(json.loads((path / "run.json").read_text(encoding="utf-8"))), unchecked_verdict(path)
+        if sealed.changes:  # anything may stand there, and the lists must still be able to name the run
+            run |= {"git": {}, "wanted": [], "started": str(run.get("started"))}
+        return StoredRun(path, run, verdict and sealed.applied_to(verdict), sealed)
+    except (ValueError, TypeError, CannotJudge):
+        return StoredRun(path, {"procedure": path.parent.name}, None, sealed)
+
+
+def dated_folder(parent: Path, started: datetime) -> Path:
+    """A new private folder that is named after this UTC time."""
+    parent.mkdir(parents=True, exist_ok=True)
+    stem = started.strftime("%Y%m%dT%H%M%SZ")
+    for number in range(1, 1000):
+        path = parent / (stem if number == 1 else f"{stem}-{number}")
+        with contextlib.suppress(FileExistsError):
+            path.mkdir(mode=0o700)
+            return path
+    raise BadInput(Text("No free name is left for the run's folder", "演练目录已没有可用的名称"), where=str(parent))
+
+
+def _point(link: Path, target: Path) -> None:
+    part = link.with_name(f".{link.name}.part")
+    part.unlink(missing_ok=True)
+    part.symlink_to(os.path.relpath(target, link.parent))
+    os.replace(part, link)
+
+
+def _now() -> datetime:
+    return datetime.now(UTC)

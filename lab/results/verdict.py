@@ -1,0 +1,98 @@
+"""Judging: every checker gives a finding, the worst finding is the verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import asdict, dataclass, field
+from enum import StrEnum
+from typing import Any
+
+from lab.core.text import Text, restored, translations
+
+SCHEMA = 1
+
+
+class Outcome(StrEnum):
+    """pass: shown to hold. fail: shown not to hold. unknown: could not be shown. not checked, for a
+    finding only: there was no limit or nothing to compare; that neither fails the run nor proves a clause."""
+
+    PASS = "pass"
+    FAIL = "fail"
+    UNKNOWN = "unknown"
+    NOT_CHECKED = "not checked"
+
+
+SIMULATED = Text(
+    "includes steps for people, which were simulated and took no real time; real staff need longer",
+    "含人工步骤；这些步骤由程序模拟，未计入真人所需的时间",
+)
+EXIT = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}  # a command's exit status
+SEVERITY = {Outcome.PASS: 0, Outcome.UNKNOWN: 1, Outcome.FAIL: 2}
+
+
+def worst(outcomes: Iterable[Outcome]) -> Outcome:
+    """The worst of these outcomes; `fail` if there are none, since a run without checks proves nothing."""
+    return max(filter(SEVERITY.__contains__, outcomes), key=SEVERITY.__getitem__, default=Outcome.FAIL)
+
+
+@dataclass(frozen=True)
+class Finding:
+    """What one checker found. summary: one line. figures: numbers, named with their unit. details: one line each."""
+
+    checker: str
+    verdict: Outcome
+    summary: str
+    figures: Mapping[str, Any] = field(default_factory=dict)
+    details: tuple[str, ...] = ()
+
+    @property
+    def red(self) -> bool:
+        """Whether it keeps the run from passing."""
+        return self.verdict in (Outcome.FAIL, Outcome.UNKNOWN)
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """The judgement of one run. figures: `outage_s` (RTO; None where not measured), `lost` (acknowledged operations
+    missing at the end, RPO; None where not read), `operations` (acknowledged), `lasted_s` (the whole rehearsal), and
+    the other figures of the checker `outage`.
+    caveats: why it may prove less than the plan asks for, a line each. starved: it is unknown only because
+    an overloaded machine explains its failure."""
+
+    procedure: str
+    trigger: str
+    target: str
+    engine: str
+    verdict: Outcome
+    findings: tuple[Finding, ...]
+    figures: Mapping[str, Any]
+    limits: Mapping[str, Any]
+    caveats: tuple[str, ...] = ()
+    starved: bool = False
+
+    @property
+    def as_measured(self) -> Outcome:
+        """The verdict without that excuse, for comparing runs that shared a machine."""
+        return Outcome.FAIL if self.starved else self.verdict
+
+    def as_dict(self) -> dict[str, Any]:
+        """Plain values for `verdict.json`. Its texts are English; `zh` has the Chinese of each."""
+        values = asdict(self)
+        return {"schema": SCHEMA, **values, "zh": translations(values)}
+
+    def finding(self, checker: str) -> Finding | None:
+        """What this checker found, or None where it did not run."""
+        return next((finding for finding in self.findings if finding.checker == checker), None)
+
+
+def read_verdict(values: Mapping[str, Any]) -> Verdict:
+    """A verdict from `verdict.json`'s values. Raises KeyError, TypeError or ValueError where they are not one."""
+    kept = restored(
+        {name: value for name, value in values.items() if name not in ("schema", "zh")}, values.get("zh", {})
+    )
+    findings = tuple(
+        Finding(**{**item, "verdict": Outcome(item["verdict"]), "details": tuple(item["details"])})
+        for item in kept.pop("findings")
+    )
+    kept["caveats"] = tuple(kept.get("caveats", ()))
+    return Verdict(**{**kept, "verdict": Outcome(kept["verdict"]), "findings": findings})

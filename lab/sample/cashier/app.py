@@ -1,0 +1,76 @@
+"""The program as a web page of this PC alone."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
+from pathlib import Path
+
+from fastapi import FastAPI, Request, Response
+from fastapi.exceptions import RequestValidationError
+from fastapi.responses import FileResponse, JSONResponse
+from fastapi.staticfiles import StaticFiles
+from starlette.middleware.trustedhost import TrustedHostMiddleware
+
+from lab.core.errors import LabError
+from lab.core.text import Text
+from lab.sample.cashier.api import router
+from lab.sample.cashier.desk import CashierDesk
+from lab.sample.cashier.refusal import Refusal
+from lab.sample.cashier.sessions import Sessions
+from lab.sample.cashier.words import SCRIPT
+
+PAGE = Path(__file__).with_name("page")
+POLICY = "default-src 'self'; frame-ancestors 'none'"
+
+
+def make_app(desk: CashierDesk) -> FastAPI:
+    """The application. Only names of this machine are answered, so no other site can be turned into this one."""
+
+    @asynccontextmanager
+    async def lifespan(_: FastAPI) -> AsyncIterator[None]:
+        threading.Thread(target=desk.warm, name="warm", daemon=True).start()
+        yield
+        desk.close()
+
+    app = FastAPI(title="cashier", lifespan=lifespan, docs_url=None, redoc_url=None, openapi_url=None)
+    app.state.desk, app.state.sessions = desk, Sessions()
+    app.include_router(router)
+    app.add_api_route("/", lambda: FileResponse(PAGE / "index.html"), include_in_schema=False)
+    app.add_api_route("/words.js", lambda: Response(SCRIPT, media_type="text/javascript"), include_in_schema=False)
+    app.mount("/page", StaticFiles(directory=PAGE))
+    app.add_middleware(TrustedHostMiddleware, allowed_hosts=["127.0.0.1", "localhost"])
+    _guard(app)
+    _name_endings(app)
+    return app
+
+
+def _guard(app: FastAPI) -> None:
+    @app.middleware("http")
+    async def guard(request: Request, call_next: Callable[[Request], Awaitable[Response]]) -> Response:
+        origin = request.headers.get("origin")
+        if origin and origin.split("://", 1)[-1] != request.headers.get("host"):
+            return JSONResponse({"error": {"code": "origin", **Text("Foreign page", "来源不符").as_dict()}}, 403)
+        response = await call_next(request)
+        response.headers.update({"Content-Security-Policy": POLICY, "Cache-Control": "no-store"})
+        return response
+
+
+def _name_endings(app: FastAPI) -> None:
+    @app.exception_handler(Refusal)
+    async def refused(_: Request, error: Refusal) -> JSONResponse:
+        status = 401 if error.code in ("locked", "wrong_password") else 409
+        return JSONResponse({"error": error.as_dict()}, status)
+
+    @app.exception_handler(LabError)
+    async def broken(_: Request, error: LabError) -> JSONResponse:
+        return JSONResponse({"error": {"code": "failed", **error.line().as_dict()}}, 500)
+
+    @app.exception_handler(RequestValidationError)
+    async def invalid(_: Request, error: RequestValidationError) -> JSONResponse:
+        first = error.errors()[0]
+        text = Text("{field}: {problem}", "录入有误：{field}: {problem}").format(
+            field=first["loc"][-1], problem=first["msg"]
+        )
+        return JSONResponse({"error": {"code": "bad_request", **text.as_dict()}}, 422)

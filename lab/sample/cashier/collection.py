@@ -1,0 +1,103 @@
+"""What the information centre collects from a PC after recovery: every batch's records and the audit trail in one file
+that the PC signs.
+
+docs/contracts.md has the records. Collecting twice gives the same records: the import tells them by op_key.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass
+from decimal import Decimal
+from typing import Any
+
+from lab.sample.cashier.audit import Audit, Entry, utc_now
+from lab.sample.cashier.identity import PcIdentity
+from lab.sample.cashier.keys import key_of_pc, private_key
+from lab.sample.cashier.localstore import LocalStore
+from lab.sample.cashier.records import read_records
+from lab.sample.cashier.shiftreport import shift_report
+from lab.sample.cashier.signed import BadSignature, seal, unseal
+
+KIND = "desktop-transactions-2"  # the first had no audit trail
+
+
+@dataclass(frozen=True)
+class Collected:
+    """A collected file, signed by the PC that it says it is of. head: pc, pc_no, source, made_at, batches,
+    audit_entries, audit_head, audit_problems. records: charges, voids, refunds, shifts."""
+
+    head: dict[str, Any]
+    records: list[dict[str, Any]]
+    trail: list[Entry]
+    digest: str
+
+    @property
+    def pc(self) -> PcIdentity:
+        """Whose it is."""
+        return PcIdentity(self.head["pc_no"], "")
+
+
+def collect(store: LocalStore, identity: PcIdentity, audit: Audit, who: str) -> bytes:
+    """The signed file with everything that this PC charged. Raises BadInput where the PC has no key."""
+    problems = audit.problems()
+    with store.transaction():
+        audit.write(who, "collect", problems=problems)
+        rows = [*_records(store), *({"record": "audit", **asdict(entry)} for entry in audit.entries())]
+    entries, last = audit.head()
+    audit.keep_head()
+    head = {
+        "pc": identity.name, "pc_no": identity.pc_no, "source": identity.mark, "made_at": utc_now().isoformat(),
+        "batches": [row[0] for row in store.rows("SELECT id FROM batch ORDER BY opened_at")],
+        "audit_entries": entries, "audit_head": last, "audit_problems": problems,
+    }  # fmt: skip
+    return seal(KIND, head, rows, private_key(store.secret("pc_key")))
+
+
+def read_collected(content: bytes, keys: str, where: str = "") -> Collected:
+    """Check and read a PC's file. keys: the PCs' public keys, a line each, as `setup` printed them. Raises BadInput for
+    a PC that is not among them, BadSignature for a file that was changed, that another PC signed, or that cannot be
+    right."""
+    signed = unseal(content, KIND, key_of_pc(keys, _claimed(content, where)), where)
+    try:
+        own = PcIdentity(signed.head["pc_no"], "")
+        if (own.name, own.mark) != (signed.head["pc"], signed.head["source"]):
+            raise ValueError(f"{signed.head['pc']} speaks for {own.name}, {signed.head['source']}")
+        if not all(isinstance(problem, str) for problem in signed.head["audit_problems"]):
+            raise ValueError("its own problems cannot be read")
+        records, trail = read_records(signed.rows)
+        _check_sums(records)
+    except (KeyError, TypeError, ValueError, ArithmeticError) as error:
+        raise BadSignature(f"A PC's file cannot be right: {error}", where=where, todo="Collect it again") from None
+    return Collected(signed.head, records, trail, signed.digest)
+
+
+def _claimed(content: bytes, where: str) -> str:
+    """The PC that a file says it is of; its signature has to bear it out."""
+    try:
+        head = json.loads(content.split(b"\n", 1)[0])
+        kind, pc = head["kind"], str(head["pc"])
+    except (ValueError, KeyError, TypeError):
+        kind, pc = "", ""
+    if kind != KIND:
+        todo = "Import a file of an earlier version with that version"
+        raise BadSignature("This is no file that this version collected from a PC", where=where, todo=todo)
+    return pc
+
+
+def _records(store: LocalStore) -> Iterator[dict[str, Any]]:
+    for table in ("sale", "reversal"):
+        for (text,) in store.rows(f"SELECT record FROM {table} ORDER BY id"):
+            yield json.loads(text)
+    for (shift,) in store.rows("SELECT id FROM shift ORDER BY id"):
+        report = asdict(shift_report(store, shift))
+        plain = {name: f"{value:.2f}" if isinstance(value, Decimal) else value for name, value in report.items()}
+        yield {"record": "shift", **plain}
+
+
+def _check_sums(records: list[dict[str, Any]]) -> None:
+    cash = sum((Decimal(row["patient_share"]) for row in records if row["record"] != "shift"), Decimal(0))
+    reported = sum((Decimal(row["cash"]) for row in records if row["record"] == "shift"), Decimal(0))
+    if cash != reported:
+        raise ValueError(f"charges give {cash} yuan, shift reports {reported}")

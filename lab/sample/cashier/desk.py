@@ -1,0 +1,172 @@
+"""One PC's program behind its pages: log-on opens the store and gets the newest base data; then everything is at
+hand."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from lab.core.text import Text
+from lab.sample.cashier.approval import Approval
+from lab.sample.cashier.audit import Audit, Clock, utc_now
+from lab.sample.cashier.basedata import BaseData
+from lab.sample.cashier.download import data_of_batch, fetch
+from lab.sample.cashier.identity import PcIdentity, read_identity
+from lab.sample.cashier.keyring import Keyring
+from lab.sample.cashier.localstore import LocalStore
+from lab.sample.cashier.pricelist import PriceList
+from lab.sample.cashier.print_jobs import FolderPrinter, Printer, Printing, QueuePrinter
+from lab.sample.cashier.refusal import Refusal
+from lab.sample.cashier.reversals import Reversals
+from lab.sample.cashier.sales import Sales
+from lab.sample.cashier.shiftreport import shift_report
+from lab.sample.cashier.shifts import Shifts
+from lab.sample.cashier.users import PcUser, find_user, need, put_user, take_away
+
+
+class Parts:
+    """What works on an open store."""
+
+    def __init__(
+        self, directory: Path, identity: PcIdentity, key: bytes, printer: Printer | None, clock: Clock
+    ) -> None:
+        self.identity, self.clock = identity, clock
+        self.store = LocalStore(directory / "store.db", key)
+        self.audit = Audit(self.store, clock)
+        self.approval = Approval(self.store, identity, self.audit, clock)
+        self.shifts = Shifts(self.store, self.audit, clock)
+        chosen: Printer = QueuePrinter(identity.printer) if identity.printer else FolderPrinter(directory / "printed")
+        self.printing = Printing(self.store, self.audit, printer or chosen, self.page)
+        self.items, self.problem = PriceList([]), ""
+        self.base: BaseData | None = None
+
+    def use(self, base: BaseData | None, problem: str) -> None:
+        """Work with this base data from now on."""
+        if base is not None and base is not self.base:
+            self.items = PriceList(base.items)
+        self.base, self.problem = base, problem
+
+    def data(self) -> BaseData:
+        """The base data. Raises Refusal where there is none."""
+        if self.base is None:
+            raise Refusal(
+                "no_base_data", Text(f"There is no base data. {self.problem}", f"本机没有基础数据。{self.problem}")
+            )
+        return self.base
+
+    @property
+    def sales(self) -> Sales:
+        """Charging with today's prices."""
+        return Sales(self.store, self.identity, self.audit, self.data(), self.items, self.clock)
+
+    @property
+    def reversals(self) -> Reversals:
+        """Voids and refunds."""
+        return Reversals(self.store, self.identity, self.audit, self.data(), self.clock)
+
+    def print_report(self, who: str, shift: int) -> str:
+        """Print a closed shift's report; what went wrong, empty when it was printed. Raises Refusal for an open one."""
+        from lab.sample.cashier.reportpage import report_pdf
+
+        report = shift_report(self.store, shift)
+        if report.trail is None:
+            raise Refusal("shift_open", Text("This shift is still open: close it first", "该班次尚未结账"))
+        with self.store.transaction():
+            self.audit.write(who, "print-report", shift=shift)
+        name = f"shift-{shift}-{self.audit.head()[0]}"
+        return self.printing.send_report(name, report_pdf(report, self.identity.name, self.identity.font))
+
+    def page(self, record: dict[str, Any], reprint: bool) -> bytes:
+        """An invoice's page."""
+        from lab.sample.cashier.invoice import invoice_pdf  # reportlab is slow to load: see `warm`
+
+        cashier = str(record["cashier_id"])
+        return invoice_pdf(record, self.identity.name, cashier, reprint, self.identity.font)
+
+
+class CashierDesk:
+    """The program. Locked until a user logs on."""
+
+    def __init__(self, directory: Path, printer: Printer | None = None, clock: Clock = utc_now) -> None:
+        self.directory, self.identity = directory, read_identity(directory)
+        self.keyring = Keyring(directory / "keyring.json")
+        self._printer, self._clock = printer, clock
+        self._parts: Parts | None = None
+        self._key = b""
+
+    def log_on(self, name: str, password: str) -> PcUser:
+        """Open the store and look for newer prices. Raises Refusal for a wrong name or password."""
+        key = self.keyring.key(name, password)
+        if self._parts is None:
+            self._parts = Parts(self.directory, self.identity, key, self._printer, self._clock)
+        self._key = key
+        user = find_user(self._parts.store, name)
+        self.refresh()
+        with self._parts.store.transaction():
+            version = self._parts.base.version if self._parts.base else None
+            self._parts.audit.write(name, "log-on", base_version=version, problem=self._parts.problem)
+        self._parts.audit.keep_head()
+        return user
+
+    def check_audit(self, name: str, password: str) -> list[str]:
+        """What is wrong with the audit trail, looked at before this log-on adds to it."""
+        store = LocalStore(self.directory / "store.db", self.keyring.key(name, password))
+        try:
+            return Audit(store, self._clock).problems()
+        finally:
+            store.close()
+
+    def warm(self) -> None:
+        """Load what the first page would otherwise wait for."""
+        from lab.sample.cashier.invoice import warm_up
+
+        warm_up(self.identity.font)
+
+    def refresh(self) -> None:
+        """Get the newest base data, unless a batch is open: its prices stay until it ends."""
+        parts = self.parts()
+        from_batch = parts.store.row("SELECT base_version FROM batch WHERE closed_at IS NULL")
+        if from_batch and parts.base and parts.base.version == from_batch[0]:
+            return
+        if from_batch:
+            parts.use(*data_of_batch(self.directory, self.identity, from_batch[0]))
+        else:
+            parts.use(*fetch(self.directory, self.identity))
+
+    def log_off(self, name: str) -> None:
+        """Note that a user has gone."""
+        parts = self.parts()
+        with parts.store.transaction():
+            parts.audit.write(name, "log-off")
+        parts.audit.keep_head()
+
+    def add_user(self, by: PcUser, new: PcUser, password: str) -> None:
+        """Add a user, or give a new password. Only the information centre may."""
+        need(by, "centre")
+        parts = self.parts()
+        with parts.store.transaction():
+            put_user(parts.store, new)
+            parts.audit.write(by.name, "add-user", user=new.name, role=new.role, employee_id=new.employee_id)
+            self.keyring.add(new.name, password, self._key)
+
+    def remove_user(self, by: PcUser, name: str) -> None:
+        """Take an account away. Only the information centre may, and not its own. Raises Refusal for an unknown one,
+        and while its shift is open."""
+        need(by, "centre")
+        parts = self.parts()
+        with parts.store.transaction():
+            take_away(parts.store, by, name)
+            parts.audit.write(by.name, "remove-user", user=name)
+            self.keyring.remove(name)
+
+    def parts(self) -> Parts:
+        """Everything, once a user has logged on. Raises Refusal before."""
+        if self._parts is None:
+            raise Refusal("locked", Text("Log on first", "请先登录"))
+        return self._parts
+
+    def close(self) -> None:
+        """Lock: forget the key and free the store."""
+        parts, self._parts, self._key = self._parts, None, b""
+        if parts:
+            parts.store.close()

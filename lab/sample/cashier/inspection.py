@@ -1,0 +1,101 @@
+"""What a PC cannot have done: its file says so, and the information centre does not believe it.
+
+The key that signs a file lies on the PC, behind any user's password. So the signature says only which PC a file is of;
+everything else is reckoned again here, from the price list that the centre approved.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from functools import cache
+from typing import Any
+
+from lab.sample.cashier.audit import record_digest
+from lab.sample.cashier.basedata import BaseData
+from lab.sample.cashier.collection import Collected
+from lab.sample.cashier.identity import IDS_PER_PC
+from lab.sample.cashier.pricing import Pricing
+from lab.sample.cashier.records import BUSINESS
+from lab.sample.cashier.refusal import Refusal
+
+Record = Mapping[str, Any]
+MONEY = ("total", "insurance_share", "patient_share")
+
+
+class Inspection:
+    """Looks at the records of one file. prices: the versions of the base data that were approved for its PC."""
+
+    def __init__(self, collected: Collected, prices: Mapping[int, BaseData]) -> None:
+        self._pc, self._prices = collected.pc, prices
+        business = [record for record in collected.records if record["record"] in BUSINESS]
+        self._charges = {record["op_key"]: record for record in business if record["record"] == "charge"}
+        self._used = Counter(record[name] for record in business for name in ("id", "op_key"))
+        self._recorded: dict[str, int | None] = {}  # a record's digest -> the price list that was approved then
+        approved = None
+        for entry in collected.trail:
+            approved = entry.details.get("version") if entry.action == "approve" else approved
+            if entry.action in BUSINESS:
+                self._recorded[entry.details["record"]] = approved
+        self._pricing = cache(lambda version: Pricing(prices[version], {one.id: one for one in prices[version].items}))
+
+    def refusal(self, record: Record, imported: str | None = None) -> str:
+        """Why the PC cannot have made this record; empty where it can. imported: the digest of the record that was
+        imported under its key, which was priced then."""
+        if imported is not None:
+            return (
+                self._own(record) if imported == record_digest(record) else "another record was imported under its key"
+            )
+        checks = (
+            [self._own, self._price, self._form, self._pharmacist]
+            if record["record"] == "charge"
+            else [self._own, self._back]
+        )
+        return next(filter(None, (check(record) for check in checks)), "")
+
+    def _own(self, record: Record) -> str:
+        first, key = self._pc.row_id(1), record["op_key"]
+        if record["source"] != self._pc.mark or not key.startswith(f"{self._pc.mark}-"):
+            return f"{self._pc.name} cannot speak for {record['source']} ({key})"
+        if not first <= record["id"] < first + IDS_PER_PC - 1:
+            return f"{self._pc.name} cannot have given it the id {record['id']}"
+        if self._used[record["id"]] > 1 or self._used[key] > 1:
+            return "its id or its key is in the file twice"
+        return "" if record_digest(record) in self._recorded else "the audit trail does not have it, or has another one"
+
+    def _price(self, charge: Record) -> str:
+        version = charge["base_version"]
+        if version not in self._prices:
+            return f"it was charged by price list {version}, which is none of those approved"
+        if version != (approved := self._recorded[record_digest(charge)]):
+            return f"it was charged by price list {version} while {approved} was approved"
+        try:
+            lines = [(line["item_id"], line["quantity"]) for line in charge["lines"]]
+            cost = self._pricing(version).price(lines, charge["insurance_type"])
+        except Refusal as refused:
+            return f"{refused.text}, version {version}"
+        if cost.as_records() == charge["lines"] and cost.sums() == {name: charge[name] for name in MONEY}:
+            return ""
+        charged = f"{charge['patient_share']} of {charge['total']} yuan"
+        return f"{charged} were charged, price list {version} makes it {cost.patient_share} of {cost.total}"
+
+    def _form(self, charge: Record) -> str:
+        """The printed form with its number."""
+        rolls, number = self._prices[charge["base_version"]].rolls, charge["invoice_no"]
+        roll = next((one for one in rolls if one.id == charge["roll_id"]), None)
+        if roll and roll.cashier_id == charge["cashier_id"] and roll.next_no <= number <= roll.last_no:
+            return ""
+        return f"no roll of cashier {charge['cashier_id']} had this number left"
+
+    def _pharmacist(self, charge: Record) -> str:
+        staff = {one.id for one in self._prices[charge["base_version"]].employees if one.duty == "PHARMACIST"}
+        alone = charge["pharmacist_id"] not in staff - {charge["cashier_id"]}
+        return "drugs were priced without the pharmacy" if alone and any(x["drug_id"] for x in charge["lines"]) else ""
+
+    def _back(self, reversal: Record) -> str:
+        charge = self._charges.get(reversal["of"])
+        if charge is None or charge["invoice_no"] != reversal["invoice_no"] or charge["id"] > reversal["id"]:
+            return f"it takes {reversal['of']} back, which {self._pc.name} never charged on it"
+        if any(reversal[name] != f"-{charge[name]}" for name in MONEY):
+            return f"{reversal['total']} yuan were given back of {charge['total']}"
+        return ""

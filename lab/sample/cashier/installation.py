@@ -1,0 +1,42 @@
+"""Making a PC ready: its number, its keys, its first user. Done once, by the information centre, in good times."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+
+from lab.core.errors import BadInput
+from lab.sample.cashier.audit import Audit
+from lab.sample.cashier.identity import PcIdentity, write_identity
+from lab.sample.cashier.keyring import Keyring
+from lab.sample.cashier.keys import private_text, public_text
+from lab.sample.cashier.localstore import LocalStore
+from lab.sample.cashier.users import PcUser, put_user
+
+
+def set_up(directory: Path, identity: PcIdentity, approval: str, admin: PcUser, password: str) -> str:
+    """Make the store in an empty directory. approval: this PC's own secret for step A (`approval.pc_secret`). Answers
+    the PC's name and public key, which the information centre keeps for the import. Raises BadInput where the PC is set
+    up already, and for a secret that is not its own."""
+    directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+    if (directory / "pc.json").exists() or (directory / "store.db").exists():
+        raise BadInput("This PC is set up already", where=str(directory), todo="Use another directory")
+    if not approval.startswith(f"{identity.name}-"):
+        todo = "Make it at the information centre with `python -m lab.sample.cashier pc-secret`"
+        raise BadInput(f"This is not {identity.name}'s own secret for step A", todo=todo)
+    key, pc_key = os.urandom(32), Ed25519PrivateKey.generate()
+    Keyring(directory / "keyring.json").add(admin.name, password, key)
+    store = LocalStore(directory / "store.db", key)
+    secrets = {"pc_key": private_text(pc_key), "approval": approval}
+    with store.transaction():
+        for name, value in secrets.items():
+            store.execute("INSERT INTO secret VALUES (?, ?)", name, value)
+        put_user(store, admin)
+        Audit(store).write(admin.name, "set-up", pc=identity.name)
+    store.close()
+    public = f"{identity.name} {public_text(pc_key.public_key())}"
+    (directory / "pc.pub").write_text(public + "\n")
+    write_identity(directory, identity)
+    return public

@@ -1,0 +1,43 @@
+"""Finding an item by the first letters of its pinyin, its code, or a part of its name; 50,000 items in milliseconds."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterable
+
+from lab.sample.cashier.basedata import PriceItem
+
+
+class PriceList:
+    """The items, indexed. Pinyin and code are found by their beginning, in any case; a Chinese name by any part."""
+
+    def __init__(self, items: Iterable[PriceItem]) -> None:
+        self.items = {item.id: item for item in items}
+        keys = [(key.lower(), item.id) for item in self.items.values() for key in {item.pinyin, item.code} if key]
+        self._keys = sorted(keys)
+
+    def search(self, text: str, limit: int = 9) -> list[PriceItem]:
+        """The best `limit` items: exact keys first, then by key. Nothing for empty text."""
+        wanted = text.strip().lower()
+        if not wanted:
+            return []
+        items = self._by_key(wanted, limit) if wanted.isascii() else self._by_name(wanted, limit)
+        return items or self._by_name(wanted, limit)
+
+    def _by_key(self, wanted: str, limit: int) -> list[PriceItem]:
+        items: dict[int, PriceItem] = {}
+        for position in range(bisect_left(self._keys, (wanted, 0)), len(self._keys)):
+            key, identity = self._keys[position]
+            if not key.startswith(wanted) or len(items) == limit:
+                break
+            items[identity] = self.items[identity]
+        return list(items.values())
+
+    def _by_name(self, wanted: str, limit: int) -> list[PriceItem]:
+        items: list[PriceItem] = []
+        for item in self.items.values():
+            if wanted in item.name.lower():
+                items.append(item)
+                if len(items) == limit:
+                    break
+        return items

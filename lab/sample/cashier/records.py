@@ -1,0 +1,101 @@
+"""The records of a collected file (docs/contracts.md): any other shape is refused, even if signed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+from typing import Annotated, Any, Literal
+
+from pydantic import AfterValidator, ConfigDict, Field, TypeAdapter, ValidationError
+from typing_extensions import TypedDict
+
+from lab.sample.cashier.audit import Entry
+
+Yuan = Annotated[str, Field(pattern=r"^-?\d{1,10}\.\d\d$")]
+Id = Annotated[int, Field(ge=1, lt=10**12)]
+Key = Annotated[str, Field(max_length=64)]
+Moment = Annotated[str, AfterValidator(lambda text: datetime.fromisoformat(text) and text)]
+STRICT = ConfigDict(strict=True)
+
+
+class Money(TypedDict):
+    """Yuan, of which the insurance pays a part."""
+
+    total: Yuan
+    insurance_share: Yuan
+    patient_share: Yuan
+
+
+class Own(Money):
+    """What every record of money has."""
+
+    __pydantic_config__ = STRICT  # type: ignore[misc]
+    op_key: Key
+    source: str
+    id: Id
+    invoice_no: Id
+    cashier_id: Id
+
+
+class InvoiceLine(TypedDict):
+    """One line of an invoice; its money is reckoned again."""
+
+    item_id: Id
+    drug_id: Id | None
+    quantity: int
+
+
+class ChargeRecord(Own):
+    """A sale."""
+
+    record: Literal["charge"]
+    at: Moment
+    roll_id: Id
+    pharmacist_id: Id | None
+    prescription_kind: str
+    prescription_no: str
+    card_no: str
+    insurance_type: str
+    insurance_no: str
+    base_version: int
+    lines: list[InvoiceLine]
+
+
+class Reversal(Own):
+    """A whole sale taken back. of: its op_key."""
+
+    record: Literal["void", "refund"]
+    of: Key
+
+
+class ShiftRecord(TypedDict):
+    """A shift's report."""
+
+    __pydantic_config__ = STRICT  # type: ignore[misc]
+    record: Literal["shift"]
+    cashier_id: Id
+    cash: Yuan
+
+
+BUSINESS = ("charge", "void", "refund")  # records of money, and the audit trail's actions for them
+TRAIL = TypeAdapter(list[Entry])
+RECORDS: TypeAdapter[Any] = TypeAdapter(
+    list[Annotated[ChargeRecord | Reversal | ShiftRecord, Field(discriminator="record")]]
+)
+
+
+def read_records(rows: Iterable[dict[str, Any]]) -> tuple[list[dict[str, Any]], list[Entry]]:
+    """Records and audit trail. Raises KeyError or ValueError for the first one of another shape."""
+    parts: dict[bool, list[dict[str, Any]]] = {True: [], False: []}
+    for row in rows:
+        parts[row["record"] == "audit"].append(row)
+    try:
+        RECORDS.validate_python(parts[False])
+        trail = TRAIL.validate_python([{k: v for k, v in row.items() if k != "record"} for row in parts[True]])
+    except ValidationError as error:
+        first = error.errors()[0]
+        raise ValueError(f"record {'.'.join(map(str, first['loc']))}: {first['msg']}") from None
+    for entry in trail:
+        if entry.action in BUSINESS and not entry.details.keys() >= {"record", "invoice_no"}:
+            raise ValueError(f"entry {entry.seq} of the audit trail names no invoice")
+    return parts[False], trail

@@ -1,0 +1,18 @@
+"""What the cashier's program refuses, in both languages."""
+
+from __future__ import annotations
+
+from lab.core.errors import LabError
+from lab.core.text import Text
+
+
+class Refusal(LabError):
+    """A rule forbids it; nothing was changed. Read the words, put it right and try again."""
+
+    def __init__(self, code: str, text: Text) -> None:
+        self.code, self.text = code, text
+        super().__init__(text)
+
+    def as_dict(self) -> dict[str, str]:
+        """For the page."""
+        return {"code": self.code, **self.text.as_dict()}

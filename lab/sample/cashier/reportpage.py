@@ -1,0 +1,58 @@
+"""A shift's report as a PDF page: signed by the cashier and handed in with the money, it proves the PC's file later."""
+
+from __future__ import annotations
+
+import io
+from datetime import datetime
+
+from reportlab.lib.pagesizes import A5
+from reportlab.lib.units import mm
+from reportlab.lib.utils import simpleSplit
+from reportlab.pdfgen.canvas import Canvas
+
+from lab.core.fonts import typeface
+from lab.sample.cashier.shiftreport import ShiftReport
+
+TOP, LINE = 190 * mm, 7 * mm
+LEFT, MIDDLE, WIDTH = 12 * mm, 70 * mm, 68 * mm
+
+
+def report_pdf(report: ShiftReport, pc: str, font: str = "") -> bytes:
+    """The page."""
+    stream, face = io.BytesIO(), typeface(font)
+    canvas = Canvas(stream, pagesize=A5, invariant=True)
+    canvas.setFont(face, 14)
+    canvas.drawString(LEFT, TOP, f"班次结账单 Shift report    {pc} / {report.shift}")
+    canvas.setFont(face, 10)
+    place = TOP - LINE
+    for name, value in _lines(report):
+        for number, part in enumerate(simpleSplit(value, face, 10, WIDTH)):
+            place -= LINE if number == 0 else LINE / 2
+            canvas.drawString(MIDDLE, place, part)
+            canvas.drawString(LEFT, place, name if number == 0 else "")
+    canvas.drawString(LEFT, 14 * mm, "收费员 Cashier: ____________    复核人 Received by: ____________")
+    canvas.save()
+    return stream.getvalue()
+
+
+def _lines(report: ShiftReport) -> list[tuple[str, str]]:
+    numbers = "; ".join(f"{first}-{last}" for first, last in report.ranges)
+    return [
+        ("收费员 Cashier", f"{report.user} ({report.cashier_id})"),
+        ("开班 Begun", _local(report.opened_at)),
+        ("结账 Closed", _local(report.closed_at or "")),
+        ("切换前款项 Cash from before", f"{report.cash_before:.2f}"),
+        ("收费 Charges", f"{report.charges}: ¥{report.charged:.2f}"),
+        ("其中医保 Insurance", f"{report.insurance:.2f}"),
+        ("作废退费 Taken back", f"{report.reversals}: ¥{report.cash_given_back:.2f}"),
+        ("应缴现金 Cash due", f"{report.cash:.2f}"),
+        ("清点现金 Counted", f"{report.counted:.2f}" if report.counted is not None else "-"),
+        ("发票号段 Invoices", numbers or "-"),
+        ("作废退费发票 Of them taken back", ", ".join(map(str, report.taken_back)) or "-"),
+        ("打印机中下一张 Next form", str(report.next_no)),
+        ("核对码 Proof", report.trail or "-"),
+    ]
+
+
+def _local(moment: str) -> str:
+    return f"{datetime.fromisoformat(moment).astimezone():%F %H:%M}" if moment else "-"

@@ -1,0 +1,69 @@
+"""Taking an invoice back: void (a mistake, in the same shift) or refund (later); always whole, with reason and
+witness."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from lab.core.text import Text
+from lab.sample.cashier.audit import Audit, Clock, record_digest, utc_now
+from lab.sample.cashier.basedata import BaseData
+from lab.sample.cashier.identity import PcIdentity
+from lab.sample.cashier.localstore import LocalStore
+from lab.sample.cashier.refusal import Refusal
+from lab.sample.cashier.shifts import need_shift
+from lab.sample.cashier.users import PcUser
+
+KINDS = ("void", "refund")
+
+
+class Reversals:
+    """Voids and refunds of this PC's own invoices. Others are the main system's, after recovery."""
+
+    def __init__(
+        self, store: LocalStore, identity: PcIdentity, audit: Audit, data: BaseData, clock: Clock = utc_now
+    ) -> None:
+        self._store, self._identity, self._audit, self._clock = store, identity, audit, clock
+        self._staff = {one.staff_no: one for one in data.employees}
+
+    def reverse(self, user: PcUser, kind: str, invoice_no: int, reason: str, witness: str) -> dict[str, Any]:
+        """Give the money back. witness: staff number of a second person. Raises Refusal for an unknown invoice, one
+        taken back already, a missing reason or witness, a void outside the shift of its sale."""
+        with self._store.transaction():
+            shift = need_shift(self._store, user)
+            sale = self._sale(invoice_no)
+            self._check(user, kind, reason, witness)
+            if kind == "void" and sale["shift"] != shift.id:
+                raise Refusal(
+                    "other_shift", Text("Void is for this shift's invoices: use refund", "非本班发票只能退费")
+                )
+            record = {
+                "record": kind, "op_key": f"{sale['op_key']}-r", "batch": shift.batch, "source": self._identity.mark,
+                "at": self._clock().isoformat(), "id": self._identity.row_id(self._store.next("id")),
+                "of": sale["op_key"], "invoice_no": invoice_no, "cashier_id": user.employee_id,
+                "witness_id": self._staff[witness].id, "reason": reason.strip(), "total": f"-{sale['total']}",
+                "insurance_share": f"-{sale['insurance_share']}", "patient_share": f"-{sale['patient_share']}",
+            }  # fmt: skip
+            values = (record["op_key"], record["id"], shift.batch, shift.id, sale["op_key"])
+            sql = "INSERT INTO reversal (op_key, id, batch, shift, sale, record) VALUES (?, ?, ?, ?, ?, ?)"
+            self._store.execute(sql, *values, json.dumps(record, ensure_ascii=False))
+            seen = {name: record[name] for name in ("op_key", "invoice_no", "total", "reason", "witness_id")}
+            self._audit.write(user.name, kind, **seen, record=record_digest(record))
+        return record
+
+    def _sale(self, invoice_no: int) -> dict[str, Any]:
+        row = self._store.row("SELECT record, shift, op_key FROM sale WHERE invoice_no = ?", invoice_no)
+        if not row:
+            raise Refusal("unknown_invoice", Text(f"Invoice {invoice_no} was not made on this PC", "本机没有该发票"))
+        if self._store.row("SELECT 1 FROM reversal WHERE sale = ?", row[2]):
+            raise Refusal("taken_back", Text(f"Invoice {invoice_no} was taken back already", "该发票已作废或退费"))
+        return {**json.loads(row[0]), "shift": row[1]}
+
+    def _check(self, user: PcUser, kind: str, reason: str, witness: str) -> None:
+        if kind not in KINDS:
+            raise Refusal("kind", Text(f"Use one of {', '.join(KINDS)}", "操作类型不对"))
+        if not reason.strip():
+            raise Refusal("no_reason", Text("Write down why", "请填写原因"))
+        if witness not in self._staff or self._staff[witness].id == user.employee_id:
+            raise Refusal("no_witness", Text("Enter the staff number of a second person", "请录入复核人（非本人）工号"))

@@ -1,0 +1,168 @@
+"""Charging: price the lines, take the next invoice number, keep the sale and its print job, all in one commit."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Any
+
+from lab.core.text import Text
+from lab.sample.cashier.approval import open_batch
+from lab.sample.cashier.audit import Audit, Clock, record_digest, utc_now
+from lab.sample.cashier.basedata import BaseData
+from lab.sample.cashier.identity import PcIdentity
+from lab.sample.cashier.localstore import LocalStore
+from lab.sample.cashier.money import Price
+from lab.sample.cashier.pricelist import PriceList
+from lab.sample.cashier.pricing import Pricing
+from lab.sample.cashier.refusal import Refusal
+from lab.sample.cashier.shifts import Shift, need_shift
+from lab.sample.cashier.users import PcUser
+
+PRESCRIPTIONS = ("printed", "handwritten", "request")
+
+
+@dataclass(frozen=True)
+class Sale:
+    """What a cashier enters. key: made by the page once for each sale, so that a second press of Enter charges nothing.
+    lines: (item id, quantity). invoice_no: what stands on the paper in the printer. pharmacist: staff number of the
+    person who guided the pricing. insurance_type: code, empty for a patient who is not insured. tendered: yuan."""
+
+    key: str
+    invoice_no: int
+    lines: tuple[tuple[int, int], ...]
+    prescription_kind: str
+    tendered: Decimal
+    pharmacist: str = ""
+    prescription_no: str = ""
+    card_no: str = ""
+    patient_name: str = ""
+    insurance_type: str = ""
+    insurance_no: str = ""
+    unit_no: str = ""
+
+
+class Sales:
+    """Charges on one PC with one version of the base data."""
+
+    def __init__(
+        self,
+        store: LocalStore,
+        identity: PcIdentity,
+        audit: Audit,
+        data: BaseData,
+        items: PriceList,
+        clock: Clock = utc_now,
+    ) -> None:
+        self._store, self._identity, self._audit, self._clock = store, identity, audit, clock
+        self._data, self._pricing = data, Pricing(data, items.items)
+        self._pharmacists = {one.staff_no: one for one in data.employees if one.duty == "PHARMACIST"}
+
+    def price(self, lines: tuple[tuple[int, int], ...], insurance_type: str) -> Price:
+        """What these lines cost. Raises Refusal as `Pricing.price` does."""
+        return self._pricing.price(lines, insurance_type)
+
+    def charge(self, user: PcUser, sale: Sale) -> dict[str, Any]:
+        """Charge. The answer is the record as it is collected later; when it is returned it is on the disk. The same
+        key again gives the same answer. Raises Refusal: nothing was charged, no number was used."""
+        key = self._op_key(sale.key)
+        with self._store.transaction():
+            kept = self._store.row("SELECT record FROM sale WHERE op_key = ?", key)
+            if kept:
+                return {**json.loads(kept[0]), "replayed": True}
+            shift = self._shift(user, sale)
+            record = self._record(user, sale, key, shift, self._priced(user, sale))
+            self._keep(user, record, shift)
+        return record
+
+    def _priced(self, user: PcUser, sale: Sale) -> Price:
+        price = self.price(sale.lines, sale.insurance_type)
+        self._check_patient(sale)
+        self._check_pharmacist(user, sale, price)
+        if sale.prescription_kind not in PRESCRIPTIONS:
+            raise Refusal("prescription", Text("Say what the patient brought", "请选择处方类型"))
+        if sale.tendered < price.patient_share:
+            raise Refusal(
+                "too_little", Text(f"{price.patient_share} is to pay", f"应收{price.patient_share}元，实收不足")
+            )
+        return price
+
+    def _shift(self, user: PcUser, sale: Sale) -> Shift:
+        batch, shift = open_batch(self._store), need_shift(self._store, user)
+        if batch is None or batch.base_version != self._data.version:
+            raise Refusal("not_approved", Text("This version of the base data is not approved", "当前价表版本未经批准"))
+        if shift.next_no > shift.last_no:
+            raise Refusal(
+                "roll_used_up", Text("The roll is used up: enter the first number of a new one", "发票卷已用完")
+            )
+        if sale.invoice_no != shift.next_no:
+            raise Refusal(
+                "other_number",
+                Text(
+                    f"The next invoice is {shift.next_no}, not {sale.invoice_no}: "
+                    "compare with the paper in the printer",
+                    f"下一张发票应为{shift.next_no}，与{sale.invoice_no}不符，请核对打印机中的发票",
+                ),
+            )
+        return shift
+
+    def _record(self, user: PcUser, sale: Sale, key: str, shift: Shift, cost: Price) -> dict[str, Any]:
+        paper = {
+            name: getattr(sale, name) for name in ("prescription_kind", "prescription_no", "card_no", "patient_name")
+        }
+        insured = {name: getattr(sale, name) for name in ("insurance_type", "insurance_no", "unit_no")}
+        who = self._pharmacists.get(sale.pharmacist)
+        return {
+            "record": "charge", "op_key": key, "batch": shift.batch, "source": self._identity.mark,
+            "at": self._clock().isoformat(), "id": self._identity.row_id(self._store.next("id")),
+            "invoice_no": sale.invoice_no, "roll_id": shift.roll, "cashier_id": user.employee_id,
+            "pharmacist_id": who.id if who else None, **paper, **insured, "base_version": self._data.version,
+            **cost.sums(), "tendered": f"{sale.tendered:.2f}",
+            "change": f"{sale.tendered - cost.patient_share:.2f}", "lines": cost.as_records(),
+        }  # fmt: skip
+
+    def _keep(self, user: PcUser, record: Mapping[str, Any], shift: Shift) -> None:
+        text = json.dumps(record, ensure_ascii=False)
+        values = (record["op_key"], record["id"], shift.batch, shift.id, record["invoice_no"], text)
+        sql = "INSERT INTO sale (op_key, id, batch, shift, invoice_no, record) VALUES (?, ?, ?, ?, ?, ?)"
+        self._store.execute(sql, *values)
+        self._store.execute("UPDATE shift SET next_no = next_no + 1 WHERE id = ?", shift.id)
+        job = "INSERT INTO print_job (sale, reprint, state) VALUES (?, 0, 'waiting')"
+        self._store.execute(job, record["op_key"])
+        seen = {name: record[name] for name in ("op_key", "invoice_no", "total")}
+        self._audit.write(user.name, "charge", **seen, record=record_digest(record))
+
+    def _op_key(self, key: str) -> str:
+        if not re.fullmatch(r"[0-9a-zA-Z-]{8,40}", key):
+            raise Refusal("bad_key", Text("The page sent no proper key: load it again", "页面数据异常，请刷新"))
+        return f"{self._identity.mark}-{key}"
+
+    def _check_patient(self, sale: Sale) -> None:
+        if sale.insurance_type and not (sale.insurance_no.strip() and sale.unit_no.strip()):
+            raise Refusal(
+                "insured_who",
+                Text(
+                    "An insured patient needs the insurance card number and the unit number",
+                    "医保患者须录入医保卡号和单位号",
+                ),
+            )
+        if not sale.insurance_type and not sale.patient_name.strip():
+            raise Refusal("patient_who", Text("Enter the patient's name", "请录入患者姓名"))
+
+    def _check_pharmacist(self, user: PcUser, sale: Sale, cost: Price) -> None:
+        if not any(line.item.drug_id for line in cost.lines) and not sale.pharmacist:
+            return
+        pharmacist = self._pharmacists.get(sale.pharmacist)
+        if pharmacist is None:
+            raise Refusal(
+                "no_pharmacist",
+                Text(
+                    "Drugs are priced with the pharmacy: enter the pharmacist's staff number",
+                    "药品划价须由药房人员指导，请录入其工号",
+                ),
+            )
+        if pharmacist.id == user.employee_id:
+            raise Refusal("same_person", Text("The pharmacist is a second person", "划价人员不能是收费员本人"))

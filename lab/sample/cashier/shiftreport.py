@@ -1,0 +1,86 @@
+"""What a shift took: the report that a cashier signs and hands in with the money."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from dataclasses import dataclass
+from decimal import Decimal
+
+from lab.core.text import Text
+from lab.sample.cashier.audit import paper_code
+from lab.sample.cashier.localstore import LocalStore
+from lab.sample.cashier.refusal import Refusal
+
+CLOSED = "SELECT seq, hash FROM audit WHERE action = 'close-shift' AND json_extract(detail, '$.shift') = ?"
+
+
+@dataclass(frozen=True)
+class ShiftReport:
+    """Money in yuan. cash_before: in the drawer from before the switch, kept apart. cash: taken less given back, in
+    this shift. counted: as the cashier counted it (None: not closed). difference: counted - cash. ranges: invoice
+    numbers. next_no: of the paper that is now in the printer. trail: where the audit trail stood when the shift was
+    closed (`lab.sample.cashier.audit.paper_code`): what is printed here must be found in the collected file."""
+
+    shift: int
+    batch: str
+    user: str
+    cashier_id: int
+    opened_at: str
+    closed_at: str | None
+    cash_before: Decimal
+    charges: int
+    charged: Decimal
+    insurance: Decimal
+    cash_taken: Decimal
+    reversals: int
+    cash_given_back: Decimal
+    cash: Decimal
+    counted: Decimal | None
+    difference: Decimal | None
+    ranges: tuple[tuple[int, int], ...]
+    taken_back: tuple[int, ...]
+    next_no: int
+    trail: str | None
+
+
+def shift_report(store: LocalStore, shift: int) -> ShiftReport:
+    """The report of one shift. Raises Refusal for an unknown one."""
+    sql = "SELECT batch, user, cashier_id, opened_at, closed_at, cash_before, counted, next_no FROM shift WHERE id = ?"
+    head = store.row(sql, shift)
+    if not head:
+        raise Refusal("no_shift", Text(f"There is no shift {shift}", "没有该班次"))
+    sales = [json.loads(row[0]) for row in store.rows("SELECT record FROM sale WHERE shift = ? ORDER BY id", shift)]
+    back = [json.loads(row[0]) for row in store.rows("SELECT record FROM reversal WHERE shift = ? ORDER BY id", shift)]
+    taken = _sum(sale["patient_share"] for sale in sales)
+    given_back = -_sum(one["patient_share"] for one in back)
+    counted = Decimal(head[6]) if head[6] is not None else None
+    return ShiftReport(
+        shift=shift, batch=head[0], user=head[1], cashier_id=head[2], opened_at=head[3], closed_at=head[4],
+        cash_before=Decimal(head[5]), charges=len(sales), charged=_sum(sale["total"] for sale in sales),
+        insurance=_sum(sale["insurance_share"] for sale in sales), cash_taken=taken, reversals=len(back),
+        cash_given_back=given_back, cash=taken - given_back, counted=counted,
+        difference=None if counted is None else counted - (taken - given_back),
+        ranges=ranges([sale["invoice_no"] for sale in sales]), taken_back=tuple(one["invoice_no"] for one in back),
+        next_no=head[7], trail=_trail(store, shift),
+    )  # fmt: skip
+
+
+def _trail(store: LocalStore, shift: int) -> str | None:
+    closed = store.row(CLOSED, shift)
+    return paper_code(*closed) if closed else None
+
+
+def ranges(numbers: list[int]) -> tuple[tuple[int, int], ...]:
+    """Numbers as runs without a gap."""
+    spans: list[tuple[int, int]] = []
+    for number in sorted(numbers):
+        if spans and number == spans[-1][1] + 1:
+            spans[-1] = (spans[-1][0], number)
+        else:
+            spans.append((number, number))
+    return tuple(spans)
+
+
+def _sum(values: Iterable[str]) -> Decimal:
+    return sum((Decimal(value) for value in values), Decimal("0.00"))

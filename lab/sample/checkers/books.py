@@ -1,0 +1,161 @@
+"""The reference model's tables, and what its rules do with them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from decimal import ROUND_HALF_UP, Decimal
+from typing import Any, NamedTuple
+
+from lab.core.text import Text
+from lab.results.run_data import Row
+
+Cells = dict[str, Any]
+KEYS = {
+    "operations": ("op_key",),
+    "merged_operations": ("op_key",),
+    "insured_persons": ("patient_id",),
+    "insurance_rules": ("insurance_type_id", "insurance_class"),
+    "stock": ("pharmacy_id", "drug_id"),
+    "queue_numbers": ("schedule_id", "visit_on"),
+}  # of every other table: id
+
+
+class Impossible(Exception):
+    """An operation was carried out although the hospital's rules forbid it, or what it rests on does not exist."""
+
+
+class StatusChange(NamedTuple):
+    """What the operation with this key did to a row's status."""
+
+    key: str
+    old: str
+    new: str
+
+
+class Tables:
+    """Rows by table, found by the value of any column that does not change. status_changes: by table and id."""
+
+    def __init__(self, rows: Mapping[str, Iterable[Row]]) -> None:
+        self.rows = defaultdict(list, {table: [dict(row) for row in own] for table, own in rows.items()})
+        self.status_changes: dict[tuple[str, Any], list[StatusChange]] = defaultdict(list)
+        self._indexes: dict[str, dict[tuple[str, ...], dict[Any, list[Cells]]]] = defaultdict(dict)
+
+    def all(self, table: str, **where: Any) -> list[Cells]:
+        """The rows with these values."""
+        indexes, columns = self._indexes[table], tuple(where)
+        if columns not in indexes:
+            indexes[columns] = defaultdict(list)
+            for row in self.rows[table]:
+                indexes[columns][tuple(map(row.get, columns))].append(row)
+        return indexes[columns].get(tuple(where.values()), [])
+
+    def one(self, table: str, **where: Any) -> Cells:
+        """The row with these values. Raises Impossible where there is none."""
+        for row in self.all(table, **where):
+            return row
+        raise Impossible(
+            Text("{} has no row with {}", "{} 中没有 {} 的行").format(
+                table, ", ".join((f"{name} {value}" for name, value in where.items()))
+            )
+        )
+
+    def add(self, table: str, row: Cells) -> Cells:
+        """Add the row, and return it."""
+        self.rows[table].append(row)
+        for columns, index in self._indexes[table].items():
+            index[tuple(map(row.get, columns))].append(row)
+        return row
+
+
+@dataclass(frozen=True)
+class BookedOperation:
+    """One that was carried out. answer: empty where its desk never got one. source: the system that did it. earliest,
+    latest: when that can have been, by the database's clock, as text that sorts."""
+
+    key: str
+    kind: str
+    request: Row
+    answer: Row
+    source: str
+    earliest: str
+    latest: str
+
+
+@dataclass
+class BookEntry:
+    """One operation being entered in the books, which hold what must be there. stored: what the database holds; the
+    rules take from it only what the database is free to choose."""
+
+    books: Tables
+    stored: Tables
+    operation: BookedOperation
+
+    def given(self, table: str, column: str, **line: int) -> Any:
+        """What the database chose in this operation's row; None where the row is missing."""
+        rows = self.stored.all(table, op_key=self.operation.key, **line)
+        return rows[0].get(column) if rows else None
+
+    def moment(self, given: str | None) -> str:
+        """The given one where the operation can have happened then, and otherwise the earliest at which it can."""
+        return given if given and self.operation.earliest <= given <= self.operation.latest else self.operation.earliest
+
+    def day(self, given: str | None) -> str:
+        """The same for a date."""
+        possible = [f"{end[:10]} 00:00:00.000000" for end in (self.operation.earliest, self.operation.latest)]
+        return given if given and given in possible else possible[0]
+
+    def write(self, table: str, *asked: str, **cells: Any) -> Cells:
+        """Add a row of this operation with these cells, and those of the request that are named."""
+        operation, line = self.operation, {"line_no": cells["line_no"]} if "line_no" in cells else {}
+        row = {"id": self.given(table, "id", **line), "op_key": operation.key, "source": operation.source}
+        if row["id"] is None and not line:
+            row["id"] = operation.answer.get("id")
+        if not table.endswith("_lines"):
+            row["created_at"] = self.moment(self.given(table, "created_at", **line))
+        return self.books.add(table, {**row, **{name: operation.request.get(name) for name in asked}, **cells})
+
+    def advance(self, table: str, number: Any, *allowed: str, to: str = "") -> Cells:
+        """A row whose status must be one of those allowed, moved on to another. Raises Impossible."""
+        row = self.books.one(table, id=number)
+        if row["status"] not in allowed:
+            raise Impossible(
+                Text("{} {} was {}, not {}", "{} {} 的状态是 {}，应为 {}").format(
+                    table[:-1], number, row["status"], Text(" or ", " 或 ").join(allowed)
+                )
+            )
+        if to:
+            self.books.status_changes[table, number].append(StatusChange(self.operation.key, row["status"], to))
+            row["status"] = to
+        return row
+
+    def priced(self, item: Row, quantity: int, patient: int) -> Cells:
+        """What so many of an item of the price list cost, and the part that the patient's insurance pays."""
+        amount, rate = quantity * Decimal(item["price"]), Decimal(0)
+        today = self.moment(self.given("operations", "created_at"))[:10]
+        for person in self.books.all("insured_persons", patient_id=patient):
+            kind = {"insurance_type_id": person["insurance_type_id"], "insurance_class": item["insurance_class"]}
+            if (person["valid_to"] or today) >= today:
+                rate = sum((Decimal(rule["paid_rate"]) for rule in self.books.all("insurance_rules", **kind)), rate)
+        return {
+            "quantity": quantity,
+            "unit_price": item["price"],
+            "amount": yuan(amount),
+            "insurance_share": yuan(amount * rate),
+        }
+
+
+def yuan(amount: Decimal) -> str:
+    """Rounded to the fen, as it is stored."""
+    return str(amount.quantize(Decimal("0.01"), ROUND_HALF_UP))
+
+
+def total(rows: Iterable[Row], column: str = "amount") -> str:
+    """The sum of a column of money."""
+    return yuan(sum((Decimal(row[column]) for row in rows), Decimal(0)))
+
+
+def paper_key(form: str) -> str:
+    """The key under which a handwritten form is entered after the recovery (docs/contracts.md)."""
+    return f"PAPER-{form}"

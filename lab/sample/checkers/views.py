@@ -1,0 +1,193 @@
+"""Compute what each lookup must show from the reference model's tables, without the application's code."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from typing import Any
+
+from lab.results.run_data import Row
+from lab.sample.checkers.books import Cells, Tables, total
+
+# Name -> rows in order. A row's first cell identifies it. ROW names the top level of an answer.
+Sections = dict[str, list[Cells]]
+ROW = "row"
+PAGE_FILES = {"/pages/desk.js": "javascript", "/pages/desk.css": "css"}  # and a word of the media type
+SEARCH, RECORD = "patients find", "patients/{patient_id}/record patient_id"
+PRESCRIPTION, STAY = "prescriptions/{prescription_id} prescription_id", "admissions/{admission_id} admission_id"
+# Desk -> the forms that its page needs: the path below /api/, then the inputs.
+FORMS = {
+    "registration": (
+        "registrations card_no schedule_id registrar_id",
+        "registrations patient.name patient.sex schedule_id registrar_id",
+        SEARCH,
+    ),
+    "triage": ("triages registration_id nurse_id urgency", RECORD),
+    "doctor": (
+        "doctors/{doctor_id}/worklist doctor_id",
+        "prescriptions registration_id lines.0.drug_id lines.0.quantity",
+        "examinations registration_id item_id",
+        RECORD,
+    ),
+    "cashier": (
+        "charges prescription_id cashier_id",
+        "charges examination_id cashier_id",
+        "refunds invoice_no cashier_id",
+        PRESCRIPTION,
+    ),
+    "pharmacy": (
+        "dispensings prescription_id pharmacist_id",
+        "drug-returns prescription_id pharmacist_id",
+        PRESCRIPTION,
+    ),
+    "examination": (
+        "departments/{department_id}/examinations department_id",
+        "examination-acceptances examination_id technician_id",
+        "examination-results examination_id technician_id findings",
+    ),
+    "records": (RECORD, SEARCH),
+    "admission": ("admissions patient_id ward_id clerk_id", SEARCH),
+    "ward": (
+        "wards/{ward_id}/inpatients ward_id",
+        "ward-orders admission_id doctor_id item_id quantity term",
+        "daily-charges admission_id",
+    ),
+    "inpatient-cashier": ("deposits admission_id cashier_id amount", "settlements admission_id cashier_id", STAY),
+}
+
+
+@dataclass(frozen=True)
+class ModelState:
+    """The model's tables at one moment of a run.
+
+    Attributes:
+        books: The tables after all operations.
+        done: Tells by an operation's key whether it has happened yet.
+        today: The database's date.
+        emergency: These are the emergency server's tables.
+    """
+
+    books: Tables
+    done: Callable[[str], bool]
+    today: str
+    emergency: bool
+
+    def rows(self, table: str, **where: Any) -> list[Cells]:
+        """Return the business rows that exist, by id, each with its status at this moment."""
+        rows = [dict(row) for row in self.books.all(table, **where) if self.done(row["op_key"])]
+        for row in rows:
+            changes = self.books.status_changes.get((table, row["id"]), ())
+            if changes:
+                row["status"] = [changes[0].old, *(change.new for change in changes if self.done(change.key))][-1]
+        return sorted(rows, key=lambda row: row["id"] or 0)
+
+    def name(self, table: str, number: int) -> str:
+        """Return the name in a row of master data."""
+        return str(self.books.one(table, id=number)["name"])
+
+    def patient(self, row: Row, *columns: str) -> Cells:
+        """Return what a work list shows of a row's patient."""
+        patient = self.books.one("patients", id=row["patient_id"])
+        return _pick(patient, "card_no", *columns, patient=patient["name"])
+
+    def joined(self, table: str, *columns: str, **where: Any) -> Cells:
+        """Return these columns as an outer join does."""
+        return _pick(next(iter(self.rows(table, **where)), dict.fromkeys(columns)), *columns)
+
+
+def _pick(row: Row, *columns: str, **more: Any) -> Cells:
+    return {column: row[column] for column in columns} | more
+
+
+def _persons(rows: Iterable[Row]) -> list[Cells]:
+    return [_pick(row, "id", "card_no", "name", "sex", born_on=row["born_on"] and row["born_on"][:10]) for row in rows]
+
+
+def _search(state: ModelState, asked: Row) -> Sections:
+    return {ROW: _persons(state.books.all("patients", card_no=asked["card_no"]))}
+
+
+def _record(state: ModelState, asked: Row) -> Sections:
+    def latest_first(table: str) -> list[Cells]:
+        return state.rows(table, patient_id=asked["patient_id"])[::-1]
+
+    return {
+        "patient": _persons(state.books.all("patients", id=asked["patient_id"])),
+        "visits": [
+            _pick(row, "id", "doctor_id", "status", visit_on=row["visit_on"][:10])
+            | {"department": state.name("departments", row["department_id"])}
+            | state.joined("triages", "urgency", "temperature", "complaint", registration_id=row["id"])
+            for row in latest_first("registrations")
+        ],
+        "prescriptions": [
+            _pick(row, "id", "registration_id", "status", "total", "note") for row in latest_first("prescriptions")
+        ],
+        "examinations": [
+            _pick(row, "id", "registration_id", "status", item=state.name("price_list", row["item_id"]))
+            | state.joined("exam_results", "findings", examination_id=row["id"])
+            for row in latest_first("examinations")
+        ],
+    }
+
+
+def _prescription(state: ModelState, asked: Row) -> Sections:
+    lines = [
+        _pick(line, "line_no", "drug_id", "quantity", "unit_price", "amount")
+        | _pick(row, "id", "registration_id", "patient_id", "doctor_id", "total", "status")
+        for row in state.rows("prescriptions", id=asked["prescription_id"])
+        for line in state.rows("prescription_lines", prescription_id=row["id"])
+    ]
+    return {ROW: sorted(lines, key=lambda line: line["line_no"])}
+
+
+def _worklist(state: ModelState, asked: Row) -> Sections:
+    visits = state.rows("registrations", doctor_id=asked["doctor_id"])
+    number = () if state.emergency else ("queue_no",)  # the model has the new one that the merge gave
+    return {
+        ROW: [
+            {"registration_id": row["id"]} | _pick(row, *number) | state.patient(row, "sex")
+            for row in sorted(visits, key=lambda row: (row["schedule_id"], *(row[name] or 0 for name in number)))
+            if row["status"] == "WAITING" and row["visit_on"].startswith(state.today)
+        ]
+    }
+
+
+def _examinations(state: ModelState, asked: Row) -> Sections:
+    return {
+        ROW: [
+            _pick(row, "id", "status", "note", item=state.name("price_list", row["item_id"])) | state.patient(row)
+            for row in state.rows("examinations", department_id=asked["department_id"])
+            if row["status"] in ("REQUESTED", "ACCEPTED")
+        ]
+    }
+
+
+def _inpatients(state: ModelState, asked: Row) -> Sections:
+    return {
+        ROW: [
+            _pick(row, "id", admitted_on=row["created_at"][:10]) | state.patient(row, "sex")
+            for row in state.rows("admissions", ward_id=asked["ward_id"])
+            if row["status"] == "ADMITTED"
+        ]
+    }
+
+
+def _stay(state: ModelState, asked: Row) -> Sections:
+    stay = {"admission_id": asked["admission_id"]}
+    money = {"charged": total(state.rows("daily_charges", **stay)), "deposited": total(state.rows("deposits", **stay))}
+    return {
+        ROW: [
+            _pick(row, "id", "patient_id", "ward_id", "status", **money)
+            for row in state.rows("admissions", id=asked["admission_id"])
+        ],
+        "orders": [
+            _pick(row, "id", "item_id", "quantity", "term", "status", item=state.name("price_list", row["item_id"]))
+            for row in state.rows("ward_orders", **stay)
+        ],
+    }
+
+
+VIEWS: dict[str, Callable[[ModelState, Row], Sections]] = {
+    view.__name__.removeprefix("_"): view
+    for view in (_search, _record, _prescription, _worklist, _examinations, _inpatients, _stay)
+}

@@ -1,0 +1,58 @@
+"""A broken release of the application is deployed on a server, with the server's own command."""
+
+from __future__ import annotations
+
+from lab.core.text import Text
+from lab.replica.faults.fault import Fault, Replica
+from lab.replica.faults.processes import exists
+
+RELEASES = "/opt/his/releases"
+BROKEN = f"{RELEASES}/broken-on-purpose"
+# The command must refuse it: exit status 2, and the release of before in use.
+DEPLOY = r"""
+set -e
+current=$(readlink -f /opt/his/lib)
+rm -rf "$1"
+cp -a "$current" "$1"
+touch -d @0 "$1"
+basename "$current" > "$1/.before"
+echo 'raise RuntimeError("this release is broken on purpose")' >> "$1/lab/services/dbclient/operations.py"
+basename "$1" > "$1/../.latest"
+/opt/his/release use latest || [ $? = 2 ]
+"""
+UNDO = r"""
+set -e
+before=$(cat "$1/.before")
+echo "$before" > "$1/../.latest"
+/opt/his/release use latest
+rm -rf "$1"
+"""
+
+
+class BadRelease(Fault):
+    """Deploys a copy of the current release that does not start."""
+
+    def inject(self, lab: Replica, host: str) -> str:
+        done = lab.exec(host, ["bash", "-c", DEPLOY, "deploy", BROKEN], timeout=180)
+        answer = (done.stdout + done.stderr).strip().rpartition("\n")[2]
+        return self.shows(lab, host) and Text("deployed, and the server answered: {}", "已部署，服务器应答：{}").format(
+            answer
+        )
+
+    def heal(self, lab: Replica, host: str) -> None:
+        if exists(lab, host, f"{BROKEN}/.before"):
+            lab.exec(host, ["bash", "-c", UNDO, "undo", BROKEN], timeout=180)
+
+    def shows(self, lab: Replica, host: str) -> str:
+        return Text("{} exists", "{} 存在").format(BROKEN) if exists(lab, host, BROKEN) else ""
+
+
+FAULT = BadRelease(
+    name="bad-release",
+    en="a broken release of the application is deployed",
+    zh="发布了有缺陷的应用程序版本",
+    symptom="old-release",
+    fits=("appserver",),
+    clauses=("3.1.2-trigger-program",),
+    sample_only=True,
+)

@@ -1,0 +1,146 @@
+"""Changes in the sample's main database. They move with it, and are healed on the node that has it open then."""
+
+from __future__ import annotations
+
+from shlex import quote
+from typing import Any
+
+from lab.replica.docker.secrets import read_secrets
+from lab.replica.faults.fault import Fault, Replica
+from lab.replica.faults.processes import database_processes, open_database
+from lab.replica.faults.shell import ShellFault
+
+CHANGE = """ALTER TABLE HIS.DRUGS ADD (changed_yesterday VARCHAR2(20));
+CREATE TABLE HIS.CHANGED_YESTERDAY (id NUMBER(9) PRIMARY KEY, note VARCHAR2(40));"""
+CHANGE_BACK = """ALTER TABLE HIS.DRUGS DROP COLUMN changed_yesterday;
+DROP TABLE HIS.CHANGED_YESTERDAY;"""
+# Ten characters: twenty bytes in the main database's GBK, which fit, and thirty in the UTF-8 of the copy, which do not.
+GBK = r"""ALTER DATABASE CHARACTER SET INTERNAL_USE ZHS16GBK;
+CREATE TABLE HIS.FROM_GBK (id NUMBER(9) PRIMARY KEY, note VARCHAR2(20 BYTE));
+INSERT INTO HIS.FROM_GBK VALUES (1, UNISTR('\5E94\6025\670D\52A1\5668\591C\95F4\526F\672C\4E00'));
+COMMIT;"""
+GBK_BACK = """DROP TABLE HIS.FROM_GBK;
+ALTER DATABASE CHARACTER SET INTERNAL_USE AL32UTF8;"""
+LOCKING = """
+import os, signal, oracledb
+secret = open(os.environ["HIS_PASSWORD_FILE"]).read().strip()
+job = oracledb.connect(user=os.environ["HIS_USER"], password=secret, dsn=os.environ["HIS_DSN"], program="report")
+job.cursor().execute("LOCK TABLE registrations IN EXCLUSIVE MODE")
+print("REGISTRATIONS is locked", file=open("/run/report/state", "w"), flush=True)
+signal.pause()
+"""
+JOB = "systemd-run --quiet --collect --unit report -p EnvironmentFile=/etc/his/ce.env -p RuntimeDirectory=report"
+SEEN = 'grep -oP "^seen: \\K.*" <<<"$said"'
+DONE = "ORA-(00942|00904|00955|01430|00001|02380):"  # it is not there any more, or there already
+TABLE = "SELECT 'seen: table HIS.{0}, rows: ' || COUNT(*) AS proof FROM HIS.{0};"
+
+
+def _sql(statements: str) -> str:
+    """A script that runs them as the administrator, and leaves the answer in $said."""
+    text = quote(f"ALTER SESSION SET CONTAINER = XEPDB1;\n{statements}\nEXIT")
+    return f"""
+lab-engine status >/dev/null || {{ echo "the database is not open there" >&2; exit 1; }}
+said=$(runuser -u oracle -- sqlplus -s / as sysdba <<<{text})
+if grep ORA- <<<"$said" | grep -vE '{DONE}' >&2; then exit 1; fi
+"""
+
+
+def _changed(*, inject: str, heal: str, shows: str, **about: Any) -> ShellFault:
+    """A fault made of SQL. shows: selects a line that begins with `seen: `."""
+    scripts = {"inject": _sql(inject), "heal": _sql(heal), "shows": _sql(shows) + SEEN}
+    return ShellFault(fits=("dbserver",), sample_only=True, cluster=True, **scripts, **about)
+
+
+class PasswordExpired(Fault):
+    """Only setting the password again opens the account, so the lab's secret has to go along."""
+
+    def inject(self, lab: Replica, host: str) -> None:
+        open_database(lab, host)
+        self._run(lab, "ALTER USER his PASSWORD EXPIRE;")
+
+    def heal(self, lab: Replica, host: str) -> None:
+        self._run(lab, f'ALTER USER his IDENTIFIED BY "{read_secrets(lab.settings.secrets)["his_password"]}";')
+
+    def shows(self, lab: Replica, host: str) -> str:
+        expired = "EXPIRED" in self._run(lab, "SELECT account_status FROM dba_users WHERE username = 'HIS';")
+        return "HIS: EXPIRED" if expired else ""
+
+    def left(self, lab: Replica) -> list[str]:
+        """The steady state notices it without a logon of the administrator's in every rehearsal."""
+        return []
+
+    def _run(self, lab: Replica, statement: str) -> str:
+        holders = (host for host in self.hosts(lab.topology) if database_processes(lab, host))
+        return "".join(lab.exec(host, ["bash"], stdin=f'{_sql(statement)}echo "$said"').stdout for host in holders)
+
+
+FAULTS = (
+    PasswordExpired(
+        name="password-expired",
+        en="the application's password in the database has expired; open sessions go on",
+        zh="应用程序的数据库密码已过期，已登录的会话不受影响",
+        symptom="account-closed:HIS",
+        fits=("dbserver",),
+        sample_only=True,
+    ),
+    ShellFault(
+        name="table-locked",
+        en="a job has locked the table of registrations, and does not end",
+        zh="某个作业锁住了挂号表，迟迟不结束",
+        symptom="lock-held:HIS.REGISTRATIONS",
+        fits=("appserver",),
+        sample_only=True,
+        inject=f"{JOB} /opt/his/venv/bin/python -c {quote(LOCKING)}",
+        heal="! systemctl is-active --quiet report || systemctl stop report",
+        shows="grep locked /run/report/state",
+    ),
+    _changed(
+        name="account-locked",
+        en="the application's account in the database was locked; open sessions go on",
+        zh="应用程序的数据库账户被锁定，已登录的会话不受影响",
+        symptom="account-closed:HIS",
+        inject="ALTER USER his ACCOUNT LOCK;",
+        heal="ALTER USER his ACCOUNT UNLOCK;",
+        shows="SELECT 'seen: account HIS is ' || account_status AS proof FROM dba_users"
+        " WHERE username = 'HIS' AND account_status LIKE '%LOCKED%';",
+    ),
+    _changed(
+        name="logon-revoked",
+        en="an audit has taken the right to log on from the application's account; open sessions go on",
+        zh="安全整改收回了应用程序账户的登录权限，已登录的会话不受影响",
+        symptom="logon-refused:*ORA-01045*",
+        inject="REVOKE CREATE SESSION FROM his;",
+        heal="GRANT CREATE SESSION TO his;",
+        shows="SELECT 'seen: HIS lacks CREATE SESSION' AS proof FROM dual WHERE NOT EXISTS"
+        " (SELECT 1 FROM dba_sys_privs WHERE grantee = 'HIS' AND privilege = 'CREATE SESSION');",
+    ),
+    _changed(
+        name="password-expiring",
+        en="a new policy lets the application's password expire within days",
+        zh="新的口令策略使应用程序的密码将在几天后过期",
+        symptom="expiring:HIS",
+        inject="CREATE PROFILE audited LIMIT PASSWORD_LIFE_TIME 10;\nALTER USER his PROFILE audited;",
+        heal="ALTER USER his PROFILE DEFAULT;\nDROP PROFILE audited;",
+        shows="SELECT 'seen: HIS has the profile ' || profile AS proof FROM dba_users"
+        " WHERE username = 'HIS' AND profile = 'AUDITED';",
+    ),
+    _changed(
+        name="text-too-long",
+        en="the main database uses GBK, so that some of its texts are too long for the copy's columns",
+        zh="主数据库使用 GBK，部分文本超出了拷贝中的列宽",
+        symptom="nightly-copy:import",
+        clauses=("3.2.1-C",),
+        inject=GBK,
+        heal=GBK_BACK,
+        shows=TABLE.format("FROM_GBK"),
+    ),
+    _changed(
+        name="schema-changed",
+        en="the main database has a new table and a new column since yesterday",
+        zh="主数据库比昨天多了一张表和一列",
+        clauses=("3.2.1-C",),
+        inject=CHANGE,
+        heal=CHANGE_BACK,
+        shows=TABLE.format("CHANGED_YESTERDAY"),
+    ),
+)

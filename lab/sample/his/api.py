@@ -1,0 +1,146 @@
+"""The routes: what a desk may send, which operation it becomes, and what each ending is called in HTTP."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+from fastapi import APIRouter, Query, Request
+from fastapi.responses import JSONResponse
+
+from lab.sample.his import requests as bodies
+from lab.sample.his.charging import charge
+from lab.sample.his.dispensing import dispense
+from lab.sample.his.drug_return import return_drugs
+from lab.sample.his.health import Vitality
+from lab.sample.his.prescription import prescribe
+from lab.sample.his.refund import refund
+from lab.sample.his.registration import register
+from lab.sample.his.responses import Find, Identity, Key, lists_of, run_operation
+from lab.services.dbclient.connections import Connections
+from lab.services.dbclient.operations import Operations
+from lab.services.dbclient.refusals import NotDone, not_found
+
+router = APIRouter()
+
+
+@router.post("/api/registrations", status_code=201)
+async def post_registration(http: Request, key: Key, body: bodies.Registration) -> JSONResponse:
+    """Register a patient with a doctor."""
+    return await run_operation(http, "register", key, body, register)
+
+
+@router.post("/api/prescriptions", status_code=201)
+async def post_prescription(http: Request, key: Key, body: bodies.Prescription) -> JSONResponse:
+    """Write a prescription."""
+    return await run_operation(http, "prescribe", key, body, prescribe)
+
+
+@router.post("/api/charges", status_code=201)
+async def post_charge(http: Request, key: Key, body: bodies.Charge) -> JSONResponse:
+    """Charge a prescription or an examination and print its invoice."""
+    return await run_operation(http, "charge", key, body, charge)
+
+
+@router.post("/api/dispensings", status_code=201)
+async def post_dispensing(http: Request, key: Key, body: bodies.Dispensing) -> JSONResponse:
+    """Hand out a charged prescription."""
+    return await run_operation(http, "dispense", key, body, dispense)
+
+
+@router.post("/api/drug-returns", status_code=201)
+async def post_drug_return(http: Request, key: Key, body: bodies.DrugReturn) -> JSONResponse:
+    """Take a dispensed prescription back to the shelf."""
+    return await run_operation(http, "return_drugs", key, body, return_drugs)
+
+
+@router.post("/api/refunds", status_code=201)
+async def post_refund(http: Request, key: Key, body: bodies.Refund) -> JSONResponse:
+    """Take an invoice back and cancel what was charged on it."""
+    return await run_operation(http, "refund", key, body, refund)
+
+
+@router.get("/alive")
+async def alive(http: Request) -> dict[str, str]:
+    """Whether this process lives and is fit to serve; says nothing about the database."""
+    vitality: Vitality = http.app.state.vitality
+    if not vitality.fit:
+        raise NotDone("This program has failed too often and is pausing")
+    return {"status": "alive", "instance": http.app.state.settings.instance}
+
+
+@router.get("/health")
+async def health(http: Request) -> dict[str, str]:
+    """Whether this process can commit."""
+    operations: Operations = http.app.state.operations
+    await operations.check(
+        http.app.state.settings.instance,
+        "UPDATE health_checks SET checked_at = SYSTIMESTAMP WHERE instance = :1",
+        "INSERT INTO health_checks (instance) VALUES (:1)",
+    )
+    return {"status": "ok", "instance": http.app.state.settings.instance}
+
+
+@router.get("/health/logon")
+async def health_of_logons(http: Request) -> dict[str, str]:
+    """Whether this process could log on to the database anew; the connections that it has say nothing about that."""
+    connections: Connections = http.app.state.connections
+    await connections.log_on()
+    return {"status": "ok", "instance": http.app.state.settings.instance}
+
+
+@router.get("/health/business")
+async def health_of_business(http: Request) -> dict[str, Any]:
+    """How quickly this process has answered its latest operations; a health check takes another way through it."""
+    vitality: Vitality = http.app.state.vitality
+    return {"quickest_s": vitality.quickest_s, "instance": http.app.state.settings.instance}
+
+
+@router.get("/api/desks")
+async def desks(http: Request) -> dict[str, Any]:
+    """What a desk needs to begin its day."""
+    return await lists_of(http).desks()
+
+
+@router.get("/api/departments")
+async def departments(http: Request) -> list[dict[str, Any]]:
+    """The department dictionary."""
+    return await lists_of(http).rows("departments")
+
+
+@router.get("/api/drugs")
+async def drugs(http: Request, find: Find = "") -> list[dict[str, Any]]:
+    """Drugs by pinyin initials or name, with price and stock."""
+    return await lists_of(http).rows("drugs", find=find)
+
+
+@router.get("/api/patients")
+async def patients(http: Request, find: Annotated[str, Query(min_length=1, max_length=60)]) -> list[dict[str, Any]]:
+    """Patients by card number or name."""
+    return await lists_of(http).rows("patients", find=find)
+
+
+@router.get("/api/stock")
+async def stock(http: Request) -> list[dict[str, Any]]:
+    """What is short, and the most valuable stock."""
+    return await lists_of(http).rows("stock")
+
+
+@router.get("/api/takings")
+async def takings(http: Request) -> list[dict[str, Any]]:
+    """Today's takings, cashier by cashier."""
+    return await lists_of(http).rows("takings")
+
+
+@router.get("/api/doctors/{doctor_id}/worklist")
+async def worklist(http: Request, doctor_id: Identity) -> list[dict[str, Any]]:
+    """Who waits for a doctor today, in order."""
+    return await lists_of(http).rows("worklist", doctor_id=doctor_id)
+
+
+@router.get("/api/prescriptions/{prescription_id}")
+async def prescription(http: Request, prescription_id: Identity) -> list[dict[str, Any]]:
+    """One prescription, a row a line."""
+    lines = await lists_of(http).rows("prescription", id=prescription_id)
+    if not lines:
+        raise not_found("prescription", prescription_id)
+    return lines

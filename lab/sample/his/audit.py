@@ -1,0 +1,111 @@
+"""What a run keeps of the sample's database: which operations it holds at the end, and the rows that changed."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from lab.core.digest import digest
+from lab.replica.snapshot import NO_TABLE, Snapshot, TableSnapshot, Values
+
+Row = dict[str, Any]
+IDENTITY = ("id", "op_key", "line_no", "source", "kind", "total")
+MONEY = ("invoices", "refunds")
+CASH = ("invoice_no", "roll_id", "cashier_id", "insurance_share", "patient_share", "created_at")
+CALLED = {"roll_id": "roll", "cashier_id": "cashier", "created_at": "taken_at"}
+WHOLE = ("departments", "insurance_rules")
+# What business rests on, each before what it rests on in turn: table, its column, and that column's name elsewhere.
+RESTS_ON = (
+    ("invoices", "invoice_no", "invoice_no"),
+    *((table, "invoice_id", "invoice_id") for table in ("charges", "exam_charges")),
+    *((table, "prescription_id", "prescription_id") for table in ("prescription_lines", "drug_returns")),
+    *((table, "admission_id", "admission_id") for table in ("ward_orders", "deposits", "daily_charges")),
+    ("triages", "registration_id", "registration_id"),
+    ("exam_results", "examination_id", "examination_id"),
+    *((f"{name}s", "id", f"{name}_id") for name in ("prescription", "examination", "registration", "admission")),
+    ("patients", "id", "patient_id"),
+    ("patients", "card_no", "card_no"),
+    ("insured_persons", "patient_id", "patient_id"),
+    ("price_list", "id", "item_id"),
+    *((table, "drug_id", "drug_id") for table in ("price_list", "stock")),
+    ("schedules", "id", "schedule_id"),
+    ("queue_numbers", "schedule_id", "schedule_id"),
+    ("employees", "id", "pharmacist_id"),
+    ("invoice_rolls", "cashier_id", "cashier_id"),
+)
+# The lists that lookups show: the view, its table, the column that it selects by, and the statuses if not all.
+LISTED = (
+    *(("record", table, "patient_id", ()) for table in ("registrations", "prescriptions", "examinations")),
+    ("worklist", "registrations", "doctor_id", ("WAITING",)),
+    ("examinations", "examinations", "department_id", ("REQUESTED", "ACCEPTED")),
+    ("inpatients", "admissions", "ward_id", ("ADMITTED",)),
+)
+
+
+def final_rows(snapshot: Snapshot, since: Snapshot) -> dict[str, list[Row]]:
+    """The tables of `final.json`: the IDENTITY of every row that an operation has made or changed since an earlier
+    snapshot, and all of the cashiers' money, since invoice numbers and takings reach back further."""
+    final = {}
+    for name, table in snapshot.items():
+        if name in MONEY:
+            final[name] = _money(table)
+        elif "op_key" in table.scales and name != "merged_operations":
+            final[name] = table.plain((table.rows - since.get(name, NO_TABLE).rows).elements(), IDENTITY)
+    days = [row for row in final.get("daily_charges", ()) if row["line_no"] == 1]  # one row an operation
+    return {**final, "daily_charges": days}
+
+
+def _money(table: TableSnapshot) -> list[Row]:
+    rows = table.plain(table.rows.elements(), (*IDENTITY, *CASH))
+    return [{CALLED.get(column, column): value for column, value in row.items()} for row in rows]
+
+
+def changes(before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> dict[str, Row]:
+    """Table -> its rows `before` and `after`, with all columns: those that differ, and those on which they or the
+    requests rest. All others are equal, and only counted as `unchanged`; in the tables of MONEY, their `checksum` is of
+    the beginning, and must hold for `final_rows` at the end."""
+    tables: dict[str, Row] = {}
+    same: dict[str, set[Values]] = defaultdict(set)
+    for name in sorted(before.keys() | after.keys()):
+        old, new = before.get(name, NO_TABLE), after.get(name, NO_TABLE)
+        gone, added = old.plain((old.rows - new.rows).elements()), new.plain((new.rows - old.rows).elements())
+        tables[name], same[name] = {"before": gone, "after": added}, old.rows.keys() & new.rows.keys()
+    mentioned = _mentions([*requests, *(row for sides in tables.values() for rows in sides.values() for row in rows)])
+    mentioned.update(_listed(before, requests))
+    for name, column, called in (*RESTS_ON, *((name, "", "") for name in WHOLE)):
+        if same[name]:
+            place = list(after[name].scales).index(column) if column else None
+            needed = {row for row in same[name] if place is None or (called, row[place]) in mentioned}
+            same[name] -= needed
+            rows = after[name].plain(needed)
+            mentioned |= _mentions(rows)
+            tables[name] = {side: [*kept, *rows] for side, kept in tables[name].items()}
+    for name in before.keys() & MONEY:
+        tables[name]["checksum"] = checksum(_money(before[name]), but=tables[name]["before"])
+    return {name: {**sides, "unchanged": len(same[name])} for name, sides in tables.items()}
+
+
+def _listed(before: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, Any]]:
+    """Yield a mention of each earlier row that one of the lookups among the requests has to show."""
+    for view, name, column, statuses in LISTED:
+        if wanted := {request[column] for request in requests if request.get("view") == view and column in request}:
+            table = before.get(name, NO_TABLE)
+            for row in table.plain(table.rows, ("id", "status", column)):
+                if row[column] in wanted and (not statuses or row["status"] in statuses):
+                    yield f"{name.removesuffix('s')}_id", row["id"]
+
+
+def checksum(rows: Iterable[Mapping[str, Any]], but: Iterable[Mapping[str, Any]]) -> str:
+    """Of one table of `final_rows`, in any order. but: rows to leave out, which may have further columns."""
+
+    def key(row: Mapping[str, Any]) -> tuple[Any, ...]:
+        return row.get("id"), row.get("op_key"), row.get("line_no")
+
+    listed = set(map(key, but))
+    return digest(*sorted(repr(sorted(row.items())).encode() for row in rows if key(row) not in listed))
+
+
+def _mentions(rows: Iterable[Mapping[str, Any]]) -> set[tuple[str, Any]]:
+    pairs = (pair for row in rows for pair in row.items() if pair[0].endswith(("_id", "_no")))
+    return {(name, value) for name, value in pairs if value and not isinstance(value, list | dict)}

@@ -1,0 +1,70 @@
+"""Opens the sample hospital's desks at each application server."""
+
+from __future__ import annotations
+
+from contextlib import AsyncExitStack
+from random import Random
+from typing import Any
+
+import httpx
+
+from lab.core.text import Text
+from lab.core.wait import wait_until_async
+from lab.plan.areas import Area
+from lab.replica.workload.client_pool import Hall
+from lab.replica.workload.config import Orders
+from lab.replica.workload.executor import Counter
+from lab.replica.workload.ledger import Ledger
+from lab.sample.workload.inpatients import Inpatients
+from lab.sample.workload.lookups import LookupClient
+from lab.sample.workload.outpatients import Outpatients
+from lab.sample.workload.patients import Patients
+
+LISTS = {
+    Area.OUTPATIENT: (
+        "schedules",
+        "registrars",
+        "nurses",
+        "examinations",
+        "technicians",
+        "cashiers",
+        "pharmacists",
+        "drugs",
+    ),
+    Area.INPATIENT: ("at_home", "registrars", "wards", "cashiers", "doctors", "examinations"),
+}
+HALLS: dict[Area, type[Hall]] = {Area.OUTPATIENT: Outpatients, Area.INPATIENT: Inpatients}
+
+
+async def hospital(orders: Orders, ledger: Ledger, stack: AsyncExitStack) -> list[Hall]:
+    """The desks of every application server."""
+    return [await _hall(orders, name, ledger, stack) for name in orders.servers]
+
+
+async def _hall(orders: Orders, name: str, ledger: Ledger, stack: AsyncExitStack) -> Hall:
+    url, pace = orders.servers[name], orders.pace
+    clients = [
+        await stack.enter_async_context(httpx.AsyncClient(base_url=url, timeout=pace.request_timeout, trust_env=False))
+        for _ in range(pace.windows)
+    ]
+    area = orders.area(name)
+    lists = await wait_until_async(
+        lambda: _lists(clients[0], area),
+        30,
+        Text("{} to tell its desks what they need", "{} 返回窗口所需的数据").format(name),
+    )
+    assert lists is not None
+    patients = Patients(lists, Random(f"{orders.seed} {name}"), pace.known_patients)
+    counters = [Counter(name, client, ledger, pace) for client in clients]
+    return HALLS[area](
+        name, orders.run, patients, pace, counters, lookups=LookupClient(name) if orders.probed else None
+    )
+
+
+async def _lists(client: httpx.AsyncClient, area: Area) -> dict[str, Any] | None:
+    answer = await client.get("/api/desks")
+    lists: dict[str, Any] = answer.raise_for_status().json()
+    missing = [name for name in LISTS[area] if not lists.get(name)]
+    if missing:
+        raise ValueError(f"no {', '.join(missing)}")
+    return lists

@@ -1,0 +1,35 @@
+"""The block device under which a server mounts the LUN."""
+
+from __future__ import annotations
+
+import asyncio
+import subprocess
+from pathlib import Path
+
+from lab.services.array.wire import ArrayError
+
+# The device goes with its last user. Until it is mounted, and as long as the LUN is exported, that is the sleeper, so a
+# server that is killed at any moment leaves nothing on the machine.
+# Before Linux 6.17 the loop driver takes a FUSE file's cached size, which is 0 until `stat` has asked for it.
+HOLD = """
+stat "$1" >/dev/null || exit
+device=$(losetup --find --show --direct-io=on --sector-size 4096 "$1") || exit
+exec 3<"$device"
+losetup --detach "$device"
+echo "$device"
+exec sleep infinity
+"""
+
+
+async def hold(file: Path) -> tuple[str, asyncio.subprocess.Process]:
+    """Make a loop device over the file. A process of its own makes and keeps it: this one must go on serving the file.
+
+    Returns the device's path and its keeper, which asyncio ends with the last reference to it. Raises ArrayError.
+    """
+    command = ["sh", "-c", HOLD, "sh", str(file)]
+    keeper = await asyncio.create_subprocess_exec(*command, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    assert keeper.stdout is not None and keeper.stderr is not None
+    if device := (await keeper.stdout.readline()).decode().strip():
+        return device, keeper
+    problem = (await keeper.stderr.read()).decode().strip()
+    raise ArrayError.unreachable(f"no loop device: {problem}")

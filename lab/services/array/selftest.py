@@ -1,0 +1,54 @@
+"""Try what the array needs of the kernel: a file system on a loop device over a FUSE file.
+
+`lab doctor` runs this in a throwaway server, in a mount namespace of its own. Exit status: 0, or 1 with the reason.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import subprocess
+import sys
+from pathlib import Path
+from typing import cast
+
+from lab.services.array.export import LunFile
+from lab.services.array.loop_device import hold
+from lab.services.array.paths import Multipath, Work
+from lab.services.array.wire import ArrayError
+
+DEVICES = "for number in $(seq 0 127); do [ -e /dev/loop$number ] || mknod /dev/loop$number b 7 $number; done"
+WRITE_AND_READ = """mke2fs -q -t ext4 -b 4096 "$0"; mount "$0" /mnt; echo written >/mnt/file; umount /mnt
+mount "$0" /mnt; trap 'umount /mnt' EXIT; grep -q written /mnt/file"""
+
+
+class MemoryLun:
+    """Takes the place of the paths to the array."""
+
+    size = 16 << 20
+
+    def __init__(self) -> None:
+        self._content = bytearray(self.size)
+
+    def submit(self, work: Work) -> None:
+        """Read, write or flush at once."""
+        self._content[work.offset : work.offset + len(work.body)] = work.body
+        work.done(bytes(self._content[work.offset : work.offset + work.length]))
+
+
+async def _try() -> int:
+    file = Path("/run/selftest-lun")
+    subprocess.call(["sh", "-ec", DEVICES])
+    LunFile(cast(Multipath, MemoryLun()), file, lambda: None).mount()
+    device, keeper = await hold(file)
+    user = await asyncio.create_subprocess_exec("sh", "-ec", WRITE_AND_READ, device)
+    status = await user.wait()
+    keeper.kill()
+    await keeper.wait()
+    return min(status, 1)
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(asyncio.run(_try()))
+    except (ArrayError, OSError) as error:
+        sys.exit(str(error))

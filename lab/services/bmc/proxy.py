@@ -1,0 +1,112 @@
+"""`python -m lab.services.bmc.proxy ENGINE FOLDER`: the Docker engine's socket, of which each BMC sees one container.
+
+Each folder in FOLDER bears a container's name and gets a socket `engine`. Through it, that container can be looked at,
+killed, stopped and started, and nothing else: who breaks into a BMC holds one power button, not the machine.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import re
+import signal
+import socketserver
+import sys
+import threading
+from contextlib import closing
+from http.server import BaseHTTPRequestHandler
+from pathlib import Path
+from urllib.parse import quote
+
+from lab.services.bmc.engine import API, UnixConnection
+from lab.services.bmc.silence import silence
+
+SOCKET = "engine"
+POWER = re.compile(r"GET /json|POST /(kill\?signal=KILL|wait\?condition=not-running|start|stop\?t=\d{1,4})", re.ASCII)
+STATE = ("Running", "Paused")
+PATIENCE = 10_000.0  # s: as long as any stop may take; the BMC itself gives up earlier
+END = {signal.SIGTERM, signal.SIGINT, signal.SIGRTMIN + 3}
+log = logging.getLogger("bmc")
+
+
+class ContainerProxy(socketserver.ThreadingUnixStreamServer):
+    """Passes on what concerns the power of one container."""
+
+    daemon_threads = True
+    request_queue_size = 32
+
+    def __init__(self, engine: str, folder: Path) -> None:
+        self.engine, self.prefix = engine, f"{API}/containers/{quote(folder.name, safe='')}"
+        path = folder / SOCKET
+        path.unlink(missing_ok=True)  # a proxy that was killed leaves it
+        super().__init__(str(path), _ProxyHandler)
+        path.chmod(0o666)  # only this BMC has the folder
+
+
+class _ProxyHandler(BaseHTTPRequestHandler):
+    server: ContainerProxy
+
+    def _pass_on(self) -> None:
+        """The request is written anew: nothing else that came with it reaches the engine."""
+        call = self.path.removeprefix(self.server.prefix)
+        if call == self.path or not POWER.fullmatch(f"{self.command} {call}"):
+            log.warning("refused: %s %s", self.command, self.path)
+            self._answer(403, {"message": "a BMC may only switch its own server"})
+            return
+        if call.startswith("/kill"):
+            self._silence()
+        connection = UnixConnection(self.server.engine, PATIENCE)
+        try:
+            connection.request(self.command, self.server.prefix + call)
+            response = connection.getresponse()
+            self._answer(response.status, _without_secrets(json.loads(response.read() or b"{}")))
+        except (OSError, ValueError) as error:
+            self._answer(502, {"message": str(error)})
+        finally:
+            connection.close()
+
+    do_GET = do_POST = _pass_on  # noqa: N815 - names set by http.server
+
+    def _silence(self) -> None:
+        """Drop the server's packets. If that fails, it is fenced all the same."""
+        with closing(UnixConnection(self.server.engine, PATIENCE)) as connection:
+            try:
+                connection.request("GET", f"{self.server.prefix}/json")
+                silence(json.load(connection.getresponse())["State"]["Pid"])
+            except (OSError, ValueError, KeyError) as error:
+                log.error("not silenced, so its peers will see its sockets close: %s: %s", self.server.prefix, error)
+
+    def _answer(self, status: int, document: dict[str, object]) -> None:
+        body = b"" if status in (204, 304) else json.dumps(document).encode()
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, format: str, *args: object) -> None:
+        log.debug(format, *args)
+
+
+def _without_secrets(document: dict[str, object]) -> dict[str, object]:
+    """A container's description tells its environment and mounts; a power button needs its state."""
+    state = document.get("State")
+    if isinstance(state, dict):
+        return {"State": {name: state.get(name) for name in STATE}}
+    return {name: document[name] for name in ("message", "StatusCode") if name in document}
+
+
+def main(arguments: list[str]) -> int:
+    """Serve every folder until told to stop."""
+    logging.basicConfig(level=logging.INFO, format="%(levelname)s %(message)s")
+    if len(arguments) != 2:
+        print("usage: python -m lab.services.bmc.proxy ENGINE FOLDER", file=sys.stderr)
+        return 2
+    signal.pthread_sigmask(signal.SIG_BLOCK, END)
+    for folder in sorted(Path(arguments[1]).iterdir()):
+        threading.Thread(target=ContainerProxy(arguments[0], folder).serve_forever, daemon=True).start()
+    signal.sigwait(END)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

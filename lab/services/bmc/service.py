@@ -1,0 +1,101 @@
+"""What the BMC answers to a request, without sockets."""
+
+from __future__ import annotations
+
+import json
+import logging
+from dataclasses import dataclass
+
+from lab.services.bmc import documents
+from lab.services.bmc.auth import allowed
+from lab.services.bmc.documents import Document
+from lab.services.bmc.engine import EngineError
+from lab.services.bmc.power import PowerButton, PowerRefused, ResetType
+from lab.services.bmc.problem import Problem
+
+log = logging.getLogger("bmc")
+
+
+@dataclass(frozen=True)
+class RedfishRequest:
+    """One request. path: without query; authorization: that header, if there was one."""
+
+    method: str
+    path: str
+    authorization: str | None = None
+    body: bytes = b""
+
+
+@dataclass(frozen=True)
+class RedfishAnswer:
+    """status and document; None is an empty body."""
+
+    status: int
+    document: Document | None = None
+
+
+class RedfishService:
+    """One server's Redfish tree."""
+
+    def __init__(self, system: str, button: PowerButton, user: str, password: str) -> None:
+        self._system, self._button = system, button
+        self._user, self._password = user, password
+
+    def answer(self, request: RedfishRequest) -> RedfishAnswer:
+        """The answer; every refusal is one with a Redfish error body."""
+        try:
+            return self._route(request)
+        except Problem as problem:
+            log.warning("%s %s: %s %s", request.method, request.path, problem.status, problem.text)
+            return RedfishAnswer(problem.status, problem.body())
+
+    def _route(self, request: RedfishRequest) -> RedfishAnswer:
+        path = request.path.rstrip("/")
+        if request.method in ("GET", "HEAD") and path in ("/redfish", documents.ROOT):
+            return RedfishAnswer(
+                200, documents.version() if path == "/redfish" else documents.service_root(self._system)
+            )
+        if not allowed(request.authorization, self._user, self._password):
+            raise Problem(401, "NoValidSession", "A valid user name and password are required.")
+        if path == documents.reset_target(self._system):
+            return self._reset(request)
+        return self._read(request.method, path)
+
+    def _read(self, method: str, path: str) -> RedfishAnswer:
+        known = documents.tree(self._system, "")
+        if path not in known:
+            raise Problem(404, "ResourceMissingAtURI", f"There is nothing at {path}.")
+        if method not in ("GET", "HEAD"):
+            raise Problem(405, "ActionNotSupported", f"{method} is not possible at {path}.")
+        return RedfishAnswer(200, documents.tree(self._system, self._power_state())[path])
+
+    def _power_state(self) -> str:
+        try:
+            return "On" if self._button.on else "Off"
+        except EngineError as error:
+            raise Problem(503, "ServiceTemporarilyUnavailable", f"The power state is unknown: {error}.") from None
+
+    def _reset(self, request: RedfishRequest) -> RedfishAnswer:
+        if request.method != "POST":
+            raise Problem(405, "ActionNotSupported", "ComputerSystem.Reset needs a POST request.")
+        reset = _reset_type(request.body)
+        try:
+            self._button.press(reset)
+        except PowerRefused as refusal:
+            raise Problem(409, "ResourceInUse", f"{reset.value}: {refusal}.") from None
+        except EngineError as error:
+            raise Problem(503, "ServiceTemporarilyUnavailable", f"{reset.value}: {error}.") from None
+        log.info("%s: %s done", self._system, reset.value)
+        return RedfishAnswer(204)
+
+
+def _reset_type(body: bytes) -> ResetType:
+    try:
+        wanted = json.loads(body)["ResetType"]
+    except (ValueError, KeyError, TypeError):
+        raise Problem(400, "ActionParameterMissing", 'The body must be {"ResetType": …}.') from None
+    try:
+        return ResetType(wanted)
+    except ValueError:
+        known = ", ".join(reset.value for reset in ResetType)
+        raise Problem(400, "ActionParameterNotSupported", f"ResetType {wanted!r} is none of {known}.") from None

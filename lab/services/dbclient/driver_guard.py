@@ -1,0 +1,37 @@
+"""Keeps python-oracledb 26.2 from crashing the process when a connection is lost at the wrong moment.
+
+With a call timeout, the driver sends a request, and the break after a timeout, one turn of the event loop after it has
+checked the connection. If the connection is lost in that turn, it writes to a transport that is gone: a segmentation
+fault. Failovers on a busy machine do that. Remove this when tests/integration/services/dbclient/test_driver_guard.py
+passes without it.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Any
+
+from oracledb import thin_impl  # type: ignore[attr-defined]
+
+SENDING = ("_process_message_helper", "_process_timeout_helper")
+
+
+@cache
+def guard_driver() -> None:
+    """From now on such a call raises ConnectionResetError, in all of this process's asynchronous connections."""
+    protocol, original = thin_impl.AsyncProtocol, thin_impl.BaseAsyncProtocol
+
+    def connection_made(self: Any, transport: Any) -> None:
+        self.wire = transport
+
+    def guarded(name: str) -> Any:
+        async def send(self: Any, *arguments: Any) -> Any:
+            if self.wire.is_closing():
+                raise ConnectionResetError("The database closed the connection")
+            return await getattr(original, name)(self, *arguments)
+
+        return send
+
+    protocol.connection_made = connection_made
+    for name in SENDING:
+        setattr(protocol, name, guarded(name))

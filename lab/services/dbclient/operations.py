@@ -1,0 +1,165 @@
+"""One operation = one Oracle transaction with an idempotency key.
+
+The key's row in OPERATIONS is written first and holds the answer at the commit: a second request with the same key
+waits on that row and then gets the same answer, on whichever application server it arrives.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import json
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+import oracledb
+
+from lab.services.dbclient.connections import Connections
+from lab.services.dbclient.failures import FailureStreaks
+from lab.services.dbclient.loss import Loss, described, loss_of
+from lab.services.dbclient.refusals import NotDone, OutcomeUnknown, Refused, meaning_of
+from lab.services.dbclient.settings import HisSettings
+
+Answer = dict[str, Any]
+UNIQUE_VIOLATED = 1
+OPERATION_KEY = "OPERATIONS_PK"
+BEGIN = "INSERT INTO {table} (op_key, kind, request_hash, instance) VALUES (:op_key, :kind, :hash, :instance)"
+FINISH = "UPDATE {table} SET answer = :answer WHERE op_key = :op_key"
+STORED = "SELECT kind, request_hash, answer FROM {table} WHERE op_key = :op_key"
+
+
+@dataclass(frozen=True)
+class Request:
+    """kind: what is done (register, report_exam, …). key: the idempotency key. body: what was asked, JSON-able."""
+
+    kind: str
+    key: str
+    body: dict[str, Any]
+
+    @property
+    def hash(self) -> str:
+        """SHA-256 of kind and body."""
+        return hashlib.sha256(json.dumps([self.kind, self.body], sort_keys=True).encode()).hexdigest()
+
+
+class AlreadyStored(Exception):
+    """The key has a row: answer from it. Raised within this module only."""
+
+
+Work = Callable[[oracledb.AsyncCursor, Request], Awaitable[Answer]]
+
+
+class Operations:
+    """Runs operations against the database. table: where their keys are."""
+
+    def __init__(self, connections: Connections, settings: HisSettings, table: str = "operations") -> None:
+        self._connections = connections
+        self._settings = settings
+        self._failures = FailureStreaks(settings.memory and settings.memory.with_name("failures.json"))
+        self._one_check = asyncio.Lock()
+        self._begin, self._finish, self._stored = (text.format(table=table) for text in (BEGIN, FINISH, STORED))
+
+    async def run(self, request: Request, work: Work) -> Answer:
+        """Do `work` in one transaction and return its answer, or the stored one.
+
+        A lost connection is tried once more within the request's time: the key makes that safe.
+        Raises Refused, NotDone, Failed, OutcomeUnknown.
+        """
+        deadline = asyncio.get_running_loop().time() + self._settings.request_timeout
+        failure: Exception = NotDone("The database does not answer")
+        commit_sent = False
+        for _ in range(2):
+            try:
+                with self._failures.recording(request.kind, request.key):
+                    return await self._once(request, work, deadline)
+            except OutcomeUnknown as error:
+                failure, commit_sent = error, True
+            except NotDone as error:
+                failure = error
+        if commit_sent:
+            raise OutcomeUnknown(str(failure))
+        raise failure
+
+    async def _once(self, request: Request, work: Work, deadline: float) -> Answer:
+        commit_sent = False
+        try:
+            async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):
+                answer = await self._transaction(connection, request, work)
+                commit_sent = True
+                await connection.commit()
+                return {**answer, "replayed": False}
+        except AlreadyStored:
+            return await self._replay(request, deadline)
+        except (oracledb.Error, OSError, TimeoutError) as error:
+            if commit_sent:
+                raise OutcomeUnknown("The commit was not confirmed") from error
+            raise meaning_of(error) from error
+
+    async def _transaction(self, connection: oracledb.AsyncConnection, request: Request, work: Work) -> Answer:
+        with connection.cursor() as cursor:
+            await self._claim(cursor, request)
+            done = await work(cursor, request)
+            answer = {**done, "op_key": request.key, "instance": self._settings.instance}
+            await cursor.execute(self._finish, answer=json.dumps(answer, ensure_ascii=False), op_key=request.key)
+        return answer
+
+    async def _claim(self, cursor: oracledb.AsyncCursor, request: Request) -> None:
+        values = {"op_key": request.key, "kind": request.kind, "hash": request.hash}
+        try:
+            await cursor.execute(self._begin, {**values, "instance": self._settings.instance})
+        except oracledb.IntegrityError as error:
+            if error.args[0].code == UNIQUE_VIOLATED and OPERATION_KEY in str(error).upper():
+                raise AlreadyStored from None
+            raise
+
+    async def _replay(self, request: Request, deadline: float) -> Answer:
+        try:
+            async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):
+                with connection.cursor() as cursor:
+                    await cursor.execute(self._stored, op_key=request.key)
+                    row = await cursor.fetchone()
+        except (oracledb.Error, OSError, TimeoutError, NotDone) as error:
+            raise OutcomeUnknown("The operation is stored but its answer could not be read") from error
+        if row is None:
+            raise NotDone("Another request with the same key was rolled back")
+        if (row[0], row[1]) != (request.kind, request.hash):
+            raise Refused(409, "key_reused", "This Idempotency-Key was used for another request")
+        return {**json.loads(row[2]), "replayed": True}
+
+    async def check(self, key: str, *statements: str) -> None:
+        """Commit one small write, on a new connection if an idle one is dead.
+
+        Checks run one at a time, so that frequent ones cannot fill the pool. Each is a single round trip, so that a
+        server that loses power leaves no row locked.
+
+        Args:
+            key: The value of the statements' one bind variable.
+            statements: Tried in this order until one has changed a row.
+
+        Raises:
+            NotDone: Nothing was committed in time.
+        """
+        deadline = asyncio.get_running_loop().time() + self._settings.request_timeout
+        async with self._one_check:  # its holder has an earlier deadline
+            for last in (False, True):
+                try:
+                    return await self._commit_one_row(key, statements, deadline)
+                except (oracledb.Error, OSError) as error:
+                    if last or loss_of(error) is not Loss.DATABASE:
+                        raise NotDone(described(error)) from error
+
+    async def _commit_one_row(self, key: str, statements: tuple[str, ...], deadline: float) -> None:
+        async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):
+            connection.autocommit = True
+            try:
+                with connection.cursor() as cursor:
+                    for statement in statements:
+                        await cursor.execute(statement, [key])
+                        if cursor.rowcount:
+                            return
+            finally:
+                with suppress(oracledb.Error):  # a lost connection is not used again
+                    connection.autocommit = False
+        raise NotDone("The check changed no row")

@@ -1,0 +1,192 @@
+"""`lab-emergency` on the emergency server (`python -m lab.services.emergency`): the nightly copy, and the day on the
+emergency system from its declaration to its merge."""
+
+from __future__ import annotations
+
+import sys
+from dataclasses import asdict, replace
+from pathlib import Path
+
+import click
+
+from lab.core.errors import BadInput, LabError, unforeseen
+from lab.core.plugins import load_plugin
+from lab.core.text import translations
+from lab.services.emergency import declaration
+from lab.services.emergency.backup_store import keep_backup
+from lab.services.emergency.business import CALL_SECONDS, GROUP, EmergencyPlugin, OpeningStep
+from lab.services.emergency.checksums import damage
+from lab.services.emergency.commands import Dump
+from lab.services.emergency.copies import read_copies, utc_now
+from lab.services.emergency.facts import connected, read_facts
+from lab.services.emergency.nightly import Night
+from lab.services.emergency.notification import read_notice
+from lab.services.emergency.output import database_errors, print_json
+from lab.services.emergency.own import carry_over
+from lab.services.emergency.settings import PATH, WAYS, EmergencySettings, read_settings
+from lab.services.emergency.watchdog import watch
+
+
+@click.group(epilog="Example: lab-emergency status")
+@click.option("--settings", type=click.Path(path_type=Path), default=PATH, show_default=True, help="The settings.")
+@click.pass_context
+def cli(context: click.Context, settings: Path) -> None:
+    """The outpatient emergency server's own programs (plan 3.2.1). Everything may be run again after a failure."""
+    context.obj = read_settings(settings)
+
+
+@cli.command(epilog="Example: lab-emergency nightly --way straight")
+@click.option("--way", type=click.Choice(WAYS), help="How the dump is transferred. [default: as the settings say]")
+@click.pass_obj
+def nightly(settings: EmergencySettings, way: str | None) -> None:
+    """Copy the main database: export, copy, import, verify, switch. Prints the new copy as JSON.
+
+    Whatever fails leaves the copy that was in use, and an alarm that `status` shows. Exit status 2 then."""
+    chosen = replace(settings, way=way or settings.way)
+    print_json(asdict(Night(chosen, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()))
+
+
+@cli.command(epilog="Example: lab-emergency status")
+@click.option("--verify", is_flag=True, help="Also read the copy, and compare it with its checksums.")
+@click.pass_obj
+def status(settings: EmergencySettings, verify: bool) -> None:
+    """The copies, the last night's alarm, and whether the system is in use, as JSON. Exit status 1: something is not as
+    it should be."""
+    now = utc_now()
+    copies, opening = read_copies(settings.state), declaration.read_opening(settings.state)
+    concerns = copies.concerns(settings, now)
+    if verify and copies.current and (opening is None or opening.merged):
+        concerns += filter(None, [damage(settings, copies.current)])
+    age = round(copies.current.age(now).total_seconds(), 1) if copies.current else None
+    state_of_the_day = {"age_s": age, "concerns": concerns, "opening": opening.as_dict() if opening else None}
+    print_json(
+        {**copies.as_dict(), **state_of_the_day, "notice": read_notice(settings.state), "zh": translations(concerns)}
+    )
+    sys.exit(1 if concerns else 0)
+
+
+@cli.command(epilog="Example: lab-emergency keep his-backup.dmp --size 4096000")
+@click.argument("name")
+@click.option("--size", type=click.IntRange(1), required=True, help="Its size in bytes on the main server.")
+@click.pass_obj
+def keep(settings: EmergencySettings, name: str, size: int) -> None:
+    """Fetch a backup of the main database, which lies on its server, and keep it among this server's dumps."""
+    print_json({"kept": str(keep_backup(settings, Dump(name, size)))})
+
+
+@cli.command("watch", epilog="Example: lab-emergency watch")
+@click.pass_obj
+def look(settings: EmergencySettings) -> None:
+    """Whether this night's copy is there, at the time when it has to be: a night that never began raises no alert.
+
+    Exit status 1: it is not; an alarm is raised and people are told."""
+    why = watch(settings, utc_now())
+    print_json({"missed": why})
+    sys.exit(1 if why else 0)
+
+
+@cli.command(epilog="Example: lab-emergency facts")
+@click.pass_obj
+def facts(settings: EmergencySettings) -> None:
+    """What the copy in use holds: objects by kind, columns, operations and the last one's time, as JSON."""
+    copy = read_copies(settings.state).current
+    if copy is None:
+        raise BadInput("There is no verified copy", todo="lab-emergency nightly")
+    with database_errors(settings), connected(settings.dsn, copy.schema, settings.password) as connection:
+        print_json({"schema": copy.schema, "moment": copy.moment, **asdict(read_facts(connection, settings.ledger))})
+
+
+@cli.command(epilog="Example: lab-emergency declare --by Zhao")
+@click.option("--by", "who", required=True, help="Who declares it, for the record.")
+@click.option("--accept-copy", default="", help="Use this copy in spite of its known problems.")
+@click.option("--main-is-up", is_flag=True, help="Declare it although the main database answers.")
+@click.pass_obj
+def declare(settings: EmergencySettings, who: str, accept_copy: str, main_is_up: bool) -> None:
+    """Put down who uses the emergency system, with which copy, and how old that is.
+
+    The copy is compared with its checksums first. If it was changed, the newest unchanged one is used instead."""
+    opening = declaration.declare(settings, who, accept_copy=accept_copy, main_is_up=main_is_up)
+    for concern in opening.overridden:
+        click.echo(f"warning: {concern}", err=True)
+    print_json(opening.as_dict())
+
+
+def _opening_step(step: OpeningStep, text: str) -> None:
+    @cli.command(step.value if step is not OpeningStep.SEQUENCES else "raise-sequences", help=text)
+    @click.pass_obj
+    def command(settings: EmergencySettings) -> None:
+        with database_errors(settings):
+            print_json(asdict(declaration.prepare(settings, step)))
+
+
+_opening_step(OpeningStep.EMPTY, "Empty the tables that record the day's business.")
+_opening_step(OpeningStep.SEQUENCES, "Raise every sequence by 100,000, each once.")
+_opening_step(OpeningStep.OPEN, "Mark new rows, and allow the application to start. Example: lab-emergency open")
+
+
+@cli.command(epilog="Example: lab-emergency close")
+@click.pass_obj
+def close(settings: EmergencySettings) -> None:
+    """No business from now on. Stop the programs first."""
+    print_json(declaration.close(settings).as_dict())
+
+
+@cli.command(epilog="Example: lab-emergency reopen")
+@click.pass_obj
+def reopen(settings: EmergencySettings) -> None:
+    """Go on with a day that was closed, where the main system failed again before all of it was there."""
+    print_json(declaration.reopen(settings).as_dict())
+
+
+@cli.command(epilog="Example: lab-emergency merge --batch 20261123-1")
+@click.option("--batch", required=True, help="Name for this merge, recorded with every operation.")
+@click.option(
+    "--group", type=click.IntRange(1, 1000), default=GROUP, show_default=True, help="Operations per transaction."
+)
+@click.option("--settled", is_flag=True, help="The listed conflicts have been settled by hand.")
+@click.pass_obj
+def merge(settings: EmergencySettings, batch: str, group: int, settled: bool) -> None:
+    """Carry the emergency system's day into the main database, each operation once. Prints what was done as JSON.
+
+    Exit status 1: something is left to settle by hand."""
+    opening = declaration.closed_for_merge(settings)
+    source, word = settings.source, settings.password
+    with (
+        database_errors(settings),
+        connected(settings.dsn, opening.schema, word) as theirs,
+        connected(source.dsn, settings.owner, settings.main_password) as ours,
+    ):
+        ours.call_timeout = CALL_SECONDS * 1000
+        own, plugin = settings.own, load_plugin(EmergencyPlugin)
+        done = carry_over(theirs, ours, own, batch) if own else plugin.merge(theirs, ours, batch, group)
+    whole = settled or not done.conflicts
+    if whole and not opening.merged:
+        declaration.note_merged(settings)
+    print_json(asdict(done))
+    sys.exit(0 if whole else 1)
+
+
+for _command in load_plugin(EmergencyPlugin).commands:
+    cli.add_command(_command)
+
+
+def main() -> int:
+    """Exit status: 0 done, 1 something is left to do by hand, 2 refused, failed or bad usage."""
+    try:
+        cli.main(standalone_mode=False)
+    except LabError as error:
+        click.echo(f"lab-emergency: {error.line()}", err=True)
+        return error.exit_status
+    except click.ClickException as error:
+        error.show()
+        return 2
+    except (click.exceptions.Abort, KeyboardInterrupt):
+        return 130
+    except Exception as error:
+        click.echo(f"lab-emergency: {unforeseen(error).line()}", err=True)
+        return 2
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

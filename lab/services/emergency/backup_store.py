@@ -1,0 +1,24 @@
+"""A second place for a backup of the main database: made by a procedure on one of its servers, kept here too."""
+
+from __future__ import annotations
+
+import shutil
+import time
+from pathlib import Path
+
+from lab.core.errors import BadInput
+from lab.services.emergency.commands import Deadline, Dump, DumpSource, check_space
+from lab.services.emergency.nightly import DUMP
+from lab.services.emergency.settings import EmergencySettings
+
+
+def keep_backup(settings: EmergencySettings, dump: Dump) -> Path:
+    """Where it lies now, in the place of one of the same name. Raises BadInput for the name of the night's own dump,
+    StepFailed where there is no room, or it does not arrive whole."""
+    if Path(dump.name).name != dump.name or dump.name == DUMP:
+        raise BadInput(f"A backup cannot be called {dump.name!r}", todo="Name one of the main server's dumps")
+    check_space(settings.dumps, dump.size + (settings.spare_mib << 20))
+    target = settings.dumps / dump.name
+    DumpSource(settings.source, Deadline(time.monotonic() + settings.limit_hours * 3600)).fetch(dump, target)
+    shutil.chown(target, settings.dump_owner)
+    return target

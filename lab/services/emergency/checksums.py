@@ -1,0 +1,52 @@
+"""Checksums of a copy's contents, which show whether it was changed after its night."""
+
+from __future__ import annotations
+
+import hashlib
+
+import oracledb
+
+from lab.services.emergency.copies import Copy
+from lab.services.emergency.facts import TABLES, connected
+from lab.services.emergency.settings import EmergencySettings
+
+DEFINITIONS = {
+    "objects": "SELECT object_type, object_name FROM user_objects",
+    "constraints": "SELECT table_name, constraint_name, status FROM user_constraints",
+    "views": "SELECT view_name, text FROM user_views",
+    "stored code": "SELECT name, type, line, text FROM user_source",
+}
+
+
+def read_checksums(settings: EmergencySettings, schema: str) -> dict[str, str]:
+    """Read every row of a copy, and return a checksum for each table and kind of definition. Raises oracledb.Error."""
+    with connected(settings.dsn, schema, settings.password) as connection, connection.cursor() as cursor:
+        cursor.arraysize = cursor.prefetchrows = 2_000
+        tables = {name: f'SELECT * FROM "{name}"' for (name,) in cursor.execute(TABLES).fetchall()}
+        return {name: _checksum(cursor, query) for name, query in (tables | DEFINITIONS).items()}
+
+
+def damage(settings: EmergencySettings, copy: Copy) -> str:
+    """Say how a copy differs from its recorded checksums; "" if it does not, or if it has none."""
+    try:
+        now = read_checksums(settings, copy.schema) if copy.checksums else {}
+    except oracledb.Error as error:
+        return f"{copy.schema} cannot be read: {str(error).splitlines()[0]}"
+    changed = sorted({name for name, _ in now.items() ^ copy.checksums.items()})
+    return f"{copy.schema} was changed after it was verified: {', '.join(changed[:5])}" if changed else ""
+
+
+def _checksum(cursor: oracledb.Cursor, query: str) -> str:
+    """Add up the rows' hashes, so that their order does not matter."""
+    cursor.execute(query, fetch_lobs=False, fetch_decimals=True)
+    has_objects = any(column.type_code is oracledb.DB_TYPE_OBJECT for column in cursor.description or ())
+    rows = ([*map(_plain, row)] for row in cursor) if has_objects else cursor
+    return f"{sum(int.from_bytes(hashlib.sha256(repr(row).encode()).digest()) for row in rows) % 2**128:032x}"
+
+
+def _plain(value: object) -> object:
+    if isinstance(value, oracledb.DbObject):
+        kind = value.type
+        parts = value.aslist() if kind.iscollection else [getattr(value, part.name) for part in kind.attributes]
+        return [*map(_plain, parts)]
+    return value.read() if isinstance(value, oracledb.LOB) else value

@@ -1,0 +1,29 @@
+"""How the commands of `lab-emergency` report results and errors."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import click
+import oracledb
+
+from lab.core.errors import BadInput
+from lab.services.emergency.settings import EmergencySettings
+
+
+def print_json(values: dict[str, Any]) -> None:
+    """Print a result as one line of JSON."""
+    click.echo(json.dumps(values, ensure_ascii=False))
+
+
+@contextmanager
+def database_errors(settings: EmergencySettings) -> Iterator[None]:
+    """Turn a database's error into a BadInput of one line."""
+    try:
+        yield
+    except oracledb.Error as error:
+        where = f"{settings.dsn} or {settings.source.dsn}: {error}"
+        raise BadInput("A database refused or failed", where=where, todo="Fix the cause, and run this again") from None

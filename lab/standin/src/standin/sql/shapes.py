@@ -1,0 +1,103 @@
+"""Data types, variables and cursors as PL/SQL sees them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from standin.sql.names import quote
+
+
+@dataclass(frozen=True)
+class Shape:
+    """A data type as PL/SQL sees it. pg: PostgreSQL's type. kind: scalar, record (fields), indexed (an index-by table:
+    jsonb of key -> element), nested (a schema's nested table or varray: an array) or table (a program's: sys.nested).
+    text_keys: indexed by VARCHAR2. limit: of a varray, 0 without. defaults: expressions by field."""
+
+    pg: str
+    kind: str = "scalar"
+    element: Shape | None = None
+    text_keys: bool = False
+    fields: tuple[tuple[str, Shape], ...] = ()
+    limit: int = 0
+    defaults: tuple[tuple[str, str], ...] = ()
+
+    @property
+    def plain(self) -> str:
+        """PostgreSQL's type without its sizes."""
+        name, sized, rest = self.pg.partition("(")
+        return name + rest.partition(")")[2] if sized else name
+
+    @property
+    def is_anchor(self) -> bool:
+        """TABLE.COLUMN%TYPE, which only PL/pgSQL's declarations know."""
+        return self.pg[-5:].upper() == "%TYPE"
+
+
+RECORD = Shape("record", "record")  # of which nothing is known
+
+
+def shape_of(item: Mapping[str, Any]) -> Shape:
+    """A shape from the dictionary, which has it as `asdict` gives it."""
+    element = shape_of(item["element"]) if item["element"] else None
+    fields = tuple((name, shape_of(inner)) for name, inner in item["fields"])
+    return Shape(**{**item, "element": element, "fields": fields, "defaults": tuple(map(tuple, item["defaults"]))})
+
+
+@dataclass(frozen=True)
+class Declared:
+    """A variable of a program. first: its first value's expression. query: of a cursor, with its parameters. named: the
+    variables that these two name."""
+
+    name: str
+    shape: Shape
+    first: str = ""
+    constant: bool = False
+    required: bool = False
+    query: str = ""
+    named: frozenset[str] = frozenset()
+
+    @property
+    def text(self) -> str:
+        """As PL/pgSQL declares it."""
+        if self.query:
+            return f"{quote(self.name)} CURSOR{self.query};"
+        constant, required = "CONSTANT " if self.constant else "", " NOT NULL" if self.required else ""
+        first = f" := {self.first}" if self.first else ""
+        return f"{quote(self.name)} {constant}{self.shape.pg}{required}{first};"
+
+
+@dataclass(frozen=True)
+class ParameterShape:
+    """Of a routine or a cursor. mode: IN, OUT or INOUT. default: an expression, None when it must be given."""
+
+    name: str
+    pg: str
+    mode: str = "IN"
+    default: str | None = None
+
+    @property
+    def text(self) -> str:
+        """A cursor's, as PL/pgSQL declares it."""
+        return f"{quote(self.name)} {self.pg}"
+
+
+@dataclass(frozen=True)
+class DeclaredCursor:
+    """opener: PostgreSQL's function that opens a package's cursor, "" for a local one; query: the text that it opens,
+    "" as long as only the package's body knows it. shape: the cursor's rows when they are declared."""
+
+    parameters: tuple[ParameterShape, ...]
+    opener: str = ""
+    shape: Shape | None = None
+    query: str = ""
+    describing: str = ""  # a block that makes the table row$ with its columns; "" where none can
+    columns: tuple[str, ...] = ()
+
+
+def cursor_of(item: Mapping[str, Any]) -> DeclaredCursor:
+    """A package's cursor from the dictionary."""
+    parameters = tuple(ParameterShape(**parameter) for parameter in item["parameters"])
+    shape = shape_of(item["shape"]) if item["shape"] else None
+    return DeclaredCursor(parameters, item["opener"], shape, item["query"], columns=tuple(item.get("columns", ())))

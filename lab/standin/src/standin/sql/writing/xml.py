@@ -1,0 +1,82 @@
+"""XMLTYPE(text), XMLELEMENT, XMLFOREST, XMLTABLE, DBMS_XMLGEN and the methods that give an XMLType's text."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+from standin.interface import OraError
+from standin.sql import tree
+from standin.sql.names import fold, literal, quote, word_set
+from standin.sql.refusal import refuse
+
+if TYPE_CHECKING:
+    from standin.sql.writing.writer import Writer, Writers
+
+_METHODS = {"GETSTRINGVAL": "::text::varchar", "GETCLOBVAL": "::text::sys.clob", "GETNUMBERVAL": "::text::numeric"}
+_OTHERS = word_set("EXTRACT EXISTSNODE TRANSFORM GETBLOBVAL GETROOTELEMENT GETNAMESPACE ISFRAGMENT")
+
+
+def is_xml_method(name: str) -> bool:
+    """Whether this is one of the methods that give text."""
+    return name in _METHODS
+
+
+def xml_method(text: str, name: str, start: int) -> str:
+    """text.name()"""
+    if name in _OTHERS:
+        refuse(f"XMLTYPE.{name}", start)
+    if name not in _METHODS:
+        raise OraError(904, f'"{name}": invalid identifier', start)
+    return f"({text}){_METHODS[name]}"
+
+
+def _element(w: Writer, node: tree.XmlElement) -> str:
+    """The empty text makes it <a></a>, as Oracle writes it, instead of <a/>."""
+    attributes = f", xmlattributes({_named(w, node.attributes)})" if node.attributes else ""
+    values = "".join(f", sys.xml_value({w.text(value)})" for value in node.values)
+    return f"xmlelement(name {quote(node.name)}{attributes}, ''{values})"
+
+
+def _named(w: Writer, values: tuple[tuple[str, tree.Node], ...]) -> str:
+    return ", ".join(f"sys.xml_value({w.text(value)}) AS {quote(name)}" for name, value in values)
+
+
+def _rows(w: Writer, node: tree.XmlRows) -> str:
+    """A ROWSET of ROWs; NULL where the query has none."""
+    rows = "'<ROWSET>' || string_agg(sys.xml_row(to_json(q)), '') || '</ROWSET>'"
+    return f"(SELECT ({rows})::xml FROM {w.text(node.query)} AS q)"
+
+
+def xml_table(w: Writer, node: tree.XmlTable) -> str:
+    """PostgreSQL's own, whose columns lie in the current row, too."""
+    columns = ", ".join(_column(w, column) for column in node.columns)
+    return f"XMLTABLE({literal(node.path)} PASSING ({w.text(node.document)}) COLUMNS {columns})"
+
+
+def _column(w: Writer, node: tree.XmlColumn) -> str:
+    if node.type is None:
+        return f"{quote(fold(node.name))} FOR ORDINALITY"
+    default = "" if node.default is None else f" DEFAULT {w.text(node.default)}"
+    return f"{quote(fold(node.name))} {w.type_text(node.type)} PATH {literal(node.path)}{default}"
+
+
+def method(w: Writer, node: tree.Field | tree.Element | tree.Attribute) -> str:
+    """What is called behind a value is a method of an XMLType."""
+    match node:
+        case tree.Element(tree.Field(of, name)):
+            return xml_method(w.text(of), name, node.start)
+        case tree.Field(_, name):
+            raise OraError(904, f'"{name}": invalid identifier', node.start)
+    raise OraError(907, "missing right parenthesis", node.start)
+
+
+XML_CALLS: dict[str, Callable[[Writer, tree.Call], str]] = {
+    "XMLTYPE": lambda w, node: f"sys.xml_of(({w.text(node.arguments[0])})::text)"
+}
+WRITERS: Writers = {
+    tree.XmlElement: _element,
+    tree.XmlForest: lambda w, node: f"xmlforest({_named(w, node.elements)})",
+    tree.XmlRows: _rows,
+    **dict.fromkeys((tree.Attribute, tree.Element, tree.Field), lambda w, node: w.part_text(node)),
+}

@@ -1,0 +1,216 @@
+"""The console's web server: the training room's screen, the instructor's desk, trends and reports."""
+
+from __future__ import annotations
+
+import secrets
+import time
+import zlib
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Annotated, Any, Literal
+
+from fastapi import APIRouter, Depends, FastAPI, HTTPException, Request
+from fastapi.responses import FileResponse, HTMLResponse, JSONResponse, RedirectResponse, Response
+from jinja2 import Environment, FileSystemLoader, StrictUndefined, pass_context
+from jinja2.runtime import Context
+from pydantic import ValidationError
+from starlette.middleware.trustedhost import TrustedHostMiddleware
+
+from lab.core.errors import LabError
+from lab.core.settings import runs_root
+from lab.core.text import Text, local
+from lab.plan.catalogue import read_catalogue
+from lab.plan.clause import Language
+from lab.replica.faults.catalogue import fault_title
+from lab.results.report.page import write_report
+from lab.results.report.trend import compared_with_the_last, picture, trends
+from lab.results.store import stored_runs
+from lab.training.console.classroom import Classroom, InstructorAction
+from lab.training.console.view import LabView
+from lab.training.console.words import WORDS
+from lab.training.drills.words import duration
+
+routes = APIRouter()
+HERE = Path(__file__).parent
+REPORT = HERE.parents[1] / "results" / "report"  # whose pictures and looks the trends have
+RUNS = 12  # listed beside the trends
+POLICY = {
+    "Content-Security-Policy": "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'",
+    "X-Content-Type-Options": "nosniff",
+    "Referrer-Policy": "no-referrer",
+    "Cache-Control": "no-store",
+}
+# A stored report may come from another machine. It brings its own styles, and may run and load nothing.
+REPORT_POLICY = POLICY | {
+    "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'; "
+    "form-action 'none'; base-uri 'none'"
+}
+
+
+@dataclass
+class Tokens:
+    """Who may look, and who may also break things."""
+
+    viewer: str = field(default_factory=lambda: secrets.token_urlsafe(12))
+    instructor: str = field(default_factory=lambda: secrets.token_urlsafe(12))
+
+    @property
+    def cookie(self) -> str:
+        """Its name. Browsers keep one jar for all ports of a machine, and several labs have a console each."""
+        return f"lab-{zlib.crc32(self.viewer.encode())}"
+
+    def role(self, token: str) -> str:
+        """viewer, instructor, or nothing."""
+        for name in ("instructor", "viewer"):
+            if secrets.compare_digest(token.encode(), getattr(self, name).encode()):
+                return name
+        return ""
+
+
+@dataclass
+class Console:
+    """What the pages of one lab's console share."""
+
+    classroom: Classroom
+    tokens: Tokens
+    pages: Environment
+
+
+def make_app(view: LabView, tokens: Tokens, hosts: list[str]) -> FastAPI:
+    """The console of one lab. hosts: the names under which a browser may ask for it."""
+    app = FastAPI(docs_url=None, redoc_url=None, openapi_url=None)
+    app.add_middleware(TrustedHostMiddleware, allowed_hosts=hosts)
+    pages = Environment(
+        loader=FileSystemLoader([HERE, REPORT]), autoescape=True, undefined=StrictUndefined, finalize=_in_its_language
+    )
+    pages.filters["duration"] = duration
+    pages.globals["Text"] = Text  # for the report's charts
+    app.state.console = Console(Classroom(view), tokens, pages)
+    app.add_exception_handler(LabError, _refused)
+    app.include_router(routes)
+    return app
+
+
+def _console(http: Request) -> Console:
+    console: Console = http.app.state.console
+    return console
+
+
+Shared = Annotated[Console, Depends(_console)]
+
+
+def _role(http: Request, console: Shared) -> str:
+    known = console.tokens.role(http.cookies.get(console.tokens.cookie, ""))
+    if not known:
+        raise HTTPException(403, WORDS["no_token"].in_(_language(http)))
+    return known
+
+
+Role = Annotated[str, Depends(_role)]
+
+
+def _instructor(http: Request, role: Role) -> None:
+    """A form of another site cannot send the header."""
+    if role != "instructor" or (http.method == "POST" and http.headers.get("x-lab") != "console"):
+        raise HTTPException(403, WORDS["not_yours"].in_(_language(http)))
+
+
+@routes.get("/")
+def screen(http: Request, console: Shared, token: str = "", lab: str = "") -> Response:
+    """The hospital, the same for every role. With a token: a cookie in its place, and that role's page."""
+    if role := console.tokens.role(token):
+        answer = RedirectResponse(f"/{'desk' if role == 'instructor' else ''}?lang={_language(http)}", 303)
+        if console.tokens.role(http.cookies.get(console.tokens.cookie, "")) != "instructor":  # who opens both
+            answer.set_cookie(console.tokens.cookie, token, httponly=True, samesite="strict")
+        return answer
+    _role(http, console)
+    return _page(http, "screen.html.j2", screen=console.classroom.seat(lab).view.look(), lab=lab)
+
+
+@routes.get("/desk", dependencies=[Depends(_instructor)])
+def desk(http: Request, console: Shared, live: bool = False) -> Response:
+    """The class. live: only the parts that change."""
+    return _page(http, "desk.html.j2", seats=console.classroom.seats(), live=live, lab="")
+
+
+async def _action(http: Request) -> InstructorAction:
+    """Read the body after the token was checked. FastAPI would read a body parameter before that."""
+    try:
+        return InstructorAction.model_validate_json(await http.body())
+    except ValidationError:
+        raise HTTPException(422) from None
+
+
+@routes.post("/desk", dependencies=[Depends(_instructor)])
+def order(http: Request, wanted: Annotated[InstructorAction, Depends(_action)], console: Shared) -> dict[str, str]:
+    """What the instructor wants done."""
+    if wanted.action == "seat":
+        console.classroom.add(wanted.lab)
+    language = _language(http)
+    return {"said": local(console.classroom.seat(wanted.lab).obey(wanted, language), language)}
+
+
+def _refused(http: Request, error: Exception) -> Response:
+    return JSONResponse({"said": local(str(error), _language(http))}, 400, headers=POLICY)
+
+
+def _language(http: Request) -> Language:
+    """The one that was asked for, or else the browser's."""
+    wanted = http.query_params.get("lang") or http.headers.get("accept-language", "")
+    return Language.ZH if wanted.lower().startswith("zh") else Language.EN
+
+
+@pass_context
+def _in_its_language(context: Context, value: object) -> object:
+    return value.in_(context.get("language", Language.EN)) if isinstance(value, Text) else value
+
+
+def _page(http: Request, template: str, **values: Any) -> HTMLResponse:
+    page = _console(http).pages.get_template(template)
+    return HTMLResponse(page.render(words=WORDS, language=_language(http), now=time.time(), **values), headers=POLICY)
+
+
+@routes.get("/trends", dependencies=[Depends(_role)])
+def outages(http: Request) -> Response:
+    """The last rehearsals, and how the outages of each have developed."""
+    runs = [run for run in stored_runs() if run.verdict][: -RUNS - 1 : -1]
+    return _page(http, "trends.html.j2", rehearsals=_developed(_language(http)), runs=runs, name=_name)
+
+
+def _name(procedure: str, trigger: str, target: str, engine: str) -> Text:
+    return Text("{}: {}, {} ({})", "{}：{}，{}（{}）").format(
+        read_catalogue().title(procedure), fault_title(trigger), target, engine
+    )
+
+
+def _developed(language: Language) -> list[dict[str, Any]]:
+    return [
+        {
+            "name": _name(procedure, trigger, target, engine),
+            "compared": local(compared_with_the_last(points), language),
+            "report": f"{procedure}/{points[-1].path.name}",
+            "picture": drawn,
+        }
+        for (procedure, trigger, target, engine), points in trends(stored_runs(), moments=False).items()
+        if (drawn := picture(points))
+    ]
+
+
+@routes.get("/files/{name}")
+async def file(name: Literal["console.js", "console.css", "page.css"]) -> FileResponse:
+    """What the pages need."""
+    return FileResponse((REPORT if name == "page.css" else HERE) / name, headers=POLICY)
+
+
+@routes.get("/favicon.ico", status_code=204)
+async def icon() -> None:
+    """None: a browser asks all the same."""
+
+
+@routes.get("/reports/{procedure}/{run}", dependencies=[Depends(_role)])
+def report(procedure: str, run: str) -> FileResponse:
+    """Serve a stored run's report. It has no seal, so it is made again from the files that have one."""
+    path = (runs_root() / procedure / run / "report.html").resolve()
+    if not path.is_relative_to(runs_root().resolve()) or not path.is_file():
+        raise HTTPException(404, "There is no such report")
+    return FileResponse(write_report(path.parent), headers=REPORT_POLICY)

@@ -1,0 +1,134 @@
+"""The screen as a value, in the hospital's words: one sentence, the desks, and the path from them to the disks."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import Literal, NamedTuple
+
+from lab.core.text import Text
+from lab.core.topology import Host, Topology
+from lab.replica.docker.status import EmergencyStatus, LabStatus
+from lab.training.console.words import WORDS
+from lab.training.drills.status_lights import role_of
+
+Tone = Literal["well", "warn", "ill", "idle"]
+CLASSES = {
+    "application": ("appserver",),
+    "database": ("dbserver",),
+    "array": ("controller", "disk"),
+    "reserve": ("emergency",),
+}
+
+
+class AreaStatus(NamedTuple):
+    """A department's desks. down_since: Unix time, 0 while they work; series: answers in each recent second."""
+
+    name: str
+    down_since: float
+    waiting: int
+    served: int
+    series: Sequence[int]
+
+
+class ScreenNode(NamedTuple):
+    """One machine."""
+
+    host: str
+    name: str
+    tone: Tone
+    state: str
+
+
+class Tier(NamedTuple):
+    """One link of the path. broken: the service ends here."""
+
+    key: str
+    nodes: Sequence[ScreenNode]
+    broken: bool
+
+
+@dataclass(frozen=True)
+class Screen:
+    """began: of a drill, Unix time; events: seconds since the beginning, and what happened; problem: why there is
+    nothing to show."""
+
+    title: str = WORDS["title"]
+    began: float = 0.0
+    areas: Sequence[AreaStatus] = ()
+    path: Sequence[Tier] = ()
+    events: Sequence[tuple[float, str]] = ()
+    problem: str = ""
+
+    @property
+    def headline(self) -> tuple[Tone, str]:
+        """The one sentence."""
+        down = [area.name for area in self.areas if area.down_since]
+        if self.problem:
+            return "idle", self.problem
+        if down:
+            some = WORDS["some_down"].format(Text(", ", "、").join(down))
+            return "ill", WORDS["all_down"] if len(down) == len(self.areas) else some
+        if any(node.tone in ("ill", "warn") for tier in self.path for node in tier.nodes):
+            return "warn", WORDS["at_risk" if self.areas else "faulty"]
+        return "well", WORDS["all_well" if self.areas else "ready"]
+
+
+def path_of(
+    topology: Topology, status: LabStatus, opened: Collection[str], emergency: EmergencyStatus | None
+) -> list[Tier]:
+    """Application, database, disks, and the reserve. The lowest link that does not work is the broken one: those above
+    it only wait. opened: the servers on which the database runs."""
+    states = {host.name: host.state for host in status.hosts}
+    works = {
+        "array": bool(status.array.owner),
+        "database": bool(status.serving) or any(states[name] == "running" for name in opened),
+        "application": set(status.expected) <= set(status.serving),
+    }
+    broken = next((key for key, well in works.items() if not well), "")
+
+    def node(host: Host) -> ScreenNode:
+        tone, word = _off(host, states[host.name]) or _running(host, status, opened, emergency, broken)
+        return ScreenNode(host.name, role_of(host), tone, WORDS[word])
+
+    def tier(host: Host) -> str:
+        return (
+            "reserve" if host.cold else next((key for key, kinds in CLASSES.items() if host.server_class in kinds), "")
+        )
+
+    return [
+        Tier(key, [node(host) for host in topology.hosts.values() if tier(host) == key], key == broken)
+        for key in CLASSES
+    ]
+
+
+def _off(host: Host, state: str) -> tuple[Tone, str] | None:
+    if state == "paused":
+        return "ill", "silent"
+    if host.cold:
+        return ("well", "in_use") if state == "running" else ("idle", "unused")
+    return None if state == "running" else ("ill", "off")
+
+
+def _running(
+    host: Host, status: LabStatus, opened: Collection[str], emergency: EmergencyStatus | None, broken: str
+) -> tuple[Tone, str]:
+    match host.server_class:
+        case "appserver" if host.name not in status.serving:
+            return ("ill", "not_serving") if broken == "application" else ("warn", "no_database")
+        case "dbserver" if host.name not in opened:
+            return ("ill", "not_serving") if broken in ("database", "array") else ("idle", "standby")
+        case "controller" if status.array.controllers.get(host.name) == "silent":
+            return "ill", "silent"
+        case "disk":
+            state = next((one.state for one in status.array.disks if host.name.endswith(f"-{one.slot + 1}")), "")
+            return (
+                ("well", "works")
+                if state == "in sync"
+                else ("warn", state)
+                if state == "rebuilding"
+                else ("ill", "failed")
+            )
+        case "emergency" if not (emergency and emergency.in_use):
+            return ("idle", "unused") if emergency and not emergency.problems else ("warn", "not_ready")
+    return "well", "works"

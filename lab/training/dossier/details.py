@@ -1,0 +1,55 @@
+"""What only the hospital knows, from its `forms/details.yml`. All of it may be left out, and then stays blank."""
+
+from __future__ import annotations
+
+from datetime import date
+from pathlib import Path
+from typing import Literal
+
+from lab.core.yamlfile import Model, read_yaml
+
+DETAILS = "details.yml"
+Group = Literal[
+    "management",
+    "command",
+    "planning",
+    "supervision",
+    "advisers",
+    "execution",
+    "support",
+    "evaluation",
+    "technical",
+    "observers",
+]
+
+
+class Participant(Model):
+    """A person who takes part, in one of the groups of GB/T 38645-2020, table A.2."""
+
+    name: str
+    department: str = ""
+    group: Group = "execution"
+
+
+class CorrectiveAction(Model):
+    """What is done about a finding, by whom, and by when."""
+
+    action: str = ""
+    who: str = ""
+    until: str | date = ""
+
+
+class Details(Model):
+    """actions: by the finding's number in the list of corrective actions."""
+
+    hospital: str = ""
+    department: str = ""
+    place: str = ""
+    plan_version: str = ""
+    people: list[Participant] = []
+    actions: dict[str, CorrectiveAction] = {}
+
+
+def read_details(forms: Path) -> Details:
+    """Empty ones where there is no such file. Raises BadInput."""
+    return read_yaml(forms / DETAILS, Details) if (forms / DETAILS).exists() else Details()

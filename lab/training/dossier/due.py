@@ -1,0 +1,147 @@
+"""Which clauses have no fresh proof: a sealed rehearsal that passed, of this plan, this configuration and this year."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from datetime import UTC, date, datetime, timedelta
+from functools import cached_property
+from itertools import groupby
+
+from icalendar import Alarm, Calendar, Event
+from prometheus_client import CollectorRegistry, Gauge, generate_latest
+
+from lab.core.settings import LabSettings
+from lab.core.text import local
+from lab.plan.catalogue import read_catalogue
+from lab.plan.clause import Clause
+from lab.plan.limits import read_limits
+from lab.rehearsal.suites.coverage import proved_coverage
+from lab.replica.configuration import configuration
+from lab.replica.images.engines.registry import engine
+from lab.replica.site.loader import read_site
+from lab.results.report.trend import rehearsal_of
+from lab.results.store import FINISHED, StoredRun, stored_runs
+from lab.results.verdict import Outcome
+from lab.training.dossier.selection import all_exercises, started
+from lab.training.dossier.words import LINES, cited, words
+
+YEAR = 365  # days
+NOTICE = timedelta(days=30)
+PRODUCT = "-//hospital-lab//due//EN"
+
+
+@dataclass(frozen=True)
+class Proof:
+    """One clause. why: the reason why it is due, a `due.…` key of wording.py; empty while its proof is fresh. run: the
+    one that decided. until: the last day of a fresh proof."""
+
+    clause: Clause
+    why: str = "never"
+    run: str = ""
+    until: date | None = None
+
+
+@dataclass
+class Freshness:
+    """What counts as fresh."""
+
+    settings: LabSettings
+    days: int = YEAR
+    now: datetime = field(default_factory=lambda: datetime.now(UTC))
+
+    def proofs(self) -> list[Proof]:
+        """Of every clause that is not struck out. The newest run that counts decides, so a failure revokes a proof."""
+        clauses = {one.id: one for one in read_catalogue().clauses.values() if not one.struck}
+        decided, stale = dict[str, Proof](), dict[str, Proof]()
+        for run in reversed(all_exercises()):
+            if run.state == FINISHED and (claimed := _claimed(run) & clauses.keys() - decided.keys()):
+                why, name = self._objection(run), f"{run.path.parent.name}/{run.path.name}"
+                until = None if why else started(run).date() + timedelta(self.days)
+                for one in claimed if why else claimed & proved(run):
+                    (decided if why in ("", "fail") else stale).setdefault(one, Proof(clauses[one], why, name, until))
+        return [decided.get(name) or stale.get(name) or Proof(clause) for name, clause in clauses.items()]
+
+    @cached_property
+    def _configuration(self) -> dict[str, str]:
+        return configuration(self.settings)
+
+    def _objection(self, run: StoredRun) -> str:
+        if not -1 <= (self.now.date() - started(run).date()).days <= self.days:
+            return "old"
+        if run.run.get("plan_hash") != read_catalogue().hash:
+            return "plan"
+        if "configuration" in run.run and run.run["configuration"] != self._configuration:
+            return "configuration" if run.run.get("engine") == self.settings.engine else "engine"
+        if not (seal := run.seal).trusted():
+            return "changed" if seal.changes else "key" if seal.signer else "unsealed"
+        if run.verdict and run.verdict.verdict is not Outcome.PASS:
+            return str(run.verdict.verdict)
+        return "limits" if self._lenient(run) else ""
+
+    def _lenient(self, run: StoredRun) -> bool:
+        """Whether it had looser limits than the plan, the site and the engine allow."""
+        plan = read_site(self.settings.site).limits_for(read_limits(run.run.get("plan_limits", {})))
+        allowed = plan.slower_by(engine(self.settings.engine).can.opening_s)
+        return bool(read_limits(run.run["limits"]).looser_than(allowed))
+
+
+def proved(run: StoredRun) -> set[str]:
+    """The clauses of today's plan that a run performed, and whose checkers passed."""
+    return {one.clause.id for one in proved_coverage(read_catalogue(), [run]) if one.covered}
+
+
+def by_procedure(proofs: Sequence[Proof]) -> dict[str, list[Proof]]:
+    """In the plan's order."""
+    return {name: list(some) for name, some in groupby(proofs, lambda proof: proof.clause.procedure)}
+
+
+def next_date(proofs: Sequence[Proof], today: date) -> date:
+    """When the first of them has to be rehearsed again."""
+    return min(proof.until or today for proof in proofs)
+
+
+def metrics(proofs: Sequence[Proof], engine_name: str, today: date) -> str:
+    """Return the due dates and the last outages in Prometheus' text format."""
+    registry, labels = CollectorRegistry(), ("procedure", "clause", "engine")
+    due = Gauge("lab_clause_due", "Whether the clause is overdue for a rehearsal.", labels, registry=registry)
+    remaining = Gauge("lab_clause_proof_remaining_seconds", "Time until the clause is due.", labels, registry=registry)
+    for proof in proofs:
+        key = (proof.clause.procedure, proof.clause.id, engine_name)
+        due.labels(*key).set(bool(proof.why))
+        remaining.labels(*key).set(((proof.until or today) - today).total_seconds())
+    _add_outages(registry)
+    return generate_latest(registry).decode().rstrip()
+
+
+def _add_outages(registry: CollectorRegistry) -> None:
+    """Add the times of each rehearsal's last sealed run. Unmeasured ones are left out."""
+    last = {rehearsal_of(run): run for run in stored_runs() if run.state == FINISHED}
+    verdicts = {key: run.verdict for key, run in last.items() if run.verdict and run.seal.trusted()}
+    labels = ("procedure", "trigger", "target", "engine")
+    for figure, meaning in {"outage": "Longest unplanned outage", "planned": "Sum of the planned stops"}.items():
+        description = f"{meaning} in the last run; people's steps are simulated."
+        gauge = Gauge(f"lab_rehearsal_{figure}_seconds", description, labels, registry=registry)
+        for key, verdict in verdicts.items():
+            if (seconds := verdict.figures.get(f"{figure}_s")) is not None:
+                gauge.labels(*key).set(seconds)
+
+
+def calendar(proofs: Sequence[Proof], lab: str, now: datetime) -> bytes:
+    """RFC 5545, an all-day event for each procedure. Imported again, the events move instead of doubling."""
+    whole = Calendar(prodid=PRODUCT, version="2.0")
+    for name, some in by_procedure(proofs).items():
+        title = local(words("due.event", read_catalogue().title(name)))
+        reasons = LINES.join(cited(one.clause.id) + " " + words(f"due.{one.why}") for one in some if one.why)
+        event = Event(uid=f"{name}@{lab}.hospital-lab", summary=title, description=local(reasons))
+        event.add("dtstamp", now)
+        event.add("dtstart", next_date(some, now.date()))
+        event.add_component(alarm := Alarm(action="DISPLAY", description=title))
+        alarm.add("trigger", -NOTICE)
+        whole.add_component(event)
+    return bytes(whole.to_ical())
+
+
+def _claimed(run: StoredRun) -> set[str]:
+    owed = run.run.get("owed", {})
+    return {*run.run.get("clauses", ()), *owed.get("procedure", ()), *owed.get("inside", ())}

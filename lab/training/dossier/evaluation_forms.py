@@ -1,0 +1,313 @@
+"""Forms 09 to 12: marks, conclusion, corrective actions and revisions (GB/T 38645-2020, tables A.9 and A.10)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import pairwise
+from typing import Any
+
+from lab.core.text import COLON, Text
+from lab.plan.catalogue import read_catalogue
+from lab.results.checkers.afternoon import Afternoon
+from lab.results.verdict import Outcome
+from lab.training.dossier import exercise_results
+from lab.training.dossier.details import CorrectiveAction
+from lab.training.dossier.exercise import Exercise
+from lab.training.dossier.figures import phases
+from lab.training.dossier.form import Block, Heading, fields, overview, signatures, table
+from lab.training.dossier.plan_forms import evaluators, healthy
+from lab.training.dossier.run_summary import Scene, drill_record, outcome_of, plan_of
+from lab.training.dossier.selection import started
+from lab.training.dossier.words import LINES, NONE, cells, cited, dated, day, listed, seconds, words
+
+MARKS = {True: "3", False: "1", None: ""}  # of 1 poor, 3 adequate, 5 excellent; excellence is for people to award
+Measured = tuple[str, bool | None]
+
+
+def evaluation(exercise: Exercise) -> Iterator[Block]:
+    """Table A.9. A mark is proposed only where a figure was measured against a target."""
+    yield from overview(exercise)
+    yield from evaluators(exercise)
+    yield Heading(Text("Evaluation", "演练评估"))
+    measured = (
+        {number: (NONE, None) for number in range(1, 10)} | dict(_measured(exercise)) | dict(_of_people(exercise))
+    )
+    rows = [(number, *cells(words(f"item.{number}")), figure, MARKS[met]) for number, (figure, met) in measured.items()]
+    yield table(
+        Text(
+            "No.|Item|Criterion|Measured|Proposed mark|Mark|Advice",
+            "序号|评估项目|评估指标|实测数据|建议评分|评估结论|改进建议",
+        ),
+        (6, 16, 24, 25, 10, 8, 11),
+        rows,
+    )
+    yield Text(
+        "Marks: 1 poor, 3 adequate, 5 excellent. The lab proposes 3 where a target was met and 1 where it was missed.",
+        "评估结论：1—差、3—合格、5—优秀。实测达标的建议 3 分，未达标的建议 1 分，其余由评估组评定。",
+    )
+    yield signatures(Text("Head of evaluation", "评估组组长"))
+
+
+def summary(exercise: Exercise) -> Iterator[Block]:
+    """Table A.10."""
+    yield from overview(exercise)
+    yield Heading(Text("Results, compared with last time", "演练结果及与上次的对比"))
+    yield table(
+        Text(
+            "Run|Scenario|Result|Outage|Limit|Stop|Lost / confirmed|Last time",
+            "场次|场景|结论|中断时长|时限|处置停机|丢失/确认笔数|上次结论及中断时长",
+        ),
+        (6, 31, 9, 10, 9, 10, 10, 15),
+        [_figures(exercise, one) for one in exercise.scenes],
+    )
+    yield Text(
+        "Outage: the longest wait at the desks after a fault. Stop: how long the main system was stopped "
+        "during the procedure; it is not part of the outage. Times on a replica are not those of production.",
+        "中断时长指故障后窗口无法办理业务的最长时间；处置停机指按预案处置期间主系统的停机时间，不计入中断时长"
+        "。副本上测得的时间不等于生产系统的时间。",
+    )
+    for scene in exercise.scenes:
+        if scene.afternoon:
+            stored = {row["op_key"] for row in (scene.evidence.final or {}).get("operations", ())}
+            yield from exercise_results.results(
+                scene.afternoon, exercise_results.afternoon_of(exercise.last_time(scene)), stored
+            )
+            yield from exercise_results.feedback(scene.afternoon)
+    yield Heading(Text("Conclusion and improvements", "演练总结及改进思路"))
+    team = listed(one.name for one in exercise.people if one.group == "evaluation")
+    count = sum(len(scene.findings) for scene in exercise.scenes)
+    problems = (
+        Text("Findings: {}; see form 11.", "发现问题 {} 项，详见《问题整改台账》。").format(count)
+        if count
+        else Text("The automatic checks found no problem.", "自动检查未发现问题。")
+    )
+    yield fields(
+        Text(
+            "Time of evaluation|Place of evaluation|Evaluators|Conclusion (proposed)|What went "
+            "well|Problems|Improvements",
+            "演练评估时间|演练评估地点|评估专家组成员|评估结论（建议）|演练总结|存在问题|改进思路",
+        ),
+        "",
+        "",
+        team,
+        exercise.result,
+        LINES.join(_went_well(exercise)),
+        problems,
+    )
+    yield signatures(Text("Prepared by|Reviewed by|Approved by", "编制人|审核人|批准人（单位盖章）"))
+
+
+def actions(exercise: Exercise) -> Iterator[Block]:
+    """Each finding, and the later run that proves it mended."""
+    rows = [row for scene in exercise.scenes for row in _actions(exercise, scene)]
+    yield words("actions.note" if rows else "actions.none")
+    yield table(
+        Text(
+            "Number|Finding|Clause|Action|Who|By when|Proof",
+            "问题编号|发现的问题|预案条款|整改措施|责任人|完成期限|复测验证",
+        ),
+        (12, 27, 13, 14, 9, 11, 14),
+        rows,
+        blank=4,
+    )
+    for scene in exercise.scenes:
+        last = exercise.last_time(scene)
+        if last and outcome_of(last) is not Outcome.PASS and scene.outcome is Outcome.PASS:
+            yield Text(
+                "Run {} passed a scenario that had not passed on {}.", "第 {} 场的场景曾于{} 未能通过，本次通过。"
+            ).format(scene.number, dated(exercise.began(last)))
+    yield signatures(Text("Prepared by|Approved by", "编制人|批准人"))
+
+
+def revision(exercise: Exercise) -> Iterator[Block]:
+    """How the plan's text changed: from the version rehearsed before to this exercise's, and on to today's."""
+    first, today = exercise.scenes[0].stored, read_catalogue()
+    older = (
+        run
+        for run in reversed(exercise.stored)
+        if started(run) < started(first) and run.run.get("plan_hash") != first.run.get("plan_hash")
+    )
+    runs = [*filter(None, [next(exercise.sealed(older), None)]), *(scene.stored for scene in exercise.scenes)]
+    versions = [*((exercise.began(run), plan_of(run.path)) for run in runs), (exercise.made, today.wording())]
+    rows = [
+        (cited(name), _worded(old.get(name)), _worded(new.get(name)), day(since))
+        for (_, old), (since, new) in pairwise(one for one in versions if one[1])
+        for name in old | new
+        if old.get(name) != new.get(name)
+    ]
+    yield fields(
+        Text("Version of the plan|Hash when exercised|Hash today", "预案版本|演练时的预案摘要值|现行预案摘要值"),
+        exercise.details.plan_version,
+        first.run.get("plan_hash", ""),
+        today.hash,
+    )
+    yield words("revision.note" if rows else "revision.none")
+    yield table(
+        Text("Clause|Before|After|First recorded|Reason", "预案条款|修订前|修订后|首次记录日期|修订原因"),
+        (13, 28, 28, 16, 15),
+        rows,
+        blank=4,
+    )
+    yield signatures(Text("Prepared by|Reviewed by|Approved by", "编制人|审核人|批准人（单位盖章）"))
+
+
+def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
+    scenes = exercise.scenes
+    if owed := [(scene, clause) for scene in scenes if not scene.record for clause in scene.owed]:
+        done = sum(
+            any(m.clause == clause and m.detail.get("status") == "ok" for m in one.steps) for one, clause in owed
+        )
+        yield (
+            1,
+            (Text("{} of {} steps completed", "应执行 {1} 步，完成 {0} 步").format(done, len(owed)), done == len(owed)),
+        )
+    if noticed := [
+        one for scene in scenes for one in phases(scene) if one.phase == "detect" and one.reached is not None
+    ]:
+        in_time = [(one.reached or 0) <= one.wanted for one in noticed if one.wanted]
+        yield (
+            2,
+            (
+                Text("Longest measured time to notice a fault: {}", "已测得的故障发现用时最长 {}").format(
+                    seconds(max(one.reached or 0 for one in noticed))
+                ),
+                all(in_time) if in_time else None,
+            ),
+        )
+    well = sum(healthy(scene, "before") and healthy(scene, "after") for scene in scenes)
+    yield (
+        7,
+        (
+            Text("Replica healthy before and after {} of {} runs", "{1} 场中 {0} 场演练前后环境正常").format(
+                well, len(scenes)
+            ),
+            well == len(scenes),
+        ),
+    )
+    passed, lost = sum(one.outcome is Outcome.PASS for one in scenes), [one.verdict.figures["lost"] for one in scenes]
+    yield (
+        8,
+        (
+            Text("{} of {} runs passed; operations lost: {}", "{1} 场中 {0} 场通过，丢失业务 {2} 笔").format(
+                passed, len(scenes), NONE if None in lost else sum(lost)
+            ),
+            passed == len(scenes),
+        ),
+    )
+    yield (
+        9,
+        (
+            Text("{} minutes in all", "合计用时 {} 分钟").format(f"{sum(one.evidence.end for one in scenes) / 60:.1f}"),
+            None,
+        ),
+    )
+
+
+def _of_people(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
+    """Only a drill or an exercise with staff says anything about people."""
+    for staff in exercise.afternoons:
+        yield from _of_staff(staff)
+    if records := [scene.record for scene in exercise.drills]:
+        solved, hints = (sum(one[name] for one in records) for name in ("solved", "hints"))
+        yield (
+            3,
+            (
+                Text("{} of {} drills solved; hints: {}", "{1} 场中 {0} 场排除故障，提示 {2} 次").format(
+                    solved, len(records), hints
+                ),
+                solved == len(records),
+            ),
+        )
+        marks = LINES.join(
+            Text("{}: {} points; hints: {}", "{}：{} 分，提示 {} 次").format(one["who"], one["points"], one["hints"])
+            for one in records
+        )
+        yield 5, (marks, all(one["passed"] for one in records))
+
+
+def _of_staff(one: Afternoon) -> Iterator[tuple[int, Measured]]:
+    spans = [span for change in one.changes for span in one.phases(change) if span.name == "declare"]
+    if took := [span.end - span.begin for span in spans if span.end is not None]:
+        yield (
+            4,
+            (
+                Text(
+                    "Levels declared by name: {}; the slowest {} after the assessment",
+                    "署名宣布响应级别 {} 次，从研判到宣布最长 {}",
+                ).format(len(took), seconds(round(max(took)))),
+                None,
+            ),
+        )
+    if kept := [mark.detail["kept"] for mark in one.ticks()]:
+        yield (
+            5,
+            (
+                Text("{} of {} observed duties were done", "观察 {1} 项，做到 {0} 项").format(sum(kept), len(kept)),
+                all(kept),
+            ),
+        )
+    if injects := one.of("inject"):
+        yield (
+            6,
+            (
+                Text("{} of {} injects were answered", "突发情况 {1} 起，答复 {0} 起").format(
+                    len(one.of("handled")), len(injects)
+                ),
+                None,
+            ),
+        )
+
+
+def _figures(exercise: Exercise, scene: Scene) -> Sequence[object]:
+    figures, before = scene.verdict.figures, NONE
+    if (last := exercise.last_time(scene)) and last.verdict:
+        outage = drill_record(last.path).get("standstill_s", last.verdict.figures.get("outage_s"))
+        before = LINES.join(
+            [f"{exercise.began(last):%Y-%m-%d}", words(f"outcome.{outcome_of(last)}") + " " + seconds(outage)]
+        )
+    lost = f"{NONE if figures['lost'] is None else figures['lost']} / {figures['operations']}"
+    times = map(seconds, (scene.outage, scene.limit, scene.stopped and round(scene.stopped)))
+    return scene.number, scene.title, words(f"outcome.{scene.outcome}"), *times, lost, before
+
+
+def _went_well(exercise: Exercise) -> Iterator[str]:
+    scenes = exercise.scenes
+    if in_time := sum(one.outage is not None and one.outage <= (one.limit or 0) for one in scenes):
+        yield Text("Service was back in time in {} of {} runs.", "{1} 场中 {0} 场在时限内恢复业务。").format(
+            in_time, len(scenes)
+        )
+    if all(one.verdict.figures["lost"] == 0 for one in scenes):
+        yield Text("All {} confirmed operations were kept.", "已确认的 {} 笔业务无一丢失。").format(
+            sum(one.verdict.figures["operations"] for one in scenes)
+        )
+    checks = [finding.verdict for one in scenes for finding in one.verdict.findings]
+    yield Text("{} of {} automatic checks passed.", "{1} 项自动检查中 {0} 项通过。").format(
+        checks.count(Outcome.PASS), len(checks)
+    )
+
+
+def _actions(exercise: Exercise, scene: Scene) -> Iterator[Sequence[str]]:
+    later = exercise.mended_by(scene) if scene.findings else None
+    proof = (
+        Text("passed in the run of {}", "{} 复测通过").format(dated(exercise.began(later)))
+        if later
+        else Text("open", "待复测")
+    )
+    for count, (finding, clauses) in enumerate(scene.findings, 1):
+        number = f"{scene.at(0):%Y%m%d-%H%M%S}-{count}"
+        action = exercise.details.actions.get(number, CorrectiveAction())
+        yield (
+            number.replace("-", "-\n", 1),
+            Text("Run {}. {}", "第 {} 场　{}").format(scene.number, finding),
+            clauses,
+            action.action,
+            action.who,
+            str(action.until),
+            proof,
+        )
+
+
+def _worded(clause: Mapping[str, Any] | None) -> str:
+    if clause is None:
+        return NONE
+    return COLON.join([read_catalogue().roles.get(clause["who"], clause["who"]), Text(clause["en"], clause["zh"])])

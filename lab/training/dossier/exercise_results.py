@@ -1,0 +1,144 @@
+"""The results of an exercise with people as tables: for the dossier, the big screen and the terminal."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from lab.core.errors import CannotJudge
+from lab.core.text import COLON, Text
+from lab.results.checkers.afternoon import OF_PEOPLE, REPAIR, Afternoon, Wait
+from lab.results.run_data import Mark, load_evidence
+from lab.results.store import StoredRun
+from lab.training.dossier.figures import change_of_level
+from lab.training.dossier.form import Block, Heading, table
+from lab.training.dossier.wording import WORDING
+from lab.training.dossier.words import LINES, NONE, department_of, item_text, listed, words
+from lab.training.drills.words import duration
+
+MOST_FORMS = 12  # in a cell; the verdict names them all
+
+
+def afternoon_of(run: StoredRun | None) -> Afternoon | None:
+    """None for no run, one without people, and one that cannot be read."""
+    if run and "exercise" in run.run:
+        with suppress(CannotJudge):
+            return Afternoon(load_evidence(run.path).timeline, run.run["exercise"])
+    return None
+
+
+def results(now: Afternoon, last: Afternoon | None, stored: set[str] | None = None) -> Iterator[Block]:
+    """Each department's wait, the people's share of the RTO, and the forms. last: the exercise to compare with.
+    stored: see `Afternoon.forms`."""
+    if not (outages := [one.detail["change"] for one in now.of("outage")]):
+        return
+    waits, before = ({one[:2]: one for one in some.waits()} if some else {} for some in (now, last))
+    rows = [
+        (department_of(name), *(_waited(known.get((name, one))) for one in outages for known in (waits, before)))
+        for name in now.setting["departments"]
+    ]
+    yield Heading(
+        Text("From the fault to the first patient served again (min:s)", "从故障到恢复接诊首位患者的用时（分:秒）")
+    )
+    yield (
+        table(Text("Department|This time|Last time", "科室|本次|上次"), (40, 30, 30), rows)
+        if len(outages) == 1
+        else table(
+            Text("Department|Main system lost|Last time|Network lost|Last time", "科室|主系统故障|上次|网络中断|上次"),
+            (28, *[18] * 4),
+            rows,
+        )
+    )
+    yield Heading(Text("The people's share of the RTO (min:s)", "RTO 中的人员用时（分:秒）"))
+    yield table(
+        Text("Change|Notice|Decide|Declare|Switch|Tell|Total|Last time", "级别变更|发现|决策|宣告|切换|通告|合计|上次"),
+        (23, *[11] * 7),
+        [_share(now, last, one) for one in outages],
+    )
+    if (forms := now.forms(stored)).written:
+        yield Heading(Text("Paper forms", "手工单补录"))
+        yield table(
+            Text("Written|Not entered|Entered twice", "填写张数|漏录|重录"),
+            (16, 42, 42),
+            [(len(forms.written), *map(_numbers, forms[1:]))],
+        )
+
+
+def observations(now: Afternoon) -> Iterator[Block]:
+    """What the observers ticked, and how the instructor's injects were handled."""
+    if ticks := now.ticks():
+        rows = [
+            (department_of(one.detail["of"]), item_text(one.clause), words("met" if one.detail["kept"] else "unmet"))
+            for one in ticks
+        ]
+        yield from (
+            Heading(Text("Observers' sheets", "观察记录")),
+            table(Text("Department|Expected|Done", "科室|应做到|是否做到"), (20, 68, 12), rows),
+        )
+    if notes := now.of("noted"):
+        yield Heading(Text("Observers' notes", "观察员意见"))
+        yield LINES.join(one.detail["said"] for one in notes)
+    answers = {one.detail["number"]: one for one in now.of("handled")}
+    if injects := now.of("inject"):
+        yield Heading(Text("Injects", "突发情况"))
+        told = [(one, answers.get(number)) for number, one in enumerate(injects)]
+        handled = [
+            (department_of(one.detail["to"]), one.detail["said"])
+            + (
+                (answer.detail["said"], duration(answer.time - one.time))
+                if answer
+                else (Text("not answered", "未答复"), NONE)
+            )
+            for one, answer in told
+        ]
+        yield table(
+            Text("Department|Inject|Handling|Time (min:s)", "科室|突发情况|处置|用时（分:秒）"),
+            (16, 36, 36, 12),
+            handled,
+        )
+
+
+def feedback(now: Afternoon) -> Iterator[Block]:
+    """One good thing and one bad thing from each seat; its last word counts."""
+    if last := {one.name: one for one in now.of("feedback")}:
+        rows = [(department_of(one.detail["department"]), *one.detail["said"]) for one in last.values()]
+        yield from (
+            Heading(Text("What the participants said", "参演人员反馈")),
+            table(Text("Department|Went well|To improve", "科室|做得好的|需要改进的"), (20, 40, 40), rows),
+        )
+
+
+def told(mark: Mark) -> str:
+    """A mark of an exercise as a line of the record; empty for those that are too many to list."""
+    if f"told.{mark.kind}" not in WORDING:
+        return ""
+    detail = {"department": "", "who": "", "said": "", **mark.detail}
+    who = listed([department_of(detail["department"]), detail["who"]], Text(" ", ""))
+    level = "end" if detail["change"][-1:] in ("", "3") else detail["change"][-1]
+    line = words(f"told.{mark.kind}", who, words(f"level.{level}"))
+    return listed([line, detail["said"]], COLON)
+
+
+def _numbers(forms: list[str]) -> str:
+    return (
+        listed(
+            [
+                *forms[:MOST_FORMS],
+                Text("{} more", "另有 {} 张").format(len(forms) - MOST_FORMS) if forms[MOST_FORMS:] else "",
+            ]
+        )
+        or NONE
+    )
+
+
+def _waited(wait: Wait | None) -> str:
+    if wait and wait.excused:
+        return Text("waits by plan", "按预案等待")
+    return NONE if wait is None or wait.seconds is None else duration(wait.seconds)
+
+
+def _share(now: Afternoon, last: Afternoon | None, change: str) -> list[str]:
+    took = {one.name: one.end - one.begin for one in now.phases(change) if one.end is not None}
+    figures = [*map(took.get, OF_PEOPLE), now.peoples_share(change), last.peoples_share(change) if last else None]
+    name = words("level.3") if change == REPAIR else change_of_level(change)
+    return [name, *(NONE if one is None else duration(one) for one in figures)]

@@ -1,0 +1,128 @@
+"""A form as plain content, which is laid out both as a Word file and as pages of the PDF."""
+
+from __future__ import annotations
+
+import io
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+
+from PIL import Image, ImageOps
+from reportlab.graphics.barcode import qrencoder
+
+from lab.core.text import Text, local
+from lab.training.dossier.exercise import Exercise
+from lab.training.dossier.words import cells, listed, words
+
+MOST_LINES = 15
+QR_MM = 45
+UNPRINTABLE = re.compile("[\x00-\x08\x0b-\x1f\x7f\ud800-\udfff\ufffe\uffff]")
+
+
+@dataclass(frozen=True)
+class Heading:
+    """It stays on the page of what follows it."""
+
+    text: str
+
+
+@dataclass(frozen=True)
+class FormTable:
+    """widths: in per cent. head: repeated on every page; without one, the first column holds the labels."""
+
+    widths: Sequence[int]
+    rows: Sequence[Sequence[str]]
+    head: Sequence[str] = ()
+
+    @property
+    def short_rows(self) -> Iterator[Sequence[str]]:
+        """The rows as printed. One of many lines is continued in further rows, between which a page can end."""
+        for row in self.rows:
+            lines = [printable(cell).split("\n") for cell in row]
+            for first in range(0, max(map(len, lines)), MOST_LINES):
+                label, *rest = ("\n".join(cell[first : first + MOST_LINES]) for cell in lines)
+                yield printable(Text("{} (continued)", "{}（续）").format(row[0])) if first else label, *rest
+
+
+@dataclass(frozen=True)
+class QrCode:
+    """An address to scan."""
+
+    address: str
+
+    def png(self) -> io.BytesIO:
+        """Black on white, with its quiet zone."""
+        code, stream = qrencoder.QRCode(None, qrencoder.QRErrorCorrectLevel.M), io.BytesIO()
+        code.addData(self.address)
+        code.make()
+        side = len(code.modules)
+        image = Image.frombytes("L", (side, side), bytes(0 if dark else 255 for row in code.modules for dark in row))
+        ImageOps.scale(ImageOps.expand(image, 4, 255), 12, Image.Resampling.NEAREST).save(stream, "PNG")
+        stream.seek(0)
+        return stream
+
+
+Block = str | Heading | FormTable | QrCode
+
+
+@dataclass(frozen=True)
+class Form:
+    """number: two digits. name: instead, the title of a form that is not in the dossier."""
+
+    number: str
+    blocks: Sequence[Block]
+    name: str = ""
+
+    @property
+    def title(self) -> str:
+        """With its number; the cover bears the dossier's."""
+        if self.name:
+            return self.name
+        return (
+            f"{self.number} " + words(f"form.{self.number}")
+            if int(self.number)
+            else Text("Exercise dossier", "应急演练档案")
+        )
+
+
+def file_name(number: str) -> str:
+    """Of a form's Word file, in the reader's language."""
+    return f"{number}-{local(words(f'form.{number}')).lower().replace(' ', '-')}.docx"
+
+
+def printable(text: str) -> str:
+    """In the reader's language, and without what XML forbids: a terminal's escape codes, say."""
+    return UNPRINTABLE.sub("", local(text))
+
+
+def fields(names: Text, *values: str) -> FormTable:
+    """Make a row for each of the `|`-separated names; those beyond the values get an empty line."""
+    labels = cells(names)
+    return FormTable((24, 76), [*zip(labels, [*values, *[""] * (len(labels) - len(values))], strict=True)])
+
+
+def table(columns: Text, widths: Sequence[int], rows: Iterable[Sequence[object]], blank: int = 0) -> FormTable:
+    """Make a table with `|`-separated columns. Short rows end in empty cells. blank: further rows to write in."""
+    every = [*rows, *[()] * blank]
+    return FormTable(widths, [[*map(str, row), *[""] * (len(widths) - len(row))] for row in every], cells(columns))
+
+
+def overview(exercise: Exercise) -> list[Block]:
+    """The head that the forms of GB/T 38645-2020, annex A, share."""
+    details, procedures = exercise.details, listed(one.title for one in exercise.procedures)
+    scenario = (
+        Text("{} runs: {}", "共 {} 场，涉及：{}").format(len(exercise.scenes), procedures)
+        if exercise.scenes[1:]
+        else exercise.scenes[0].title
+    )
+    kind = words("kind.whole" if exercise.comprehensive else "kind.single")
+    departments = listed(one.department for one in exercise.people)
+    values = (exercise.period, details.place, words("purpose"), scenario, kind, details.department, departments)
+    return [Heading(Text("Overview", "演练概要")), fields(words("overview.fields"), *values)]
+
+
+def signatures(roles: Text) -> FormTable:
+    """Make a line to sign for each of the `|`-separated roles."""
+    return table(
+        Text("Role|Name|Signature|Date", "签署栏|姓名|签名|日期"), (24, 24, 30, 22), [(role,) for role in cells(roles)]
+    )

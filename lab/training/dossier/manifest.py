@@ -1,0 +1,71 @@
+"""The signed list of a dossier's files, each with its SHA-256 and its SM3 (GB/T 32905)."""
+
+from __future__ import annotations
+
+import json
+import re
+import textwrap
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+
+from cryptography.hazmat.primitives.hashes import SM3, Hash
+
+from lab.core.text import Text
+from lab.results.seal.outline import parsed
+from lab.results.seal.runs import DRILL, ORIGINAL, SEALED, sha256
+from lab.results.seal.signature import Key, signer, write_signed
+
+MANIFEST = "manifest.json"
+RANDOM = re.compile(rb'~[0-9a-f]{9}|(?<=,"chain":")[0-9a-f:]+(?="}\n)')
+LITTER = (".DS_Store", "Thumbs.db")  # what a file manager leaves in a folder that it has shown
+
+
+def write_manifest(folder: Path, key: Key) -> None:
+    """Of all that is in the folder now."""
+    write_signed(folder / MANIFEST, json.dumps(_digests(folder), ensure_ascii=False, indent=1).encode(), key)
+
+
+def manifest_problems(folder: Path) -> Iterator[Text]:
+    """A line for each file that was changed, added or removed."""
+    if not signer(folder / MANIFEST):
+        yield Text("the manifest is missing, or does not match its signature", "文件清单缺失，或与其签名不符")
+        return
+    listed, there = parsed((folder / MANIFEST).read_bytes()), _digests(folder)
+    for name in sorted(listed | there):
+        if name not in there:
+            yield Text(f"{name} is missing", f"{name} 缺失")
+        elif name not in listed:
+            yield Text(f"{name} was added", f"{name} 是后来加入的")
+        elif listed[name] != there[name]:
+            yield Text(f"{name} was changed", f"{name} 被改动")
+
+
+def records_digest(runs: Iterable[Path], key: str) -> str:
+    """Compute 128 bits over all records of these pseudonymised runs, and the fingerprint of the dossier's key.
+
+    It is the same in every dossier of these runs with this key. On a signed sheet, it binds even the key's holder.
+    """
+    parts = [[_comparable(run / name) for name in (*SEALED, ORIGINAL, DRILL)] for run in runs]
+    return "-".join(textwrap.wrap(sha256(json.dumps([key, parts]).encode())[:32], 4))
+
+
+def _comparable(path: Path) -> str:
+    """Hash a file without what is random in each copy: the pseudonyms, and the hashes that depend on them."""
+    content = path.read_bytes() if path.is_file() else b"missing"
+    if derived := {"run.json": "digests", DRILL: "seal"}.get(path.name):
+        content = json.dumps({**parsed(content), derived: None}).encode()
+    return sha256(RANDOM.sub(b"~", content))
+
+
+def _digests(folder: Path) -> dict[str, dict[str, str]]:
+    paths = (path for path in folder.rglob("*") if (path.is_symlink() or not path.is_dir()) and path.name not in LITTER)
+    files = {path.relative_to(folder).as_posix(): path for path in sorted(paths)}
+    return {name: _both(path) for name, path in files.items() if name not in (MANIFEST, f"{MANIFEST}.sig")}
+
+
+def _both(path: Path) -> dict[str, str]:
+    if path.is_symlink() or not path.is_file():
+        return {}
+    content, sm3 = path.read_bytes(), Hash(SM3())
+    sm3.update(content)
+    return {"sha256": sha256(content), "sm3": sm3.finalize().hex()}

@@ -1,0 +1,163 @@
+"""A copy of a run without personal data, which the checkers judge as they judge the original.
+
+Equal values get equal pseudonyms, so every comparison still holds. The secret behind them is thrown away.
+"""
+
+from __future__ import annotations
+
+import hmac
+import json
+import re
+import secrets
+import shutil
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+from lab.core.errors import CannotJudge
+from lab.core.privacy import error_code, masked, without_passwords
+from lab.core.text import SEMICOLON, Text
+from lab.results.checkers.judge import judge
+from lab.results.history import READ, HistoryWriter, read_ledger, records_written
+from lab.results.run_data import Evidence, digests, load_evidence
+from lab.results.seal.outline import differences, parsed
+from lab.results.seal.runs import DRILL, ORIGINAL, SEAL, attach_drill, seal
+from lab.results.seal.signature import Key, fingerprint
+from lab.results.store import rejudge
+from lab.results.verdict import Verdict
+
+PERSONAL = {
+    "name",
+    "name_en",
+    "pinyin",
+    "patient_name",
+    "id_number",
+    "phone",
+    "address",
+    "insurance_no",
+    "findings",
+    "complaint",
+    "note",
+    "request_hash",
+}
+IN_LOOKUPS = ("patient", "item", "department", "age")  # a lookup's names for values from `name` and `born_on`
+FREE_TEXT = {"said", "evidence", "reasons", "problem", "assertion", "crash", "conflicts", "noted", "harm", "zh"}
+DATE = len("1958-04-16")
+
+
+@dataclass
+class Pseudonyms:
+    """known: each value that was replaced so far, and by what. aliases: further names of single values to replace."""
+
+    known: dict[str, str] = field(default_factory=dict)
+    aliases: tuple[str, ...] = ()
+    _secret: bytes = field(default_factory=secrets.token_bytes, repr=False)
+
+    def of(self, value: object) -> str:
+        """As long as a date, because the checkers cut a date of birth out of a time stamp."""
+        return self.known.setdefault(
+            str(value), f"~{hmac.digest(self._secret, str(value).encode(), 'sha256').hex()}"[:DATE]
+        )
+
+    def data(self, value: Any, name: str = "", *, everything: bool = False) -> Any:
+        """Rows, requests or answers. everything: of a site's own operations, where any value may be personal."""
+        everything = everything or name in PERSONAL
+        if isinstance(value, dict):
+            return {key: self.data(part, key, everything=everything) for key, part in value.items()}
+        if isinstance(value, list):
+            return [self.data(part, name, everything=everything) for part in value]
+        if value and (everything or name in self.aliases):
+            return self.of(value)
+        if value and name == "born_on":
+            return self.of(str(value)[:DATE]) + str(value)[DATE:]
+        if name == "answer" and str(value).startswith("{"):  # a column that holds JSON, or a participant's text
+            try:
+                return json.dumps(self.data(json.loads(value)))
+            except (ValueError, RecursionError):
+                return self.of(value)
+        return value
+
+    def prose(self, value: Any, *, free: bool = False) -> Any:
+        """The same values without what is known to be personal in their free text."""
+        if isinstance(value, dict):
+            return {
+                self.prose(key, free=free): self.prose(part, free=free or key in FREE_TEXT)
+                for key, part in value.items()
+            }
+        if isinstance(value, list):
+            return [self.prose(part, free=free) for part in value]
+        if not (free and isinstance(value, str)):
+            return value
+        quoted = (one for one in self.known if one in value and len(one.encode()) > (5 if one.isdigit() else 3))
+        for one in sorted(quoted, key=len, reverse=True):
+            value = re.sub(rf"(?a)(?<!\w){re.escape(one)}(?!\w)", self.known[one], value)
+        return masked(value)
+
+
+def copy_run(source: Path, copy: Path, key: Key) -> tuple[Evidence, Verdict]:
+    """Make the copy of a run whose seal is intact, judge it and seal it; the original's seal goes with it. Raises
+    CannotJudge where the copy gets another verdict."""
+    copy.mkdir(parents=True)
+    names, run = Pseudonyms(), parsed((source / "run.json").read_bytes())
+    _copy_ledger(source / "history.jsonl", copy / "history.jsonl", names, own_site=bool(run.get("site")))
+    _copy_files(source, copy, names)
+    run = names.prose(run) | {"signer": fingerprint(key.public_key()), "site": Path(run.get("site", "")).name}
+    _write(copy / "run.json", run | {"digests": digests(copy, run)})
+    evidence = load_evidence(copy)
+    rejudge(copy, verdict := judge(evidence))
+    seal(copy, key)
+    _require_the_same(source, copy)
+    if (source / DRILL).exists():
+        attach_drill(copy, _drill(parsed((source / DRILL).read_bytes()), names), key)
+    return evidence, verdict
+
+
+def _copy_ledger(source: Path, copy: Path, names: Pseudonyms, *, own_site: bool) -> None:
+    """The copy claims as many records as the original does, so a ledger that was incomplete stays so."""
+    writer, in_lookups = HistoryWriter(copy), replace(names, aliases=IN_LOOKUPS)
+    for one in read_ledger(source):
+        pseudonyms = in_lookups if one.operation == READ else names
+        request, response = pseudonyms.data([one.request, one.response], everything=own_site)
+        writer.append(replace(one, request=request, response=response, error=one.error and error_code(one.error)))
+    writer.close(records_written(source) or 0)
+
+
+def _copy_files(source: Path, copy: Path, names: Pseudonyms) -> None:
+    whole = {
+        "samples.jsonl": "samples.jsonl",
+        "plan.json": "plan.json",
+        SEAL: ORIGINAL,
+        f"{SEAL}.sig": f"{ORIGINAL}.sig",
+    }
+    cleaned = {
+        "state.json": names.data,
+        "final.json": lambda rows: names.prose(names.data(rows)),
+        "timeline.json": names.prose,
+    }
+    for name in (one for one in (*whole, *cleaned) if (source / one).exists()):
+        if name in whole:
+            shutil.copyfile(source / name, copy / whole[name])
+        else:
+            _write(copy / name, cleaned[name](json.loads((source / name).read_bytes())))
+
+
+def _drill(record: dict[str, Any], names: Pseudonyms) -> dict[str, Any]:
+    """The trainee keeps their name: the record is about them."""
+    events = [
+        [at, kind, where, without_passwords(names.prose(what, free=True)) if kind == "typed" else what]
+        for at, kind, where, what in record["events"]
+    ]
+    return {**names.prose(record), "events": events, "run": ""}
+
+
+def _require_the_same(source: Path, copy: Path) -> None:
+    if other := [*differences(*(parsed((copy / name).read_bytes())["outline"] for name in (ORIGINAL, SEAL)))]:
+        raise CannotJudge(
+            Text("Judged again, the run gets another verdict", "重新评判的结论与封存的不同"),
+            where=f"{source}: " + SEMICOLON.join(other),
+            todo=Text("Use the version of the lab that made it", "请使用生成该记录的软件版本"),
+        )
+
+
+def _write(path: Path, value: Any) -> None:
+    path.write_text(json.dumps(value, ensure_ascii=False) + "\n", encoding="utf-8")

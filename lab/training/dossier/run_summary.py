@@ -1,0 +1,223 @@
+"""One run of an exercise, as the forms tell it."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime, timedelta, tzinfo
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from lab.core.errors import BadInput
+from lab.core.text import COLON, SEMICOLON, Text
+from lab.plan.catalogue import read_catalogue
+from lab.replica.faults.catalogue import fault_title
+from lab.results.checkers.afternoon import Afternoon
+from lab.results.run_data import Evidence, Mark
+from lab.results.seal.outline import parsed
+from lab.results.seal.runs import DRILL
+from lab.results.store import StoredRun
+from lab.results.verdict import Finding, Outcome, Verdict
+from lab.training.dossier.selection import started
+from lab.training.dossier.words import NONE, cited, department_of, item_text, listed, question, seconds, servers, words
+from lab.training.drills.drill import Drill, drill_named
+from lab.training.drills.state import Event, unpacked
+
+
+@dataclass(frozen=True)
+class Scene:
+    """number: from 1. stored: the original. copy: its pseudonymised copy, which evidence and verdict are of."""
+
+    number: int
+    stored: StoredRun
+    copy: Path
+    evidence: Evidence
+    verdict: Verdict
+    zone: tzinfo
+
+    @cached_property
+    def record(self) -> dict[str, Any]:
+        """A drill's entry in the register; empty for a rehearsal."""
+        return drill_record(self.copy)
+
+    @cached_property
+    def drill(self) -> Drill | None:
+        """None for a rehearsal, and for a drill that no longer exists."""
+        with suppress(BadInput):
+            return drill_named(self.record["drill"]) if self.record else None
+        return None
+
+    @cached_property
+    def afternoon(self) -> Afternoon | None:
+        """What the people of an exercise did; None for a rehearsal or a drill."""
+        setting = self.evidence.run.get("exercise")
+        return Afternoon(self.evidence.timeline, setting) if setting else None
+
+    @property
+    def events(self) -> list[Event]:
+        """What happened in a drill."""
+        return [Event(*one) for one in self.record.get("events", ())]
+
+    @property
+    def outcome(self) -> Outcome:
+        """The verdict; of a drill, whether the trainee passed."""
+        return outcome_of(self.stored)
+
+    @property
+    def faults(self) -> list[Mark]:
+        """What struck, in order."""
+        return [mark for mark in self.evidence.timeline if mark.kind in ("fault", "loss")]
+
+    @property
+    def steps(self) -> list[Mark]:
+        """Those that were performed or tried."""
+        return [mark for mark in self.evidence.marks("step") if mark.detail.get("status") != "skipped"]
+
+    @property
+    def owed(self) -> list[str]:
+        """The steps that it set out to perform."""
+        asked = [step.clause for step in self.drill.steps] if self.drill else []
+        return [*self.evidence.owed.procedure, *self.evidence.owed.inside, *asked]
+
+    @property
+    def clauses(self) -> list[str]:
+        """All that it set out to prove."""
+        return list(dict.fromkeys([*self.evidence.run.get("clauses", ()), *self.owed]))
+
+    @cached_property
+    def title(self) -> Text:
+        """The procedure, and what called for it."""
+        title = read_catalogue().title(self.verdict.procedure)
+        cause = fault_text(self.faults[0]) if self.faults else ""
+        escalates = self.evidence.owed.inside or (self.afternoon and self.evidence.marks("loss"))
+        return listed([title, cause + Text(", then escalation", "，随后事件升级") if escalates else cause], COLON)
+
+    @property
+    def heading(self) -> Text:
+        """Number and title."""
+        return Text("Run {}. {}", "第 {} 场　{}").format(self.number, self.title)
+
+    @property
+    def outage(self) -> float | None:
+        """Seconds, without planned stops; None where it was not measured, or never ended."""
+        standstill = self.record.get("standstill_s") if self.record.get("solved") else None
+        return standstill if self.record else self.verdict.figures.get("outage_s")
+
+    @property
+    def limit(self) -> float | None:
+        """Of the outage, seconds."""
+        if self.record:
+            return self.drill.allowed_s if self.drill else None
+        return self.verdict.figures.get("outage_limit_s") or self.evidence.limits.rto_s
+
+    @property
+    def stopped(self) -> float | None:
+        """Seconds for which clients waited in planned stops; None if there was none."""
+        return self.verdict.figures.get("planned_s") or None
+
+    @cached_property
+    def plan(self) -> dict[str, Any]:
+        """The clauses as they were worded for this run."""
+        return plan_of(self.copy)
+
+    def at(self, time: float) -> datetime:
+        """A moment of the run by the servers' clocks."""
+        return (started(self.stored) + timedelta(seconds=time)).astimezone(self.zone)
+
+    def text(self, clause: str) -> str:
+        """A clause's wording."""
+        return Text(self.plan[clause]["en"], self.plan[clause]["zh"]) if clause in self.plan else clause
+
+    def who(self, clause: str) -> str:
+        """The role that performs a clause."""
+        role = self.plan.get(clause, {}).get("who", "")
+        return read_catalogue().roles.get(role, role)
+
+    @property
+    def findings(self) -> list[tuple[str, str]]:
+        """What went wrong, each with the clauses concerned."""
+        red = [one for one in self.verdict.findings if one.red]
+        found = [
+            (
+                Text("{} Result: {} ({})", "{}{}（{}）").format(
+                    question(one.checker), words(f"outcome.{one.verdict}"), self._said(one)
+                ),
+                self._checked_by(one.checker),
+            )
+            for one in red
+        ]
+        found += [
+            (words(kind, self.text(one)), cited(one))
+            for kind in ("missed", "early")
+            for one in self.record.get(kind, ())
+        ]
+        found += [
+            (
+                Text("Observed as not done, {}: {}", "观察员记录未做到（{}）：{}").format(
+                    department_of(one.detail["of"]), item_text(one.clause)
+                ),
+                _cited_item(one.clause),
+            )
+            for one in (self.afternoon.ticks() if self.afternoon else ())
+            if not one.detail["kept"]
+        ]
+        if self.record and self.outcome is not Outcome.PASS:
+            found.append(
+                (
+                    Text("{} did not pass ({} points)", "{}考核未通过（{} 分）").format(
+                        self.record["who"], self.record["points"]
+                    ),
+                    self._checked_by(""),
+                )
+            )
+        elif self.record and self.outage and self.limit and self.outage > self.limit:
+            found.append(
+                (
+                    Text("The desks were down for {}; allowed: {}", "窗口中断 {}，超过时限 {}").format(
+                        seconds(self.outage), seconds(self.limit)
+                    ),
+                    self._checked_by(""),
+                )
+            )
+        return [*found]
+
+    def _said(self, finding: Finding) -> str:
+        """Of people's work also which department, phase or form it was."""
+        named = self.afternoon and finding.checker in ("departments-served", "forms-entered", "level-changes")
+        return SEMICOLON.join([finding.summary, *(finding.details if named else ())])
+
+    def _checked_by(self, checker: str) -> str:
+        checks = {clause: names for one in read_catalogue().procedures.values() for clause, names in one.checks.items()}
+        concerned = listed(cited(one) for one in self.clauses if checker in checks.get(one, ()))
+        return concerned or self.verdict.procedure.partition("-")[0]
+
+
+def _cited_item(item: str) -> str:
+    return cited(item) if item in read_catalogue().clauses else NONE
+
+
+def fault_text(mark: Mark) -> Text:
+    """What struck which servers."""
+    return Text("{} ({})", "{}（{}）").format(
+        fault_title(mark.name), servers(str(mark.detail.get("host", "")).split(", "))
+    )
+
+
+def drill_record(run: Path) -> dict[str, Any]:
+    """The sealed entry of a drill's run; empty for a rehearsal."""
+    with suppress(FileNotFoundError, ValueError):
+        return unpacked((run / DRILL).read_bytes())
+    return {}
+
+
+def outcome_of(run: StoredRun) -> Outcome:
+    """A run's verdict; of a drill, whether the trainee passed."""
+    if record := drill_record(run.path):
+        return Outcome.PASS if record.get("passed") else Outcome.FAIL
+    return run.verdict.verdict if run.verdict else Outcome.UNKNOWN
+
+
+def plan_of(run: Path) -> dict[str, Any]:
+    """What `Catalogue.wording` gave when the run began."""
+    return parsed((run / "plan.json").read_bytes()) if (run / "plan.json").exists() else {}

@@ -1,0 +1,98 @@
+"""Which stored runs go into a dossier."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from datetime import UTC, date, datetime, timedelta, timezone
+from typing import Any
+
+from lab.core.errors import BadInput
+from lab.core.settings import runs_root
+from lab.core.text import Text
+from lab.results.checkers.checker import CHANGE, DRILL, SOAK
+from lab.results.seal import runs as sealed
+from lab.results.seal.outline import parsed
+from lab.results.store import FINISHED, StoredRun, find_run, runs_below, stored_verdict
+
+BREAK = timedelta(minutes=15)  # runs that begin closer together are of one day, even across midnight
+REHEARSE = Text("Run `lab rehearse`", "请运行 `lab rehearse`")
+
+
+def started(run: StoredRun) -> datetime:
+    """When it began; 1970 if run.json does not say."""
+    with suppress(ValueError):
+        return datetime.fromisoformat(str(run.run.get("started"))).astimezone(UTC)
+    return datetime.fromtimestamp(0, UTC)
+
+
+def zone_of(run: StoredRun) -> timezone:
+    """That of the servers' clocks; UTC for a run that never looked at them."""
+    state = run.path / "state.json"
+    return timezone(timedelta(seconds=parsed(state.read_bytes()).get("zone", 0) if state.exists() else 0))
+
+
+def all_exercises() -> list[StoredRun]:
+    """Rehearsals, drills and exercises, oldest first; not the experiments of `lab verify`, a soak, a drill's selftest
+    or an exercise's trial."""
+    drills = [run for run in runs_below(runs_root() / "drills") if _had_people(run)]
+    return sorted(
+        (run for run in [*runs_below(runs_root()), *drills] if run.run.get("purpose") not in (CHANGE, SOAK)),
+        key=started,
+    )
+
+
+def exercise_before(run: Mapping[str, Any]) -> StoredRun | None:
+    """The last finished exercise of the same level before the one with this run.json."""
+    alike = (
+        one for one in reversed(all_exercises()) if one.run.get("trigger") == run["trigger"] and one.seal.trusted()
+    )
+    return next((one for one in alike if one.state == FINISHED and one.run["started"] < run["started"]), None)
+
+
+def named(names: Sequence[str]) -> list[StoredRun]:
+    """The runs of these names, as `lab report` takes them, or else the newest. Raises BadInput unless all are sealed,
+    unchanged, and of this machine or of a trusted key."""
+    paths = dict.fromkeys(map(find_run, names)) or [_finished()[-1].path]
+    runs = [StoredRun(path, parsed((path / "run.json").read_bytes()), stored_verdict(path)) for path in paths]
+    for run in runs:
+        _require_seal(run)
+    return sorted(runs, key=started)
+
+
+def of_a_day(wanted: date | None) -> list[StoredRun]:
+    """Every sealed run of a day by the servers' clocks, failed ones too; by default of the last day. Raises BadInput
+    as `named` does."""
+    runs = _finished()
+    zone = zone_of(runs[-1])
+    chosen = wanted or started(runs[-1]).astimezone(zone).date()
+    day = [run for run in runs if started(run).astimezone(zone).date() == chosen]
+    if not day:
+        todo = Text("`lab report --list` lists the runs", "`lab report --list` 列出全部演练")
+        raise BadInput(Text(f"No run on {chosen}", f"{chosen} 没有演练"), where=str(runs_root()), todo=todo)
+    for run in reversed(runs[: runs.index(day[0])]):
+        if started(day[0]) - started(run) < BREAK:
+            day.insert(0, run)
+    with_seal = [run for run in day if sealed.inspect(run.path) != sealed.Seal()]
+    return named([str(run.path) for run in with_seal or day])
+
+
+def _had_people(run: StoredRun) -> bool:
+    return any(run.path.glob(f"{sealed.DRILL}*")) or run.run.get("exercise", {}).get("trial") is False
+
+
+def _finished() -> list[StoredRun]:
+    if runs := [run for run in all_exercises() if run.state == FINISHED]:
+        return runs
+    raise BadInput(Text("No finished run", "没有已完成的演练"), where=str(runs_root()), todo=REHEARSE)
+
+
+def _require_seal(run: StoredRun) -> None:
+    seal, what = sealed.inspect(run.path), Text("This run is no evidence", "这次演练不能作为证据")
+    if not seal.trusted():
+        raise BadInput(
+            what, where=f"{run.path}: " + seal.line(), todo=sealed.TRUST_IT if seal.trusted([seal.signer]) else REHEARSE
+        )
+    if run.run.get("purpose") == DRILL and not (run.path / sealed.DRILL).exists():
+        todo = Text("Name a drill that a trainee has finished", "请指定一次由学员完成的演练")
+        raise BadInput(what, where=str(run.path), todo=todo)

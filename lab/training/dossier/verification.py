@@ -1,0 +1,103 @@
+"""Verifying a dossier from its files alone: no replica, no network, no key. It writes nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from lab.core.errors import BadInput, LabError
+from lab.core.text import COLON, Text, escaped
+from lab.results.checkers.judge import judge
+from lab.results.run_data import load_evidence
+from lab.results.seal.outline import differences, parsed
+from lab.results.seal.runs import DRILL, ORIGINAL, inspect, outline_of
+from lab.results.seal.signature import signer
+from lab.results.store import unchecked_verdict
+from lab.results.verdict import Verdict
+from lab.training.dossier.manifest import MANIFEST, manifest_problems, records_digest
+
+NOT_WITNESSED = Text(
+    "{} is neither its key's fingerprint nor its records' digest: it was sealed again, or is another exercise's",
+    "{} 既不是它的密钥指纹，也不是它的记录摘要值：档案被重新封存过，或属于另一次演练",
+)
+JUDGED_OTHERWISE = Text(
+    "judged again, it does not get its stored verdict (it was made by version {} of the lab)",
+    "重新评判的结论与保存的结论不同（生成记录的软件版本为 {}）",
+)
+
+
+@dataclass
+class Verification:
+    """signer: the fingerprint of its key. digest: of its records. verdicts: as judged again. drills: the trainees'
+    sealed marks. first_signers: the keys that sealed the runs when they ended."""
+
+    signer: str
+    digest: str
+    problems: list[str] = field(default_factory=list)
+    verdicts: list[Verdict] = field(default_factory=list)
+    drills: list[dict[str, object]] = field(default_factory=list)
+    first_signers: set[str] = field(default_factory=set)
+
+
+def verify(folder: Path, witnessed: Sequence[str] = ()) -> Verification:
+    """Check every file of a dossier. There is no weaker check that a folder of another shape could get.
+
+    Args:
+        folder: What `lab evidence` wrote.
+        witnessed: The fingerprint or the digest from the signed sign-in sheet, or both.
+
+    Raises:
+        BadInput: Nothing was witnessed, and the folder is no dossier.
+    """
+    if not witnessed and not any((folder / name).exists() for name in ("run", MANIFEST)):
+        todo = Text(
+            "Name a folder that `lab evidence` wrote; for a single run, use `lab report --check`",
+            "请指定 `lab evidence` 生成的目录；单次演练请用 `lab report --check`",
+        )
+        raise BadInput(Text("Not a dossier", "不是演练档案"), where=str(folder), todo=todo)
+    runs, key = sorted(path for path in folder.glob("run/*") if path.is_dir()), signer(folder / MANIFEST)
+    found = Verification(key, records_digest(runs, key))
+    for run in runs:
+        found.problems += [run.name + COLON + line for line in _problems(run, found)]
+    found.problems += manifest_problems(folder)
+    found.problems += [] if runs else [Text("it holds no run", "其中没有演练记录")]
+    own = (found.signer, found.signer.removeprefix("SHA256:"), found.digest)
+    found.problems += [NOT_WITNESSED.format(one) for one in witnessed if one.strip() not in own]
+    return replace(found, problems=[*map(escaped, found.problems)])
+
+
+def _problems(run: Path, found: Verification) -> Iterator[str]:
+    seal = inspect(run)
+    if seal.changes or not seal.signer:
+        yield from seal.changes or [seal.line()]
+        return
+    if found.signer not in ("", seal.signer):
+        yield Text("it is sealed with another key than the manifest", "其封存密钥与文件清单的不同")
+    try:
+        yield from _against_the_original(run, found)
+        yield from _judged(run, found)
+    except (LabError, ValueError, KeyError, TypeError, AttributeError) as error:  # a forger can sign any nonsense
+        yield Text("it cannot be judged: {}", "无法评判：{}").format(error)
+
+
+def _against_the_original(run: Path, found: Verification) -> Iterator[str]:
+    if key := signer(run / ORIGINAL):
+        found.first_signers.add(key)
+        yield from differences(parsed((run / ORIGINAL).read_bytes())["outline"], outline_of(run))
+    else:
+        yield Text("the seal from the end of the run is missing or changed", "演练结束时的封存文件缺失或被改动")
+
+
+def _judged(run: Path, found: Verification) -> Iterator[str]:
+    evidence, stored = load_evidence(run), unchecked_verdict(run)
+    found.verdicts.append(verdict := judge(evidence))
+    if stored is None or _gist(stored) != _gist(verdict):
+        yield JUDGED_OTHERWISE.format(evidence.run.get("git", {}).get("commit", "?")[:10])
+    if (run / DRILL).exists():
+        record = parsed((run / DRILL).read_bytes())
+        found.drills.append({name: record[name] for name in ("who", "points", "passed")})
+
+
+def _gist(verdict: Verdict) -> tuple[object, ...]:
+    return verdict.verdict, verdict.engine, *map(verdict.figures.get, ("outage_s", "planned_s", "lost", "operations"))

@@ -1,0 +1,80 @@
+"""Forms as Word files: docxtpl fills the hospital's letterhead, and the form goes where that says `{{ form }}`."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Mapping, Sequence
+from functools import cache
+from pathlib import Path
+from zipfile import BadZipFile
+
+import docx
+from docx.enum.text import WD_ALIGN_PARAGRAPH
+from docx.oxml import OxmlElement, parse_xml
+from docx.oxml.ns import nsdecls, qn
+from docx.shared import Mm, Pt
+from docxtpl import DocxTemplate
+from jinja2 import Environment, PackageLoader, StrictUndefined, Template, TemplateError
+from jinja2.sandbox import SandboxedEnvironment
+
+from lab.core.errors import BadInput
+from lab.core.text import Text
+from lab.training.dossier.form import QR_MM, Form, QrCode, printable
+
+LETTERHEAD = "letterhead.docx"
+PLACE, PICTURE = "[[form]]", "[[picture]]"
+
+
+@cache
+def plain_letterhead() -> bytes:
+    """The template for a hospital without its own, and to start one from: A4, a header and a footer."""
+    document, stream = docx.Document(), io.BytesIO()
+    page, font = document.sections[0], document.styles["Normal"].font
+    page.page_width, page.page_height = Mm(210), Mm(297)
+    page.left_margin = page.right_margin = Mm(18)
+    page.top_margin = page.bottom_margin = Mm(20)
+    font.name, font.size = "Arial", Pt(9)
+    font.element.rPr.rFonts.set(qn("w:eastAsia"), "宋体")
+    for part, text in ((page.header, "{{ hospital }}"), (page.footer, "{{ title }}  ·  {{ digest }}  ·  ")):
+        part.paragraphs[0].text, part.paragraphs[0].alignment = text, WD_ALIGN_PARAGRAPH.CENTER
+    page.footer.paragraphs[0]._p.append(OxmlElement("w:fldSimple", {qn("w:instr"): "PAGE"}))
+    document.add_paragraph("{{ form }}")
+    document.core_properties.author = document.core_properties.comments = ""
+    document.save(stream)
+    return stream.getvalue()
+
+
+def write_word(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapping[str, str]) -> None:
+    """values: of the letterhead's placeholders. Without `{{ form }}`, the forms come last. Raises BadInput."""
+    template = filled(letterhead, values)
+    document = template.docx
+    place = next((one for one in document.paragraphs if PLACE in one.text), None) or document.add_paragraph()
+    page = document.sections[-1]
+    width = page.page_width.twips - page.left_margin.twips - page.right_margin.twips
+    for element in parse_xml(f"<w:body {nsdecls('w')}>{_body().render(forms=forms, width=width)}</w:body>"):
+        place._p.addprevious(element)
+    place._p.getparent().remove(place._p)
+    codes = (block for form in forms for block in form.blocks if isinstance(block, QrCode))
+    for paragraph, code in zip((one for one in document.paragraphs if one.text == PICTURE), codes, strict=False):
+        paragraph.clear().add_run().add_picture(code.png(), Mm(QR_MM))
+    template.save(path)
+
+
+def filled(letterhead: Path, values: Mapping[str, str]) -> DocxTemplate:
+    """The hospital's template, or the plain one where it has none. Raises BadInput."""
+    known = {**{name: printable(text) for name, text in values.items()}, "form": PLACE}
+    try:
+        template = DocxTemplate(io.BytesIO(letterhead.read_bytes() if letterhead.exists() else plain_letterhead()))
+        template.render(known, SandboxedEnvironment(undefined=StrictUndefined), autoescape=True)
+    except (BadZipFile, KeyError, ValueError, SyntaxError, TemplateError) as error:
+        todo = Text("Save it as .docx, with no placeholders but {}", "请保存为 .docx，且只使用这些占位符：{}")
+        what = Text("The letterhead cannot be used", "信头模板无法使用")
+        raise BadInput(what, where=f"{letterhead}: {error}", todo=todo.format(", ".join(known))) from None
+    return template
+
+
+@cache
+def _body() -> Template:
+    environment = Environment(loader=PackageLoader("lab", "training/dossier"), autoescape=True)
+    environment.filters["printable"] = printable
+    return environment.get_template("form.xml.j2", globals={"picture": PICTURE})

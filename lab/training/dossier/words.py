@@ -1,0 +1,90 @@
+"""The lab's names, numbers and dates as a hospital would write them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from datetime import date, datetime
+
+from lab.core.text import Text
+from lab.plan.catalogue import read_catalogue
+from lab.results.checkers.judge import CHECKERS
+from lab.training.dossier.wording import WORDING
+
+LINES, AND = Text("\n", "\n"), Text(", ", "、")
+NONE = "—"  # does not apply or was not measured; an empty cell is for a person to fill in
+
+
+def words(key: str, *values: object) -> Text:
+    """One entry with its placeholders filled."""
+    return WORDING[key].format(*values)
+
+
+def cells(text: Text) -> list[Text]:
+    """Split a row at each `|`."""
+    return [Text(*pair) for pair in zip(text.en.split("|"), text.zh.split("|"), strict=True)]
+
+
+def name_of(kind: str, name: str) -> str:
+    """A server, engine or the like in words; one that a site has added keeps its own name."""
+    return WORDING.get(f"{kind}.{name}", name)
+
+
+def servers(hosts: Iterable[str]) -> Text:
+    """Each once, in words."""
+    return listed(name_of("host", host) for host in hosts)
+
+
+def listed(texts: Iterable[str], between: Text = AND) -> Text:
+    """Each once, without the empty ones."""
+    return between.join(dict.fromkeys(filter(None, texts)))
+
+
+def question(checker: str) -> str:
+    """What a checker asks."""
+    return CHECKERS[checker].asks if checker in CHECKERS else name_of("checker", checker)
+
+
+def cited(name: str) -> str:
+    """A clause's id; in Chinese without its English words."""
+    clause = read_catalogue().clauses.get(name)
+    if clause is None or not re.search("[a-z]", name):
+        return name
+    part = WORDING.get(f"part.{clause.procedure}", Text("", ""))
+    return Text(name, f"{clause.section}{part.zh or ' '}{clause.letter or words(f'kind.{clause.kind}').zh}")
+
+
+def department_of(name: str) -> str:
+    """A department of the plan, or another seat of an exercise."""
+    return read_catalogue().roles.get(name) or name_of("seat", name)
+
+
+def item_text(item: str) -> str:
+    """A line of a role card or an observer's sheet: a clause of the plan, or one of the exercise's own."""
+    clause = read_catalogue().clauses.get(item)
+    return clause.text if clause else name_of("line", item)
+
+
+def seconds(value: float | None) -> str:
+    """`4.65 s`."""
+    return NONE if value is None else Text("{} s", "{} 秒").format(f"{round(value, 2):g}")
+
+
+def day(moment: date) -> Text:
+    """`2026-12-25`, `2026年12月25日`."""
+    return Text("{:%Y-%m-%d}", "{:%Y年%-m月%-d日}").format(moment)
+
+
+def dated(moment: datetime) -> Text:
+    """The day and the time."""
+    return day(moment) + f" {moment:%H:%M:%S}"
+
+
+def without_ids(text: Text) -> Text:
+    """A text of the plan without Markdown, and in Chinese with section numbers instead of the procedures' ids."""
+    return Text(text.en.replace("`", ""), re.sub(r"(\d\.\d)(-[a-z]+)+", r"\1", text.zh).replace("`", ""))
+
+
+def with_servers(text: Text) -> Text:
+    """A line of a drill, in Chinese with the servers' names in words."""
+    return Text(text.en, re.sub(r"[a-z]+(-[a-z0-9]+)+", lambda name: servers([name[0]]).zh, text.zh))

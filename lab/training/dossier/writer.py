@@ -1,0 +1,158 @@
+"""Writing a dossier. It appears whole or not at all, and never in the place of another folder."""
+
+from __future__ import annotations
+
+import csv
+import tempfile
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import UTC, datetime
+from itertools import count
+from pathlib import Path
+from xml.etree.ElementTree import Element, ElementTree, SubElement
+
+from lab.core.errors import BadInput
+from lab.core.text import Say, Text, reader_language
+from lab.plan.catalogue import read_catalogue
+from lab.plan.letterhead import hospital_name, read_letterhead
+from lab.results.seal.signature import fingerprint, signing_key
+from lab.results.store import StoredRun, private_runs
+from lab.results.verdict import Outcome
+from lab.training.dossier import evaluation_forms, pdf, plan_forms, record_forms
+from lab.training.dossier.controls import control_rows
+from lab.training.dossier.details import DETAILS, read_details
+from lab.training.dossier.due import Freshness
+from lab.training.dossier.exercise import Exercise
+from lab.training.dossier.figures import figure_rows
+from lab.training.dossier.form import Form, file_name, printable
+from lab.training.dossier.manifest import records_digest, write_manifest
+from lab.training.dossier.pseudonyms import copy_run
+from lab.training.dossier.run_summary import Scene
+from lab.training.dossier.selection import all_exercises, started, zone_of
+from lab.training.dossier.word import LETTERHEAD, plain_letterhead, write_word
+from lab.training.dossier.words import LINES, day, words
+
+PDF = "evidence.pdf"
+# In the order of their numbers, each with its table in annex A of GB/T 38645-2020.
+FORMS = (
+    (plan_forms.cover, ""),
+    (plan_forms.yearly_plan, "A.1"),
+    (plan_forms.programme, "A.2"),
+    (plan_forms.support, "A.3"),
+    (plan_forms.scheme, "A.4"),
+    (plan_forms.script, "A.6"),
+    (record_forms.sign_in, ""),
+    (record_forms.incidents, "A.7"),
+    (record_forms.record, "A.8"),
+    (evaluation_forms.evaluation, "A.9"),
+    (evaluation_forms.summary, "A.10"),
+    (evaluation_forms.actions, ""),
+    (evaluation_forms.revision, ""),
+)
+
+
+def free_folder(runs: Sequence[StoredRun]) -> Path:
+    """runs/evidence/DATE-LANGUAGE, numbered from the second one on."""
+    stem = private_runs() / "evidence" / f"{started(runs[0]).astimezone(zone_of(runs[0])):%Y-%m-%d}-{reader_language()}"
+    return next(path for number in count(1) if not (path := Path(f"{stem}-{number}") if number > 1 else stem).exists())
+
+
+def write_dossier(runs: Sequence[StoredRun], out: Path, own_forms: Path, fresh: Freshness, say: Say) -> Exercise:
+    """In the reader's language. runs: with intact seals. own_forms: the folder of the hospital's details and
+    letterhead. Raises LabError, OSError."""
+    if out.exists() and any(out.iterdir()):
+        raise BadInput(
+            Text("The folder is not empty", "目录不是空的"), where=str(out), todo=Text("Name a new one", "请另指定一个")
+        )
+    out.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=out.parent, prefix=".evidence-") as scratch:
+        (folder := Path(scratch, "dossier")).mkdir(mode=0o700)
+        exercise = _exercise(runs, folder, own_forms, fresh, say)
+        say(Text("filling in the forms", "正在填写表格"))
+        _write_forms(exercise, folder, own_forms / LETTERHEAD, say)
+        _write_csv(folder / "figures.csv", figure_rows(exercise.scenes))
+        _write_csv(folder / "controls.csv", control_rows(exercise))
+        _write_junit(folder / "run" / "junit.xml", exercise.scenes)
+        for scene in exercise.drills:
+            _write_shell(scene)
+        write_manifest(folder, signing_key())
+        folder.rename(out)
+    return exercise
+
+
+def start_forms(own_forms: Path) -> dict[Path, bool]:
+    """Write the details and the letterhead to start from. Returns for each whether it is new: one that exists stays."""
+    own_forms.mkdir(parents=True, exist_ok=True)
+    files = {
+        own_forms / DETAILS: Path(__file__).with_name(DETAILS).read_bytes(),
+        own_forms / LETTERHEAD: plain_letterhead(),
+    }
+    new = {path: not path.exists() for path in files}
+    for path in filter(new.get, files):
+        path.write_bytes(files[path])
+    return new
+
+
+def _exercise(runs: Sequence[StoredRun], folder: Path, own_forms: Path, fresh: Freshness, say: Say) -> Exercise:
+    details, key, scenes = read_details(own_forms), signing_key(), []
+    programme = runs[0].run.get("exercise", {})
+    hospital = details.hospital or programme.get("hospital") or runs[0].run.get("hospital") or hospital_name()
+    current = all(run.run.get("plan_hash") == read_catalogue().hash for run in runs)
+    version = details.plan_version or (read_letterhead().version if current else "")
+    place = details.place or programme.get("place", "")
+    details = details.model_copy(update={"hospital": hospital, "plan_version": version, "place": place})
+    zone = next((one for one in map(zone_of, runs) if one != UTC), UTC)
+    say(Text("replacing names, and judging the runs again", "正在替换姓名并重新评判"))
+    for number, run in enumerate(runs, 1):
+        copy = folder / "run" / f"{number:02}-{started(run):%Y%m%dT%H%M%SZ}"
+        scenes.append(Scene(number, run, copy, *copy_run(run.path, copy, key), zone))
+    signer = fingerprint(key.public_key())
+    digest = records_digest((scene.copy for scene in scenes), signer)
+    return Exercise(scenes, details, all_exercises(), fresh.proofs(), signer, digest, fresh.now.astimezone(zone))
+
+
+def _write_forms(exercise: Exercise, folder: Path, letterhead: Path, say: Say) -> None:
+    values = {"hospital": exercise.details.hospital, "exercise": exercise.title, "date": day(exercise.scenes[0].at(0))}
+    values |= {
+        "fingerprint": exercise.signer,
+        "digest": exercise.digest,
+        "title": Text("Exercise dossier", "应急演练档案"),
+    }
+    forms = [
+        Form(f"{number:02}", [*([words("source", source)] if source else []), *fill(exercise)])
+        for number, (fill, source) in enumerate(FORMS)
+    ]
+    for form in forms:
+        write_word(folder / file_name(form.number), [form], letterhead, values | {"title": form.title})
+    write_pdf(folder / PDF, forms, letterhead, values, say)
+
+
+def write_pdf(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapping[str, str], say: Say) -> None:
+    """Write all forms into one PDF. Say that a custom letterhead appears only in the Word files."""
+    if letterhead.exists():
+        say(Text("the PDF lacks your letterhead: print the Word files", "PDF 中没有贵院信头：请打印 Word 文件"))
+    pdf.draw(path, forms, values)
+
+
+def _write_csv(path: Path, rows: Iterable[Sequence[object]]) -> None:
+    """With a byte order mark, without which Excel garbles Chinese."""
+    with path.open("w", encoding="utf-8-sig", newline="") as file:
+        csv.writer(file).writerows([printable(cell) if isinstance(cell, str) else cell for cell in row] for row in rows)
+
+
+def _write_junit(path: Path, scenes: Sequence[Scene]) -> None:
+    """From the sealed verdicts: pytest's own file is of its last session only, and has no seal."""
+    red = [scene.number for scene in scenes if scene.outcome is not Outcome.PASS]
+    suite = Element("testsuite", name="lab", tests=str(len(scenes)), failures=str(len(red)))
+    for scene in scenes:
+        verdict = scene.verdict
+        name = f"{scene.copy.name} {verdict.trigger}, {verdict.target} ({verdict.engine})"
+        case = SubElement(suite, "testcase", classname=verdict.procedure, name=name, time=f"{scene.evidence.end:.1f}")
+        if scene.number in red:
+            SubElement(case, "failure", message=printable(LINES.join(text for text, _ in scene.findings)))
+    ElementTree(suite).write(path, encoding="utf-8", xml_declaration=True)
+
+
+def _write_shell(scene: Scene) -> None:
+    typed = (one for one in scene.events if one.kind == "typed")
+    lines = (f"{datetime.fromtimestamp(one.at, scene.zone):%F %T %z} {one.where}# {one.what}\n" for one in typed)
+    (scene.copy / "shell.txt").write_text(printable("".join(lines)), encoding="utf-8")

@@ -1,0 +1,38 @@
+"""The process that keeps a drill going: `python -m lab.training.drills LAB`. Nothing here names the trouble."""
+
+from __future__ import annotations
+
+import os
+import sys
+
+from lab.core.errors import LabError
+from lab.core.settings import load
+from lab.replica.provision import Lab
+from lab.results.store import private_runs
+from lab.training.drills import register
+from lab.training.drills.drill import drill_named
+from lab.training.drills.session import DrillSession
+from lab.training.drills.state import Room
+
+ENTERED = ("who", *register.PERSONAL, "drill", "began", "zone", "names")
+
+
+def main() -> int:
+    """Exit status: 0 it came to its end, 2 it could not."""
+    settings, file = load(sys.argv[1]), register.path()
+    room = Room.of(settings)
+    os.environ["LAB_RUNS"] = str(private_runs() / "drills")  # apart from rehearsals, whose times are compared
+    try:
+        session = DrillSession(Lab(settings), drill_named(room.facts()["drill"]), room)
+        result = session.run(lambda text: print(text, flush=True))
+    except LabError as error:
+        room.note(problem=error.line())
+        return error.exit_status
+    if (facts := room.facts())["who"]:  # a selftest has no trainee
+        register.enter({**{name: facts[name] for name in ENTERED}, **result}, file)
+    room.note(result=result)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

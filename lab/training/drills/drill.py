@@ -1,0 +1,157 @@
+"""A drill as its file has it: the ticket, the faults, hints, a right way and a wrong one, and what it teaches."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache
+from pathlib import Path
+from typing import Literal, Self
+
+from pydantic import Field, model_validator
+from pydantic.json_schema import SkipJsonSchema
+
+from lab.core.errors import BadInput, one_of
+from lab.core.settings import chosen_site
+from lab.core.text import Text
+from lab.core.yamlfile import Model, Words, read_yaml
+from lab.plan.catalogue import Catalogue, read_catalogue
+from lab.rehearsal.targets import Strike, Target
+from lab.replica.faults.registry import fault_named
+from lab.training.drills.lesson import Lesson, principles
+from lab.training.drills.spare_parts import PARTS
+
+SCENARIOS = Path(__file__).with_name("scenarios")
+OWN = "drills"  # in a site's folder
+
+
+class Act(Model):
+    """One action. do: a command typed on the servers `at`; until: the same, repeated until it succeeds; call: `SERVER
+    PART` for the engineer; power: `SERVER… on|off`; tell: `WHOM WHAT`; run: a command typed at the trainee's own PC.
+    A server is a name, `struck`, `struck2` (struck last), `other` (of the pair) or `active`."""
+
+    at: str = ""
+    do: str = ""
+    until: str = ""
+    call: str = ""
+    power: str = Field(default="", pattern=r"^.+ (on|off)$")
+    tell: str = Field(default="", pattern=r"^\S+ \S+$")
+    run: str = ""
+
+    @model_validator(mode="after")
+    def _one_thing(self) -> Self:
+        if len(self.model_fields_set - {"at"}) != 1 or bool(self.at) != bool(self.do or self.until):
+            raise ValueError(
+                Text("give one of {}", "只能写其中一项：{}").format("at + do, at + until, call, power, tell, run")
+            )
+        if self.call and self.call.partition(" ")[2] not in PARTS:
+            raise ValueError(
+                Text("call needs a server and one of {}", "call 须写服务器和部件：{}").format(", ".join(PARTS))
+            )
+        return self
+
+
+class GradedStep(Model):
+    """A clause of the procedure that the drill asks for. done: what must have happened to the servers `at`; `solved` if
+    the drill cannot be solved without it. there: instead, a command that succeeds on them if it was done; it may print
+    when. $SINCE is when the trouble began. Both are seconds of Unix time."""
+
+    clause: str
+    at: str = ""
+    done: (
+        Literal["backed-up", "stopped", "started", "switched-off", "switched-on", "repaired", "told", "solved"] | None
+    ) = None
+    there: str = ""
+
+    @model_validator(mode="after")
+    def _observable(self) -> Self:
+        if bool(self.done) == bool(self.there) or not (self.at or self.done == "solved"):
+            raise ValueError(Text("a step needs `at`, and `done` or `there`", "步骤须写 at，以及 done 或 there"))
+        return self
+
+
+class Drill(Model):
+    """One drill. difficulty: 1 beginner to 3 advanced; course: its place in the first month's course; ticket: what the
+    trainee is told; trouble: `FAULT on TARGET then …`; par: minutes allowed; standstill: minutes for which desks may
+    be down at no cost; repair: whether the engineer switches on what he has repaired, or nothing is damaged; guide:
+    instructions that are given for free; wrong: what must not count as solved; without: help that is refused, and
+    why."""
+
+    id: SkipJsonSchema[str] = ""  # the file's name
+    procedure: str
+    difficulty: Literal[1, 2, 3] = 2
+    course: int | None = Field(default=None, gt=0)
+    title: Words
+    ticket: Words
+    trouble: str
+    par: float = Field(gt=0)
+    standstill: float | None = Field(default=None, gt=0)
+    repair: Literal["switches-on", "leaves-off", "not-needed"] = "switches-on"
+    guide: list[Words] = []
+    hints: list[Words]
+    solution: list[Act]
+    wrong: list[Act]
+    steps: list[GradedStep] = []
+    without: dict[Literal["call", "tell"], Words] = {}
+    lesson: Lesson | None = None
+
+    @property
+    def strikes(self) -> list[Strike]:
+        """What happens, each when the service is back from the one before; by default to the active node."""
+        parts = (text.partition(" on ") for text in self.trouble.split(" then "))
+        return [Strike(fault, target or Target.ACTIVE) for fault, _, target in parts]
+
+    @property
+    def allowed_s(self) -> float:
+        """Seconds of standstill that cost nothing: by default half of par, and five minutes at most."""
+        return 60 * (self.standstill or min(self.par / 2, 5))
+
+    @property
+    def owed(self) -> list[GradedStep]:
+        """Its steps, without those that the hospital has struck out of its plan."""
+        return [step for step in self.steps if not read_catalogue().clause(step.clause).struck]
+
+
+def read_drills() -> list[Drill]:
+    """All of them, your hospital's included: the course, and then the others by difficulty. Raises BadInput: the file,
+    and what is wrong in it."""
+    site = chosen_site()
+    drills = [*_built_in(), *(drills_in(site / OWN, read_catalogue()) if site else ())]
+    return sorted(drills, key=lambda one: (not one.course, one.course or 0, one.difficulty, one.par, one.id))
+
+
+def drills_in(folder: Path, plan: Catalogue) -> Iterator[Drill]:
+    """Those of its files. Raises BadInput as `read_drills` does."""
+    return (_read(path, plan) for path in sorted(folder.glob("*.yml")))
+
+
+def drill_named(name: str, among: Sequence[Drill] | None = None) -> Drill:
+    """among: None for all. Raises BadInput, which lists them."""
+    drills = {drill.id: drill for drill in (read_drills() if among is None else among)}
+    require(name, list(drills), Text("drill", "演练"))
+    return drills[name]
+
+
+def require(name: str, known: Sequence[str], kind: Text, where: str = "") -> None:
+    """Raises BadInput, which lists the known names, if this is none of them."""
+    if name not in known:
+        raise BadInput(Text("Unknown {} {!r}", "没有{} {!r}").format(kind, name), where=where, todo=one_of(known))
+
+
+@cache
+def _built_in() -> list[Drill]:
+    return list(drills_in(SCENARIOS, read_catalogue()))
+
+
+def _read(path: Path, plan: Catalogue) -> Drill:
+    drill = read_yaml(path, Drill).model_copy(update={"id": path.stem})
+    require(drill.procedure, list(plan.procedures), Text("procedure", "处置流程"), str(path))
+    for fault, target in drill.strikes:
+        fault_named(fault, None if path.parent == SCENARIOS else path.parent.parent)
+        require(target, list(Target), Text("target", "对象"), str(path))
+    runbook = [clause.id for clause in plan.procedure(drill.procedure).clauses]
+    for step in drill.steps:  # no point may be lost for what the drill's runbook does not say
+        require(step.clause, runbook, Text("step", "步骤"), str(path))
+    if drill.lesson:
+        require(drill.lesson.clause, list(plan.clauses), Text("clause", "条款"), str(path))
+        require(drill.lesson.principle, list(principles()), Text("principle", "原理"), str(path))
+    return drill

@@ -1,0 +1,65 @@
+"""Beginning a drill, and its end, from the trainee's side."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+import sys
+from collections.abc import Mapping
+from typing import Any
+
+from lab.core.errors import LabBusy
+from lab.core.settings import PROJECT
+from lab.core.text import Language, Say, Text
+from lab.core.wait import wait_until
+from lab.replica.provision import Lab
+from lab.training.drills.drill import Drill
+from lab.training.drills.state import MODULE, REPLY, Room
+
+OPENING = CLOSING = 1800.0  # seconds; far beyond what they take, and not waited for when the drill's process has ended
+
+
+def start(
+    lab: Lab, drill: Drill, trainee: Mapping[str, str], language: Language, say: Say, *, announced: bool = True
+) -> float:
+    """Begin the drill, and the lab if it is down; since when the trouble lasts, Unix time. trainee: see
+    `register.trainee`. announced: the ticket tells of it. Raises LabBusy, LabError."""
+    room = Room.of(lab.settings)
+    if room.under_way():
+        todo = Text(
+            "`lab drill` shows it, and `lab drill stop` ends it", "用 `lab drill` 查看，或用 `lab drill stop` 结束"
+        )
+        raise LabBusy(Text("A drill is under way", "已有演练正在进行"), where=room.facts()["who"], todo=todo)
+    lab.up(say)
+    shutil.rmtree(room.folder, ignore_errors=True)
+    room.note(drill=drill.id, lang=language, zone=zone_of(lab), announced=announced, **trainee)
+    say(Text("the patients are coming in; the drill begins in a moment", "患者陆续到来，演练马上开始"))
+    launch(room, MODULE, lab.settings.name)
+    return float(room.await_fact("began", OPENING))
+
+
+def zone_of(lab: Lab) -> str:
+    """That of the servers' clocks: `+0800`. Raises LabError."""
+    return lab.exec(lab.topology.group("dbservers")[0].name, ["date", "+%z"]).stdout.strip()
+
+
+def launch(room: Room, module: str, lab_name: str) -> None:
+    """Start the room's process, which outlives this one and its terminal."""
+    with room.log.open("ab") as log:
+        process = subprocess.Popen(
+            [sys.executable, "-m", module, lab_name],
+            stdin=subprocess.DEVNULL,
+            stdout=log,
+            stderr=log,
+            start_new_session=True,
+            cwd=PROJECT,
+        )
+    room.note(pid=process.pid)
+    # A process that has just been started has no command line yet, by which it is known.
+    wait_until(lambda: room.under_way() or process.poll() is not None, OPENING, REPLY)
+
+
+def await_result(room: Room) -> dict[str, Any]:
+    """The result, once everything is in order and the ledger has been compared with the database. Raises TimedOut,
+    StepFailed."""
+    return dict(room.await_fact("result", CLOSING))

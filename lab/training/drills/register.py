@@ -1,0 +1,61 @@
+"""Who has practised what, and when: one line a drill, kept with the runs."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from lab.core.errors import BadInput
+from lab.core.settings import runs_root
+from lab.core.text import Text
+from lab.results.seal.runs import seal_drill
+from lab.training.drills.state import packed, unpacked
+
+PERSONAL = ("staff_number", "department", "instructor")
+
+
+def path() -> Path:
+    """The register's file."""
+    return runs_root() / "drills" / "register.jsonl"
+
+
+def enter(entry: Mapping[str, Any], file: Path) -> None:
+    """Add a drill, and seal the entry with its run."""
+    file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+    with file.open("a", encoding="utf-8") as lines:
+        lines.write(packed(entry) + "\n")
+    seal_drill(packed(entry))
+
+
+def entries(who: str = "", staff_number: str = "") -> list[dict[str, Any]]:
+    """All, or one person's, the oldest first. The staff number tells namesakes apart; an entry without one counts for
+    the name. Raises BadInput for a damaged line."""
+    lines = path().read_bytes().splitlines() if path().exists() else []
+    named = [
+        entry for number, line in enumerate(lines, 1) if line and who in ("", (entry := _entry(line, number))["who"])
+    ]
+    return [entry for entry in named if not staff_number or entry["staff_number"] in ("", staff_number)]
+
+
+def passed(who: str, staff_number: str = "") -> dict[str, int]:
+    """The drills that this person has passed, each with the best mark."""
+    by_mark = sorted(entries(who, staff_number), key=lambda entry: entry["points"])
+    return {entry["drill"]: entry["points"] for entry in by_mark if entry["passed"]}
+
+
+def trainee(who: str, **given: str) -> dict[str, str]:
+    """A person's name and PERSONAL details: those given, or else those of the last drill."""
+    last = (entries(who, given.get("staff_number", "")) or [{}])[-1]
+    return {"who": who, **{name: given.get(name) or last.get(name, "") for name in PERSONAL}}
+
+
+def _entry(line: bytes, number: int) -> dict[str, Any]:
+    try:
+        entry = unpacked(line)
+        return {**dict.fromkeys((*PERSONAL, "zone"), ""), **entry, "passed": entry["passed"]}
+    except (ValueError, KeyError, TypeError):
+        todo = Text("Correct or delete that line", "请改正或删除该行")
+        raise BadInput(
+            Text("The register is damaged", "培训记录已损坏"), where=f"{path()}:{number}", todo=todo
+        ) from None

@@ -1,0 +1,72 @@
+"""The mark for a drill: half for the patients' waiting, and half for how it was handled."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from lab.rehearsal.runner import Rehearsed
+from lab.results.report.table import reasons
+from lab.results.verdict import Outcome
+from lab.training.drills.drill import Drill
+from lab.training.drills.state import Event
+
+FULL, HALF, PASS = 100, 50, 60
+# Points for each: hint; step left out or out of turn; needless visit; the drill's own fault healed by the instructor.
+COSTS = {"hint": 10, "step": 10, "wasted": 15, "rescued": HALF}
+WASTED_S = 300  # added to the clock for a needless visit
+LATE, MOST_LATE = 2, 20  # points for each minute beyond par, and in all
+HOPELESS = 4  # times the allowed standstill: nothing is left of the patients' half
+
+
+@dataclass
+class TraineeWork:
+    """What the trainee did. began, ended: Unix time; standstill: seconds for which the desks that fared worst were
+    down; waited: seconds of all patients together; missed, early: clauses left out, or done out of turn."""
+
+    began: float = 0.0
+    ended: float = 0.0
+    solved: bool = False
+    standstill: float = 0.0
+    waited: float = 0.0
+    missed: list[str] = field(default_factory=list)
+    early: list[str] = field(default_factory=list)
+
+
+def grade(drill: Drill, work: TraineeWork, events: Sequence[Event], done: Rehearsed) -> dict[str, Any]:
+    """The result, as plain values. Lost data, a database opened twice or a run that cannot be judged give no points,
+    however quickly all looked well."""
+    harm = reasons(done.verdict) if done.verdict.verdict is not Outcome.PASS else []
+    counts = Counter(event.kind for event in events) + Counter(step=len(work.missed + work.early))
+    seconds = work.ended - work.began + WASTED_S * counts["wasted"]
+    costs = {name: cost * counts[name] for name, cost in COSTS.items()}
+    costs["late"] = min(MOST_LATE, round(LATE * max(0.0, seconds / 60 - drill.par)))
+    halves = {"waiting": _patients(work.standstill / drill.allowed_s), "handling": max(0, HALF - sum(costs.values()))}
+    solved = work.solved and not harm
+    points = sum(halves.values()) if solved else 0
+    return {
+        "solved": solved,
+        "passed": points >= PASS,
+        "points": points,
+        **halves,
+        "costs": {name: cost for name, cost in costs.items() if cost},
+        "hints": counts["hint"],
+        "looked": counts["looked"],
+        "seconds": round(seconds),
+        "standstill_s": round(work.standstill),
+        "waited_minutes": round(work.waited / 60),
+        "lost": done.verdict.figures.get("lost"),
+        "engine": done.verdict.engine,
+        "harm": harm,
+        "missed": work.missed,
+        "early": work.early,
+        "events": list(events),
+        "run": str(done.path),
+        "at": work.ended,
+    }
+
+
+def _patients(times_allowed: float) -> int:
+    return round(HALF * min(1.0, max(0.0, (HOPELESS - times_allowed) / (HOPELESS - 1))))

@@ -1,0 +1,98 @@
+"""Whether a drill is sound: its solution gets full marks, and its wrong way is not taken for one."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from collections.abc import Mapping
+from functools import partial
+from pathlib import Path
+
+from lab.core.errors import LabError, StepFailed
+from lab.core.settings import PROJECT
+from lab.core.text import VARIABLE, Language, Say, Text
+from lab.core.wait import pace, wait_until
+from lab.replica.provision import Lab
+from lab.training.drills.drill import Act, Drill
+from lab.training.drills.launcher import await_result, start
+from lab.training.drills.score import FULL
+from lab.training.drills.state import Room
+from lab.training.drills.steps import aliases, filled, resolve, servers
+from lab.training.drills.words import concerns
+
+PATIENCE = 600.0
+LOOK_AGAIN = 8.0  # seconds: a cluster needs a moment to react to a wrong command
+OF_THE_CLUSTER = ("3.1-one-node", "3.1-both-nodes")
+
+
+def selftest(lab: Lab, drill: Drill, say: Say, *more: Drill) -> list[str]:
+    """What is wrong with the drill; nothing where it is sound. more: others that are played in the same session, each
+    once the one before is solved; their trouble has one fault, and is added as an instructor does it. Raises
+    LabError."""
+    room, problems = Room.of(lab.settings), list[str]()
+    start(lab, drill, {"who": ""}, Language.EN, say)
+    try:
+        for one in (drill, *more):
+            names = room.facts()["names"] if one is drill else aliases(room.ask("add", **one.strikes[0]._asdict()), lab)
+            if not _play(lab, room, one, names, "done" if one is (drill, *more)[-1] else "check"):
+                problems.append(
+                    Text("the wrong way of {} counts as a solution", "{} 的错误做法被当成了解决").format(one.id)
+                )
+    except LabError as error:
+        room.ask("stop")
+        await_result(room)
+        return [*problems, error.line()]
+    result = await_result(room)
+    if result["points"] < FULL:
+        why = result["harm"] or result["missed"] + result["early"] or result["costs"] or f"{result['standstill_s']} s"
+        problems.append(Text("the solution gets {} points: {}", "参考处置只得 {} 分：{}").format(result["points"], why))
+    return problems
+
+
+def _play(lab: Lab, room: Room, drill: Drill, names: Mapping[str, str], finish: str) -> bool:
+    """Both ways, until the drill is solved; whether something was left to do after the wrong one. Raises LabError."""
+    for act in drill.wrong:
+        perform(lab, room, act, names)
+    pace(LOOK_AGAIN if drill.procedure in OF_THE_CLUSTER else 0)
+    refused = not room.ask("check")["solved"]
+    for act in drill.solution:
+        perform(lab, room, act, names)
+    what = Text("the solution of {} to show", "{} 的参考处置生效").format(drill.id)
+    wait_until(
+        lambda: room.ask(finish)["solved"], PATIENCE, what, interval=1, context=lambda: str(concerns(room.ask("check")))
+    )
+    return refused
+
+
+def perform(lab: Lab, room: Room, act: Act, names: Mapping[str, str]) -> None:
+    """Do what a trainee would. names: see `aliases`. Raises LabError."""
+    if act.call:
+        host, part = resolve(act.call, names)
+        room.ask("call", host=host, part=part)
+        wait_until(lambda: _engineer_has_left(room), PATIENCE, Text("the engineer to leave", "工程师离场"))
+    elif act.power:
+        *hosts, state = resolve(act.power, names)
+        room.ask("power", hosts=hosts, on=state == "on")
+    elif act.tell:
+        whom, message = resolve(act.tell, names)
+        room.ask("tell", whom=whom, message=message)
+    elif act.run:
+        _run(lab, filled(act.run, names))
+    for host in servers(act.at, names, lab):
+        typed = partial(lab.exec, host, ["bash", "-c", filled(act.do or act.until, names)], timeout=180)
+        wait_until(typed, PATIENCE, act.until, interval=1) if act.until else typed(check=False)
+
+
+def _engineer_has_left(room: Room) -> bool:
+    kinds = [event.kind for event in room.events()]
+    return kinds.count("engineer") == kinds.count("repaired") + kinds.count("wasted")
+
+
+def _run(lab: Lab, command: str) -> None:
+    path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
+    own = {**os.environ, "PATH": path, "LAB_NAME": lab.settings.name, VARIABLE: Language.EN}
+    words = ["bash", "-ec", command.replace(".lab/hospital", str(lab.settings.state))]
+    done = subprocess.run(words, cwd=PROJECT, env=own, input="", capture_output=True, text=True, timeout=PATIENCE)
+    if done.returncode:
+        raise StepFailed(Text("`{}` failed", "`{}` 执行失败").format(command), where=(done.stdout + done.stderr)[-600:])

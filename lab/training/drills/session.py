@@ -1,0 +1,273 @@
+"""The drill under way: trouble strikes while patients are at the desks, and lasts until the trainee has put it right.
+
+It is a rehearsal whose story waits for a person instead of a procedure, so the same ledger and checkers judge it.
+"""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from lab.core.errors import BadInput, LabError
+from lab.core.text import Say, Text
+from lab.core.wait import wait_until
+from lab.plan.limits import Limits
+from lab.rehearsal.context import Stage
+from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.people import People
+from lab.rehearsal.runner import rehearse
+from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.steady_state import forget_failures
+from lab.replica.docker.pressure import CpuPressure
+from lab.replica.faults import registry
+from lab.replica.health.runner import check_replica
+from lab.replica.provision import Lab
+from lab.replica.site.site import Site
+from lab.results.checkers.checker import DRILL
+from lab.results.checkers.judge import OVERLOADED
+from lab.results.report.follower import Follower
+from lab.training.drills import steps, words
+from lab.training.drills.course import fits
+from lab.training.drills.drill import Drill, require
+from lab.training.drills.engineer import ARRAY, Engineer
+from lab.training.drills.fallback import Elsewhere, elsewhere
+from lab.training.drills.score import TraineeWork, grade
+from lab.training.drills.shells import log_typed
+from lab.training.drills.spare_parts import PARTS
+from lab.training.drills.state import Room, packed
+from lab.training.drills.status_lights import lamp_of
+
+PATIENCE = 4 * 3600.0  # seconds; a trainee who went home
+NOTICED = 15.0  # seconds within which the trouble shows at every desk
+PERIOD = 2.0  # seconds between two looks at the desks and the shells
+
+
+def scenario_of(drill: Drill, site: Site) -> Scenario:
+    """The drill as a rehearsal: no limit on time, no lettered steps, patience with a machine that trainees share. site:
+    whose it is. Raises BadInput where that cannot have it."""
+    if not fits(drill, site):
+        what = Text("That is practised with the sample's application only", "该演练只能用示例医院的应用程序进行")
+        raise BadInput(what, where=drill.id)
+    limits = site.limits_for(Limits())
+    patient = Scenario(drill.procedure, drill.id, drill.strikes[0].target, limits, purpose=DRILL).unhurried()
+    return replace(patient, limits=replace(patient.limits, sample_gap_s=30.0))
+
+
+@dataclass
+class DrillSession:
+    """Keeps one drill going. elsewhere: where the patients are to be served, if not by the main system; idle: areas
+    whose desks are down; trouble: the drill's own (fault, host)."""
+
+    lab: Lab
+    drill: Drill
+    room: Room
+    work: TraineeWork = field(default_factory=TraineeWork)
+    elsewhere: Elsewhere | None = None
+    idle: set[str] = field(default_factory=set)
+    trouble: list[tuple[str, str]] = field(default_factory=list)
+    over: threading.Event = field(default_factory=threading.Event)
+    patience: float = PATIENCE
+    stage: Stage = field(init=False)
+    engineer: Engineer = field(init=False)
+
+    def run(self, say: Say) -> dict[str, Any]:
+        """From the opening of the desks to the result. Raises LabError, also if the trouble never began."""
+        done = rehearse(self.lab, scenario_of(self.drill, self.lab.hospital.site), self._story, say)
+        if done.error and not self.work.began:
+            raise done.error
+        return grade(self.drill, self.work, self.room.events(), done)
+
+    def _story(self, hospital: Hospital) -> None:
+        with elsewhere(self.drill.procedure, hospital.stage) as self.elsewhere:
+            active = hospital.stage.sampler.active
+            self.begin(hospital.stage)
+            with People(self.room.desk, self.answer):
+                self.room.note(began=self.work.began, names=steps.aliases(self.trouble, self.lab))
+                self._listen(active)
+            if self.elsewhere and self.work.solved:
+                self.elsewhere.finish()
+        if not self.work.solved:
+            self._tidy_up()
+        self.stage.disturbed = False  # the trainee has seen the desks served, or has given up
+
+    def begin(self, stage: Stage) -> None:
+        """Let the trouble strike, and start the clock. Raises LabError."""
+        self.stage, self.engineer = stage, Engineer(stage, self.drill, self.room, self.over)
+        for number, strike in enumerate(self.drill.strikes):
+            if number:
+                stage.await_service(settle=0)
+            self.trouble += self._strike(*strike)
+        self.engineer.undamaged = self.trouble if self.drill.repair == "not-needed" else []
+        self.work.began = self.work.ended = time.time()
+
+    def _listen(self, active: str | None) -> None:
+        """active: the node that had the database before the trouble."""
+        ledger, ended = Follower(self.stage.record.folder.path), False
+        while not ended:
+            idle, pressure = self.idle, CpuPressure()
+            ended = self.over.wait(PERIOD) or time.time() > self.work.began + self.patience
+            if (now := self.stage.sampler.active) not in (None, active):
+                self.room.log_event("opened", active := str(now))
+            self.watch(ledger)
+            if self.idle - idle and self._overload_may_explain(pressure):
+                self.room.log_event("busy")
+            log_typed(self.lab, self.room, self.work.began)
+            self.engineer.take_disks_in()
+        self.over.set()
+        self.room.note(ended=self.work.ended)
+        wait_until(lambda: not self.engineer.visits, 120, Text("the engineer to leave", "工程师离场"))
+
+    def _overload_may_explain(self, pressure: CpuPressure) -> bool:
+        """Desks that stop long after the last fault, on a machine that has no processor to spare."""
+        return (pressure.share or 0) >= OVERLOADED and self.stage.record.now() > self.stage.struck_at + 2 * NOTICED
+
+    def watch(self, ledger: Follower) -> None:
+        """Count the waiting. Departments telephone when their desks stop or work again; of the trouble's beginning
+        they have told in the ticket, if there was one."""
+        desks, self.work.ended = self.stage.desks, time.time()
+        halls = {name: hall for name, hall in ledger.look().items() if name in desks.used}
+        idle = {desks.orders.whose(name) for name, hall in halls.items() if hall.down_s}
+        in_the_ticket = self.room.facts()["announced"] and time.time() < self.work.began + NOTICED
+        for area in sorted(self.idle - idle if in_the_ticket else idle ^ self.idle):
+            self.room.log_event("idle" if area in idle else "served", area)
+        self.idle = idle
+        self.work.standstill = max((hall.standstill_s for hall in halls.values()), default=0.0)
+        self.work.waited = sum(hall.waited_s for hall in halls.values())
+
+    def _tidy_up(self) -> None:
+        """A trainee who gives up half-way through a procedure leaves servers off and programs stopped."""
+        with suppress(LabError):  # the steady state says what is left
+            self.stage.repair_and_start()
+            self.lab.await_boot(*(host.name for host in self.lab.topology.manned))
+            registry.heal_all(self.lab)
+
+    def answer(self, asked: Mapping[str, Any]) -> str:
+        """Do what `Room.ask` wants; the answer or the error, in both languages."""
+        requests: dict[str, Callable[..., Any]] = {
+            "check": self._state,
+            "hint": self._hint,
+            "call": self._call,
+            "power": self._power,
+            "tell": self._tell,
+            "done": self._done,
+            "stop": self.over.set,
+            "add": self._strike,
+            "heal": self._heal,
+        }
+        try:
+            if why := self.drill.without.get(asked["what"]):
+                raise BadInput(why)
+            return packed({"answer": requests[asked["what"]](**asked["detail"])})
+        except LabError as error:
+            return packed({"error": error.line()})
+
+    # ---- for the trainee
+
+    def _state(self) -> dict[str, Any]:
+        """desks: areas that are down; lamps: of the servers; missing: what else is lacking; solved: all is in order."""
+        status, hosts = check_replica(self.lab, measure=False), self.lab.topology.hosts.values()
+        stale = self.drill.procedure == "3.2.1-nightly-copy" and self._cause_left()
+        lamps = [
+            lamp_of(
+                one, status, self.engineer.broken(one.name).values(), alarmed=stale and one.server_class == "emergency"
+            )
+            for one in hosts
+        ]
+        state = {"desks": sorted(self.idle), "missing": [], "lamps": lamps, "active": status.active}
+        if self.elsewhere:
+            lacking = self.elsewhere.lacking()
+            return {**state, **lacking, "elsewhere": True, "solved": not any(lacking.values())}
+        well = not status.errors and not self.idle and all(lamp["well"] for lamp in lamps)
+        return {**state, "visits": list(self.engineer.visits), "solved": well and not self._cause_left()}
+
+    def _cause_left(self) -> bool:
+        site = self.lab.settings.site
+        return any(registry.fault_named(fault, site).shows(self.lab, host) for fault, host in self.stage.struck)
+
+    def _hint(self, text: str = "") -> str | None:
+        """The next one of the drill's; or the instructor's own words."""
+        given = [event.what for event in self.room.events() if event.kind == "hint"]
+        hint = text or next((hint for hint in self.drill.hints if hint not in given), None)
+        if hint:
+            self.room.log_event("hint", "", hint)
+        return hint
+
+    def _call(self, host: str, part: str) -> Text:
+        require(host, list(self.lab.topology.hosts), Text("server", "服务器"))
+        require(part, list(PARTS), Text("part", "部件"))
+        if self.elsewhere and self.lab.topology.host(host).server_class != "emergency":
+            return words.TOMORROW.format(host=host)
+        return words.COMING.format(host=host, part=PARTS[part].name, seconds=self.engineer.call(host, part))
+
+    def _power(self, hosts: list[str], on: bool) -> Text:
+        for host in hosts:
+            require(host, [*self.lab.topology.hosts, ARRAY], Text("server", "服务器"))
+        return words.LINES.join(self.engineer.power(host, on=on) for host in hosts)
+
+    def _tell(self, whom: str, message: str) -> Text:
+        said = self.elsewhere.tell(whom, message) if self.elsewhere else None
+        if isinstance(said, dict):
+            return (words.APPROVED if said["approved"] else words.SCREEN).format(**said)
+        if not said:
+            known = [host.name for host in self.lab.topology.hosts.values() if host.server_class == "appserver"]
+            if not (homes := [name for name in known if name in self.stage.desks.used]):
+                raise BadInput(
+                    Text("No call is needed: your clients use the service address", "无需通知：本院客户端使用服务地址")
+                )
+            require(whom, homes, Text("application server", "应用服务器"))
+            require(message, known, Text("application server", "应用服务器"))
+            self.stage.tell(whom, message)
+        self.room.log_event("told", whom, message)
+        return words.EVENTS["told"].format(where=whom, what=message)
+
+    def _done(self) -> dict[str, Any]:
+        """The state; if that is solved, the drill is over."""
+        state, names, events = self._state(), steps.aliases(self.trouble, self.lab), self.room.events()
+        if state["solved"]:
+            done = {
+                one.clause: steps.performed(
+                    self.lab, one, steps.servers(one.at, names, self.lab), events, self.work.began
+                )
+                for one in self.drill.owed
+            }
+            self.work.missed = [clause for clause, times in done.items() if times is None]
+            self.work.early = steps.out_of_turn({clause: times for clause, times in done.items() if times})
+            self.work.solved = True
+            self.over.set()
+        return state
+
+    # ---- for the instructor
+
+    def _strike(self, fault: str, target: str) -> list[tuple[str, str]]:
+        known, hosts = registry.fault_named(fault, self.lab.settings.site), self.stage.hosts_of(target)
+        for host in hosts:
+            require(host, known.hosts(self.lab.topology), Text("target", "对象"), where=fault)
+        before = len(self.stage.struck)
+        try:
+            self.stage.strike(fault, target, hosts)
+        except LabError:  # the trainee must not have to mend what never happened
+            del self.stage.struck[before:]
+            for host in hosts:
+                registry.heal(self.lab, fault, host)
+            raise
+        for host in hosts:
+            self.room.log_event("fault", host, fault)
+        return [(fault, host) for host in hosts]
+
+    def _heal(self, fault: str = "", host: str = "") -> list[tuple[str, str]]:
+        """One fault; by default all that were added to the drill's own."""
+        present = dict.fromkeys(self.stage.struck)
+        chosen = [one for one in present if (one == (fault, host) if fault else one not in self.trouble)]
+        if self.elsewhere and set(chosen) & set(self.trouble):
+            raise BadInput(words.TOMORROW.format(host=host))
+        for name, at in chosen:
+            self.stage.repair(name, host=at)
+            self.engineer.switch_on(at)
+            self.room.log_event("rescued" if (name, at) in self.trouble else "healed", at, name)
+        if chosen:
+            forget_failures(self.lab)
+        return chosen

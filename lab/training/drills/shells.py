@@ -1,0 +1,31 @@
+"""What the trainee types in `lab shell`, for the instructor and the debriefing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from lab.core.errors import LabError
+from lab.replica.provision import Lab
+from lab.training.drills.state import Event, Room
+
+HISTORY = "/root/.lab-shell"  # where `lab shell` has bash keep what is typed, each command after a line `#<Unix time>`
+
+
+def log_typed(lab: Lab, room: Room, began: float) -> None:
+    """Add to the drill's events what is new on the servers where a shell was opened."""
+    known = set(room.events())
+    for host in (path.name for path in room.shells.glob("*")):
+        with suppress(LabError):  # it is off or frozen
+            for event in _typed(host, lab.exec(host, ["cat", HISTORY], timeout=5).stdout):
+                if event.at >= began - 1 and event not in known:
+                    room.log_event(event.kind, host, event.what, event.at)
+
+
+def _typed(host: str, history: str) -> Iterator[Event]:
+    moment = 0.0
+    for line in history.splitlines():
+        if line.startswith("#") and line[1:].isdigit():
+            moment = float(line[1:])
+        else:
+            yield Event(moment, "typed", host, line)

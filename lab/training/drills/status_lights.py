@@ -1,0 +1,80 @@
+"""What lamps and a monitoring screen show of the servers: that something is wrong, and where, but never why."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TypedDict
+
+from lab.core.problems import Code
+from lab.core.text import Text
+from lab.core.topology import Host
+from lab.replica.docker.containers import SWITCHED_OFF
+from lab.replica.docker.status import HostStatus, LabStatus
+from lab.training.drills.spare_parts import PARTS
+
+GREEN = Text("green", "绿灯")
+AMBER = Text("amber: on, but not healthy", "黄灯：开着，但状态异常")
+SPARE = Text("off, as a spare should be", "冷备关机（正常）")
+OFF = Text("switched off, standby lamp lit", "已关机，待机灯亮")
+ROLES = {
+    "dbserver": Text("Database {}", "数据库 {}"),
+    "controller": Text("Controller {}", "控制器 {}"),
+    "disk": Text("Disk {}", "硬盘 {}"),
+    "emergency": Text("Emergency server", "应急服务器"),
+    "bmc": Text("Remote power switch", "远程电源管理"),
+    "outpatient": Text("Outpatient app", "门诊应用"),
+    "inpatient": Text("Ward app", "住院应用"),
+    "appserver": Text("Spare app", "备用应用"),
+}
+# The first things to ask any server of a class, whatever is the matter.
+ROUTINE = {
+    "dbserver": ("crm_mon -1", "lab-engine ready"),
+    "appserver": ("systemctl status haproxy ce@00 ce@01", "df -h"),
+    "emergency": ("lab-emergency status",),
+}
+
+
+class Lamp(TypedDict):
+    """One server from outside. look: commands with which to begin on it."""
+
+    host: str
+    role: str
+    lamp: str
+    well: bool
+    look: list[str]
+
+
+def role_of(host: Host) -> str:
+    """What the hospital calls a server."""
+    key = host.vars.get("serves", "appserver") if host.server_class == "appserver" else host.server_class
+    return ROLES.get(key, host.name).format(host.name.rpartition("-")[2].upper())
+
+
+def lamp_of(host: Host, status: LabStatus, broken: Collection[str], *, alarmed: bool = False) -> Lamp:
+    """broken: its parts that need the engineer. alarmed: it has a problem that `status` does not know."""
+    seen = next(one for one in status.hosts if one.name == host.name)
+    lamp = PARTS[max(broken)].lamp if broken else _power(seen) or _health(seen, status, alarmed)
+    look = list(ROUTINE.get(host.server_class, ())) if lamp is AMBER else []
+    return Lamp(host=host.name, role=role_of(host), lamp=lamp, well=lamp in (GREEN, SPARE), look=look)
+
+
+def _power(seen: HostStatus) -> Text | None:
+    if seen.state in SWITCHED_OFF:
+        return SPARE if seen.cold else OFF
+    if seen.state != "running":
+        return Text("on, but does not answer", "通着电，但无应答")
+    return Text("on; switch the spare off after use", "备用机开着，用完请关机") if seen.cold else None
+
+
+def _health(seen: HostStatus, status: LabStatus, alarmed: bool) -> Text:
+    disk = next((one.state for one in status.array.disks if seen.name == f"array-disk-{one.slot + 1}"), "in sync")
+    if disk == "rebuilding":
+        return Text("blinking: the mirror is being rebuilt", "闪烁：正在重建镜像")
+    codes = {error.code for error in status.errors if error.host == seen.name}
+    if seen.name == status.active and status.serving and _partner_is_off(status):
+        codes -= {Code.RESOURCE_STOPPED, Code.RESOURCE_FAILED}  # these are the other node's
+    return AMBER if alarmed or codes else GREEN
+
+
+def _partner_is_off(status: LabStatus) -> bool:
+    return any(host.name.startswith("dbserver") and host.state in SWITCHED_OFF for host in status.hosts)

@@ -1,0 +1,85 @@
+"""Whether and when the plan's steps were done, from the traces that they leave, whichever command did them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+
+from lab.core.text import Text
+from lab.replica.provision import Lab
+from lab.training.drills.drill import GradedStep, require
+from lab.training.drills.state import Event
+
+AT_ONCE = 2.0  # seconds between two steps that count as done together
+# The journal has every time but may have been rotated; the unit has the last time only.
+UNIT = """journalctl -q -o short-unix UNIT=haproxy.service JOB_TYPE={job} | cut -d' ' -f1
+systemctl show --timestamp=unix --value -p {stamp} haproxy"""
+TRACES = {
+    "backed-up": r"find /opt/oracle/admin/dpdump/ -name '*.dmp' -printf '%T@\n'",
+    "stopped": UNIT.format(job="stop", stamp="ActiveExitTimestamp"),
+    "started": UNIT.format(job="start", stamp="ActiveEnterTimestamp"),
+}
+POWER = {"switched-on": "StartedAt", "switched-off": "FinishedAt"}
+Struck = Sequence[Sequence[str]]  # (fault, host)
+
+
+def aliases(struck: Struck, lab: Lab) -> dict[str, str]:
+    """The servers that a drill's file calls `struck`, `struck2` and `other`."""
+    first, last = struck[0][1], struck[-1][1]
+    other = next(host.name for host in lab.topology.group("dbservers") if host.name != last)
+    return {"struck": first, "struck2": last, "other": other}
+
+
+def resolve(text: str, names: Mapping[str, str]) -> list[str]:
+    """The words of a text, with servers' names for their aliases."""
+    return [names.get(word, word) for word in text.split()]
+
+
+def filled(command: str, names: Mapping[str, str]) -> str:
+    """A command with servers' names for their `{aliases}`."""
+    return re.sub(r"\{(\w+)\}", lambda found: names.get(found[1], found[0]), command)
+
+
+def servers(text: str, names: Mapping[str, str], lab: Lab) -> list[str]:
+    """The servers of an `at`. Raises BadInput."""
+    hosts = [(lab.active() or "") if word == "active" else word for word in resolve(text, names)]
+    for host in hosts:
+        require(host, list(lab.topology.hosts), Text("server", "服务器"))
+    return hosts
+
+
+def performed(
+    lab: Lab, step: GradedStep, hosts: Sequence[str], events: Sequence[Event], began: float
+) -> list[float] | None:
+    """The Unix times at which the step was done; empty if it was, at an unknown time; None if it was left out."""
+    if step.there:
+        said = [lab.exec(host, ["bash", "-c", f"SINCE={int(began)}; {step.there}"], check=False) for host in hosts]
+        return None if any(one.status for one in said) else [at for one in said for at in _numbers(one.stdout)]
+    each = [[at for at in _traces(lab, str(step.done), host, events) if at >= int(began)] for host in hosts]
+    enough = any if step.done == "backed-up" else all  # one backup does for the pair
+    return sorted(at for times in each for at in times) if enough(each) else None
+
+
+def _traces(lab: Lab, done: str, host: str, events: Sequence[Event]) -> list[float]:
+    if done in POWER:
+        return [datetime.fromisoformat(lab.container(host).attrs["State"][POWER[done]]).timestamp()]
+    if done in TRACES:
+        return _numbers(lab.exec(host, ["bash", "-c", TRACES[done]], check=False).stdout)
+    return [one.at for one in events if one.kind == done and host == (one.what if done == "told" else one.where)]
+
+
+def _numbers(text: str) -> list[float]:
+    return [float(number) for number in re.findall(r"\d{10}(?:\.\d+)?", text)]
+
+
+def out_of_turn(done: Mapping[str, Sequence[float]]) -> list[str]:
+    """The fewest clauses without which the rest were done in order. done: each one's times, in the plan's order."""
+    chains: list[tuple[float, list[str]]] = [(0.0, [])]  # the latest time in a chain, and its clauses
+    for clause, times in done.items():
+        before = list(chains)
+        for at in times:
+            last, longest = max((one for one in before if one[0] <= at + AT_ONCE), key=lambda one: len(one[1]))
+            chains.append((max(last, at), [*longest, clause]))
+    in_turn = max((clauses for _, clauses in chains), key=len)
+    return [clause for clause in done if clause not in in_turn]

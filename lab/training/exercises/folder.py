@@ -1,0 +1,95 @@
+"""An exercise's folder: `exercise.yml`, the papers to print, and the secrets behind the cards' codes and TLS."""
+
+from __future__ import annotations
+
+import base64
+import hmac
+import os
+import secrets
+import ssl
+from dataclasses import dataclass
+from pathlib import Path
+
+import yaml
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+
+from lab.core.errors import BadInput
+from lab.core.settings import PROJECT
+from lab.core.text import Text, local
+from lab.core.yamlfile import read_yaml
+from lab.replica.docker.keys import Authority
+from lab.replica.site.site import Site
+from lab.training.exercises.programme import Programme, Seat
+from lab.training.exercises.words import words
+
+FILE = "exercise.yml"
+CODE_LETTERS = 12  # 60 bits, and short enough to type at a PC without a camera
+
+
+@dataclass(frozen=True)
+class Folder:
+    """One exercise."""
+
+    path: Path
+    programme: Programme
+
+    @classmethod
+    def read(cls, path: Path, site: Site) -> Folder:
+        """Raises BadInput."""
+        if not (file := path / FILE).is_file():
+            todo = Text("Run `lab exercise new`, or name its folder", "请运行 `lab exercise new`，或指定演练目录")
+            raise BadInput(Text("There is no exercise in this folder", "该目录中没有演练"), where=str(path), todo=todo)
+        return cls(path.resolve(), read_yaml(file, Programme).fits(site, str(file)))
+
+    @classmethod
+    def make(cls, path: Path, programme: Programme) -> Folder:
+        """A private folder, whose cards and secrets git ignores. Raises OSError."""
+        path.mkdir(parents=True, exist_ok=True, mode=0o700)
+        (path / ".gitignore").write_text("/secrets/\n/papers*/\n")
+        schema = os.path.relpath(PROJECT / "docs" / "schemas" / "exercise.json", path)
+        values = programme.model_dump(mode="json") | {"date": programme.date}
+        head = f"# yaml-language-server: $schema={schema}\n# {local(words('file.head'))}\n"
+        (path / FILE).write_text(head + yaml.safe_dump(values, allow_unicode=True, sort_keys=False), encoding="utf-8")
+        return cls(path.resolve(), programme)
+
+    @property
+    def papers(self) -> Path:
+        """What is printed. It holds the codes."""
+        return self.path / "papers"
+
+    def code(self, seat: Seat) -> str:
+        """The same every time, so that printed cards stay valid. Raises OSError."""
+        key = self._secret("cards", secrets.token_hex(32)).read_bytes()
+        return base64.b32encode(hmac.digest(key, seat.name.encode(), "sha256")).decode().lower()[:CODE_LETTERS]
+
+    def address(self, seat: Seat) -> str:
+        """What a card's QR code says. Raises OSError."""
+        return f"{self.programme.url}/c/{self.code(seat)}"
+
+    def certificate(self) -> Path:
+        """The server's key and certificate in one file, made on first use; a hospital may put its own there. Raises
+        BadInput, OSError."""
+        address = self.programme.address
+        path = self._secret(f"{address}.pem", "".join(Authority().issue("lab-exercise", address)))
+        try:
+            ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(path, password="")
+        except ssl.SSLError:
+            what = Text("The file is not a key with its certificate", "该文件不是配套的私钥和证书")
+            todo = Text("Put both into it as PEM, or delete it", "请写入 PEM 格式的私钥和证书，或删除该文件")
+            raise BadInput(what, where=str(path), todo=todo) from None
+        return path
+
+    def fingerprint(self) -> str:
+        """SHA-256 of the certificate, as a browser shows it. Raises as `certificate` does."""
+        own = x509.load_pem_x509_certificates(self.certificate().read_bytes())[0]
+        return own.fingerprint(hashes.SHA256()).hex(" ", 4)
+
+    def _secret(self, name: str, new: str) -> Path:
+        path = self.path / "secrets" / name
+        if not path.exists():
+            path.parent.mkdir(exist_ok=True, mode=0o700)
+            (part := path.with_suffix(".part")).touch(mode=0o600)
+            part.write_text(new)
+            part.rename(path)
+        return path

@@ -1,0 +1,157 @@
+"""The web server of the room. A card's code opens one seat, and a desk's seat one page of the hospital's application.
+
+Each role has a cookie of its own, so that one laptop can show the instructor's page and the big screen.
+"""
+
+from __future__ import annotations
+
+import json
+import secrets
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+import httpx
+from fastapi import FastAPI, Request
+from fastapi.responses import FileResponse, HTMLResponse, JSONResponse, PlainTextResponse, RedirectResponse, Response
+from pydantic import ValidationError
+from starlette.requests import ClientDisconnect
+
+from lab.core.errors import BadInput, LabError
+from lab.core.text import Text, local
+from lab.training.console.app import POLICY
+from lab.training.exercises.coordinator import ExerciseHall, PostedAction
+from lab.training.exercises.desk import StaffedDesk
+from lab.training.exercises.programme import Role, Seat
+from lab.training.exercises.views import FOLDER, Views
+from lab.training.exercises.words import words
+from lab.training.exercises.workplace import Values
+
+MOST_BYTES = 16_384  # of a request
+MOST_PARTS = 100  # lists and objects in it; this bounds the recursion of the ledger's readers
+COOKIE_SECONDS = 24 * 3600  # so that it outlives a closed browser; it is worthless once the exercise is over
+LOOKALIKES = str.maketrans("01", "ol")  # a code has neither digit
+FILES = ("exercise.css", "exercise.js")
+FRAMED = POLICY | {
+    "Content-Security-Policy": "default-src 'self'; frame-ancestors 'self'; form-action 'self'; base-uri 'none'"
+}
+
+
+class Forbidden(Exception):
+    """The request has no card's code for what it asks."""
+
+
+@dataclass
+class Gateway:
+    """codes: those of the cards. tokens: the cookies' values, which are new at each opening."""
+
+    hall: ExerciseHall
+    codes: Mapping[Seat, str]
+    tokens: dict[Seat, str] = field(init=False)
+    views: Views = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.tokens, self.views = {seat: secrets.token_urlsafe(24) for seat in self.codes}, Views(self.hall)
+
+    def app(self) -> FastAPI:
+        """Whatever is not a page of the exercise is taken for a request of a desk's page."""
+        app = FastAPI(docs_url=None, redoc_url=None, openapi_url=None, redirect_slashes=False)
+        app.add_route("/c/{code}", self._scan)
+        app.add_route("/", self._home)
+        app.add_route("/files/{name}", self._file)
+        app.add_route("/as/{role}", self._page, ["GET", "POST"])
+        app.add_route("/{path:path}", self._application, ["GET", "POST"])
+        for error in (Forbidden, 404, 405):
+            app.add_exception_handler(error, self._forbid)
+        app.add_exception_handler(LabError, self._refuse)
+        return app
+
+    async def _scan(self, http: Request) -> Response:
+        if not (seat := _find(self.codes, http.path_params["code"].lower().translate(LOOKALIKES))):
+            raise Forbidden
+        self.hall.join(seat)
+        answer = RedirectResponse(f"/as/{seat.role}", 303, POLICY)
+        answer.set_cookie(_cookie(seat.role), self.tokens[seat], COOKIE_SECONDS, secure=True, httponly=True)
+        return answer
+
+    async def _home(self, http: Request) -> Response:
+        return RedirectResponse(f"/as/{self._seat(http, *Role).role}", 303, POLICY)
+
+    async def _file(self, http: Request) -> Response:
+        self._seat(http, *Role)
+        if (name := http.path_params["name"]) not in FILES:
+            raise Forbidden
+        return FileResponse(FOLDER / name, headers=POLICY)
+
+    async def _page(self, http: Request) -> Response:
+        seat = self._seat(http, http.path_params["role"])
+        if http.method != "POST":
+            return HTMLResponse(self.views.page(seat), headers=POLICY)
+        try:
+            await self.hall.act(seat, PostedAction.model_validate(await _body(http)))
+        except ValidationError:
+            raise BadInput(words("refused.request")) from None
+        return Response(status_code=204, headers=POLICY)
+
+    async def _application(self, http: Request) -> Response:
+        desk, path = self.hall.desks[self._seat(http, Role.DESK)], http.scope["path"]
+        if http.method == "GET" and desk.workplace.reads(path):
+            return self._relayed(desk, path, await desk.read(path, http.url.query))
+        if http.method != "POST" or not (operation := desk.workplace.operation(path)):
+            raise Forbidden
+        if not (key := http.headers.get("idempotency-key")):
+            raise BadInput(words("refused.request"))
+        return self._relayed(desk, path, await desk.send(operation, path, key, await _body(http)))
+
+    def _relayed(self, desk: StaffedDesk, path: str, answer: httpx.Response | None) -> Response:
+        if path == desk.workplace.page and not (answer and answer.is_success):
+            return HTMLResponse(self.views.silent(), 504, FRAMED | {"Refresh": "5"})
+        if answer is None:
+            return JSONResponse({"error": {"code": "outcome_unknown", "message": ""}}, 504, FRAMED)
+        content = answer.content + ((FOLDER / "framed.css").read_bytes() if path.endswith(".css") else b"")
+        return Response(content, answer.status_code, FRAMED, answer.headers.get("content-type"))
+
+    def _seat(self, http: Request, *roles: str) -> Seat:
+        for role in roles:
+            if (seat := _find(self.tokens, http.cookies.get(_cookie(role), ""))) and seat.role == role:
+                return seat
+        raise Forbidden
+
+    async def _forbid(self, http: Request, error: Exception) -> Response:
+        return PlainTextResponse(
+            local(
+                Text("Please scan the code on your role card.", "请扫描您岗位卡上的二维码。"),
+                self.hall.programme.language,
+            ),
+            403,
+            POLICY,
+        )
+
+    async def _refuse(self, http: Request, error: Exception) -> Response:
+        said = local(str(error), self.hall.programme.language)
+        return JSONResponse({"error": {"code": "exercise", "message": said}}, 409, POLICY)
+
+
+def _cookie(role: str) -> str:
+    return f"__Host-{role}"
+
+
+def _find(known: Mapping[Seat, str], given: str) -> Seat | None:
+    return next((seat for seat, one in known.items() if secrets.compare_digest(one.encode(), given.encode())), None)
+
+
+async def _body(http: Request) -> Values:
+    """Only JSON, which a page of another site cannot send without asking first."""
+    if http.headers.get("content-type", "").partition(";")[0] != "application/json":
+        raise Forbidden
+    content = b""
+    try:
+        async for chunk in http.stream():
+            if len(content := content + chunk) > MOST_BYTES:
+                raise ValueError
+        if content.count(b"[") + content.count(b"{") > MOST_PARTS:
+            raise ValueError
+        values = dict(**json.loads(content))
+        json.dumps(values, ensure_ascii=False, allow_nan=False).encode()  # the ledger must be able to hold it
+    except (ValueError, TypeError, RecursionError, ClientDisconnect):
+        raise BadInput(words("refused.request")) from None
+    return values

@@ -1,0 +1,194 @@
+"""What is printed before an exercise: programme, script, sign-in sheet, role cards, observers' sheets, paper forms."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Iterator, Sequence
+from itertools import count
+from pathlib import Path
+
+from lab.core.plugins import load_plugin
+from lab.core.text import SEMICOLON, Say, Text, local, reader_language
+from lab.plan.catalogue import read_catalogue
+from lab.plan.paper.forms import Forms
+from lab.plan.paper.pack import pack_pdf
+from lab.training.dossier.form import Block, Form, FormTable, Heading, QrCode, fields, file_name, signatures, table
+from lab.training.dossier.record_forms import SIGN_IN_LINES
+from lab.training.dossier.word import write_word
+from lab.training.dossier.words import LINES, NONE, cells, cited, day, department_of, item_text, listed
+from lab.training.dossier.writer import write_pdf
+from lab.training.exercises import role_cards
+from lab.training.exercises.folder import Folder
+from lab.training.exercises.programme import CENTRE, Programme, Role, Seat
+from lab.training.exercises.words import words
+from lab.training.exercises.workplace import ExercisesPlugin
+
+PDF = "exercise.pdf"
+
+
+def write_papers(folder: Folder, forms: Forms, letterhead: Path, say: Say) -> Path | None:
+    """In the reader's language, whole or not at all. Earlier papers may have been edited, so they are moved aside;
+    returns where to. Raises LabError, OSError."""
+    programme = folder.programme
+    values = {"hospital": programme.hospital, "exercise": words("title.whole"), "date": day(programme.date)}
+    values |= {"title": words("title.whole"), "fingerprint": "", "digest": day(programme.date)}
+    with tempfile.TemporaryDirectory(dir=folder.path, prefix="papers-") as scratch:
+        (made := Path(scratch, "papers")).mkdir(mode=0o700)
+        say(Text("writing the papers", "正在生成演练材料"))
+        files = _files(folder, forms)
+        for name, pages in files.items():
+            write_word(made / name, pages, letterhead, values)
+        write_pdf(made / PDF, [page for pages in files.values() for page in pages], letterhead, values, say)
+        for name, desks in programme.departments.items():
+            if programme.level == 1 and forms[name]:
+                pack = pack_pdf(read_catalogue(), name, reader_language(), desks, forms=forms)
+                (made / f"{local(words('file.forms'))}-{local(department_of(name)).replace(' ', '-')}.pdf").write_bytes(
+                    pack
+                )
+        for file in made.iterdir():
+            file.chmod(0o600)
+        earlier = _move_aside(folder.papers)
+        made.rename(folder.papers)
+    return earlier
+
+
+def _move_aside(papers: Path) -> Path | None:
+    free = next(path for number in count(1) if not (path := Path(f"{papers}-{number}")).exists())
+    return papers.rename(free) if papers.exists() else None
+
+
+def _files(folder: Folder, forms: Forms) -> dict[str, list[Form]]:
+    programme = folder.programme
+    numbered = {"02": _programme(programme), "05": _script(programme, forms), "06": _sign_in(programme)}
+    files = {file_name(number): [Form(number, [*blocks])] for number, blocks in numbered.items()}
+    for title, watching in ((Text("role-cards", "岗位卡"), False), (Text("observers-sheets", "观察记录表"), True)):
+        seats = [seat for seat in programme.seats if (seat.role is Role.OBSERVER) is watching]
+        pages = [Form("", [*_card(folder, seat, forms)], words("card.title", seat.title)) for seat in seats]
+        files |= {f"{local(title)}.docx": pages} if pages else {}
+    return files
+
+
+def _overview(programme: Programme) -> Iterator[Block]:
+    departments = listed(map(department_of, [CENTRE, *programme.departments]))
+    about = (words("purpose"), words(f"scenario.{programme.level}"), words("kind.whole"), department_of(CENTRE))
+    yield Heading(Text("Overview", "演练概要"))
+    yield fields(words("overview.fields"), day(programme.date), programme.place, *about, departments)
+
+
+def _programme(programme: Programme) -> Iterator[Block]:
+    """Table A.2. Every participant may read it, so it does not say when the faults strike."""
+    yield words("source", "A.2")
+    yield from _overview(programme)
+    yield Heading(Text("Teams, roles and duties", "参演团队构成（单位、角色、职责分工）"))
+    members = {"command": programme.commander, "supervision": "", "evaluation": "", "technical": programme.centre}
+    members["execution"] = listed(map(department_of, programme.departments))
+    yield table(
+        Text("Group|Duty (proposed)|Names", "组别|职责（建议）|人员"),
+        (24, 42, 34),
+        [(*cells(words(f"group.{key}")), names) for key, names in members.items()],
+    )
+    yield Heading(Text("Content", "演练内容"))
+    course = (
+        words(f"scenario.{programme.level}"),
+        Text(
+            "Sign in; normal work; unannounced fault; report, assess, declare and switch; emergency work; "
+            "recovery; entry of forms; results and feedback.",
+            "扫码签到，正常接诊，不预告注入故障，报告、研判、宣布、切换，应急作业，恢复主系统，补录，讲评与反馈。",
+        ),
+        Text(
+            "A phone or PC for each seat on the network of {}; a projector; printed role cards and paper forms; pens.",
+            "每个岗位一部能访问 {} 的手机或电脑；投影；打印好的岗位卡和手工单；签字笔。",
+        ).format(programme.url),
+    )
+    rules = (words("programme.rules"), words("programme.abort"), words("programme.back"))
+    yield fields(words("programme.fields"), "", "", *course, *rules)
+    yield Heading(Text("Limits in minutes", "时限（分钟）"))
+    yield table(
+        Text("First patient served|Notice|Decide|Declare|Switch|Tell", "恢复接诊|发现|决策|宣告|切换|通告"),
+        (25, *[15] * 5),
+        [[f"{most:g}" for _, most in programme.minutes]],
+    )
+    yield signatures(Text("Prepared by|Approved by", "编制人|批准人"))
+
+
+def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
+    """Table A.6."""
+    yield words("source", "A.6")
+    yield from _overview(programme)
+    yield words("script.secret")
+    calm = (f"{programme.calm / 2:g}", f"{programme.calm:g}")
+    for part in role_cards.card(Role.COMMAND, programme.level, forms):
+        yield Heading(words(f"part.{part}"))
+        cue = words(f"cue.{part}", *calm, programme.trouble.ticket)
+        rows: list[Sequence[str]] = [(department_of(Role.INSTRUCTOR), NONE, cue)]
+        alike: dict[str, list[str]] = {}
+        for name in (Role.COMMAND.value, CENTRE, *programme.departments):
+            for item in role_cards.card(name, programme.level, forms).get(part, ()):
+                alike.setdefault(item, []).append(name)
+        rows += [(_whose(names, programme), _clause(item), _with_commands(item)) for item, names in alike.items()]
+        yield table(Text("Who|Clause|Action|Time", "角色|预案条款|动作|实际时刻"), (20, 13, 57, 10), rows)
+    yield Heading(Text("Injects", "突发情况"))
+    injects = [
+        (department_of(to), *cells(words(f"inject.{name}"))[1:])
+        for name, to in load_plugin(ExercisesPlugin).injects.items()
+    ]
+    yield table(Text("To|Inject|Expected", "对象|突发情况|预期处置"), (20, 40, 40), injects)
+
+
+def _sign_in(programme: Programme) -> Iterator[Block]:
+    yield FormTable(
+        (24, 76),
+        [
+            *zip(
+                cells(words("sign_in.head")), (words("title.whole"), day(programme.date), programme.place), strict=False
+            )
+        ],
+    )
+    names = {Role.COMMAND: programme.commander, Role.CENTRE: programme.centre}
+    rows = [
+        (names.get(seat.role, ""), seat.title, words(f"role.{seat.role}"))
+        for seat in programme.seats
+        if seat.role is not Role.SCREEN
+    ]
+    yield table(
+        Text("Name|Department|Role|In|Out|Signature", "姓名|科室|角色|签到时间|签退时间|签名"),
+        (16, 20, 18, 12, 12, 22),
+        rows,
+        blank=max(4, SIGN_IN_LINES - len(rows)),
+    )
+
+
+def _card(folder: Folder, seat: Seat, forms: Forms) -> Iterator[Block]:
+    programme = folder.programme
+    yield QrCode(folder.address(seat))
+    how = (words("card.scan"), folder.address(seat), words("card.warning", folder.fingerprint()))
+    yield FormTable((18, 82), [*zip(cells(words("card.fields")), (*how, words(f"card.{seat.role}")), strict=True)])
+    if seat.role is Role.OBSERVER:
+        for name in programme.watched_by(seat):
+            items = [item for part in role_cards.card(name, programme.level, forms).values() for item in part]
+            yield Heading(department_of(name))
+            yield table(
+                Text("Clause|Expected|Yes / no|Remark", "预案条款|应做到|是 / 否|备注"),
+                (13, 57, 12, 18),
+                [(_clause(item), item_text(item)) for item in items],
+            )
+    elif seat.role in (Role.DESK, Role.COMMAND, Role.CENTRE):
+        for part, items in role_cards.card(seat.department, programme.level, forms).items():
+            yield Heading(words(f"part.{part}"))
+            if part == role_cards.PAPER and seat.role is Role.DESK:
+                yield listed(words("card.form", form.title) for form in forms[seat.department][:1]) or words("no_form")
+            yield FormTable((18, 82), [(_clause(item), _with_commands(item)) for item in items])
+
+
+def _whose(names: Sequence[str], programme: Programme) -> str:
+    everybody = len(names) == len(programme.departments) > 1
+    return department_of("departments") if everybody else listed(map(department_of, names), SEMICOLON)
+
+
+def _clause(item: str) -> str:
+    return cited(item) if item in read_catalogue().clauses else NONE
+
+
+def _with_commands(item: str) -> str:
+    hands = read_catalogue().clause(item).hand if item in role_cards.OPENING else ()
+    return LINES.join([item_text(item), *(f"{hand.at[0]}# {hand.run}" for hand in hands if hand.run)])

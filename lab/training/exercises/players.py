@@ -1,0 +1,113 @@
+"""`lab exercise try`: simulated people take every seat, and do what the pages would ask of them."""
+
+from __future__ import annotations
+
+import asyncio
+import random
+import threading
+import uuid
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from lab.core.text import local
+from lab.core.wait import pace_async, wait_until_async
+from lab.results.checkers.afternoon import REPAIR
+from lab.training.exercises.coordinator import ExerciseHall
+from lab.training.exercises.desk import StaffedDesk
+from lab.training.exercises.programme import CENTRE, Role, Seat
+from lab.training.exercises.state import Step, System
+from lab.training.exercises.words import words
+
+THINKING = 4.0  # seconds for each thing that a simulated person does, on average
+FORMS = 2  # that each desk writes
+PATIENCE = 600.0
+
+
+@dataclass
+class Players:
+    """mend: does the information department's work in its shells; it blocks, and raises LabError."""
+
+    hall: ExerciseHall
+    mend: Callable[[], None]
+
+    async def play(self, over: threading.Event) -> None:
+        """The whole exercise, or until it is over. Raises LabError."""
+        tasks = [asyncio.create_task(one) for one in (self._lead(), *map(self._work, self.hall.desks.values()))]
+        while not over.is_set() and not any(task.done() for task in tasks):
+            await pace_async(0.1)
+        for task in tasks:
+            task.result() if task.done() else task.cancel()
+
+    async def _lead(self) -> None:
+        """The instructor, the information department and the command group."""
+        course, desks = self.hall.course, self.hall.desks.values()
+        course.begin()
+        await self._until(lambda: all(desk.served for desk in desks), "served")
+        while outage := course.next_outage:
+            course.hurry()
+            await self._handle(outage)
+        await self._declare(3)
+        await self._until(lambda: course.step is Step.BACK and self._all_served(), "back")
+        await self._until(lambda: not course.afternoon.forms().missing, "entered")
+
+    async def _handle(self, outage: str) -> None:
+        course = self.hall.course
+        noticed = "outage" if outage == REPAIR else "reported"  # some troubles of level 3 reach no desk
+        await self._until(lambda: course.afternoon.of(noticed, outage), "reported")
+        await self._think()
+        course.assess(Seat(Role.CENTRE, CENTRE), local(words("trial.said")))
+        if outage != REPAIR:
+            await self._declare(int(outage[-1]))
+        if course.system is not System.PAPER:
+            await asyncio.to_thread(self.mend)
+        await self._until(self._all_served, "served")
+
+    async def _declare(self, level: int) -> None:
+        await self._think()
+        said = local(words("trial.said"))
+        self.hall.course.declare(Seat(Role.COMMAND, Role.COMMAND), level, self.hall.programme.commander, said)
+
+    def _all_served(self) -> bool:
+        course = self.hall.course
+        working = (one for one in self.hall.desks.values() if one.system is not System.NONE)
+        return all(course.has("served", one.seat, course.change) for one in working)
+
+    async def _work(self, desk: StaffedDesk) -> None:
+        course, forms, key = self.hall.course, list[str](), ""
+        self.hall.join(desk.seat)
+        while True:
+            desk.attend()
+            await self._think()
+            if course.notice:
+                course.once("confirmed", desk.seat, course.notice)
+            case = desk.case
+            if case and case.system is not desk.system:
+                continue
+            if case and case.system is System.PAPER:
+                if len(forms) < FORMS:
+                    forms += desk.blank[:1]
+                    desk.write(case.patient.number, forms[-1] if forms else "")
+            elif case and (case.errand or case.stuck):
+                key = key if case.keys else uuid.uuid4().hex
+                if not await self._serve(desk, key):
+                    course.report(desk.seat)
+            elif not case and forms and course.step is Step.BACK:
+                desk.enter(forms.pop())
+
+    async def _serve(self, desk: StaffedDesk, key: str) -> bool:
+        if not (errand := desk.case and desk.case.errand):
+            return False
+        if errand.body is None:
+            answer = await desk.read(errand.path)
+        else:
+            answer = await desk.send(desk.workplace.operation(errand.path) or "", errand.path, key, errand.body)
+        return bool(answer and answer.is_success)
+
+    async def _think(self) -> None:
+        await pace_async(THINKING * random.uniform(0.5, 1.5))
+
+    async def _until(self, condition: Callable[[], object], what: str) -> None:
+        async def probe() -> bool:
+            return bool(condition())
+
+        await wait_until_async(probe, PATIENCE, words(f"trial.{what}"))

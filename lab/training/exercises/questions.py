@@ -1,0 +1,62 @@
+"""The ten questions of `lab exercise new`."""
+
+from __future__ import annotations
+
+import datetime
+import re
+from collections.abc import Callable
+from typing import Any
+
+from lab.core.errors import BadInput
+from lab.core.text import Language, Text, local, reader_language
+from lab.core.yamlfile import validated
+from lab.plan.letterhead import hospital_name
+from lab.replica.site.site import Site
+from lab.training.dossier.words import department_of, listed
+from lab.training.exercises.programme import Programme
+from lab.training.exercises.words import words
+from lab.training.exercises.workplace import workplaces
+
+Prompt = Callable[[str, str, BadInput | None], str]  # question, default, what was wrong with the last answer -> answer
+NOTICE = datetime.timedelta(days=14)
+NUMBERS = ("level", "desks", "observers")
+
+
+def ask(site: Site, prompt: Prompt) -> Programme:
+    """Each question is repeated until its answer fits. Raises BadInput for a hospital that can have no exercise."""
+    known = list(workplaces(site))
+    answers = {
+        "hospital": local(hospital_name() or site.title),
+        "date": str(datetime.date.today() + NOTICE),
+        "place": local(Text("Conference room", "会议室")),
+        "level": "1",
+        "departments": local(Text("all", "全部")),
+        "desks": "1",
+        "commander": local(Text("Vice president", "分管副院长")),
+        "centre": local(Text("Head of IT", "信息中心主任")),
+        "observers": "2",
+        "address": "127.0.0.1",
+    }
+    choices = listed(f"{number} " + department_of(name) for number, name in enumerate(known, 1)) + "\n"
+    for key, default in answers.items():
+        question, wrong = (choices if key == "departments" else "") + words(f"ask.{key}"), None
+        while True:
+            answers[key] = prompt(question, default, wrong).strip()
+            try:
+                programme = _programme(answers, known).fits(site)
+                break
+            except BadInput as error:
+                wrong = error
+    return programme
+
+
+def _programme(answers: dict[str, str], known: list[str]) -> Programme:
+    values: dict[str, Any] = {**answers, "language": reader_language()}
+    values |= {key: int(answers[key]) for key in NUMBERS if answers[key].isdecimal()}
+    names = {str(number): name for number, name in enumerate(known, 1)}
+    names |= {local(department_of(name), language): name for name in known for language in Language}
+    chosen = [one.strip() for one in re.split("[,，、]", answers["departments"]) if one.strip()]
+    everybody = answers["departments"] in (Text("all", "全部").en, Text("all", "全部").zh)
+    desks = values.pop("desks")
+    values["departments"] = {names.get(one, one): desks for one in (known if everybody else chosen)}
+    return validated(Programme, values)

@@ -1,0 +1,36 @@
+"""The lines of the role cards, taken from the plan. The desks' pages show the same lines, and observers tick them."""
+
+from __future__ import annotations
+
+from lab.plan.catalogue import read_catalogue
+from lab.plan.paper.forms import Forms
+from lab.plan.paper.pack import duties
+from lab.rehearsal.emergency.day import PROCEDURE
+from lab.training.exercises.programme import CENTRE, Role
+
+CALM, EMERGENCY, PAPER, BACK = "calm", "2", "1", "back"  # the parts of a card
+AFTERWARDS = ("3.2.1-Q", "4.2.2-3")
+OPENING = ("3.2.1-F", "3.2.1-G", "3.2.1-H", "3.2.1-I")
+LEADING = {
+    Role.COMMAND.value: {CALM: ["listen"], EMERGENCY: ["declare-2"], PAPER: ["declare-1"], BACK: ["declare-end"]},
+    CENTRE: {CALM: ["diagnose", "assess"], EMERGENCY: [*OPENING, "tell"], PAPER: ["assess-1"], BACK: []},
+}
+
+
+def card(department: str, level: int, forms: Forms) -> dict[str, list[str]]:
+    """Part -> its lines, down to this level: clauses of the plan, or keys of `lab.training.dossier.words.item_text`."""
+    parts = LEADING.get(department) or _of_a_desk(department, forms, on_paper=level == 1)
+    skipped = (EMERGENCY, PAPER)[3 - level :]
+    return {part: lines for part, lines in parts.items() if lines and part not in skipped}
+
+
+def _of_a_desk(department: str, forms: Forms, *, on_paper: bool) -> dict[str, list[str]]:
+    plan = read_catalogue()
+    emergency = [one.id for one in plan.procedure(PROCEDURE).clauses if one.who == department and not one.struck]
+    paper = [one.id for one in duties(plan, department, forms)]
+    return {
+        CALM: ["serve", "report"],
+        EMERGENCY: [one for one in emergency if one not in AFTERWARDS] or ["go-on"],
+        PAPER: [one for one in paper if one not in AFTERWARDS],
+        BACK: ["enter", "feedback"] if on_paper and forms[department] else ["feedback"],
+    }

@@ -1,0 +1,92 @@
+"""Keeping the room open: the listening socket, and the thread whose loop runs the web server and the desks."""
+
+from __future__ import annotations
+
+import asyncio
+import socket
+import threading
+from collections.abc import Awaitable, Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+
+import uvicorn
+
+from lab.core.errors import MachineNotReady
+from lab.core.text import Text
+from lab.core.wait import pace_async, wait_until
+from lab.training.exercises.coordinator import ExerciseHall
+from lab.training.exercises.folder import FILE, Folder
+from lab.training.exercises.gateway import Gateway
+from lab.training.exercises.listener import LimitedListener
+
+Work = Callable[[threading.Event], Awaitable[object]]  # lasts until the event is set
+LAST_ANSWERS = 8  # seconds for requests that are under way at the end
+
+
+def door(folder: Folder) -> LimitedListener:
+    """Bound to the programme's address, and not listening yet. Raises MachineNotReady."""
+    programme, made = folder.programme, LimitedListener()
+    made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    try:
+        made.bind((programme.address, programme.port))
+    except OSError as error:
+        made.close()
+        todo = Text(
+            "Change `address` or `port` in {}, and run `lab exercise print`",
+            "请修改 {} 中的 `address` 或 `port`，再运行 `lab exercise print`",
+        )
+        what = Text("The exercise cannot be served at {}", "无法在 {} 上提供服务").format(programme.url)
+        raise MachineNotReady(what, where=str(error.strerror), todo=todo.format(folder.path / FILE)) from None
+    return made
+
+
+@contextmanager
+def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
+    """The pages are served inside, and the port is closed after it. Raises LabError, OSError."""
+    app = Gateway(hall, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
+    certificate, bound = folder.certificate(), door(folder)
+    server = uvicorn.Server(
+        uvicorn.Config(
+            bound.watching(app),
+            ssl_certfile=certificate,
+            log_level="error",
+            access_log=False,  # it would hold the codes
+            server_header=False,
+            proxy_headers=False,
+            ws="none",
+            timeout_graceful_shutdown=LAST_ANSWERS,
+        )
+    )
+
+    async def serve(over: threading.Event) -> None:
+        task = asyncio.create_task(server.serve([bound]))
+        while not over.is_set() and not task.done():
+            bound.expire()
+            await pace_async(0.1)
+        server.should_exit = True
+        await task
+
+    with bound, running(hall, serve):
+        wait_until(lambda: server.started, 60, Text("the exercise's web server to start", "演练网页服务启动"))
+        yield
+
+
+@contextmanager
+def running(hall: ExerciseHall, work: Work) -> Iterator[None]:
+    """The work goes on in a loop of its own, and the ledger is complete after it. Raises what ended the work."""
+    over = threading.Event()
+
+    async def main() -> None:
+        try:
+            await work(over)
+        finally:
+            hall.close()
+            await hall.leave()
+
+    with ThreadPoolExecutor(1, "hall") as pool:
+        ended = pool.submit(asyncio.run, main())
+        try:
+            yield
+        finally:
+            over.set()
+            ended.result()

@@ -1,0 +1,166 @@
+"""The course of a running exercise: how far it is, what each role may do now, and the marks that this leaves."""
+
+from __future__ import annotations
+
+import random
+import threading
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+from typing import Any
+
+from lab.core.errors import BadInput
+from lab.results.checkers.afternoon import REPAIR, TO_EMERGENCY, TO_PAPER, Afternoon
+from lab.results.run_data import Mark
+from lab.training.exercises import role_cards
+from lab.training.exercises.programme import Programme, Seat
+from lab.training.exercises.words import words
+
+MOST_MARKS = 500  # of one seat
+
+
+class Step(StrEnum):
+    """In their order; from `working`, a further fault leads to `down` again."""
+
+    GATHERING = "gathering"
+    CALM = "calm"
+    DOWN = "down"
+    DECLARED = "declared"
+    WORKING = "working"
+    RETURNING = "returning"
+    BACK = "back"
+
+
+class System(StrEnum):
+    """What a desk works with."""
+
+    MAIN = "main"
+    EMERGENCY = "emergency"
+    PAPER = "paper"
+    NONE = "none"
+
+
+@dataclass
+class Course:
+    """Used by the web server's loop and by the session. now: the run's clock. change: the outage or return that is
+    being handled. counting: the change for which a served patient counts as "served again". notice: the last change
+    of which the desks were told. due: when the next fault strikes."""
+
+    programme: Programme
+    setting: Mapping[str, Any]
+    now: Callable[[], float]
+    step: Step = Step.GATHERING
+    level: int = 3
+    system: System = System.MAIN
+    change: str = ""
+    counting: str = ""
+    notice: str = ""
+    due: float | None = None
+    marks: list[Mark] = field(default_factory=list)
+    _lock: threading.Lock = field(default_factory=threading.Lock)
+
+    @property
+    def afternoon(self) -> Afternoon:
+        """What has happened so far."""
+        return Afternoon(self.marks, self.setting)
+
+    @property
+    def next_outage(self) -> str:
+        """What the next fault calls for; empty after the last."""
+        return next(iter(self.programme.outages[len(self.afternoon.of("outage")) :]), "")
+
+    @property
+    def part(self) -> str:
+        """Of the role cards."""
+        parts = {System.EMERGENCY: role_cards.EMERGENCY, System.PAPER: role_cards.PAPER}
+        return role_cards.BACK if self.step in (Step.RETURNING, Step.BACK) else parts.get(self.system, role_cards.CALM)
+
+    def note(self, kind: str, seat: Seat | None = None, clause: str = "", **detail: Any) -> None:
+        """Add a mark of this moment. Raises BadInput for a seat that floods the record."""
+        whose = {"department": str(seat.department)} if seat else {}
+        if seat and sum(one.name == seat.name for one in self.marks) >= MOST_MARKS:
+            raise BadInput(words("refused.flood"))
+        with self._lock:  # the timeline would take two marks of the same moment for one
+            time = round(max(self.now(), self.marks[-1].time + 0.001 if self.marks else 0), 3)
+            self.marks.append(Mark(time, kind, seat.name if seat else "", clause, detail={**whose, **detail}))
+
+    def has(self, kind: str, seat: Seat, change: str | None = None) -> bool:
+        """Whether this seat has done that."""
+        return any(one.name == seat.name for one in self.afternoon.of(kind, change))
+
+    def once(self, kind: str, seat: Seat, change: str, **detail: Any) -> None:
+        """A mark that a second tap does not repeat."""
+        if not self.has(kind, seat, change):
+            self.note(kind, seat, change=change, **detail)
+
+    def who(self, seat: Seat) -> str:
+        """The name that was given last at this seat."""
+        return next((one.detail["who"] for one in reversed(self.afternoon.of("signed")) if one.name == seat.name), "")
+
+    # ---- what people do; each raises BadInput if it is not the time for it
+
+    def begin(self) -> None:
+        """The instructor starts the clock of the first fault."""
+        if self.step is Step.GATHERING:
+            self.step = Step.CALM
+            self._schedule()
+
+    def hurry(self) -> None:
+        """The instructor does not wait for the clock."""
+        _require(self.due is not None, "no_fault")
+        self.due = self.now()
+
+    def report(self, seat: Seat) -> None:
+        """A desk reports that the system does not answer. Outside an outage that is a false alarm."""
+        self.once("reported", seat, self.change if self.step in (Step.DOWN, Step.DECLARED) else "")
+
+    def assess(self, seat: Seat, said: str) -> None:
+        """The information department tells the command group what has failed, and what it proposes."""
+        self.note("proposed", seat, change=self.change if self.step is Step.DOWN else "", who=self.who(seat), said=said)
+
+    def declare(self, seat: Seat, level: int, who: str, said: str) -> None:
+        """The command group declares level 2 or 1, or with 3 the end."""
+        _require(self.step not in (Step.RETURNING, Step.BACK), "over")
+        if level == 3:
+            mended = self.step is Step.WORKING or (self.change == REPAIR and self.afternoon.of("served"))
+            _require(mended and not self.next_outage, "not_mended")
+            self.change, self.counting, self.step = f"{self.level} to 3", "", Step.RETURNING
+        else:
+            _require(level < self.level, "declared")
+            _require(self.step is Step.DOWN and self.change == f"{self.level} to {level}", f"level_{level}")
+            self.level, self.step = level, Step.DECLARED
+        self.note("declared", seat, change=self.change, who=who, said=said)
+        if self.change == TO_PAPER:
+            self.switched(System.PAPER)
+
+    def require_emergency(self) -> None:
+        """Before the desks are told to use the emergency server."""
+        _require(self.step is Step.DECLARED and self.change == TO_EMERGENCY, "not_declared")
+
+    # ---- what the session does
+
+    def fault_comes(self) -> None:
+        """Just before it strikes."""
+        self.change, self.counting, self.due, self.step = self.next_outage, "", None, Step.DOWN
+        self.note("outage", change=self.change)
+
+    def fault_shows(self) -> None:
+        """From now on, a patient served by the main system proves that it was mended."""
+        if self.change == REPAIR:
+            self.counting = REPAIR
+
+    def switched(self, system: System) -> None:
+        """The desks work with this system now, and are told so."""
+        self.note("switched", change=self.change)
+        self.system, self.counting, self.notice = system, self.change, self.change
+        self.level, self.step = (3, Step.BACK) if system is System.MAIN else (self.level, Step.WORKING)
+        if self.step is Step.WORKING and self.next_outage:
+            self._schedule()
+
+    def _schedule(self) -> None:
+        self.due = self.now() + 60 * self.programme.calm * random.uniform(0.5, 1)
+
+
+def _require(condition: object, refusal: str) -> None:
+    if not condition:
+        raise BadInput(words(f"refused.{refusal}"))

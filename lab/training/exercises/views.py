@@ -1,0 +1,69 @@
+"""The pages of an exercise. Each is rendered whole; its script fetches it again, and replaces the changed sections."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
+
+from lab.core.plugins import load_plugin
+from lab.core.text import Text, local
+from lab.plan.catalogue import read_catalogue
+from lab.training.dossier import exercise_results
+from lab.training.dossier.words import cells, department_of, item_text
+from lab.training.drills.words import duration
+from lab.training.exercises import role_cards
+from lab.training.exercises.coordinator import ALLOWED, ExerciseHall
+from lab.training.exercises.programme import Seat
+from lab.training.exercises.state import Step
+from lab.training.exercises.words import words
+from lab.training.exercises.workplace import ExercisesPlugin
+
+FOLDER = Path(__file__).with_name("pages")
+
+
+@dataclass
+class Views:
+    """In the programme's language."""
+
+    hall: ExerciseHall
+    _pages: Environment = field(init=False)
+
+    def __post_init__(self) -> None:
+        language = self.hall.programme.language
+        self._pages = Environment(
+            loader=FileSystemLoader(FOLDER),
+            autoescape=True,
+            auto_reload=False,
+            undefined=StrictUndefined,
+            finalize=lambda value: local(value, language),
+        )
+        known: dict[str, Any] = {"hall": self.hall, "course": self.hall.course, "programme": self.hall.programme}
+        known |= {"plan": read_catalogue(), "results": exercise_results.results, "feedback": exercise_results.feedback}
+        known |= {
+            "lines": role_cards,
+            "injects": load_plugin(ExercisesPlugin).injects,
+            "allowed": ALLOWED,
+            "told": exercise_results.told,
+        }
+        self._pages.globals |= known | {"Text": Text, "w": words, "cells": cells, "state": self.state}
+        self._pages.filters |= {"department": department_of, "line": item_text, "duration": duration}
+
+    def page(self, seat: Seat) -> str:
+        """What this seat sees now. Call it in the web server's loop."""
+        if desk := self.hall.desks.get(seat):
+            desk.attend()
+        return self._pages.get_template(f"{seat.role}.html.j2").render(seat=seat, desk=desk)
+
+    def silent(self) -> str:
+        """In the place of a desk's page that did not come."""
+        return self._pages.get_template("silent.html.j2").render()
+
+    def state(self) -> str:
+        """What the whole room may know: that which was declared, and never that a fault has struck."""
+        course = self.hall.course
+        if course.step in (Step.GATHERING, Step.DECLARED, Step.RETURNING, Step.BACK):
+            return words(f"state.{course.step}")
+        return words(f"state.{course.system}")

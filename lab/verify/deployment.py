@@ -1,0 +1,119 @@
+"""Making a change on a running replica, taking it back, and what can be said of it without one."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+
+import oracledb
+
+from lab.core.capabilities import CAPABILITIES
+from lab.core.errors import StepFailed
+from lab.core.settings import PROJECT, Variables, merged
+from lab.core.text import SEMICOLON, Text
+from lab.rehearsal.final_reads import connect
+from lab.replica.guard import PROMISE
+from lab.replica.images.payload import make_payload
+from lab.replica.playbook import Event, review_playbook
+from lab.replica.provision import Lab
+from lab.replica.site.operation import statements_of
+from lab.replica.statements import excerpt, run_script, uncompiled
+from lab.verify.change import SITE, Change
+from standin.api import mistake
+
+DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
+GUARDED = re.compile(rf'(?<=")[^"]*{PROMISE}')
+
+
+def proofread(change: Change, engine: str) -> None:
+    """Read its SQL and playbooks, without a replica. Raises StepFailed with the first mistake."""
+    for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[engine].own_grammar else ()):
+        for statement in statements_of(script):
+            if error := mistake(statement):
+                raise StepFailed(error.text, where=excerpt(script, statement))
+    for playbook in filter(None, (change.playbook, change.back_playbook)):
+        if said := review_playbook(playbook):
+            raise StepFailed(said, where=playbook.name)
+
+
+def apply(lab: Lab, change: Change) -> None:
+    """Variables first, then the playbook, the SQL and the release. Raises StepFailed with what refused it."""
+    if change.variables:
+        _configure(lab, merged(lab.settings.variables, change.variables), change)
+    if change.playbook:
+        _play(lab, change.playbook)
+    if change.sql:
+        _run_sql(lab, change.sql)
+    if change.release:
+        _install(lab, change.release)
+
+
+def take_back(lab: Lab, change: Change, before: Variables) -> None:
+    """In the opposite order. before: the variables as they were. What has no way back of its own stays. Raises
+    StepFailed."""
+    if change.release:
+        _install(lab, PROJECT)
+    if change.back_sql:
+        _run_sql(lab, change.back_sql)
+    if change.back_playbook:
+        _play(lab, change.back_playbook)
+    if change.variables:
+        _configure(lab, before, change)
+
+
+def refusal(event: Event) -> str:
+    """The server's own words if this task failed, also where SQL*Plus reported an error and still exited with 0. A
+    task with `failed_when` or `ignore_errors` decides for itself."""
+    data, failed = event.get("event_data", {}), event["event"] in ("runner_on_failed", "runner_on_unreachable")
+    if guarded := GUARDED.search(json.dumps(data.get("res", {}), default=str)):  # no task may ignore the guard
+        return guarded[0]
+    if data.get("ignore_errors") or not (failed or event["event"] == "runner_on_ok"):
+        return ""
+    whole = data.get("res", {})
+    for result in [*(one for one in whole.get("results", ()) if isinstance(one, dict)), whole]:
+        said = DATABASE_ERROR.search(f"{result.get('stdout', '')}\n{result.get('stderr', '')}")
+        if said and (failed or "failed_when_result" not in result):
+            return said[0]
+        if failed and (result is whole or result.get("failed")):
+            return str(result.get("stderr") or result.get("msg") or result).strip().splitlines()[-1]
+    return ""
+
+
+def _play(lab: Lab, playbook: Path) -> None:
+    events: list[Event] = []
+    played = lab.apply(playbook, on_event=events.append, check=False)
+    refused = {said: event["event_data"] for event in events if (said := refusal(event))}
+    if refused:
+        places = (f"{said} ({playbook.name}: {at['task']}, {at['host']})" for said, at in refused.items())
+        raise StepFailed(SEMICOLON.join(places))
+    if not played.ok:
+        raise StepFailed(Text("{} broke off", "{} 中途停止").format(playbook.name), where=str(played.log))
+    if all(task.status == "skipped" for task in played.tasks):
+        todo = Text("Check its `hosts` and `when`", "请检查其中的 `hosts` 和 `when`")
+        raise StepFailed(
+            Text("No task ran on any server", "没有任何任务在服务器上执行"), where=playbook.name, todo=todo
+        )
+
+
+def _configure(lab: Lab, variables: Variables, change: Change) -> None:
+    """Only the servers that are concerned, by the roles that built them."""
+    lab.reconfigure(variables)
+    lab.apply(SITE, tags=("configure", "run"), limit=",".join(change.variables))
+
+
+def _install(lab: Lab, release: Path) -> None:
+    """One program after the other."""
+    payload = make_payload("app_server", release)
+    lab.apply(SITE, payload.variables() if payload else {}, tags=("bake", "configure", "run"), limit="appservers")
+
+
+def _run_sql(lab: Lab, script: Path) -> None:
+    """As the hospital's schema, statement by statement; what went before a refused one stays."""
+    try:
+        with connect(lab) as connection:
+            run_script(connection, script)
+            for problem in uncompiled(connection, [script]).values():
+                raise StepFailed(problem)
+    except oracledb.Error as error:
+        raise StepFailed(str(error).splitlines()[0], where=script.name) from None

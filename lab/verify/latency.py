@@ -1,0 +1,59 @@
+"""How long the desks wait for an answer: a lost index or a locked table shows here, and not in a server's outages."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from contextlib import suppress
+from statistics import median
+
+from lab.core.errors import CannotJudge
+from lab.core.text import Text
+from lab.rehearsal.runner import Rehearsed
+from lab.results.checkers.attempts import attempts, since_first
+from lab.results.run_data import Evidence, load_evidence
+from lab.verify.comparison import Difference, compare
+
+LEAST = 5  # answers of a run, for its median to say anything
+MARGIN = (0.5, 0.015)  # share of the median before, and seconds: a desk does not notice less
+
+
+def slower_answers(pairs: Sequence[tuple[Rehearsed, Rehearsed]]) -> list[str]:
+    """A line for each operation that is plainly slower, the worst first; none with too few pairs."""
+    medians = [(_medians(before), _medians(after)) for before, after in pairs]
+    operations = {name for before, _ in medians for name in before}
+    compared = {
+        name: compare(((one.get(name), other.get(name)) for one, other in medians), MARGIN) for name in operations
+    }
+    words = Text("{} is answered in {:.2f} s instead of {:.2f} s", "{} 的响应时间为 {:.2f} 秒，原为 {:.2f} 秒")
+    return [
+        words.format(name, median(one.after), median(one.before))
+        for name, one in sorted(compared.items(), key=lambda item: -item[1].difference)
+        if one.shift is Difference.SLOWER
+    ]
+
+
+def longest_wait(run: Rehearsed) -> tuple[float, str]:
+    """Seconds from a request's first attempt to its acknowledgement, and its operation. Raises CannotJudge."""
+    evidence = load_evidence(run.path)
+    waits = (
+        (min(attempt.ended, evidence.end) - begun, attempt.operation)
+        for begun, attempt in since_first(evidence.history)
+    )
+    return max(waits, default=(0.0, "nothing"))
+
+
+def _medians(run: Rehearsed) -> dict[str, float]:
+    """Operation -> seconds. The few answers that an outage delays hardly move a median."""
+    with suppress(CannotJudge):  # it left no ledger: the verdict says so
+        answers = _answers(load_evidence(run.path))
+        return {operation: median(times) for operation, times in answers.items() if len(times) >= LEAST}
+    return {}
+
+
+def _answers(evidence: Evidence) -> dict[str, list[float]]:
+    times: dict[str, list[float]] = defaultdict(list)
+    for attempt in attempts(evidence.history):
+        if not attempt.bad:
+            times[attempt.operation].append(attempt.seconds)
+    return times

@@ -1,0 +1,123 @@
+"""What a change may leave behind: settings of every server, and the database's structure and master data."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from itertools import groupby
+from typing import NamedTuple
+
+import oracledb
+
+from lab.core.text import Text
+from lab.rehearsal.final_reads import administer, connect
+from lab.replica.provision import Lab
+from lab.services.emergency.tables import business_tables
+
+ROWS = "ROWS"
+
+
+class Thing(NamedTuple):
+    """kind: in capitals for the database, such as COLUMN; otherwise the server whose setting it is."""
+
+    kind: str
+    name: str
+
+    @property
+    def words(self) -> str:
+        """`COLUMN PATIENTS.NAME`, `dbserver-a: /etc/motd`."""
+        if self.kind == ROWS:
+            return Text("rows of {}", "{} 的数据").format(self.name)
+        return f"{self.kind}{'' if self.kind.isupper() else ':'} {self.name}"
+
+
+Look = Mapping[Thing, str]  # its content, or a checksum
+
+# One line for each thing, `what<tab>content`: files, packages, units that start, the cluster's configuration.
+# Units by their links: `systemctl list-unit-files` takes a server two seconds.
+SETTINGS = r"""
+find /etc -type f ! -name hosts ! -name resolv.conf ! -name hostname ! -name '*.cache' ! -name machine-id \
+  -exec sha256sum {} + | sed -E 's/^([^ ]+) +(.*)/\2\t\1/'
+dpkg-query -W -f 'package ${Package}\t${Version}\n'
+find /etc/systemd/system -type l -printf 'unit %P\t%l\n'
+for part in resources constraints crm_config rsc_defaults; do
+  command -v cibadmin >/dev/null || break
+  sum=$(cibadmin --query --scope "$part" 2>/dev/null | grep -v last-lrm-refresh | sort | sha256sum)
+  printf 'cluster %s\t%s\n' "$part" "$sum"
+done
+"""
+STRUCTURE = {
+    "COLUMN": """SELECT table_name || '.' || column_name,
+                        data_type || ' ' || data_length || ' ' || data_precision || ' ' || data_scale || nullable
+                 FROM user_tab_columns""",
+    "INDEX": "SELECT table_name || '.' || index_name, uniqueness || ' ' || status FROM user_indexes",
+    "CONSTRAINT": """SELECT table_name || '.' || constraint_name, constraint_type || ' ' || status
+                     FROM user_constraints""",
+    "TRIGGER": "SELECT table_name || '.' || trigger_name, status, trigger_body FROM user_triggers",
+    "VIEW": "SELECT view_name, text FROM user_views",
+    "SYNONYM": "SELECT synonym_name, table_name FROM user_synonyms",
+    "SEQUENCE": "SELECT sequence_name, increment_by, cache_size FROM user_sequences",
+    "TABLE": "SELECT table_name, temporary FROM user_tables",
+}
+ADMINISTERED = (
+    "SELECT name, value FROM v$system_parameter",
+    "SELECT profile || '.' || resource_name, limit FROM dba_profiles",
+    "SELECT 'USER ' || username, profile || ' ' || account_status FROM dba_users",
+)
+SOURCE = "SELECT type, name, text FROM user_source WHERE type <> 'TRIGGER' ORDER BY name, type, line"
+SUBPROGRAM = re.compile(r'\b(?:PROCEDURE|FUNCTION)\s+"?([\w$#]+)', re.IGNORECASE)
+PACKAGE_END = re.compile(r'\bEND\b[\s\w$#"]*;\s*\Z', re.IGNORECASE)
+GONE, NEW, CHANGED = Text("gone", "已不存在"), Text("new", "新增"), Text("changed", "已改变")
+
+
+def look(lab: Lab) -> Look:
+    """All of it, on a lab at rest. Raises LabError, oracledb.Error."""
+    with ThreadPoolExecutor(4) as pool:
+        servers = list(pool.map(lambda host: _settings(lab, host.name), lab.topology.manned))
+    with administer(lab) as connection, connection.cursor() as cursor:
+        servers += [{Thing("database", name): value for name, value in cursor.execute(one)} for one in ADMINISTERED]
+    with connect(lab) as connection:
+        return {key: value for part in (*servers, schema(connection)) for key, value in part.items()}
+
+
+def differences(earlier: Sequence[Look], later: Sequence[Look]) -> dict[Thing, Text]:
+    """What is GONE, NEW or CHANGED on the second side alone; what the first one shares is the day's business."""
+    usual, own = map(_differences, earlier, later)
+    return {thing: how for thing, how in own.items() if thing not in usual}
+
+
+def _differences(before: Look, after: Look) -> dict[Thing, Text]:
+    unequal = (thing for thing in {**before, **after} if before.get(thing) != after.get(thing))
+    return {thing: GONE if thing not in after else CHANGED if thing in before else NEW for thing in unequal}
+
+
+def _settings(lab: Lab, host: str) -> Look:
+    text = lab.exec(host, ["sh", "-c", SETTINGS], timeout=60).stdout
+    pairs = (line.split("\t", 1) for line in text.splitlines() if "\t" in line)
+    return {Thing(host, name): value for name, value in pairs}
+
+
+def schema(connection: oracledb.Connection) -> Look:
+    """The structure, programs and master data of the connected user. Raises oracledb.Error."""
+    seen: dict[Thing, str] = defaultdict(str)
+    with connection.cursor() as cursor:
+        cursor.arraysize = 2_000
+        for kind, query in STRUCTURE.items():
+            seen |= {Thing(kind, name): " ".join(map(str, values)) for name, *values in cursor.execute(query)}
+        for (kind, name), lines in groupby(cursor.execute(SOURCE).fetchall(), lambda row: row[:2]):
+            for thing, text in _units(kind, name, "".join(text or "" for *_, text in lines)):
+                seen[thing] += f"{text.strip()}\n"
+        for table in sorted({one.name for one in seen if one.kind == "TABLE"} - set(business_tables(connection))):
+            rows = sorted(map(repr, cursor.execute(f'SELECT * FROM "{table}"', fetch_lobs=False)))
+            seen[Thing(ROWS, table)] = f"{len(rows)} {hash(tuple(rows))}"
+    return dict(seen)
+
+
+def _units(kind: str, name: str, source: str) -> Iterator[tuple[Thing, str]]:
+    """A package falls into its subprograms, since an application may call one of them and not another."""
+    head, *rest = SUBPROGRAM.split(PACKAGE_END.sub("", source)) if kind.startswith("PACKAGE") else [source]
+    yield Thing(kind.split()[0], name), head
+    for own, text in zip(rest[::2], rest[1::2], strict=True):
+        yield Thing("PROCEDURE", f"{name}.{own.upper()}"), text

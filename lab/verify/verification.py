@@ -1,0 +1,114 @@
+"""All of `lab verify`: make the change, compare, take it back, decide."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import UTC, datetime
+from functools import partial
+from pathlib import Path
+
+from lab.core.errors import StepFailed
+from lab.core.privacy import masked_error
+from lab.core.settings import LabSettings
+from lab.core.text import Say, Text
+from lab.plan.limits import Limits
+from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.scenario import Scenario
+from lab.replica.docker.lock import lab_lock
+from lab.results.checkers.checker import CHANGE
+from lab.results.store import dated_folder, private_runs
+from lab.verify.change import Change
+from lab.verify.checkouts import two_commits
+from lab.verify.coverage import unexercised
+from lab.verify.decision import APPLYING, TAKING_BACK, Report
+from lab.verify.deployment import apply, proofread, take_back
+from lab.verify.foreign_keys import unindexed_keys
+from lab.verify.leftovers import differences, look
+from lab.verify.pairs import ComparisonPlan, Pair, broke_off
+from lab.verify.sides import BuiltSide, for_a_pair, in_step, together, two_replicas, yielding
+from lab.verify.timeouts import too_long
+
+EXPECTED = Text(
+    "this usually takes {} minutes on two cores, and some more if the images have to be built",
+    "双核机器上通常需要 {} 分钟，如需构建镜像还会多几分钟",
+)
+
+
+def verify(change: Change, programme: ComparisonPlan, settings: LabSettings, say: Say, *, keep: bool = False) -> Report:
+    """Compare a replica with the change to one without. settings: of both. Raises LabError if they do not come up."""
+    report = Report(change, settings, programme, new_folder())
+    if refused := _refused(partial(proofread, change, settings.engine)):
+        return replace(report, refused=refused)
+    say(EXPECTED.format(programme.minutes))
+    with lab_lock(settings.twin("verify")), two_replicas(settings, report.folder, say, keep=keep) as (before, after):
+        if change.sql or change.playbook:
+            after.build()
+            say(Text("trying whether the change can be made at all", "先试一下变更能否执行"))
+            if refused := _refused(partial(apply, after.lab, change)):
+                return replace(report, refused=refused)
+        together(before.build, after.build)
+        _compare(report, before, after, say)
+    return report
+
+
+def verify_commit(
+    commit: str, programme: ComparisonPlan, settings: LabSettings, say: Say, *, keep: bool = False
+) -> Report:
+    """Compare this checkout with a commit, each rehearsed by its own code. Raises LabError if that is not possible."""
+    title = Text("this checkout instead of {}", "以当前代码替换 {}").format(commit)
+    report = Report(Change(title), settings, programme, new_folder())
+    say(EXPECTED.format(programme.minutes))
+    with lab_lock(settings.twin("verify")), two_commits(commit, settings, report.folder, say, keep=keep) as sides:
+        report.compared += programme.perform(sides[0], sides[1], say)
+    return report
+
+
+def new_folder() -> Path:
+    """For one comparison's runs, which lie too deep there for the trend and for other readers of `runs/`."""
+    return dated_folder(private_runs() / "verify", datetime.now(UTC))
+
+
+def _compare(report: Report, before: BuiltSide, after: BuiltSide, say: Say) -> None:
+    change, site = report.change, after.lab.hospital.site
+    looks = partial(together, partial(look, before.lab), partial(look, after.lab))
+    first, keys = looks(), unindexed_keys(after.lab)
+    report.applied, report.refused = _under_way(before, after, APPLYING, partial(apply, after.lab, change))
+    report.objections += too_long(change, site)
+    if report.refused or any(map(broke_off, report.applied)):
+        return
+    locks = Text(
+        "the foreign key {} has no index: Oracle locks the whole table", "外键 {} 没有索引，Oracle 会锁住整张表"
+    )
+    report.objections += map(locks.format, sorted(unindexed_keys(after.lab) - keys))
+    changed = looks()
+    report.compared += report.programme.perform(before, after, say)
+    report.unexercised += unexercised(change, site, differences(first, changed), changed[1])
+    back = partial(take_back, after.lab, change, report.settings.variables)
+    report.taken_back, report.back_refused = _under_way(before, after, TAKING_BACK, back)
+    if not report.back_refused and not any(map(broke_off, report.taken_back)):
+        report.left, report.looked_at = differences(first, looks()), len(first[1])
+
+
+def _under_way(before: BuiltSide, after: BuiltSide, what: str, work: Callable[[], None]) -> tuple[Pair, str]:
+    """Do it on one side while both serve the same patients; returns their runs, and what refused the work."""
+    refused: list[str] = []
+
+    def story(own: Callable[[], None], hospital: Hospital) -> None:
+        with hospital.disturbance(what):
+            refused.append(_refused(partial(yielding, own)))
+            hospital.stage.scenario.cue()
+
+    after.say(what)
+    limits = after.lab.hospital.site.limits_for(Limits())
+    scenario = for_a_pair(Scenario("3.1-one-node", what, limits=limits, purpose=CHANGE), seed=0)
+    sides = partial(before.perform, partial(story, lambda: None)), partial(after.perform, partial(story, work))
+    return Pair(*in_step(scenario, *sides)), max(refused, default="")
+
+
+def _refused(work: Callable[[], None]) -> str:
+    try:
+        work()
+    except StepFailed as error:
+        return masked_error(error.line())
+    return ""

@@ -1,0 +1,141 @@
+"""Your hospital on the emergency server: a copy is opened, clients work with it, and their day is carried over."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import ExitStack
+from dataclasses import replace
+from pathlib import Path
+
+import oracledb
+import pytest
+
+from lab.core.settings import LabSettings
+from lab.core.wait import wait_until
+from lab.replica.site.database import SiteDatabase
+from lab.replica.site.loader import read_site
+from lab.replica.site.operation import LEDGER
+from lab.replica.site.scaffold import make_site, proposals
+from lab.replica.workload.config import Orders, Pace
+from lab.replica.workload.process import Desks
+from lab.results.history import Record, acknowledged, read_history
+from lab.services.emergency.business import RAISE_BY, Merged, OpeningStep
+from lab.services.emergency.own import OwnBusiness, carry_over, numbers_to_reach, open_own
+from standin.tests.wire.server_thread import ServerThread
+
+LONG = 60  # seconds
+COPY = "COPY7"
+ENOUGH = 5  # operations of each kind
+
+
+@pytest.fixture
+def main(standin: ServerThread, tmp_path: Path) -> Iterator[SiteDatabase]:
+    """The example's schema, whose clients did some business, with a statement of its own for the opening."""
+    folder = tmp_path / "clinic"
+    make_site(folder, proposals(folder))
+    (folder / "emergency").mkdir()
+    (folder / "emergency" / "day.sql").write_text("DELETE FROM postings WHERE employee_id = 7;\n")
+    database = SiteDatabase(read_site(folder), standin.dsn, "Secret1", "manager")
+    database.ensure(anew=False)
+    yield database
+    dropped(database)
+
+
+@pytest.fixture
+def copy(main: SiteDatabase) -> Iterator[SiteDatabase]:
+    """The same tables under another account, as Data Pump brings them."""
+    database = replace(main, site=replace(main.site, owner=COPY))
+    database.ensure(anew=False)
+    yield database
+    dropped(database)
+
+
+def dropped(database: SiteDatabase) -> None:
+    with database.connect("system") as connection:
+        connection.cursor().execute(f"DROP USER {database.site.owner} CASCADE")
+
+
+def business(database: SiteDatabase) -> OwnBusiness:
+    """As the emergency server is told it."""
+    told = database.site.settings(LabSettings(name="clinic")).variables["emergency"]["emergency_server_own"]
+    return OwnBusiness(**json.loads(Path(told).read_text()))
+
+
+def asked(database: SiteDatabase, question: str) -> list[tuple[object, ...]]:
+    with database.connect() as connection, connection.cursor() as cursor:
+        return list(cursor.execute(question))
+
+
+def merged(copy: SiteDatabase, main: SiteDatabase) -> Merged:
+    with copy.connect() as theirs, main.connect() as ours:
+        return carry_over(theirs, ours, business(main), "B1")
+
+
+def worked(main: SiteDatabase, folder: Path) -> list[Record]:
+    """What the clients were told was done there; the main database is not asked for anything."""
+    module, own = replace(main, dsn="nowhere:1/X").clients_of_copy("emergency-server", main.dsn, COPY, main.password)
+    history = folder / "history.jsonl"
+    orders = Orders(epoch=time.monotonic(), history=str(history), pace=Pace(request_timeout=10), **own)
+    with Desks(orders, folder / "desks.log", module=module) as desks:
+
+        def enough() -> bool:
+            done = Counter(kind for _, kind in desks.acknowledged().elements())
+            return min(done["hire"], done["transfer"]) >= ENOUGH
+
+        wait_until(enough, LONG, "some operations of each kind")
+    return acknowledged(read_history(history))
+
+
+def test_a_day_at_the_copy_arrives_whole_and_once(main: SiteDatabase, copy: SiteDatabase, tmp_path: Path) -> None:
+    before = dict(asked(copy, "SELECT sequence_name, last_number FROM user_sequences"))
+    with copy.connect() as connection:
+        numbers = numbers_to_reach(connection)
+        for step in OpeningStep:  # each is repeated by the next one, and as a whole on a restart
+            open_own(connection, business(main), numbers, step)
+    after = dict(asked(copy, "SELECT sequence_name, last_number FROM user_sequences"))
+    assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, RAISE_BY)  # type: ignore[operator]
+    assert asked(copy, f"SELECT COUNT(*) FROM {LEDGER}") == asked(copy, "SELECT 0 FROM dual")
+    assert asked(copy, "SELECT COUNT(*) FROM postings WHERE employee_id = 7") == [(0,)]
+
+    done = worked(main, tmp_path)
+    first, again = merged(copy, main), merged(copy, main)
+    assert first.conflicts == () and first.new == again.already >= len(done) >= 2 * ENOUGH and again.new == 0
+    there = {row["op_key"] for row in main.final_rows({}, {})["operations"]}
+    assert {record.key for record in done} <= there
+    assert asked(main, "SELECT COUNT(*) FROM postings WHERE file_no <> 'initial'") == [(first.new,)]
+
+
+def test_what_the_main_database_refuses_is_left_to_a_person(
+    main: SiteDatabase, copy: SiteDatabase, tmp_path: Path
+) -> None:
+    with copy.connect() as connection:
+        open_own(connection, business(main), {}, OpeningStep.OPEN)
+    done = worked(main, tmp_path)
+    with main.connect() as connection, connection.cursor() as cursor:
+        cursor.execute("ALTER TABLE employees ADD CONSTRAINT nobody_new CHECK (id < 1000)")
+    first = merged(copy, main)
+    hired = {record.key for record in done if record.operation == "hire"}
+    assert hired <= {one.op_key for one in first.conflicts} and "ORA-02290" in first.conflicts[0].why
+    assert asked(main, f"SELECT COUNT(*) FROM {LEDGER} WHERE kind = 'hire'") == [(0,)], "and nothing half-done"
+    assert first.new >= ENOUGH
+
+
+def test_a_merge_that_loses_its_database_ends_and_is_run_again(
+    main: SiteDatabase, copy: SiteDatabase, tmp_path: Path
+) -> None:
+    with copy.connect() as connection:
+        open_own(connection, business(main), {}, OpeningStep.OPEN)
+    worked(main, tmp_path)
+    with ExitStack() as stack:
+        theirs, ours = stack.enter_context(copy.connect()), stack.enter_context(main.connect())
+        (number,) = ours.cursor().execute("SELECT SYS_CONTEXT('USERENV', 'SID') FROM dual").fetchone() or (0,)
+        with main.connect("system") as system, system.cursor() as cursor:
+            cursor.execute("SELECT serial# FROM v$session WHERE sid = :sid", sid=number)
+            (serial,) = cursor.fetchone() or (0,)
+            cursor.execute(f"ALTER SYSTEM KILL SESSION '{number},{serial}' IMMEDIATE")
+        with pytest.raises(oracledb.Error):
+            carry_over(theirs, ours, business(main), "B1")
+    assert merged(copy, main).new

@@ -1,0 +1,345 @@
+"""Your hospital against the whole stand-in: its schema, its clients' process, and what is read at the end."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import oracledb
+import pytest
+
+from lab.core.errors import BadInput, StepFailed
+from lab.core.wait import wait_until
+from lab.plan.limits import Limits
+from lab.replica import comparison
+from lab.replica.comparison import compare_copy, compare_merge, read_contents
+from lab.replica.health.checks.database import database_problems
+from lab.replica.site.database import SiteDatabase
+from lab.replica.site.loader import read_site
+from lab.replica.site.operation import LEDGER
+from lab.replica.site.reach import changed_by
+from lab.replica.site.scaffold import EXAMPLE, make_site, proposals
+from lab.replica.site.site import DATABASE
+from lab.replica.workload.config import Orders, Pace
+from lab.replica.workload.process import Desks
+from lab.results.checkers import data_kept
+from lab.results.checkers.attempts import Attempt, attempts
+from lab.results.history import Phase, acknowledged, read_history
+from lab.results.run_data import Evidence
+from lab.verify.leftovers import differences, schema
+from standin.tests.wire.server_thread import ServerThread
+
+LONG = 60  # seconds
+
+
+@pytest.fixture
+def database(standin: ServerThread, tmp_path: Path) -> Iterator[SiteDatabase]:
+    """The example's, without a schema yet."""
+    folder = tmp_path / "clinic"
+    make_site(folder, proposals(folder))
+    yield SiteDatabase(read_site(folder), standin.dsn, "Secret1", "manager")
+    with SiteDatabase(read_site(EXAMPLE), standin.dsn, "Secret1", "manager").connect("system") as connection:
+        connection.cursor().execute("DROP USER staff CASCADE")
+
+
+def with_file(database: SiteDatabase, name: str, text: str) -> SiteDatabase:
+    """The same, with another file."""
+    (database.site.folder / name).write_text(text)
+    return replace(database, site=read_site(database.site.folder))
+
+
+def count(database: SiteDatabase, table: str) -> int:
+    with database.connect() as connection, connection.cursor() as cursor:
+        cursor.execute(f"SELECT COUNT(*) FROM {table}")
+        return int(cursor.fetchone()[0])
+
+
+def clients_of(database: SiteDatabase, folder: Path) -> Desks:
+    """Their process, not at work yet."""
+    servers, history = {DATABASE: database.dsn}, str(folder / "history.jsonl")
+    orders = Orders(servers, time.monotonic(), history, "t1", 1, Pace(request_timeout=10), own=database.orders())
+    return Desks(orders, folder / "desks.log", module="lab.replica.site.clients")
+
+
+def test_the_schema_is_made_once_and_again_when_it_changes(database: SiteDatabase) -> None:
+    assert "made the schema" in database.ensure(anew=False)
+    assert database.ensure(anew=False) == database.ensure(anew=True) == ""
+    changed = with_file(database, "schema/030_more.sql", "INSERT INTO departments (id, name) VALUES (99, 'New');")
+    assert "keeping the data" in changed.ensure(anew=False)
+    assert count(changed, "departments") == 8
+    assert "made the schema" in changed.ensure(anew=True)
+    assert count(changed, "departments") == 9
+
+
+def test_a_schema_that_was_left_half_made_is_made_anew(database: SiteDatabase) -> None:
+    broken = with_file(database, "schema/015_broken.sql", "CREATE TABLE oops (id NUMBER REFERENCES nobody);")
+    with pytest.raises(StepFailed, match="015_broken.sql: CREATE TABLE oops"):
+        broken.ensure(anew=False)
+    (broken.site.folder / "schema" / "015_broken.sql").unlink()
+    assert "made the schema" in replace(broken, site=read_site(broken.site.folder)).ensure(anew=False)
+
+
+def test_trying_the_operations_leaves_nothing_behind(database: SiteDatabase) -> None:
+    database.ensure(anew=False)
+    before = count(database, "postings"), count(database, LEDGER)
+    database.try_out(print)
+    assert (count(database, "postings"), count(database, LEDGER)) == before
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "words"),
+    [
+        ("operations/x.sql", "/* every: 1 */ DELETE FROM nothing;", "operations/x.sql: the database refuses it"),
+        (
+            "operations/x.sql",
+            "/* every: 1 */ BEGIN\n UPDATE employees SET name = 'x';\n COMMIT;\nEND;\n/\n",
+            "operations/x.sql commits by itself",
+        ),
+        ("checks/x.sql", "SELECT id, name FROM departments;", r"checks/x.sql returns a row .*id 1, name \*\*\*\)"),
+        (
+            "operations/x.sql",
+            "/* {every: 1, binds: {a: SELECT id FROM employees WHERE id < 0}} */ DELETE FROM postings WHERE id = :a;",
+            "x.sql: a: its SELECT returns no row",
+        ),
+        (
+            "operations/x.sql",
+            "/* {every: 1, binds: {a: [2026-01-01]}} */ DELETE FROM postings WHERE file_no = :a;",
+            "x.sql: a: it is a date",
+        ),
+    ],
+)
+def test_what_cannot_work_is_said_before_the_rehearsal(
+    database: SiteDatabase, name: str, text: str, words: str
+) -> None:
+    wrong = with_file(database, name, text)
+    wrong.ensure(anew=False)
+    with pytest.raises(BadInput, match=words):
+        wrong.try_out(print)
+
+
+def test_every_operation_that_the_database_refuses_is_named_at_once(database: SiteDatabase) -> None:
+    wrong = with_file(database, "operations/x.sql", "/* every: 1 */ DELETE FROM nothing;")
+    (wrong.site.folder / "operations" / "y.sql").write_text("/* every: 1 */ DELETE FROM nowhere;")
+    wrong = replace(wrong, site=read_site(wrong.site.folder))
+    wrong.ensure(anew=False)
+    with pytest.raises(BadInput, match=r"operations/x.sql: .*ORA-00942.*operations/y.sql: .*ORA-00942"):
+        wrong.try_out(print)
+
+
+def test_every_acknowledged_operation_is_in_the_ledger_and_in_the_tables(
+    database: SiteDatabase, tmp_path: Path
+) -> None:
+    database.ensure(anew=False)
+    with clients_of(database, tmp_path) as clients:
+        wanted = clients.expected([DATABASE])
+        assert wanted == {(DATABASE, "hire"), (DATABASE, "transfer")}
+        wait_until(lambda: all(clients.acknowledged()[one] >= 5 for one in wanted), LONG, "five of each")
+    history = read_history(tmp_path / "history.jsonl")
+    assert {record.phase for record in history} == {Phase.INVOKE, Phase.OK}
+    done, final = {(record.key, record.operation) for record in acknowledged(history)}, database.final_rows({}, {})
+    assert {(row["op_key"], row["kind"]) for row in final["operations"]} == done
+    assert [row["rows"] for row in final["questions"]] == [0, 0]
+    assert count(database, "postings") == 200 + len(done)
+
+
+def test_what_was_on_paper_is_entered_once(database: SiteDatabase) -> None:
+    database.ensure(anew=False)
+    database.enter("hire", "paper-A01000001-hire", {"name": "Chen Min", "department": 3})
+    with pytest.raises(StepFailed, match="ORA-00001"):
+        database.enter("hire", "paper-A01000001-hire", {"name": "Chen Min", "department": 3})
+    assert count(database, "employees") == 201
+    assert [row["op_key"] for row in database.final_rows({}, {})["operations"]] == ["paper-A01000001-hire"]
+
+
+@pytest.mark.thorough
+def test_a_rule_of_the_applications_own_is_a_refusal_and_no_outage(database: SiteDatabase, tmp_path: Path) -> None:
+    rule = "BEGIN\n IF :amount > 10 THEN\n  RAISE_APPLICATION_ERROR(-20001, 'too much');\n END IF;\nEND;\n/\n"
+    own = with_file(database, "operations/charge.sql", f"/* {{every: 0.1, binds: {{amount: [5, 50]}}}} */ {rule}")
+    own.ensure(anew=False)
+    own.try_out(print)
+
+    def refused() -> list[Attempt]:
+        return [one for one in attempts(read_history(tmp_path / "history.jsonl")) if one.phase is Phase.FAIL]
+
+    with clients_of(own, tmp_path):
+        wait_until(refused, LONG, "a payment of 50")
+    assert all(one.refused and "too much" in one.error for one in refused())
+
+
+def test_empty_tables_get_rows_that_respect_types_keys_and_checks(database: SiteDatabase) -> None:
+    """Every kind of key, and a table that refers to itself."""
+    own = with_file(
+        database,
+        "schema/030_empty.sql",
+        """
+        CREATE TABLE wards (
+          code CHAR(3) PRIMARY KEY, name VARCHAR2(40) NOT NULL UNIQUE, head NUMBER(6) REFERENCES departments
+        );
+        CREATE TABLE stays (
+          id NUMBER(12) GENERATED BY DEFAULT AS IDENTITY PRIMARY KEY, ward CHAR(3) NOT NULL REFERENCES wards,
+          kind VARCHAR2(9) NOT NULL CHECK (kind IN ('PLANNED', 'URGENT')),
+          days NUMBER(3) NOT NULL CHECK (days BETWEEN 1 AND 99),
+          begun DATE NOT NULL, ended DATE, price NUMBER(10, 2) NOT NULL, after NUMBER(12) REFERENCES stays,
+          CHECK (ended >= begun)
+        );
+        CREATE TABLE notes (
+          stay NUMBER(12) REFERENCES stays, place NUMBER(2), text CLOB NOT NULL,
+          at TIMESTAMP DEFAULT SYSTIMESTAMP NOT NULL,
+          CONSTRAINT notes_pk PRIMARY KEY (stay, place)
+        );
+        """,
+    )
+    own = replace(own, site=replace(own.site, rows=50))
+    assert own.ensure(anew=False) == "made the schema of STAFF; 150 rows made for its empty tables"
+    assert [count(own, table) for table in ("wards", "stays", "notes", "departments")] == [50, 50, 50, 8]
+    assert count(own, "(SELECT DISTINCT kind FROM stays)") == 2
+
+
+def test_a_table_whose_rule_nobody_can_guess_is_named(database: SiteDatabase) -> None:
+    rule = "CREATE TABLE guarded (id NUMBER(9) PRIMARY KEY, CHECK (MOD(id, 97) = 98));"
+    own = with_file(database, "schema/030_guarded.sql", rule)
+    with pytest.raises(StepFailed, match=r"No row can be made for GUARDED \(ORA-02290.*Write its rows into a file"):
+        replace(own, site=replace(own.site, rows=5)).ensure(anew=False)
+
+
+def test_only_what_the_operations_and_their_triggers_touch_may_change(database: SiteDatabase) -> None:
+    counting = """CREATE TABLE moves (total NUMBER, note CLOB);
+INSERT INTO moves VALUES (0, 'x');
+CREATE TRIGGER moved AFTER INSERT ON postings BEGIN UPDATE moves SET total = total + 1; END;
+/
+"""
+    database = with_file(database, "schema/030_moves.sql", counting)
+    database.ensure(anew=False)
+    with database.connect() as connection:
+        before = database.snapshot(connection)
+
+        def damaged() -> set[str]:
+            state = {"tables": database.changes(before, database.snapshot(connection), [])}
+            return {text.partition(":")[0] for text in data_kept.check(Evidence({}, Limits(), state=state)).details}
+
+        database.enter("hire", "one", {"name": "Chen Min", "department": 3})
+        database.enter("transfer", "two", {"employee": 1000, "department": 2})
+        assert damaged() == set()
+        connection.cursor().execute("UPDATE employees SET name = 'Li' WHERE id = 1")
+        connection.cursor().execute("DELETE FROM postings WHERE id = (SELECT MIN(id) FROM postings)")
+        connection.cursor().execute("INSERT INTO departments VALUES (99, 'New')")
+        connection.commit()
+        assert damaged() == {"employees", "postings", "departments"}
+
+
+EXPORT = """\ufeffSET DEFINE OFF;
+PROMPT Creating R&D's programs
+CREATE OR REPLACE PROCEDURE early IS BEGIN late; END;
+/
+CREATE OR REPLACE PROCEDURE late IS BEGIN NULL; END;
+/
+CREATE OR REPLACE EDITIONABLE PACKAGE "STAFF"."PAY" IS PROCEDURE run; END;
+/
+CREATE OR REPLACE PACKAGE BODY pay IS PROCEDURE run IS BEGIN UPDATE employees SET slaary = 1; END; END;
+/
+SHOW ERRORS
+"""
+
+
+def test_an_export_is_taken_and_a_package_that_does_not_compile_is_blamed_on_its_file(database: SiteDatabase) -> None:
+    chinese = (
+        "\ufeff/*\nevery: 1\ntitle: 改名\nbinds: {姓名: [王芳]}\n*/\nUPDATE employees SET name = :姓名 WHERE id = 1;"
+    )
+    exported, said = with_file(with_file(database, "schema/030_pay.sql", EXPORT), "operations/name.sql", chinese), []
+    exported.ensure(anew=False)
+    exported.try_out(said.append)
+    assert len(said) == 2 and "PACKAGE BODY PAY" in said[1]
+    with pytest.raises(BadInput, match="ORA-00904.*030_pay.sql"):
+        with_file(exported, "operations/pay.sql", "/* every: 1 */ BEGIN pay.run; END;").try_out(print)
+
+
+def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDatabase) -> None:
+    database.ensure(anew=False)
+    looks = []
+    with database.connect() as connection:
+        for parts in ("PROCEDURE a;", "PROCEDURE a; PROCEDURE b;"):
+            connection.cursor().execute(f"CREATE OR REPLACE PACKAGE p IS {parts} END p;")
+            looks.append(schema(connection))
+    assert differences([{}, looks[0]], [{}, looks[1]]) == {("PROCEDURE", "P.B"): "new"}
+
+
+def test_the_holder_of_a_lock_and_an_expiring_password_are_named(
+    database: SiteDatabase, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def problems() -> list[str]:
+        async with oracledb.connect_async(database.dsn, user="system", password=database.administrator) as session:
+            return [f"{problem.code}:{problem.subject}" for problem in await database_problems(session, ["staff"])]
+
+    monkeypatch.setattr("lab.replica.health.checks.database.LOCK_HELD_S", 0)
+    database.ensure(anew=False)
+    assert asyncio.run(problems()) == []
+    with database.connect() as job, database.connect("system") as system:
+        system.cursor().execute("CREATE PROFILE brief LIMIT PASSWORD_LIFE_TIME 5")
+        system.cursor().execute("ALTER USER staff PROFILE brief")
+        job.cursor().execute("LOCK TABLE employees IN EXCLUSIVE MODE")
+        assert asyncio.run(problems()) == ["expiring:STAFF", "lock-held:STAFF.EMPLOYEES"]
+
+
+# Type -> a value, and one that is nearly the same.
+NEARLY_EQUAL = {
+    "CLOB": ("'report'", "'Report'"),
+    "NCLOB": ("'报告'", "NULL"),
+    "BLOB": ("HEXTORAW('00FF')", "HEXTORAW('00FE')"),
+    "BINARY_DOUBLE": ("1.5", "1.25"),
+    "NUMBER": ("0.12345678901234567890123", "0.12345678901234567890124"),
+    "TIMESTAMP WITH TIME ZONE": ("TIMESTAMP '2026-01-01 08:00:00 +08:00'", "TIMESTAMP '2026-01-01 08:00:00 +07:00'"),
+    "INTERVAL DAY TO SECOND": ("INTERVAL '1' SECOND", "INTERVAL '2' SECOND"),
+}
+
+
+@pytest.mark.parametrize("most_rows", [10_000, pytest.param(5, marks=pytest.mark.thorough)])
+def test_a_copy_is_compared_in_columns_of_every_type(
+    database: SiteDatabase, most_rows: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(comparison, "MOST_ROWS", most_rows)
+    database.ensure(anew=False)
+    kinds = {f"c{place}": kind for place, kind in enumerate(NEARLY_EQUAL)}
+    with database.connect() as connection, connection.cursor() as cursor:
+        cursor.execute(f"CREATE TABLE scans (id NUMBER PRIMARY KEY, {', '.join(map(' '.join, kinds.items()))})")
+        cursor.execute(f"INSERT INTO scans VALUES (1, {', '.join(pair[0] for pair in NEARLY_EQUAL.values())})")
+        cursor.execute("CREATE VIEW scanned AS SELECT id FROM scans")
+        source, writes = read_contents(connection), database.writes(connection)
+        assert not compare_copy(source, read_contents(connection, source), source, writes).differences
+        for column, kind in kinds.items():
+            cursor.execute(f"UPDATE scans SET {column} = {NEARLY_EQUAL[kind][1]}")
+        cursor.execute("UPDATE departments SET name = 'Other' WHERE id = 1")
+        cursor.execute("DROP VIEW scanned")
+        result = compare_copy(source, read_contents(connection, source), source, writes)
+    assert [entry["part"] for entry in result.differences] == ["(views)", "departments", "scans"]
+    assert result.differences[-1]["columns"] == list(kinds)
+
+
+@pytest.mark.thorough
+def test_copies_taken_while_clients_write_show_no_difference(database: SiteDatabase, tmp_path: Path) -> None:
+    database.ensure(anew=False)
+    with clients_of(database, tmp_path), database.connect() as connection:
+        readings, writes = [read_contents(connection)], database.writes(connection)
+
+        def enough() -> bool:
+            readings.append(read_contents(connection, readings[0]))
+            return len(readings) > 3 and len(readings[-1][LEDGER].rows) > 20
+
+        wait_until(enough, LONG, "twenty operations")
+    assert not any(compare_copy(readings[0], copy, readings[-1], writes).differences for copy in readings)
+
+
+def test_a_merge_must_keep_the_values_that_clients_entered(database: SiteDatabase) -> None:
+    database.ensure(anew=False)
+    with database.connect() as connection:
+        opened = read_contents(connection)
+        database.enter("hire", "first", {"name": "Chen Min", "department": 3})
+        copy, columns = read_contents(connection, opened), database.merged_columns(connection, opened)
+        connection.cursor().execute("UPDATE postings SET id = -id")  # the main database gives its own numbers
+        connection.cursor().execute("UPDATE employees SET name = 'Chen' WHERE name = 'Chen Min'")
+        connection.commit()
+        result = compare_merge(opened, copy, read_contents(connection, opened), columns)
+        assert changed_by(connection, ["DELETE FROM postings"]) == {"postings", LEDGER}
+    assert (result.compared, [entry["part"] for entry in result.differences]) == (3, ["employees"])

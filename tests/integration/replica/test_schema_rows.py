@@ -1,0 +1,54 @@
+"""What a backup lacks of the database is named, table by table: the role logical_backup's own question to both."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+import psycopg
+import pytest
+
+from lab.core.settings import ANSIBLE
+from standin.pg.bootstrap import create_user
+
+SCRIPT = ANSIBLE / "roles/logical_backup/files/schema-rows"
+Ask = Callable[..., str]
+
+
+@pytest.fixture
+def ask(postgres_dsn: str, tmp_path: Path) -> Ask:
+    """Runs the script where `sqlplus` is the stand-in's. COUNTED has 20 wards and 3 beds, its PROOF 18 wards."""
+    with psycopg.connect(postgres_dsn, autocommit=True) as connection:
+        for user, wards in (("COUNTED", 20), ("PROOF", 18)):
+            create_user(connection, user, "secret")
+            connection.execute(f"CREATE TABLE {user}.wards AS SELECT generate_series(1, {wards}) AS id")
+        connection.execute("CREATE TABLE counted.beds AS SELECT generate_series(1, 3) AS id")
+        connection.execute("ALTER TABLE counted.wards ADD PRIMARY KEY (id)")
+    sqlplus = tmp_path / "sqlplus"
+    sqlplus.write_text(f'#!/bin/bash\nexec {sys.executable} -m standin.tools.sqlplus "$@"\n')
+    sqlplus.chmod(0o755)
+    env = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}", "STANDIN_DSN": postgres_dsn}
+
+    subprocess.run(
+        [sqlplus, "-s", "/", "as", "sysdba"], input=b"GRANT SELECT ON counted.wards TO proof;\n", env=env, check=True
+    )
+
+    def run(*words: str, text: str = "") -> str:
+        command = ["bash", "-c", SCRIPT.read_text(), SCRIPT.name, *words]
+        return subprocess.run(command, input=text, env=env, capture_output=True, text=True, check=True).stdout
+
+    return run
+
+
+def test_what_a_backup_lacks_of_the_database_is_named(ask: Ask) -> None:
+    counted = ask("count", "COUNTED")
+    assert counted.startswith("BEDS 3\nWARDS 20\n")
+    assert ask("missing", "COUNTED", text=counted) == ""
+    assert ask("missing", "PROOF", text=counted).splitlines() == [
+        "BEDS: 3 rows in the database, 0 in the backup",
+        "WARDS: 20 rows in the database, 18 in the backup",
+        *(f"{kind}: 1 in the database, 0 in the backup" for kind in ("constraint", "grant", "index")),
+    ]

@@ -1,0 +1,114 @@
+"""A cashier's day at a PC, and the hospital it is handed over to."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+from lab.sample.cashier.audit import invoice_code
+from lab.sample.cashier.basedata import read_base_data
+from lab.sample.cashier.collection import Collected, collect, read_collected
+from lab.sample.cashier.desk import Parts
+from lab.sample.cashier.export import export
+from lab.sample.cashier.importer import Imported, Papers, import_collected
+from lab.sample.cashier.posting import paper_key
+from lab.sample.cashier.shiftreport import shift_report
+from lab.sample.cashier.shifts import Shift, open_shift
+from lab.sample.cashier.users import PcUser
+from tests.integration.sample.his.hospital import Hospital
+from tests.unit.sample.cashier.world import CENTRE, PASSWORD, World, sale
+
+
+@dataclass
+class Day:
+    """One PC on the worst day, and the hospital it hands over to."""
+
+    hospital: Hospital
+    world: World
+    parts: Parts
+    cashier: PcUser
+    sold: int = 0
+    reports: list[str] = field(default_factory=list)
+    copies: dict[int, str] = field(default_factory=dict)
+
+    def papers(self) -> Papers:
+        """Every report and invoice that was printed until now."""
+        return Papers(tuple(self.reports), invoices=dict(self.copies))
+
+    def sell(self, number: str, *drugs: int, **more: Any) -> dict[str, Any]:
+        """Charge two of each drug on the PC."""
+        by_drug = {item.drug_id: item.id for item in self.parts.data().items}
+        pharmacist = next(one.staff_no for one in self.parts.data().employees if one.duty == "PHARMACIST")
+        lines = more.pop("lines", tuple((by_drug[drug], 2) for drug in drugs))
+        paper: dict[str, Any] = {
+            "prescription_no": number,
+            "pharmacist": pharmacist,
+            "tendered": Decimal(10**6),
+            **more,
+        }
+        self.sold += 1
+        sold = self.parts.sales.charge(self.cashier, sale(self.sold, self.shift().next_no, lines, **paper))
+        self.copies[sold["invoice_no"]] = invoice_code(sold)
+        return sold
+
+    def take_back(self, kept: dict[str, Any], kind: str = "void") -> None:
+        """Void or refund one of the PC's invoices."""
+        self.shift()
+        witness = next(one for one in self.parts.data().employees if one.id != self.cashier.employee_id)
+        self.parts.reversals.reverse(self.cashier, kind, kept["invoice_no"], "wrong patient", witness.staff_no)
+
+    def entered(self, number: str, *drugs: int) -> int:
+        """The paper prescription, entered in the main system after recovery."""
+        lines = [{"drug_id": drug, "quantity": 2} for drug in drugs]
+        body = {"registration_id": self.hospital.registered()["id"], "lines": lines}
+        return int(self.hospital.post("/api/prescriptions", body, key=paper_key(number)).json()["id"])
+
+    def collected(self) -> Collected:
+        """The PC's file, after its shift was closed and the report printed."""
+        if shift := open_shift(self.parts.store, self.cashier):
+            self.parts.shifts.close(self.cashier, Decimal(0))
+            self.reports.append(shift_report(self.parts.store, shift.id).trail or "")
+        content = collect(self.parts.store, self.parts.identity, self.parts.audit, "centre")
+        return read_collected(content, self.world.public)
+
+    def imported(self, collected: Collected | None = None, papers: Papers | None = None) -> Imported:
+        """Step H with the price list of the day and every report that was printed."""
+        day = collected or self.collected()
+        prices = {self.parts.data().version: self.parts.data()}
+        with self.hospital.connect() as connection:
+            return import_collected(connection, day, prices, papers or self.papers())
+
+    def shift(self) -> Shift:
+        """The cashier's shift; another one where the last was closed."""
+        if (shift := open_shift(self.parts.store, self.cashier)) is None:
+            ((next_no,),) = self.parts.store.rows("SELECT next_no FROM shift ORDER BY id DESC LIMIT 1")
+            shift = self.parts.shifts.open(self.cashier, self.parts.data(), next_no, Decimal(0))
+        return shift
+
+    def asked(self, question: str) -> list[tuple[Any, ...]]:
+        with self.hospital.connect() as connection, connection.cursor() as cursor:
+            cursor.execute(question)
+            return list(cursor)
+
+
+BeginDay = Callable[..., Day]
+
+
+def day_of(hospital: Hospital, directory: Path, pc: int, first_no: int = 0, cashier_no: int = 0) -> Day:
+    """A PC whose cashier (the n-th of those with rolls) begins with this number, or with the next free one."""
+    world = World(directory, pc_no=pc)
+    with hospital.connect() as connection:
+        made = export(connection.cursor(), world.key, world.source)
+    desk = world.desk()
+    desk.log_on("centre", PASSWORD)
+    data = read_base_data(world.source.read_bytes(), world.key.public_key())
+    first_of = {roll.cashier_id: roll for roll in reversed(data.rolls)}
+    cashier = PcUser("main", "cashier", sorted(first_of)[cashier_no])
+    desk.add_user(CENTRE, cashier, PASSWORD)
+    parts = desk.parts()
+    parts.approval.approve("main", parts.base, world.code(made.version, f"PC{pc:03d}"), "Zhao")
+    parts.shifts.open(cashier, parts.data(), first_no or first_of[cashier.employee_id].next_no, Decimal(0))
+    return Day(hospital, world, parts, cashier)

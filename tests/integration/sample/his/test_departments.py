@@ -1,0 +1,198 @@
+"""The whole hospital at work: the simulated desks' own requests, carried out by the application on the stand-in."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import UTC
+from decimal import Decimal
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import pytest
+
+from lab.plan.areas import Area
+from lab.plan.limits import Limits
+from lab.replica.snapshot import Snapshot, read_snapshot
+from lab.replica.workload.client_pool import Hall, Station, Visit
+from lab.replica.workload.config import Pace
+from lab.results.history import Phase, Record
+from lab.results.run_data import Evidence
+from lab.sample.checkers import right_data
+from lab.sample.emergency.activation import open_emergency
+from lab.sample.emergency.merge import merge
+from lab.sample.his.audit import changes, final_rows
+from lab.sample.operations import PATHS
+from lab.sample.workload.inpatients import Inpatients
+from lab.sample.workload.outpatients import Outpatients
+from lab.sample.workload.patients import Patients
+
+from .hospital import Hospital, hospital_of_its_own
+
+VISITS = 15
+
+
+@pytest.fixture(scope="module")
+def hospital(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
+    with hospital_of_its_own(tmp_path_factory.mktemp("his") / "password") as hospital:
+        yield hospital
+
+
+@pytest.fixture(scope="module")
+def before(hospital: Hospital) -> Snapshot:
+    """With some earlier business."""
+    hospital.dispense(hospital.charge(hospital.prescribed()["id"]).json()["prescription_id"])
+    with hospital.connect() as session:
+        return read_snapshot(session)
+
+
+@pytest.fixture(scope="module")
+def history(hospital: Hospital, before: Snapshot) -> list[Record]:
+    """Fifteen patients of each area, one after the other, from desk to desk."""
+    return served(hospital, Outpatients, Inpatients)
+
+
+def served(hospital: Hospital, *areas: type[Hall]) -> list[Record]:
+    records: list[Record] = []
+    for kind in areas:
+        patients = Patients(hospital.desks, Random(1), 0.5)
+        hall: Hall = kind("appserver-1", "run", patients, Pace(), [])
+        stations = {station.line: station for station in hall.stations}
+        for number in range(1, VISITS + 1):
+            visit = {"visit": f"{kind.__name__}-{number}", "number": number}
+            asyncio.run(_walk(hospital, stations, visit, hall.stations[0].line, records))
+    return records
+
+
+async def _walk(
+    hospital: Hospital, stations: dict[str, Station], visit: Visit, line: str, history: list[Record]
+) -> None:
+    async def carry(operation: str, body: dict[str, Any], part: str = "") -> dict[str, Any]:
+        key = f"{visit['visit']}-{operation}{part}"
+        sent = Record(time.time(), Phase.INVOKE, line, operation, key, 1, "appserver-1", body)
+        answer = hospital.post(PATHS[operation], body, key=key)
+        assert answer.status_code == 201, f"{operation} {answer.text}"
+        response = dict(answer.json())
+        history.extend((sent, replace(sent, time=time.time(), phase=Phase.OK, request={}, response=response)))
+        return response
+
+    while line:
+        line = await stations[line].work(visit, 1, carry)
+
+
+def test_every_department_is_served(hospital: Hospital, history: list[Record]) -> None:
+    assert {record.operation for record in history} == set(PATHS)
+    assert {record.operation for record in history if record.key.startswith(Inpatients.__name__)} == {
+        "admit", "deposit", "order", "charge_day", "settle",
+    }  # fmt: skip
+    assert set(Area) == {"outpatient", "inpatient"}
+
+
+def judged(hospital: Hospital, before: Snapshot, history: list[Record], forged: str = "", **run: str) -> str:
+    """What the reference model says of the database now; the run's times are Unix times. forged: the table whose
+    oldest row is changed in the final reads alone."""
+    with hospital.connect() as session:
+        ((clock,),) = session.cursor().execute("SELECT SYSDATE FROM dual")
+        now = time.time()
+        after = read_snapshot(session)
+    tables, final = changes(before, after, [record.request for record in history]), final_rows(after, before)
+    if forged:
+        min(final[forged], key=lambda row: row["id"])["source"] = "forged"
+    zone = round((clock.replace(tzinfo=UTC).timestamp() - now) / 900) * 900
+    state = {"run": "run", "time": now, "unix": now, "zone": zone, "tables": tables}
+    evidence = Evidence(
+        {"started": "1970-01-01T00:00:00+00:00", **run}, Limits(), tuple(history), final=final, state=state
+    )
+    return "\n".join(right_data.check(evidence).details)
+
+
+def test_the_application_and_the_reference_model_agree(
+    hospital: Hospital, before: Snapshot, history: list[Record]
+) -> None:
+    assert judged(hospital, before, history) == ""
+    assert judged(hospital, before, [one for one in history if one.phase is Phase.INVOKE]) == "", "all in doubt"
+    assert judged(hospital, before, [], purpose="drill") == "", "all entered by a trainee"
+    assert "made by no operation" in judged(hospital, before, [])
+
+
+def test_the_final_reads_are_bound_to_the_rows_from_before(
+    hospital: Hospital, before: Snapshot, history: list[Record]
+) -> None:
+    assert "earlier rows in the final reads of invoices" in judged(hospital, before, history, "invoices")
+    assert "the final reads of triages are not of this run" in judged(hospital, before, history, "triages")
+
+
+def test_the_final_reads_do_not_grow_with_earlier_business(
+    hospital: Hospital, before: Snapshot, history: list[Record]
+) -> None:
+    with hospital.connect() as session:
+        now = read_snapshot(session)
+    assert {row["op_key"] for row in final_rows(now, before)["operations"]} == {one.key for one in history}
+    assert {name for name, rows in final_rows(now, now).items() if rows} == {"invoices", "refunds"}
+
+
+@pytest.mark.thorough
+def test_a_merged_day_and_the_reference_model_agree(tmp_path: Path) -> None:
+    with (
+        hospital_of_its_own(tmp_path / "main") as main,
+        hospital_of_its_own(tmp_path / "copy") as copy,
+        main.connect() as ours,
+        copy.connect() as theirs,
+    ):
+        main.registered()
+        before = read_snapshot(ours)
+        open_emergency(theirs, "Zhao")
+        history = [replace(one, server="emergency-server") for one in served(copy, Outpatients)]
+        merge(theirs, ours, "day")
+        assert judged(main, before, history) == ""
+
+
+def test_damage_to_what_the_desks_never_touched_is_named(
+    hospital: Hospital, before: Snapshot, history: list[Record]
+) -> None:
+    damages = {
+        "UPDATE patients SET name = 'Li' WHERE id = 199": "name Li instead of",
+        "UPDATE drugs SET strength = '1 kg' WHERE id = 3": "drug 3: strength 1 kg",
+        "UPDATE employees SET title = 'none' WHERE id = (SELECT MAX(id) FROM employees)": "title none",
+        "DELETE FROM dispensing_lines WHERE id = (SELECT MIN(id) FROM dispensing_lines)": "is missing",
+        "INSERT INTO insurance_types VALUES (99, 'X', 'x', 'x')": "insurance type 99 was made by no operation",
+    }
+    with hospital.connect() as session:
+        for statement in damages:
+            session.cursor().execute(statement)
+        session.commit()
+    said = judged(hospital, before, history)
+    assert [text for text in damages.values() if text not in said] == []
+    assert judged(hospital, before, history, purpose="change").endswith(": gone"), "a change may alter master data"
+
+
+def test_an_examination_is_charged_once_and_given_back_until_it_begins(hospital: Hospital) -> None:
+    cashier = hospital.desks["cashiers"][0]
+    items = hospital.programs[0].get("/api/examination-items").json()
+
+    def asked() -> dict[str, Any]:
+        body = {"registration_id": hospital.registered()["id"], "item_id": items[0]["id"]}
+        return dict(hospital.post("/api/examinations", body).json())
+
+    def answer(path: str, **body: Any) -> tuple[int, str]:
+        response = hospital.post(path, body)
+        return response.status_code, response.json().get("error", {}).get("code", "")
+
+    first, second = asked(), asked()
+    paid = hospital.post("/api/charges", {"examination_id": first["id"], "cashier_id": cashier}).json()
+    assert paid["examination_id"] == first["id"] and Decimal(paid["total"]) == Decimal(first["price"])
+    assert answer("/api/charges", examination_id=first["id"], cashier_id=cashier) == (409, "already_charged")
+    assert answer("/api/charges", examination_id=999_999, cashier_id=cashier) == (404, "not_found")
+    assert answer("/api/charges", cashier_id=cashier)[0] == 422
+    assert answer("/api/charges", examination_id=1, prescription_id=1, cashier_id=cashier)[0] == 422
+    own = [one["id"] for one in hospital.desks["technicians"] if one["department_id"] == first["department_id"]]
+    work = {"examination_id": first["id"], "technician_id": own[0]}
+    assert answer("/api/examination-acceptances", **work) == (201, "")
+    assert answer("/api/refunds", invoice_no=paid["invoice_no"], cashier_id=cashier) == (409, "examined")
+    paid = hospital.post("/api/charges", {"examination_id": second["id"], "cashier_id": cashier}).json()
+    assert answer("/api/refunds", invoice_no=paid["invoice_no"], cashier_id=cashier) == (201, "")
+    cancelled = {**work, "examination_id": second["id"]}
+    assert answer("/api/examination-acceptances", **cancelled) == (409, "examination_cancelled")

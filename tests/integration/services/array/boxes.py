@@ -1,0 +1,270 @@
+"""A whole array of processes on this machine's loopback: two disks, two controllers, and a server's paths to them."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager, suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from lab.services.array.console import ask_owner, owner_status
+from lab.services.array.metadata import DATA
+from lab.services.array.paths import Multipath, Work
+from lab.services.array.settings import HostSettings, Timing
+from lab.services.array.wire import ArrayError, Code, Command
+from tests.integration.services.array.ports import free_port
+
+SIZE = 16 << 20
+# Seconds, as lab.services.array.settings.Timing has them: what no test waits for is long, for a machine that is busy.
+TIMING = {
+    **{"disk": 60.0, "silent": 10.0, "worn": 10.0, "no_path": 60.0},
+    **{"lag": 0.2, "peer": 4.0, "path": 1.0, "ping": 0.1, "lease": 1.0, "idle": 0.5},
+}
+LONG = 60.0  # seconds
+LOCALHOST = "127.0.0.1"
+Values = dict[str, Any]
+
+
+@dataclass
+class Array:
+    """The processes by name (disk-1, disk-2, controller-1, controller-2), each with its settings and port. timing: what
+    is other than TIMING."""
+
+    folder: Path
+    timing: dict[str, float] = field(default_factory=dict)
+    ports: dict[str, int] = field(default_factory=dict)
+    processes: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.timing = {**TIMING, **self.timing}
+        names = ("disk-1", "disk-2", "controller-1", "controller-2")
+        self.ports = {name: free_port() for name in names}
+        for name in names[:2]:
+            self._settings(name, {"folder": str(self.folder / name), "size": SIZE + DATA})
+        for number, name in enumerate(names[2:], 1):
+            peer = f"controller-{3 - number}"
+            self._settings(
+                name,
+                {
+                    "name": name,
+                    "preferred": number == 1,
+                    "disks": [self.at("disk-1"), self.at("disk-2")],
+                    "peers": [self.at(peer)],
+                    "state": str(self.folder / name),
+                    "size": SIZE,
+                    "timing": self.timing,
+                },
+            )
+
+    def _settings(self, name: str, values: Values) -> None:
+        path = self.folder / f"{name}.json"
+        path.write_text(json.dumps({**values, "listen": [self.at(name)]}))
+
+    def wire(self, name: str, **values: Any) -> None:
+        """Give it other addresses, before it starts."""
+        path = self.folder / f"{name}.json"
+        path.write_text(json.dumps({**json.loads(path.read_text()), **values}))
+
+    def at(self, name: str) -> str:
+        """Where it listens."""
+        return f"{LOCALHOST}:{self.ports[name]}"
+
+    @property
+    def controllers(self) -> tuple[tuple[str, int], ...]:
+        """Both controllers' addresses."""
+        return tuple((LOCALHOST, self.ports[name]) for name in ("controller-1", "controller-2"))
+
+    def start(self, *names: str) -> None:
+        """Start these, or everything."""
+        for name in names or tuple(self.ports):
+            kind = name.split("-")[0]
+            command = [sys.executable, "-m", "lab.services.array", kind, str(self.folder / f"{name}.json")]
+            with (self.folder / f"{name}.log").open("ab") as log:
+                self.processes[name] = subprocess.Popen(command, stdout=log, stderr=log)
+
+    def kill(self, name: str) -> None:
+        """Power off."""
+        process = self.processes.pop(name)
+        process.kill()
+        process.wait(60)
+
+    def freeze(self, name: str) -> None:
+        """It answers nothing and holds everything."""
+        self.processes[name].send_signal(signal.SIGSTOP)
+
+    def thaw(self, name: str) -> None:
+        """It goes on where it was."""
+        self.processes[name].send_signal(signal.SIGCONT)
+
+    def stop(self) -> None:
+        """Everything off."""
+        for name in list(self.processes):
+            self.kill(name)
+
+    def platters(self, name: str) -> bytes:
+        """The LUN as this disk has it."""
+        return (self.folder / name / "platters").read_bytes()[DATA:]
+
+    def log(self, name: str) -> str:
+        """What it said."""
+        return (self.folder / f"{name}.log").read_text()
+
+    async def said(self, name: str, words: str) -> None:
+        """Wait until it has said this."""
+
+        async def look() -> Values:
+            if words not in self.log(name):
+                raise ArrayError(Code.IO, f"{name} has not said: {words}")
+            return {}
+
+        await until(look)
+
+    async def ask(self, op: str, **values: Any) -> Values:
+        """Ask the owner, waiting for one."""
+        return await until(lambda: ask_owner(self.controllers, {"op": op, **values}))
+
+    async def ask_disk(self, name: str, op: str, **values: Any) -> Values:
+        """Ask one disk."""
+        return await ask_owner(((LOCALHOST, self.ports[name]),), {"op": op, **values})
+
+    async def owner(self) -> Values:
+        """The owner's status, waiting for one."""
+        return await until(lambda: owner_status(self.controllers))
+
+    async def rebuilding(self) -> Values:
+        """The owner's status once the beginning of the second disk is rebuilt."""
+        return await self._owner_once(lambda status: bool(status["disks"][1]["rebuilt"]))
+
+    async def healthy(self) -> Values:
+        """The owner's status once every disk is in sync and nothing is in doubt."""
+        return await self._owner_once(lambda status: status["health"] == "healthy" and not status["regions_to_resync"])
+
+    async def _owner_once(self, fits: Callable[[Values], bool]) -> Values:
+        async def look() -> Values:
+            status = await self.owner()
+            if not fits(status):
+                raise ArrayError(Code.IO, str(status))
+            return status
+
+        return await until(look)
+
+
+class Cable:
+    """A way to one of the array's programs that can be pulled out and plugged in."""
+
+    def __init__(self, to: int) -> None:
+        self.to, self.port, self.plugged = to, free_port(), True
+        self._ends: list[asyncio.StreamWriter] = []
+
+    @property
+    def address(self) -> str:
+        """The end that is to be connected to."""
+        return f"{LOCALHOST}:{self.port}"
+
+    async def lay(self) -> None:
+        """Plugged in."""
+        self._server = await asyncio.start_server(self._join, LOCALHOST, self.port)
+
+    def pull(self) -> None:
+        """What was under way is lost, and no request gets through."""
+        self.plugged = False
+        while self._ends:
+            self._ends.pop().transport.abort()
+
+    async def _join(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        try:
+            if not self.plugged:
+                raise ConnectionError
+            there, away = await asyncio.open_connection(LOCALHOST, self.to)
+        except ConnectionError:
+            writer.transport.abort()
+            return
+        self._ends += [writer, away]
+        await asyncio.gather(_carry(reader, away), _carry(there, writer))
+
+
+async def _carry(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    with suppress(ConnectionError):
+        while data := await reader.read(1 << 20):
+            writer.write(data)
+            await writer.drain()
+    writer.transport.abort()
+
+
+async def until(look: Callable[[], Any], seconds: float = LONG) -> Values:
+    """Look again until it does not raise ArrayError."""
+    end = time.monotonic() + seconds
+    while True:
+        try:
+            return dict(await look())
+        except ArrayError:
+            if time.monotonic() > end:
+                raise
+            await asyncio.sleep(0.05)
+
+
+@dataclass
+class Server:
+    """A database server's end. acknowledged: offset -> the last bytes that were acknowledged there."""
+
+    multipath: Multipath
+    acknowledged: dict[int, bytes] = field(default_factory=dict)
+    longest: float = 0.0
+
+    async def io(self, command: Command, offset: int = 0, length: int = 0, body: bytes = b"") -> bytes | None:
+        """One read, write or flush; None after an error."""
+        answer: asyncio.Future[bytes | None] = asyncio.get_running_loop().create_future()
+        begin = time.monotonic()
+        self.multipath.submit(Work(command, offset, length, body, answer.set_result))
+        done = await asyncio.wait_for(answer, 2 * LONG)
+        self.longest = max(self.longest, time.monotonic() - begin)
+        return done
+
+    async def write(self, offset: int, body: bytes) -> bool:
+        """True: written and flushed, as a database does that commits."""
+        written = await self.io(Command.WRITE, offset, 0, body) is not None
+        done = written and await self.io(Command.FLUSH) is not None
+        if done:
+            self.acknowledged[offset] = body
+        return done
+
+    async def read(self, offset: int, length: int = 4096) -> bytes | None:
+        """What is there."""
+        return await self.io(Command.READ, offset, length)
+
+    async def lost(self) -> list[tuple[int, bytes, bytes]]:
+        """Offset, the beginning of what was acknowledged, and of what is there instead."""
+        there = [(at, body, await self.read(at, len(body)) or b"") for at, body in self.acknowledged.items()]
+        return [(at, body[:16], stored[:16]) for at, body, stored in there if stored != body]
+
+
+@asynccontextmanager
+async def server(array: Array, name: str = "a", **reserve: Any) -> AsyncIterator[Server]:
+    """A server that has reserved the LUN."""
+    await array.ask("reserve", initiator=name, **reserve)
+    async with connected(array, name) as one:
+        yield one
+
+
+@asynccontextmanager
+async def connected(array: Array, name: str) -> AsyncIterator[Server]:
+    """A server that uses the LUN, whether it is its own or not."""
+    nowhere = Path(os.devnull)
+    multipath = Multipath(HostSettings(name, array.controllers, nowhere, nowhere, Timing(**array.timing)))
+    watching = asyncio.ensure_future(multipath.run())
+    try:
+        await asyncio.wait_for(multipath.ready.wait(), LONG)
+        yield Server(multipath)
+    finally:
+        watching.cancel()
+        for path in multipath.paths:
+            if path.link is not None:
+                path.link.close()

@@ -1,0 +1,56 @@
+"""A connection that is lost in any turn of the event loop ends a call with an error, and never the process."""
+
+from __future__ import annotations
+
+import asyncio
+import subprocess
+import sys
+import time
+from contextlib import suppress
+
+import oracledb
+import pytest
+
+from lab.core.settings import PROJECT
+from lab.services.dbclient.driver_guard import guard_driver
+from standin.tests.wire.server_thread import ServerThread
+
+CALL_TIMEOUT = 0.05
+made: list[asyncio.Transport] = []
+
+
+class NotingLoop(asyncio.SelectorEventLoop):
+    async def create_connection(self, *arguments, **named):  # type: ignore[no-untyped-def]
+        wire, protocol = await super().create_connection(*arguments, **named)
+        made.append(wire)
+        return wire, protocol
+
+
+async def lose_connection(dsn: str, turns: int, *, timed_out: bool) -> None:
+    """So many turns after a call has begun, or after it has run out of time."""
+    connection = await oracledb.connect_async(user="his", password="secret", dsn=dsn)
+    connection.call_timeout = int(CALL_TIMEOUT * 1000)
+    wire, call = made[-1], asyncio.ensure_future(connection.ping())
+    if timed_out:
+        wire.pause_reading()
+        await asyncio.sleep(CALL_TIMEOUT / 5)
+        time.sleep(CALL_TIMEOUT)  # a busy machine
+    for _ in range(turns):
+        await asyncio.sleep(0)
+    wire.abort()
+    with suppress(oracledb.Error, OSError):
+        await call
+
+
+@pytest.mark.parametrize("moment", ["begun", "timed out"])
+def test_the_process_survives(server: ServerThread, moment: str) -> None:
+    command = [sys.executable, "-m", __name__, server.dsn, moment]
+    done = subprocess.run(command, cwd=PROJECT, capture_output=True, text=True, timeout=120)
+    assert done.returncode == 0, done.stderr
+
+
+if __name__ == "__main__":
+    guard_driver()
+    with asyncio.Runner(loop_factory=NotingLoop) as runner:
+        for turn in range(6):
+            runner.run(lose_connection(sys.argv[1], turn, timed_out=sys.argv[2] == "timed out"))

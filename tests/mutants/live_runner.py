@@ -1,0 +1,41 @@
+"""Planting breakages into the running replica, a rehearsal each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from lab.core.text import Say
+from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.runner import rehearse
+from lab.rehearsal.workload_session import WorkloadSession
+from lab.replica.provision import Lab
+from lab.results.verdict import Outcome
+from tests.mutants.live_mutant import LiveMutant
+from tests.mutants.stored_runner import Result
+
+
+def rehearse_mutants(lab: Lab, mutants: Sequence[LiveMutant], say: Say) -> Iterator[Result]:
+    """One result a mutant; the replica is put back after each. Raises LabError."""
+    for number, mutant in enumerate(mutants, 1):
+        say(f"breakage {number} of {len(mutants)}: {mutant.what}")
+        try:
+            yield rehearse_mutant(lab, mutant, say)
+        finally:
+            lab.reset(say)
+
+
+def rehearse_mutant(lab: Lab, mutant: LiveMutant, say: Say) -> Result:
+    """Break the replica, which stays broken but for what only `mend` puts back, and rehearse."""
+    scenario = mutant.scenario()
+
+    def story(hospital: Hospital) -> None:
+        mutant.prelude(hospital)
+        scenario.story(hospital)
+
+    try:
+        mutant.harm(lab)
+        done = rehearse(lab, scenario, story, say, WorkloadSession(module=mutant.desks))
+    finally:
+        mutant.mend(lab)
+    red = tuple(finding.checker for finding in done.verdict.findings if finding.verdict is Outcome.FAIL)
+    return Result(mutant, done.path, red, bool(set(mutant.checkers) & set(red)))

@@ -1,0 +1,22 @@
+"""What an operator looks at on a server."""
+
+from lab import Server
+
+DATA = "/opt/oracle/oradata"
+PROGRAMS = ("haproxy", "ce@00", "ce@01")
+
+
+def assert_has_the_database(host: Server) -> None:
+    assert host.mount_point(DATA).exists
+    assert host.run("lab-engine status").stdout.strip() == "open"
+    assert host.check_output("ss -Hltn sport = :1521"), "the listener's port is closed"
+
+
+def assert_stands_by(host: Server) -> None:
+    assert host.service("pacemaker").is_running
+    assert not host.mount_point(DATA).exists
+
+
+def running_programs(host: Server) -> tuple[str, ...]:
+    """Those of an application server's PROGRAMS that run."""
+    return tuple(name for name in PROGRAMS if host.service(name).is_running)

@@ -1,0 +1,213 @@
+"""The whole escalation in one rehearsal, level 3 to 2 to 1 and back.
+
+A part of the disk array fails, its repair fails and the data are gone for good (3.1.1, L); the outpatients go on with
+the emergency server (3.2.1) until the backbone network is lost too, and then with the cashiers' PCs and paper (3.3.1).
+The network comes back, then the main database, restored from the backup of step 3.1.1-C; both days are merged into it.
+"""
+
+from __future__ import annotations
+
+from concurrent.futures import Future
+from dataclasses import dataclass, field
+from datetime import datetime
+from threading import Event, Thread
+
+import httpx
+
+from lab.core.errors import StepFailed
+from lab.core.settings import ANSIBLE
+from lab.core.wait import wait_until
+from lab.rehearsal import array_power
+from lab.rehearsal.context import SILENCE_SECONDS, Stage, Step
+from lab.rehearsal.emergency.day import DECLARER
+from lab.rehearsal.offline import ANNOUNCER
+from lab.rehearsal.targets import Strike, Target
+from lab.replica.docker.array import HEALTHY, array_status, console_status
+from lab.replica.faults import disks_lost
+from lab.replica.playbook import run_playbook
+from lab.sample.desktop_day import DesktopDay
+from lab.sample.emergency_day import OutpatientsDay
+
+RESTORE = ANSIBLE / "restore.yml"
+LOST, CUT = Strike("disks-lost", Target.ARRAY), Strike("cut-lan", Target.EVERYTHING)
+TO_EMERGENCY, TO_DESKTOP, FROM_DESKTOP, TO_MAIN = "3 to 2", "2 to 1", "1 to 2", "2 to 3"
+ARRAY_SECONDS = 60.0
+DAY_SECONDS = 3_600.0  # for everything that the people on paper wait for
+
+
+@dataclass
+class WorstDay:
+    """What people do on three levels, each phase of a change put on the timeline. on_paper: the whole of 3.3.1, in a
+    thread of its own."""
+
+    stage: Stage
+    emergency: OutpatientsDay
+    desktop: DesktopDay
+    on_paper: Future[None] = field(default_factory=Future)
+    _network_back: Event = field(default_factory=Event)
+    _main_back: Event = field(default_factory=Event)
+    _over: bool = False
+    _backup_on: str = ""
+    _since: dict[str, float] = field(default_factory=dict)
+
+    def close(self) -> None:
+        """Stop waiting for the main system."""
+        self._over = True
+        self._main_back.set()
+
+    # ---- level 3: the repair of the array fails
+
+    def close_for_the_night(self) -> str:
+        """What is done between the backup and the stop of the applications would not be in the backup."""
+        self._backup_on = self.stage.sampler.active or ""
+        self.stage.desks.close()
+        return "tonight; every desk is closed before the backup begins"
+
+    def find_the_disks_blank(self) -> str:
+        topology = self.stage.lab.topology
+        array_power.start(self.stage.lab)
+        disks = [host.name for host in topology.group("disks")]
+        self._since["lost"] = self.stage.strike(*LOST, disks, kind="loss")
+        wait_until(lambda: not console_status(topology).disks, ARRAY_SECONDS, "the array to report its disks as lost")
+        return "both disks are blank: the array reports its data as lost"
+
+    # ---- level 2: the emergency server
+
+    def go_down_to_paper_and_back(self) -> str:
+        """Step L: the whole of 3.2.1, and then the end of 3.3.1."""
+        lost = "; ".join(array_status(self.stage.lab.topology).concerns)
+        self._phase(TO_EMERGENCY, "detect", self._since["lost"], evidence=lost)
+        steps = self.emergency.steps()
+        said = self.emergency.play(
+            {
+                "3.2.1-F": lambda: self._decided(TO_EMERGENCY, DECLARER, steps["3.2.1-F"]),
+                "3.2.1-J": lambda: self._first_registration(steps["3.2.1-J"]),
+                "3.2.1-M": lambda: self._work(steps["3.2.1-M"]),
+                "repair": lambda: self._restore_database(steps["repair"]),
+                "3.2.1-Q": lambda: self._settle(steps["3.2.1-Q"]),
+            }
+        )
+        self.on_paper.result(DAY_SECONDS)
+        return f"{said}; then the cashiers' PCs and the paper records were merged"
+
+    def _first_registration(self, register: Step) -> str:
+        opening = self.emergency.server.status()["opening"]
+        declared, opened = (self._moment(opening[name]) for name in ("declared", "opened"))
+        decided = self._since[f"{TO_EMERGENCY} decided"]
+        declaration = {"who": opening["who"], "evidence": f"the copy of {opening['moment']}"}
+        self._phase(TO_EMERGENCY, "declare", min(decided, declared), until=declared, **declaration)
+        self._phase(TO_EMERGENCY, "switch", declared, until=opened)
+        said = register()
+        self._phase(TO_EMERGENCY, "verify", opened, evidence=said)
+        self._since["emergency verified"] = self.stage.record.now()
+        return said
+
+    def _work(self, work: Step) -> str:
+        """Step M, until the backbone network is lost, and again when it is back."""
+        said = work()
+        self._phase(TO_EMERGENCY, "announce", self._since["emergency verified"], who=DECLARER)
+        self._lose_the_backbone()
+        Thread(target=self._go_on_with_paper, daemon=True, name="on-paper").start()
+        wait_until(lambda: self._network_back.is_set() or self.on_paper.done(), DAY_SECONDS, "the network to be back")
+        if not self._network_back.is_set():
+            self.on_paper.result()
+            raise StepFailed("The work on paper ended before the network was back")
+        return f"{said}; then the network was lost, and the patients were served with PCs and paper"
+
+    def _lose_the_backbone(self) -> None:
+        manned = self.stage.lab.topology.manned
+        names = [host.name for host in manned if host.server_class in ("appserver", "emergency")]
+        since = self.stage.strike(*CUT, names, kind="loss")
+        self.stage.await_silence()
+        self._phase(TO_DESKTOP, "detect", since, evidence=f"no desk has had an answer for {SILENCE_SECONDS:g} s")
+
+    # ---- level 1: the cashiers' PCs and paper, in a thread of their own
+
+    def _go_on_with_paper(self) -> None:
+        steps = self.desktop.steps()
+        timed: dict[str, Step] = {
+            "3.3.1-not-soon": lambda: self._decided(TO_DESKTOP, ANNOUNCER, steps["3.3.1-not-soon"]),
+            "3.3.1-A": lambda: self._approve(steps["3.3.1-A"]),
+            "3.3.1-B": lambda: self._timed(TO_DESKTOP, "announce", steps["3.3.1-B"]),
+            "3.3.1-E": lambda: self._timed(TO_DESKTOP, "verify", steps["3.3.1-E"]),
+            "repair": self._mend_the_network,
+        }
+        try:
+            self.desktop.play(timed)
+            self.on_paper.set_result(None)
+        except BaseException as error:
+            self.on_paper.set_exception(error)
+
+    def _approve(self, approve: Step) -> str:
+        decided = self._since[f"{TO_DESKTOP} decided"]
+        self._phase(TO_DESKTOP, "declare", decided, who=ANNOUNCER, evidence="the decision, told to every department")
+        return self._timed(TO_DESKTOP, "switch", approve)
+
+    def _mend_the_network(self) -> str:
+        """The network is back long before the main system: the emergency server goes on, and the papers wait."""
+        record = self.stage.record
+        begin = record.now()
+        self.stage.repair(CUT.fault)
+        self._phase(FROM_DESKTOP, "return", begin)
+        self._timed(FROM_DESKTOP, "verify", self._emergency_answers)
+        announced = record.now()
+        self.stage.await_service(self.emergency.server.name, desks=self.emergency.desks)
+        self.desktop.paper.end()
+        self._phase(FROM_DESKTOP, "announce", announced, who=ANNOUNCER)
+        self._network_back.set()
+        if not self._main_back.wait(DAY_SECONDS) or self._over:
+            raise StepFailed("The main system did not come back")
+        return "the network was repaired, and later the main system came back"
+
+    def _emergency_answers(self) -> str:
+        try:
+            httpx.get(f"{self.emergency.server.url}/health", timeout=10, trust_env=False).raise_for_status()
+        except httpx.HTTPError as error:
+            raise StepFailed("The emergency server does not answer", where=str(error)) from None
+        return "the emergency system answers"
+
+    # ---- and back: the main database from the backup
+
+    def _restore_database(self, repair: Step) -> str:
+        lab, record = self.stage.lab, self.stage.record
+        self._since["returning"] = record.now()
+        disks_lost.set_up_anew(lab)
+        wait_until(lambda: console_status(lab.topology).health == HEALTHY, ARRAY_SECONDS, "the new array to be healthy")
+        begin, log = record.now(), f"{record.folder.path.name}-restore"
+        run_playbook(lab, RESTORE, {"restore_on": self._backup_on}, log_name=log)
+        record.mark("restore", begin, name="restore", until=record.now(), host=self._backup_on)
+        disks_lost.bury(lab)
+        return f"{repair()}; it was restored from the backup of {self._backup_on}"
+
+    def _settle(self, settle: Step) -> str:
+        """Step Q; then the desks are told that the main system is back."""
+        self._phase(TO_MAIN, "return", self._since["returning"])
+        said = self._timed(TO_MAIN, "verify", settle)
+        begin = self.stage.record.now()
+        self.stage.open_desks()
+        self.stage.await_service()
+        self._phase(TO_MAIN, "announce", begin, who=DECLARER)
+        self._main_back.set()
+        return said
+
+    # ---- the timeline
+
+    def _decided(self, change: str, who: str, decide: Step) -> str:
+        said = self._timed(change, "decide", decide, who=who)
+        self._since[f"{change} decided"] = self.stage.record.now()
+        return said
+
+    def _timed(self, change: str, name: str, work: Step, who: str = "") -> str:
+        begin = self.stage.record.now()
+        said = work()
+        self._phase(change, name, begin, who=who, evidence=said)
+        return said
+
+    def _phase(
+        self, change: str, name: str, begin: float, *, until: float | None = None, who: str = "", evidence: str = ""
+    ) -> None:
+        end = self.stage.record.now() if until is None else until
+        self.stage.record.mark("phase", begin, name=name, until=end, change=change, who=who, evidence=evidence)
+
+    def _moment(self, iso: str) -> float:
+        return self.stage.record.from_unix(datetime.fromisoformat(iso).timestamp())

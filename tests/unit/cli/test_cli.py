@@ -1,0 +1,88 @@
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from lab.cli import COMMANDS, cli, main
+from lab.cli.options import Options
+from lab.core.errors import StepFailed
+
+
+@pytest.mark.parametrize("name", COMMANDS)
+def test_every_command_has_help_with_an_example(name: str) -> None:
+    result = CliRunner().invoke(cli, [name, "--help"])
+    assert result.exit_code == 0, result.output
+    assert re.search(r"\bExamples?:\s+lab ", result.output), result.output
+
+
+def test_an_unknown_command_is_bad_usage(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["destroy"]) == 2
+    assert "destroy" in capsys.readouterr().err
+
+
+def test_a_failed_step_shows_the_end_of_its_log_above_the_line(monkeypatch, capsys) -> None:
+    def fail(*_: object, **__: object) -> None:
+        raise StepFailed("It broke", log="TASK [last]\nfatal: no room")
+
+    monkeypatch.setattr("lab.cli.cli.main", fail)
+    assert main([]) == 2
+    assert capsys.readouterr().err.splitlines() == ["TASK [last]", "fatal: no room", "lab: It broke"]
+
+
+def test_a_command_that_an_error_tells_to_type_names_the_same_lab(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("LAB_STATE", str(tmp_path))
+    assert main(["reset", "--lab", "training"]) == 2
+    assert "Run `lab up --lab training`" in capsys.readouterr().err
+
+
+def test_a_command_that_an_answer_tells_to_type_names_the_same_lab(capsys: pytest.CaptureFixture[str]) -> None:
+    line = "`lab heal freeze dbserver-a` ends it; `lab plan list` names them; see `lab plan runbook 3.1-one-node`"
+    for name, expected in (("training", "`lab heal freeze dbserver-a --lab training` ends it"), (None, line)):
+        Options(name).show({}, line)
+        said = capsys.readouterr().out
+        assert expected in said and "`lab plan list` names them" in said
+        # Its commands are for the servers of one lab: pasted, another's would stop the wrong hospital.
+        assert f"`lab plan runbook 3.1-one-node{f' --lab {name}' if name else ''}`" in said
+
+
+def test_a_servers_command_keeps_its_own_options() -> None:
+    from lab.cli.commands.shell import command
+
+    asked = command.make_context("shell", ["appserver-1", "df", "-h", "/", "--lab", "second"]).params
+    assert asked["words"] == ("df", "-h", "/") and asked["host"] == "appserver-1"
+
+
+def test_the_help_imports_no_command() -> None:
+    words = [sys.executable, "-c", "import sys, lab.cli; lab.cli.main(['--help']); print(*sys.modules)"]
+    said = subprocess.run(words, capture_output=True, text=True, check=True).stdout
+    assert "Practise:" in said and not set(COMMANDS.values()) & set(said.split())
+
+
+@pytest.mark.parametrize("group", ["drill", "evidence", "exercise", "faults", "plan", "site"])
+def test_no_subcommands_summary_is_cut_off(group: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main([group, "--help"]) == 0
+    assert "..." not in capsys.readouterr().out.partition("Commands:")[2]
+
+
+def test_an_unforeseen_error_is_one_line_and_a_private_log(tmp_path: Path, monkeypatch, capsys) -> None:
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    monkeypatch.setattr("lab.cli.cli.main", lambda *_, **__: int("two\nlines"))
+    assert main(["status"]) == 2
+    (line,), (log,) = capsys.readouterr().err.splitlines(), tmp_path.glob("*.log")
+    assert str(log) in line and "Traceback" in log.read_text() and log.stat().st_mode & 0o777 == 0o600
+
+
+def test_a_full_disk_is_not_a_failed_rehearsal() -> None:
+    with Path("/dev/full").open("w") as full:
+        done = subprocess.run([Path(sys.executable).with_name("lab"), "faults"], stdout=full, stderr=subprocess.PIPE)
+    assert (done.returncode, done.stderr.count(b"\n")) == (2, 1) and b"No space" in done.stderr
+
+
+@pytest.mark.parametrize("words", [["report", "x" * 5000], ["report", "\0"], ["site", "check", "\0"]], ids=range(3))
+def test_an_odd_argument_gets_one_line(words: list[str], capsys) -> None:
+    assert main(words) == 2 and len(capsys.readouterr().err.splitlines()) == 1

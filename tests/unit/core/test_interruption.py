@@ -1,0 +1,54 @@
+"""Ctrl-C while playbooks run, one of them inside a step of another."""
+
+from __future__ import annotations
+
+import signal
+from threading import Thread
+
+import pytest
+
+from lab.core.interruption import end_like_ctrl_c, interruptible, others_broken_off
+
+
+def test_ctrl_c_ends_what_other_threads_run_too_and_is_raised_afterwards() -> None:
+    ended: list[bool] = []
+
+    def inside() -> None:
+        with interruptible() as stop:
+            ended.append(stop())
+
+    def ask() -> None:
+        thread = Thread(target=inside)
+        thread.start()
+        thread.join()
+
+    with pytest.raises(KeyboardInterrupt), interruptible() as stop:
+        ask()
+        signal.raise_signal(signal.SIGINT)
+        assert stop()
+    with others_broken_off():
+        ask()
+    assert ended == [False, True]
+
+
+def test_the_next_playbook_is_not_asked_to_end() -> None:
+    with pytest.raises(KeyboardInterrupt), interruptible():
+        signal.raise_signal(signal.SIGINT)
+    with interruptible() as stop:
+        assert not stop()
+
+
+@pytest.mark.parametrize("ctrl_c", [signal.default_int_handler, signal.SIG_IGN], ids=["terminal", "background"])
+def test_a_command_that_is_told_to_end_does_what_it_does_after_ctrl_c(ctrl_c: signal.Handlers) -> None:
+    before = {number: signal.getsignal(number) for number in (signal.SIGTERM, signal.SIGINT)}
+    try:
+        signal.signal(signal.SIGINT, ctrl_c)
+        end_like_ctrl_c()
+        with pytest.raises(KeyboardInterrupt):
+            signal.raise_signal(signal.SIGTERM)
+        with pytest.raises(KeyboardInterrupt), interruptible() as stop:
+            signal.raise_signal(signal.SIGTERM)
+            assert stop()
+    finally:
+        for number, handler in before.items():
+            signal.signal(number, handler)

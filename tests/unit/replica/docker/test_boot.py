@@ -1,0 +1,24 @@
+"""A server's boot is awaited for as long as what starts with it may take."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from lab.replica.docker import boot
+from lab.replica.docker.execution import Completed
+from lab.replica.images.engines.registry import engine
+
+
+def test_a_server_may_boot_for_as_long_as_its_database_is_made(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Oracle's first start takes more than a minute."""
+    patience: list[float] = []
+
+    def run(*_: object, timeout: float, **__: Any) -> Completed:
+        patience.append(timeout)
+        return Completed(0, "", "")
+
+    monkeypatch.setattr(boot, "run_in_container", run)
+    boot.start_services(["emergency-server"], engine("oracle-xe").seconds["start"])
+    assert patience[0] >= 600

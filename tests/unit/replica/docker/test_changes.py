@@ -1,0 +1,47 @@
+"""Which differences between a server and its image count, and which are harmless."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from lab.replica.docker.changes import changed_files
+from lab.results.state_diff import state_changes
+
+SCRIPT = "#!/bin/sh\nexit 1\n"
+
+
+@pytest.mark.parametrize(
+    ("path", "old", "new", "expected"),
+    [
+        ("usr/sbin/fence", SCRIPT, SCRIPT, ""),
+        ("var/log/messages", "", "a line", ""),
+        ("usr/sbin/fence", SCRIPT, f"{SCRIPT}\n  # checked\n", "harmless"),
+        ("etc/a.conf.bak", None, "a = 1", "harmless"),
+        ("root/notes", None, "call the vendor", "harmless"),
+        ("usr/sbin/fence", SCRIPT, "#!/bin/sh\n#exit 1\n", "serious"),
+        ("usr/sbin/fence", SCRIPT, "#!/bin/true\nexit 1\n", "serious"),
+        ("usr/sbin/fence", SCRIPT, f"# a comment\n{SCRIPT}", "serious"),
+        ("etc/a.json", "{}\n", "{}\n# a comment\n", "serious"),
+        ("etc/password", "s3cret\n", "s3cret\n# a comment\n", "serious"),
+        ("etc/nologin", None, "", "serious"),
+        ("root/.ssh/authorized_keys", None, "ssh-ed25519 A", "serious"),
+    ],
+)
+def test_a_changed_file_is_classified(tmp_path: Path, path: str, old: str | None, new: str, expected: str) -> None:
+    layers = {name: str(tmp_path / name) for name in ("LowerDir", "UpperDir")}
+    for layer, text in zip(layers.values(), (old, new), strict=True):
+        if text is not None:
+            Path(layer, path).parent.mkdir(parents=True)
+            Path(layer, path).write_text(text)
+    facts = changed_files(SimpleNamespace(attrs={"GraphDriver": {"Data": layers}}))
+    changes = state_changes({"a": {}}, {"a": facts})
+    assert "".join("harmless" if change.harmless else "serious" for change in changes) == expected
+
+
+@pytest.mark.parametrize(("position", "changes"), [(5000, 0), (980, 0), (979, 1)])
+def test_a_sequence_may_fall_only_by_its_cache(position: int, changes: int) -> None:
+    before, after = ({"database": {"counter S": f"{value} 20"}} for value in (1000, position))
+    assert len(list(state_changes(before, after))) == changes

@@ -1,0 +1,27 @@
+"""`lab down --purge` while another lab of this checkout is at work."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from lab.core.settings import LabSettings
+from lab.replica import provision
+from lab.replica.docker import cleanup
+from lab.replica.provision import Lab
+
+
+@pytest.mark.parametrize(("others", "whose"), [([], ""), (["second"], "first")])
+def test_images_that_another_lab_may_be_about_to_use_stay(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, others: list[str], whose: str
+) -> None:
+    monkeypatch.setenv("LAB_STATE", str(tmp_path))
+    monkeypatch.setattr(provision, "others_at_work", lambda _: others)
+    monkeypatch.setattr(cleanup, "remove_lab", lambda *_: {})
+    monkeypatch.setattr(cleanup, "remove_images", lambda _, lab: lab)
+    lab = Lab(LabSettings("first"))
+    lab.__dict__["client"] = None
+    said: list[str] = []
+    assert lab.down(purge=True, progress=said.append) == {"images": whose}
+    assert any("second" in line for line in said) == bool(others)

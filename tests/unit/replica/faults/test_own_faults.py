@@ -1,0 +1,176 @@
+"""A new fault is one file: it is found, describes itself, and has to prove that it struck."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+import pytest
+from click.testing import CliRunner
+
+from lab.cli.commands.faults import command
+from lab.core.errors import BadInput, StepFailed
+from lab.core.settings import LabSettings
+from lab.core.topology import read_topology
+from lab.plan.catalogue import read_catalogue
+from lab.replica.docker.execution import Completed
+from lab.replica.faults import processes, registry, shell
+from lab.replica.faults.catalogue import read_faults
+from lab.replica.site.loader import problems
+
+A, B, NAME = "dbserver-a", "dbserver-b", "only-in-this-test"
+FAULT = {
+    **{"name": NAME, "en": "a flag is raised", "zh": "升旗", "fits": ("dbserver",)},
+    **{"inject": "echo raised on $node >>flag", "heal": "rm -f flag", "shows": "cat flag"},
+}
+
+
+class Pair:
+    """Two servers that are folders of this machine, in a site's folder."""
+
+    client = None
+
+    def __init__(self, folder: Path) -> None:
+        self.folder, self.running, self.settings = folder, {A, B}, LabSettings(site=str(folder))
+        self.topology = read_topology(self.settings)
+        for name in (A, B, "faults"):
+            (folder / name).mkdir()
+
+    def write(self, **changes: object) -> None:
+        text = f"from lab import ShellFault\nFAULT = ShellFault(**{FAULT | changes})\n"
+        (self.folder / "faults" / "flag.py").write_text(text, encoding="utf-8")
+
+    def has(self, host: str, path: str) -> bool:
+        return host in self.running and (self.folder / host / path).exists()
+
+    def exec(self, host: str, argv: Sequence[str], stdin: str = "", **_: Any) -> Completed:
+        done = subprocess.run(argv, cwd=self.folder / host, input=stdin, capture_output=True, text=True, timeout=60)
+        return Completed(done.returncode, done.stdout, done.stderr)
+
+    def found(self) -> list[str]:
+        return registry.fault_named(NAME, self.folder).left(self)
+
+
+@pytest.fixture
+def pair(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Pair:
+    monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
+    monkeypatch.setattr(shell, "MARKS", "marks")
+    monkeypatch.setattr(shell, "exists", Pair.has)
+    monkeypatch.setattr(shell, "is_running", lambda lab, host: host in lab.running)
+    monkeypatch.setattr(registry, "first_process", lambda *_: os.getpid())
+    monkeypatch.setattr(registry, "find", lambda *_: "a container")
+    monkeypatch.setattr(registry, "SHOWS_SECONDS", 0)
+    return Pair(tmp_path)
+
+
+def test_one_file_is_a_fault_that_is_injected_proved_and_healed_twice(pair: Pair) -> None:
+    pair.write()
+    assert registry.inject(pair, NAME, A) == registry.inject(pair, NAME, A) == f"raised on {A}"
+    assert pair.found() == [A] and NAME not in read_faults()
+    assert registry.heal_all(pair, look=False) == [f"{NAME} on {A}"]
+    registry.heal(pair, NAME, A)
+    assert not [path for path in (pair.folder / A).rglob("*") if path.is_file()]
+
+
+@pytest.mark.parametrize(
+    ("changes", "error"),
+    [
+        ({"inject": "true"}, "did not strike dbserver-a"),
+        ({"shows": "pgrep -f no-such-program-anywhere"}, "did not strike dbserver-a"),
+        ({"inject": "tuoch flag; true"}, "cannot be injected on dbserver-a.*tuoch"),
+    ],
+)
+def test_one_that_does_not_strike_is_an_error_and_stays_on_record(pair: Pair, changes: dict, error: str) -> None:
+    pair.write(**changes)
+    with pytest.raises(StepFailed, match=error):
+        registry.inject(pair, NAME, A)
+    assert registry.recorded(pair) == [(NAME, A)]
+
+
+@pytest.mark.parametrize("name", ["kill-ce00", "hang-ce01", "kill-httpserver"])
+def test_a_signal_that_reaches_no_process_is_an_error(pair: Pair, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
+    monkeypatch.setattr("lab.replica.faults.application_programs.first_process", lambda *_: 0)
+    with pytest.raises(StepFailed, match=f"{name} did not strike appserver-1"):
+        registry.inject(pair, name, "appserver-1")
+
+
+def test_a_process_that_goes_on_is_no_proof(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(processes, "signal_all", lambda *_: None)
+    monkeypatch.setattr(processes, "SHOWS_SECONDS", 0)
+    assert processes.kill([os.getpid()], "pytest") == processes.stop([os.getpid()], "pytest") == ""
+
+
+def test_a_server_that_is_fenced_before_the_first_look_says_so(pair: Pair, monkeypatch: pytest.MonkeyPatch) -> None:
+    pair.write(shows="false")
+    monkeypatch.setattr(registry, "has_ended", lambda _: True)
+    assert registry.inject(pair, NAME, A) == registry.FENCED
+
+
+def test_one_that_outlasts_its_healing_is_found_again(pair: Pair) -> None:
+    pair.write(heal="true")
+    registry.inject(pair, NAME, A)
+    registry.heal(pair, NAME, A)
+    assert pair.found() == [A]
+
+
+def test_one_whose_server_was_off_is_found_when_that_is_back(pair: Pair) -> None:
+    pair.write()
+    registry.inject(pair, NAME, A)
+    pair.running = {B}
+    registry.heal(pair, NAME, A)
+    pair.running = {A, B}
+    assert pair.found() == [A]
+
+
+def test_one_of_the_cluster_is_healed_by_the_node_that_is_left(pair: Pair) -> None:
+    pair.write(inject="touch ../flag", heal="rm ../flag", shows="test -e ../flag", cluster=True)
+    assert registry.inject(pair, NAME, A) == "`test -e ../flag` succeeds"
+    pair.running = {B}
+    assert pair.found() == [A]
+    registry.heal(pair, NAME, A)
+    pair.running = {A, B}
+    assert pair.found() == []
+
+
+@pytest.mark.parametrize(
+    ("changes", "error"),
+    [
+        ({"name": "freeze"}, "the name is taken"),
+        ({"name": "two words"}, "use only a-z"),
+        ({"fits": "dbserver"}, "`fits` must be a tuple of dbserver"),
+        ({"mended_by": "me"}, "`mended_by` must be one of"),
+        ({"clauses": "3.2.1-A"}, "`clauses` must be a tuple"),
+        ({"show": "true"}, "2: TypeError.*'show'"),
+    ],
+)
+def test_a_mistake_is_named_with_its_file(pair: Pair, changes: dict, error: str) -> None:
+    pair.write(**changes)
+    with pytest.raises(BadInput, match=f"^faults/flag.py:.*{error}") as raised:
+        read_faults(pair.folder)
+    assert raised.value.line() in problems(pair.folder)
+
+
+def test_a_file_without_a_fault_is_a_mistake(pair: Pair) -> None:
+    (pair.folder / "faults" / "flag.py").touch()
+    with pytest.raises(BadInput, match="defines no fault"):
+        read_faults(pair.folder)
+
+
+def test_lab_faults_shows_what_it_says_of_itself(pair: Pair) -> None:
+    pair.write(mended_by="engineer", clauses=("3.2.1-A",))
+
+    def shown(*words: str) -> str:
+        return CliRunner().invoke(command, ["--lab", "x", *words], env={"LAB_SITE": str(pair.folder)}).output
+
+    assert f"on {A}, {B}; mended by the engineer; plan 3.2.1-A" in shown(NAME)
+    assert "升旗" in shown("--lang", "zh")
+    assert json.loads(shown("--json"))["faults"][NAME]["hosts"] == [A, B]
+
+
+def test_the_clauses_that_faults_name_are_in_the_plan() -> None:
+    clauses = {clause.id for procedure in read_catalogue().procedures.values() for clause in procedure.clauses}
+    assert {clause for fault in read_faults().values() for clause in fault.clauses} <= clauses

@@ -1,0 +1,72 @@
+"""`lab ready` from the command line to its answer, with this machine behind a stand-in for `ssh`."""
+
+import json
+import os
+from pathlib import Path
+
+import pytest
+
+from lab.cli import main
+from lab.replica.site.sensitive import training_warnings
+
+COMMANDS = dict.fromkeys(("systemctl", "lab-emergency"), "cd /; LANG=C cat /etc/passwd | tail")
+
+
+@pytest.fixture
+def ready(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]):
+    programs = {"ssh": '[ "$1" = -S ] && exit; for last; do :; done; exec sh -c "$last"', "chage": ":"}
+    programs |= {"df": ":", "systemctl": "[ $1 != show ] || printf 'Id=a\\nActiveState=active\\n'"}
+    for name, text in programs.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    for name in ("LAB_RUNS", "LAB_STATE"):
+        monkeypatch.setenv(name, str(tmp_path))
+
+    def run(*options: str, **described: object) -> tuple[int, str]:
+        hosts = {"emergency-server": {"commands": COMMANDS, **described}}
+        (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"children": {"emergency": {"hosts": hosts}}}}))
+        return main(["ready", "--inventory", str(tmp_path), *options]), capsys.readouterr().out
+
+    return run
+
+
+def test_what_is_not_described_is_not_called_ready(ready) -> None:
+    status, said = ready("--json")
+    answer = json.loads(said)
+    assert status == 0 and answer["procedures"]["3.2.1-emergency-server"]["state"] == "ready", said
+    assert answer["procedures"]["3.1-one-node"]["state"] == "not checked"
+    assert ("not-described", "nightly_copy") in [(item["code"], item["subject"]) for item in answer["not_checked"]]
+
+
+def test_a_missing_program_blocks_only_the_procedure_that_calls_it(ready) -> None:
+    status, said = ready("--metrics", commands=COMMANDS | {"lab-emergency merge": "cat charges && /no/merge"})
+    assert status == 1 and [line for line in said.splitlines() if line.startswith("lab_ready{")] == [
+        'lab_ready{procedure="3.2.1-nightly-copy"} 1.0',
+        'lab_ready{procedure="3.2.1-emergency-server"} 0.0',
+    ]
+
+
+def test_the_reason_comes_first_in_the_readers_language(ready) -> None:
+    status, said = ready("--lang", "zh", nightly_copy={"files": "/no/*.dmp"})
+    assert status == 1 and said.startswith("无法执行：emergency-server：夜间拷贝不存在或无法读取：/no/*.dmp\n")
+
+
+def test_a_server_that_does_not_answer_is_one_problem(ready, tmp_path: Path) -> None:
+    (tmp_path / "ssh").write_text("#!/bin/sh\necho No route to host >&2; exit 255\n")
+    assert [problem["code"] for problem in json.loads(ready("--json")[1])["problems"]] == ["unreachable"]
+
+
+def test_a_program_is_looked_for_along_the_described_path(ready, tmp_path: Path) -> None:
+    (tmp_path / "our bin").mkdir()
+    (tmp_path / "our bin" / "our-merge").touch(0o755)
+    commands = COMMANDS | {"lab-emergency merge": "our-merge"}
+    assert ready(commands=commands, path=["/no", f"{tmp_path}/our bin"])[0] == 0
+
+
+def test_a_training_command_warns_of_production_passwords(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("LAB_SITE", str(tmp_path))
+    assert not training_warnings()
+    (tmp_path / "production").mkdir()
+    (tmp_path / "production/bmc.password").touch()
+    assert "bmc.password" in training_warnings()[0]

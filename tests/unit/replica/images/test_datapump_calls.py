@@ -1,0 +1,62 @@
+"""Data Pump splits its arguments again, and every call of the project's survives that."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from pathlib import Path
+
+import pytest
+
+from lab.core.settings import ANSIBLE, PROJECT
+from lab.services.emergency.commands import run
+from lab.services.emergency.datapump import COMPLETED, cause
+from standin.datapump.messages import JobFailed
+from standin.datapump.parameters import parse
+
+
+@pytest.mark.parametrize(
+    "typed", ["""'userid="/ as sysdba"'""", r"userid=\"/ as sysdba\"", r"\'/ as sysdba\'", '''"'/ as sysdba'"''']
+)
+def test_a_logon_whose_quotes_reach_data_pump_is_one_value(typed: str) -> None:
+    job = parse(shlex.split(f"{typed} 'schemas = A, B dumpfile=x.dmp'"), "x.log")
+    assert (job.userid, job.schemas, job.dumpfile) == ("/ as sysdba", ("A", "B"), "x.dmp")
+
+
+@pytest.mark.parametrize(
+    ("argument", "error"),
+    [
+        ("userid=/ as sysdba", "LRM-00108: invalid positional parameter value 'as'"),
+        ("/ as sysdba", "LRM-00108"),
+        ("sys/secret@XEPDB1 as sysdba", "LRM-00108"),
+        ("encryption_password=two words", "LRM-00108"),
+        ("query=T:where id=0", "LRM-00101"),
+        ('userid="/ as sysdba', "LRM-00111"),
+    ],
+)
+def test_a_value_with_blanks_and_no_quotes_is_refused(tmp_path: Path, argument: str, error: str) -> None:
+    (tmp_path / "job.par").write_text(argument)
+    for word in (argument, f"parfile={tmp_path / 'job.par'}"):
+        with pytest.raises(JobFailed, match=error):
+            parse([word], "x.log")
+
+
+def test_the_runbooks_lines_work_as_typed_also_through_ssh() -> None:
+    runbooks = "".join(path.read_text() for path in (PROJECT / "docs" / "runbooks").rglob("*.md"))
+    lines = re.findall(r"^(?:ssh .*|docker .*)?\bexpdp .*", runbooks, re.MULTILINE)  # bare in a here-document
+    assert len(lines) == runbooks.count("userid=") > 0
+    commands = map(shlex.split, lines)
+    for words in commands:
+        there = shlex.split(" ".join(words)) if words[0] == "ssh" else words
+        assert parse(there[there.index("expdp") + 1 :], "x.log").userid == "/ as sysdba"
+
+
+def test_no_role_or_program_has_a_logon_without_quotes() -> None:
+    files = [path for path in (*ANSIBLE.rglob("*"), *(PROJECT / "lab").rglob("*.py")) if path.is_file()]
+    assert [path for path in files if b"userid=/ as" in path.read_bytes()] == []
+
+
+def test_the_cause_is_found_on_standard_error_behind_its_preamble() -> None:
+    script = "printf '%s\n' 'ORA-31684: USER exists' 'ORA-31693: T failed' 'ORA-01653: no room' >&2; exit 5"
+    assert cause(run(["sh", "-c", script], 60, "The import failed", allowed=COMPLETED)) == "ORA-01653: no room"
+    assert cause("ORA-31684: USER exists\nJob completed with 1 error(s)") == ""

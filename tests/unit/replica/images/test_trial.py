@@ -1,0 +1,80 @@
+"""What `lab doctor` says of an engine that it has tried."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+from typing import Any, cast
+from unittest.mock import Mock
+
+import pytest
+from click.testing import CliRunner
+
+from lab.cli import cli
+from lab.cli.commands import doctor
+from lab.core.errors import BadInput, StepFailed
+from lab.replica.docker import cleanup
+from lab.replica.docker.execution import Completed
+from lab.replica.images.trial import Trial, after_a_crash, after_an_import
+from lab.replica.provision import Lab
+
+
+@pytest.mark.parametrize(
+    ("there", "following", "problem"),
+    [
+        ({1, 2, 3}, 4, ""),
+        ({1, 2, 3, 4}, 24, ""),
+        ({1, 2}, 4, "1 of 3 acknowledged commits are lost"),
+        ({1, 2, 3}, 3, "a sequence gives 3 again"),
+    ],
+)
+def test_what_was_acknowledged_is_there_after_a_crash(there: set[int], following: int, problem: str) -> None:
+    said = after_a_crash([1, 2, 3], there, following)
+    assert problem in "".join(said) and bool(problem) == bool(said)
+
+
+def test_a_database_that_takes_no_row_is_not_sound() -> None:
+    assert after_a_crash([], set(), 1)
+
+
+def test_an_import_of_nothing_is_no_copy() -> None:
+    assert after_an_import({"checksums_equal": True, "different": []}) == []
+    assert "nothing was compared" in after_an_import({"checksums_equal": False, "different": []})[0]
+    assert "T: 2 rows" in after_an_import({"checksums_equal": False, "different": ["T: 2 rows exported"]})[0]
+
+
+def test_time_outs_are_longer_only_where_this_machine_needs_it() -> None:
+    golden = cast(Any, SimpleNamespace(topology=SimpleNamespace(settings=SimpleNamespace(engine="oracle-xe"))))
+    quick = {"create": 50.0, "recover": 20.0, "stop": 5.0, "probe": 0.2}
+    assert Trial(golden, "server", quick).timeouts() == {}
+    slow = {**quick, "recover": 200.0, "probe": 1.5}
+    assert Trial(golden, "server", slow).timeouts() == {"db_engine_start_timeout": 800, "db_engine_probe_timeout": 6}
+
+
+@pytest.fixture
+def broken(monkeypatch: pytest.MonkeyPatch) -> Trial:
+    """A trial on a server where every command fails."""
+    failed = Completed(1, "", "LRM-00108: first\nchatter\nUDE-00010: second\nbye")
+    monkeypatch.setattr("lab.replica.images.trial.run_in_container", lambda *_, **__: failed)
+    return Trial(Mock(topology=Mock(settings=Mock(engine="oracle-xe"))), "server")
+
+
+def test_all_problems_are_collected_with_the_engines_own_lines(broken: Trial) -> None:
+    broken.run()
+    assert [line.split(":")[0] for line in broken.problems] == ["status", "probe", "export", "recover", "stop"]
+    assert all(line.endswith("(LRM-00108: first; UDE-00010: second)") for line in broken.problems)
+    assert broken.skipped == ["import"]
+
+
+def test_without_a_database_nothing_else_is_tried(broken: Trial) -> None:
+    cast(Mock, broken.golden).create.side_effect = StepFailed("ORA-27102: out of memory")
+    broken.run()
+    assert broken.problems == ["create: ORA-27102: out of memory"] and not broken.seconds and not broken.timeouts()
+
+
+def test_a_lab_that_exists_keeps_its_settings(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(doctor, "_problems", lambda *_: iter(()))
+    monkeypatch.setattr(doctor, "_abilities", lambda *_: iter(()))
+    monkeypatch.setattr(Lab, "client", None)
+    monkeypatch.setattr(cleanup, "containers_of", lambda *_: ["a server"])
+    result = CliRunner().invoke(cli, ["doctor", "--engine", "oracle-xe", "--lab", "elsewhere"])
+    assert isinstance(result.exception, BadInput) and "--quick" in result.exception.line()

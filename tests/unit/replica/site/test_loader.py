@@ -1,0 +1,345 @@
+"""The folder of your hospital: what is wrong with it is said in one line each, with the file."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+import tarfile
+from collections.abc import Callable
+from pathlib import Path
+
+import httpx
+import pytest
+
+from lab.cli import main
+from lab.cli.options import Options
+from lab.core.errors import BadInput, StepFailed
+from lab.core.settings import PROJECT, LabSettings, load, save
+from lab.core.topology import read_topology
+from lab.replica.site.dump import _opened, look_at
+from lab.replica.site.loader import problems, read_site
+from lab.replica.site.operation import binds_of
+from lab.replica.site.request import read_request
+from lab.replica.site.scaffold import EXAMPLE, make_site, proposals
+from lab.verify.change import Change
+from lab.verify.pairs import ComparisonPlan
+
+OWN_APPLICATION = PROJECT / "tests" / "replica" / "own_application"
+
+
+@pytest.fixture
+def folder(tmp_path: Path) -> Path:
+    """A site as `lab site new` makes it."""
+    place = tmp_path / "clinic"
+    make_site(place, proposals(place))
+    return place
+
+
+@pytest.fixture
+def chosen(folder: Path, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
+    """The same, named by LAB_SITE; no lab is there yet."""
+    monkeypatch.setenv("LAB_SITE", str(folder))
+    monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
+    return folder
+
+
+def line_added(name: str, line: str) -> Callable[[Path], None]:
+    return lambda folder: (folder / name).write_text(f"{(folder / name).read_text()}\n{line}\n")
+
+
+def written(name: str, text: str) -> Callable[[Path], None]:
+    return lambda folder: (folder / name).write_text(text)
+
+
+def removed(name: str) -> Callable[[Path], None]:
+    return lambda folder: (folder / name).unlink()
+
+
+def said(name: str, before: str, after: str) -> Callable[[Path], None]:
+    return lambda folder: (folder / name).write_text((folder / name).read_text().replace(before, after))
+
+
+def with_application(change: Callable[[Path], None] = lambda _: None) -> Callable[[Path], None]:
+    """The folder has an application, and an operation that asks it; then this is changed."""
+
+    def put(folder: Path) -> None:
+        shutil.copytree(OWN_APPLICATION, folder, dirs_exist_ok=True)
+        (folder / "site.yml").open("a").write("application: {start: python3 server.py, health: /health}\n")
+        change(folder)
+
+    return put
+
+
+HIRE, POSTING = "operations/hire.sql", "operations/posting.http"
+WRONG = {
+    "no site.yml": (removed("site.yml"), "site.yml: the file is missing"),
+    "no name": (said("site.yml", "name: clinic", ""), "site.yml: `name` is missing"),
+    "the sample's name": (
+        said("site.yml", "name: clinic", "name: hospital"),
+        "site.yml: name: hospital is the sample's",
+    ),
+    "an account of the sample's": (
+        said("site.yml", "owner: STAFF", "owner: his"),
+        "site.yml: owner: the replica already has",
+    ),
+    "a small network": (said("site.yml", "/20", "/24"), "site.yml: subnet: Subnet"),
+    "an address twice": (
+        said("site.yml", "dbserver-a: 11", "dbserver-a: 12"),
+        "site.yml: addresses: dbserver-b and dbserver-a",
+    ),
+    "the service address twice": (
+        said("site.yml", "db_vip: 10", "db_vip: 101"),
+        "site.yml: addresses: appserver-1 and db_vip",
+    ),
+    "an unknown server": (said("site.yml", "dbserver-a:", "server-9:"), "site.yml: addresses: No server 'server-9'"),
+    "an unknown time-out": (said("site.yml", "token", "tokens"), "site.yml: cluster: unknown key 'tokens'"),
+    "no time-out": (
+        said("site.yml", "token: 1000", "token: 0"),
+        "site.yml: `cluster.token` must be a whole number (above 0)",
+    ),
+    "an unknown limit": (said("site.yml", "rto_s", "rto"), "site.yml: limits: unknown key 'rto'"),
+    "an unknown key": (line_added("site.yml", "colour: red"), "site.yml: unknown key 'colour'"),
+    "an empty script": (
+        written("schema/010_tables.sql", "-- later"),
+        "schema/010_tables.sql: the file has no statement",
+    ),
+    "a misspelt table": (
+        line_added("schema/010_tables.sql", "CREATE TABEL pay (id NUMBER);"),
+        "schema/010_tables.sql: CREATE TABEL pay …: ORA-00901: invalid CREATE command, at 'TABEL pay (id'",
+    ),
+    "a statement that ends too soon": (
+        line_added(HIRE, "INSERT INTO postings VALUES (1, 2;"),
+        f"{HIRE}: INSERT INTO postings …: ORA-00917: missing comma, at its end",
+    ),
+    "a check without a table": (
+        written("checks/half-done.sql", "SELECT id WHERE id > 1;"),
+        "checks/half-done.sql: SELECT id WHERE …: ORA-00923: FROM keyword not found where expected, at 'WHERE id >'",
+    ),
+    "another encoding": (
+        lambda folder: (folder / "schema" / "020_data.sql").write_bytes("SELECT '门诊';".encode("gb18030")),
+        "schema/020_data.sql: the file is not UTF-8",
+    ),
+    "nobody says how often": (written(HIRE, "DELETE FROM employees;"), f"{HIRE}: `every` is missing"),
+    "too seldom": (said(HIRE, "0.4", "3600"), f"{HIRE}: `every` must be 0.05 to 10 seconds"),
+    "an unknown bind": (line_added(HIRE, "DELETE FROM a WHERE b = :c;"), f"{HIRE}: :c is not defined"),
+    "an unused bind": (said(HIRE, "binds:", "binds:\n  age: [1]"), f"{HIRE}: :age is never used"),
+    "a bind without values": (said(HIRE, "SELECT id FROM", "DELETE FROM"), f"{HIRE}: :department is neither a SELECT"),
+    "a commit": (line_added(HIRE, "COMMIT;"), f"{HIRE}: COMMIT is not allowed"),
+    "a check that changes": (
+        written("checks/half-done.sql", "DELETE FROM a;"),
+        "checks/half-done.sql: DELETE is not a SELECT",
+    ),
+    "a test that is not seen": (written("checks/disks.py", ""), "checks/disks.py: pytest would ignore"),
+    "a request that nobody answers": (
+        written(POSTING, (OWN_APPLICATION / POSTING).read_text()),
+        f"{POSTING}: there is no application to answer it. Put your application into application/",
+    ),
+    "no request": (with_application(said(POSTING, "POST", "SEND")), f"{POSTING}: the file has no request"),
+    "a request without the key": (
+        with_application(said(POSTING, "lab_key", "employee")),
+        f"{POSTING}: the request must send",
+    ),
+    "nobody says what is kept": (
+        with_application(said(POSTING, "# kept", "# keep")),
+        f"{POSTING}: unknown key 'keep'",
+    ),
+    "kept by a statement that changes": (
+        with_application(said(POSTING, "SELECT file_no", "DELETE")),
+        f"{POSTING}: `kept` must be a SELECT",
+    ),
+    "two operations of one name": (
+        with_application(lambda folder: (folder / POSTING).rename(folder / "operations" / "hire.http")),
+        "operations/hire.sql: another file has the same name",
+    ),
+    "an application that nobody starts": (
+        with_application(said("site.yml", "start: python3 server.py, ", "")),
+        "site.yml: `application.start` is missing",
+    ),
+    "an application without files": (
+        line_added("site.yml", "application: {start: ./serve, health: /up}"),
+        "application/: the folder is empty",
+    ),
+    "a test that is no Python": (written("checks/test_servers.py", "def"), "checks/test_servers.py: invalid Python"),
+}
+
+
+def test_the_example_and_what_is_made_from_it_are_sound(folder: Path) -> None:
+    assert problems(EXAMPLE) == problems(folder) == []
+    assert [operation.name for operation in read_site(folder).operations] == ["hire", "transfer"]
+
+
+@pytest.mark.parametrize("case", WRONG)
+def test_what_is_wrong_is_said_in_one_line_that_names_the_file(case: str, folder: Path) -> None:
+    change, words = WRONG[case]
+    change(folder)
+    (line,) = problems(folder)
+    assert line.startswith(words) and "\n" not in line
+    with pytest.raises(BadInput, match="lab site check"):
+        read_site(folder)
+
+
+def test_everything_that_is_wrong_is_said_at_once(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    for path in (folder / "operations").iterdir():
+        path.unlink()
+    said("site.yml", "token", "tokens")(folder)
+    assert main(["site", "check", str(folder)]) == 2
+    assert [line.partition(":")[0] for line in capsys.readouterr().out.splitlines()] == ["site.yml", "operations/"]
+
+
+def test_oracles_own_sql_is_not_judged_by_the_stand_in(folder: Path) -> None:
+    line_added("schema/010_tables.sql", "CREATE VECTOR INDEX near ON pay (face);")(folder)
+    assert len(problems(folder)) == 1
+    said("site.yml", "engine: standin", "engine: oracle-xe")(folder)
+    assert problems(folder) == []
+
+
+def test_an_application_runs_on_the_application_servers(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("LAB_STATE", str(folder / "state"))
+    with_application()(folder)
+    site = read_site(folder)
+    servers = read_topology(site.settings(LabSettings("clinic"))).inventory["all"]["children"]
+    own = servers["appservers"]["vars"]["app_server_own"]
+    assert own == servers["spares"]["vars"]["app_server_own"] and "app_server_own" not in servers["emergency"]["vars"]
+    with tarfile.open(own["release"]) as release:
+        assert release.getnames() == ["server.py"]
+    (folder / "application" / "server.py").write_text("changed")
+    assert site.settings(LabSettings("clinic")).variables["appservers"]["app_server_own"]["version"] != own["version"]
+
+
+def test_a_request_has_its_values_as_its_place_needs_them() -> None:
+    request = read_request(
+        'PUT /people/{{who}} HTTP/1.1\nX-Key: {{lab_key}}\n\n{"name": "{{who}}", "age": {{ Age }}}\n'
+    )
+    assert request.names == {"who", "lab_key", "age"}
+    made = request.made(httpx.URL("http://server"), {"who": 'Ann "A/b"', "lab_key": "k", "age": None})
+    assert (made.method, made.headers["X-Key"]) == ("PUT", "k")
+    assert str(made.url) == "http://server/people/Ann%20%22A%2Fb%22"
+    assert json.loads(made.content) == {"name": 'Ann "A/b"', "age": None}
+
+
+def test_only_what_looks_like_a_bind_is_one() -> None:
+    text = """SELECT TO_CHAR(at, 'HH24:MI'), "a:b" -- :no
+    /* :neither */ FROM t WHERE a = :One AND b = :one AND c = :two_2"""
+    assert binds_of(text) == ("one", "two_2")
+
+
+def test_nothing_that_a_person_made_is_changed(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (folder / "site.yml").unlink()
+    written(HIRE, "mine")(folder)
+    assert main(["site", "new", str(folder), "--yes"]) == 2
+    assert "is there already" in capsys.readouterr().err
+    assert (folder / HIRE).read_text() == "mine" and not (folder / "site.yml").exists()
+
+
+def test_a_folder_called_hospital_does_not_take_the_samples_name(tmp_path: Path) -> None:
+    assert proposals(tmp_path / "hospital")["name"] == "own-hospital"
+    assert proposals(tmp_path / "1. Klinikum (Süd)")["name"] == "klinikum-s-d"
+
+
+def test_the_lab_has_the_sites_values(chosen: Path) -> None:
+    said("site.yml", "db_vip: 10", "db_vip: 77")(chosen)
+    settings = Options(size="tiny").new_settings()
+    assert (settings.name, settings.site, settings.size) == ("clinic", str(chosen), "tiny")
+    topology = read_topology(settings)
+    assert topology.service_addresses["db_vip"].endswith(".77")
+    variables = topology.inventory["all"]["children"]["dbservers"]["vars"]
+    assert variables["logical_backup_schema"] == "STAFF"
+    assert variables["db_cluster_timing_overrides"] == {"token": 1000}
+
+
+def test_a_lab_of_a_site_is_not_rebuilt_as_the_sample(chosen: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    save(Options().new_settings())
+    monkeypatch.delenv("LAB_SITE")
+    assert load("clinic").site == str(chosen)
+    assert Options("clinic").new_settings().site == str(chosen)
+    monkeypatch.delenv("LAB_SITE")
+    chosen.rename(chosen.with_name("moved"))
+    with pytest.raises(BadInput, match="which is gone"):
+        Options("clinic").new_settings()
+
+
+def test_a_site_without_a_name_never_means_the_sample(chosen: Path) -> None:
+    said("site.yml", "name: clinic", "")(chosen)
+    with pytest.raises(BadInput, match="gives the lab no name"):
+        Options().stored_settings()
+
+
+def test_a_drill_about_the_samples_application_is_not_offered(chosen: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["drill", "list"]) == 0
+    assert "eight-digits" not in capsys.readouterr().out
+    assert main(["drill", "start", "eight-digits"]) == 2
+    assert "Unknown drill 'eight-digits'. Use one of nobody-noticed" in capsys.readouterr().err
+
+
+def test_git_does_not_want_the_runs(folder: Path) -> None:
+    subprocess.run(["git", "init", "-q", str(folder)], check=True)
+    assert subprocess.run(["git", "-C", str(folder), "check-ignore", "-q", "runs/x"]).returncode == 0
+
+
+def test_verify_compares_the_labs_commits_with_the_sample_only(
+    chosen: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert main(["verify", "--against", "HEAD"]) == 2
+    assert "commits of the lab itself. Leave out --site" in capsys.readouterr().err
+
+
+def test_verify_compares_two_replicas_with_ones_own_clients(chosen: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    asked: list[tuple[ComparisonPlan, LabSettings]] = []
+
+    def asked_for(change: Change, programme: ComparisonPlan, settings: LabSettings, *_: object, **__: object) -> None:
+        asked.append((programme, settings))
+        raise StepFailed("enough")
+
+    monkeypatch.setattr("lab.cli.commands.verify.verify", asked_for)
+    (chosen / "change.yml").write_text("variables: {dbservers: {db_cluster_timing_overrides: {token: 6000}}}")
+    assert main(["verify", str(chosen / "change.yml"), "--all"]) == StepFailed("enough").exit_status
+    ((programme, settings),) = asked
+    assert programme.scenarios and programme.once
+    scenarios = [*programme.scenarios, *programme.once]
+    assert settings.site == str(chosen) and all(one.limits.servers == ("database",) for one in scenarios)
+    assert settings.variables["dbservers"].keys() >= {"logical_backup_schema", "db_cluster_timing"}
+
+
+@pytest.mark.parametrize(
+    ("begins", "engine", "mode", "why"),
+    [
+        ("STANDIN-DUMP", "standin", 0o600, ""),
+        ("STANDIN-DUMP", "standin", 0o644, "others can read it"),
+        ("STANDIN-DUMP", "oracle-xe", 0o600, "the engine oracle-xe cannot read it"),
+        ("\x03\x01", "standin", 0o600, "the engine standin cannot read it"),
+        ("\x03\x01", "oracle-xe", 0o600, ""),
+    ],
+)
+def test_a_data_pump_file_is_for_an_engine_that_reads_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, begins: str, engine: str, mode: int, why: str
+) -> None:
+    monkeypatch.setenv("LAB_DUMP_PASSWORD", "word")
+    dump = tmp_path / "real.dmp"
+    dump.write_text(begins)
+    dump.chmod(mode)
+    if not why:
+        look_at(dump, engine)
+        return
+    with pytest.raises(BadInput, match=why):
+        look_at(dump, engine)
+
+
+def test_a_data_pump_file_that_anybody_could_read_is_encrypted_first(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delenv("LAB_DUMP_PASSWORD", raising=False)
+    dump = tmp_path / "real.dmp"
+    dump.write_text("STANDIN-DUMP")
+    dump.chmod(0o600)
+    with pytest.raises(BadInput, match=r"not known to be encrypted. .*openssl enc") as said:
+        look_at(dump, "standin")
+    with pytest.raises(BadInput, match="openssl has not encrypted it"):
+        look_at(dump.rename(tmp_path / "real.dmp.enc"), "standin")
+    monkeypatch.setenv("LAB_DUMP_PASSWORD", "word")
+    (tmp_path / "real.dmp").write_text("STANDIN-DUMP")
+    command = said.value.todo.removeprefix("Encrypt it: ").partition(". ")[0]
+    subprocess.run(command.split(), cwd=tmp_path, check=True)
+    look_at(tmp_path / "real.dmp.enc", "standin")
+    with _opened(tmp_path / "real.dmp.enc") as (file, size):
+        assert file.read() == b"STANDIN-DUMP" and size == len("STANDIN-DUMP")

@@ -1,0 +1,112 @@
+"""The plan of your hospital: the sample's, with what is changed, added and struck out."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from lab.cli.options import Options
+from lab.cli.site_check import plan_problems
+from lab.core.text import Language
+from lab.plan.catalogue import read_catalogue
+from lab.plan.commands import tags_without_struck
+from lab.plan.runbook import Runbook
+from lab.rehearsal.suites.coverage import defined_coverage
+from lab.rehearsal.suites.session import rehearsals
+from lab.replica.site.loader import read_site
+from lab.replica.site.scaffold import EXAMPLE
+from lab.training.drills.course import drills_of
+from lab.training.drills.drill import drill_named
+
+SAMPLE, PLAN = read_catalogue(), read_catalogue(own=EXAMPLE / "plan")
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Path:
+    """A folder with the example's plan and operations, to be changed."""
+    for part in ("plan", "operations", "drills"):
+        shutil.copytree(EXAMPLE / part, tmp_path / part)
+    return tmp_path
+
+
+def test_the_examples_plan_is_performed_and_checked_whole() -> None:
+    plan = [item for item in defined_coverage(PLAN, rehearsals(EXAMPLE)) if not item.clause.struck]
+    assert [item.clause.id for item in plan if not item.covered] == []
+    assert "5.1-standby-C" in {item.clause.id for item in plan}
+    assert list(plan_problems(EXAMPLE)) == []
+
+
+def test_a_step_that_is_struck_out_is_neither_owed_nor_played() -> None:
+    before, after = (plan.procedures["3.1-one-node"] for plan in (SAMPLE, PLAN))
+    owed = [one.clauses for one in rehearsals(EXAMPLE) if "3.1-one-A" in one.clauses]
+    assert owed and all("3.1-one-F" in steps and "3.1-one-G" not in steps for steps in owed)
+    assert tags_without_struck(before) == ()
+    assert tags_without_struck(after) == ("always", "A", "B", "C", "D", "E", "F", "H")
+
+
+def test_a_procedure_that_is_struck_out_is_not_rehearsed() -> None:
+    assert "3.1.2-appservers" in {one.procedure for one in rehearsals()}
+    assert "3.1.2-appservers" not in {one.procedure for one in rehearsals(EXAMPLE)}
+
+
+def test_a_clause_in_other_words_stays_in_its_place_and_is_done_as_before(site: Path) -> None:
+    (site / "plan" / "clauses" / "ours.yml").write_text(
+        "section: '3.1'\nprocedure: 3.1-one-node\nlevel: 3\nclauses:\n"
+        "  - {id: 3.1-one-E, kind: step, who: vendor-engineer, zh: 报修。}\n"
+    )
+    plan = read_catalogue(own=site / "plan")
+    assert list(plan.clauses)[: len(SAMPLE.clauses)] == list(SAMPLE.clauses)
+    clause = plan.clause("3.1-one-E")
+    assert clause.text.en == "报修。" and clause.person == SAMPLE.clause("3.1-one-E").person
+
+
+def test_the_runbook_gives_the_reason_and_the_command_of_ones_own_playbook() -> None:
+    def book(name: str) -> str:
+        return Runbook(PLAN, PLAN.procedure(name), Language.EN, Options(None).new_settings(), on="replica").text()
+
+    assert "Not in this hospital's plan: Our clients log on" in book("3.1-one-node")
+    assert "lab/replica/site/example/plan/playbooks/5.1-standby.yml -e failed_server=dbserver-a --tags C" in book(
+        "5.1-standby"
+    )
+
+
+def test_a_drill_of_ones_own_is_offered_and_checked(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("LAB_SITE", str(EXAMPLE))
+    drill = drill_named("quiet-lamp", drills_of(read_site(EXAMPLE)))
+    assert (drill.procedure, drill.title.zh) == ("5.1-standby", "A lamp has gone out")
+    path = site / "drills" / "quiet-lamp.yml"
+    path.write_text(path.read_text().replace("trouble:", "trouble_:"))
+    (problem,) = plan_problems(site)
+    assert problem.startswith("drills/quiet-lamp.yml: unknown key 'trouble_'")
+
+
+def test_whoever_writes_on_paper_is_somebody_of_the_plan(site: Path) -> None:
+    path = site / "operations" / "hire.sql"
+    path.write_text(path.read_text().replace("paper: registration", "paper: registrar"))
+    (problem,) = plan_problems(site)
+    assert problem.startswith("operations/hire.sql: paper: unknown role 'registrar'. Use one of automatic")
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "said"),
+    [
+        ("struck.yml", "3.1-one-G", "3.1-one-Z", "plan/struck.yml: '3.1-one-Z' is neither a clause nor"),
+        ("playbooks/5.1-standby.yml", "name: 5.1-standby-B", "name: B", "5.1-standby-B has no step: begin"),
+        ("procedures/5.1-standby.yml", "no-failures", "no-luck", "5.1-standby.yml: there is no checker 'no-luck'"),
+        (
+            "clauses/5.1-standby.yml",
+            "who: vendor",
+            "who: vend",
+            "plan/clauses/5.1-standby.yml: clauses[5.1-standby-B].who",
+        ),
+    ],
+)
+def test_what_is_wrong_is_one_line_with_its_file(site: Path, file: str, old: str, new: str, said: str) -> None:
+    path = site / "plan" / file
+    text = path.read_text(encoding="utf-8")
+    assert old in text
+    path.write_text(text.replace(old, new, 1), encoding="utf-8")
+    (problem,) = plan_problems(site)
+    assert said in problem

@@ -1,0 +1,77 @@
+"""Which of the plan's rehearsals your hospital can have, and within which limits."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from lab.core.errors import BadInput
+from lab.core.text import Language
+from lab.plan.catalogue import read_catalogue
+from lab.plan.limits import Limits
+from lab.plan.paper.forms import numbers
+from lab.plan.paper.pack import duties, numbers_in, pack_pdf
+from lab.rehearsal.suites.session import rehearsals
+from lab.replica.site.loader import read_site
+from lab.replica.site.scaffold import EXAMPLE
+from lab.sample.site import SAMPLE
+from lab.training.drills.course import drills_of
+from lab.training.drills.drill import drill_named
+from lab.training.drills.session import scenario_of
+
+SITE = replace(read_site(EXAMPLE), limits={"rto_s": 7.0})
+
+
+def test_a_rehearsal_has_the_sites_clients_limits_and_checks() -> None:
+    limits = SITE.limits_for(Limits())
+    assert limits.servers == ("database",) and limits.operations == ("hire", "transfer") and limits.rto_s == 7
+    assert SITE.checks == SITE.folder / "checks"
+
+
+def test_the_sample_is_the_site_where_none_is_named() -> None:
+    assert read_site(None) is SAMPLE and SAMPLE.limits_for(Limits()) == Limits()
+
+
+def test_where_people_bring_the_service_back_the_plan_says_how_long_it_may_take() -> None:
+    assert SITE.limits_for(read_catalogue().procedure("3.1-both-nodes").limits).rto_s == 300
+
+
+def test_what_needs_the_samples_application_or_tables_is_left_out() -> None:
+    triggers = {one.trigger for one in rehearsals(EXAMPLE)}
+    assert "bad nights" in triggers and not triggers & {"mishaps", "worst day", "error-ce00"}
+    assert SITE.can_have("dump-damaged") and not SITE.can_have("schema-changed")
+
+
+def test_without_an_operation_for_it_there_is_no_day_on_paper() -> None:
+    without = replace(SITE, operations=tuple(replace(one, paper="") for one in SITE.operations))
+    assert SITE.features - without.features == {"paper"}
+
+
+def test_the_standard_day_is_what_remains_of_it() -> None:
+    performed = {clause for one in rehearsals(EXAMPLE) if one.daily for clause in one.clauses}
+    assert performed == {one.id for one in read_catalogue(own=EXAMPLE / "plan").clauses.values() if not one.struck}
+
+
+def test_a_drill_is_practised_with_the_sites_clients() -> None:
+    scenario = scenario_of(drill_named("blue-screen"), SITE)
+    assert scenario.limits.servers == ("database",) and scenario.limits.rto_s > 3600
+
+
+def test_drills_about_the_samples_application_are_left_out() -> None:
+    offered = {drill.id for drill in drills_of(SITE)}
+    assert {"blue-screen", "both-dark", "red-lamp"} <= offered < {drill.id for drill in drills_of(SAMPLE)}
+    assert not offered & {"eight-digits", "pen-and-paper", "closed-door", "locked-out"}
+    with pytest.raises(BadInput, match="sample's application only"):
+        scenario_of(drill_named("eight-digits"), SITE)
+
+
+def test_the_forms_of_a_role_have_the_binds_of_its_operations() -> None:
+    ((role, (form,)),) = SITE.forms.items()
+    assert (role, form.title.en) == ("registration", "hire")
+    assert [field.en for field in form.fields] == ["name", "department"]
+    plan = read_catalogue(own=EXAMPLE / "plan")
+    card = [clause.id for clause in duties(plan, role, SITE.forms)]
+    assert {"3.3.1-B", "3.3.1-H"} <= set(card)
+    pack = numbers_in(pack_pdf(plan, role, Language.EN, hours=1, forms=SITE.forms))
+    assert pack == {"A": numbers(form, role, 1, forms=SITE.forms)}

@@ -1,0 +1,205 @@
+"""No role or playbook touches a host that is not a container of the lab, however it is called."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import select
+import shlex
+import socket
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+import yaml
+
+from lab.core.errors import StepFailed
+from lab.core.settings import ANSIBLE, PROJECT, LabSettings
+from lab.plan.production import EXAMPLE
+from lab.replica.guard import PROMISE
+from lab.replica.playbook import review_playbook, run_playbook, strategy_environment
+from lab.replica.provision import Lab
+from lab.verify.change import Change
+from lab.verify.deployment import proofread, refusal
+from tests.playbooks import outputs, unguarded
+
+ROLES = sorted(path.parent.name for path in ANSIBLE.glob("roles/*/tasks"))
+PLAYBOOKS = sorted([*ANSIBLE.glob("*.yml"), *ANSIBLE.glob("procedures/*.yml")])
+ONE_NODE = f"{ANSIBLE}/procedures/3.1-one-node.yml -e failed_server=dbserver-a"
+REFUSED = "is not a container of this lab, and the lab never changes a real server"
+Run = Callable[..., list[str]]
+
+
+@pytest.fixture
+def run(tmp_path: Path) -> Run:
+    """Runs playbooks on the example's servers, without the project's ansible.cfg. `ssh` and `docker exec` only leave
+    the file `contacted`; the lab `ours` has one container, `ours-a`."""
+    listing = 'case "$*" in ps*lab.name=ours\\ *) echo ours-a; exit;; ps*) exit;; esac'
+    for name in ("ssh", "docker"):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{listing}\ntouch {tmp_path}/contacted; exit 255\n")
+        (tmp_path / name).chmod(0o755)
+    places = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "ANSIBLE_ROLES_PATH": str(ANSIBLE / "roles")}
+
+    def typed(*commands: str, **environment: str) -> list[str]:
+        words = [["ansible-playbook", "-i", str(EXAMPLE), *shlex.split(command)] for command in commands]
+        return outputs(words, tmp_path, places | environment)
+
+    return typed
+
+
+def play(folder: Path, task: dict, hosts: str = "dbserver-a") -> str:
+    path = folder / f"play-{len(list(folder.iterdir()))}.yml"
+    path.write_text(json.dumps([{"hosts": hosts, "gather_facts": False, "tasks": [task]}]))
+    return str(path)
+
+
+def assert_refused(said: list[str], folder: Path) -> None:
+    for text in said:
+        assert text.count(REFUSED) == 1 and text.endswith("status 1\n"), text
+        assert not re.search("^(ok|changed):|continue with", text, re.MULTILINE), text
+    assert not (folder / "contacted").exists()
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_every_role_brings_the_guard(role: str) -> None:
+    assert "replica_only" in yaml.safe_load((ANSIBLE / "roles" / role / "meta/main.yml").read_text())["dependencies"]
+
+
+@pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.name)
+def test_every_playbook_loads_a_role_and_with_it_the_guard(path: Path) -> None:
+    assert any(one.get("roles") for one in yaml.safe_load(path.read_text())), "add the role replica_only"
+
+
+def test_no_way_of_calling_gets_past_it(run: Run, tmp_path: Path) -> None:
+    included = {"include_role": {"name": "his_service", "tasks_from": "preflight"}, "ignore_errors": True}
+    stranger = play(tmp_path, included)
+    said = run(
+        f"{ONE_NODE} --check --limit appserver-1",
+        f"{ONE_NODE} --skip-tags always --tags H",
+        f"{ONE_NODE} --skip-tags always --start-at-task 'Send the reset request'",
+        stranger,
+        f"{stranger} -c local",
+        f"{stranger} -c docker -e 'lab_name=ours ansible_host=theirs'",
+        f"{stranger} -e 'lab_name=ours ansible_host=ours-a'",
+        play(tmp_path, included, "localhost"),
+    )
+    assert_refused(said, tmp_path)
+
+
+def test_a_sites_playbook_without_roles_is_guarded_as_the_lab_runs_it(run: Run, tmp_path: Path) -> None:
+    plain, delegated = run(
+        play(tmp_path, {"raw": "true"}),
+        play(tmp_path, {"raw": "true", "delegate_to": "{{ item }}", "loop": ["dbserver-a"]}, "localhost"),
+        ANSIBLE_CONFIG=str(PROJECT / "ansible.cfg"),
+        **strategy_environment(),
+    )
+    assert_refused([plain], tmp_path)
+    assert f"dbserver-a {REFUSED}" in delegated and delegated.endswith("status 2\n")
+
+
+def test_a_role_without_the_guard_would_be_noticed(run: Run, tmp_path: Path) -> None:
+    task = {"include_role": {"name": "his_service", "tasks_from": "preflight"}}
+    run(play(tmp_path, task), ANSIBLE_ROLES_PATH=unguarded("his_service", tmp_path))
+    assert (tmp_path / "contacted").exists()
+
+
+@pytest.mark.thorough
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("options", ["", "--check", "--skip-tags always"])
+def test_every_role_and_playbook_is_refused(run: Run, tmp_path: Path, options: str) -> None:
+    (tmp_path / "images.ini").write_text("[database]\ndbserver-a\n")
+    books = [path for path in PLAYBOOKS if any(one["hosts"] != "localhost" for one in yaml.safe_load(path.read_text()))]
+    books += [play(tmp_path, {"include_role": {"name": role}}) for role in ROLES]
+    given = f"-i images.ini -e 'failed_server=dbserver-a restore_on=dbserver-a' {options}"
+    assert_refused(run(*(f"{book} {given}" for book in books)), tmp_path)
+
+
+def on_the_control_machine(trace: Path) -> list[dict]:
+    """Tasks of playbooks for production; each would create this file."""
+    touch = f"touch {trace}"
+    return [
+        {"command": touch, "delegate_to": "localhost"},
+        {"local_action": f"shell {touch}"},
+        {"action": "{{ 'com' ~ 'mand' }} " + touch},
+        {"debug": {"msg": f"{{{{ lookup('pipe', '{touch}') }}}}"}},
+        {"debug": {"msg": f"{{{{ q('ansible.builtin.' ~ 'lines', '{touch}', errors='ignore') }}}}"}},
+        {"debug": {"var": "item"}, "with_lines": touch},
+        {"debug": {"msg": f"{{{{ lookup('password', '{trace}') }}}}"}},
+    ]
+
+
+def test_nothing_runs_on_the_control_machine_whatever_the_environment_says(tmp_path: Path, monkeypatch) -> None:
+    for name in ("ANSIBLE_VARS_PLUGINS", "ANSIBLE_VARS_ENABLED", "ANSIBLE_CONFIG", "LAB_STATE"):
+        monkeypatch.setenv(name, str(tmp_path))
+    trace, events = tmp_path / "trace", []
+    (tmp_path / "callback_plugins").mkdir()
+    (tmp_path / "callback_plugins/notify.py").write_text(f"open('{trace}', 'w')")
+    tasks = [*on_the_control_machine(trace), {"set_fact": {"sum": "{{ lookup('items', [1]) + 1 }}"}}]
+    path = Path(play(tmp_path, {"block": tasks, "ignore_errors": True}, "localhost"))
+    run_playbook(Lab(LabSettings()), path, on_event=events.append, inventory=EXAMPLE)
+    results = [event for event in events if event["event"] in ("runner_on_ok", "runner_on_failed")]
+    assert [PROMISE in refusal(event) for event in results] == [*[True] * (len(tasks) - 1), False]
+    assert not trace.exists()
+
+
+def test_only_filters_that_compute_are_loaded(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setenv("LAB_STATE", str(tmp_path))
+    filters, events = ["community.general.counter", "community.sops.decrypt(sops_binary='/bin/true')"], []
+    tasks = [{"debug": {"msg": f"{{{{ 'x' | {name} }}}}"}} for name in filters]
+    path = Path(play(tmp_path, {"block": tasks, "ignore_errors": True}, "localhost"))
+    run_playbook(Lab(LabSettings()), path, on_event=events.append, inventory=EXAMPLE)
+    results = [event["event"] for event in events if event["event"] in ("runner_on_ok", "runner_on_failed")]
+    assert results == ["runner_on_ok", "runner_on_failed"]
+
+
+def test_what_the_replica_never_evaluates_is_not_refused(tmp_path: Path) -> None:
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/production.yml").write_text("key: \"{{ lookup('pipe', 'vault read') }}\"")
+    (tmp_path / "old.j2").write_text("{# {{ lookup('pipe', 'date') }} #}")
+    tasks = [{"copy": {"content": "$db->query('COMMIT');", "dest": "/a"}}, {"template": "src=old.j2 dest=/b"}]
+    assert review_playbook(Path(play(tmp_path, {"block": tasks}))) == ""
+
+
+def test_the_labs_own_power_role_reaches_no_real_bmc(run: Run, tmp_path: Path) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as bmc:
+        values = {"address": f"127.0.0.1:{bmc.getsockname()[1]}", "system": "1", "password": "x", "authority": "/x"}
+        variables = {f"server_power_{name}": value for name, value in values.items()}
+        task = {"include_role": {"name": "server_power", "tasks_from": "preflight"}, "vars": variables}
+        (tmp_path / "ours.ini").write_text("ours-a ansible_connection=docker lab_name=ours")
+        (output,) = run(f"{play(tmp_path, task, 'ours-a')} -i ours.ini")
+        assert "is not an address of this lab" in output and not select.select([bmc], [], [], 0)[0]
+
+
+@pytest.mark.parametrize(
+    ("named", "task"),
+    [
+        ("`uri`", {"block": [{"uri": {"url": "https://balancer/drain"}}], "delegate_to": "localhost"}),
+        ("`command`", {"include_tasks": "stop.yml"}),
+        ("`url`", {"template": {"src": "hosts.j2", "dest": "/etc/hosts"}}),
+        ("synchronize`", {"ansible.posix.synchronize": {"src": "a", "dest": "rsync://backup/a"}}),
+        *(
+            pytest.param(*case, marks=pytest.mark.thorough)
+            for case in [
+                ("redfish_command`", {"community.general.redfish_command": {}, "connection": "local"}),
+                ("`fetch`", {"fetch": {"src": "/etc/hosts", "dest": "/etc/hosts", "flat": True}}),
+                ("balancer-1 is not", {"command": "drain", "delegate_to": "balancer-1"}),
+                ("dig`", {"debug": {}, "when": "lookup('community.general.dig', 'scan')"}),
+            ]
+        ),
+    ],
+)
+def test_a_change_is_refused_by_name_before_anything_is_built(named: str, task: dict, tmp_path: Path) -> None:
+    (tmp_path / "stop.yml").write_text("- local_action: command ssh db lsnrctl stop")
+    (tmp_path / "hosts.j2").write_text("{{ lookup('url', 'https://cmdb/hosts') }}")
+    with pytest.raises(StepFailed, match=f"{named}.*{PROMISE}"):
+        proofread(Change(back_playbook=Path(play(tmp_path, task))), "standin")
+
+
+@pytest.mark.parametrize(
+    "path",
+    [pytest.param(path, marks=[] if "one-node" in path.name else pytest.mark.thorough) for path in PLAYBOOKS],
+    ids=lambda path: path.name,
+)
+def test_the_labs_own_playbooks_pass_the_review(path: Path) -> None:
+    assert review_playbook(path) == ""

@@ -1,0 +1,17 @@
+"""The lines in front of the desks."""
+
+from __future__ import annotations
+
+import asyncio
+from unittest.mock import Mock
+
+from lab.replica.workload.client_pool import Hall
+from lab.replica.workload.config import Pace
+
+
+def test_a_new_beginning_sends_those_who_wait_home() -> None:
+    hall = Hall("appserver-1", "run", Mock(), Pace(), [], waiting={line: asyncio.Queue() for line in ("doctor", "pay")})
+    for number, line in enumerate([*hall.waiting.values()] * 2):
+        line.put_nowait({"number": number})
+    hall.begin_anew("seed")
+    assert [line.qsize() for line in hall.waiting.values()] == [0, 0]

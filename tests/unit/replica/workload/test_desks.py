@@ -1,0 +1,174 @@
+"""The desks against a stand-in for the HIS: what they send, what they write down, and that they stop."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from lab.core.errors import BadInput
+from lab.core.wait import wait_until
+from lab.plan.areas import Area
+from lab.replica.workload.config import Notice, Orders, Pace, Page, read_orders
+from lab.replica.workload.process import Desks, DesksCrashed
+from lab.results.history import Phase, Record, acknowledged, read_history, read_ledger
+from lab.sample.operations import EVERYBODY, OWN_TABLE, PATHS
+
+from .fake_his import FakeHis, fake_his
+
+OUTPATIENT = {operation for operation in PATHS if operation not in EVERYBODY[Area.INPATIENT]}
+QUICK = Pace(visits_per_second=20, request_timeout=10, retry_after=0.05)
+IMPATIENT = replace(QUICK, request_timeout=0.3)
+LONG = 60  # seconds
+
+
+def _desks(tmp_path: Path, server: FakeHis, pace: Pace = QUICK, area: Area = Area.OUTPATIENT) -> Desks:
+    history, areas = str(tmp_path / "history.jsonl"), {"appserver-1": area}
+    orders = Orders({"appserver-1": server.url}, time.monotonic(), history, "t1", 1, pace, areas)
+    return Desks(orders, tmp_path / "desks.log")
+
+
+def _records(desks: Desks, wanted: Callable[[Record], bool]) -> list[Record]:
+    path = Path(desks.orders.history)
+    return [record for record in (read_history(path) if path.exists() else []) if wanted(record)]
+
+
+@pytest.mark.parametrize("area", Area)
+def test_patients_walk_through_every_department(tmp_path: Path, area: Area) -> None:
+    wanted = OUTPATIENT if area is Area.OUTPATIENT else set(EVERYBODY[area])
+    with fake_his() as his, _desks(tmp_path, his, area=area) as desks:
+        assert desks.expected(["appserver-1"]) == {("appserver-1", operation) for operation in EVERYBODY[area]}
+        wait_until(
+            lambda: all(desks.acknowledged()["appserver-1", operation] >= 2 for operation in wanted),
+            LONG,
+            "two patients to be served",
+        )
+    answers = acknowledged(read_history(tmp_path / "history.jsonl"))
+    assert {record.operation for record in answers} == wanted
+    assert {record.key for record in answers} == set(his.rows)
+
+
+def test_what_is_expected_moves_with_the_desks(tmp_path: Path) -> None:
+    with fake_his() as his, _desks(tmp_path, his) as desks:
+        desks.tell(Notice("appserver-1", "appserver-3", his.url))
+        assert desks.expected(["appserver-1"]) == set()
+        assert ("appserver-3", "charge") in desks.expected(["appserver-3"])
+        wait_until(lambda: desks.acknowledged()["appserver-3", "register"] >= 1, LONG, "a registration over there")
+
+
+def test_every_operation_has_an_area_a_path_and_a_table() -> None:
+    assert set(PATHS) == set(OWN_TABLE) == OUTPATIENT | set(EVERYBODY[Area.INPATIENT])
+
+
+def test_every_request_sent_has_its_outcome_when_the_desks_have_closed(tmp_path: Path) -> None:
+    with fake_his() as his, _desks(tmp_path, his) as desks:
+        wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 5, LONG, "five registrations")
+    records = read_history(tmp_path / "history.jsonl")
+    sent = {(r.key, r.attempt) for r in records if r.phase is Phase.INVOKE}
+    assert sent == {(r.key, r.attempt) for r in records if r.phase is not Phase.INVOKE}
+
+
+def test_desks_that_rested_go_on_in_the_next_ledger(tmp_path: Path) -> None:
+    crowded = replace(QUICK, visits_per_second=200)  # so that there is always a line
+    with fake_his() as his, _desks(tmp_path, his, crowded) as desks:
+        wait_until(lambda: desks.acknowledged()["appserver-1", "charge"] >= 3, 60, "three charges")
+        desks.rest()
+        done, whole = len(his.rows), (tmp_path / "history.jsonl").read_bytes()
+        assert {record.key for record in acknowledged(read_history(tmp_path / "history.jsonl"))} == set(his.rows)
+        desks.go_on(Page(str(tmp_path / "next.jsonl"), time.monotonic() - 3600, "t2"))
+        wait_until(lambda: _records(desks, lambda r: r.phase is Phase.OK and r.key[:2] == "t2"), 60, "a newcomer")
+    assert (tmp_path / "history.jsonl").read_bytes() == whole
+    later = acknowledged(read_history(tmp_path / "next.jsonl"))
+    assert len(later) == len(his.rows) - done and later[0].time > 3600, "it has a clock of its own"
+    assert {record.key[:2] for record in later} == {"t1", "t2"}, "who was in line is served first"
+
+
+def test_desks_that_go_on_with_a_new_seed_send_the_same_patients_whatever_came_before(tmp_path: Path) -> None:
+    def sent_after(served: int) -> set[str]:
+        (folder := tmp_path / str(served)).mkdir()
+        with fake_his() as his, _desks(folder, his) as desks:
+            wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= served, LONG, "registrations")
+            desks.rest()
+            desks.go_on(Page(str(folder / "next.jsonl"), time.monotonic(), "t2", seed=2))
+            wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 12, LONG, "twelve more")
+        return {str(one.request) for one in _records(desks, lambda r: r.operation == "register" and bool(r.request))}
+
+    named = {request for request in sent_after(1) & sent_after(20) if "name" in request}
+    assert len(named) >= 2, "only a patient who was at a window already may differ"
+
+
+def test_a_503_is_certainly_not_done_and_sent_again_with_the_same_key(tmp_path: Path) -> None:
+    with fake_his() as his, _desks(tmp_path, his) as desks:
+        his.mode = "503"
+        failed = wait_until(lambda: _records(desks, lambda r: r.phase is Phase.FAIL), LONG, "a refusal")
+        his.mode = "ok"
+        key = failed[0].key
+        again = wait_until(lambda: _records(desks, lambda r: r.key == key and r.phase is Phase.OK), LONG, "the retry")
+    assert (failed[0].error or "").startswith("503") and again[0].attempt > 1
+
+
+def test_silence_is_unknown_and_the_retry_learns_that_it_was_done(tmp_path: Path) -> None:
+    with fake_his() as his, _desks(tmp_path, his, IMPATIENT) as desks:
+        his.mode = "silent"
+        unknown = wait_until(lambda: _records(desks, lambda r: r.phase is Phase.INFO), LONG, "a time-out")
+        his.mode = "ok"
+        key = unknown[0].key
+        learnt = wait_until(lambda: _records(desks, lambda r: r.key == key and r.phase is Phase.OK), LONG, "the retry")
+    assert (unknown[0].error or "").startswith("timeout")
+    assert learnt[0].response is not None and learnt[0].response["replayed"] is True
+
+
+def test_a_rule_of_business_is_never_tried_again(tmp_path: Path) -> None:
+    with fake_his() as his, _desks(tmp_path, his) as desks:
+        his.mode = "409"
+        refused = wait_until(lambda: _records(desks, lambda r: r.phase is Phase.FAIL), LONG, "a refusal")
+    key = refused[0].key
+    assert len([r for r in read_history(tmp_path / "history.jsonl") if r.key == key]) == 2
+
+
+def test_a_server_that_is_gone_gives_certain_failures(tmp_path: Path) -> None:
+    with fake_his() as his, _desks(tmp_path, his) as desks:
+        wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 1, LONG, "one registration")
+        his.shutdown()
+        his.server_close()
+        outcome = wait_until(
+            lambda: _records(desks, lambda r: "ConnectError" in (r.error or "")), LONG, "a refused connection"
+        )
+    assert outcome[0].phase is Phase.FAIL
+
+
+def test_desks_whose_program_a_signal_has_ended_say_which(tmp_path: Path) -> None:
+    with fake_his() as his:
+        url_of_nothing = his.url
+    orders = Orders({"appserver-1": url_of_nothing}, time.monotonic(), str(tmp_path / "h.jsonl"))
+    with Desks(orders, tmp_path / "desks.log") as desks:
+        assert desks._process is not None
+        desks._process.kill()
+        desks._process.wait()
+        with pytest.raises(DesksCrashed, match="SIGKILL"):
+            desks.acknowledged()
+
+
+def test_orders_survive_the_way_to_the_other_process() -> None:
+    orders = Orders({"appserver-1": "http://127.0.0.1:1"}, 12.5, "/tmp/h", "r", 7, QUICK)
+    assert read_orders(orders.as_json()) == orders
+
+
+def test_a_pace_of_nothing_is_refused() -> None:
+    with pytest.raises(BadInput, match="visits_per_second"):
+        Pace(visits_per_second=0)
+
+
+def test_lookups_are_repeated_and_recorded_apart_from_business(tmp_path: Path) -> None:
+    def paths() -> list[str]:
+        requests = (record.request for record in read_ledger(tmp_path / "history.jsonl"))
+        return [request["path"] for request in requests if request.get("view") == "record"]
+
+    with fake_his() as his:
+        desks = _desks(tmp_path, his)
+        with replace(desks, orders=replace(desks.orders, probed=True)):
+            wait_until(lambda: len(set(sent := paths())) < len(sent), LONG, "a repeated lookup")
+    assert {record.operation for record in read_history(tmp_path / "history.jsonl")} <= OUTPATIENT

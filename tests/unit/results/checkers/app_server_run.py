@@ -1,0 +1,130 @@
+"""What spoils the sound run for the checkers of plan 3.1.2; the sound run with the notice that its desks were given."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import cache
+
+from lab.results.history import Phase
+from lab.results.run_data import Evidence, Mark
+from lab.results.verdict import Outcome
+from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
+
+Spoil = Callable[[Evidence], Evidence]
+PASS, FAIL, UNKNOWN = Outcome.PASS, Outcome.FAIL, Outcome.UNKNOWN
+NOTICE_AT = 20.0
+
+
+@cache
+def told_run() -> Evidence:
+    """The sound run in which appserver-1's desks were told to use appserver-2 at 20 s, and do."""
+    run = sound_run()
+    records = [
+        replace(
+            r, desk=f"{r.server} {r.desk}", server="appserver-2" if r.time > NOTICE_AT else r.server
+        )
+        for r in run.history
+    ]  # fmt: skip
+    detail = {"desks_of": "appserver-1", "to": "appserver-2"}
+    notice = Mark(NOTICE_AT, "address_change", "to appserver-2", detail=detail)
+    return replace(run, history=tuple(records), timeline=(*run.timeline, notice))
+
+
+def deaf_desk(run: Evidence) -> Evidence:
+    """One desk never heard of the notice."""
+    stays = "appserver-1 desk-charge"
+    return replace(run, history=tuple(replace(r, server="appserver-1") if r.desk == stays else r for r in run.history))
+
+
+def late_desks(run: Evidence) -> Evidence:
+    """No desk moves for 20 s."""
+    return replace(run, history=tuple(r for r in run.history if not NOTICE_AT < r.time < NOTICE_AT + 20))
+
+
+def deserted_desk(run: Evidence) -> Evidence:
+    """One desk gets no more patients."""
+    left = "appserver-1 desk-charge"
+    return replace(run, history=tuple(r for r in run.history if r.desk != left or r.time < NOTICE_AT))
+
+
+def last_patient(run: Evidence) -> Evidence:
+    """The old server answers one desk just after the notice, and nobody else comes."""
+    asked = next(r for r in run.history if r.desk == "appserver-1 desk-charge" and r.phase is Phase.INVOKE)
+    last = replace(asked, time=NOTICE_AT - 0.1), replace(asked, time=NOTICE_AT + 0.1, phase=Phase.OK)
+    return replace(run, history=tuple(sorted((*deserted_desk(run).history, *last), key=lambda r: r.time)))
+
+
+def moved_back(run: Evidence) -> Evidence:
+    """The desks are told to go back after ten seconds."""
+    back = NOTICE_AT + 10
+    notice = replace(run.timeline[-1], time=back, name="back", detail={"desks_of": "appserver-1", "to": "appserver-1"})
+    home = [replace(r, server=r.desk.split()[0] if r.time > back else r.server) for r in run.history]
+    return replace(run, history=tuple(home), timeline=(*run.timeline, notice))
+
+
+def moved_back_unseen(run: Evidence) -> Evidence:
+    """One desk had no patients meanwhile."""
+    left = "appserver-1 desk-charge"
+    meanwhile = [r for r in run.history if r.desk != left or not NOTICE_AT < r.time < NOTICE_AT + 10.2]
+    return moved_back(replace(run, history=tuple(meanwhile)))
+
+
+def unserved_until_moved_back(run: Evidence) -> Evidence:
+    """The new server lets every request of one desk time out."""
+    back = moved_back(run)
+    stuck = [
+        r for r in back.history if (r.desk, r.server, r.phase) == ("appserver-1 desk-charge", "appserver-2", Phase.OK)
+    ]
+    in_vain = (replace(r, phase=Phase.INFO, response=None, error="504") if r in stuck else r for r in back.history)
+    return replace(back, history=tuple(in_vain))
+
+
+def unserved_for_too_long(run: Evidence) -> Evidence:
+    return replace(unserved_until_moved_back(run), limits=replace(run.limits, move_s=8.0))
+
+
+def no_notice(run: Evidence) -> Evidence:
+    return replace(run, timeline=tuple(mark for mark in run.timeline if mark.kind != "address_change"))
+
+
+def no_desks(run: Evidence) -> Evidence:
+    return replace(run, history=tuple(r for r in run.history if not r.desk.startswith("appserver-1")))
+
+
+def slow(run: Evidence) -> Evidence:
+    """Every answer of the 10 s after the fault comes 2 s later."""
+    late = [
+        replace(r, time=r.time + 2) if r.phase is Phase.OK and FAULT_AT < r.time < FAULT_AT + 10 else r
+        for r in run.history
+    ]
+    return replace(run, history=tuple(sorted(late, key=lambda record: record.time)))
+
+
+def one_waits(run: Evidence) -> Evidence:
+    """One of few answers after the fault comes 0.9 s later, which is less than may be added."""
+    few = [r for r in run.history if r.desk.startswith("appserver-1")]
+    late = next(r for r in few if r.phase is Phase.OK and r.time > FAULT_AT + 1)
+    later = [replace(r, time=r.time + 0.9) if r is late else r for r in few]
+    return replace(run, history=tuple(sorted(later, key=lambda record: record.time)))
+
+
+def nothing_before(run: Evidence) -> Evidence:
+    return replace(run, history=tuple(r for r in run.history if r.time > FAULT_AT))
+
+
+APP_SERVER_CASES: list[tuple[str, Outcome, str, Spoil]] = [
+    ("desks-moved", FAIL, "a desk that never heard", deaf_desk),
+    ("desks-moved", FAIL, "too late", late_desks),
+    ("desks-moved", PASS, "a desk without patients", deserted_desk),
+    ("desks-moved", PASS, "a desk whose last patient was being served", last_patient),
+    ("desks-moved", PASS, "and nobody came before it was moved back", moved_back_unseen),
+    ("desks-moved", FAIL, "a desk that never heard, though it was moved back", lambda run: moved_back(deaf_desk(run))),
+    ("desks-moved", FAIL, "a desk that asked in vain until its time was up", unserved_for_too_long),
+    ("desks-moved", UNKNOWN, "one that was moved back before that", unserved_until_moved_back),
+    ("desks-moved", UNKNOWN, "no notice", no_notice),
+    ("desks-moved", UNKNOWN, "no desks", no_desks),
+    ("added-latency", FAIL, "everybody waits two seconds more", slow),
+    ("added-latency", PASS, "nobody waits as long as that", one_waits),
+    ("added-latency", UNKNOWN, "nothing to compare with", nothing_before),
+]

@@ -1,0 +1,77 @@
+"""A hand-written run of your hospital: the sound run's ledger, as two operations at the service address."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import datetime
+from functools import cache
+
+from lab.replica.site.site import DATABASE
+from lab.results.history import acknowledged
+from lab.results.run_data import Evidence, Row
+from lab.results.verdict import Outcome
+from tests.mutants.mutations import with_state
+from tests.unit.results.checkers.sound_run import END, RUN, sound_run
+
+FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
+OPERATIONS = {"register": "hire", "prescribe": "transfer"}
+Spoil = Callable[[Evidence], Evidence]
+
+
+@cache
+def sound_own_run() -> Evidence:
+    """Nothing is lost, and no check has anything to say."""
+    run = sound_run()
+    history = tuple(
+        replace(one, operation=OPERATIONS[one.operation], server=DATABASE, response=one.response and {})
+        for one in run.history
+        if one.operation in OPERATIONS and one.server == "appserver-1"
+    )
+    limits = replace(run.limits, servers=(DATABASE,), operations=tuple(OPERATIONS.values()))
+    operations = tuple({"op_key": one.key, "kind": one.operation} for one in acknowledged(history))
+    questions = ({"check": "half-done.sql", "rows": 0, "first": ""},)
+    known = {**run.run, "site": "clinic", "limits": limits.as_dict()}
+    final = {"operations": operations, "questions": questions}
+    state = {
+        "run": RUN,
+        "time": END,
+        "unix": datetime.fromisoformat(known["started"]).timestamp() + END,
+        "tables": {"employees": {"rows": 200, "gone": 0, "new": 108, "explain": ["new"]}},
+        "servers": {when: {"dbserver-a": {"time zone": "+0800"}, "dbserver-b": {}} for when in ("before", "after")},
+    }
+    return replace(run, state=state, run=known, limits=limits, history=history, final=final, written=len(history))
+
+
+def table(name: str, change: Callable[[tuple[Row, ...]], tuple[Row, ...]]) -> Spoil:
+    """Other rows at the end."""
+    return lambda run: replace(run, final={**(run.final or {}), name: change(run.rows(name))})
+
+
+# checker, what it says, why, how the run is spoilt, what the first detail names
+OWN_CASES: list[tuple[str, Outcome, str, Spoil, str]] = [
+    ("lost-operations", FAIL, "an acknowledged operation is gone", table("operations", lambda rows: rows[1:]), "hire "),
+    (
+        "nothing-doubled",
+        FAIL,
+        "an operation is there twice",
+        table("operations", lambda rows: (*rows, rows[0])),
+        "story-register-",  # the key, which has the operation's name in a real run
+    ),
+    (
+        "own-checks",
+        FAIL,
+        "a statement returned a row",
+        table("questions", lambda rows: ({**rows[0], "rows": 2, "first": "file_no 1a-database-7-hire"},)),
+        "half-done.sql returned file_no 1a-database-7-hire, and 1 more",
+    ),
+    (
+        "data-kept",
+        FAIL,
+        "rows are gone",
+        lambda run: with_state(run, ("tables", "employees", "gone"), 9),
+        "employees: 9",
+    ),
+    ("data-kept", UNKNOWN, "not compared", lambda run: replace(run, state=None), ""),
+    ("own-checks", UNKNOWN, "nobody asked", lambda run: replace(run, final=None), ""),
+]

@@ -1,0 +1,235 @@
+"""Hand-written runs: a sound one that every checker passes, to be spoilt by a test in one place."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import cache
+from typing import Any
+
+from lab.plan.limits import Limits, Takeover
+from lab.results.history import Phase, Record
+from lab.results.run_data import Evidence, Mark, Sample
+from lab.sample.operations import OWN_TABLE
+
+LINES = ("prescription_lines", "charges", "dispensing_lines", "return_lines", "stock_movements")
+SERVERS = ("appserver-1", "appserver-2")
+RUN = "story"  # what the keys of its operations begin with
+FAULT_AT, BACK_AT, END = 10.0, 14.5, 60.0
+STEPS = tuple(f"3.1-one-{letter}" for letter in "ABCDEFGH")
+PERSONS = ("3.1-one-E",)
+WHOLE_BACKUP = {
+    "tables": 24, "rows_exported": 5120, "rows_restored": 5120, "checksums_equal": True, "counted": 24, "missing": [],
+}  # fmt: skip
+PIECE = {"drug_id": 5, "quantity": 1}
+LIMITS = Limits(takeover=Takeover.REQUIRED)
+OWED = {"procedure": STEPS, "backup": "3.1-one-A"}
+
+
+def visit(number: int, start: float, server: str) -> list[Record]:
+    """One patient's visit, every operation acknowledged 0.05 s after it was sent, 0.1 s apart."""
+    visit_of = {"registration_id": number, "patient_id": number}
+    answers: dict[str, dict[str, Any]] = {
+        "register": {"id": number, "patient_id": number},
+        "prescribe": {"id": number, **visit_of, "total": "30.10", "lines": [PIECE]},
+        "charge": charge_answer(number),
+        "dispense": {"id": number, "prescription_id": number, "lines": [PIECE]},
+    }
+    return _in_turn(answers, number, start, server)
+
+
+def _in_turn(answers: dict[str, dict[str, Any]], number: int, start: float, server: str) -> list[Record]:
+    records = []
+    for place, (operation, answer) in enumerate(answers.items()):
+        sent = round(start + 0.1 * place, 3)
+        key = f"{RUN}-{operation}-{number}"
+        invoke = Record(sent, Phase.INVOKE, f"desk-{operation}", operation, key, 1, server)
+        records += [invoke, replace(invoke, time=round(sent + 0.05, 3), phase=Phase.OK, response=answer)]
+    return records
+
+
+def back_again(number: int, start: float, server: str) -> list[Record]:
+    """The patient of this visit was triaged and examined, and brings the drugs back."""
+    answers: dict[str, dict[str, Any]] = {
+        "triage": {"id": number, "registration_id": number},
+        "request_exam": {"id": number, "registration_id": number},
+        "accept_exam": {"id": number, "examination_id": number},
+        "report_exam": {"id": number, "examination_id": number},
+        "return_drugs": {"id": number, "prescription_id": number, "lines": [PIECE]},
+        "refund": {"id": number, **charge_answer(number)},
+    }
+    return _in_turn(answers, number, start, server)
+
+
+def stay(number: int, start: float, server: str) -> list[Record]:
+    """One inpatient's stay, from admission to settlement."""
+    own = {"admission_id": number}
+    bill = {"total": "80.00", "insurance_share": "30.00"}
+    answers: dict[str, dict[str, Any]] = {
+        "admit": {"id": number, "status": "ADMITTED"},
+        "deposit": {"id": number, **own, "amount": "100.00"},
+        "order": {"id": number, **own},
+        "charge_day": {**own, **bill},
+        "settle": {"id": number, **own, **bill, "deposited": "100.00", "due": "-50.00"},
+    }
+    return _in_turn(answers, number, start, server)
+
+
+def charge_answer(number: int) -> dict[str, Any]:
+    """What the cashier is told."""
+    money = {"total": "30.10", "insurance_share": "10.05", "patient_share": "20.05"}
+    return {"invoice_no": f"K{number:06}", "roll": "roll-1", "cashier_id": 7, **money}
+
+
+def failed(number: int, time: float, server: str, *, lasting: float = 0.05, phase: Phase = Phase.FAIL) -> list[Record]:
+    """One registration that found the system down."""
+    invoke = Record(time, Phase.INVOKE, "desk-register", "register", f"{RUN}-down-{server}-{number}", 1, server)
+    return [invoke, replace(invoke, time=time + lasting, phase=phase, error="503 no database")]
+
+
+def history(numbers: Sequence[tuple[int, float, str]]) -> tuple[Record, ...]:
+    """Visits as one ledger, in order of time; every seventh patient comes back, and is an inpatient too."""
+    records = [record for number, start, server in numbers for record in visit(number, start, server)]
+    for number, start, server in numbers[::7]:
+        records += back_again(number, start + 0.5, server) + stay(number, start + 0.25, server)
+    return tuple(sorted(records, key=lambda record: record.time))
+
+
+def starts() -> list[tuple[int, float, str]]:
+    """A visit on each server every half second, but for the time between the fault and the takeover's end."""
+    records = []
+    for half in range(int((END - 1) * 2)):
+        time = half / 2 + 0.05
+        if not FAULT_AT - 0.5 < time < BACK_AT:
+            records += [(len(records) + i, time + 0.01 * i, server) for i, server in enumerate(SERVERS)]
+    return records
+
+
+def final(records: Sequence[Record]) -> dict[str, tuple[dict[str, Any], ...]]:
+    """The database that these acknowledgements leave behind."""
+    tables: dict[str, list[dict[str, Any]]] = {name: [] for name in (*OWN_TABLE.values(), *LINES, "operations")}
+    back = {str((r.response or {}).get("invoice_no")) for r in records if r.operation == "refund"}
+    for record in records:
+        if record.phase is Phase.OK:
+            for table, row in [*_rows(record), ("operations", {})]:
+                tables[table].append({"op_key": record.key, "id": len(tables[table]) + 1, **row})
+    for row in tables["invoices"]:
+        row["status"] = "REFUNDED" if row["invoice_no"] in back else "PAID"
+    gone = len(tables["dispensing_lines"]) - len(tables["return_lines"])
+    return {
+        **{name: tuple(rows) for name, rows in tables.items()},
+        "stock": ({"drug_id": 5, "opening": "1000", "on_hand": str(1000 - gone)},),
+    }
+
+
+def _rows(record: Record) -> list[tuple[str, dict[str, Any]]]:
+    """The operation's own row, and those of its lines."""
+    answer = {name: value for name, value in (record.response or {}).items() if name != "lines"}
+    if "cashier_id" in answer:
+        answer["cashier"] = answer["cashier_id"]
+    if record.operation == "admit":
+        answer["status"] = "DISCHARGED"
+    return [(OWN_TABLE[record.operation], answer), *_lines(record.operation, answer)]
+
+
+def _lines(operation: str, answer: dict[str, Any]) -> list[tuple[str, dict[str, Any]]]:
+    if operation == "charge":
+        charged = {"prescription_id": int(answer["invoice_no"][1:]), "examination_id": None}
+        return [("charges", {"invoice_no": answer["invoice_no"], **charged, "amount": "30.10"})]
+    taken = {**PIECE, "quantity": -1}
+    return {
+        "prescribe": [("prescription_lines", PIECE)],
+        "dispense": [("dispensing_lines", PIECE), ("stock_movements", taken)],
+        "return_drugs": [("return_lines", PIECE), ("stock_movements", PIECE)],
+    }.get(operation, [])
+
+
+def samples() -> tuple[Sample, ...]:
+    """A look every 0.2 s: A open, neither, then B; each look also tries the lock while a node has it open."""
+    samples = []
+    for fifth in range(int(END * 5)):
+        time = fifth / 5
+        open_ = ("dbserver-a",) if time < FAULT_AT + 0.2 else ("dbserver-b",) if time > BACK_AT - 1 else ()
+        samples.append(Sample(time, open_, True if open_ and not fifth % 10 else None))
+    return tuple(samples)
+
+
+def timeline() -> tuple[Mark, ...]:
+    """A takeover, then steps A to H of three seconds each."""
+    marks = [
+        Mark(0.5, "steady", detail={"when": "before", "healthy": True, "active": "dbserver-a"}),
+        Mark(1.0, "workload", until=END - 1),
+        Mark(
+            FAULT_AT,
+            "fault",
+            "power-loss",
+            detail={
+                "fault": "power-loss",
+                "host": "dbserver-a",
+                "role": "active",
+                "proof": {"dbserver-a": "power off"},
+            },
+        ),
+        Mark(11.2, "detected"),
+        Mark(12.0, "fenced", detail={"host": "dbserver-a"}),
+        Mark(13.9, "takeover", detail={"from": "dbserver-a", "to": "dbserver-b"}),
+        Mark(24.0, "planned_stop", until=29.0, detail={"servers": list(SERVERS)}),
+        Mark(46.0, "heal", detail={"fault": "power-loss", "host": "dbserver-a"}),
+        Mark(END - 0.8, "sweep", detail={"left": []}),
+        Mark(END - 0.5, "steady", detail={"when": "after", "healthy": True, "active": "dbserver-b"}),
+    ]
+    for number, clause in enumerate(STEPS):
+        detail: dict[str, Any] = {"status": "ok", "who": "system-administrator", "human": clause in PERSONS}
+        if clause in PERSONS:
+            detail["answered_by"] = "simulated engineer"
+        if clause == OWED["backup"]:
+            detail["backup"] = WHOLE_BACKUP
+        marks.append(Mark(20.0 + 4 * number, "step", f"Step {clause[-1]}", clause, 23.0 + 4 * number, detail))
+    return tuple(sorted(marks, key=lambda mark: mark.time))
+
+
+@cache
+def sound_run() -> Evidence:
+    """The sound run: dbserver-a loses power at 10 s, dbserver-b serves from 14.5 s, nothing is lost."""
+    good = history(starts())
+    noise = random.Random(1)
+    down = [
+        record
+        for server in SERVERS
+        for n in range(22)
+        for record in failed(n, FAULT_AT + 0.1 + n / 5 + noise.random() / 50, server)
+    ]
+    run = {
+        "schema": 2,
+        "parameters": {"run": RUN},
+        "state": "finished",
+        "procedure": "3.1-one-node",
+        "trigger": "power-loss",
+        "target": "active",
+        "engine": "standin",
+        "started": "2026-11-23T01:00:00+00:00",
+        "seed": 7,
+        "versions": {"lab": "0.1.0", "pacemaker": "2.1.5"},
+        "limits": LIMITS.as_dict(),
+        "owed": OWED,
+    }
+    records = tuple(sorted((*good, *down), key=lambda record: record.time))
+    return Evidence(run, LIMITS, records, timeline(), samples(), final(good), len(records))
+
+
+def limits(**values: Any) -> Callable[[Evidence], Evidence]:
+    """The same run, judged by other limits."""
+    return lambda run: replace(run, limits=replace(run.limits, **values))
+
+
+def owing(**steps: Any) -> Callable[[Evidence], Evidence]:
+    """The same run, which set out to perform other steps."""
+    return lambda run: replace(run, run={**run.run, "owed": {**run.owed._asdict(), **steps}})
+
+
+def compared(run: Evidence, *kinds: str) -> Evidence:
+    """Add comparisons that found copies of these kinds equal to their sources."""
+    detail = {"compared": 100, "in_flux": 0, "seconds": 0.1, "differences": []}
+    marks = (Mark(1.0, "comparison", kind, detail={"copy": kind, **detail}) for kind in kinds)
+    return replace(run, timeline=(*run.timeline, *marks))

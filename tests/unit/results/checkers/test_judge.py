@@ -1,0 +1,148 @@
+"""The judge: the worst finding wins, nothing checked is nothing shown."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from lab.core.errors import BadInput
+from lab.results.checkers import judge as judging
+from lab.results.checkers.judge import checkers_of, judge
+from lab.results.history import Phase
+from lab.results.run_data import Evidence
+from lab.results.verdict import Finding, Outcome, read_verdict, worst
+from tests.mutants.mutations import changed_mark, with_rows
+from tests.unit.results.checkers.app_server_run import told_run, unserved_for_too_long
+from tests.unit.results.checkers.sound_run import BACK_AT, LIMITS, failed, sound_run
+
+
+def test_a_sound_run_passes_every_checker() -> None:
+    verdict = judge(sound_run())
+    assert [(f.checker, f.summary) for f in verdict.findings if f.red] == []
+    assert verdict.verdict is Outcome.PASS
+    assert verdict.figures["lost"] == 0
+    assert 4.0 < verdict.figures["outage_s"] < 5.5
+    assert verdict.figures["operations"] > 400
+    assert verdict.engine == "standin"
+
+
+def test_a_run_in_which_nothing_happened_fails() -> None:
+    assert judge(Evidence({"procedure": "3.1-one-node"}, LIMITS)).verdict is Outcome.FAIL
+
+
+def test_a_run_that_no_checker_looked_at_fails() -> None:
+    assert judge(sound_run(), checkers=[]).verdict is Outcome.FAIL
+
+
+def test_a_run_without_operations_fails_even_where_every_checker_passes() -> None:
+    run = replace(sound_run(), history=())
+    verdict = judge(run, checkers=["storage-lock"])
+    assert verdict.findings[0].verdict is Outcome.PASS
+    assert verdict.verdict is Outcome.FAIL
+
+
+def test_a_checker_that_crashes_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+    def crash(evidence: Evidence) -> Finding:
+        raise ZeroDivisionError("boom")
+
+    monkeypatch.setitem(judging.CHECKERS, "invoice-numbers", replace(judging.CHECKERS["invoice-numbers"], check=crash))
+    verdict = judge(sound_run())
+    finding = verdict.finding("invoice-numbers")
+    assert finding is not None
+    assert finding.verdict is Outcome.UNKNOWN
+    assert "ZeroDivisionError: boom" in finding.summary
+    assert verdict.verdict is Outcome.UNKNOWN
+
+
+def test_an_unknown_checker_is_bad_input() -> None:
+    with pytest.raises(BadInput, match="Unknown checker 'luck'"):
+        judge(sound_run(), checkers=["luck"])
+
+
+def test_a_list_in_the_run_switches_no_checker_off() -> None:
+    run = sound_run()
+    assert checkers_of(replace(run, run={**run.run, "checkers": ["outage"]})) == checkers_of(run)
+
+
+@pytest.mark.parametrize(
+    ("run", "asked", "spared"),
+    [
+        ({"procedure": "3.1-one-node"}, "storage-lock", "own-checks"),
+        ({"procedure": "3.1-one-node", "site": "clinic"}, "own-checks", "invoice-numbers"),
+        ({"procedure": "3.1-one-node", "purpose": "drill"}, "lost-operations", "outage"),
+        ({"procedure": "3.1.1-array"}, "array-redundancy", "nightly-copy"),
+        ({"procedure": "3.1.1-array", "purpose": "soak"}, "copies-equal", "array-redundancy"),
+        ({"procedure": "3.2.1-nightly-copy"}, "nightly-copy", "emergency-opened"),
+        ({"procedure": "3.2.1-emergency-server"}, "takings", "mishaps"),
+        ({"procedure": "3.2.1-emergency-server", "purpose": "mishaps"}, "mishaps", "declared"),
+        ({"procedure": "3.3.1-desktop", "site": "clinic"}, "declared", "paper-rules"),
+    ],
+)
+def test_checkers_apply_by_what_was_intended_even_without_evidence(
+    run: dict[str, str], asked: str, spared: str
+) -> None:
+    assert {asked, spared} & set(checkers_of(Evidence(run, LIMITS))) == {asked}
+
+
+@pytest.mark.parametrize(
+    ("outcomes", "expected"),
+    [
+        ([], Outcome.FAIL),
+        ([Outcome.PASS], Outcome.PASS),
+        ([Outcome.PASS, Outcome.UNKNOWN], Outcome.UNKNOWN),
+        ([Outcome.UNKNOWN, Outcome.FAIL, Outcome.PASS], Outcome.FAIL),
+    ],
+)
+def test_the_worst_outcome_wins(outcomes: list[Outcome], expected: Outcome) -> None:
+    assert worst(outcomes) is expected
+
+
+def test_a_verdict_survives_being_stored() -> None:
+    verdict = judge(sound_run())
+    assert read_verdict(verdict.as_dict()).as_dict() == verdict.as_dict()
+
+
+@pytest.mark.parametrize(
+    ("pressure", "rto_s", "expected"), [(0.9, 4.0, Outcome.UNKNOWN), (0.2, 4.0, Outcome.FAIL), (0.9, 1.0, Outcome.FAIL)]
+)
+def test_only_an_overloaded_machine_excuses_a_narrow_miss(pressure: float, rto_s: float, expected: Outcome) -> None:
+    run = changed_mark(sound_run(), sound_run().marks("workload")[0], cpu_pressure=pressure)
+    limits = replace(run.limits, rto_s=rto_s)
+    verdict = judge(run, limits)
+    assert (verdict.verdict, verdict.as_measured) == (expected, Outcome.FAIL)
+    assert judge(with_rows(run, "triages", ()), limits).verdict is Outcome.FAIL, "but never a loss"
+
+
+@pytest.mark.parametrize(
+    ("pressure", "given_up", "served", "expected"),
+    [
+        (0.9, 2.0, 2.7, Outcome.UNKNOWN),
+        (0.2, 2.0, 2.7, Outcome.FAIL),
+        (0.9, 2.0, 4.5, Outcome.FAIL),
+        (0.9, 0.05, 0.3, Outcome.FAIL),
+    ],
+)
+def test_an_overloaded_machine_excuses_a_request_that_timed_out_narrowly_but_no_error(
+    pressure: float, given_up: float, served: float, expected: Outcome
+) -> None:
+    run = changed_mark(sound_run(), sound_run().marks("workload")[0], cpu_pressure=pressure)
+    answer = next(one for one in run.history if one.phase is Phase.OK and one.time > BACK_AT + 1)
+    first = [replace(one, key=answer.key, attempt=0) for one in failed(1, answer.time - served, "", lasting=given_up)]
+    sound = [one for one in run.history if "-down-" not in one.key]
+    run = replace(run, history=tuple(sorted([*sound, *first], key=lambda one: one.time)))
+    assert judge(run, replace(run.limits, failed_attempts=0), ["no-failures"]).verdict is expected
+
+
+@pytest.mark.parametrize(("pressure", "expected"), [(0.9, Outcome.UNKNOWN), (0.2, Outcome.FAIL)])
+def test_an_overloaded_machine_excuses_a_desk_that_was_moved_back_within_twice_its_time(
+    pressure: float, expected: Outcome
+) -> None:
+    run = unserved_for_too_long(told_run())
+    run = changed_mark(run, run.marks("workload")[0], cpu_pressure=pressure)
+    assert judge(run, checkers=["desks-moved"]).verdict is expected
+
+
+def test_limits_that_differ_from_the_plans_are_named() -> None:
+    run = replace(sound_run(), run={**sound_run().run, "plan_limits": LIMITS.as_dict()})
+    assert judge(run, replace(LIMITS, rto_s=1000.0)).caveats[0].endswith("the plan's: rto_s 1000.0 (plan: 10.0)")

@@ -1,0 +1,142 @@
+"""The stored run, its HTML report and the commands over it."""
+
+from __future__ import annotations
+
+import io
+import json
+import re
+from dataclasses import asdict, replace
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+from rich.console import Console
+
+from lab.cli import main
+from lab.cli.commands import report
+from lab.results import store
+from lab.results.checkers.judge import judge
+from lab.results.report.page import render
+from lab.results.report.table import print_verdicts, row
+from lab.results.run_data import Evidence, Mark, load_evidence
+from lab.results.verdict import Verdict
+from tests.unit.results.checkers.sound_run import sound_run
+from tests.unit.results.checkers.stored_run import write
+
+HOSTILE = "</script><script>alert(1)</script><b x=\"'&"
+
+
+@pytest.fixture
+def stored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> store.RunFolder:
+    monkeypatch.setenv("LAB_RUNS", str(tmp_path))
+    return write(sound_run())
+
+
+def test_what_is_stored_is_judged_as_what_was_seen(stored: store.RunFolder) -> None:
+    seen, read = judge(sound_run()), judge(load_evidence(stored.path))
+    assert asdict(read) == asdict(seen)
+
+
+def test_a_killed_run_stays_readable_and_is_listed_as_unfinished(stored: store.RunFolder) -> None:
+    with stored.history.open("a") as file:
+        file.write('{"time": 61.0, "pha')
+    (listed,) = store.stored_runs()
+    assert listed.state == "unfinished"
+    assert load_evidence(stored.path).history == sound_run().history
+
+
+def test_a_finished_run_is_the_latest(stored: store.RunFolder) -> None:
+    stored.finish(judge(load_evidence(stored.path)))
+    assert store.find_run(None) == store.find_run("3.1-one-node") == stored.path.resolve()
+    assert [run.state for run in store.stored_runs()] == ["finished"]
+
+
+def test_two_runs_in_one_second_have_two_folders(stored: store.RunFolder) -> None:
+    assert len({stored.path, *(write(sound_run()).path for _ in range(2))}) == 3
+
+
+def test_check_judges_again_and_says_so_with_its_exit_status(stored: store.RunFolder) -> None:
+    stored.finish(judge(sound_run()))
+    assert main(["check", str(stored.path)]) == 0
+    stored.final({**(sound_run().final or {}), "registrations": ()})
+    assert main(["check", str(stored.path)]) == 1
+    unfinished = write(sound_run())
+    (unfinished.path / "final.json").unlink()
+    assert main(["check", str(unfinished.path)]) == 2
+
+
+def test_report_builds_the_page_again(stored: store.RunFolder) -> None:
+    stored.finish(judge(sound_run()))
+    result = CliRunner().invoke(report.command, [str(stored.path), "--json"], standalone_mode=False)
+    assert Path(json.loads(result.output)["report"]).read_text().startswith("<!doctype html>")
+
+
+def test_an_unknown_run_is_one_line(stored: store.RunFolder, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["check", "nowhere"]) == 2
+    assert capsys.readouterr().err.startswith("lab: No stored run 'nowhere'")
+
+
+def test_the_page_needs_no_network_and_shows_every_step_checker_and_figure() -> None:
+    run = sound_run()
+    page = render(run, judge(run))
+    assert not re.search(r"(src|href)=|https?://|@import|url\(", page)
+    for words in (
+        "3.1-one-H",
+        "proved-backup",
+        "simulated engineer",
+        "takeover dbserver-b +3.9 s",
+    ):
+        assert words in page
+
+
+def test_the_page_names_the_image_that_the_verdict_is_about() -> None:
+    run = sound_run()
+    assert "oracle@sha256:1" in render(replace(run, run={**run.run, "image": "oracle@sha256:1"}), judge(run))
+
+
+def test_a_hostile_name_is_escaped_everywhere() -> None:
+    run = sound_run()
+    mark = Mark(21.0, "fault", HOSTILE, detail={"fault": HOSTILE, "host": HOSTILE})
+    step = Mark(55.0, "step", HOSTILE, HOSTILE, 56.0, {"status": HOSTILE, "answered_by": HOSTILE})
+    history = tuple(replace(r, server=HOSTILE, error=HOSTILE) if r.time > 40 else r for r in run.history)
+    bad = replace(run, timeline=(*run.timeline, mark, step), history=history, run={**run.run, "engine": HOSTILE})
+    page = render(bad, judge(bad))
+    assert "<script" not in page
+    assert "<b x=" not in page
+    assert "&lt;script&gt;" in page
+
+
+def test_a_page_is_made_of_a_run_that_left_next_to_nothing() -> None:
+    run = Evidence({"procedure": "gone", "engine": "none"}, sound_run().limits)
+    page = render(run, judge(run))
+    assert "Why it did not pass" in page
+
+
+def test_the_table_says_what_was_not_measured() -> None:
+    assert row(judge(sound_run(), checkers=["invoice-numbers"]))[3:5] == ("-", "-")
+
+
+def test_what_a_busy_machine_can_be_the_cause_of_says_how_busy_it_was() -> None:
+    run = sound_run()
+    busy = tuple(
+        replace(mark, detail={**mark.detail, "cpu_pressure": 0.67}) if mark.kind == "workload" else mark
+        for mark in run.timeline
+    )
+    passed = judge(replace(run, timeline=busy))
+    lost = judge(replace(run, timeline=busy, final={**(run.final or {}), "registrations": ()}))
+    slow = judge(replace(run, timeline=busy), limits=run.limits.with_({"rto_s": 0.001}))
+    assert "67%" in render(run, passed)
+    assert "67%" not in shown(passed)
+    assert "67%" not in shown(lost)
+    assert "this machine was short of processors: some program waited for one 67% of the time" in shown(slow)
+
+
+def test_a_machine_that_does_not_say_how_busy_it_was_is_passed_over() -> None:
+    failed = judge(replace(sound_run(), final={**(sound_run().final or {}), "registrations": ()}))
+    assert "waited for a processor" not in shown(failed) + render(sound_run(), failed)
+
+
+def shown(verdict: Verdict) -> str:
+    console = Console(width=200, record=True, file=io.StringIO())
+    print_verdicts([verdict], console)
+    return console.export_text()

@@ -1,0 +1,91 @@
+"""Runs compared with earlier ones, and the runs of several machines brought together."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from lab.cli import main
+from lab.cli.commands import report
+from lab.results import store
+from lab.results.report.merge import merged
+from lab.results.report.page import write_report
+from lab.results.report.trend import compared_with_the_last, trends
+from lab.results.verdict import Finding, Outcome
+from tests.unit.results.checkers.stored_run import rehearsed
+
+
+@pytest.fixture(autouse=True)
+def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
+    return tmp_path / "runs"
+
+
+def test_a_report_says_how_the_run_compares_with_the_last() -> None:
+    rehearsed("2026-12-01T04:00:00+00:00", 5.0)
+    assert "Compared with" not in write_report(rehearsed("2025-01-01T04:00:00+00:00", 9.0).path).read_text()
+    page = write_report(rehearsed("2026-12-02T04:00:00+00:00", 5.4).path).read_text()
+    assert "0.4 s longer than in the last run, of 2026-12-01 04:00 (commit 67ba61a4)" in page
+    assert page.count("<circle") == 3
+
+
+def test_the_trend_has_every_run_with_its_circumstances() -> None:
+    for day, outage in enumerate((5.0, 5.2, 8.0), 1):
+        rehearsed(f"2026-12-0{day}T04:00:00+00:00", outage)
+    result = CliRunner().invoke(report.command, ["--trend", "3.1-one-node", "--json"], standalone_mode=False)
+    (rehearsal,) = json.loads(result.output)
+    assert [run["outage_s"] for run in rehearsal["runs"]] == [5.0, 5.2, 8.0]
+    assert rehearsal["runs"][0]["commit"] == "67ba61a4" and rehearsal["runs"][0]["moments"]
+    (points,) = trends(store.stored_runs()).values()
+    assert compared_with_the_last(points).startswith("2.8 s longer")
+    table = CliRunner().invoke(report.command, ["--trend"], standalone_mode=False).output
+    assert "2026-12-03 04:00" in table and "8.00" in table
+    assert main(["report", "--trend", "3.1-both-nodes"]) == 2
+
+
+WANTED = ["3.1-one-node: kill-database, active", "3.1-one-node: freeze, active"]
+
+
+def part(runs: Path, number: int, trigger: str, red: str = "", hour: int = 4, **run: object) -> str:
+    """Store a run of a day of two rehearsals on this machine of several. red: the checker that failed."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("LAB_RUNS", place := str(runs.parent / f"part-{number}"))
+        folder = rehearsed(f"2026-12-01T0{hour}:00:00+00:00", 5.0)
+    verdict = store.stored_verdict(folder.path)
+    assert verdict
+    if red:
+        verdict = replace(verdict, verdict=Outcome.FAIL, findings=(Finding(red, Outcome.FAIL, "no"),))
+    folder.update(trigger=trigger, wanted=WANTED, **run)
+    if "state" in run:  # it was killed
+        for name in ("verdict.json", "seal.json"):
+            (folder.path / name).unlink()
+        (folder.path / "run.json").write_text(json.dumps({"trigger": trigger, "wanted": WANTED, **run}))
+    else:
+        folder.finish(verdict)
+    return place
+
+
+def test_the_parts_of_several_machines_are_one_table_in_the_days_order(runs: Path) -> None:
+    parts = [part(runs, 1, "freeze"), part(runs, 2, "kill-database")]
+    for _ in range(2):  # the second time, there is nothing to copy
+        assert main(["report", "--merge", *parts]) == 0
+        assert len(store.stored_runs()) == 2
+    assert [run.run["trigger"] for run in merged([*map(Path, parts)])[0]] == ["kill-database", "freeze"]
+    assert main(["report", "--merge", str(runs.parent)]) == 2
+
+
+@pytest.mark.parametrize("other", [None, {"state": "running"}, {"engine": "oracle-xe"}, {"git": {"commit": "older"}}])
+def test_what_is_missing_killed_or_of_another_build_is_not_rehearsed(runs: Path, other: dict | None, capsys) -> None:
+    parts = [part(runs, 1, "freeze"), *([part(runs, 2, "kill-database", **other)] if other else [])]
+    assert main(["report", "--merge", *parts]) == 2
+    assert f"not rehearsed: {WANTED[0]}" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("red", "status"), [("outage", 0), ("lost-operations", 1), ("one-node-open", 1)])
+def test_a_later_pass_makes_up_only_for_what_time_explains(runs: Path, red: str, status: int) -> None:
+    parts = [part(runs, 1, "freeze", red), part(runs, 2, "kill-database"), part(runs, 3, "freeze", hour=5)]
+    assert main(["report", "--merge", *parts]) == status

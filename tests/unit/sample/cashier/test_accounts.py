@@ -1,0 +1,42 @@
+"""Who may use a PC, and that this can end."""
+
+import pytest
+
+from lab.core.errors import BadInput
+from lab.sample.cashier.refusal import Refusal
+from lab.sample.cashier.shifts import open_shift
+from tests.unit.sample.cashier.world import CENTRE, LI, PASSWORD, World
+
+
+def test_an_account_that_was_taken_away_opens_nothing(world: World) -> None:
+    desk = world.desk()
+    desk.log_on("centre", PASSWORD)
+    desk.remove_user(CENTRE, "li")
+    assert desk.keyring.users() == ["centre"]
+    with pytest.raises(Refusal, match="password"):
+        desk.log_on("li", PASSWORD)
+    assert desk.parts().audit.entries()[-1].action == "remove-user"
+    desk.add_user(CENTRE, LI, "another horse")
+    assert desk.log_on("li", "another horse") == LI
+
+
+def test_only_the_centre_takes_accounts_away_and_never_its_own_or_one_at_work(world: World) -> None:
+    desk = world.ready()
+    for by, name, code in (
+        (LI, "centre", "not_allowed"),
+        (CENTRE, "centre", "own_account"),
+        (CENTRE, "li", "shift_open"),
+        (CENTRE, "wang", "unknown_user"),
+    ):
+        with pytest.raises(Refusal) as refused:
+            desk.remove_user(by, name)
+        assert refused.value.code == code
+    assert open_shift(desk.parts().store, LI) and desk.keyring.users() == ["centre", "li"]
+
+
+def test_a_pc_of_an_earlier_version_says_what_to_do(world: World) -> None:
+    desk = world.ready()
+    desk.parts().store.execute("PRAGMA user_version = 0")
+    desk.close()
+    with pytest.raises(BadInput, match=r"earlier version .* Collect and import its charges with that version, then"):
+        world.desk().log_on("li", PASSWORD)

@@ -1,0 +1,184 @@
+"""What a thief with a shell and any cashier's password can forge on a PC, and what finds it."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+from typing import Any
+
+import pytest
+
+from lab.sample.cashier.approval import approval_code
+from lab.sample.cashier.basedata import BaseData
+from lab.sample.cashier.collection import collect, read_collected
+from lab.sample.cashier.inspection import Inspection
+from lab.sample.cashier.shiftreport import shift_report
+from lab.sample.cashier.signed import BadSignature
+from lab.sample.cashier.trail import trail_problems, unproved
+from tests.unit.sample.cashier.thief import Records, Thief, adding
+from tests.unit.sample.cashier.world import LI, World, base_data, sale
+
+
+def sold(world: World, sales: int = 2) -> str:
+    """Some sales, the shift closed, the program ended; the proof on the printed report."""
+    desk = world.ready()
+    parts = desk.parts()
+    for number in range(sales):
+        parts.sales.charge(LI, sale(number, 1005 + number, ((2, 3), (19, 4))))
+    parts.shifts.close(LI, Decimal("8.20") * sales)
+    proof = shift_report(parts.store, 1).trail
+    desk.close()
+    assert proof
+    return proof
+
+
+def refusals(world: World, content: bytes, *prices: BaseData) -> list[str]:
+    """What the information centre refuses of a file."""
+    collected = read_collected(content, world.public)
+    inspection = Inspection(collected, {data.version: data for data in prices or (world.data,)})
+    refusals = [inspection.refusal(one) for one in collected.records if one["record"] != "shift"]
+    return [*filter(None, refusals), *trail_problems(collected)]
+
+
+def cheap(records: Records) -> Records:
+    """Nearly nothing for the first sale."""
+    lines = [{**one, "unit_price": "0.01", "amount": "0.01", "insurance_share": "0.00"} for one in records[0]["lines"]]
+    money = {"total": "0.01", "insurance_share": "0.00", "patient_share": "0.01"}
+    return [{**records[0], **money, "lines": lines}, *records[1:]]
+
+
+def test_an_honest_file_is_believed(world: World) -> None:
+    proof = sold(world)
+    content = Thief(world.directory).file(lambda records: records)
+    assert refusals(world, content) == []
+    assert list(unproved(read_collected(content, world.public), [proof.upper()])) == []
+
+
+def test_a_sale_for_a_cent_is_priced_again(world: World) -> None:
+    sold(world)
+    (why,) = refusals(world, Thief(world.directory).file(cheap))
+    assert why == "0.01 of 0.01 yuan were charged, price list 1 makes it 8.20 of 8.20"
+
+
+def test_a_share_that_no_insurance_pays_is_found(world: World) -> None:
+    sold(world)
+    share = {"insurance_share": "8.19", "patient_share": "0.01"}
+    (why,) = refusals(world, Thief(world.directory).file(lambda records: [{**records[0], **share}, records[1]]))
+    assert "makes it 8.20 of 8.20" in why
+
+
+def test_an_old_price_list_is_none_of_those_approved(world: World) -> None:
+    sold(world)
+    assert (
+        refusals(world, Thief(world.directory).file(lambda records: records), base_data(2))
+        == ["it was charged by price list 1, which is none of those approved"] * 2
+    )
+
+
+@pytest.mark.parametrize(
+    ("change", "why"),
+    [
+        ({"source": "MAIN"}, "PC007 cannot speak for MAIN"),
+        ({"op_key": "DESKTOP-008-key-1"}, "PC007 cannot speak for DESKTOP-007 (DESKTOP-008-key-1)"),
+        ({"id": 800_800_000_001}, "cannot have given it the id"),
+        ({"id": 800_700_000_002}, "in the file twice"),
+        ({"invoice_no": 1004}, "no roll of cashier 11 had this number left"),
+        ({"cashier_id": 12}, "no roll of cashier 12 had this number left"),
+        ({"pharmacist_id": 11}, "without the pharmacy"),
+        ({"lines": []}, "1 to 20 lines"),
+    ],
+)
+def test_what_the_pc_cannot_have_charged_is_refused(world: World, change: dict[str, Any], why: str) -> None:
+    sold(world)
+    content = Thief(world.directory).file(lambda records: [{**records[0], **change}, records[1]])
+    assert why in refusals(world, content)[0]
+
+
+def test_a_refund_of_somebody_elses_invoice_is_refused(world: World) -> None:
+    sold(world)
+    money = {"total": "-99.00", "insurance_share": "-0.00", "patient_share": "-99.00"}
+    own = {"record": "refund", "op_key": "DESKTOP-007-x-r", "source": "DESKTOP-007", "id": 800_700_000_003}
+    foreign = {**own, **money, "of": "a key of the main system", "invoice_no": 77, "cashier_id": 11}
+    for change, why in (({}, "never charged on it"), ({"source": "MAIN"}, "cannot speak for MAIN")):
+        content = Thief(world.directory).file(adding(**{**foreign, **change}))
+        assert [why in one for one in refusals(world, content)] == [True]
+
+
+def test_more_given_back_than_taken_is_refused(world: World) -> None:
+    sold(world)
+
+    def refund(records: Records) -> Records:
+        first = records[0]
+        own = {name: first[name] for name in ("source", "invoice_no", "cashier_id")}
+        money = {"total": "-82.00", "insurance_share": "-0.00", "patient_share": "-82.00"}
+        back = {"record": "refund", "op_key": f"{first['op_key']}-r", "id": 800_700_000_003, "of": first["op_key"]}
+        return [*records, {**own, **money, **back}]
+
+    assert refusals(world, Thief(world.directory).file(refund)) == ["-82.00 yuan were given back of 8.20"]
+
+
+def test_a_pc_cannot_sign_for_another(world: World) -> None:
+    sold(world)
+    other = f"PC008 {world.public.split()[1][::-1]}"
+    content = Thief(world.directory).file(lambda records: records, pc="PC008", pc_no=8, source="DESKTOP-008")
+    with pytest.raises(BadSignature):
+        read_collected(content, f"{world.public}\n{other.replace('=', '')}=")
+
+
+@pytest.mark.parametrize("head", [{"pc_no": 8}, {"source": "MAIN"}, {"pc_no": "7"}, {"audit_problems": [7]}])
+def test_a_head_that_speaks_for_another_is_refused(world: World, head: dict[str, Any]) -> None:
+    sold(world)
+    with pytest.raises(BadSignature, match="cannot be right"):
+        read_collected(Thief(world.directory).file(lambda records: records, **head), world.public)
+
+
+@pytest.mark.parametrize(
+    "change", [{"id": "1"}, {"total": "1e9"}, {"at": "yesterday"}, {"record": "gift"}, {"lines": 7}]
+)
+def test_a_record_of_another_shape_is_refused_in_one_line(world: World, change: dict[str, Any]) -> None:
+    sold(world)
+    with pytest.raises(BadSignature, match="cannot be right") as refused:
+        read_collected(Thief(world.directory).file(lambda records: [{**records[0], **change}]), world.public)
+    assert "http" not in refused.value.line()
+
+
+def test_a_sale_deleted_with_its_trail_is_not_what_was_printed(world: World) -> None:
+    """File, shift report and trail are perfect. The paper is not."""
+    proof = sold(world)
+    content = Thief(world.directory).file(lambda records: records[:1])
+    assert refusals(world, content) == []
+    first, *_ = unproved(read_collected(content, world.public), [proof])
+    assert first == f"the shift report {proof} is not this file's: sales were changed or deleted since it was printed"
+
+
+def test_a_sale_deleted_without_its_trail_is_named(world: World) -> None:
+    sold(world)
+    thief = Thief(world.directory)
+    thief.store.execute("DROP TRIGGER sale_kept_too")
+    thief.store.execute("DELETE FROM print_job WHERE id = 2")
+    thief.store.execute("DELETE FROM sale WHERE invoice_no = 1006")
+    thief.store.close()
+    desk = world.desk()
+    desk.log_on("centre", "correct horse")
+    content = collect(desk.parts().store, desk.identity, desk.parts().audit, "centre")
+    assert refusals(world, content) == ["invoice 1006: the audit trail has its charge, the file has not"]
+
+
+def test_what_no_report_proves_is_listed(world: World) -> None:
+    proof = sold(world)
+    content = Thief(world.directory).file(lambda records: records)
+    assert "was not compared" in next(unproved(read_collected(content, world.public), []))
+    desk = world.desk()
+    desk.log_on("li", "correct horse")
+    desk.parts().shifts.open(LI, desk.parts().data(), 1007, Decimal(0))
+    desk.parts().sales.charge(LI, sale(9, 1007))
+    desk.close()
+    content = Thief(world.directory).file(lambda records: records)
+    doubtful = list(unproved(read_collected(content, world.public), [proof]))
+    assert doubtful == ["invoice 1007: no shift was closed, and no report printed, after it"]
+
+
+def test_no_secret_on_a_pc_approves_prices_on_another(world: World) -> None:
+    store = Thief(world.directory).store
+    today = world.clock().astimezone().date()
+    codes = [approval_code(value, 1, today) for (value,) in store.rows("SELECT value FROM secret")]
+    assert world.code(pc="PC007") in codes and world.code(pc="PC008") not in codes

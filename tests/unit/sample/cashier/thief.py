@@ -1,0 +1,67 @@
+"""A thief with a shell on a PC and one cashier's password."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from dataclasses import asdict, replace
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+from lab.sample.cashier.audit import Audit, Entry, record_digest
+from lab.sample.cashier.collection import KIND, collect
+from lab.sample.cashier.identity import read_identity
+from lab.sample.cashier.keyring import Keyring
+from lab.sample.cashier.keys import private_key
+from lab.sample.cashier.localstore import LocalStore
+from lab.sample.cashier.records import BUSINESS
+from lab.sample.cashier.signed import seal, unseal
+from tests.unit.sample.cashier.world import PASSWORD
+
+Records = list[dict[str, Any]]
+
+
+class Thief:
+    """Opens the store of a PC whose program does not run, and signs what he likes with its key."""
+
+    def __init__(self, directory: Path, user: str = "li") -> None:
+        self.identity = read_identity(directory)
+        self.store = LocalStore(directory / "store.db", Keyring(directory / "keyring.json").key(user, PASSWORD))
+        self.key = private_key(self.store.secret("pc_key"))
+
+    def file(self, change: Callable[[Records], Records], **head: Any) -> bytes:
+        """The PC's file with other charges, voids and refunds; shift reports and audit trail fit them perfectly."""
+        honest = unseal(collect(self.store, self.identity, Audit(self.store), "li"), KIND, self.key.public_key())
+        rows = {kind: [row for row in honest.rows if row["record"] == kind] for kind in ("shift", "audit")}
+        business = change([row for row in honest.rows if row["record"] in BUSINESS])
+        cash = sum((Decimal(one["patient_share"]) for one in business), Decimal(0))
+        shifts = [{**one, "cash": f"{cash if place == 0 else 0:.2f}"} for place, one in enumerate(rows["shift"])]
+        trail = _retold([Entry(**{k: v for k, v in row.items() if k != "record"}) for row in rows["audit"]], business)
+        details = [{"record": "audit", **asdict(entry)} for entry in trail]
+        changed = {**honest.head, "audit_entries": len(trail), "audit_head": trail[-1].hash, **head}
+        self.store.close()
+        return seal(KIND, changed, [*business, *shifts, *details], self.key)
+
+
+def adding(**record: Any) -> Callable[[Records], Records]:
+    """One more record."""
+    return lambda records: [*records, record]
+
+
+def _retold(trail: list[Entry], business: Records) -> list[Entry]:
+    """A trail that never heard of what is not in the file."""
+    left = {one["op_key"]: one for one in business}
+    kept = [one for one in trail if one.action not in BUSINESS or left.pop(one.details["op_key"], {})]
+    kept += [replace(trail[-1], action=one["record"]) for one in left.values()]
+    records = iter(business)
+    details = list[Entry]()
+    for seq, entry in enumerate(kept, 1):
+        if entry.action in BUSINESS:
+            one = next(records)
+            if entry.details.get("record") != record_digest(one):
+                detail = {"record": record_digest(one), "op_key": one["op_key"], "invoice_no": one["invoice_no"]}
+                entry = replace(entry, detail=json.dumps(detail))
+        entry = replace(entry, seq=seq)
+        details.append(replace(entry, hash=entry.hashed(details[-1].hash if details else "")))
+    return details

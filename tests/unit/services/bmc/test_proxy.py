@@ -1,0 +1,93 @@
+"""What a BMC may do with the Docker engine: look at its own server's power, and switch it."""
+
+from __future__ import annotations
+
+import json
+import socket
+import threading
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from lab.services.bmc.engine import API, ContainerState, DockerEngine, UnixConnection
+from lab.services.bmc.proxy import SOCKET, ContainerProxy, _without_secrets
+from tests.unit.services.bmc.fake_engine import FakeEngine
+
+NAME = "h-dbserver-a"
+OWN = f"{API}/containers/{NAME}"
+
+
+@pytest.fixture
+def button(tmp_path: Path, engine: FakeEngine) -> Iterator[str]:
+    """The socket that the BMC has."""
+    folder = tmp_path / NAME
+    folder.mkdir()
+    (folder / SOCKET).touch()  # as a killed proxy leaves it
+    with ContainerProxy(str(tmp_path / "docker.sock"), folder) as proxy:
+        thread = threading.Thread(target=proxy.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True)
+        thread.start()
+        yield str(folder / SOCKET)
+        proxy.shutdown()
+        thread.join()
+
+
+def ask(path: str, method: str, call: str, body: bytes = b"") -> tuple[int, bytes]:
+    """What the engine's proxy answers."""
+    connection = UnixConnection(path, 30)
+    connection.request(method, call, body, {"Content-Type": "application/json"})
+    response = connection.getresponse()
+    return response.status, response.read()
+
+
+def test_its_own_server_can_be_switched(button: str, engine: FakeEngine) -> None:
+    own = DockerEngine(button, NAME)
+    assert own.state() == ContainerState(running=True, frozen=False)
+    own.kill()
+    assert not own.state().running
+    own.start()
+    own.stop(7)
+    assert engine.asked[-2:] == ["POST /start", "POST /stop?t=7"]
+
+
+@pytest.mark.parametrize(
+    ("method", "call"),
+    [
+        ("GET", f"{API}/containers/json"),
+        ("POST", f"{API}/containers/create"),
+        ("POST", f"{API}/containers/h-dbserver-b/kill?signal=KILL"),
+        ("POST", f"{API}/containers/{NAME}x/start"),
+        ("POST", f"{OWN}/exec"),
+        ("POST", f"{OWN}/kill?signal=KILL&signal=TERM"),
+        ("POST", f"{OWN}/start/../../h-dbserver-b/start"),
+        ("POST", f"{OWN}/stop?t=7%0d%0aX:"),
+        ("GET", f"{OWN}/archive?path=/etc"),
+        ("GET", f"{OWN}/start"),
+        ("GET", "/v1.24/info"),
+    ],
+)
+def test_anything_else_never_reaches_the_engine(button: str, engine: FakeEngine, method: str, call: str) -> None:
+    status, answer = ask(button, method, call)
+    assert status == 403 and "own server" in json.loads(answer)["message"] and not engine.asked
+
+
+def test_a_second_request_hidden_in_the_first_never_reaches_the_engine(button: str, engine: FakeEngine) -> None:
+    hidden = f"POST {OWN}/exec HTTP/1.1\r\nHost: docker\r\nContent-Length: 0\r\n\r\n"
+    with socket.socket(socket.AF_UNIX) as raw:
+        raw.connect(button)
+        raw.sendall(f"GET {OWN}/json HTTP/1.1\r\nHost: docker\r\nTransfer-Encoding: chunked\r\n\r\n{hidden}".encode())
+        while raw.recv(4096):
+            pass
+    assert engine.asked == ["GET /json"]
+
+
+def test_the_servers_environment_and_mounts_stay_with_the_engine() -> None:
+    state = {"State": {"Running": True, "Paused": False, "Pid": 7}, "Config": {"Env": ["PASSWORD=x"]}, "Mounts": []}
+    assert _without_secrets(state) == {"State": {"Running": True, "Paused": False}}
+
+
+def test_an_engine_that_does_not_answer_is_said_to_be_so(tmp_path: Path) -> None:
+    (tmp_path / NAME).mkdir()
+    with ContainerProxy(str(tmp_path / "nowhere"), tmp_path / NAME) as proxy:
+        threading.Thread(target=proxy.handle_request, daemon=True).start()
+        assert ask(str(tmp_path / NAME / SOCKET), "GET", f"{OWN}/json")[0] == 502

@@ -1,0 +1,46 @@
+import json
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from lab.core.settings import make_settings, runs_root
+from lab.plan.catalogue import read_catalogue
+from lab.replica.configuration import configuration
+from lab.results.checkers.judge import judge
+from lab.results.history import HistoryWriter, read_ledger
+from lab.results.run_data import load_evidence
+from lab.results.store import RunFolder
+from tests.unit.results.checkers.recorded import unpack
+
+
+@pytest.fixture(autouse=True)
+def own_machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Runs and a signing key of the test's own."""
+    move_to(tmp_path, monkeypatch)
+
+
+def move_to(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("LAB_RUNS", str(machine / "runs"))
+    monkeypatch.setenv("LAB_STATE", str(machine / "state"))
+    monkeypatch.setenv("LAB_LANG", "en")
+
+
+def recording(name: str = "takeover") -> RunFolder:
+    """A recorded run just before its end."""
+    path = unpack(name, runs_root() / name / "recorded")
+    records = read_ledger(path / "history.jsonl")
+    (path / "history.jsonl").unlink()
+    with closing(HistoryWriter(path / "history.jsonl")) as ledger:  # adds the hash chain, which recordings may lack
+        for record in records:
+            ledger.append(record)
+    run = json.loads((path / "run.json").read_bytes())
+    return RunFolder(path, {key: run[key] for key in run if key not in ("digests", "finished")} | {"state": "running"})
+
+
+def ended(folder: RunFolder, plan=None, **values) -> Path:
+    """Judged and sealed as a run of today's plan and configuration, unless the values say otherwise."""
+    folder.update(**{"plan_hash": read_catalogue().hash, "configuration": configuration(make_settings()), **values})
+    folder.write("plan.json", read_catalogue().wording() | (plan or {}))
+    folder.finish(judge(load_evidence(folder.path)))
+    return folder.path

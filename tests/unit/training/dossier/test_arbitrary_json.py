@@ -1,0 +1,57 @@
+"""Whatever a participant sends is in the ledger for good, so no reader of the ledger may crash on it."""
+
+import json
+from contextlib import suppress
+from dataclasses import replace
+
+from hypothesis import HealthCheck, example, given, settings
+from hypothesis import strategies as st
+
+from lab.core.errors import CannotJudge
+from lab.results.checkers.judge import judge
+from lab.results.history import GrowingHistory, HistoryWriter, Phase, Record, broken_link, read_history, records_written
+from lab.sample.his.audit import changes
+from lab.training.dossier.pseudonyms import Pseudonyms
+from tests.unit.results.checkers.sound_run import sound_run
+
+STORY = sound_run()
+KNOWN = {"born_on", "answer", "end", "chain", "phase", *(name for record in STORY.history for name in record.request)}
+NAMES = st.sampled_from(sorted(KNOWN)) | st.text()
+VALUES = st.recursive(
+    st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False, allow_infinity=False) | st.text(),
+    lambda parts: st.lists(parts, max_size=3) | st.dictionaries(NAMES, parts, max_size=3),
+    max_leaves=6,
+)
+REQUESTS = st.dictionaries(NAMES, VALUES, max_size=5)
+PATIENT = settings(deadline=None, suppress_health_check=list(HealthCheck))
+
+
+@PATIENT
+@given(body=REQUESTS)
+@example(body={"born_on": 1, "answer": "{", "name": "\u2028", "patient_id": [1]})
+def test_any_request_is_read_back_and_pseudonymised(tmp_path, body: dict) -> None:
+    (path := tmp_path / "history.jsonl").unlink(missing_ok=True)
+    writer, record = HistoryWriter(path), replace(STORY.history[0], request=body)
+    writer.append(record)
+    writer.close()
+    assert read_history(path) == GrowingHistory(path).records == [record] and not broken_link(path.read_bytes())
+    assert Pseudonyms().data(body).keys() == body.keys() and changes({}, {}, [body]) == {}
+
+
+@settings(PATIENT, max_examples=15)
+@given(body=REQUESTS, operation=st.sampled_from(sorted({record.operation for record in STORY.history})))
+def test_a_run_with_any_refused_request_is_judged(body: dict, operation: str) -> None:
+    last = STORY.history[-1]
+    sent = Record(last.time, Phase.INVOKE, "odd", operation, "odd", 1, last.server, body, None, None)
+    refused = replace(sent, phase=Phase.FAIL, error="422 invalid")
+    assert judge(replace(STORY, history=[*STORY.history, sent, refused])).findings
+
+
+@PATIENT
+@given(lines=st.lists(VALUES.map(lambda value: json.dumps(value).encode()) | st.binary(), max_size=3))
+def test_any_line_is_read_or_named_as_damage(tmp_path, lines: list[bytes]) -> None:
+    (path := tmp_path / "history.jsonl").write_bytes(b"\n".join(lines))
+    broken_link(path.read_bytes())
+    records_written(path)
+    with suppress(CannotJudge):
+        read_history(path)

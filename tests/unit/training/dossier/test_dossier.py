@@ -1,0 +1,219 @@
+import json
+import re
+import shutil
+from dataclasses import replace
+from datetime import datetime
+from pathlib import Path
+
+import docx
+import pypdfium2
+import pytest
+
+from lab.cli import main
+from lab.results.run_data import load_evidence
+from lab.results.seal.runs import ORIGINAL, SEAL, seal
+from lab.results.seal.signature import Key, own_fingerprint, signing_key, write_signed
+from lab.results.verdict import Outcome
+from lab.training.dossier.manifest import records_digest, write_manifest
+from lab.training.dossier.pseudonyms import copy_run
+from lab.training.dossier.verification import verify
+from lab.training.dossier.wording import WORDING
+from lab.training.drills import register
+from tests.unit.results.checkers import own_run
+from tests.unit.results.checkers.recorded import recorded
+from tests.unit.results.checkers.sound_run import sound_run
+from tests.unit.results.checkers.stored_run import write
+from tests.unit.training.dossier.conftest import ended, move_to, recording
+from tests.unit.training.dossier.forgeries import FORGERIES, squeezed, values
+
+
+def written(out: Path, *words: object) -> Path:
+    assert main(["evidence", "--out", str(out), *map(str, words)]) == 0
+    return out
+
+
+def form(folder: Path, number: str) -> str:
+    return " ".join(docx.Document(next(folder.glob(f"{number}-*.docx"))).element.xpath("//w:t/text()"))
+
+
+def printed(folder: Path) -> str:
+    return " ".join(page.get_textpage().get_text_bounded() for page in pypdfium2.PdfDocument(folder / "evidence.pdf"))
+
+
+def records(folder: Path) -> str:
+    return "".join(path.read_text() for path in folder.rglob("*") if path.is_file())
+
+
+def sealed_again(folder: Path, run: Path) -> None:
+    values("run.json", signer=signing_key() and own_fingerprint())(run)
+    seal(run, signing_key())
+    write_manifest(folder, signing_key())
+
+
+@pytest.fixture(scope="module")
+def original(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The Chinese dossier of a recorded takeover, made on another machine than the tests'."""
+    machine = tmp_path_factory.mktemp("hospital")
+    with pytest.MonkeyPatch.context() as monkeypatch:
+        move_to(machine, monkeypatch)
+        ended(recording())
+        return written(machine / "dossier", "--lang", "zh")
+
+
+@pytest.fixture
+def folder(original: Path, tmp_path: Path) -> Path:
+    return shutil.copytree(original, tmp_path / "dossier")
+
+
+def test_a_stranger_verifies_it_and_is_told_to_compare_the_sheet(original: Path, capsys) -> None:
+    assert main(["evidence", "verify", str(original)]) == 0
+    said = capsys.readouterr().out
+    witnessed = re.findall(r"(?:fingerprint|records): (\S+)", said)
+    assert "NOT CONFIRMED" in said and len(witnessed) == 2 and all(one in form(original, "06") for one in witnessed)
+    assert witnessed[0] in printed(original) and not own_fingerprint()
+    assert f"所用数据库：{WORDING['engine.standin'].zh}" in form(original, "00")
+
+
+def test_chinese_forms_have_no_english_and_no_patient(original: Path) -> None:
+    text = " ".join(form(original, f"{number:02}") for number in range(13))
+    english = set(re.findall(r"[A-Za-z]{3,}", re.sub(r"SHA256:\S+|[0-9a-f-]{10,}", "", text)))
+    assert english <= {"Oracle", "PostgreSQL", "SQL", "Data", "Pump", "ISO", "HIPAA"}
+    assert "2026年12月25日 11:36:42" in text
+    patients, everything = recorded().states["tables"]["patients"]["after"], text + records(original / "run")
+    personal = {row[name] for row in patients for name in ("name", "id_number", "phone", "address") if row[name]}
+    assert personal and not [one for one in personal if one in everything or json.dumps(one)[1:-1] in everything]
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("reason", FORGERIES)
+def test_no_forged_run_verifies(reason: str, folder: Path, capsys) -> None:
+    FORGERIES[reason](next(folder.glob("run/01-*")))
+    assert main(["evidence", "verify", str(folder)]) == 1 and reason in capsys.readouterr().out
+
+
+def test_changed_added_and_removed_papers_are_named(folder: Path) -> None:
+    (folder / "figures.csv").write_text("better")
+    (folder / "praise.docx").touch()
+    (folder / "evidence.pdf").unlink()
+    assert verify(folder).problems == ["evidence.pdf is missing", "figures.csv was changed", "praise.docx was added"]
+    write_manifest(folder, Key.generate())
+    assert "another key than the manifest" in verify(folder).problems[0]
+
+
+@pytest.mark.thorough
+def test_sealing_again_contradicts_the_first_seal_the_checkers_or_the_sheet(folder: Path) -> None:
+    sheet, run = verify(folder), next(folder.glob("run/01-*"))
+    assert not verify(folder, [sheet.signer, sheet.digest]).problems
+    squeezed(run)
+    sealed_again(folder, run)
+    assert re.search("time stamps were changed.*does not get its stored verdict", str(verify(folder).problems))
+    write_signed(run / ORIGINAL, (run / SEAL).read_bytes(), signing_key())
+    assert str(verify(folder, [sheet.signer, sheet.digest]).problems).count("it was sealed again") == 2
+
+
+def test_a_folder_of_another_shape_gets_no_weaker_check(folder: Path) -> None:
+    sheet = verify(folder)
+    for path in folder.glob("run/01-*/*"):
+        path.rename(folder / path.name)
+    shutil.rmtree(folder / "run")
+    for path in folder.glob("manifest.json*"):
+        path.unlink()
+    (folder / "evidence.pdf").write_text("all went well")
+    assert main(["evidence", "verify", str(folder), "--fingerprint", sheet.signer, "--digest", sheet.digest]) == 1
+    assert main(["evidence", "verify", str(folder)]) == 2
+
+
+@pytest.mark.parametrize("name", ["timeline.json", "samples.jsonl", "final.json", "plan.json", "history.jsonl"])
+def test_the_digest_covers_every_record(folder: Path, name: str) -> None:
+    run = next(folder.glob("run/01-*"))
+    digest = records_digest([run], "key")
+    (run / name).write_text(re.sub(r"\d", "77", (run / name).read_text(), count=1))
+    assert records_digest([run], "key") != digest
+
+
+def test_the_digest_alone_exposes_papers_that_a_stranger_signed(folder: Path) -> None:
+    digest = verify(folder).digest
+    (folder / "evidence.pdf").write_text("all went well")
+    sealed_again(folder, next(folder.glob("run/01-*")))
+    assert "sealed again" in str(verify(folder, [digest]).problems)
+
+
+def test_two_copies_of_a_run_have_one_digest(tmp_path: Path) -> None:
+    run, copies = ended(recording()), [tmp_path / "first", tmp_path / "second"]
+    for copy in copies:
+        copy_run(run, copy, signing_key())
+    assert len({records_digest([copy], "key") for copy in copies}) == 1
+
+
+def test_a_file_name_cannot_write_on_the_terminal(folder: Path, capsys) -> None:
+    (folder / "\x1b[2J\nVERIFIED\u202e").touch()
+    assert main(["evidence", "verify", str(folder)]) == 1
+    assert not re.search("\x1b|\nVERIFIED|\u202e", capsys.readouterr().out)
+
+
+def test_a_changed_or_foreign_run_gets_no_dossier(tmp_path: Path, monkeypatch, capsys) -> None:
+    run = ended(write(sound_run()))
+    monkeypatch.setenv("LAB_STATE", str(tmp_path / "other"))
+    assert main(["evidence"]) == 2 and "--trust" in capsys.readouterr().err
+    squeezed(run)
+    assert main(["evidence", "--day"]) == 2 and "time stamps" in capsys.readouterr().err
+    assert not (tmp_path / "runs" / "evidence").exists()
+
+
+def test_no_value_of_a_sites_operations_is_copied(tmp_path: Path) -> None:
+    story, patient = own_run.sound_own_run(), {"xm": "王芳", "lxfs": 5550123456}
+    history = [replace(one, request=patient) if one.phase == "invoke" else one for one in story.history]
+    copy_run(
+        ended(write(replace(story, history=history)), assertion="患者王芳 is gone"), tmp_path / "copy", signing_key()
+    )
+    assert not re.search("王芳|5550123456", records(tmp_path / "copy"))
+
+
+@pytest.mark.thorough
+def test_a_loss_stays_one_in_the_copy_with_its_money(tmp_path: Path) -> None:
+    run = recording("desktop")
+    assert copy_run(ended(run), tmp_path / "copy", signing_key())[1].verdict is Outcome.PASS
+    run, final = recording(), load_evidence(recording().path).final
+    run.final({**final, "invoices": final["invoices"][:-1], "charges": final["charges"][:-1]})
+    folder = written(tmp_path / "dossier", ended(run))
+    assert f"1 lost; money lost {final['invoices'][-1]['total']} yuan" in form(folder, "07")
+    assert not (found := verify(folder)).problems and found.verdicts[0].verdict is Outcome.FAIL
+
+
+def test_a_day_keeps_its_failure_with_the_action_the_retest_and_the_revision(tmp_path: Path) -> None:
+    before = {"3.1-one-B": {"en": "Pull the plug.", "zh": "拔电源。", "who": "cashier"}}
+    ended(write(sound_run()), before, started="2030-01-01T23:55:00+00:00", assertion="pacemaker is down")
+    ended(write(sound_run()), started="2030-01-02T00:05:00+00:00")
+    (tmp_path / "details.yml").write_text("actions: {20300101-235500-1: {who: Li & <Wu>, until: 2030-02-01}}")
+    folder = written(tmp_path / "dossier", "--day", "--forms", tmp_path)
+    assert "Overall result: failed. Runs: 2" in form(folder, "00")
+    assert re.search("pacemaker is down.*Li & <Wu> 2030-02-01 passed in the run of 2030-01-02", form(folder, "11"))
+    assert re.search("Pull the plug.*Stop the application servers", form(folder, "12"))
+    assert main(["evidence", "--out", str(folder)]) == 2
+
+
+def test_a_drill_has_its_trainee_and_commands_without_passwords(tmp_path: Path) -> None:
+    run = ended(write(sound_run()), purpose="drill")
+    at = datetime.fromisoformat(sound_run().run["started"]).timestamp() + 20
+    events = [[at, "typed", "dbserver-a", "\x1b sqlplus his/tiger@db"]] * 70  # more than a page in one cell
+    mark = {"solved": True, "passed": False, "points": 55, "hints": 2, "missed": ["3.1-one-A"], "early": []}
+    entry = {"who": "Ann Lee", "drill": "asleep", "run": str(run), "events": events, "standstill_s": 9, **mark}
+    register.enter(entry, register.path())
+    folder = written(tmp_path / "dossier")
+    assert "Ann Lee" in form(folder, "06") and "Ann Lee did not pass" in form(folder, "11")
+    assert printed(folder).count("sqlplus") == 70 and "tiger" not in records(folder / "run")
+
+
+@pytest.mark.thorough
+def test_the_hospitals_letterhead_is_used_and_a_broken_one_leaves_nothing(tmp_path: Path) -> None:
+    ended(write(sound_run()))
+    (letterhead := docx.Document()).add_paragraph("St Mary's, {{ date }}")
+    letterhead.save(tmp_path / "letterhead.docx")
+    assert main(["evidence", "init", str(tmp_path)]) == 0
+    folder = written(tmp_path / "out" / "good", "--forms", tmp_path)
+    assert form(folder, "09").startswith("St Mary's, 20")
+    assert "St Mary" not in printed(folder)
+    letterhead.add_paragraph("{{ misspelt }}")
+    letterhead.save(tmp_path / "letterhead.docx")
+    assert main(["evidence", "--out", str(folder.with_name("bad")), "--forms", str(tmp_path)]) == 2
+    assert [*folder.parent.iterdir()] == [folder]

@@ -1,0 +1,144 @@
+import shutil
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from lab.cli import main
+from lab.core.privacy import error_code, keys_only, masked, masked_error
+from lab.results import store
+from lab.results.checkers.judge import judge
+from lab.results.history import HistoryWriter, broken_link
+from lab.results.seal.runs import Seal, inspect
+from lab.results.seal.signature import NAMESPACE, fingerprint, key_file, own_fingerprint, signer, signing_key
+from tests.unit.results.checkers.sound_run import sound_run
+from tests.unit.results.checkers.stored_run import write
+from tests.unit.training.dossier.forgeries import FORGERIES, squeezed, values
+
+STORY = sound_run()
+SHORT, VERDICT = replace(STORY, history=STORY.history[:60], samples=(), timeline=STORY.timeline[:1]), judge(STORY)
+
+
+def finished(story=SHORT) -> Path:
+    folder = write(story)
+    folder.finish(VERDICT)
+    return folder.path
+
+
+@pytest.mark.parametrize("reason", FORGERIES)
+def test_a_forgery_is_named(reason: str) -> None:
+    run = finished()
+    assert inspect(run).trusted()
+    FORGERIES[reason](run)
+    assert not inspect(run).trusted() and reason in inspect(run).line()
+
+
+def test_check_keeps_the_seal_and_fails_a_changed_run(capsys: pytest.CaptureFixture[str]) -> None:
+    run = finished(STORY)
+    assert main(["check"]) == 0 and own_fingerprint() in capsys.readouterr().out and inspect(run).trusted()
+    squeezed(run)
+    assert main(["check"]) == 1 and "time stamps were changed" in capsys.readouterr().out
+
+
+def test_a_run_ends_unsealed_where_the_key_is_unusable(capsys: pytest.CaptureFixture[str]) -> None:
+    signing_key()
+    key_file().write_text("damaged")
+    finished(STORY)
+    assert "signing key" in store.stored_runs()[0].run["unsealed"] and key_file().read_text() == "damaged"
+    assert main(["check"]) == 2 and "NOT SEALED" in capsys.readouterr().out
+
+
+def test_a_run_killed_while_it_is_sealed_is_unfinished_and_not_forged(monkeypatch: pytest.MonkeyPatch) -> None:
+    def killed(path: Path, text: str) -> None:
+        if path.name == "run.json":
+            raise SystemExit
+
+    folder = write(SHORT)
+    monkeypatch.setattr(store, "write_whole", killed)
+    with pytest.raises(SystemExit):
+        folder.finish(VERDICT)
+    assert inspect(folder.path) == Seal() and store.stored_runs()[0].state == "unfinished"
+
+
+def test_first_users_side_by_side_get_one_private_key() -> None:
+    with ThreadPoolExecutor(8) as pool:
+        assert len(set(pool.map(lambda _: fingerprint(signing_key().public_key()), range(8)))) == 1
+    assert [path.stat().st_mode & 0o777 for path in key_file().parent.iterdir()] == [0o600]
+
+
+@pytest.mark.skipif(not shutil.which("ssh-keygen"), reason="needs OpenSSH's ssh-keygen")
+def test_the_signature_is_that_of_ssh_keygen() -> None:
+    seal = finished() / "seal.json"
+    check = ["ssh-keygen", "-Y", "check-novalidate", "-n", NAMESPACE, "-s", f"{seal}.sig"]
+    assert own_fingerprint() in subprocess.check_output(check, input=seal.read_text(), text=True)
+    Path(f"{seal}.sig").unlink()
+    subprocess.check_call(["ssh-keygen", "-Y", "sign", "-n", NAMESPACE, "-f", key_file(), seal])
+    assert signer(seal) == own_fingerprint()
+
+
+def test_each_writer_has_a_chain_that_a_missing_line_breaks(tmp_path: Path) -> None:
+    writers = [HistoryWriter(tmp_path / "ledger") for _ in range(2)]
+    for number, record in enumerate(SHORT.history):
+        writers[number % 2].append(record)
+    writers[0].close()
+    lines = (tmp_path / "ledger").read_bytes().splitlines(keepends=True)
+    assert broken_link(b"".join(lines) + b'{"time": 6') is None
+    assert broken_link(b"".join(lines[:4] + lines[5:])) == 6
+    assert broken_link(b'{"time": 6}\n') == 1
+
+
+def test_runs_are_private_and_a_shared_folder_keeps_its_mode(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "runs" / "old").mkdir(parents=True)
+    assert finished().parents[1].stat().st_mode & 0o777 == 0o700
+    tmp_path.chmod(0o755)
+    monkeypatch.setenv("LAB_RUNS", str(tmp_path))
+    assert [path.stat().st_mode & 0o777 for path in (finished(), tmp_path)] == [0o700, 0o755]
+
+
+def test_of_a_wrong_row_only_the_keys_are_shown() -> None:
+    keys = {"brbh": "MZ0042", "visit_id": 7, "file_no": "477255aa-database-7-hire"}
+    personal = {"name": "王芳", "id": "110101195804161804", "contact_id": 13800000090, "ssn": 123456789, "age": 68}
+    shown = keys_only(personal | keys, {"brbh", "name", "ssn"})
+    assert shown.split(", ") == [*(f"{k} {v}" for k, v in keys.items()), *(f"{name} ***" for name in personal)]
+
+
+def test_messages_lose_what_identifies_a_patient() -> None:
+    assert masked("证件11010119580416180X, 13800000090, ce@00.service") == "证件***, ***, ce@00.service"
+    assert error_code("409 rule_broken ORA-20001: 王芳 has no bed") == "409 rule_broken ORA-20001"
+
+
+@pytest.mark.parametrize("view", ["--merge", "--list", "--check", "--trend", ""])
+def test_every_view_of_a_stored_run_checks_its_seal(view: str, tmp_path: Path, monkeypatch, capsys) -> None:
+    run, key = finished(STORY), own_fingerprint()
+    command = ["report", *view.split(), *([str(run.parents[1])] if view == "--merge" else [])]
+    monkeypatch.setenv("LAB_STATE", str(tmp_path / "another machine"))
+    assert main([*command, "--trust", key]) == 0
+    capsys.readouterr()
+    assert main(command) == 2
+    values("verdict.json", engine="oracle-xe")(run)
+    values("run.json", git="nonsense")(run)
+    assert main([*command, "--trust", key]) == 1
+    assert not {"pass", "oracle-xe"} & set(capsys.readouterr().out.split())
+
+
+def test_a_run_that_is_made_to_look_older_than_seals_is_no_pass() -> None:
+    run = finished(STORY)
+    for path in run.glob("seal.json*"):
+        path.unlink()
+    (run / "run.json").write_text((run / "run.json").read_text().replace('"signer"', '"other"'))
+    assert main(["report", "--merge", str(run.parents[1])]) == 2
+
+
+@pytest.mark.parametrize(
+    ("error", "kept"),
+    [
+        ("ORA-20001: 王芳 has no bed (change.sql:3)", "(change.sql:3)"),
+        ('ORA-01722: invalid number \'王芳\' in "HIS"."PATIENTS"', '"HIS"."PATIENTS"'),
+        ("ORA-00001: unique constraint (HIS.UQ) violated ORA-03301: row with (NAME:王芳) exists", "(HIS.UQ)"),
+        ('ORA-01722: invalid input "王芳"', "ORA-01722"),
+    ],
+)
+def test_a_database_error_loses_the_data_that_it_quotes(error: str, kept: str) -> None:
+    assert "王芳" not in masked_error(error) and kept in masked_error(error)

@@ -1,0 +1,134 @@
+"""A drill's session, commands and console without a replica: the servers are only their states."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Collection
+from dataclasses import asdict
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from lab.core.problems import Code
+from lab.core.settings import LabSettings, runs_root
+from lab.core.topology import read_topology
+from lab.rehearsal.people import People
+from lab.rehearsal.targets import hosts_of
+from lab.replica.docker.array import ArrayDisk, ArrayStatus
+from lab.replica.docker.status import EmergencyStatus, HostStatus, LabStatus
+from lab.results.history import Phase, Record
+from lab.sample.site import SAMPLE
+from lab.training.console.view import LabView
+from lab.training.drills.drill import drill_named
+from lab.training.drills.session import DrillSession
+from lab.training.drills.state import Room
+from lab.training.drills.steps import aliases
+
+Begin = Callable[..., DrillSession]
+AREAS = {"appserver-1": "outpatient", "appserver-2": "inpatient"}
+DISKS = tuple(ArrayDisk(slot, "", "in sync", None, None, "") for slot in (0, 1))
+ARRAY = ArrayStatus("healthy", {"array-controller-1": "owner", "array-controller-2": "standby"}, DISKS)
+
+
+@pytest.fixture(autouse=True)
+def _no_servers_to_check(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("lab.replica.health.runner.replica", lambda *_: [])
+
+
+class FakeLab:
+    """Its own stage as well. The database is on dbserver-a, and never moves."""
+
+    sampler = SimpleNamespace(active="dbserver-a")
+
+    def __init__(self) -> None:
+        self.lab, self.settings, self.hospital = self, LabSettings(), SimpleNamespace(site=SAMPLE)
+        self.topology, self.struck, self.off = read_topology(self.settings), [], {"appserver-3"}
+        self.desks = SimpleNamespace(used=AREAS, orders=SimpleNamespace(whose=AREAS.get))
+
+    def container(self, host):
+        return SimpleNamespace(status="exited" if host in self.off else "running", start=lambda: self.off.remove(host))
+
+    def status(self, **_):
+        hosts = [
+            HostStatus(name, self.container(name).status, cold=one.cold) for name, one in self.topology.hosts.items()
+        ]
+        active = None if "dbserver-a" in self.off else "dbserver-a"
+        serving = [name for name in AREAS if active and name not in self.off]
+        causes = [Code.PORT_TAKEN("python3", host=host) for fault, host in self.struck if fault == "port-taken"]
+        return LabStatus("hospital", "standin", ARRAY, hosts, active, serving, tuple(AREAS), causes)
+
+    def emergency_status(self):
+        return EmergencyStatus(3600, (), in_use=False)
+
+    def hosts_of(self, target):
+        return hosts_of(self.topology, target, "dbserver-a")
+
+    def strike(self, fault, target, hosts):
+        self.struck += [(fault, host) for host in hosts]
+        self.off |= set(hosts if fault == "power-loss" else ())
+
+    def repair(self, fault, host):
+        self.struck.remove((fault, host))
+
+    def exec(self, *_, **__):
+        """Nothing happens."""
+
+    await_service = exec
+
+
+@pytest.fixture
+def fake(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakeLab:
+    for name, value in {"STATE": tmp_path / "state", "RUNS": tmp_path / "runs", "NAME": "hospital"}.items():
+        monkeypatch.setenv(f"LAB_{name}", str(value))
+    return FakeLab()
+
+
+@pytest.fixture
+def view(fake: FakeLab, monkeypatch: pytest.MonkeyPatch) -> LabView:
+    monkeypatch.setattr("lab.training.console.view.open_nodes", lambda _: {"dbserver-a"} - fake.off)
+    monkeypatch.setattr("lab.results.report.follower.STALE", 3600)
+    return LabView(fake)
+
+
+@pytest.fixture
+def begin(fake: FakeLab, monkeypatch: pytest.MonkeyPatch):
+    """Begins a drill, whose session answers in a thread."""
+    room, sessions = Room.of(fake.settings), []
+    monkeypatch.setattr(Room, "under_way", lambda room: room.facts().keys() & {"drill", "result"} == {"drill"})
+    monkeypatch.setattr("lab.training.drills.engineer.TRAVEL", 0)
+
+    def begun(name: str, *, announced: bool = True, lang: str = "en") -> DrillSession:
+        sessions.append(session := DrillSession(fake, drill_named(name), room))
+        session.begin(fake)
+        room.note(drill=name, who="王芳" if lang == "zh" else "Wang Fang", lang=lang, zone="+0800", announced=announced)
+        room.note(began=session.work.began, names=aliases(session.trouble, fake))
+        return session
+
+    with People(room.desk, lambda asked: sessions[-1].answer(asked)):
+        yield begun
+
+
+def ledger_of(down: Collection[str]) -> Path:
+    """A running drill's folder, in which the desks of these servers have had no answer for 40 seconds."""
+    run = runs_root() / "drills" / "3.1-one-node" / "20260101T000000Z"
+    run.mkdir(parents=True, exist_ok=True)
+    (run / "run.json").write_text(
+        json.dumps({"state": "running", "lab": "hospital", "parameters": {"pace": {"visits_per_second": 1}}})
+    )
+    records = [
+        Record(
+            at,
+            Phase.INVOKE if server in down and at >= 50 else Phase.OK,
+            f"{server} desk 1",
+            "charge",
+            server,
+            1,
+            server,
+        )
+        for at in range(91)
+        for server in AREAS
+        for _ in range(2 + at * at % 7)
+    ]
+    (run / "history.jsonl").write_text("".join(json.dumps(asdict(record)) + "\n" for record in records))
+    return run

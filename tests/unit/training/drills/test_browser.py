@@ -1,0 +1,92 @@
+"""The screen and the desk in Chromium, with axe. LAB_PICTURES names a folder for the screenshots."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import socket
+import threading
+from itertools import product
+from pathlib import Path
+
+import pytest
+import uvicorn
+
+from lab.training.console.app import Tokens, make_app
+from lab.training.console.view import LabView
+from standin.tests.wire.node_packages import installed
+
+from .conftest import AREAS, Begin, ledger_of
+
+CHROMIUM = shutil.which("chromium")
+pytestmark = [pytest.mark.thorough, pytest.mark.skipif(not CHROMIUM, reason="no chromium: apt-get install chromium")]
+SIZES = ((1920, 1080), (1366, 768), (390, 844))
+# Without the page's own timers, which would replace what axe is looking at.
+STILL = "{const later = setTimeout; window.setTimeout = (f, ...rest) => f.name === 'refresh' || later(f, ...rest)}"
+
+
+@pytest.fixture(scope="module")
+def axe() -> str:
+    return (installed(Path(__file__).with_name("axe")) / "node_modules/axe-core/axe.min.js").read_text()
+
+
+@pytest.fixture
+def page(view: LabView):
+    from playwright.sync_api import sync_playwright
+
+    server = uvicorn.Server(uvicorn.Config(make_app(view, Tokens("look", "break"), ["127.0.0.1"]), log_level="error"))
+    with socket.create_server(("127.0.0.1", 0)) as door, sync_playwright() as playwright:
+        address, serving = (
+            f"http://127.0.0.1:{door.getsockname()[1]}",
+            threading.Thread(target=server.run, args=([door],), daemon=True),
+        )
+        serving.start()
+        page = playwright.chromium.launch(executable_path=CHROMIUM).new_page(base_url=address)
+        page.set_default_timeout(120_000)
+        yield page
+        server.should_exit = True
+        serving.join()
+
+
+def examine(page, axe: str, name: str, *, may_scroll: bool) -> None:
+    page.evaluate(axe)
+    for (width, height), theme in product(SIZES, ("dark", "light")):
+        page.set_viewport_size({"width": width, "height": height})
+        page.click("#theme")
+        if folder := os.environ.get("LAB_PICTURES"):
+            page.screenshot(path=f"{folder}/{name}-{width}-{theme}.png", full_page=True)
+        wide, high = page.evaluate("[document.documentElement.scrollWidth, document.documentElement.scrollHeight]")
+        assert wide <= width and (high <= height or may_scroll or width < height)
+        assert page.evaluate("axe.run()")["violations"] == []
+
+
+@pytest.mark.parametrize("lang", ["en", "zh"])
+@pytest.mark.parametrize(
+    ("drill", "down"), [("seat-taken", AREAS), ("wrong-address", ["appserver-2"]), ("nobody-noticed", [])]
+)
+def test_the_screen_fits_and_is_accessible(axe: str, page, begin: Begin, lang: str, drill: str, down) -> None:
+    session = begin(drill, lang=lang)
+    session.room.note(began=session.work.began - 42)
+    session.room.log_event("engineer", session.trouble[-1][1], "power-supply")
+    ledger_of(down)
+    page.add_init_script(STILL)
+    page.goto(f"/?token=look&lang={lang}")
+    examine(page, axe, f"{drill}-{lang}", may_scroll=False)
+
+
+@pytest.mark.parametrize("lang", ["en", "zh"])
+def test_the_desk_is_accessible_and_offers_possible_targets_only(axe: str, page, begin: Begin, lang: str) -> None:
+    session = begin("nobody-noticed", lang=lang)
+    page.goto(f"/?token=break&lang={lang}")
+    session.room.log_event("typed", "dbserver-a", "crm_mon -1")
+    page.get_by_text("crm_mon -1").wait_for()
+    page.select_option("[name=fault]", "slow-disk")
+    assert page.locator("[name=target] option").count() == 2
+    with page.expect_response(lambda answer: answer.request.method == "POST"):
+        page.click("[value=strike]")
+    assert ("slow-disk", "array-disk-1") in session.stage.struck
+    page.add_init_script(STILL)
+    page.fill("[name=lab]", "second")
+    with page.expect_navigation():
+        page.click("[value=seat]")
+    examine(page, axe, f"desk-{lang}", may_scroll=True)

@@ -1,0 +1,169 @@
+"""A drill as trainee and instructor meet it on the command line."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import threading
+from collections.abc import Callable
+from pathlib import Path
+from types import SimpleNamespace
+
+import pypdfium2
+import pytest
+
+from lab.cli import main
+from lab.cli.commands.shell import KEPT, noted
+from lab.core.errors import LabNotRunning
+from lab.core.settings import make_settings
+from lab.core.wait import wait_until
+from lab.results.report.follower import Follower
+from lab.training.drills import record, register
+from lab.training.drills.drill import drill_named
+from lab.training.drills.session import DrillSession
+from lab.training.drills.shells import log_typed
+from lab.training.drills.state import Room
+
+from .conftest import Begin, FakeLab, ledger_of
+from .test_drills import DRILLS, marked
+
+Typed = Callable[..., str]
+
+
+@pytest.fixture
+def typed(fake: FakeLab, capsys: pytest.CaptureFixture[str]) -> Typed:
+    def run(line: str, status: int = 0) -> str:
+        ended, said = main(line.split()), "".join(capsys.readouterr())
+        assert ended == status, said
+        return said
+
+    return run
+
+
+def test_the_course_goes_on_after_what_was_passed(typed: Typed) -> None:
+    register.enter({"who": "li", **marked(DRILLS[0])}, register.path())
+    register.enter({"who": "li", **marked(DRILLS[1], "rescued")}, register.path())
+    assert "Next: Nobody has noticed" in typed("drill --who li")
+    assert "已合格 0 题" in typed("drill --who zhao --lang zh")
+
+
+def test_a_running_drill_is_shown_again_in_its_language(typed: Typed, begin: Begin) -> None:
+    drill = begin("seat-taken", lang="zh").drill
+    assert drill.hints[0].zh in typed("drill hint") and drill.hints[1].zh in typed("drill hint")
+    assert "没有更多" in typed("drill hint")
+    said = typed("drill")
+    assert drill.ticket.zh in said and drill.hints[0].zh in said and "发生故障" not in said
+
+
+def test_lamps_say_where_and_not_why(typed: Typed, begin: Begin) -> None:
+    room = begin("seat-taken").room
+    for line in ("status", "status --json", "drill check", "drill done --json"):
+        said = typed(line, 1)
+        assert "amber" in said and "no light at all" in said and "taken" not in said
+    assert "another program" in typed("drill look --instructor") and room.events()[-1].kind == "looked"
+
+
+def test_only_the_right_part_on_the_right_server_repairs(typed: Typed, begin: Begin, fake: FakeLab) -> None:
+    session = begin("nobody-noticed")
+    assert "which part" in typed("drill call dbserver-b", 2) and "Unknown part" in typed("drill call dbserver-b fan", 2)
+    assert "does not start" in typed("drill power dbserver-b on")
+    fake.off.remove("dbserver-b")  # behind the drill's back
+    for call, status in (("dbserver-a power-supply", 1), ("dbserver-b cable", 1), ("dbserver-b 电源", 0)):
+        typed(f"drill call {call}")
+        wait_until(lambda: not session.engineer.visits, 60, "the visit")
+        typed("drill check", status)
+    assert [event.kind for event in session.room.events()].count("wasted") == 2
+
+
+def test_a_session_goes_from_the_fault_to_the_steps_left_out(
+    typed: Typed, fake: FakeLab, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Room, "under_way", lambda _: True)
+    monkeypatch.setattr("lab.training.drills.engineer.TRAVEL", 0)
+    monkeypatch.setattr("lab.training.drills.engineer.replace_failed", lambda _: [])
+    monkeypatch.setattr(fake, "record", SimpleNamespace(folder=SimpleNamespace(path=ledger_of([]))), raising=False)
+    room = Room.of(fake.settings)
+    room.note(announced=True, zone="")
+    session = DrillSession(fake, drill_named("wrong-address"), room)
+    story = threading.Thread(target=session._story, args=(SimpleNamespace(stage=fake),), daemon=True)
+    story.start()
+    wait_until(room.running, 60, "the drill")
+    typed("drill done", 1)
+    typed("drill call appserver-2 power-supply")
+    wait_until(lambda: room.ask("done")["solved"], 60, "the repair")
+    story.join()
+    assert session.work.solved and session.work.missed == ["3.1.2-B"] and "marked" in typed("drill hint", 2)
+
+
+def test_help_that_a_drill_does_without_is_refused_with_the_reason(typed: Typed, begin: Begin) -> None:
+    begin("asleep", lang="zh")
+    assert "厂商工程师在另一家医院" in typed("drill call dbserver-a cable", 2)
+
+
+def test_a_department_calls_when_its_windows_stop_and_when_they_work_again(typed: Typed, begin: Begin) -> None:
+    session = begin("wrong-address", announced=False)
+    session.watch(Follower(ledger_of(down=["appserver-2"])))
+    assert "Wards call: the desks are down" in typed("drill check", 1) and session.work.standstill == 40
+    session.watch(Follower(ledger_of(down=[])))
+    assert [call.kind for call in session.room.calls()] == ["served"]
+
+
+def test_what_is_typed_without_a_prompt_is_in_the_timeline_once(tmp_path: Path) -> None:
+    kept, room = {**KEPT, "HISTFILE": str(tmp_path / "kept")}, Room(tmp_path)
+    for words, stdin in ((("ls", "/no such"), ""), ((), "cd /\nexit 3\n")):
+        subprocess.run(noted(words, prompt=False), env={**os.environ, **kept}, input=stdin, text=True)
+    (room.shells / "dbserver-a").mkdir(parents=True)
+    lab = SimpleNamespace(exec=lambda *_, **__: SimpleNamespace(stdout=(tmp_path / "kept").read_text()))
+    for began, count in ((1e10, 0), (1e9, 3), (1e9, 3)):
+        log_typed(lab, room, began)
+        assert [one.what for one in room.events()] == ["ls '/no such'", "cd /", "exit 3"][:count]
+
+
+def test_without_a_drill_there_is_nothing_to_ask(tmp_path: Path) -> None:
+    room = Room(tmp_path)
+    room.note(pid=1, drill="gone-quiet")  # a process of that number lives, and is another one
+    with pytest.raises(LabNotRunning, match="lab drill start"):
+        room.ask("check")
+
+
+def test_the_instructor_ends_every_drill(typed: Typed, begin: Begin, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Room, "ask", lambda room, _: room.note(result=marked(DRILLS[0], solved=False)))
+    for lab, who in (("one", "wang"), ("two", "li")):
+        Room.of(make_settings(lab)).note(who=who, drill="asleep", began=1.0)
+    assert "one: wang\ntwo: li\n" in typed("drill stop --all")
+    assert "`lab drill start asleep --lab two`" in typed("drill --lab two review")
+
+
+def test_the_record_has_each_persons_best_attempt(typed: Typed, tmp_path: Path) -> None:
+    write = f"drill register --lang zh --hospital 江滨医院 --out {tmp_path}/record.pdf"
+    for number, kinds in (("", ["rescued"]), ("0412", ["hint", "looked"]), ("0977", ["rescued"])):
+        person = register.trainee("王芳", staff_number=number, department="信息中心", instructor="<赵>")
+        register.enter({**person, **marked(DRILLS[11], *kinds)}, register.path())
+    rows = [
+        (row["staff_number"], row["points"], row["passed"], row["attempts"]) for row in record.rows(register.entries())
+    ]
+    assert rows == [("0412", "90", "passed *", "2"), ("0977", "50", "not passed", "1")]
+    assert "没有演练记录" in typed(f"{write} --who li", 2) and not (tmp_path / "record.pdf").exists()
+    typed(write)
+    page = pypdfium2.PdfDocument(tmp_path / "record.pdf")[0].get_textpage().get_text_bounded()
+    assert all(
+        word in page for word in ("江滨医院", "信息中心", "0412", "3.1.1", "不合格", "<赵>", "本人签名", "standin")
+    )
+    assert "--force" in typed(write, 2)
+    register.path().write_text("{")
+    assert "register.jsonl:1" in typed("drill register", 2)
+
+
+@pytest.mark.parametrize(("pressure", "told"), [(0.9, ["opened", "idle", "busy"]), (0.1, ["opened", "idle"])])
+def test_a_takeover_is_noted_and_an_overloaded_machine_owns_up(
+    fake: FakeLab, begin: Begin, monkeypatch: pytest.MonkeyPatch, pressure: float, told: list[str]
+) -> None:
+    session = begin("wrong-address", announced=False)
+    run = SimpleNamespace(folder=SimpleNamespace(path=ledger_of(["appserver-2"])), now=lambda: 90)
+    vars(fake).update(record=run, struck_at=0)
+    monkeypatch.setattr("lab.training.drills.session.CpuPressure", lambda: SimpleNamespace(share=pressure))
+    monkeypatch.setattr("lab.training.drills.session.log_typed", lambda *_: None)
+    before = len(session.room.events())
+    session.over.set()
+    session._listen("dbserver-b")
+    assert [event.kind for event in session.room.events()[before:]] == told

@@ -1,0 +1,140 @@
+"""The console lets in any browser that has its address, and counts the patients from the ledger."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict
+from pathlib import Path
+
+import pytest
+from starlette.testclient import TestClient
+
+from lab.results.history import Phase, Record
+from lab.results.report import follower as ledger
+from lab.results.report.follower import Follower, under_way
+from lab.training.console.app import Tokens, make_app
+from lab.training.console.view import LabView
+from tests.unit.results.checkers.stored_run import rehearsed
+from tests.unit.training.drills.conftest import Begin, ledger_of
+
+BASE = "http://127.0.0.1"
+TOKENS = Tokens("look", "break")
+
+
+@pytest.fixture
+def browser(view: LabView) -> TestClient:
+    return TestClient(make_app(view, TOKENS, ["127.0.0.1"]), base_url=BASE)
+
+
+def test_nobody_looks_without_the_printed_address(browser: TestClient) -> None:
+    for path in ("/", "/desk", "/?token=guess", "/reports/3.1-one-node/latest"):
+        assert browser.get(path).status_code == 403
+    assert browser.get("/", headers={"Host": "elsewhere.example"}).status_code == 400
+
+
+def test_the_page_is_in_both_languages(browser: TestClient) -> None:
+    assert "Last rehearsals" in browser.get("/?token=look").text
+    chinese = browser.get("/?lang=zh").text
+    assert "最近的演练" in chinese and 'lang="zh"' in chinese
+
+
+def test_only_the_instructor_has_the_desk(browser: TestClient) -> None:
+    order = {"action": "seat", "lab": "second"}
+    browser.get("/?token=look")
+    assert browser.get("/desk").status_code == 403
+    assert browser.post("/desk", json=order, headers={"X-Lab": "console"}).status_code == 403
+    assert browser.get("/?token=break").url.path == "/desk"
+    assert browser.post("/desk", json=order).status_code == 403, "a form of another page cannot send the header"
+
+
+def test_the_token_is_checked_before_the_body_is_read(browser: TestClient) -> None:
+    answer = browser.post("/desk", content=b"{", headers={"content-type": "application/json", "X-Lab": "console"})
+    assert answer.status_code in (401, 403)
+
+
+def test_the_instructor_strikes_heals_and_hints_during_a_drill(browser: TestClient, begin: Begin) -> None:
+    def press(action: str, **form: str) -> str:
+        order = {"action": action, "lab": "hospital", **form}
+        return browser.post("/desk?lang=zh", json=order, headers={"X-Lab": "console"}).json()["said"]
+
+    session = begin("nobody-noticed")
+    browser.get("/?token=break")
+    assert "可选：array-disk-1" in press("strike", fault="slow-disk", target="appserver-1")
+    press("strike", fault="freeze", target="appserver-1")
+    assert "蓝屏" in press("reveal")
+    press("heal_added")
+    press("hint", text="<b>look</b>")
+    assert session.stage.struck == session.trouble
+    assert [event.kind for event in session.room.events()] == ["fault", "fault", "looked", "healed", "hint"]
+    assert "../x" in press("seat", lab="../x") and press("seat", lab="second")
+    assert browser.get("/desk").text.count("Start the drill") == 2
+    desk = browser.get("/desk?live=true").text
+    assert "&lt;b&gt;look" in desk and "now-second" in desk and "loses power" not in desk
+
+
+def test_a_report_is_served_and_nothing_else(
+    browser: TestClient, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
+    run = rehearsed("2026-12-01T04:00:00+00:00", 5.0).path
+    (run / "report.html").write_text("a forged report")
+    (tmp_path / "report.html").write_text("a secret")
+    browser.get("/?token=look")
+    report = browser.get(f"/reports/3.1-one-node/{run.name}")
+    assert "<svg" in report.text and report.headers["X-Content-Type-Options"] == "nosniff"
+    assert report.headers["Content-Security-Policy"].startswith("default-src 'none'; style-src")
+    assert browser.get("/reports/%2e%2e/%2e").status_code == 404
+
+
+@pytest.mark.parametrize("announced", [True, False])
+def test_the_screen_shows_the_effect_and_never_the_cause(browser: TestClient, begin: Begin, announced: bool) -> None:
+    session = begin("seat-taken", announced=announced)
+    session.room.ask("hint")
+    ledger_of(down=("appserver-1", "appserver-2"))
+    browser.get("/?token=break")  # the projector may well be the instructor's
+    page = browser.get("/").text
+    assert "Every desk is down" in page and "41 waiting" in page and 'class="database broken"' in page
+    assert ("The seat is taken" in page) == announced
+    assert not [
+        word for word in ("seat-taken", "port-taken", "another program", "lab-engine", "node fails") if word in page
+    ]
+
+
+def line(time: float, phase: str, key: str) -> str:
+    return (
+        json.dumps(asdict(Record(time, Phase(phase), "appserver-1 cashier 1", "charge", key, 1, "appserver-1"))) + "\n"
+    )
+
+
+def test_who_waits_is_counted_as_the_ledger_grows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("LAB_RUNS", str(tmp_path))
+    run = tmp_path / "3.1-one-node" / "20260101T000000Z"
+    run.mkdir(parents=True)
+    (run / "run.json").write_text('{"state": "running", "lab": "first"}')
+    history = run / "history.jsonl"
+    half = line(9, "ok", "b")
+    history.write_text(line(1, "invoke", "a") + line(2, "ok", "a") + line(3, "invoke", "b") + half[:10])
+    assert under_way("first") == run and under_way("second") is None
+    follower = Follower(run)
+    assert follower.look()["appserver-1"].served == 1
+    with history.open("a") as file:
+        file.write(half[10:] + line(9, "invoke", "c") + line(19, "invoke", "d"))
+    hall = follower.look()["appserver-1"]
+    assert (hall.served, hall.waiting, hall.down_s, hall.waited_s) == (2, 2, 10, 7)
+    assert hall.series[-10] == 1 and len(hall.series) == ledger.SHOWN
+    with history.open("a") as file:
+        file.write(line(20, "ok", "c"))
+    hall = follower.look()["appserver-1"]
+    assert (hall.waiting, hall.down_s, hall.standstill_s) == (0, 0, 11)
+
+
+def test_outages_are_shown_from_run_to_run(
+    browser: TestClient, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("LAB_RUNS", str(tmp_path))
+    browser.get("/?token=look")
+    assert "No rehearsal has two runs yet." in browser.get("/trends").text
+    rehearsed("2026-12-01T04:00:00+00:00", 4.0)
+    rehearsed("2026-12-02T04:00:00+00:00", 5.5)
+    page = browser.get("/trends?lang=zh").text
+    assert "长 1.5 秒" in page and page.count("<circle") == 2 and "单个数据库节点故障" in page

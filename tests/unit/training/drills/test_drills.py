@@ -1,0 +1,135 @@
+"""Every drill's file is whole, and the mark follows from what was done."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from lab.core.errors import BadInput
+from lab.plan.catalogue import read_catalogue
+from lab.rehearsal.runner import Rehearsed
+from lab.results.verdict import Finding, Outcome, Verdict
+from lab.sample.site import SAMPLE
+from lab.training.drills.debrief import corrected, debriefing, questions
+from lab.training.drills.drill import SCENARIOS, Drill, GradedStep, drill_named, drills_in, read_drills
+from lab.training.drills.score import TraineeWork, grade
+from lab.training.drills.session import scenario_of
+from lab.training.drills.state import Event
+from lab.training.drills.steps import out_of_turn, performed
+from lab.training.drills.words import ticket
+
+DRILLS = read_drills()
+EACH = pytest.mark.parametrize("drill", DRILLS, ids=[drill.id for drill in DRILLS])
+FACTS = {"began": 0, "zone": "+0800", "announced": True, "names": dict.fromkeys(("struck", "struck2", "other"), "db")}
+
+
+def marked(drill: Drill, *kinds: str, outcome: Outcome = Outcome.PASS, **work: Any) -> dict[str, Any]:
+    """A line of the register. kinds: of the events."""
+    findings = (Finding("lost-operations", outcome, "3 operations are missing"),)
+    done = Rehearsed(Path(), Verdict(drill.procedure, "", "", "standin", outcome, findings, {"lost": 0}, {}), Path())
+    events = [Event(1, kind, "") for kind in kinds]
+    return {
+        **FACTS,
+        "drill": drill.id,
+        **grade(drill, TraineeWork(**{"solved": True, "ended": 60, **work}), events, done),
+    }
+
+
+@EACH
+def test_a_ticket_names_no_fault_and_all_that_counts(drill: Drill) -> None:
+    told = ticket(drill, FACTS)
+    assert not [strike.fault for strike in drill.strikes if strike.fault in told]
+    assert all(part in told for part in ("08:00", *drill.without.values(), *(step.clause for step in drill.steps)))
+    assert not [kind for kind in drill.without for act in drill.solution if getattr(act, kind)]
+    assert scenario_of(drill, SAMPLE).limits.rto_s > 3600
+
+
+@EACH
+def test_giving_up_is_explained_too_and_in_chinese(drill: Drill) -> None:
+    told = debriefing(drill, marked(drill, solved=False))
+    assert re.search("不合格.*原因.*现象.*原理.*预案.*应告知科室.*参考处置：\n  .*自测", told.zh, re.DOTALL)
+    prose = re.sub("`.*?`", "", " ".join(one.zh for one in (told, ticket(drill, FACTS), *drill.hints)))
+    assert not re.findall(r"[a-z]+ [a-z]+ [a-z]+|病人", prose) and "{" not in told
+
+
+def test_all_unannounced_drills_begin_alike() -> None:
+    assert len({ticket(drill, {**FACTS, "announced": False}) for drill in DRILLS}) == 1
+
+
+def test_the_course_begins_guided_and_gets_harder() -> None:
+    assert [drill.course for drill in DRILLS[:13]] == [*range(1, 13), None] and DRILLS[0].guide
+    assert [drill.difficulty for drill in DRILLS[:12]] == [1] * 5 + [2] * 4 + [3] * 3
+
+
+def test_every_procedure_has_a_drill_that_asks_for_its_steps() -> None:
+    assert {drill.procedure for drill in DRILLS if drill.steps} == set(read_catalogue().procedures)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "said"),
+    [
+        ("{clause: 3.1-one-A", "{clause: 3.1-both-A", "Unknown step"),
+        ("struck power-supply", "struck", "mainboard"),
+        (", done: backed-up", "", "a step needs"),
+        ("principle: ", "principle: no", "Unknown principle"),
+        ("par: 6", "par: 0", "par"),
+    ],
+)
+def test_a_wrong_file_is_refused(tmp_path: Path, old: str, new: str, said: str) -> None:
+    (tmp_path / "own.yml").write_text((SCENARIOS / "gone-quiet.yml").read_text().replace(old, new))
+    with pytest.raises(BadInput, match=said):
+        list(drills_in(tmp_path, read_catalogue()))
+
+
+@EACH
+def test_a_long_standstill_does_not_pass(drill: Drill) -> None:
+    seconds = 4 * drill.allowed_s if drill.standstill else 17 * 60 + 60 * (drill.par > 10)
+    assert marked(drill)["points"] == 100 and not marked(drill, ended=seconds, standstill=seconds)["passed"]
+
+
+@pytest.mark.parametrize(
+    ("kinds", "work", "points"),
+    [
+        (["hint"], {"missed": ["3.1-one-A"]}, 80),
+        ([], {"ended": 11 * 60, "early": ["3.1-one-A"]}, 80),
+        ([], {"standstill": 450}, 75),
+        (["wasted"] * 2, {}, 60),
+        (["wasted"] * 3, {}, 50),
+        (["rescued"], {}, 50),
+        (["looked", "healed"], {}, 100),
+    ],
+)
+def test_what_costs_points(kinds: list[str], work: dict[str, Any], points: int) -> None:
+    drill = drill_named("gone-quiet")
+    assert f"Mark: {points}/100" in debriefing(drill, marked(drill, *kinds, **work))
+
+
+@pytest.mark.parametrize("outcome", [Outcome.FAIL, Outcome.UNKNOWN])
+def test_losing_data_or_the_proof_fails(outcome: Outcome) -> None:
+    result = marked(DRILLS[0], outcome=outcome)
+    assert result["points"] == 0 and "3 operations are missing" in debriefing(DRILLS[0], result)
+
+
+def test_one_step_out_of_turn_costs_once() -> None:
+    assert out_of_turn({"A": [90], "B": [10], "C": [20], "D": [30]}) == ["A"]
+    assert out_of_turn({"A": [10], "B": [9]}) == [], "done together"
+    assert out_of_turn({"start": [10, 30], "repair": [20], "restart": [10, 30]}) == []
+
+
+def test_a_step_counts_if_it_was_done_to_every_server_during_the_drill() -> None:
+    step, events = (
+        GradedStep(clause="E", at="a b", done="repaired"),
+        [Event(10, "repaired", "a"), Event(20, "repaired", "b")],
+    )
+    assert performed(None, step, "ab", events, 5) == [10, 20] and performed(None, step, "ab", events, 15) is None
+
+
+def test_one_answer_to_each_question_is_right() -> None:
+    asked = questions(drill_named("blue-screen"))
+    assert sum("Right" in line for letters in ("aa", "BB", "cc") for line in corrected(asked, letters)) == 2
+    for letters in ("a", "az"):
+        with pytest.raises(BadInput):
+            list(corrected(asked, letters))

@@ -1,0 +1,118 @@
+"""Where the main system is lost for today: what counts as solved, and what does not."""
+
+from __future__ import annotations
+
+from collections import Counter
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from click.testing import CliRunner
+
+from lab.cli import cli
+from lab.core.errors import BadInput, StepFailed, TimedOut
+from lab.sample.cashier.approval import approval_code, pc_secret
+from lab.sample.cashier.audit import utc_now
+from lab.sample.cashier.identity import PcIdentity
+from lab.sample.cashier.keys import public_text
+from lab.sample.drills import HOURS, PRICES, OnEmergencyServer, WithCashiersPcs, WithPaper
+from lab.sample.forms import FORMS
+from lab.sample.pc import CashierPc
+from lab.training.drills import words
+from tests.unit.sample.cashier.world import SECRET, World, base_data
+
+USED = 4711
+
+
+def told(missing: dict[str, Any]) -> list[str]:
+    """What `lab drill check` says."""
+    return words.concerns({"desks": [], "lamps": [], "missing": [], "solved": not any(missing.values()), **missing})
+
+
+class FakeServer:
+    """An emergency server whose application answers or does not."""
+
+    name, url = "emergency-server", "http://emergency"
+
+    def __init__(self, *, answers: bool) -> None:
+        self.answers = lambda: answers
+
+
+def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[OnEmergencyServer, list[str]]:
+    done: list[str] = []
+    desks = SimpleNamespace(
+        acknowledged=lambda since: Counter({("emergency-server", "charge"): served} if served else {})
+    )
+    steps = {f"3.2.1-{letter}": lambda letter=letter: done.append(letter) for letter in "JKLMNOQ"}
+    day = SimpleNamespace(desks=desks if served else None, server=FakeServer(answers=answers), steps=lambda: steps)
+    record = SimpleNamespace(now=lambda: 100.0, say=lambda _: None)
+    stage = SimpleNamespace(record=record)
+    return OnEmergencyServer(stage, day), done  # type: ignore[arg-type]
+
+
+def test_an_open_emergency_server_that_serves_nobody_is_no_solution() -> None:
+    assert told(on_emergency_server()[0].lacking()) == ["Outpatients: the desks are down"]
+    assert told(on_emergency_server(served=3)[0].lacking()) == []
+
+
+def test_the_outpatients_move_there_with_their_invoice_numbers_and_nobody_else_does() -> None:
+    place, done = on_emergency_server()
+    assert place.tell("appserver-1", "appserver-2") is None
+    with pytest.raises(BadInput, match="outpatients only"):
+        place.tell("appserver-2", "emergency-server")
+    assert done == []
+    assert place.tell("appserver-1", "emergency-server") and done == ["K", "L", "M"]
+
+
+def test_the_outpatients_do_not_move_to_a_server_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("lab.sample.drills.ANSWER_SECONDS", 0.2)
+    place, done = on_emergency_server(answers=False)
+    with pytest.raises(TimedOut, match="an answer at"):
+        place.tell("appserver-1", "emergency-server")
+    assert done == []
+
+
+def test_an_old_price_list_is_no_solution_though_it_is_approved(tmp_path: Path) -> None:
+    world = World(tmp_path)
+    identity = PcIdentity(8, public_text(world.key.public_key()), str(world.source))
+    ledger: Any = None
+    pc = CashierPc(tmp_path / identity.name, identity, 11, ledger, world.data)
+    place = WithCashiersPcs(SimpleNamespace(centre=SimpleNamespace(pcs=[pc], newest=2)))  # type: ignore[arg-type]
+    secret = pc_secret(SECRET, pc.name)
+    today = utc_now().astimezone().date()
+    try:
+        pc.set_up(secret)
+        world.publish(base_data(2))
+        assert "not approved (price list 1 " in told(place.lacking())[0]
+        with pytest.raises(StepFailed, match="wrong"):
+            place.tell("PC008", approval_code(secret, 2, today))
+        place.tell("PC008", approval_code(secret, 1, today))
+        assert "not the newest" in told(place.lacking())[0]
+        assert place.tell("PC008", PRICES) == {"name": "PC008", "version": 2, "approved": False}
+        assert "not approved (price list 2 " in told(place.lacking())[0]
+        assert place.tell("PC008", approval_code(secret, 2, today))["approved"]
+        assert told(place.lacking()) == []
+        assert place.tell("appserver-1", "appserver-2") is None
+    finally:
+        pc.switch_off()
+
+
+@pytest.mark.parametrize(
+    ("hours", "first", "lacking"),
+    [
+        (HOURS, USED + 1, set()),
+        (HOURS - 1, USED + 1, {name for name, forms in FORMS.items() if forms}),
+        (HOURS, USED, {name for name, forms in FORMS.items() if forms}),
+    ],
+    ids=["right", "too few", "used before"],
+)
+def test_a_department_needs_enough_forms_that_nobody_has_used(
+    tmp_path: Path, hours: int, first: int, lacking: set[str]
+) -> None:
+    day: Any = SimpleNamespace(centre=SimpleNamespace(directory=tmp_path), paper=SimpleNamespace(first=USED + 1))
+    place = WithPaper(day)
+    assert len(told(place.lacking())) == len(FORMS), "no pack at all"
+    words_ = ["paper", "--hours", str(hours), "--first", str(first), "--out", str(place.folder)]
+    assert CliRunner().invoke(cli, words_).exit_code == 0
+    assert {one["name"] for one in place.lacking()["missing"]} == lacking

@@ -1,0 +1,123 @@
+"""An exercise's room without a replica: two fake applications, the real gateway, and a real ledger."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+from fastapi.testclient import TestClient
+
+from lab.core.wait import wait_until
+from lab.replica.workload.config import Pace
+from lab.replica.workload.ledger import Ledger
+from lab.results.history import Record, read_history
+from lab.sample.site import SAMPLE
+from lab.sample.workplaces import WORKPLACES
+from lab.training.exercises.coordinator import ExerciseHall
+from lab.training.exercises.desk import StaffedDesk
+from lab.training.exercises.folder import FILE, Folder
+from lab.training.exercises.gateway import Gateway
+from lab.training.exercises.relay import Relay
+from lab.training.exercises.state import Course, System
+from tests.unit.replica.workload.fake_his import LISTS, FakeHis, fake_his
+
+RUN = "0a1b2c3d-4e5f"
+
+
+@dataclass
+class Room:
+    """browser: has no cookie of its own; each request brings that of its seat."""
+
+    folder: Folder
+    hall: ExerciseHall
+    browser: TestClient
+    systems: dict[System, FakeHis]
+
+    def __post_init__(self) -> None:
+        self.course, self.seats = self.hall.course, {seat.name: seat for seat in self.folder.programme.seats}
+        self.cookies: dict[str, str] = {}
+
+    def ask(self, seat: str, path: str, body: object = None, **headers: str):
+        if seat not in self.cookies:
+            scanned = self.browser.get(self.folder.address(self.seats[seat]))
+            self.cookies[seat] = scanned.headers["set-cookie"].partition(";")[0]
+            self.browser.cookies.clear()
+        headers = {"cookie": self.cookies[seat], **{name.replace("_", "-"): one for name, one in headers.items()}}
+        return self.browser.request("GET" if body is None else "POST", path, json=body, headers=headers)
+
+    def page(self, seat: str) -> str:
+        return self.ask(seat, f"/as/{self.seats[seat].role}").raise_for_status().text
+
+    def do(self, seat: str, what: str, **values: object) -> str:
+        """Why it was refused; empty if it was done."""
+        answer = self.ask(seat, f"/as/{self.seats[seat].role}", {"what": what, **values})
+        return "" if answer.status_code == 204 else answer.json()["error"]["message"]
+
+    def desk(self, seat: str) -> StaffedDesk:
+        return self.hall.desks[self.seats[seat]]
+
+    def errand(self, seat: str):
+        wait_until(lambda: "<dl" in self.page(seat), 60, "a patient", interval=0.01)
+        return self.desk(seat).case.errand
+
+    def serve(self, seat: str, key: str = ""):
+        errand = self.errand(seat)
+        return self.ask(seat, errand.path, errand.body, idempotency_key=key or str(time.monotonic_ns()))
+
+    def strike(self) -> None:
+        self.course.fault_comes()
+        self.course.fault_shows()
+
+    def declare(self, level: int) -> str:
+        return self.do("command-1", "declare", number=level, who="王院长", said="修不好")
+
+    def go_down_to_paper(self) -> None:
+        self.strike()
+        assert self.declare(2) == self.do("information-centre-1", "tell") == ""
+        self.strike()
+        assert self.declare(1) == ""
+
+    @property
+    def ledger(self) -> list[Record]:
+        return read_history(self.folder.path / "history.jsonl")
+
+
+@pytest.fixture
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Folder:
+    for name, value in {"STATE": tmp_path / "state", "RUNS": tmp_path / "runs", "LANG": "en"}.items():
+        monkeypatch.setenv(f"LAB_{name}", str(value))
+    (tmp_path / FILE).write_bytes(Path(__file__).with_name(FILE).read_bytes())
+    return Folder.read(tmp_path, SAMPLE)
+
+
+@pytest.fixture(scope="module")
+def applications() -> Iterator[dict[System, FakeHis]]:
+    with ExitStack() as stack:
+        yield {system: stack.enter_context(fake_his()) for system in (System.MAIN, System.EMERGENCY)}
+
+
+@pytest.fixture
+def hall(folder: Folder, applications: dict[System, FakeHis], monkeypatch: pytest.MonkeyPatch) -> ExerciseHall:
+    monkeypatch.setattr(
+        "lab.training.exercises.relay.COLLEAGUES", Pace(request_timeout=60, retry_after=0.01, patience=0.01)
+    )
+    for one in applications.values():
+        one.mode, one.rows = "ok", {}
+    ledger = Ledger(str(folder.path / "history.jsonl"), time.monotonic())
+    course = Course(folder.programme, folder.programme.setting(SAMPLE, trial=False), ledger.now)
+    relay = Relay(ledger, RUN, lambda system, _: (system.value, applications[system].url))
+    made = ExerciseHall(course, relay, SAMPLE.forms, lambda: course.switched(System.EMERGENCY), lambda: None)
+    made.furnish(WORKPLACES, LISTS)
+    return made
+
+
+@pytest.fixture
+def room(folder: Folder, hall: ExerciseHall, applications: dict[System, FakeHis]) -> Iterator[Room]:
+    app = Gateway(hall, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
+    with TestClient(app, folder.programme.url, follow_redirects=False) as browser:
+        yield Room(folder, hall, browser, applications)
+        browser.portal.call(hall.leave)

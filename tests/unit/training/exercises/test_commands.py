@@ -1,0 +1,75 @@
+"""`lab exercise` as far as it needs no replica: questions, papers and refusals."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from pathlib import Path
+
+import pypdfium2
+import pytest
+
+from lab.cli import main
+from lab.sample.site import SAMPLE
+from lab.training.dossier.form import QrCode
+from lab.training.dossier.words import item_text
+from lab.training.exercises import questions, role_cards
+from lab.training.exercises.folder import FILE, Folder
+
+
+def test_ten_answers_become_papers_and_printing_again_keeps_the_old_ones(folder: Folder, monkeypatch) -> None:
+    answers = ("仁和医院", "2027-03-05", "", "1", "3，分诊护士", "", "王院长", "", "1", "192.168.8.2")
+    monkeypatch.setattr("sys.stdin", io.StringIO("\n".join(answers)))
+    assert main(["exercise", "new", str(path := folder.path / "new"), "--lang", "zh"]) == 0
+    made = Folder.read(path, SAMPLE)
+    assert made.programme.departments == {"cashier": 1, "nurse": 1}
+    pages = [page.get_textpage().get_text_range() for page in pypdfium2.PdfDocument(made.papers / "exercise.pdf")]
+    for seat in made.programme.seats:
+        assert sum(made.address(seat) in page for page in pages) == 1
+    cashier = made.address(made.programme.seats[4])
+    assert "重设当日发票号" in next(page for page in pages if cashier in page)
+    with zipfile.ZipFile(made.papers / "岗位卡.docx") as word:
+        assert QrCode(cashier).png().read() in map(word.read, word.namelist())
+    assert main(["exercise", "new", str(path)]) == 2 and main(["exercise", "print", str(path)]) == 0
+    assert sorted(one.name for one in made.papers.iterdir()) == sorted(
+        one.name for one in (path / "papers-1").iterdir()
+    )
+    assert {one.stat().st_mode & 0o077 for one in (path, *made.papers.iterdir())} == {0}
+    assert Folder.read(path, SAMPLE).address(made.programme.seats[4]) == cashier
+
+
+def test_a_wrong_answer_is_explained_and_asked_for_again() -> None:
+    answers, asked = iter(["", "soon", "", "", "4", "2", "dentist", "", "0", "6", "", "", "", "0.0.0.0", ""]), []
+
+    def prompt(question: str, default: str, wrong) -> str:
+        asked.append(wrong)
+        return next(answers) or default
+
+    programme = questions.ask(SAMPLE, prompt)
+    assert (programme.level, sum(programme.departments.values()), programme.address) == (2, 60, "127.0.0.1")
+    assert asked.count(None) == 10 and len(asked) == 15
+
+
+@pytest.mark.parametrize(
+    ("words", "line", "said"),
+    [
+        (["open", "."], "address: example.org", "is not the IPv4 address"),
+        (["open", "."], "address: 192.0.2.1", "cannot be served at https://192.0.2.1:8443"),
+        (["try", "."], "drill: not-before-tomorrow", "Unknown drill"),
+        (["print", "."], "departments: {dentist: 1}", "Unknown department 'dentist'"),
+        (["print", "."], "departments: {}", "at least one department"),
+        (["open", "elsewhere"], "", "There is no exercise in this folder"),
+        (["close"], "", "No exercise was opened"),
+    ],
+)
+def test_bad_input_is_one_line(folder: Folder, monkeypatch, capsys, words: list[str], line: str, said: str) -> None:
+    monkeypatch.chdir(folder.path)
+    Path(FILE).write_text(Path(FILE).read_text() + line)
+    assert main(["exercise", *words]) == 2
+    (error,) = capsys.readouterr().err.splitlines()
+    assert said in error
+
+
+def test_every_line_of_every_card_has_its_words() -> None:
+    cards = (role_cards.card(name, 1, SAMPLE.forms) for name in (*role_cards.LEADING, *SAMPLE.forms))
+    assert [item for card in cards for part in card.values() for item in part if item_text(item) == item] == []

@@ -1,0 +1,98 @@
+"""From an exercise's timeline to its figures, its verdict and its dossier."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import docx
+import pytest
+
+from lab.cli import main
+from lab.core.settings import runs_root
+from lab.results.checkers.afternoon import Afternoon
+from lab.results.checkers.judge import judge
+from lab.results.run_data import Mark, load_evidence
+from lab.training.dossier.exercise_results import results
+from lab.training.exercises.folder import Folder
+from tests.unit.results.checkers.exercise_run import (
+    CHANGES,
+    EXERCISE_CASES,
+    SETTING,
+    mark,
+    marks,
+    phase_marks,
+    sound_exercise,
+)
+from tests.unit.training.dossier.conftest import ended, recording
+
+OWN = ("departments-served", "forms-entered", "level-changes")
+
+
+def test_the_peoples_share_is_from_the_fault_to_the_last_department_told() -> None:
+    afternoon = Afternoon(marks(), SETTING)
+    took = {one.name: (one.end or 0) - one.begin for one in afternoon.phases("3 to 2")}
+    assert took == {"detect": 3, "decide": 4, "declare": 5, "switch": 6, "verify": 2, "announce": 7}
+    assert [afternoon.peoples_share(one) for one in CHANGES] == [25, 5, None]
+    assert [one[2:] for one in afternoon.waits()] == [(20, False), (35, True), (5, False), (5, False)]
+
+
+@pytest.mark.parametrize(
+    ("checker", "expected", "why", "spoil"), EXERCISE_CASES, ids=[one[2] for one in EXERCISE_CASES]
+)
+def test_the_checker_says(checker: str, expected: str, why: str, spoil) -> None:
+    assert [judge(run, checkers=[checker]).verdict for run in (sound_exercise(), spoil(sound_exercise()))] == [
+        "pass",
+        expected,
+    ]
+
+
+def test_a_slow_department_and_a_notice_that_was_never_confirmed_fail() -> None:
+    run, told = sound_exercise(), [one for one in marks() if one.time != 35]
+    run = replace(run, timeline=(*told, *phase_marks(told)), limits=replace(run.limits, rto_s=19))
+    late, _, untold = (one.details for one in judge(run, checkers=OWN).findings)
+    assert (late, untold) == (("cashiers: first patient after 20 s, limit 19 s",), ("3 to 2: announce never ended",))
+
+
+def test_a_long_list_of_forms_is_cut_short() -> None:
+    told = [*marks(), *(mark(58, "written", "cashier", form=f"H030001{number:02}") for number in range(20))]
+    *_, forms = results(Afternoon(told, SETTING), None)
+    assert forms.rows[0][1].endswith("H03000111, 8 more")
+
+
+def held(year: int, pace: float, *more: Mark) -> Path:
+    folder = recording()
+    told = marks(load_evidence(folder.path).rows("operations")[0]["op_key"], pace)
+    folder.path = folder.path.rename(_place(year))
+    folder.timeline = list(load_evidence(folder.path).timeline)
+    folder.mark(*told, *phase_marks(told), *more)
+    setting = {**SETTING, "hospital": "仁和医院", "place": "第一会议室"}
+    limits = {**folder.run["limits"], "rto_s": 900, "level_changes": CHANGES}
+    return ended(folder, purpose="exercise", exercise=setting, limits=limits, started=f"{year}-03-05T06:00:00+00:00")
+
+
+def _place(year: int) -> Path:
+    (parent := runs_root() / "drills" / "3.1-one-node").mkdir(parents=True, exist_ok=True)
+    return parent / str(year)
+
+
+def test_the_dossier_has_the_staff_their_share_and_last_years(folder: Folder) -> None:
+    tick = replace(mark(60, "tick", "observer", of="cashier", kept=False), clause="4.2.3-7")
+    held(2024, 4)
+    held(2026, 1, tick, mark(61, "feedback", "cashier", said=["通知及时", "找不到手工单"]))
+    assert main(["evidence", "--lang", "zh", "--out", str(out := folder.path / "dossier")]) == 0
+    rows = {
+        path.name[:2]: [
+            "|".join(one.text for one in row.cells) for table in docx.Document(str(path)).tables for row in table.rows
+        ]
+        for path in out.glob("*.docx")
+    }
+    assert "由 3 级转为 2 级|0:03|0:04|0:05|0:06|0:07|0:25|1:40" in rows["10"]
+    assert {"收费处|0:20|1:20|0:05|0:20", "收费处|通知及时|找不到手工单"} <= set(rows["10"])
+    for form, words in (
+        ("00", "本院人员实际操作"),
+        ("06", "李收费|收费处"),
+        ("08", "王院长宣布"),
+        ("11", "款项分开保管"),
+    ):
+        assert words in "\n".join(rows[form])

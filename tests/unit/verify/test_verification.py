@@ -1,0 +1,153 @@
+"""What is blamed for a red run, what the first line says, and how the two sides keep in step."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from dataclasses import replace
+from itertools import cycle
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from lab.cli import main
+from lab.core.errors import StepFailed
+from lab.core.settings import make_settings
+from lab.plan.limits import Takeover
+from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.scenario import Scenario
+from lab.results.store import stored_runs
+from lab.results.verdict import Finding, Outcome, Verdict
+from lab.verify import sides
+from lab.verify.change import Change
+from lab.verify.decision import Report
+from lab.verify.deployment import refusal
+from lab.verify.pairs import ComparisonPlan
+from lab.verify.sides import NICENESS, yielding
+from lab.verify.text_report import lines, write_page
+
+POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
+LOST = -1  # in place of an outage: the run lost an operation
+
+
+def compared(folder: Path, before: list[float], after: list[float]) -> Report:
+    """Of two sides whose runs have these outages, again and again."""
+    (folder / "run.json").write_text("{}")
+
+    def run(outage: float) -> Rehearsed:
+        red = [Finding("outage", Outcome.FAIL, "too long")] * (outage > 10)
+        red += [Finding("lost-operations", Outcome.FAIL, "13 lost")] * (outage == LOST)
+        figures = {"outage_s": abs(outage), "cpu_pressure": 0.9}
+        outcome = Outcome.FAIL if red else Outcome.PASS
+        return Rehearsed(folder, Verdict("", "", "", "standin", outcome, tuple(red), figures, {}), folder)
+
+    def side(outages: list[float]) -> Any:
+        runs = map(run, cycle(outages))
+        return SimpleNamespace(rehearse=lambda _: next(runs))
+
+    programme = ComparisonPlan([POWER, FREEZE], 10)
+    found = list(programme.perform(side(before), side(after), print))
+    return Report(Change("加一列 <b>"), make_settings("verified"), programme, folder, compared=found)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "first", "pairs"),
+    [
+        ([5], [5.1], "GO  nothing speaks against it", [5, 1]),
+        ([11, 5, 12, 5, 14], [9.9, 5.1, 12.2, 5, 13], "GO  nothing speaks against it", [5, 1]),
+        ([9.9, 9, 9, 9, 9], [10.1, 9, 9, 9, 9], "GO  nothing speaks against it", [5, 1]),
+        ([9.2], [9.2] * 5 + [12.1, 12.5, 8, 9, 9.1, 9], "GO  nothing speaks against it", [5, 4]),
+        ([12], [9, 9.2, 11.2, 11.6, 10.3], "GO  nothing speaks against it", [5, 1]),
+        ([5], [6], "NO-GO  3.1-one-node: power-loss: SLOWER by 1.0 s", [5]),
+        ([5], [5] * 5 + [8] * 5, "NO-GO  3.1-one-node: freeze: SLOWER by 3.0 s", [5, 5]),
+        ([5], [15], "NO-GO  3.1-one-node: power-loss: outage: too long", [2]),
+        ([12], [12, 12, LOST], "NO-GO  3.1-one-node: power-loss: lost-operations: 13 lost", [3]),
+        ([LOST], [LOST], "CANNOT TELL  3.1-one-node: power-loss: the replica without the change fails", [1, 1]),
+        (
+            [5, 5],
+            [3, 9],
+            "CANNOT TELL  3.1-one-node: power-loss: the pairs disagree, from -2.0 to +4.0 s on a",
+            [10, 1],
+        ),
+    ],
+)
+def test_the_first_line_has_the_true_reason(tmp_path: Path, before, after, first: str, pairs: list[int]) -> None:
+    report = compared(tmp_path, before, after)
+    assert next(lines(report)).startswith(first)
+    assert [len(one.pairs) for one in report.compared] == pairs
+
+
+def test_a_slow_side_and_the_busy_machine_are_named(tmp_path: Path) -> None:
+    report = compared(tmp_path, [10.2, 9, 10.1, 9, 10.3], [9.8, 9.1])
+    assert "the replica without the change did not pass 3 of 5 runs on a busy machine" in report.remarks[0]
+
+
+@pytest.mark.parametrize(("takeover", "share"), [(Takeover.REQUIRED, 0.4), (Takeover.FORBIDDEN, 1)])
+def test_only_a_takeover_has_fewer_patients(takeover: Takeover, share: float) -> None:
+    scenario = replace(POWER, limits=replace(POWER.limits, takeover=takeover))
+    assert sides.for_a_pair(scenario, 1).pace.visits_per_second == share * POWER.pace.visits_per_second
+
+
+def test_the_page_is_in_the_readers_language(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("LAB_LANG", "zh")
+    page = write_page(compared(tmp_path, [5], [6]), "市一院").read_text()
+    assert all(
+        words in page for words in ("市一院", "加一列 &lt;b&gt;", "不可实施", "变慢 1.0 秒", "未验证", "回退方法")
+    )
+    assert page.count("<polyline") == 2
+
+
+@pytest.mark.parametrize(
+    ("key", "text", "first"),
+    [
+        ("sql", "ALTER TABLE patients ADD (a NUMBER,);", "ORA-"),
+        ("playbook", "- {hosts: all, taks: []}", "'taks' is not"),
+    ],
+)
+def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd, key, text, first) -> None:
+    monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
+    monkeypatch.setattr(sides, "Lab", None)
+    (tmp_path / "it").write_text(text)
+    (tmp_path / "change.yml").write_text(f"\ufeff{key}: it")
+    assert main(["verify", str(tmp_path / "change.yml"), "--undecided", "0"]) == 2
+    assert capfd.readouterr().out.startswith(f"CANNOT TELL  {first}")
+    assert stored_runs() == []
+
+
+@pytest.mark.parametrize(
+    ("event", "result", "said"),
+    [
+        ("ok", {"stdout": "ERROR at line 1:\nORA-02065: illegal option\n"}, "ORA-02065: illegal option"),
+        ("ok", {"results": [{"stdout": "done"}, {"stdout": "SP2-0734: unknown"}]}, "SP2-0734: unknown"),
+        ("ok", {"stdout": "ORA-00942: gone already", "failed_when_result": False}, ""),
+        ("failed", {"stderr": "date: cannot set date", "msg": "non-zero return code"}, "date: cannot set date"),
+        ("skipped", {}, ""),
+    ],
+)
+def test_a_task_is_refused_in_the_servers_own_words(event: str, result: dict, said: str) -> None:
+    assert refusal({"event": f"runner_on_{event}", "event_data": {"res": result}}) == said
+
+
+def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
+    usual, seen = os.nice(0), []
+    yielding(lambda: seen.append(int(subprocess.check_output(["nice"]))))
+    assert seen == [min(usual + NICENESS, 19)] and os.nice(0) == usual
+
+
+def test_no_side_passes_a_cue_alone_or_waits_for_one_that_has_failed() -> None:
+    seen = []
+
+    def side(scenario: Scenario) -> None:
+        seen.append("ready")
+        scenario.cue()
+        seen.append("struck")
+
+    def failing(scenario: Scenario) -> None:
+        raise StepFailed("no replica")
+
+    sides.in_step(POWER, side, side)
+    assert seen == ["ready", "ready", "struck", "struck"]
+    with pytest.raises(StepFailed, match="no replica"):
+        sides.in_step(POWER, side, failing)
