@@ -11,7 +11,8 @@ PYTHON ?= python3
 ARGS ?=
 # Every program that is started would compile all of its Python anew.
 unexport PYTHONDONTWRITEBYTECODE
-COMPILE = $(BIN)/uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-emit-index-url --no-header
+COMPILE = $(BIN)/uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-emit-index-url --no-header \
+	--no-emit-package lab-standin
 
 .PHONY: schemas help setup environment rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock clean
 
@@ -20,7 +21,7 @@ help: ## Show this list
 
 setup: $(DEVELOPS) ## Make the Python environment (.venv), with what tests and linters need
 
-$(READY): requirements.lock pyproject.toml setup.sh
+$(READY): requirements.lock pyproject.toml lab/standin/pyproject.toml setup.sh
 	@PYTHON=$(PYTHON) bash setup.sh $(VENV)
 	@touch $@
 

@@ -40,7 +40,8 @@ class Checkout:
     _process: subprocess.Popen[str] = field(init=False)
 
     def __post_init__(self) -> None:
-        places = {"PYTHONPATH": str(self.folder), "LAB_STATE": str(state_root()), "LAB_RUNS": str(self.runs)}
+        sources = f"{self.folder}:{self.folder}/lab/standin/src"
+        places = {"PYTHONPATH": sources, "LAB_STATE": str(state_root()), "LAB_RUNS": str(self.runs)}
         with self.log.open("w") as log:
             self._process = subprocess.Popen(
                 [sys.executable, "-P", PERFORMER],

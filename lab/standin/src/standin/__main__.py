@@ -1,4 +1,4 @@
-"""`python -m standin --config FILE`: run the server until SIGTERM."""
+"""`standin --config FILE`: run the server until SIGTERM."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ CANNOT_START = 2
 
 def parse_arguments(argv: list[str]) -> Settings:
     """Settings from the file and the options that override it."""
-    parser = argparse.ArgumentParser(prog="python -m standin", description=__doc__)
-    parser.add_argument("--config", type=Path, help="TOML file; see docs/contracts.md")
+    parser = argparse.ArgumentParser(prog="standin", description=__doc__)
+    parser.add_argument("--config", type=Path, help="TOML file; see docs/configuration.md")
     parser.add_argument("--listen", help="address to listen on")
     parser.add_argument("--port", type=int, help="TCP port (default 1521)")
     options = parser.parse_args(argv)

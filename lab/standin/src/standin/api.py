@@ -1,4 +1,4 @@
-"""What can be said of a statement without any database."""
+"""Check SQL without a database. This is the public module: other programs import nothing else of the stand-in."""
 
 from __future__ import annotations
 
@@ -8,9 +8,11 @@ from standin.sql.reading.definitions import read_definition
 from standin.sql.statements import parse_statement
 from standin.sql.translate import read
 
+__all__ = ["OraError", "mistake"]
+
 
 def mistake(sql: str) -> OraError | None:
-    """Why it cannot be read, or is refused by name; of programs no more than the head is looked at."""
+    """Return a statement's syntax error or refusal, or None. Of a PL/SQL program, only the header is checked."""
     try:
         _read(sql)
     except OraError as error:
