@@ -3,8 +3,6 @@ them."""
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from standin.sql.functions import (
     ABSENT,
     AGGREGATES,
@@ -18,13 +16,14 @@ from standin.sql.functions import (
 from standin.sql.packages import PACKAGES
 from standin.sql.reading.calls import SPECIAL
 from standin.sql.writing.calls import CALLS
+from standin.tests.paths import DOCS
 from standin.tests.sql.test_refused_code import BLOCKS, DEFINITIONS
 from standin.tests.sql.test_translation import REFUSED
 from standin.tests.wire.plsql.test_cases import CASES
 from standin.tests.wire.test_sql_rows import ROWS as FAMILIES
 from standin.tests.wire.test_sql_table import ROWS as TABLE
 
-DOCUMENT = Path(__file__).parents[6] / "lab" / "standin" / "docs" / "fidelity.md"
+DOCUMENT = DOCS / "fidelity.md"
 ROWS = [*TABLE, *FAMILIES]
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.core.settings import state_root
+from standin.tests.paths import DOWNLOADS
 
 _INSTALL = ("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--silent")
 
@@ -21,7 +21,7 @@ def installed(folder: Path) -> Path:
         pytest.skip("node and npm are not installed")
     files = sorted(folder.iterdir())
     name = hashlib.sha256(b"".join(path.read_bytes() for path in files)).hexdigest()[:16]
-    place = state_root().resolve() / "cache" / f"{folder.name.replace('_', '-')}-{name}"
+    place = DOWNLOADS / "cache" / f"{folder.name.replace('_', '-')}-{name}"
     if not (place / "complete").exists():
         place.mkdir(parents=True, exist_ok=True)
         for path in files:

@@ -12,14 +12,28 @@ from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 
-from lab.replica.docker.engine import connect
-from lab.replica.docker.lock import build_lock
-from lab.replica.images.base import ensure_base
+import docker
+
 from standin.datapump.definitions import PG_DUMP
 
 _CHEAP = "-c fsync=off -c full_page_writes=off -c max_connections=200 -c shared_buffers=64MB"
 _UID = 65534  # PostgreSQL refuses root
 _IN_THE_IMAGE = Path(PG_DUMP).parent
+
+
+@contextmanager
+def _postgres_image() -> Iterator[tuple[docker.DockerClient, str]]:
+    """Yield a client and an image with Debian's PostgreSQL 15: $STANDIN_TEST_IMAGE, or else the lab's base image."""
+    if image := os.environ.get("STANDIN_TEST_IMAGE"):
+        yield docker.from_env(), image
+        return
+    from lab.replica.docker.engine import connect
+    from lab.replica.docker.lock import build_lock
+    from lab.replica.images.base import ensure_base
+
+    client = connect()
+    with build_lock(print):
+        yield client, ensure_base(client, print)
 
 
 @cache
@@ -29,10 +43,10 @@ def binaries() -> Path:
     They run as processes of this machine, but see the base image's files and this machine's temporary folder. The
     container that provides those files ends with this process.
     """
-    client, temporary = connect(), tempfile.gettempdir()
-    with build_lock(print):
+    temporary = tempfile.gettempdir()
+    with _postgres_image() as (client, image):
         container = client.containers.run(
-            ensure_base(client, print),
+            image,
             ["tail", f"--pid={os.getpid()}", "-f", os.devnull],
             pid_mode="host",
             network_mode="none",

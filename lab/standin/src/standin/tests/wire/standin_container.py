@@ -9,7 +9,7 @@ from dataclasses import dataclass
 import docker
 import oracledb
 
-from lab.core.wait import wait_until
+from standin.tests.wait import wait_until
 
 READY = "DATABASE IS READY TO USE!"
 ORADATA = "/opt/oracle/oradata"

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from lab.core.settings import PROJECT
+from standin.tests.paths import SOURCE
 
 from .server_thread import ServerThread
 
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.thorough
 
 def django(*account: str) -> subprocess.CompletedProcess[str]:
     command = [sys.executable, "-m", "standin.tests.wire.django_client", *account]
-    return subprocess.run(command, cwd=PROJECT, capture_output=True, text=True, timeout=240)
+    return subprocess.run(command, cwd=SOURCE, capture_output=True, text=True, timeout=240)
 
 
 def test_an_application_migrates_writes_reads_and_is_introspected(standin: ServerThread) -> None:

@@ -11,11 +11,13 @@ from pathlib import Path
 import oracledb
 import pytest
 
+from standin.tests.paths import DOCS
+
 from .server_thread import ServerThread
 
 pytestmark = [pytest.mark.thorough, pytest.mark.timeout(900)]
 JAVA, GO = Path(__file__).with_name("java_client"), Path(__file__).with_name("go_client")
-DOCUMENT = Path(__file__).parents[6] / "lab" / "standin" / "docs" / "java.md"
+DOCUMENT = DOCS / "java.md"
 VISIT = "(id number primary key, name varchar2(30), fee number(8, 2), seen date, note clob, scan blob)"
 
 

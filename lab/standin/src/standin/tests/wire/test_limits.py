@@ -14,11 +14,11 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.core.wait import pace, wait_until
 from standin.config import ServerLimits
 from standin.interface import OraError
 from standin.logs import JsonLines
 from standin.server import tls_context
+from standin.tests.wait import wait_until
 
 from .conftest import StartServer
 from .fake_database import FakeDatabase
@@ -48,7 +48,7 @@ def test_a_session_at_work_is_not_idle(start_server: StartServer) -> None:
     connection = connect(start_server(limits=ServerLimits(idle_timeout=3.0)))
     for _ in range(15):
         connection.ping()
-        pace(0.25)
+        time.sleep(0.25)
 
 
 def test_clients_that_send_byte_by_byte_or_nothing_are_cut_off_and_others_served(start_server: StartServer) -> None:

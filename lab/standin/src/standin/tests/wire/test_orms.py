@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.core.settings import state_root
+from standin.tests.paths import DOWNLOADS
 
 from .node_packages import installed, run
 from .server_thread import ServerThread
@@ -31,7 +31,7 @@ def test_a_client_for_node_works(client: str, standin: ServerThread) -> None:
 def programs() -> Path:
     """Where the programs of an environment with python_orms/requirements.txt are, which is made once."""
     wanted = PYTHON / "requirements.txt"
-    place = state_root().resolve() / "cache" / f"python-orms-{hashlib.sha256(wanted.read_bytes()).hexdigest()[:16]}"
+    place = DOWNLOADS / "cache" / f"python-orms-{hashlib.sha256(wanted.read_bytes()).hexdigest()[:16]}"
     if not (place / "complete").exists():
         uv = [sys.executable, "-m", "uv"]
         subprocess.run([*uv, "venv", "-q", "--clear", "--python", sys.executable, place], check=True)

@@ -11,11 +11,11 @@ from collections.abc import Callable
 import oracledb
 import pytest
 
-from lab.core.wait import wait_until
 from standin import patience as module
 from standin.patience import MOMENT, Patience
 from standin.pg.commands import Execute, Prepare
 from standin.pg.connection import PgConnection
+from standin.tests.wait import wait_until
 
 from .conftest import StartServer
 from .fake_database import FakeDatabase

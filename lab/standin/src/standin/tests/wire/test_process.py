@@ -13,15 +13,14 @@ import oracledb
 import pytest
 
 from standin.config import ConfigError, from_table
-
-ROOT = Path(__file__).parents[6]
+from standin.tests.paths import SOURCE
 
 
 def start(*arguments: str) -> subprocess.Popen[str]:
     """`python -m standin …`."""
     return subprocess.Popen(
         [sys.executable, "-m", "standin", *arguments],
-        cwd=ROOT,
+        cwd=SOURCE,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,

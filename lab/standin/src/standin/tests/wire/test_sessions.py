@@ -11,9 +11,9 @@ from pathlib import Path
 import oracledb
 import pytest
 
-from lab.core.wait import wait_until
 from standin.config import ServerLimits
 from standin.interface import OraError
+from standin.tests.wait import wait_until
 
 from .conftest import StartServer
 from .fake_database import FakeDatabase

@@ -9,7 +9,7 @@ from threading import Thread
 import oracledb
 import pytest
 
-from lab.core.wait import wait_until
+from standin.tests.wait import wait_until
 
 from .server_thread import ServerThread
 

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from standin.tests.paths import SOURCE
+
 Run = Callable[..., subprocess.CompletedProcess[str]]
 
 
@@ -19,7 +21,7 @@ def sqlplus(postgres_dsn: str, tmp_path: Path) -> Run:
 
     def run(text: str, *words: str) -> subprocess.CompletedProcess[str]:
         command = [sys.executable, "-m", "standin.tools.sqlplus", "-s", *(words or ("his/secret",))]
-        env = {**os.environ, "STANDIN_DSN": postgres_dsn, "PYTHONPATH": str(Path(__file__).parents[6])}
+        env = {**os.environ, "STANDIN_DSN": postgres_dsn, "PYTHONPATH": str(SOURCE)}
         return subprocess.run(command, input=text, cwd=tmp_path, env=env, capture_output=True, text=True, timeout=120)
 
     return run

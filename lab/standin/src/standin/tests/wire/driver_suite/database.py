@@ -12,8 +12,8 @@ from pathlib import Path
 
 import oracledb
 
-from lab.core.settings import PROJECT
 from standin.pg.bootstrap import bootstrap
+from standin.tests.paths import SOURCE
 
 from ..postgres import running_postgres
 
@@ -47,7 +47,7 @@ def running_standin(log: Path) -> Iterator[str]:
         config.write_text(f'listen = "127.0.0.1"\nport = 0\n[database]\ndsn = "{dsn}"\n')
         command = [sys.executable, "-m", "standin", "--config", str(config)]
         with log.open("w") as errors:
-            process = subprocess.Popen(command, cwd=PROJECT, stdout=subprocess.PIPE, stderr=errors, text=True)
+            process = subprocess.Popen(command, cwd=SOURCE, stdout=subprocess.PIPE, stderr=errors, text=True)
         try:
             assert process.stdout is not None
             line = process.stdout.readline().strip()

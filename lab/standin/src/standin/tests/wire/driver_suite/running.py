@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab.core.settings import PROJECT
+from standin.tests.paths import SOURCE
 
 from . import notes
 from .database import ADMIN, MAIN, PASSWORD, PROXY
@@ -83,7 +83,7 @@ def _environment(dsn: str, noted: Path) -> dict[str, str]:
         "CONNECT_STRING": dsn,
     }
     suite = {f"PYO_TEST_{key}": value for key, value in variables.items()}
-    return {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONPATH": str(PROJECT), notes.PLACE: str(noted), **suite}
+    return {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONPATH": str(SOURCE), notes.PLACE: str(noted), **suite}
 
 
 def _outcomes(noted: Path) -> Iterator[Outcome]:

@@ -10,9 +10,9 @@ import tarfile
 import tempfile
 from pathlib import Path
 
-from lab.core.settings import PROJECT, state_root
+from standin.tests.paths import DOWNLOADS, WORKSPACE
 
-LOCK = PROJECT / "requirements.lock"
+LOCK = WORKSPACE / "requirements.lock"
 _PINNED = re.compile(r"^oracledb==(\S+)[^\n]*\n(?:    --hash=[^\n]*\n)+", re.MULTILINE)
 _SECONDS = 300
 # pip asks the package for its metadata, and the package would translate all its Cython first: nothing is built here.
@@ -30,7 +30,7 @@ def pinned(lock: str) -> tuple[str, str]:
 def driver_tests(kept: Path | None = None) -> Path:
     """The folder of the tests; downloads them when they are not there yet. Raises subprocess.CalledProcessError."""
     version, entry = pinned(LOCK.read_text())
-    place = (kept or state_root() / "_driver-tests") / version
+    place = (kept or DOWNLOADS / "_driver-tests") / version
     if not (place / "tests" / "conftest.py").exists():
         with tempfile.TemporaryDirectory() as folder:
             _download(entry, Path(folder))

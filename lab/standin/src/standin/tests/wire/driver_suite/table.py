@@ -8,11 +8,11 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
-from lab.core.settings import PROJECT
+from standin.tests.paths import DOCS
 
 from .running import LEFT_OUT, Outcome
 
-PAGE = PROJECT / "lab" / "standin" / "docs" / "driver-suite.md"
+PAGE = DOCS / "driver-suite.md"
 REASONS = Path(__file__).with_name("reasons.toml")
 DIFFERS = "a result is not Oracle's"
 _HEAD = """# The Oracle driver's own tests on the stand-in

@@ -12,8 +12,8 @@ from pathlib import Path
 import oracledb
 import psycopg
 
-from lab.core.wait import pace, wait_until
 from standin.pg.backends import KEPT
+from standin.tests.wait import wait_until
 
 from ..killing.processes import Machine
 
@@ -75,6 +75,6 @@ def _ask(here: Machine, witness: Witness, stop: threading.Event) -> None:
                     connection.cursor().execute("select 1 from dual").fetchall()
                     witness.worst = max(witness.worst, time.monotonic() - began)
                     witness.answers += 1
-                    pace(CALM)
+                    time.sleep(CALM)
     except oracledb.Error as error:
         witness.error = str(error)

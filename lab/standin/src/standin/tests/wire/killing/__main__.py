@@ -1,4 +1,4 @@
-"""`python -m standin.tests.wire.killing --rounds 100`: kill the stand-in's container under load, round after round.
+"""`python -m standin.tests.wire.killing IMAGE`: kill the stand-in's container under load, round after round.
 
 Prints one JSON object; exit status 0 where every acknowledged commit was there every time, else 1.
 """
@@ -11,9 +11,6 @@ import sys
 
 import docker
 
-from lab.replica.images.base import ensure_base
-from lab.replica.images.standin import build_standin_image
-
 from ..standin_container import start
 from .containers import victims_of
 from .rounds import run
@@ -22,15 +19,15 @@ from .rounds import run
 def main() -> int:
     """The exit status."""
     parser = argparse.ArgumentParser(prog="python -m standin.tests.wire.killing", description=__doc__)
+    parser.add_argument("image", help="the stand-in's image; see README.md")
     parser.add_argument("--rounds", type=int, default=100)
     parser.add_argument("--writers", type=int, default=4)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--what", nargs="+", default=["container", "server", "postgres", "backend"])
     options = parser.parse_args()
     client = docker.from_env()
-    image = build_standin_image(client, ensure_base(client, _say))
     volume = client.volumes.create(labels={"lab.test": "killing"})
-    standin = start(image, volume.name)
+    standin = start(options.image, volume.name)
     try:
         standin.ready()
         standin.learn_address()

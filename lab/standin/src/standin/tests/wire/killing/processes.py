@@ -15,12 +15,11 @@ from tempfile import TemporaryDirectory
 import oracledb
 import psycopg
 
-from lab.core.wait import wait_until
 from standin.pg.bootstrap import bootstrap, create_user
+from standin.tests.paths import SOURCE
+from standin.tests.wait import wait_until
 
 from ..postgres import PrivatePostgres, private_postgres
-
-ROOT = Path(__file__).parents[7]
 
 
 @dataclass
@@ -72,7 +71,7 @@ class ServerVictim:
         """Start, on the port of before."""
         command = [sys.executable, "-m", self.module, "--config", str(self.config), "--port", str(self.port)]
         with open(self.config.with_name("log"), "a") as log:
-            self._process = subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=log, text=True)
+            self._process = subprocess.Popen(command, cwd=SOURCE, stdout=subprocess.PIPE, stderr=log, text=True)
         assert self._process.stdout is not None
         line = self._process.stdout.readline()
         assert "listening" in line, self.config.with_name("log").read_text()[-2000:]

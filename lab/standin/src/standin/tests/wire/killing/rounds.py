@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from statistics import median
 from typing import Protocol
 
-from lab.core.wait import pace, wait_until
+from standin.tests.wait import wait_until
 
 from .ledger import Fate, Judgement, Ledger, judge
 from .writers import Connect, prepare, read_back, writing
@@ -73,7 +73,7 @@ def run(
         prepare(connect)
         with writing(connect, ledger, writers, seed + number):
             wait_until(lambda ledger=ledger: ledger.count(Fate.KEPT) > 0, 60, "the first commit", interval=0.005)
-            pace(noise.uniform(0, longest_load))
+            time.sleep(noise.uniform(0, longest_load))
             figures.recoveries.append(_die_and_return(victim, ledger))
         _count(figures, victim.name, ledger, judge(ledger, read_back(connect)), number)
         say(f"round {number}: {victim.name}, {ledger.count(Fate.KEPT)} acknowledged, {len(figures.bad)} bad so far")

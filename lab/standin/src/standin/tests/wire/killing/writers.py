@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import random
 import threading
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
 import oracledb
 
-from lab.core.wait import pace, wait_until
+from standin.tests.wait import wait_until
 
 from .ledger import PARTS, Fate, Ledger
 
@@ -66,7 +67,7 @@ class Writer(threading.Thread):
                     while not self._stop_asked.is_set():
                         self._transaction(connection)
             except oracledb.Error:
-                pace(RETRY)
+                time.sleep(RETRY)
 
     def _transaction(self, connection: oracledb.Connection) -> None:
         number, note = self._ledger.begin(), "x" * self._random.randrange(200)

@@ -8,14 +8,14 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 
-from lab.core.settings import PROJECT
+from standin.tests.paths import DOCS
 
 from ..driver_suite.running import Outcome
 from .running import LEFT_OUT
 
 EXPECTED = Path(__file__).with_name("expected.txt")
 REASONS = Path(__file__).with_name("reasons.toml")
-PAGE = PROJECT / "lab" / "standin" / "docs" / "sqlalchemy-suite.md"
+PAGE = DOCS / "sqlalchemy-suite.md"
 UNEXPLAINED = "not looked at yet"
 _HEAD = """# SQLAlchemy's dialect suite on the stand-in
 

@@ -11,7 +11,7 @@ from xml.etree import ElementTree
 
 import oracledb
 
-from lab.core.settings import PROJECT
+from standin.tests.paths import SOURCE
 
 from ..driver_suite.database import ADMIN, PASSWORD
 from ..driver_suite.running import Outcome
@@ -47,7 +47,7 @@ def run(dsn: str, log: Path, only: Sequence[str] = (), seconds: float = 2400) ->
         ]
         (Path(folder) / "setup.cfg").write_text((HERE / "setup.cfg").read_text())
         with log.open("w") as words:
-            subprocess.run(command, cwd=PROJECT, stdout=words, stderr=subprocess.STDOUT, timeout=seconds)
+            subprocess.run(command, cwd=SOURCE, stdout=words, stderr=subprocess.STDOUT, timeout=seconds)
         if not report.exists():
             raise RuntimeError(f"SQLAlchemy's suite did not run: {log.read_text()[-2000:]}")
         return list(outcomes(report))
