@@ -4,7 +4,7 @@ language alone."""
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -17,13 +17,12 @@ from lab.plan.commands import Servers, in_a_drill, playbook_command, real_server
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure, shown
 from lab.plan.production import EXAMPLE
-from lab.replica.faults.catalogue import read_faults
 
 
 @dataclass(frozen=True)
 class Runbook:
     """One procedure for readers of one language. on: whether its commands are for the real servers of `inventory`, for
-    the replica `lab`, or for a trainee in a drill there."""
+    the replica `lab`, or for a trainee in a drill there. fault_titles: each fault's Chinese title, by its name."""
 
     catalogue: Catalogue
     procedure: Procedure
@@ -31,6 +30,7 @@ class Runbook:
     lab: LabSettings = field(default_factory=LabSettings)
     inventory: Path = EXAMPLE
     on: str = "servers"
+    fault_titles: Mapping[str, str] = field(default_factory=dict)
 
     def text(self, measured: str = "") -> str:
         """The Markdown. measured: the English text below "Measured times"; without it the file's in docs is kept."""
@@ -110,8 +110,8 @@ class Runbook:
         if not self.procedure.steps:
             return self._say(words.NO_OWN_TIMES)
         kept = measured or _kept(self.procedure.runbook(Language.EN))
-        for name, fault in read_faults().items() if self.language is Language.ZH else ():
-            kept = re.sub(rf"(?<= ){name}(?= )", fault.zh, kept)
+        for name, title in self.fault_titles.items() if self.language is Language.ZH else ():
+            kept = re.sub(rf"(?<= ){name}(?= )", title, kept)
         return words.in_language(kept, self.language) if kept else self._say(words.NOT_MEASURED)
 
 

@@ -22,6 +22,7 @@ from lab.plan.runbook_words import PLACES
 from lab.plan.words import clause_lines, list_lines, procedure_lines
 from lab.rehearsal.suites.coverage import coverage_lines, defined_coverage, proved_coverage
 from lab.rehearsal.suites.session import rehearsals
+from lab.replica.faults.catalogue import chinese_titles
 from lab.results.report.measurements import measured_times
 from lab.results.store import stored_runs
 from lab.training.drills.state import Room
@@ -146,13 +147,15 @@ def runbook_(
         inventory = options.inventory or own_inventory() or EXAMPLE
         settings = options.stored_settings()
         on = on or ("drill" if Room.of(settings).under_way() else "servers")
-        text = Runbook(catalogue, procedure, options.language, settings, inventory, on).text(times)
+        text = Runbook(catalogue, procedure, options.language, settings, inventory, on, chinese_titles()).text(times)
         echo(write_new(out, markdown_pdf(text, options.language), force=force) if out else text.rstrip())
         return
     for language in Language:
         path = procedure.runbook(language)
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(Runbook(catalogue, procedure, language).text(times), encoding="utf-8")
+        path.write_text(
+            Runbook(catalogue, procedure, language, fault_titles=chinese_titles()).text(times), encoding="utf-8"
+        )
         echo(Text(f"wrote {path}", f"已写入 {path}"))
 
 

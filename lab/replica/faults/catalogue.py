@@ -35,6 +35,11 @@ def read_faults(site: Path | str | None = None) -> Mapping[str, Fault]:
     return _read(Path(site) if site else chosen_site())
 
 
+def chinese_titles() -> dict[str, str]:
+    """Return each fault's Chinese title, by its name."""
+    return {name: fault.zh for name, fault in read_faults().items()}
+
+
 def fault_title(name: str) -> str:
     """A fault in the reader's words, as a `Text`; any other name stays as it is."""
     fault = read_faults().get(name)

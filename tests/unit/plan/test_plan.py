@@ -20,6 +20,7 @@ from lab.plan.runbook import Runbook
 from lab.plan.runbook_words import HEADINGS
 from lab.rehearsal.suites.coverage import defined_coverage
 from lab.rehearsal.suites.session import rehearsals
+from lab.replica.faults.catalogue import chinese_titles
 from lab.results.checkers.judge import CHECKERS
 
 CATALOGUE = read_catalogue()
@@ -57,7 +58,9 @@ def test_every_named_checker_and_play_exists(procedure) -> None:  # type: ignore
 @pytest.mark.parametrize("procedure", CATALOGUE.procedures.values(), ids=lambda p: p.id)
 def test_every_runbook_is_there_and_says_what_the_plan_says(procedure: Procedure, language: Language) -> None:
     text = procedure.runbook(language).read_text(encoding="utf-8")
-    assert text == Runbook(CATALOGUE, procedure, language).text(), "run `lab plan runbook PROCEDURE --write`"
+    assert text == Runbook(CATALOGUE, procedure, language, fault_titles=chinese_titles()).text(), (
+        "run `lab plan runbook PROCEDURE --write`"
+    )
     wanted = [heading.in_(language) for heading in HEADINGS]
     assert [line[3:] for line in text.splitlines() if line.startswith("## ")] == wanted
 
