@@ -1,0 +1,1 @@
+"""Provide what every package needs: errors, messages, settings, topology, waiting and YAML."""

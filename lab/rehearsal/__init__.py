@@ -1,1 +1,1 @@
-"""The parts of a rehearsal's run: its record, steps, people, cluster log, final reads."""
+"""Run rehearsals as pytest tests: the plugin, the fixtures and a run's life cycle."""

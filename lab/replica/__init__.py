@@ -1,0 +1,1 @@
+"""Build, inspect and break the replica's servers, and drive the workload."""

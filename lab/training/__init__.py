@@ -1,0 +1,1 @@
+"""Train staff: drills, the yearly exercise, the console, and the papers for an audit."""

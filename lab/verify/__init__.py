@@ -1,1 +1,1 @@
-"""Is this change safe? Two replicas that differ in one thing, rehearsed in turns and compared."""
+"""Verify a change before production: compare two replicas that differ only in that change."""

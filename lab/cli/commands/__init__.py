@@ -1,0 +1,1 @@
+"""Define the subcommands of `lab`: each module has one, as `command`."""
