@@ -121,6 +121,7 @@ SHELL_SCRIPTS = $(sort $(call scripts,sh) $(shell find ansible -name '*.sh'))
 lint-python:
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
+	@$(BIN)/lint-imports --no-cache --no-logo
 	@$(BIN)/mypy
 
 # After lint-python, to reuse mypy's cache.
