@@ -8,6 +8,7 @@ import pytest
 from lab.cli import LISTED
 from lab.core.settings import ANSIBLE, PROJECT
 
+FOLDERS = (".", "docs", "lab/standin", "lab/standin/docs")
 TOUR = (PROJECT / "docs" / "tour.md").read_text()
 
 
@@ -26,7 +27,7 @@ def test_every_role_is_in_the_tour_and_has_a_readme(role: str) -> None:
 
 @pytest.mark.parametrize(
     "document",
-    ["README.md", "README.zh.md", "CHANGELOG.md", *(f"docs/{p.name}" for p in (PROJECT / "docs").glob("*.md"))],
+    [str(path.relative_to(PROJECT)) for folder in FOLDERS for path in sorted((PROJECT / folder).glob("*.md"))],
 )
 def test_every_link_leads_somewhere(document: str) -> None:
     path = PROJECT / document

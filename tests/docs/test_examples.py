@@ -15,7 +15,8 @@ from lab.replica.site.scaffold import make_site, proposals
 from lab.verify.change import read_change
 from tests.docs.examples import blocks, save_examples
 
-DOCUMENTS = [str(path.relative_to(PROJECT)) for path in (*PROJECT.glob("README*.md"), *PROJECT.glob("docs/*.md"))]
+PATTERNS = ("README*.md", "docs/*.md", "lab/standin/*.md", "lab/standin/docs/*.md")
+DOCUMENTS = [str(path.relative_to(PROJECT)) for pattern in PATTERNS for path in PROJECT.glob(pattern)]
 
 
 def parse(words: list[str]) -> None:

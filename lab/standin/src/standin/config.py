@@ -1,4 +1,4 @@
-"""The server's configuration: a TOML file, every key with a default (docs/contracts.md)."""
+"""The server's configuration: a TOML file, every key with a default (docs/configuration.md)."""
 
 from __future__ import annotations
 
