@@ -4,6 +4,10 @@ from __future__ import annotations
 
 from lab.core.text import Text
 
+SIMULATED = Text(
+    "includes steps for people, which were simulated and took no real time; real staff need longer",
+    "含人工步骤；这些步骤由程序模拟，未计入真人所需的时间",
+)
 NO_RAC = Text(
     "It has no RAC: the pair was an active/passive cluster over shared storage. It is limited to 2 CPU threads, 2 GB "
     "of memory and 12 GB of data, so its times are not those of the hospital's server, and the limits on outages are "

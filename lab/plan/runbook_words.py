@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from lab.plan.clause import Language, Text
-from lab.plan.engine_note import NOTES
-from lab.results.verdict import SIMULATED
+from lab.plan.engine_note import NOTES, SIMULATED
 
 HEADINGS = (
     Text("Trigger", "触发条件"),

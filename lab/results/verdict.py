@@ -7,7 +7,7 @@ from dataclasses import asdict, dataclass, field
 from enum import StrEnum
 from typing import Any
 
-from lab.core.text import Text, restored, translations
+from lab.core.text import restored, translations
 
 SCHEMA = 1
 
@@ -22,10 +22,6 @@ class Outcome(StrEnum):
     NOT_CHECKED = "not checked"
 
 
-SIMULATED = Text(
-    "includes steps for people, which were simulated and took no real time; real staff need longer",
-    "含人工步骤；这些步骤由程序模拟，未计入真人所需的时间",
-)
 EXIT = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}  # a command's exit status
 SEVERITY = {Outcome.PASS: 0, Outcome.UNKNOWN: 1, Outcome.FAIL: 2}
 

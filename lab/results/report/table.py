@@ -15,10 +15,11 @@ from rich.text import Text as Styled
 from lab.core.privacy import masked_error
 from lab.core.terms import term
 from lab.core.text import Text, escaped, labelled, local
+from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.judge import time_may_explain
 from lab.results.report.trend import Rehearsal, TrendPoint
 from lab.results.store import StoredRun
-from lab.results.verdict import SIMULATED, Outcome, Verdict
+from lab.results.verdict import Outcome, Verdict
 
 STYLES = {Outcome.PASS: "green", Outcome.FAIL: "bold red", Outcome.UNKNOWN: "bold yellow"}
 COLUMNS = (

@@ -8,12 +8,12 @@ from typing import NamedTuple
 
 from lab.core.plugins import load_plugin
 from lab.core.text import Text
+from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.availability import planned_stops
 from lab.results.checkers.level_changes import WORSE, phases_of
 from lab.results.checkers.plugin import CheckersPlugin
 from lab.results.checkers.tables import own_tables
 from lab.results.history import acknowledged
-from lab.results.verdict import SIMULATED
 from lab.training.dossier.run_summary import Scene
 from lab.training.dossier.words import cells, name_of, words
 

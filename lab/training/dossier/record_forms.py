@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from lab.core.text import COLON, SEMICOLON, Text
+from lab.core.text import COLON
+from lab.core.text import SEMICOLON
+from lab.core.text import Text
+from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.declared import DECISION
 from lab.results.run_data import Mark
 from lab.results.seal.runs import LIMITS_OF_A_SEAL
-from lab.results.verdict import SIMULATED
 from lab.training.dossier import exercise_results
 from lab.training.dossier.exercise import Exercise
 from lab.training.dossier.figures import change_of_level, lost_money
