@@ -26,6 +26,8 @@ from lab.services.emergency.datapump import COMPLETED, SYSDBA, cause
 DUMP, ENCRYPTED = ".dmp", ".dmp.enc"
 CIPHER = ("openssl", "enc", "-aes-256-ctr", "-pbkdf2", "-pass", "env:LAB_DUMP_PASSWORD")
 SALT = b"Salted__"  # what it begins with; as many bytes follow, and then the content, as long as it was
+# impdp runs as oracle, which could not open root's pipe with the password.
+IMPDP = ("sh", "-c", 'chown oracle /dev/stdin; exec impdp "$@"', "sh")
 PLACE = "/opt/oracle/admin/dpdump"  # DATA_PUMP_DIR of every database server
 PASSWORD = "LAB_DUMP_PASSWORD"  # the environment's, what the file was encrypted with
 SECONDS = 4 * 3600.0
@@ -106,7 +108,7 @@ def import_dump(lab: Replica, dump: Path, exported: str, owner: str) -> str:
     try:
         _put(lab, host, dump, name)
         lab.exec(host, ["chown", f"--reference={PLACE}", f"{PLACE}/{name}"])
-        done = lab.exec(host, ["impdp", *words], timeout=SECONDS, check=False, stdin=word)
+        done = lab.exec(host, [*IMPDP, *words], timeout=SECONDS, check=False, stdin=word)
     finally:
         lab.exec(host, ["rm", "-f", f"{PLACE}/{name}"], check=False)
     said = done.stdout + done.stderr
