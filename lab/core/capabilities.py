@@ -1,4 +1,4 @@
-"""What each database engine can do. Code and inventory ask this, never which engine they have."""
+"""The features of each database engine. Code and inventory test these, never the engine's name."""
 
 from __future__ import annotations
 
@@ -14,12 +14,16 @@ PLAIN_DUMPS = Text(
 
 @dataclass(frozen=True)
 class Capabilities:
-    """What an engine can do. encrypts_dumps: Data Pump takes ENCRYPTION_PASSWORD. oracle_dumps: impdp reads the files
-    of Oracle's expdp, not the stand-in's, and takes TRANSFORM. own_grammar: what it takes as SQL is known here
-    (`standin.api`), and can be said without a database. opening_s: seconds for start and crash recovery that
-    are added to the plan's outage limits, since this edition opens more slowly than a hospital's server does.
-    verify_files: a command that lists damaged data files while the database runs. show_settings: a command that prints
-    the settings that the data dictionary does not show."""
+    """The features of one database engine.
+
+    Attributes:
+        encrypts_dumps: Data Pump accepts ENCRYPTION_PASSWORD.
+        oracle_dumps: impdp reads Oracle's dump format, not the stand-in's, and accepts TRANSFORM.
+        own_grammar: `standin.api` can check its SQL without a database.
+        opening_s: Seconds added to the outage limits, since it starts and recovers more slowly than a real server.
+        verify_files: Command that lists damaged data files while the database runs.
+        show_settings: Command that prints the settings that the data dictionary does not show.
+    """
 
     encrypts_dumps: bool
     oracle_dumps: bool
@@ -30,7 +34,7 @@ class Capabilities:
 
     @property
     def warnings(self) -> list[str]:
-        """What the user has to know before putting data into a lab with this engine."""
+        """The warnings to show before data is loaded into this engine."""
         return [] if self.encrypts_dumps else [PLAIN_DUMPS]
 
 

@@ -1,4 +1,4 @@
-"""Hash contents."""
+"""Short content hashes."""
 
 import hashlib
 

@@ -15,17 +15,17 @@ from lab.core.text import Language, Text, escaped, local
 
 
 class LabError(Exception):
-    """Something a person can put right. Read the line: it says what, where, and what to do."""
+    """An error that the user can fix. Its message says what happened, where, and what to do."""
 
     exit_status: ClassVar[int] = 2
 
     def __init__(self, what: str, *, where: str = "", todo: str = "", log: str = "") -> None:
-        """log: the last lines of a long log, which the command line prints above the message."""
+        """Create the error. `log` is the end of a log, which the command line prints above the message."""
         self.what, self.where, self.todo, self.log = what, where, todo, log
         super().__init__(self.line())
 
     def line(self) -> Text:
-        """The whole message on one line."""
+        """Return the whole error message on one line."""
         text = Text("{} ({})", "{}（{}）").format(self.what, self.where) if self.where else self.what
         text = Text("{}. {}", "{}。{}").format(text, self.todo) if self.todo else text
         return escaped(Text(*(" ".join(local(text, language).split()) for language in Language)))
@@ -56,7 +56,7 @@ class StepFailed(LabError):
 
 
 class FinalFailure(StepFailed):
-    """A resource or unit has failed for good, so `wait_until` stops waiting. The log lines show the cause."""
+    """A resource or unit has failed permanently, so `wait_until` stops waiting. The log lines show the cause."""
 
 
 class CannotJudge(LabError):
@@ -64,12 +64,12 @@ class CannotJudge(LabError):
 
 
 def one_of(choices: Iterable[object]) -> Text:
-    """What to do about a name that is not among these."""
+    """Return the hint "Use one of ..." for an error about an invalid choice."""
     return Text("Use one of {}", "可选：{}").format(", ".join(map(str, choices)))
 
 
 def unforeseen(error: Exception) -> LabError:
-    """Turn any other exception into one line, and write its traceback to a private temporary file."""
+    """Convert an unexpected exception to a LabError, and write its traceback to a private temporary file."""
     try:
         with tempfile.NamedTemporaryFile(
             "w", errors="replace", prefix="lab-error-", suffix=".log", delete=False

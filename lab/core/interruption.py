@@ -1,5 +1,4 @@
-"""Ctrl-C while a library's loop runs: the library is asked to stop properly, and KeyboardInterrupt is raised
-afterwards."""
+"""Clean handling of Ctrl-C and SIGTERM in threads, libraries and child processes."""
 
 from __future__ import annotations
 
@@ -11,63 +10,59 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-_breaking_off = threading.Event()
+_cancelled = threading.Event()
 
 
 @contextmanager
 def others_broken_off() -> Iterator[None]:
-    """Inside this context, the work of other threads is interrupted: their playbooks end, and their waits raise. For
-    the main thread, while it waits for them after Ctrl-C."""
-    _breaking_off.set()
+    """Cancel the playbooks and waits of other threads during the block. The main thread uses this after Ctrl-C."""
+    _cancelled.set()
     try:
         yield
     finally:
-        _breaking_off.clear()
+        _cancelled.clear()
 
 
 def broken_off(seconds: float) -> bool:
-    """Sleep for so many seconds, or until this thread's work is interrupted; returns whether it was. The main thread's
-    never is."""
+    """Sleep, and return True early if this thread is cancelled. The main thread is never cancelled."""
     if threading.current_thread() is threading.main_thread():
         time.sleep(seconds)
         return False
-    return _breaking_off.wait(seconds)
+    return _cancelled.wait(seconds)
 
 
 @contextmanager
 def interruptible() -> Iterator[Callable[[], bool]]:
-    """Inside, Ctrl-C only makes the given question answer yes; after it, KeyboardInterrupt is raised for it.
+    """Delay KeyboardInterrupt until the block ends, and yield a function that tells whether Ctrl-C was pressed.
 
-    For libraries that take a "shall I stop?" callback and would otherwise keep the signal for good, as ansible-runner
-    does.
-    Outside the main thread, where no signal arrives, the answer is yes while others are broken off.
+    This is for libraries with a cancel callback, such as ansible-runner, which would otherwise keep the signal handler.
+    Outside the main thread, the function returns True during `others_broken_off`.
     """
-    asked = threading.Event()
+    interrupted = threading.Event()
     if threading.current_thread() is not threading.main_thread():
-        yield _breaking_off.is_set
+        yield _cancelled.is_set
         return
-    before = signal.signal(signal.SIGINT, lambda *_: asked.set())
+    previous_handler = signal.signal(signal.SIGINT, lambda *_: interrupted.set())
     try:
-        yield asked.is_set
+        yield interrupted.is_set
     finally:
-        signal.signal(signal.SIGINT, before)
-    if asked.is_set():
+        signal.signal(signal.SIGINT, previous_handler)
+    if interrupted.is_set():
         raise KeyboardInterrupt
 
 
 def end_like_ctrl_c() -> None:
-    """From now on SIGTERM, by which a CI server or `timeout` ends a command, does what Ctrl-C does; also where that is
-    ignored, as in a shell's background. For the main thread."""
+    """Handle SIGTERM like Ctrl-C, even if SIGINT is ignored (as in a background job). Call from the main thread."""
 
-    def end(*_: object) -> None:
-        now = signal.getsignal(signal.SIGINT)
-        (now if callable(now) else signal.default_int_handler)(signal.SIGINT, None)
+    def on_sigterm(*_: object) -> None:
+        handler = signal.getsignal(signal.SIGINT)
+        (handler if callable(handler) else signal.default_int_handler)(signal.SIGINT, None)
 
-    signal.signal(signal.SIGTERM, end)
+    signal.signal(signal.SIGTERM, on_sigterm)
 
 
 def work_of(state: Path) -> str:
-    """An environment variable, whole, that marks every process which works on the lab with this state directory."""
+    """Return the `NAME=value` environment entry that marks all processes of the lab with this state directory."""
     return f"LAB_WORK_OF={state.resolve()}"
 
 

@@ -1,4 +1,4 @@
-"""Loads a site's plug-ins: the only way in which the lab reaches the code of the sample hospital.
+"""The loader of a site's plug-ins: the only way in which the lab reaches the code of the sample hospital.
 
 A part of the lab that a site can extend defines a subclass of `Plugin`. The site's package has an instance of it as
 `PLUGIN` in `plugins/<module>.py`. Nothing has to be registered, so every process finds the same plug-ins.
@@ -21,7 +21,7 @@ LOADER_FILES = (CONFIGURATION, Path(__file__).resolve())  # what a server needs 
 
 
 class Plugin:
-    """What a site adds to one part of the lab. module: the name of its file in the site's `plugins/`."""
+    """A site's extension of one part of the lab. `module` names its file in the site's `plugins/`."""
 
     module: ClassVar[str]
 

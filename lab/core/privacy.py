@@ -1,4 +1,4 @@
-"""What may be shown of a hospital's own data in a terminal, a report or JUnit: keys, and nothing about a person."""
+"""Masking of personal data and passwords for terminals, reports and JUnit files."""
 
 from __future__ import annotations
 
@@ -32,37 +32,42 @@ PASSWORD = re.compile(
 
 
 def keys_only(row: Mapping[str, Any], keys: Collection[str]) -> str:
-    """`id 7, name ***`. keys: the columns of the schema's primary and foreign keys, in lower case. Their values are
-    shown, and those of `id` and `…_id`, if they are serial numbers; so is the key of one of the lab's operations."""
+    """Format a row with only its key values visible, such as `id 7, name ***`.
+
+    Operation keys are shown, and so are serial numbers in `id`, `*_id` and `keys` (the schema's primary and foreign key
+    columns, in lower case).
+    """
     shown = {name: value for name, value in row.items() if _is_key(name, str(value), keys)}
     return ", ".join(f"{name} {shown.get(name, HIDDEN)}" for name in {**shown, **row})
 
 
 def masked(text: str) -> str:
-    """Free text without identity numbers, telephone numbers and e-mail addresses. Names cannot be recognised."""
+    """Mask identity numbers, telephone numbers and e-mail addresses in a text. Names cannot be recognised."""
     return IDENTIFIER.sub(HIDDEN, text)
 
 
 def masked_error(text: str) -> str:
     """Remove the data that a database error may quote; its code and the names of objects stay."""
 
-    def mask(words: str) -> str:
-        start = DATABASE_ERROR.search(words)
-        return words[: start.start()] + masked(QUOTED_DATA.sub(HIDDEN, words[start.start() :])) if start else words
+    def mask(message: str) -> str:
+        start = DATABASE_ERROR.search(message)
+        return (
+            message[: start.start()] + masked(QUOTED_DATA.sub(HIDDEN, message[start.start() :])) if start else message
+        )
 
     return Text(*(mask(local(text, language)) for language in Language))
 
 
 def without_passwords(command: str) -> str:
-    """A typed command without the passwords in their usual places."""
+    """Mask the passwords in a command line."""
     return PASSWORD.sub(rf"\1{HIDDEN}", command)
 
 
 def error_code(error: str) -> str:
-    """`409 rule_broken ORA-20001`: a ledger's error without the server's message, which may quote a patient."""
+    """Reduce a ledger error to its codes (`409 rule_broken ORA-20001`), since the message may quote patient data."""
     return " ".join(dict.fromkeys([*error.split()[:2], *re.findall(r"\b(?:ORA|DPY)-\d+", error)]))
 
 
 def _is_key(column: str, value: str, keys: Collection[str]) -> bool:
-    named = (column in keys or column.rpartition("_")[2] == "id") and not PERSONAL.search(column)
-    return bool(OPERATION_KEY.fullmatch(value) or (named and SERIAL.fullmatch(value) and masked(value) == value))
+    key_column = (column in keys or column.rpartition("_")[2] == "id") and not PERSONAL.search(column)
+    return bool(OPERATION_KEY.fullmatch(value) or (key_column and SERIAL.fullmatch(value) and masked(value) == value))

@@ -35,7 +35,7 @@ class Problem:
     subject: str = ""
 
     def matches(self, symptom: str) -> bool:
-        """Compare with `code` or `code:subject`. A subject may have wildcards, and `|` separates alternatives."""
+        """Test for a symptom: `code` or `code:subject`, with wildcards in the subject and `|` between alternatives."""
         return any(self.code is code and fnmatchcase(self.subject, subject) for code, subject in parse_symptom(symptom))
 
     def as_dict(self) -> dict[str, str]:

@@ -27,11 +27,14 @@ Variables = Mapping[str, Mapping[str, Any]]  # group of servers -> variables of 
 
 @dataclass(frozen=True)
 class LabSettings:
-    """One lab's settings; `lab up` writes them to its state directory, later commands read them back.
+    """One lab's settings, which `lab up` stores in the state directory for later commands.
 
-    subnet: an IPv4 network of /20 or larger from which the lab's /24s are cut. size: how much hospital data is made.
-    variables: what is other than the inventory has it. site: your hospital's folder (`lab/replica/site/`); empty for
-    the sample. addresses: numbers on the hospital's LAN that are other than in the inventory, by server or service.
+    Attributes:
+        subnet: An IPv4 network of /20 or larger, which is split into the lab's /24 networks.
+        size: How much hospital data is generated.
+        variables: Overrides of inventory variables, by host group.
+        site: The site's folder; empty for the sample.
+        addresses: Overrides of the last octet on the LAN, by server or service.
     """
 
     name: str = DEFAULT_NAME
@@ -59,46 +62,46 @@ class LabSettings:
 
     @property
     def bmc_authority(self) -> Path:
-        """The certificate that vouches for the lab's BMCs, as PEM."""
+        """The PEM file of the certificate authority for the lab's BMCs."""
         return self.state / "bmc-authority.pem"
 
     def twin(self, suffix: str) -> LabSettings:
-        """Those of an equal lab beside this one."""
+        """Return the settings for a second, identical lab with its own name and subnet."""
         short = self.name if len(self.name + suffix) < 20 else f"{self.name[:5]}{zlib.crc32(self.name.encode()):08x}"
         name = f"{short}-{suffix}"
         return replace(self, name=name, subnet=default_subnet(name))
 
 
-def merged(one: Variables, other: Variables) -> Variables:
-    """Both, and the other one's where they differ."""
-    return {group: {**one.get(group, {}), **other.get(group, {})} for group in {**one, **other}}
+def merged(base: Variables, other: Variables) -> Variables:
+    """Merge two sets of group variables; `other` wins on a conflict."""
+    return {group: {**base.get(group, {}), **other.get(group, {})} for group in {**base, **other}}
 
 
 def state_root() -> Path:
-    """Where labs keep their state: $LAB_STATE, or .lab in the project."""
+    """Return the folder for the state of all labs: $LAB_STATE, or .lab in the project."""
     return Path(os.environ.get("LAB_STATE") or PROJECT / ".lab")
 
 
 def chosen_site() -> Path | None:
-    """The folder of your hospital that $LAB_SITE names, as `lab --site` does; None for the sample."""
-    chosen = os.environ.get("LAB_SITE")
-    return Path(chosen).resolve() if chosen else None
+    """Return the site folder selected by $LAB_SITE or `lab --site`; None for the sample."""
+    folder = os.environ.get("LAB_SITE")
+    return Path(folder).resolve() if folder else None
 
 
 def recall_site(name: str | None) -> None:
-    """Where no site is chosen, choose the one that this lab was built for, if its folder still exists."""
-    with suppress(BadInput):  # said by whatever needs the settings
+    """Select the site that this lab was built for, unless one is already selected or its folder is gone."""
+    with suppress(BadInput):  # reported later, by the code that needs the settings
         if not chosen_site() and (site := load(name).site) and Path(site).is_dir():
             os.environ["LAB_SITE"] = site
 
 
 def runs_root() -> Path:
-    """Where rehearsals are stored: $LAB_RUNS, or runs in the site's folder or else the project's."""
+    """Return the folder of stored runs: $LAB_RUNS, or `runs` in the site's folder or else in the project."""
     return Path(os.environ.get("LAB_RUNS") or (chosen_site() or PROJECT) / "runs")
 
 
 def default_subnet(name: str) -> str:
-    """The subnet a lab gets when none is asked for: fixed for the default lab, derived from the name for others."""
+    """Return a lab's default subnet: fixed for the default lab, derived from the name for others."""
     if name == DEFAULT_NAME:
         return DEFAULT_SUBNET
     number = zlib.crc32(name.encode()) % (40 * 16)
@@ -108,7 +111,7 @@ def default_subnet(name: str) -> str:
 def make_settings(
     name: str | None = None, subnet: str | None = None, engine: str | None = None, size: str | None = None
 ) -> LabSettings:
-    """Settings from options, then $LAB_NAME, $LAB_SUBNET, $LAB_ENGINE and $LAB_SIZE, then defaults. Raises BadInput."""
+    """Build settings from arguments, then $LAB_NAME, $LAB_SUBNET and so on, then defaults. Raises BadInput."""
     name = name or os.environ.get("LAB_NAME") or DEFAULT_NAME
     subnet = subnet or os.environ.get("LAB_SUBNET") or default_subnet(name)
     engine = engine or os.environ.get("LAB_ENGINE") or "standin"
@@ -117,13 +120,13 @@ def make_settings(
 
 
 def replaced(settings: LabSettings, **changes: str | None) -> LabSettings:
-    """The settings with some values changed (None leaves a value). Raises BadInput."""
-    wanted: dict[str, Any] = {key: value for key, value in changes.items() if value}
-    return checked(replace(settings, **wanted))
+    """Return a copy of the settings with the non-empty changes applied. Raises BadInput."""
+    overrides: dict[str, Any] = {key: value for key, value in changes.items() if value}
+    return checked(replace(settings, **overrides))
 
 
 def checked(settings: LabSettings) -> LabSettings:
-    """The settings in normal form, or BadInput naming the wrong one."""
+    """Validate and normalise the settings. Raises BadInput."""
     if not re.fullmatch(r"[a-z][a-z0-9-]{0,19}", settings.name):
         raise BadInput(
             Text(f"Lab name {settings.name!r} is not usable", f"{settings.name!r} 不能用作环境名"),
@@ -158,7 +161,7 @@ def save(settings: LabSettings) -> None:
 
 
 def load(name: str | None = None) -> LabSettings:
-    """The settings that `lab up` stored for this lab, or its defaults where it was never up. Raises BadInput."""
+    """Load the settings that `lab up` stored for this lab, or the defaults if there are none. Raises BadInput."""
     fallback = make_settings(name)
     path = fallback.state / "lab.json"
     try:

@@ -1,4 +1,4 @@
-"""The Chinese of fixed values, which programs and stored runs spell in English: states, verdicts, phases."""
+"""Chinese translations of the fixed values that are stored in English: states, verdicts, phases."""
 
 from __future__ import annotations
 
@@ -66,5 +66,5 @@ BY_ENGLISH = {text.en: text for text in TERMS}
 
 
 def term(value: object) -> Text:
-    """A value with its Chinese; one that is not listed is the same in both languages."""
+    """Return a fixed value with its Chinese translation. An unknown value is the same in both languages."""
     return BY_ENGLISH.get(str(value)) or Text(str(value), str(value))

@@ -20,11 +20,11 @@ CATALOGUE = Path(__file__).with_name("zh_CN.po")
 PO_ENTRY = re.compile(r'\n(#,.*fuzzy.*\n(?:#.*\n)*)?(?:msgctxt "(.*)"\n)?msgid "(.+)"\nmsgstr "(.+)"')
 
 Say = Callable[[str], None]
-"""The progress callback: it is told what a long operation is doing, as a `Text`."""
+"""A callback that receives the progress messages of a long operation, each a `Text`."""
 
 
 class Language(StrEnum):
-    """A language that the lab speaks."""
+    """A language of the lab's messages."""
 
     EN = "en"
     ZH = "zh"
@@ -33,12 +33,14 @@ class Language(StrEnum):
 class Text(str):
     """An English string that carries its Chinese. It compares, prints and is written to JSON as the English.
 
-    `format`, `join`, `+` and `str()` keep both languages; an f-string and the other methods give plain English."""
+    `format`, `join`, `+` and `str()` keep both languages; an f-string and the other methods give plain English.
+    """
 
     en: str
     zh: str
 
     def __new__(cls, en: str, zh: str) -> Text:
+        """Create a text from its English and Chinese versions."""
         text = super().__new__(cls, en)
         text.en, text.zh = local(en, Language.EN), local(zh, Language.ZH)
         return text
@@ -61,16 +63,16 @@ class Text(str):
         return Text(self.en.format(*args, **named), chinese)
 
     def join(self, texts: Iterable[str], /) -> Text:
-        """The texts with this one between them."""
+        """Join the texts in both languages, with this text as the separator."""
         parts = list(texts)
         return Text(self.en.join(parts), self.zh.join(local(part, Language.ZH) for part in parts))
 
     def in_(self, language: Language) -> str:
-        """The plain string of one language."""
+        """Return the plain string in one language."""
         return self.zh if language == Language.ZH else self.en
 
     def as_dict(self) -> dict[str, str]:
-        """Both languages, for JSON."""
+        """Return both languages as a dictionary for JSON."""
         return {"en": self.en, "zh": self.zh}
 
 
@@ -99,32 +101,32 @@ def read_po(path: Path) -> dict[tuple[str, str], str]:
 
 
 def reader_language() -> Language:
-    """That of $LAB_LANG, which `--lang` sets, or else the locale's."""
+    """Return the user's language: from $LAB_LANG, which `--lang` sets, or else from the locale."""
     name = next(filter(None, map(os.environ.get, (VARIABLE, *LOCALE))), "")
     return Language.ZH if name.lower().startswith("zh") else Language.EN
 
 
 def local(text: str, language: Language | None = None) -> str:
-    """A text in this language, by default the reader's. A plain string (a name, a server's output) stays as it is."""
+    """Return a text in the given language, by default the user's. A plain string is returned unchanged."""
     return text.in_(language or reader_language()) if isinstance(text, Text) else text
 
 
 def labelled(label: object, text: object) -> Text:
-    """`label: text`, in both languages."""
+    """Format `label: text` in both languages."""
     return Text("{}: {}", "{}：{}").format(label, text)
 
 
 def escaped(text: str) -> Text:
-    """Write control characters as escapes, so that a stranger's text cannot redraw the terminal or add a line."""
+    """Write control characters as escapes, so that untrusted text cannot redraw the terminal or add a line."""
 
-    def plain(words: str) -> str:
-        return "".join(char if char.isprintable() or char == "\u3000" else ascii(char)[1:-1] for char in words)
+    def plain(string: str) -> str:
+        return "".join(char if char.isprintable() or char == "\u3000" else ascii(char)[1:-1] for char in string)
 
     return Text(*(plain(local(text, language)) for language in Language))
 
 
 def translations(value: object) -> dict[str, str]:
-    """English -> Chinese for every `Text` in nested dictionaries and lists: what JSON would lose."""
+    """Collect English -> Chinese for every `Text` in nested dictionaries and lists, since JSON keeps only English."""
     if isinstance(value, Text):
         return {value.en: value.zh}
     parts = value.values() if isinstance(value, Mapping) else value if isinstance(value, list | tuple) else ()
@@ -132,7 +134,7 @@ def translations(value: object) -> dict[str, str]:
 
 
 def restored(value: Any, chinese: Mapping[str, str]) -> Any:
-    """What was read from JSON, with a `Text` again for each string in `chinese`, which `translations` gave."""
+    """Turn strings read from JSON back into `Text` objects, using the mapping from `translations`."""
     if isinstance(value, Mapping):
         return {name: restored(part, chinese) for name, part in value.items()}
     if isinstance(value, list | tuple):

@@ -18,7 +18,7 @@ from lab.core.text import Text
 
 SOURCE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
 LAN = "lan"
-EXT4_FEATURES = Path("/sys/fs/ext4/features")  # there once the kernel has loaded ext4
+EXT4_FEATURES = Path("/sys/fs/ext4/features")  # exists once the kernel has loaded ext4
 NO_ENCRYPTION = Text(
     "this kernel has no file-system encryption (CONFIG_FS_ENCRYPTION), so the emergency server's copies are stored "
     "unencrypted",
@@ -33,7 +33,7 @@ def kernel_encrypts() -> bool:
 
 @dataclass(frozen=True)
 class Network:
-    """One bridge network. name: in the inventory (lan); full_name: the Docker network's."""
+    """A bridge network, called `name` in the inventory and `full_name` in Docker."""
 
     name: str
     full_name: str
@@ -41,7 +41,7 @@ class Network:
     purpose: str
 
     def address(self, number: int) -> str:
-        """The address with this last octet."""
+        """Return the network's IPv4 address with this last octet."""
         return str(ipaddress.IPv4Network(self.subnet)[number])
 
 
@@ -58,7 +58,7 @@ class Host:
 
     @property
     def cold(self) -> bool:
-        """Whether it is a spare, switched off until it is needed."""
+        """Whether the server is a cold spare, switched off until it is needed."""
         return bool(self.vars.get("cold"))
 
     @property
@@ -69,7 +69,7 @@ class Host:
 
 @dataclass(frozen=True)
 class Topology:
-    """Everything that has a name or an address in one lab."""
+    """The networks, hosts and service addresses of one lab."""
 
     settings: LabSettings
     networks: dict[str, Network]
@@ -78,7 +78,7 @@ class Topology:
     raw: dict[str, Any]
 
     def group(self, name: str) -> list[Host]:
-        """The hosts of an inventory group, in inventory order. Raises BadInput for an unknown group."""
+        """Return the hosts of an inventory group, in inventory order. Raises BadInput for an unknown group."""
         hosts = [host for host in self.hosts.values() if name in host.groups]
         if not hosts:
             raise BadInput(Text(f"No host group {name!r}", f"没有主机组 {name!r}"), where=str(SOURCE))
@@ -90,19 +90,19 @@ class Topology:
         return [host for host in self.hosts.values() if not host.cold]
 
     def host(self, name: str) -> Host:
-        """The host of this name. Raises BadInput."""
+        """Return the host with this name. Raises BadInput."""
         if name not in self.hosts:
             raise BadInput(Text(f"No host {name!r}", f"没有主机 {name!r}"), where=str(SOURCE), todo=one_of(self.hosts))
         return self.hosts[name]
 
     @property
     def warnings(self) -> list[str]:
-        """What this replica lacks because of its database engine or this machine's kernel."""
+        """Warnings about features that the database engine or this machine's kernel lacks."""
         return [*CAPABILITIES[self.settings.engine].warnings, *([] if kernel_encrypts() else [NO_ENCRYPTION])]
 
     @property
     def lun_bytes(self) -> int:
-        """What the disk array shows to the database servers."""
+        """The size of the LUN that the disk array presents to the database servers."""
         empty = self.raw["vars"]["lab_empty_gib"].get(self.settings.engine, 0)
         return int(self.raw["vars"]["lab_lun_gib"][self.settings.size] + empty) << 30
 
@@ -135,12 +135,14 @@ class Topology:
 
     def _host_vars(self, name: str) -> dict[str, Any]:
         host = self.hosts[name]
-        own = {key: value for key, value in host.vars.items() if key != "numbers"}
-        return {**own, "ansible_host": host.container, "lab_addresses": host.addresses}
+        variables = {key: value for key, value in host.vars.items() if key != "numbers"}
+        return {**variables, "ansible_host": host.container, "lab_addresses": host.addresses}
 
     def write_inventory(self) -> Path:
-        """Write the resolved inventory to the lab's state directory, and return its path. The lab's secrets are
-        variables of the inventory, so that `ansible-playbook -i` needs no further arguments."""
+        """Write the resolved inventory to the lab's state directory, and return its path.
+
+        The secrets are linked in as variables, so `ansible-playbook -i` needs no further arguments.
+        """
         directory = self.settings.inventory
         variables = directory / "group_vars"
         variables.mkdir(parents=True, exist_ok=True)
@@ -156,7 +158,7 @@ class Topology:
 
 
 def read_topology(settings: LabSettings, source: Path = SOURCE) -> Topology:
-    """Resolve the inventory for this lab. Raises BadInput where the inventory is broken: what, and at which host."""
+    """Resolve the inventory for this lab. Raises BadInput if it is invalid."""
     raw = _parse(source)
     for group, values in settings.variables.items():
         node = raw["children"][group]
@@ -192,42 +194,42 @@ def _parse(source: Path) -> dict[str, Any]:
 
 
 def _renumber(raw: dict[str, Any], numbers: Mapping[str, int]) -> None:
-    """Other numbers for servers and service addresses on the LAN, and for BMCs. Raises BadInput for any other name."""
+    """Override the last octets of LAN servers, service addresses and BMCs. Raises BadInput for any other name."""
     hosts = {name: host for node in raw["children"].values() for name, host in (node.get("hosts") or {}).items()}
-    places = {name: host["numbers"] for name, host in hosts.items() if (host or {}).get("numbers")}
-    places = {name: own for name, own in places.items() if LAN in own or "powers" in hosts[name]}
+    host_octets = {name: host["numbers"] for name, host in hosts.items() if (host or {}).get("numbers")}
+    host_octets = {name: octets for name, octets in host_octets.items() if LAN in octets or "powers" in hosts[name]}
     services = raw["vars"].get("lab_service_addresses", {})
     for name, number in numbers.items():
         if name in services:
             services[name]["number"] = number
-        elif name in places:
-            places[name][LAN if LAN in places[name] else "management"] = number
+        elif name in host_octets:
+            host_octets[name][LAN if LAN in host_octets[name] else "management"] = number
         else:
             raise BadInput(
                 Text(f"No server {name!r} on the LAN", f"局域网中没有服务器 {name!r}"),
-                todo=one_of([*services, *places]),
+                todo=one_of([*services, *host_octets]),
             )
 
 
 def _networks(raw: dict[str, Any], settings: LabSettings, source: Path) -> dict[str, Network]:
-    wanted = raw["vars"].get("lab_networks") or {}
-    if not wanted:
+    definitions = raw["vars"].get("lab_networks") or {}
+    if not definitions:
         raise BadInput(
             Text("The inventory names no networks", "主机清单中没有网络"),
             where=str(source),
             todo=Text("Add `all: vars: lab_networks:`", "请加上 `all: vars: lab_networks:`"),
         )
-    cut = list(ipaddress.IPv4Network(settings.subnet).subnets(new_prefix=24))
+    subnets = list(ipaddress.IPv4Network(settings.subnet).subnets(new_prefix=24))
     return {
-        name: Network(name, f"{settings.name}-{name}", str(cut[item["position"]]), item["purpose"])
-        for name, item in wanted.items()
+        name: Network(name, f"{settings.name}-{name}", str(subnets[item["position"]]), item["purpose"])
+        for name, item in definitions.items()
     }
 
 
 def _hosts(raw: dict[str, Any], settings: LabSettings, networks: dict[str, Network], source: Path) -> Iterator[Host]:
     for group, node in raw["children"].items():
-        for name, own in (node.get("hosts") or {}).items():
-            merged = {**node.get("vars", {}), **(own or {})}
+        for name, host_vars in (node.get("hosts") or {}).items():
+            merged = {**node.get("vars", {}), **(host_vars or {})}
             if "server_class" not in merged:
                 raise BadInput(
                     Text("Host {} has no server_class", "主机 {} 缺少 server_class").format(name), where=str(source)
@@ -255,15 +257,15 @@ def _address(networks: dict[str, Network], network: str, number: object, owner: 
 
 
 def _check_unique(hosts: dict[str, Host], services: Mapping[str, str], source: Path) -> None:
-    seen = {address: name for name, address in services.items()}
+    owners = {address: name for name, address in services.items()}
     for host in hosts.values():
         for address in host.addresses.values():
-            if address in seen:
+            if address in owners:
                 raise BadInput(
-                    Text("{} and {} have the same address", "{} 与 {} 的地址相同").format(host.name, seen[address]),
+                    Text("{} and {} have the same address", "{} 与 {} 的地址相同").format(host.name, owners[address]),
                     where=f"{source}: {address}",
                 )
-            seen[address] = host.name
+            owners[address] = host.name
 
 
 def _check_references(hosts: dict[str, Host], source: Path) -> None:

@@ -18,20 +18,25 @@ Context = Callable[[], str]
 def wait_until(
     probe: Callable[[], T], deadline: float, what: str, *, interval: float = 0.1, context: Context | None = None
 ) -> T:
-    """Call `probe` until it returns something true, and return that.
+    """Call `probe` until it returns a true value, and return that value.
 
-    deadline: seconds from now, on the monotonic clock. what: the condition in words, for the failure text.
-    context: called once on failure; its text (state of the host, last log lines, a hint) is added.
-    An exception of the probe counts as "not yet" and is shown as the last value seen; FinalFailure ends the wait.
-    Raises TimedOut; StepFailed where Ctrl-C ended the work that this thread belongs to.
+    Args:
+        probe: The condition. An exception counts as false, except FinalFailure, which ends the wait.
+        deadline: Timeout in seconds.
+        what: Description of the condition, for the error message.
+        context: Called once on a timeout; its text is added to the message.
+
+    Raises:
+        TimedOut: The time is over. The message shows the probe's last value or exception.
+        StepFailed: Ctrl-C cancelled this thread.
     """
     end = time.monotonic() + deadline
     while True:
-        value, seen = _try(probe)
+        value, last_result = _try(probe)
         if value:
             return value
         if time.monotonic() >= end:
-            raise _timed_out(what, deadline, seen, context)
+            raise _timed_out(what, deadline, last_result, context)
         _sleep(min(interval, max(0.0, end - time.monotonic())), what)
 
 
@@ -43,30 +48,30 @@ async def wait_until_async(
     interval: float = 0.1,
     context: Context | None = None,
 ) -> T:
-    """`wait_until` for a coroutine; the same meaning and errors. Cancellation passes through."""
+    """Await `probe` until it returns a true value, like `wait_until`. Cancellation passes through."""
     end = time.monotonic() + deadline
     while True:
         try:
             value = await probe()
-            seen: object = value
+            last_result: object = value
         except FinalFailure:
             raise
         except Exception as error:
-            value, seen = None, error
+            value, last_result = None, error
         if value:
             return value
         if time.monotonic() >= end:
-            raise _timed_out(what, deadline, seen, context)
+            raise _timed_out(what, deadline, last_result, context)
         await asyncio.sleep(min(interval, max(0.0, end - time.monotonic())))
 
 
 def pace(seconds: float) -> None:
-    """Let real time pass, where the delay itself is wanted (a configured pause, a sampling period)."""
+    """Sleep for a deliberate delay, such as a configured pause or a sampling period."""
     _sleep(max(0.0, seconds), Text("time to pass", "计时结束"))
 
 
 async def pace_async(seconds: float) -> None:
-    """`pace` for coroutines: a simulated person's thinking time."""
+    """Sleep in a coroutine for a deliberate delay, such as a simulated user's think time."""
     await asyncio.sleep(max(0.0, seconds))
 
 
@@ -85,10 +90,14 @@ def _try(probe: Callable[[], T]) -> tuple[T | None, object]:
         return None, error
 
 
-def _timed_out(what: str, deadline: float, seen: object, context: Context | None) -> TimedOut:
-    last = labelled(type(seen).__name__, seen) if isinstance(seen, BaseException) else repr(seen)
-    said = [] if seen is False else [Text("last seen: {}", "最后一次的结果：{}").format(last)]
+def _timed_out(what: str, deadline: float, last_result: object, context: Context | None) -> TimedOut:
+    last = (
+        labelled(type(last_result).__name__, last_result)
+        if isinstance(last_result, BaseException)
+        else repr(last_result)
+    )
+    details = [] if last_result is False else [Text("last seen: {}", "最后一次的结果：{}").format(last)]
     return TimedOut(
         Text("Waited {:g} s for {}", "等了 {:g} 秒仍未等到：{}").format(deadline, what),
-        where=SEMICOLON.join([*said, *([context()] if context else [])]),
+        where=SEMICOLON.join([*details, *([context()] if context else [])]),
     )

@@ -1,6 +1,6 @@
-"""The one way to read a YAML file that people write: a pydantic model gives its shape, its errors and its JSON schema.
+"""Reading and validation of hand-written YAML files with pydantic models.
 
-A mistake becomes one line in both languages: which key, what it must be, and in which file.
+Each validation error becomes one line in both languages: which key, what it must be, and in which file.
 """
 
 from __future__ import annotations
@@ -53,35 +53,37 @@ Count = Annotated[int, Field(strict=True, ge=0)]
 
 
 class Model(BaseModel):
-    """A mapping in a file. An unknown key is a mistake. A validator says no with `ValueError(Text(…))`."""
+    """The base model for YAML mappings. It rejects unknown keys; validators raise `ValueError(Text(…))`."""
 
     model_config = ConfigDict(extra="forbid", frozen=True, defer_build=True)
 
 
 class Bilingual(Model):
-    """Words in English, in Chinese, or in both."""
+    """A text in English, in Chinese, or in both."""
 
     en: Prose = ""
     zh: Prose = ""
 
     @model_validator(mode="after")
-    def _has_words(self) -> Self:
+    def _require_text(self) -> Self:
         if not self.text:
             raise ValueError(Text("`en` or `zh` is missing", "缺少 `en` 或 `zh`"))
         return self
 
     @property
     def text(self) -> Text:
-        """A language that was left out is replaced by the other."""
+        """The text in both languages; a missing language falls back to the other."""
         return Text(self.en or self.zh, self.zh or self.en)
 
 
 # Written as a `Bilingual`, and read as its `Text`.
-Words = Annotated[Text, GetPydanticSchema(lambda _, schema: schema(Bilingual)), AfterValidator(lambda one: one.text)]
+Words = Annotated[
+    Text, GetPydanticSchema(lambda _, schema: schema(Bilingual)), AfterValidator(lambda entry: entry.text)
+]
 
 
 def rule(check: Callable[[Any], Any]) -> AfterValidator:
-    """A validator made of a function that returns the value in its normal form, or raises BadInput."""
+    """Make a pydantic validator from a function that returns the normalised value or raises BadInput."""
 
     def validate(value: Any) -> Any:
         try:
@@ -93,12 +95,12 @@ def rule(check: Callable[[Any], Any]) -> AfterValidator:
 
 
 def read_yaml(path: Path, shape: type[T], context: object = None) -> T:
-    """A file as a model, or as any type that pydantic knows. context: for validators. Raises BadInput."""
+    """Read a YAML file and validate it as the type `shape`. `context` goes to the validators. Raises BadInput."""
     return validated(shape, load_yaml(path), str(path), context)
 
 
 def load_yaml(path: Path) -> Any:
-    """A file's values, unchecked: for formats that are Ansible's. Raises BadInput."""
+    """Read a YAML file without validation, as for Ansible's formats. Raises BadInput."""
     try:
         return parse_yaml(path.read_text(encoding="utf-8"), str(path))
     except UnicodeDecodeError:
@@ -109,7 +111,7 @@ def load_yaml(path: Path) -> Any:
 
 
 def parse_yaml(text: str, where: str = "") -> Any:
-    """The values of a YAML text. Raises BadInput with the line of the mistake."""
+    """Parse a YAML text. Raises BadInput with the line of a syntax error."""
     try:
         return yaml.load(text, Loader=LOADER)
     except (yaml.YAMLError, ValueError) as error:  # ValueError: a date that does not exist
@@ -119,7 +121,7 @@ def parse_yaml(text: str, where: str = "") -> Any:
 
 
 def validated(shape: type[T], values: object, where: str = "", context: object = None) -> T:
-    """Plain values as that type. Raises BadInput with the first of their `mistakes`."""
+    """Validate plain values and convert them to the type `shape`. Raises BadInput for the first error."""
     try:
         return cast(T, _adapter(cast(Any, shape)).validate_python(values, context=context))
     except ValidationError:
@@ -127,18 +129,21 @@ def validated(shape: type[T], values: object, where: str = "", context: object =
 
 
 def mistakes(shape: Any, values: object, where: str = "", context: object = None) -> list[BadInput]:
-    """Everything that is wrong with the values. Unknown keys come first: a misspelt key is also a missing one."""
+    """Return all validation errors. Unknown keys come first, because a misspelt key is also a missing one."""
     try:
         _adapter(shape).validate_python(values, context=context)
     except ValidationError as error:
-        details, schema = sorted(error.errors(), key=lambda one: one["type"] != "extra_forbidden"), json_schema(shape)
-        said = dict(_explained(one, schema, values) for one in details)
-        return [BadInput(what, where=where, todo=todo) for what, todo in said.items()]
+        details, schema = (
+            sorted(error.errors(), key=lambda detail: detail["type"] != "extra_forbidden"),
+            json_schema(shape),
+        )
+        messages = dict(_explain_error(detail, schema, values) for detail in details)
+        return [BadInput(what, where=where, todo=todo) for what, todo in messages.items()]
     return []
 
 
 def json_schema(shape: Any) -> dict[str, Any]:
-    """What editors complete from."""
+    """Return a type's JSON schema, for completion in editors."""
     return _adapter(shape).json_schema()
 
 
@@ -147,45 +152,45 @@ def _adapter(shape: Any) -> TypeAdapter[Any]:
     return TypeAdapter(shape)
 
 
-def _explained(error: Mapping[str, Any], root: Schema, values: object) -> tuple[str, str]:
-    """What is wrong, and what to do."""
-    path, choices = _located(error["loc"], root, values)
-    inside, value = path + COLON if path else "", error["input"]
-    examples = [example for one in choices for example in one.get("examples", ())]
+def _explain_error(error: Mapping[str, Any], root: Schema, values: object) -> tuple[str, str]:
+    """Convert a pydantic error to (message, hint)."""
+    path, choices = _locate_error(error["loc"], root, values)
+    prefix, value = path + COLON if path else "", error["input"]
+    examples = [example for choice in choices for example in choice.get("examples", ())]
     todo = Text("Write e.g. {}", "例如：{}").format(examples[0]) if examples else ""
     if error["type"] in ("extra_forbidden", "invalid_key"):
-        known = [name for one in choices for name in one.get("properties", ())]
-        return inside + Text("unknown key {!r}", "未知的键 {!r}").format(error["loc"][-1]), one_of(known)
+        valid_keys = [name for choice in choices for name in choice.get("properties", ())]
+        return prefix + Text("unknown key {!r}", "未知的键 {!r}").format(error["loc"][-1]), one_of(valid_keys)
     if error["type"] == "missing":
         return Text(f"`{path}` is missing", f"缺少 `{path}`"), todo or Text("Add it", "请补上")
     if error["type"] == "value_error":
-        return inside + str(error["ctx"]["error"]), ""
+        return prefix + str(error["ctx"]["error"]), ""
     if error["type"] == "string_type" and isinstance(value, int | float):
         todo = Text("Put it in quotes", "请加上引号")
-    wanted = Text(" or ", "或").join(filter(None, map(_expected, choices))) or error["msg"]
+    expected = Text(" or ", "或").join(filter(None, map(_describe_expected, choices))) or error["msg"]
     subject = f"`{path}`" if path else Text("The content", "内容")
-    return Text("{} must be {}", "{} 应为{}").format(subject, wanted) + _instead_of(value), todo
+    return Text("{} must be {}", "{} 应为{}").format(subject, expected) + _describe_value(value), todo
 
 
-def _instead_of(value: object) -> str:
-    """Only a word or a number is repeated: anything longer, such as a URL, may hold a password."""
+def _describe_value(value: object) -> str:
+    """Return `, not <value>` for a short value. A longer one, such as a URL, is omitted: it may hold a password."""
     short = value is not None and re.fullmatch(r"[\w .+-]{0,40}", str(value))
     return Text(f", not {value!r}", f"，不能是 {value!r}") if short else ""
 
 
-def _located(steps: Sequence[str | int], root: Schema, values: Any) -> tuple[str, list[Schema]]:
-    """The path of a mistake as people read it, and what may stand there. A list's item goes by its id or number."""
+def _locate_error(steps: Sequence[str | int], root: Schema, values: Any) -> tuple[str, list[Schema]]:
+    """Return an error's readable key path and the schemas allowed there. List items appear by id or position."""
     path, choices = "", list(_choices(root, root))
     for step in steps:
-        below = [found for one in choices if isinstance(found := _child(one, step), dict)]
-        if below and isinstance(values, list) and isinstance(step, int):
+        children = [child for schema in choices if isinstance(child := _child(schema, step), dict)]
+        if children and isinstance(values, list) and isinstance(step, int):
             values = next(iter(values[step:]), None)
             path += f"[{values.get('id', step + 1) if isinstance(values, dict) else step + 1}]"
-        elif below and isinstance(values, dict):
+        elif children and isinstance(values, dict):
             values, path = values.get(step), f"{path}.{step}"
         else:  # an unknown key, or pydantic's label for a member of a union
             continue
-        choices = [choice for one in below for choice in _choices(one, root)]
+        choices = [choice for schema in children for choice in _choices(schema, root)]
     return path.removeprefix("."), choices
 
 
@@ -195,18 +200,18 @@ def _child(schema: Schema, step: str | int) -> object:
 
 
 def _choices(schema: Schema, root: Schema) -> Iterator[Schema]:
-    for one in schema.get("anyOf", [schema]):
-        yield root["$defs"][one["$ref"].rpartition("/")[2]] if "$ref" in one else one
+    for choice in schema.get("anyOf", [schema]):
+        yield root["$defs"][choice["$ref"].rpartition("/")[2]] if "$ref" in choice else choice
 
 
-def _expected(schema: Schema) -> str:
+def _describe_expected(schema: Schema) -> str:
     if "enum" in schema or "const" in schema:
-        names = ", ".join(str(one) for one in schema.get("enum") or [schema["const"]] if one != "")
+        names = ", ".join(str(value) for value in schema.get("enum") or [schema["const"]] if value != "")
         return Text(f"one of {names}", f" {names} 之一")
     if {"unit", "minimum", "maximum"} <= schema.keys():
         return Text("{minimum:g} to {maximum:g} seconds", " {minimum:g} 至 {maximum:g} 秒").format(**schema)
     if schema.get("pattern", NOT_BLANK) != NOT_BLANK:
         return Text("text that matches {pattern}", "符合 {pattern} 的文字").format(**schema)
-    bounds = [words.format(schema[name]) for name, words in BOUNDS.items() if name in schema]
+    bounds = [template.format(schema[name]) for name, template in BOUNDS.items() if name in schema]
     kind = TYPES.get(schema.get("type", ""), "")
     return Text("{} ({})", "{}（{}）").format(kind, COMMA.join(bounds)) if bounds else kind
