@@ -14,7 +14,7 @@ READ_ATTEMPTS = 3  # of one lookup
 
 
 class Area(StrEnum):
-    """Whose desks an application server serves."""
+    """The part of the hospital that an application server serves."""
 
     OUTPATIENT = "outpatient"
     INPATIENT = "inpatient"

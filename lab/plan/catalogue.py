@@ -1,6 +1,6 @@
 """The whole emergency plan as data, read from clauses/, procedures/ and roles.yml and checked while reading.
 
-Your hospital has a folder like this one for what differs in its plan, and `struck.yml` for what is not in it.
+A site overrides the plan in a folder with the same layout, and excludes clauses in `struck.yml`.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ class Catalogue:
     hash: str
 
     def clause(self, name: str) -> Clause:
-        """The clause with this id. Raises BadInput."""
+        """Return the clause with this id. Raises BadInput."""
         if name not in self.clauses:
             raise BadInput(
                 Text(f"No clause {name!r} in the plan", f"预案中没有条款 {name!r}"),
@@ -42,8 +42,12 @@ class Catalogue:
         return self.clauses[name]
 
     def wording(self) -> dict[str, dict[str, str]]:
-        """Clause -> `en`, `zh` and `who`, without those that are struck out: what a run keeps of the plan."""
-        return {one.id: {**one.text.as_dict(), "who": one.who} for one in self.clauses.values() if not one.struck}
+        """Return clause id -> `en`, `zh` and `who`, for storing with a run. Excluded clauses are omitted."""
+        return {
+            clause.id: {**clause.text.as_dict(), "who": clause.who}
+            for clause in self.clauses.values()
+            if not clause.struck
+        }
 
     def limits(self, procedure: str, clauses: Iterable[str]) -> Limits:
         """Return the plan's limits for a rehearsal of these clauses; the defaults for a procedure it does not have."""
@@ -54,11 +58,11 @@ class Catalogue:
         return limits
 
     def title(self, name: str) -> Text:
-        """A procedure's; the name itself for rehearsals of something that the plan does not know."""
+        """Return a procedure's title, or the name itself if the plan has no such procedure."""
         return self.procedures[name].title if name in self.procedures else Text(name, name)
 
     def procedure(self, name: str) -> Procedure:
-        """The procedure with this id. Raises BadInput."""
+        """Return the procedure with this id. Raises BadInput."""
         if name not in self.procedures:
             raise BadInput(
                 Text(f"No procedure {name!r} in the plan", f"预案中没有流程 {name!r}"), todo=one_of(self.procedures)
@@ -67,32 +71,34 @@ class Catalogue:
 
 
 def read_catalogue(source: Path = SOURCE, own: Path | None = None) -> Catalogue:
-    """The catalogue below `source`. own: a folder with what differs from it; left out, `plan` of your hospital,
-    where one is chosen. Raises BadInput naming the file, the clause and what is wrong with it."""
-    chosen = chosen_site()
-    folder = own or (chosen / "plan" if chosen else None)
+    """Read the plan from `source`, with a site's overrides. Raises BadInput for an invalid file.
+
+    `own` is the folder of overrides; the default is `plan` in the selected site.
+    """
+    site = chosen_site()
+    folder = own or (site / "plan" if site else None)
     return _read(source, folder if folder and folder.is_dir() else None)
 
 
 @cache
-def _read(source: Path, own: Path | None) -> Catalogue:
-    sources = [source, own] if own else [source]
+def _read(source: Path, site_plan: Path | None) -> Catalogue:
+    sources = [source, site_plan] if site_plan else [source]
     roles = {
         name: value.text for path in _files(sources, "roles.yml") for name, value in read_yaml(path, RolesFile).items()
     }
     clauses: dict[str, Clause] = {}
-    for place in sources:
-        for name, clause in _clauses_below(place, roles).items():
-            before = clauses.get(name, clause)  # other words for the same do not change how it is done
-            clauses[name] = replace(clause, hand=clause.hand or before.hand, person=clause.person or before.person)
-    struck = _struck(own, clauses) if own else {}
-    clauses = {name: replace(clause, struck=struck.get(name, "")) for name, clause in clauses.items()}
+    for folder in sources:
+        for name, clause in _read_clauses(folder, roles).items():
+            original = clauses.get(name, clause)  # a reworded clause keeps its commands
+            clauses[name] = replace(clause, hand=clause.hand or original.hand, person=clause.person or original.person)
+    exclusions = _read_exclusions(site_plan, clauses) if site_plan else {}
+    clauses = {name: replace(clause, struck=exclusions.get(name, "")) for name, clause in clauses.items()}
     files = {path.name: path for path in _files(sources, "procedures/*.yml")}
-    listed = [_procedure(path, clauses, own) for path in files.values()]
+    listed = [_read_procedure(path, clauses, site_plan) for path in files.values()]
     procedures = {procedure.id: procedure for procedure in sorted(listed, key=lambda p: p.order)}
     for clause in clauses.values():
         if clause.procedure not in procedures:
-            where = str(own or source)
+            where = str(site_plan or source)
             raise BadInput(
                 Text("Clause {} names the missing procedure {!r}", "条款 {} 所属的流程 {!r} 不存在").format(
                     clause.id, clause.procedure
@@ -100,19 +106,19 @@ def _read(source: Path, own: Path | None) -> Catalogue:
                 where=where,
             )
     ordered = {clause.id: clause for procedure in procedures.values() for clause in procedure.clauses}
-    texts = [path.read_bytes() for place in sources for path in sorted(place.rglob("*.yml"))]
+    texts = [path.read_bytes() for folder in sources for path in sorted(folder.rglob("*.yml"))]
     return Catalogue(ordered, procedures, roles, digest(*texts))
 
 
 def _files(sources: Sequence[Path], pattern: str) -> list[Path]:
-    """Raises BadInput where the first source, which has to be whole, has none."""
+    """List the matching files of all source folders. Raises BadInput if the first, the base plan, has none."""
     files = [sorted(source.glob(pattern)) for source in sources]
     if not files[0]:
         raise BadInput(Text("The plan catalogue has no files", "预案目录中没有文件"), where=str(sources[0] / pattern))
-    return [path for some in files for path in some]
+    return [path for paths in files for path in paths]
 
 
-def _clauses_below(source: Path, roles: dict[str, Text]) -> dict[str, Clause]:
+def _read_clauses(source: Path, roles: dict[str, Text]) -> dict[str, Clause]:
     clauses: dict[str, Clause] = {}
     for path in sorted((source / "clauses").glob("*.yml")):
         for clause in read_yaml(path, ClausesFile, roles).as_clauses():
@@ -122,34 +128,34 @@ def _clauses_below(source: Path, roles: dict[str, Text]) -> dict[str, Clause]:
     return clauses
 
 
-def _struck(own: Path, clauses: Mapping[str, Clause]) -> dict[str, str]:
-    """Clause -> why it is not in your hospital's plan. A procedure's id stands for all of its clauses."""
-    path = own / "struck.yml"
+def _read_exclusions(site_plan: Path, clauses: Mapping[str, Clause]) -> dict[str, str]:
+    """Read clause id -> why the site excludes it. A procedure's id stands for all of its clauses."""
+    path = site_plan / "struck.yml"
     if not path.is_file():
         return {}
-    struck: dict[str, str] = {}
+    exclusions: dict[str, str] = {}
     for name, reason in read_yaml(path, StruckFile).items():
-        named = [clause.id for clause in clauses.values() if name in (clause.id, clause.procedure)]
-        if not named:
+        clause_ids = [clause.id for clause in clauses.values() if name in (clause.id, clause.procedure)]
+        if not clause_ids:
             raise BadInput(
                 Text(f"{name!r} is neither a clause nor a procedure", f"{name!r} 既不是条款，也不是流程"),
                 where=str(path),
                 todo=Text("`lab plan list` names them", "可用 `lab plan list` 列出全部"),
             )
-        struck |= dict.fromkeys(named, reason)
-    return struck
+        exclusions |= dict.fromkeys(clause_ids, reason)
+    return exclusions
 
 
-def _procedure(path: Path, clauses: dict[str, Clause], own_plan: Path | None) -> Procedure:
+def _read_procedure(path: Path, clauses: dict[str, Clause], site_plan: Path | None) -> Procedure:
     file = read_yaml(path, ProcedureFile)
-    own = tuple(clause for clause in clauses.values() if clause.procedure == file.id)
-    if not own:
+    procedure_clauses = tuple(clause for clause in clauses.values() if clause.procedure == file.id)
+    if not procedure_clauses:
         raise BadInput(
             Text("No clause belongs to the procedure {}", "流程 {} 没有任何条款").format(file.id),
             where=str(path),
             todo=Text("Correct its id", "请更正其 id"),
         )
-    for name in {*file.checks, *file.proofs} - {clause.id for clause in own}:
+    for name in {*file.checks, *file.proofs} - {clause.id for clause in procedure_clauses}:
         raise BadInput(
             Text(
                 f"`checks` or `proofs` names {name!r}, which is not a clause of this procedure",
@@ -163,9 +169,9 @@ def _procedure(path: Path, clauses: dict[str, Clause], own_plan: Path | None) ->
         title=file.title.text,
         first=file.first.text if file.first else NOTHING,
         back_out=file.back_out.text if file.back_out else NOTHING,
-        clauses=own,
+        clauses=procedure_clauses,
         checks=file.checks,
         proofs=file.proofs,
         limits=read_limits(dict(file.limits or {})),
-        own=own_plan,
+        own=site_plan,
     )

@@ -10,8 +10,11 @@ from lab.core.text import Text as Text
 
 
 class Kind(StrEnum):
-    """trigger: what goes wrong. automatic: what must happen by itself. step: a lettered step that a person performs.
-    duty: what a department must do. limit: a time or a condition that must hold."""
+    """The kind of a plan clause.
+
+    trigger: a failure. automatic: what must happen without staff. step: a lettered step that a person performs. duty:
+    what a department must do. limit: a time or a condition that must hold.
+    """
 
     TRIGGER = "trigger"
     AUTOMATIC = "automatic"
@@ -22,9 +25,13 @@ class Kind(StrEnum):
 
 @dataclass(frozen=True)
 class Hand:
-    """One command with which a person does a step without Ansible. at: the servers, by inventory name; none: the place
-    that `where` names (a key of `runbook_words.WHERE`). run: what is typed there. power: `On` or `Off`, by the server's
-    BMC, instead. user: the account that types it."""
+    """A command that performs a step by hand, without Ansible.
+
+    Attributes:
+        at: Inventory names of the servers. If empty, `where` (a key of `runbook_words.WHERE`) gives the place.
+        run: The command line, which is run as `user`.
+        power: `On` or `Off` through the server's BMC, instead of a command line.
+    """
 
     at: tuple[str, ...]
     run: str = ""
@@ -34,8 +41,7 @@ class Hand:
 
 
 class SimulatedAction(StrEnum):
-    """What a simulated person does who is asked for a step. repair: mends whatever has failed. confirm: says that it is
-    done."""
+    """How simulated staff perform a manual step: they repair the fault, or only confirm the step."""
 
     REPAIR = "repair"
     CONFIRM = "confirm"
@@ -43,10 +49,16 @@ class SimulatedAction(StrEnum):
 
 @dataclass(frozen=True)
 class Clause:
-    """One clause. section: the plan's number (3.1). level: 3 mildest, 1 worst. letter: of a lettered clause, else
-    empty. who: a key of roles.yml. order: position within its procedure, from 1. person: None where the rehearsal
-    itself knows what is done, or no person is asked. struck: why your hospital does not have it; empty where it
-    has."""
+    """One clause of the emergency plan.
+
+    Attributes:
+        section: Its number in the plan, such as 3.1.
+        level: Severity, from 3 (mildest) to 1 (worst).
+        order: Position within its procedure, from 1.
+        who: A key of roles.yml.
+        person: The action of simulated staff; None if the rehearsal defines it or no person is needed.
+        struck: Why the site excludes the clause; empty if it applies.
+    """
 
     id: str
     section: str
@@ -62,5 +74,5 @@ class Clause:
     struck: str = ""
 
     def as_dict(self) -> dict[str, object]:
-        """Plain values for JSON."""
+        """Return plain values for JSON."""
         return {**asdict(self), "text": self.text.as_dict()}

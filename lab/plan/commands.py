@@ -1,4 +1,4 @@
-"""What a person types for a step of a procedure: the playbook's own command, and the same by hand on each server."""
+"""The commands that a runbook shows for each step: the playbook call, and the manual commands."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ class Container:
     authority: str
 
     def does(self, hand: Hand) -> str:
-        """The whole command."""
+        """Return the docker or curl command line that runs a manual command on this container."""
         if not hand.power:
             return f"docker exec {'' if hand.user == 'root' else f'-u {hand.user} '}{self.name} {hand.run}"
         if not self.bmc:
             return f"docker {'start' if hand.power == 'On' else 'stop'} {self.name}"
-        return _reset(self.bmc, "admin", self.authority, hand.power)
+        return _power_command(self.bmc, "admin", self.authority, hand.power)
 
 
 @dataclass(frozen=True)
@@ -44,28 +44,28 @@ class RealServer:
     described: Description
 
     def does(self, hand: Hand) -> str:
-        """The whole command, in the hospital's own words; empty where it has none."""
-        server, own = self.described, self.described.own(hand)
+        """Return the ssh or curl command line for a manual command on this server; empty if the site has none."""
+        server, command = self.described, self.described.own(hand)
         if hand.power:
             authority = str(shown(server.bmc_authority)) if server.bmc_authority else ""
-            return server.bmc and _reset(server.bmc, server.bmc_user, authority, hand.power)
+            return server.bmc and _power_command(server.bmc, server.bmc_user, authority, hand.power)
         port = f"-p {server.ansible_port} " if server.ansible_port else ""
-        ssh = f"ssh {'-t ' if own.run.startswith('sudo ') else ''}{port}{own.user}@{server.ansible_host}"
+        ssh = f"ssh {'-t ' if command.run.startswith('sudo ') else ''}{port}{command.user}@{server.ansible_host}"
         if hand.user != "root":  # only a login shell sets ORACLE_HOME and ORACLE_SID
-            return own.run and f"{ssh} bash -l <<'END'\n{own.run}\nEND"
-        escaped = re.sub(r'(["$`\\])', r"\\\1", own.run)  # for the shell on this side of SSH
-        return own.run and f'{ssh} "{escaped}"'
+            return command.run and f"{ssh} bash -l <<'END'\n{command.run}\nEND"
+        escaped = re.sub(r'(["$`\\])', r"\\\1", command.run)  # for the shell on this side of SSH
+        return command.run and f'{ssh} "{escaped}"'
 
 
 @dataclass(frozen=True)
 class DrillServer:
-    """A replica's server as a trainee reaches it. option: what chooses the lab, with a space in front."""
+    """A replica's server as a trainee reaches it. `option` is ` --lab NAME`, or empty for the default lab."""
 
     name: str
     option: str
 
     def does(self, hand: Hand) -> str:
-        """The whole command."""
+        """Return the `lab` command line that runs a manual command in a drill."""
         if hand.power:
             return f"lab drill power{self.option} {self.name} {hand.power.lower()}"
         account = "" if hand.user == "root" else f"-- runuser -u {hand.user} -- "
@@ -76,13 +76,13 @@ Servers = Mapping[str, Container | RealServer | DrillServer]
 
 
 def in_a_drill(settings: LabSettings) -> Servers:
-    """The servers of a trainee's lab."""
+    """Return a lab's servers by name, for formatting a trainee's commands."""
     option = "" if settings.name == DEFAULT_NAME else f" --lab {settings.name}"
     return {name: DrillServer(name, option) for name in read_topology(settings).hosts}
 
 
 def replica(settings: LabSettings) -> Mapping[str, Container]:
-    """The servers of a lab."""
+    """Return a lab's containers by server name, for formatting commands."""
     topology, servers, authority = read_topology(settings), {}, f".lab/{settings.name}/{settings.bmc_authority.name}"
     for host in topology.hosts.values():
         bmc = topology.hosts.get(str(host.vars.get("bmc")))
@@ -92,12 +92,12 @@ def replica(settings: LabSettings) -> Mapping[str, Container]:
 
 
 def real_servers(inventory: Path) -> Servers:
-    """The servers of a description like production.example. Raises BadInput."""
+    """Return the servers of a production inventory by name. Raises BadInput."""
     return {server.name: RealServer(server) for server in read_production(inventory)}
 
 
 def playbook_command(procedure: Procedure, lab: str) -> str:
-    """The command that runs the playbook on this lab, from its header if it has one; empty without a playbook."""
+    """Return the command that runs a procedure's playbook, from its header if it has one; empty without a playbook."""
     if not procedure.playbook.is_file():
         return ""
     text = procedure.playbook.read_text(encoding="utf-8")
@@ -107,30 +107,32 @@ def playbook_command(procedure: Procedure, lab: str) -> str:
 
 
 def step_tag(procedure: Procedure, clause: Clause) -> str:
-    """The tag of the play that performs the clause; empty where people do it without one."""
+    """Return the tag of the play that performs the clause; empty for a manual step."""
     if not procedure.playbook.is_file():
         return ""
     for play in yaml.safe_load(procedure.playbook.read_text(encoding="utf-8")):
-        if play["name"].startswith(f"{clause.id} ") and not _by_people(play):
+        if play["name"].startswith(f"{clause.id} ") and not _is_manual(play):
             return str(play["tags"][0])
     return ""
 
 
 def tags_without_struck(procedure: Procedure) -> tuple[str, ...]:
-    """The first tag of every play but those of steps that are struck out; none where there is no such step. What a
-    later step needs of a struck one has that step's tag, too."""
-    struck = tuple(f"{clause.id} " for clause in procedure.clauses if clause.struck)
-    if not struck or not procedure.playbook.is_file():
+    """Return the tags that run a playbook without the site's excluded steps; empty if none is excluded.
+
+    Tasks of an excluded step that a later step needs also have the later step's tag.
+    """
+    excluded = tuple(f"{clause.id} " for clause in procedure.clauses if clause.struck)
+    if not excluded or not procedure.playbook.is_file():
         return ()
     plays = yaml.safe_load(procedure.playbook.read_text(encoding="utf-8"))
-    return tuple(str(play["tags"][0]) for play in plays if "tags" in play and not play["name"].startswith(struck))
+    return tuple(str(play["tags"][0]) for play in plays if "tags" in play and not play["name"].startswith(excluded))
 
 
-def _by_people(play: Mapping[str, Any]) -> bool:
+def _is_manual(play: Mapping[str, Any]) -> bool:
     return {role["role"] for role in play.get("roles", [])} == {"human_step"}
 
 
-def _reset(system: str, user: str, authority: str, power: str) -> str:
+def _power_command(system: str, user: str, authority: str, power: str) -> str:
     trusted = f"--cacert {authority} " if authority else ""
     body = f"""-H 'Content-Type: application/json' -d '{{"ResetType": "{RESET[power]}"}}'"""
     return f"curl {trusted}-u {user} {body} {system}/Actions/ComputerSystem.Reset"

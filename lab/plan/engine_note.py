@@ -38,5 +38,5 @@ UNKNOWN = Text(
 
 
 def engine_note(engine: str) -> str:
-    """The note for an engine's name."""
+    """Return the note on what a run with this engine proves about a real Oracle database."""
     return NOTES.get(engine, UNKNOWN)

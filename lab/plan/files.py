@@ -1,4 +1,4 @@
-"""The shapes of the plan's YAML files."""
+"""The pydantic models of the plan's YAML files."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ StruckFile = dict[str, Prose]
 
 
 class HandEntry(Model):
-    """A command with which a person does the step."""
+    """A command that performs the step by hand."""
 
     at: tuple[str, ...] = Field((), description="The servers on which it is typed.")
-    run: Prose = Field("", description="What is typed.")
-    power: Literal["", "On", "Off"] = Field("", description="Switch by the BMC instead.", examples=['power: "On"'])
+    run: Prose = Field("", description="The command line.")
+    power: Literal["", "On", "Off"] = Field("", description="Or a BMC power action.", examples=['power: "On"'])
     where: str = Field("pc", description="The place, if not a server.", json_schema_extra={"enum": [*WHERE]})
     user: Prose = Field("root", description="The account that types it.")
 
@@ -42,7 +42,7 @@ class ClauseEntry(Bilingual):
 
     id: Prose = Field(description="Begins with the section; a step's ends in its letter.", examples=["id: 3.1-one-A"])
     kind: Kind
-    letter: str = Field("", description="Of a lettered clause that is not a step.")
+    letter: str = Field("", description="The letter of a clause that is not a step.")
     who: Prose = Field(description="A role from roles.yml.")
     hand: tuple[HandEntry, ...] = ()
     person: SimulatedAction | None = None
@@ -75,26 +75,29 @@ class ClausesFile(Model):
     def _ids_begin_with_the_section(self) -> Self:
         for clause in self.clauses:
             if not clause.id.startswith(self.section):
-                wrong = Text("{}: the id must begin with its section {}", "{}：id 须以章节号 {} 开头")
-                raise ValueError(wrong.format(clause.id, self.section))
+                message = Text("{}: the id must begin with its section {}", "{}：id 须以章节号 {} 开头")
+                raise ValueError(message.format(clause.id, self.section))
         return self
 
     def as_clauses(self) -> list[Clause]:
-        """In the file's order."""
+        """Convert the file's entries to clauses, in order."""
         return [self._clause(entry, order) for order, entry in enumerate(self.clauses, 1)]
 
     def _clause(self, entry: ClauseEntry, order: int) -> Clause:
         letter = entry.id[-1] if entry.kind is Kind.STEP else entry.letter
-        hand, head = tuple(Hand(**dict(one)) for one in entry.hand), (self.section, self.level, self.procedure)
-        return Clause(entry.id, *head, entry.kind, letter, order, entry.who, entry.text, hand, entry.person)
+        commands, head = (
+            tuple(Hand(**dict(command)) for command in entry.hand),
+            (self.section, self.level, self.procedure),
+        )
+        return Clause(entry.id, *head, entry.kind, letter, order, entry.who, entry.text, commands, entry.person)
 
 
 class ProofEntry(Model):
     """What a rehearsal needs to prove one clause."""
 
-    limits: LimitValues | None = Field(None, description="They replace the procedure's when this clause is rehearsed.")
-    faults: tuple[str, ...] = Field((), description="Of a trigger: faults that cause it, beside those that list it.")
-    hosts: tuple[re.Pattern[str], ...] = Field((), description="Of a trigger: each must match a server with the fault.")
+    limits: LimitValues | None = Field(None, description="Overrides of the procedure's limits for this clause.")
+    faults: tuple[str, ...] = Field((), description="More faults that cause this trigger, besides those that list it.")
+    hosts: tuple[re.Pattern[str], ...] = Field((), description="For a trigger: each must match a faulty server.")
 
 
 class ProcedureFile(Model):
@@ -106,13 +109,13 @@ class ProcedureFile(Model):
     first: Bilingual | None = Field(None, description="What to do before the first step.")
     back_out: Bilingual | None = Field(None, description="What to do if the procedure fails.")
     limits: LimitValues | None = None
-    checks: dict[str, tuple[str, ...]] = Field({}, description="For each clause, the checkers that judge it.")
+    checks: dict[str, tuple[str, ...]] = Field({}, description="For each clause, the checkers that verify it.")
     proofs: dict[str, ProofEntry] = Field({}, description="For some clauses, what a rehearsal needs to prove them.")
 
     @model_validator(mode="before")
     @classmethod
     def _has_no_rehearsals(cls, values: Any) -> Any:
         if isinstance(values, dict) and "rehearsals" in values:
-            moved = Text("rehearsals are tests now. Move them to {}; see {}", "演练现在写成测试，请移到 {}，详见 {}")
-            raise ValueError(moved.format("rehearsals/test_*.py", "docs/extending.md"))
+            message = Text("rehearsals are tests now. Move them to {}; see {}", "演练现在写成测试，请移到 {}，详见 {}")
+            raise ValueError(message.format("rehearsals/test_*.py", "docs/extending.md"))
         return values

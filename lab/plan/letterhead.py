@@ -1,4 +1,4 @@
-"""What only people know about the plan as a document: its edition, who approved it, whom to call."""
+"""The header of the printed plan: its version, who approved it, whom to call."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ FILE = "letterhead.yml"  # beside the plan, so that a new telephone number does 
 
 
 class Letterhead(Model):
-    """What is left out is printed as a line to fill in."""
+    """The header of a runbook. A missing value is printed as a blank line to fill in."""
 
     version: str = ""
     date: datetime.date | None = None
@@ -22,12 +22,12 @@ class Letterhead(Model):
 
 
 def read_letterhead(site: Path | None = None) -> Letterhead:
-    """That of this site's folder, or the chosen hospital's. Raises BadInput."""
+    """Read a site's letterhead.yml, by default the selected site's. Raises BadInput."""
     path = (site or chosen_site() or DEFAULT_SITE_FOLDER) / FILE
     return read_yaml(path, Letterhead) if path.is_file() else Letterhead()
 
 
 def hospital_name() -> str:
-    """The chosen site's `title`, for forms and records; empty if it has none. Raises BadInput."""
+    """Return the selected site's `title` for forms and records; empty if it has none. Raises BadInput."""
     site = chosen_site()
     return str(load_yaml(site / "site.yml").get("title") or "") if site else ""

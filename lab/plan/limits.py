@@ -1,4 +1,4 @@
-"""What a rehearsal must stay within: stored with the run, so that a run is always judged by the limits it ran under."""
+"""The limits (such as the RTO) that a rehearsal must meet. Each run stores the limits that apply to it."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from lab.plan.areas import OperationsPlugin
 
 
 class Takeover(StrEnum):
-    """Whether the database may change its node because of the fault."""
+    """Whether a fault must, may or must not cause a database failover."""
 
     REQUIRED = "required"
     FORBIDDEN = "forbidden"
@@ -24,27 +24,26 @@ class Takeover(StrEnum):
 
 @dataclass(frozen=True)
 class Limits:
-    """The limits of one rehearsal. Only the judge reads them: changing one never changes what is done.
+    """The limits of one rehearsal. They affect only its verdict. Times are in seconds.
 
-    rto_s: longest unplanned outage of any group of clients, seconds. wait_s: the same for a group that the plan lets
-    wait while others use a fallback (3.2.1-R, 4.2.10).
-    undisturbed_s: longest outage after a planned stop, where nothing is the matter; planned_stop_s: longest such stop,
-    both in seconds.
-    sustained_s: how long answers must keep coming for the service to count as back, seconds.
-    failed_attempts: most attempts that may fail in any way after a fault; None where failures are expected.
-    takeover: what the database must do. min_operations: acknowledged operations needed of each kind, and of each
-    server. operations: the kinds of operation that must have run. servers: the application servers that must have
-    served.
-    sample_gap_s: longest time without a look at who has the database open, seconds.
-    move_s: longest time from the notice of another address to a desk's next acknowledged operation, seconds.
-    added_latency_s: by how much the 99th percentile of the answers' times may grow after a fault, seconds.
-    night_s: longest time that a nightly copy may take, seconds (the plan's 01:00 to 07:00).
-    export_s, copy_s, import_s: of that, for the export, for bringing the dump over and for the import, seconds (the
-    plan's times for its 40 GB; less data must not take longer).
-    opening_s: longest time from the declaration to the first operation of the emergency system, seconds.
-    level_changes: the changes of the plan's level that must happen, in order, as `3 to 2`.
-    detect_s, decide_s, declare_s, switch_s, verify_s, announce_s, return_s: budget of each phase of such a change,
-    seconds.
+    Attributes:
+        rto_s: Longest unplanned outage of any group of clients.
+        wait_s: Longest outage of a group that waits while others use a fallback (3.2.1-R, 4.2.10).
+        undisturbed_s: Longest outage after a planned stop, without a fault.
+        planned_stop_s: Longest planned stop.
+        sustained_s: How long responses must continue before the service counts as recovered.
+        failed_attempts: Most attempts that may fail after a fault; None for no limit.
+        min_operations: Acknowledged operations needed for each kind and each server.
+        operations: The kinds of operation that must have run.
+        servers: The application servers that must have served requests.
+        sample_gap_s: Longest gap between two checks of which node has the database open.
+        move_s: Longest time from redirecting a client to its next acknowledged operation.
+        added_latency_s: Largest increase of the 99th percentile of latency after a fault.
+        night_s: Longest nightly copy (01:00 to 07:00). `export_s`, `copy_s` and `import_s` limit its stages, with the
+            plan's times for 40 GB.
+        opening_s: Longest time from the declaration to the first operation on the emergency system.
+        level_changes: The required changes of emergency level, in order, such as `3 to 2`. `detect_s` to `return_s`
+            limit the phases of each change.
     """
 
     rto_s: float = 10.0
@@ -75,11 +74,11 @@ class Limits:
     return_s: float = 3_600.0
 
     def with_(self, values: Mapping[str, Any], where: str = "") -> Limits:
-        """These limits with some of them replaced by plain values (YAML, JSON). Raises BadInput naming a wrong one."""
+        """Return a copy of the limits with overrides from YAML or JSON. Raises BadInput for an invalid one."""
         return replace(self, **validated(LimitValues, values, where).model_dump(exclude_unset=True))
 
     def looser_than(self, plan: Limits) -> list[str]:
-        """Name the limits by which a run could pass here and fail under the plan's."""
+        """Return the names of the limits that are less strict than the plan's."""
         special = {
             "sustained_s": self.sustained_s < plan.sustained_s,
             "min_operations": self.min_operations < plan.min_operations,
@@ -101,15 +100,17 @@ class Limits:
         return replace(self, rto_s=self.rto_s + opening_s, undisturbed_s=self.undisturbed_s + opening_s)
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values for `run.json`."""
+        """Return plain values for `run.json`."""
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
 def read_limits(values: Mapping[str, Any], where: str = "") -> Limits:
-    """Limits from plain values, defaults for the rest. Raises BadInput."""
+    """Build limits from plain values, with defaults for the rest. Raises BadInput."""
     return Limits().with_(values, where)
 
 
-_CHECKED = {"float": Annotated[Seconds, Field(gt=0, lt=1_000_000)], "int": Count, "int | None": Count | None}
-FIELDS: dict[str, Any] = {one.name: (_CHECKED.get(str(one.type), one.type), one.default) for one in fields(Limits)}
+_VALIDATED_TYPES = {"float": Annotated[Seconds, Field(gt=0, lt=1_000_000)], "int": Count, "int | None": Count | None}
+FIELDS: dict[str, Any] = {
+    limit.name: (_VALIDATED_TYPES.get(str(limit.type), limit.type), limit.default) for limit in fields(Limits)
+}
 LimitValues: Any = create_model("LimitValues", __base__=Model, **FIELDS)

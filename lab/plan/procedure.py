@@ -21,9 +21,15 @@ NOTHING = Text("", "")
 
 @dataclass(frozen=True)
 class Procedure:
-    """One procedure. order: its place in the plan. checks: clause id -> names of the checkers that say whether the
-    clause held. first: what to do before the first step; it may make the steps unnecessary. own: the folder in which
-    your hospital has what differs from the sample's plan. proofs: clause id -> what a rehearsal needs to prove it."""
+    """One procedure of the emergency plan.
+
+    Attributes:
+        order: Its position in the plan.
+        checks: Clause id -> names of the checkers that verify it.
+        first: What to do before the first step; it may make the steps unnecessary.
+        own: The folder with the site's overrides of the plan.
+        proofs: Clause id -> what a rehearsal needs to prove it.
+    """
 
     id: str
     order: int
@@ -43,34 +49,34 @@ class Procedure:
 
     @property
     def steps(self) -> tuple[Clause, ...]:
-        """The lettered steps, in the plan's order, without those that are struck out."""
+        """The lettered steps, in the plan's order, without those that the site excludes."""
         return tuple(clause for clause in self.clauses if clause.kind is Kind.STEP and not clause.struck)
 
     @property
     def playbook(self) -> Path:
         """The playbook with a play for each step; it exists once the procedure is rehearsed."""
-        own = self.own / "playbooks" / f"{self.id}.yml" if self.own else None
-        return own if own and own.is_file() else ANSIBLE / "procedures" / f"{self.id}.yml"
+        override = self.own / "playbooks" / f"{self.id}.yml" if self.own else None
+        return override if override and override.is_file() else ANSIBLE / "procedures" / f"{self.id}.yml"
 
     @property
     def struck(self) -> bool:
-        """Whether the hospital has struck all of it out of its plan."""
+        """Whether the site excludes the whole procedure from its plan."""
         return all(clause.struck for clause in self.clauses)
 
     @cached_property
     def played(self) -> frozenset[str]:
-        """The clause ids with which the plays of its playbook are named. Raises BadInput."""
+        """The ids of the clauses that have a play in the procedure's playbook. Raises BadInput."""
         plays = (load_yaml(self.playbook) or []) if self.playbook.is_file() else []
         names = [str(play.get("name", "")) for play in validated(list[dict[str, Any]], plays, str(self.playbook))]
         return frozenset(match.group() for name in names if (match := re.match(r"[\d.]+(-[A-Za-z0-9]+)+", name)))
 
     def runbook(self, language: Language) -> Path:
-        """The runbook for people who read this language."""
+        """Return the path of the procedure's runbook in this language."""
         folder = (self.own or PROJECT / "docs") / "runbooks"
         return (folder if language is Language.EN else folder / language) / f"{self.id}.md"
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for --json."""
+        """Return plain values for JSON."""
         return {
             "id": self.id,
             "title": self.title.as_dict(),
@@ -82,5 +88,5 @@ class Procedure:
 
 
 def shown(path: Path) -> str:
-    """The path as it is typed in the project's directory."""
+    """Format a path for display, relative to the project if it is inside it."""
     return str(path.relative_to(PROJECT) if path.is_relative_to(PROJECT) else path)

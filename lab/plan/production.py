@@ -26,22 +26,28 @@ SEE_EXAMPLE = Text(
 )
 
 
-def _beside_the_description(path: Path, info: ValidationInfo) -> Path:
+def _relative_to_inventory(path: Path, info: ValidationInfo) -> Path:
     return Path(info.context or "", path.expanduser())
 
 
-def _quoted_properly(words: str) -> str:
-    shlex.split(words)
-    return words.strip()
+def _check_quoting(command: str) -> str:
+    shlex.split(command)
+    return command.strip()
 
 
-LocalFile = Annotated[Path, AfterValidator(_beside_the_description)]
-Words = Annotated[str, AfterValidator(_quoted_properly)]
+LocalFile = Annotated[Path, AfterValidator(_relative_to_inventory)]
+Words = Annotated[str, AfterValidator(_check_quoting)]
 
 
 class NightlyJob(Model):
-    """What a nightly job leaves on a server. files, log: paths with wildcards in the last part, of which the newest
-    counts. success: words in the log's last lines. hours: how old both may be."""
+    """The output by which a nightly job is checked.
+
+    Attributes:
+        files: Path of its output. The last part may have wildcards; the newest match counts.
+        log: Path of its log, in the same form.
+        success: Text expected in the log's last lines.
+        hours: Maximum age of the output and the log.
+    """
 
     files: str = Field(pattern="^/")
     log: str = Field("", pattern="^/")
@@ -59,7 +65,7 @@ class DatabaseAccess(Model):
 
 
 class Description(Model):
-    """One server. timeouts: variables of the roles. passwords: a replica's, which has no password files."""
+    """One server of a production inventory. `timeouts` are role variables; only a replica sets `passwords`."""
 
     name: str
     group: str
@@ -93,14 +99,14 @@ class Description(Model):
     base_data: NightlyJob | None = None
 
     def own(self, hand: Hand) -> Hand:
-        """A command of the plan with this server's words and account; `run` is empty where it has no such command."""
-        start = max((start for start in self.commands if _begins(hand.run, start)), key=len, default="")
+        """Adapt a manual command to this server's commands and accounts. `run` is empty if it has no equivalent."""
+        start = max((start for start in self.commands if _has_prefix(hand.run, start)), key=len, default="")
         run, user = self.commands.get(start, hand.run), self.accounts.get(hand.user, hand.user)
-        needs_sudo = run and hand.user == "root" != user and not _begins(run, "sudo")
+        needs_sudo = run and hand.user == "root" != user and not _has_prefix(run, "sudo")
         return replace(hand, run=f"sudo {run}" if needs_sudo else run, user=user)
 
     def password(self, of: str, file: Path | None) -> str:
-        """The password of the `bmc` or the `database`. Raises BadInput if its file is missing or not private."""
+        """Return the password of the `bmc` or the `database`. Raises BadInput if its file is missing or not private."""
         if of in self.passwords:
             return self.passwords[of].get_secret_value()
         if file is None or not file.is_file():
@@ -114,7 +120,7 @@ class Description(Model):
 
 
 def _server_keys(schema: dict[str, Any]) -> None:
-    """A server's values may be spread over three levels, so editors are told the keys, and none is required."""
+    """Add a server's keys to a JSON schema, all optional, since they may be set at three inventory levels."""
     derived = {"name", "group", "timeouts", "passwords"}
     schema["properties"] = {name: {} for name in Description.model_fields if name not in derived}
 
@@ -143,36 +149,36 @@ class InventoryFile(Model):
 
 
 def own_inventory() -> Path | None:
-    """The description in its usual place, if there is one."""
-    place = (chosen_site() or EXAMPLE.parent) / "production"
-    return place if place.is_dir() else None
+    """Return the default folder of the production inventory, or None if it does not exist."""
+    folder = (chosen_site() or EXAMPLE.parent) / "production"
+    return folder if folder.is_dir() else None
 
 
 def read_production(inventory: Path) -> list[Description]:
-    """The servers in a YAML inventory, or in a folder's hosts.yml. Raises BadInput."""
+    """Read the servers from a YAML inventory, or from a folder's hosts.yml. Raises BadInput."""
     path = inventory / "hosts.yml" if inventory.is_dir() else inventory
     hosts = list(_hosts(read_yaml(path, InventoryFile).all))
     if not hosts:
         raise BadInput(Text("The inventory has no servers", "主机清单中没有服务器"), where=str(path), todo=SEE_EXAMPLE)
-    return [_fitting_the_plan(_described(values, path), path) for values in hosts]
+    return [_check_against_plan(_parse_server(values, path), path) for values in hosts]
 
 
-def _hosts(everything: AllGroups) -> Iterator[dict[str, Any]]:
-    for group, node in everything.children.items():
-        for name, own in node.hosts.items():
-            values = {"ansible_host": name, **(everything.vars or {}), **(node.vars or {}), **(own or {})}
+def _hosts(root: AllGroups) -> Iterator[dict[str, Any]]:
+    for group, node in root.children.items():
+        for name, host_vars in node.hosts.items():
+            values = {"ansible_host": name, **(root.vars or {}), **(node.vars or {}), **(host_vars or {})}
             timeouts = {key: values.pop(key) for key in list(values) if key in _timeouts()}
             yield {**values, "name": name, "group": group, "timeouts": timeouts, "passwords": {}}
 
 
-def _described(values: dict[str, Any], path: Path) -> Description:
+def _parse_server(values: dict[str, Any], path: Path) -> Description:
     try:
         return validated(Description, values, context=path.parent)
     except BadInput as error:
         raise BadInput(COLON.join([values["name"], error.what]), where=str(path), todo=SEE_EXAMPLE) from None
 
 
-def _fitting_the_plan(server: Description, path: Path) -> Description:
+def _check_against_plan(server: Description, path: Path) -> Description:
     if plan_groups().get(server.name) != server.group:
         raise BadInput(
             Text("The plan has no server {} in {}", "预案的 {1} 组中没有服务器 {0}").format(server.name, server.group),
@@ -181,7 +187,7 @@ def _fitting_the_plan(server: Description, path: Path) -> Description:
         )
     commands = [hand.run for clause in read_catalogue().clauses.values() for hand in clause.hand]
     for start in server.commands:
-        if not any(_begins(command, start) for command in commands):
+        if not any(_has_prefix(command, start) for command in commands):
             raise BadInput(
                 Text(f"No command of the plan begins with {start!r}", f"预案中没有以 {start!r} 开头的命令"),
                 where=str(path),
@@ -190,13 +196,13 @@ def _fitting_the_plan(server: Description, path: Path) -> Description:
     return server
 
 
-def _begins(command: str, start: str) -> bool:
+def _has_prefix(command: str, start: str) -> bool:
     return f"{command} ".startswith(f"{start} ")
 
 
 @cache
 def plan_groups() -> dict[str, str]:
-    """The plan's name of a server -> its group."""
+    """Return server name -> inventory group for the servers that the plan knows."""
     return {name: host.groups[0] for name, host in read_topology(LabSettings()).hosts.items()}
 
 

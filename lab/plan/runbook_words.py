@@ -1,4 +1,4 @@
-"""The words of a runbook that do not come from the plan, in both languages."""
+"""The fixed texts of a runbook, in both languages."""
 
 from __future__ import annotations
 
@@ -107,7 +107,7 @@ MEASURED = (
 
 
 def in_language(measured: str, language: Language) -> str:
-    """The measured times, which are stored in English, in the reader's language."""
-    for words in MEASURED:
-        measured = measured.replace(words.en, words.in_(language))
+    """Translate a runbook's "Measured times" section, which is stored in English."""
+    for phrase in MEASURED:
+        measured = measured.replace(phrase.en, phrase.in_(language))
     return measured

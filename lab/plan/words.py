@@ -1,4 +1,4 @@
-"""The plan in words, for a terminal."""
+"""Formatting of the plan for a terminal."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ NOT_REHEARSED = Text("not rehearsed yet", "尚未演练")
 
 
 def list_lines(catalogue: Catalogue, language: Language) -> list[str]:
-    """Every procedure, and below it every clause."""
+    """Format a list of all procedures and their clauses."""
     lines: list[str] = []
     for procedure in catalogue.procedures.values():
         lines += [*([""] if lines else []), _heading(procedure, language)]
@@ -37,7 +37,7 @@ def list_lines(catalogue: Catalogue, language: Language) -> list[str]:
 
 
 def clause_lines(catalogue: Catalogue, clause: Clause, language: Language) -> list[str]:
-    """One clause with all that is known of it."""
+    """Format one clause with its kind, level, role and checkers."""
     who = catalogue.roles[clause.who].in_(language)
     checkers = ", ".join(catalogue.procedures[clause.procedure].checks.get(clause.id, ()))
     return [
@@ -48,7 +48,7 @@ def clause_lines(catalogue: Catalogue, clause: Clause, language: Language) -> li
 
 
 def procedure_lines(catalogue: Catalogue, procedure: Procedure, labels: Sequence[str], language: Language) -> list[str]:
-    """One procedure: its clauses, who does them, and the labels of its rehearsals."""
+    """Format one procedure with its clauses, their roles, and the labels of its rehearsals."""
     lines = [_heading(procedure, language)]
     for clause in procedure.clauses:
         who = catalogue.roles[clause.who].in_(language)

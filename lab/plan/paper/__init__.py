@@ -1,1 +1,1 @@
-"""The departments' paper procedures (plan 3.3.1 A–H and 4.2): packs to print, and the rules of paper as checks."""
+"""Printable PDFs, such as the departments' role cards and paper forms (plan 3.3.1 A–H and 4.2)."""

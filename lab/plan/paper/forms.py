@@ -13,8 +13,13 @@ MOST_HOURS = 72
 
 @dataclass(frozen=True)
 class Grid:
-    """The body of a half-page form. columns: heading and relative width; lines: how many are left to fill in; closing:
-    fields below them; note: small print."""
+    """The table on a half-page paper form.
+
+    Attributes:
+        columns: Heading -> relative width.
+        lines: The number of blank rows.
+        closing: The fields below the table, which `note` follows in small print.
+    """
 
     columns: Mapping[Text, int]
     lines: int
@@ -24,8 +29,7 @@ class Grid:
 
 @dataclass(frozen=True)
 class PaperForm:
-    """A kind of form. prefix: of its numbers, unique. fields: what is filled in by hand. per_hour: used in a busy
-    hour."""
+    """A kind of paper form, with a unique `prefix` for its serial numbers. A busy hour uses `per_hour` copies."""
 
     prefix: str
     title: Text
@@ -35,7 +39,7 @@ class PaperForm:
 
     @property
     def per_page(self) -> int:
-        """How many fit on A4."""
+        """The number of forms on an A4 page."""
         return 2 if self.grid else 4
 
 
@@ -43,17 +47,18 @@ Forms = Mapping[str, Sequence[PaperForm]]  # department -> what it fills in
 
 
 def numbers(form: PaperForm, department: str, hours: int, first: int = 1, *, forms: Forms) -> list[str]:
-    """Pre-assigned numbers for so many hours: form, department, number; no two forms of the hospital have the same one.
-    Raises BadInput for hours or a start out of range."""
+    """Return unique serial numbers for enough forms to last `hours`. Raises BadInput for values out of range."""
     if not 1 <= hours <= MOST_HOURS or first < 1:
-        what = Text("A pack cannot be for {} hours from number {}", "无法生成 {} 小时、从 {} 号起的手工单").format(
+        message = Text("A pack cannot be for {} hours from number {}", "无法生成 {} 小时、从 {} 号起的手工单").format(
             hours, first
         )
         raise BadInput(
-            what,
+            message,
             todo=Text("Use 1 to {} hours, from number 1 or later", "小时数须为 1 至 {}，起始号至少为 1").format(
                 MOST_HOURS
             ),
         )
-    place = list(forms).index(department) + 1
-    return [f"{form.prefix}{place:02d}{number:06d}" for number in range(first, first + form.per_hour * hours)]
+    department_number = list(forms).index(department) + 1
+    return [
+        f"{form.prefix}{department_number:02d}{number:06d}" for number in range(first, first + form.per_hour * hours)
+    ]

@@ -1,5 +1,4 @@
-"""A department's pack as one PDF: the role card with its steps from the plan, then its forms with number and
-barcode."""
+"""A department's paper pack as one PDF: its role card, then its numbered forms with barcodes."""
 
 from __future__ import annotations
 
@@ -39,21 +38,21 @@ ROLE_CARD, STEPS = (
 
 @dataclass(frozen=True)
 class PaperPlugin(Plugin):
-    """What the packs must know of the plan's roles. shared_role: department -> another role whose duties it has."""
+    """A site's roles for the paper packs. `shared_role` maps a department to another role whose duties it has."""
 
     module = "paper"
     shared_role: Mapping[str, str]
 
 
 def duties(catalogue: Catalogue, department: str, forms: Forms) -> list[Clause]:
-    """The steps and duties of a department while the desktop system is on, in the plan's order. Raises BadInput."""
+    """Return a department's steps and duties under the desktop emergency system, in order. Raises BadInput."""
     if department not in forms:
         todo = Text("Use one of {}", "可选：{}").format(", ".join(forms))
         raise BadInput(Text("No paper pack for {!r}", "没有 {!r} 的手工单").format(department), todo=todo)
-    wanted = {department, load_plugin(PaperPlugin).shared_role.get(department, department)}
+    roles = {department, load_plugin(PaperPlugin).shared_role.get(department, department)}
     kinds = (Kind.STEP, Kind.DUTY)
     clauses = [clause for name in PROCEDURES for clause in catalogue.procedure(name).clauses]
-    return [clause for clause in clauses if clause.who in wanted and clause.kind in kinds and not clause.struck]
+    return [clause for clause in clauses if clause.who in roles and clause.kind in kinds and not clause.struck]
 
 
 def pack_pdf(
@@ -66,42 +65,44 @@ def pack_pdf(
     *,
     forms: Forms,
 ) -> bytes:
-    """The pack, A4, enough for so many hours. first: number of the first form. forms: of the whole hospital. Raises
-    BadInput."""
-    own = duties(catalogue, department, forms)
+    """Render a department's A4 pack, with enough forms for `hours`, numbered from `first`. Raises BadInput.
+
+    `forms` must hold the forms of all departments.
+    """
+    clauses = duties(catalogue, department, forms)
     stream, face = io.BytesIO(), typeface(font)
     canvas = Canvas(stream, pagesize=A4, invariant=True, pageCompression=1)
     canvas.setTitle(f"{catalogue.roles[department].in_(language)}")
-    _role_card(canvas, face, catalogue, department, own, language)
-    given = [numbers(form, department, hours, first, forms=forms) for form in forms[department]]
-    canvas.setSubject(" ".join(f"{one[0]}-{one[-1]}" for one in given))
-    for form, own_numbers in zip(forms[department], given, strict=True):
-        _forms(canvas, face, form, own_numbers, language)
+    _draw_role_card(canvas, face, catalogue, department, clauses, language)
+    serials_by_form = [numbers(form, department, hours, first, forms=forms) for form in forms[department]]
+    canvas.setSubject(" ".join(f"{batch[0]}-{batch[-1]}" for batch in serials_by_form))
+    for form, serials in zip(forms[department], serials_by_form, strict=True):
+        _draw_forms(canvas, face, form, serials, language)
     canvas.save()
     return stream.getvalue()
 
 
 def numbers_in(pdf: bytes) -> dict[str, list[str]]:
-    """A pack's forms by their prefix, as its properties have them; none for another file."""
+    """Read form prefix -> serial numbers from a pack's PDF metadata; empty for any other file."""
     subject = SUBJECT.search(pdf)
     ranges = RANGE.findall(subject[1].decode("latin-1")) if subject else []
     return {
-        place[0]: [f"{place}{number:06d}" for number in range(int(first), int(last) + 1)]
-        for place, first, last in ranges
+        prefix[0]: [f"{prefix}{number:06d}" for number in range(int(first), int(last) + 1)]
+        for prefix, first, last in ranges
     }
 
 
-def _role_card(
-    canvas: Canvas, face: str, catalogue: Catalogue, department: str, own: Sequence[Clause], language: Language
+def _draw_role_card(
+    canvas: Canvas, face: str, catalogue: Catalogue, department: str, clauses: Sequence[Clause], language: Language
 ) -> None:
-    """As many pages as the steps need; no step is parted."""
+    """Draw a department's steps as a checklist, without splitting a step across pages."""
     y = 0.0
-    for clause in own:
+    for clause in clauses:
         lines = simpleSplit(clause.text.in_(language), face, 16, 150 * mm)
         if y - (len(lines) + 1) * LINE < BOTTOM:
             if y:
                 canvas.showPage()
-            y = _heading(canvas, face, catalogue, department, language)
+            y = _draw_heading(canvas, face, catalogue, department, language)
         canvas.rect(20 * mm, y - 1 * mm, 5 * mm, 5 * mm)
         canvas.setFont(face, 16)
         for line in lines:
@@ -113,8 +114,8 @@ def _role_card(
     canvas.showPage()
 
 
-def _heading(canvas: Canvas, face: str, catalogue: Catalogue, department: str, language: Language) -> float:
-    """Whose card it is; where the first step goes."""
+def _draw_heading(canvas: Canvas, face: str, catalogue: Catalogue, department: str, language: Language) -> float:
+    """Draw a role card's heading, and return the y position of the first step."""
     canvas.setFont(face, 26)
     canvas.drawString(20 * mm, 265 * mm, f"{ROLE_CARD.in_(language)}: {catalogue.roles[department].in_(language)}")
     canvas.setFont(face, 13)
@@ -124,23 +125,23 @@ def _heading(canvas: Canvas, face: str, catalogue: Catalogue, department: str, l
     return 240 * mm
 
 
-def _forms(canvas: Canvas, face: str, form: PaperForm, given: Sequence[str], language: Language) -> None:
+def _draw_forms(canvas: Canvas, face: str, form: PaperForm, serials: Sequence[str], language: Language) -> None:
     hospital = hospital_name() or (Text("__________ Hospital", "__________医院") if form.grid else "")
     title, height = local(hospital + " " + form.title, language).strip(), HEIGHT / form.per_page
-    for position, number in enumerate(given):
+    for position, number in enumerate(serials):
         slot = position % form.per_page
         if position and not slot:
             canvas.showPage()
         top = 289 * mm - slot * height
-        _frame(canvas, face, title, number, top, height)
-        below = _fields(canvas, form.fields, IN_A_ROW if form.grid else 1, top - 23 * mm, language)
+        _draw_frame(canvas, face, title, number, top, height)
+        below = _draw_fields(canvas, form.fields, IN_A_ROW if form.grid else 1, top - 23 * mm, language)
         if form.grid:
-            _grid(canvas, form.grid, below + 3 * mm, top - height + 6 * mm, language)
-    if given:
+            _draw_grid(canvas, form.grid, below + 3 * mm, top - height + 6 * mm, language)
+    if serials:
         canvas.showPage()
 
 
-def _frame(canvas: Canvas, face: str, title: str, number: str, top: float, height: float) -> None:
+def _draw_frame(canvas: Canvas, face: str, title: str, number: str, top: float, height: float) -> None:
     canvas.setLineWidth(0.5)
     canvas.rect(15 * mm, top - height + 3 * mm, 180 * mm, height - 5 * mm)
     canvas.setFont(face, min(14, 120 * mm / canvas.stringWidth(title, face, 1)))
@@ -151,24 +152,24 @@ def _frame(canvas: Canvas, face: str, title: str, number: str, top: float, heigh
     canvas.drawRightString(189 * mm, top - 16 * mm, number)
 
 
-def _fields(canvas: Canvas, fields: Sequence[Text], in_a_row: int, y: float, language: Language) -> float:
-    """Labels with a line to write on; those of the last row share its width. Where the next row would be."""
-    for row in (fields[first : first + in_a_row] for first in range(0, len(fields), in_a_row)):
-        for place, label in enumerate(field.in_(language) for field in row):
-            x = LEFT + place * WIDTH / len(row)
+def _draw_fields(canvas: Canvas, fields: Sequence[Text], per_row: int, y: float, language: Language) -> float:
+    """Draw rows of labels with lines to write on, and return the y position of the next row."""
+    for row in (fields[first : first + per_row] for first in range(0, len(fields), per_row)):
+        for column, label in enumerate(field.in_(language) for field in row):
+            x = LEFT + column * WIDTH / len(row)
             canvas.drawString(x, y, label)
             canvas.line(x + canvas.stringWidth(label) + mm, y - mm, x + WIDTH / len(row) - 2 * mm, y - mm)
         y -= 7.5 * mm
     return y
 
 
-def _grid(canvas: Canvas, grid: Grid, top: float, bottom: float, language: Language) -> None:
+def _draw_grid(canvas: Canvas, grid: Grid, top: float, bottom: float, language: Language) -> None:
     closing = bottom + ceil(len(grid.closing) / IN_A_ROW) * 7.5 * mm
     xs = [LEFT + WIDTH * share / sum(grid.columns.values()) for share in accumulate(grid.columns.values(), initial=0)]
     first, last = top - 6 * mm, closing + 7 * mm
     canvas.grid(xs, [top, *(first - (first - last) * line / grid.lines for line in range(grid.lines + 1))])
     for x, heading in zip(xs, grid.columns, strict=False):
         canvas.drawString(x + mm, first + 1.7 * mm, heading.in_(language))
-    _fields(canvas, grid.closing, IN_A_ROW, closing, language)
+    _draw_fields(canvas, grid.closing, IN_A_ROW, closing, language)
     canvas.setFontSize(8)
     canvas.drawString(LEFT, bottom, grid.note.in_(language))

@@ -41,7 +41,7 @@ class Sheet:
         self._story.append(self._paragraph(text, size, **style))
 
     def command(self, text: str) -> None:
-        """Add a line to be typed."""
+        """Add a command line to the document."""
         face = "Courier" if text.isascii() else typeface()
         self._story.append(self._paragraph(text, 8, fontName=face, leftIndent=24, firstLineIndent=-12))
 
@@ -118,19 +118,19 @@ class Sheet:
         lines = local(text, self.language).split("\n")
         return [self._paragraph(line, 8.5) for line in lines] if text else [platypus.Spacer(1, blank * mm)]
 
-    def _paragraph(self, text: str, size: float, **more: object) -> Paragraph:
+    def _paragraph(self, text: str, size: float, **overrides: object) -> Paragraph:
         """Choose the font and line breaking. Chinese breaks anywhere, and its punctuation may hang into the margin."""
-        words = local(text, self.language)
-        chinese = max(words, default="") > "\u3000"
-        latin = "Courier" if words.startswith("SHA256:") else "Helvetica"  # in which I and l would look alike
-        font = latin if len(words.encode("cp1252", "ignore")) == len(words) else typeface()
+        content = local(text, self.language)
+        chinese = max(content, default="") > "\u3000"
+        latin = "Courier" if content.startswith("SHA256:") else "Helvetica"  # in which I and l would look alike
+        font = latin if len(content.encode("cp1252", "ignore")) == len(content) else typeface()
         style = ParagraphStyle("", fontName=font, fontSize=size, leading=size * 1.25)
-        vars(style).update(more, wordWrap="CJK" if chinese else None, rightIndent=2 * chinese)
-        return Paragraph(escape(words).replace("\n", "<br/>"), style)
+        vars(style).update(overrides, wordWrap="CJK" if chinese else None, rightIndent=2 * chinese)
+        return Paragraph(escape(content).replace("\n", "<br/>"), style)
 
 
 def markdown_pdf(text: str, language: Language) -> bytes:
-    """The Markdown of a runbook: headings, paragraphs, lists, tables and blocks of commands, parted by empty lines."""
+    """Render a runbook's Markdown as a PDF. Blocks must be separated by empty lines."""
     sheet = Sheet(text.partition("\n")[0].lstrip("# "), language)
     for block in text.strip().split("\n\n"):
         lines, marks = block.splitlines(), block.partition(" ")[0]
