@@ -1,4 +1,4 @@
-"""When a procedure stops half-way: says which steps are done, which are not, and which command continues it."""
+"""An Ansible callback that lists the finished steps of a stopped procedure, and the command to continue it."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ ALWAYS = "always"
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]
-    """Follows the plays of one run."""
+    """A callback that tracks which steps of a procedure have started."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "notification"
@@ -32,52 +32,55 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     def __init__(self) -> None:
         super().__init__()
         self._steps: list[Any] = []
-        self._begun = 0  # how many of the steps
-        self._under_way = False  # a run that the guard refuses never is, and cannot be continued
+        self._started_steps = 0
+        self._unfinished = False  # stays False if the guard refuses the run, which cannot be continued
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
-        """Which steps were asked for. The end is told at the program's exit, since nothing else follows a Ctrl-C."""
-        wanted, passed_over = set(CLIARGS["tags"]), set(CLIARGS["skip_tags"])
+        """Record the selected steps, and register the summary with `atexit`, since no callback runs after Ctrl-C."""
+        wanted, skipped = set(CLIARGS["tags"]), set(CLIARGS["skip_tags"])
         plays = [play for play in playbook.get_plays() if play.tags and ALWAYS not in play.tags]
-        self._steps = [p for p in plays if wanted & {"all", *p.tags} and not passed_over & set(p.tags)]
+        self._steps = [p for p in plays if wanted & {"all", *p.tags} and not skipped & set(p.tags)]
         if self._steps:
-            atexit.register(self._tell, os.getpid())
+            atexit.register(self._print_summary, os.getpid())
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         names = [step.name for step in self._steps]
         if play.name in names:
-            self._begun = names.index(play.name) + 1
+            self._started_steps = names.index(play.name) + 1
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        self._under_way = True
+        self._unfinished = True
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        self._under_way = bool(stats.failures or stats.dark)
+        self._unfinished = bool(stats.failures or stats.dark)
 
-    def _tell(self, process: int) -> None:
-        if not self._under_way or os.getpid() != process:  # a worker's exit is not the end
+    def _print_summary(self, main_pid: int) -> None:
+        if not self._unfinished or os.getpid() != main_pid:  # a worker's exit is not the end
             return
-        done, left = self._steps[: max(self._begun - 1, 0)], self._steps[max(self._begun - 1, 0) :]
+        finished, remaining = (
+            self._steps[: max(self._started_steps - 1, 0)],
+            self._steps[max(self._started_steps - 1, 0) :],
+        )
         lines = ["", "The procedure stopped before its first step; nothing was changed."]
-        if self._begun:
+        if self._started_steps:
             lines = ["", "The procedure stopped half-way."]
-            lines += [f"  done       {step.name}" for step in done]
-            lines += [f"  unfinished {left[0].name}", *(f"  to do      {step.name}" for step in left[1:])]
-        lines += ["When the cause is fixed, continue with:", f"  {self._command(left)}"]
+            lines += [f"  done       {step.name}" for step in finished]
+            lines += [f"  unfinished {remaining[0].name}", *(f"  to do      {step.name}" for step in remaining[1:])]
+        lines += ["When the cause is fixed, continue with:", f"  {self._command(remaining)}"]
         self._display.display("\n".join(lines))
 
-    def _command(self, left: list[Any]) -> str:
-        """What was typed, with the steps that are left."""
-        words = [os.path.basename(sys.argv[0]), *_without_tags(sys.argv[1:])]
-        tags = ",".join(dict.fromkeys(step.tags[0] for step in left))
-        complete = len(left) == len(self._steps) and "all" in CLIARGS["tags"]
-        return shlex.join(words if complete else [*words, "--tags", tags])
+    def _command(self, remaining: list[Any]) -> str:
+        """Return the original command line, limited to the remaining steps."""
+        arguments = [os.path.basename(sys.argv[0]), *_without_tags(sys.argv[1:])]
+        tags = ",".join(dict.fromkeys(step.tags[0] for step in remaining))
+        complete = len(remaining) == len(self._steps) and "all" in CLIARGS["tags"]
+        return shlex.join(arguments if complete else [*arguments, "--tags", tags])
 
 
-def _without_tags(words: list[str]) -> list[str]:
+def _without_tags(arguments: list[str]) -> list[str]:
     kept, skip = [], False
-    for word in words:
-        if not skip and word not in ("-t", "--tags") and not word.startswith("--tags="):
-            kept.append(word)
-        skip = not skip and word in ("-t", "--tags")
+    for argument in arguments:
+        if not skip and argument not in ("-t", "--tags") and not argument.startswith("--tags="):
+            kept.append(argument)
+        skip = not skip and argument in ("-t", "--tags")
     return kept

@@ -19,7 +19,7 @@ except (ImportError, AttributeError):  # Ansible would turn an ordinary exceptio
 
 
 class VarsModule(BaseVarsPlugin):  # type: ignore[misc]
-    """Provides no variables."""
+    """An empty vars plugin, which exists so that Ansible imports this file."""
 
     is_stateless = True
 
