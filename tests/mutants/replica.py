@@ -53,7 +53,7 @@ def without_fencing(lab: Lab) -> None:
 def without_mirroring(lab: Lab) -> None:
     """Only the first disk is written, and every write is acknowledged; both count as in sync."""
     for host in lab.topology.group("controllers"):
-        lab.exec(host.name, ["sed", "-i", "s/takers = .*/takers = self.members[:1]/", MIRROR])
+        lab.exec(host.name, ["sed", "-i", "s/writable = .*/writable = self.members[:1]/", MIRROR])
         lab.exec(host.name, ["systemctl", "restart", "disk-array"])
     wait_until(lambda: console_status(lab.topology).health == HEALTHY, 30, "the array to say that it is healthy")
 

@@ -1,9 +1,11 @@
-"""`python -m lab.services.array disk|controller|host SETTINGS` serves; `… ask ADDRESS,… OPERATION [NAME=VALUE…]`
-manages; `… format IMAGE FOLDER…` makes disks with the image's content.
+"""The disk array's command line: `python -m lab.services.array COMMAND`.
 
-A database server's Python may be 3.9: what only the array's own servers need is imported where it is needed.
+disk|controller|host SETTINGS            run a service
+ask ADDRESS,… OPERATION [NAME=VALUE…]    send a management request
+format IMAGE FOLDER…                     create disks with the image's content
 
 Exit status: 0 done; 1 refused or failed, with one line; 2 wrong usage or settings.
+Modules that only the array's servers need are imported late, because a database server may have Python 3.9.
 """
 
 from __future__ import annotations
@@ -34,15 +36,15 @@ from lab.services.array.settings import (
 from lab.services.array.systemd import notify
 from lab.services.array.wire import ArrayError, Service, listen
 
-REPORT_EVERY = 0.5
-PATIENCE = 30.0  # seconds until the first path
+REPORT_INTERVAL_S = 0.5
+FIRST_PATH_TIMEOUT_S = 30.0
 
 
-async def _serve(service: Service, addresses: tuple[tuple[str, int], ...], *more: Coroutine[Any, Any, None]) -> None:
-    for one in addresses:
-        await listen(service, one)
+async def _serve(service: Service, addresses: tuple[tuple[str, int], ...], *tasks: Coroutine[Any, Any, None]) -> None:
+    for endpoint in addresses:
+        await listen(service, endpoint)
     notify("READY=1")
-    await asyncio.gather(*more, asyncio.Event().wait())
+    await asyncio.gather(*tasks, asyncio.Event().wait())
 
 
 def _disk(path: Path) -> Coroutine[Any, Any, None]:
@@ -65,38 +67,38 @@ def _controller(path: Path) -> Coroutine[Any, Any, None]:
 
 async def _host(path: Path) -> None:
     settings = host_settings(read_document(path))
-    multipath, gone = Multipath(settings), asyncio.Event()
-    watching = asyncio.ensure_future(multipath.run())
+    multipath, unmounted = Multipath(settings), asyncio.Event()
+    monitor = asyncio.ensure_future(multipath.run())
     try:
-        await asyncio.wait_for(multipath.ready.wait(), PATIENCE)
+        await asyncio.wait_for(multipath.ready.wait(), FIRST_PATH_TIMEOUT_S)
     except asyncio.TimeoutError:  # noqa: UP041  the same from 3.11 on
         raise ArrayError.unreachable("no path leads to the controller that owns the array") from None
     if multipath.fenced:
         raise ArrayError.unreachable(multipath.fenced)
-    LunFile(multipath, settings.device, gone.set).mount()
+    LunFile(multipath, settings.device, unmounted.set).mount()
     loop_device, _keeper = await hold(settings.device)
     _report(settings, multipath, loop_device)
     notify("READY=1")
-    while not gone.is_set():
+    while not unmounted.is_set():
         _report(settings, multipath, loop_device)
         with contextlib.suppress(asyncio.TimeoutError):
-            await asyncio.wait_for(gone.wait(), REPORT_EVERY)
-    watching.cancel()
+            await asyncio.wait_for(unmounted.wait(), REPORT_INTERVAL_S)
+    monitor.cancel()
 
 
 def _report(settings: HostSettings, multipath: Multipath, loop_device: str) -> None:
-    beside = settings.report.with_suffix(".new")
-    beside.write_text(json.dumps({**multipath.report(), "loop": loop_device}))
-    beside.replace(settings.report)
+    temporary = settings.report.with_suffix(".new")
+    temporary.write_text(json.dumps({**multipath.report(), "loop": loop_device}))
+    temporary.replace(settings.report)
 
 
-async def _ask(words: list[str]) -> None:
-    addresses = tuple(map(address, words[0].split(",")))
-    if words[1] == "status":
+async def _manage(arguments: list[str]) -> None:
+    addresses = tuple(map(address, arguments[0].split(",")))
+    if arguments[1] == "status":
         print(json.dumps(await every_status(addresses)))
         return
-    values = dict(word.split("=", 1) for word in words[2:])
-    print(json.dumps(await ask_owner(addresses, {"op": words[1], **values})))
+    values = dict(argument.split("=", 1) for argument in arguments[2:])
+    print(json.dumps(await ask_owner(addresses, {"op": arguments[1], **values})))
 
 
 SERVERS: dict[str, Callable[[Path], Coroutine[Any, Any, None]]] = {
@@ -106,18 +108,18 @@ SERVERS: dict[str, Callable[[Path], Coroutine[Any, Any, None]]] = {
 }
 
 
-def main(words: list[str]) -> int:
-    """The command line."""
+def main(arguments: list[str]) -> int:
+    """Run the command line, and return the exit status."""
     try:
-        if words[:1] == ["ask"] and len(words) >= 3:
-            asyncio.run(_ask(words[1:]))
-        elif words[:1] == ["format"] and len(words) >= 3:
+        if arguments[:1] == ["ask"] and len(arguments) >= 3:
+            asyncio.run(_manage(arguments[1:]))
+        elif arguments[:1] == ["format"] and len(arguments) >= 3:
             from lab.services.array.disk_format import format_disks
 
-            format_disks(Path(words[1]), [Path(word) for word in words[2:]])
-        elif len(words) == 2 and words[0] in SERVERS:
+            format_disks(Path(arguments[1]), [Path(argument) for argument in arguments[2:]])
+        elif len(arguments) == 2 and arguments[0] in SERVERS:
             signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-            asyncio.run(SERVERS[words[0]](Path(words[1])))
+            asyncio.run(SERVERS[arguments[0]](Path(arguments[1])))
         else:
             print(__doc__, file=sys.stderr)
             return 2

@@ -1,4 +1,4 @@
-"""Becoming the owner of the array: fence every disk with the next epoch, then read who is current."""
+"""Assembly of the mirror by a new owner: fence every disk with the next epoch, then read which disks are in sync."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from lab.services.array.mirror import MirrorMember
 from lab.services.array.settings import ControllerSettings
 from lab.services.array.wire import ArrayError, Code, Command, Link, answer_of, connect
 
-SECONDS = 3.0
+DISK_TIMEOUT_S = 3.0
 
 
 @dataclass(frozen=True)
 class Remembered:
-    """What a controller knows by itself, so that it does not believe a disk that was away. All 0: nothing."""
+    """The newest metadata version that a controller has seen, for detecting stale disks. Zeros if it has seen none."""
 
     generation: int = 0
     epoch: int = 0
@@ -30,12 +30,17 @@ class Incomplete(ArrayError):
 
 
 async def assemble(settings: ControllerSettings, remembered: Remembered, *, degraded: bool = True) -> KeptMirror:
-    """The mirror under a new epoch. degraded: also without a disk that should be in sync. Raises ArrayError where no
-    disk answers, none of them is current, or blank disks stand where an array is known; links are closed then."""
+    """Take ownership of the disks with a new epoch, and return the mirror.
+
+    With `degraded`, continue without a disk that should be in sync.
+
+    Raises:
+        ArrayError: No in-sync disk answers, or the disks of a known array are blank. All links are then closed.
+    """
     members = [MirrorMember(slot, address) for slot, address in enumerate(settings.disks)]
     try:
-        await asyncio.gather(*(_find(member) for member in members))
-        return await _take(settings, members, remembered, degraded)
+        await asyncio.gather(*(_connect_disk(member) for member in members))
+        return await _take_ownership(settings, members, remembered, degraded)
     except BaseException:
         for member in members:
             if member.link is not None:
@@ -43,24 +48,24 @@ async def assemble(settings: ControllerSettings, remembered: Remembered, *, degr
         raise
 
 
-async def _find(member: MirrorMember) -> None:
+async def _connect_disk(member: MirrorMember) -> None:
     try:
         member.link = await connect(member.address)
         disk = await member.link.ask(Command.LOGIN, {})
     except ArrayError as error:
-        _leave(member, str(error))
+        _mark_failed(member, str(error))
     else:
         member.serial, member.started = str(disk["serial"]), str(disk["started"])
-        member.rebuilt_to = int(disk["epoch"])  # for a moment
+        member.rebuilt_to = int(disk["epoch"])  # holds the epoch until the member states are restored
 
 
-def _leave(member: MirrorMember, why: str) -> None:
+def _mark_failed(member: MirrorMember, reason: str) -> None:
     if member.link is not None:
         member.link.close()
-    member.link, member.state, member.why = None, State.FAILED, why
+    member.link, member.state, member.why = None, State.FAILED, reason
 
 
-async def _take(
+async def _take_ownership(
     settings: ControllerSettings, members: list[MirrorMember], remembered: Remembered, degraded: bool
 ) -> KeptMirror:
     present = [member for member in members if member.link is not None]
@@ -68,43 +73,45 @@ async def _take(
         raise ArrayError(Code.IO, "no disk answers")
     epoch = max([remembered.epoch, *(member.rebuilt_to for member in present)]) + 1
     for member in present:
-        await _ask(member, {"epoch": epoch, "controller": settings.name})
+        await _log_in(member, {"epoch": epoch, "controller": settings.name})
     blocks = {member.slot: await _read(member, COPIES[0], len(COPIES) * BLOCK) for member in present}
     state = newest(block[at : at + BLOCK] for block in blocks.values() for at in range(0, len(block), BLOCK))
     if state is None:
-        state = _new(members, present, remembered)
+        state = _initial_state(members, present, remembered)
     if state.generation < remembered.generation:
         raise ArrayError(
             Code.IO,
             f"only stale disks answer: generation {state.generation}, the newest known is {remembered.generation}",
         )
-    _place(members, state)
-    for member, known in zip(members, state.members, strict=True):
-        if not degraded and member.link is None and known.state is State.IN_SYNC:
+    _restore_member_states(members, state)
+    for member, recorded in zip(members, state.members, strict=True):
+        if not degraded and member.link is None and recorded.state is State.IN_SYNC:
             raise Incomplete(Code.IO, f"the disk in slot {member.slot} does not answer yet")
     if not any(member.state is State.IN_SYNC for member in members):
         raise ArrayError(Code.IO, "no disk that is in sync answers")
-    return await _opened(settings, members, state, epoch)
+    return await _open_mirror(settings, members, state, epoch)
 
 
-def _new(members: list[MirrorMember], present: list[MirrorMember], remembered: Remembered) -> ArrayState:
+def _initial_state(members: list[MirrorMember], present: list[MirrorMember], remembered: Remembered) -> ArrayState:
     if remembered.generation or len(present) < len(members):
         raise ArrayError(Code.IO, "the disks are blank, although an array is on record or a disk does not answer")
     states = tuple(MemberState(member.serial, State.IN_SYNC) for member in members)
     return ArrayState(secrets.token_hex(8), 0, 0, states)
 
 
-def _place(members: list[MirrorMember], state: ArrayState) -> None:
-    """Each slot as the record has it; another disk in the slot, or none, is a failed one."""
-    for member, known in zip(members, state.members, strict=True):
-        if member.link is not None and member.serial == known.serial and known.state is not State.FAILED:
-            member.state, member.rebuilt_to = known.state, known.rebuilt_to
+def _restore_member_states(members: list[MirrorMember], state: ArrayState) -> None:
+    """Set each slot's state from the metadata. A missing or different disk counts as failed."""
+    for member, recorded in zip(members, state.members, strict=True):
+        if member.link is not None and member.serial == recorded.serial and recorded.state is not State.FAILED:
+            member.state, member.rebuilt_to = recorded.state, recorded.rebuilt_to
         else:
-            _leave(member, member.why or ("failed before" if member.serial == known.serial else "another disk"))
-            member.serial, member.rebuilt_to = known.serial, 0
+            _mark_failed(
+                member, member.why or ("failed before" if member.serial == recorded.serial else "another disk")
+            )
+            member.serial, member.rebuilt_to = recorded.serial, 0
 
 
-async def _opened(
+async def _open_mirror(
     settings: ControllerSettings, members: list[MirrorMember], state: ArrayState, epoch: int
 ) -> KeptMirror:
     intent = Intent(settings.size)
@@ -115,12 +122,12 @@ async def _opened(
     return mirror
 
 
-async def _ask(member: MirrorMember, identity: dict[str, object]) -> None:
-    await _link(member).ask(Command.LOGIN, identity, SECONDS)
+async def _log_in(member: MirrorMember, identity: dict[str, object]) -> None:
+    await _link(member).ask(Command.LOGIN, identity, DISK_TIMEOUT_S)
 
 
 async def _read(member: MirrorMember, offset: int, length: int) -> bytes:
-    return await answer_of(_link(member).request(Command.READ, offset, length), SECONDS)
+    return await answer_of(_link(member).request(Command.READ, offset, length), DISK_TIMEOUT_S)
 
 
 def _link(member: MirrorMember) -> Link:

@@ -1,9 +1,9 @@
-"""What one disk holds: its blocks, a checksum for each, and who may write.
+"""The storage of one disk: its blocks, their checksums, and which controller may write.
 
-Every 4 KiB block has two checksums, of what is written now and of what was there before, so that a disk that dies
-between checksum and data reads as sound either way. Data that match neither are corrupt, and the disk says so.
+Each 4 KiB block has checksums of its new and its previous content, so it stays valid after a crash between writing the
+checksum and the data. A block that matches neither is reported as corrupt.
 
-What is written stays in memory until it is flushed, as in a disk's own cache: a power loss takes it.
+Writes stay in memory until they are flushed, as in a real disk's cache, so a power failure loses them.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from lab.services.array.wire import ArrayError, Code
 BLOCK = 4096
 ZEROS = zlib.crc32(bytes(BLOCK))  # stored sums are relative to it: a block never written has the sum 0
 SUMS = 8  # bytes: two CRC-32
-CACHE = 4096  # blocks; a disk that has more in its memory puts them on the medium unasked
+CACHE = 4096  # blocks; a fuller cache is written out without a flush
 
 
 @dataclass(frozen=True)
@@ -38,15 +38,15 @@ class Platters:
     """One disk's files in a folder. size: bytes, whole blocks."""
 
     def __init__(self, folder: Path, size: int) -> None:
-        """Open the disk of this folder; a blank one where there is none. Raises OSError, ValueError."""
+        """Open the disk in this folder, or create a blank one. Raises OSError, ValueError."""
         if size % BLOCK or size <= 0:
             raise ValueError(f"a disk consists of blocks of {BLOCK} bytes, which {size} bytes are not")
         folder.mkdir(parents=True, exist_ok=True)
         folder.chmod(0o700)  # a volume comes with a mode of its own
         self.size = size
         self._label = folder / "disk.json"
-        self._data = _opened(folder / "platters", size)
-        self._sums_file = _opened(folder / "checksums", size // BLOCK * SUMS)
+        self._data = _open_with_size(folder / "platters", size)
+        self._sums_file = _open_with_size(folder / "checksums", size // BLOCK * SUMS)
         self._map = mmap.mmap(self._sums_file, size // BLOCK * SUMS)
         self._sums = memoryview(self._map).cast("I")
         self._cache: dict[int, bytes] = {}  # number of a block -> what is not on the medium yet
@@ -61,27 +61,30 @@ class Platters:
             return identity
 
     def _write_identity(self, identity: DiskIdentity) -> None:
-        beside = self._label.with_suffix(".new")
-        with beside.open("w") as file:
+        temporary = self._label.with_suffix(".new")
+        with temporary.open("w") as file:
             json.dump(asdict(identity), file)
             file.flush()
             os.fsync(file.fileno())
-        beside.replace(self._label)
+        temporary.replace(self._label)
         self.identity = identity
 
     def grant(self, epoch: int, controller: str) -> bool:
-        """Let the controller write from this epoch on. True: it is a new one, and all others are fenced. Raises
-        ArrayError (FENCED) for an epoch that is not the highest, or is another controller's."""
-        now = self.identity
-        if epoch < now.epoch or (epoch == now.epoch and controller != now.controller):
-            raise ArrayError(Code.FENCED, f"{now.controller} has epoch {now.epoch}")
-        if epoch == now.epoch:
+        """Grant write access to a controller. Return True if the epoch is new, which fences all others.
+
+        Raises:
+            ArrayError: FENCED if the epoch is old or belongs to another controller.
+        """
+        current = self.identity
+        if epoch < current.epoch or (epoch == current.epoch and controller != current.controller):
+            raise ArrayError(Code.FENCED, f"{current.controller} has epoch {current.epoch}")
+        if epoch == current.epoch:
             return False
-        self._write_identity(DiskIdentity(now.serial, epoch, controller))
+        self._write_identity(DiskIdentity(current.serial, epoch, controller))
         return True
 
     def read(self, offset: int, length: int) -> bytes:
-        """Raises ArrayError: CORRUPT where a checksum does not fit, BAD_REQUEST beyond the end or off the blocks."""
+        """Read and verify blocks. Raises ArrayError: CORRUPT for a wrong checksum, BAD_REQUEST for an invalid range."""
         self._check(offset, length)
         data = os.pread(self._data, length, offset)
         blocks = range(offset // BLOCK, (offset + length) // BLOCK)
@@ -102,14 +105,14 @@ class Platters:
         return data
 
     def verify(self, offset: int, length: int) -> int:
-        """The CRC-32 of these bytes, read and checked; a hole is not read. Raises ArrayError as `read` does."""
+        """Verify a range and return its CRC-32, without reading a hole. Raises ArrayError as `read` does."""
         self._check(offset, length)
         if self.data_from(offset) >= offset + length:
             return zlib.crc32(bytes(length))
         return zlib.crc32(self.read(offset, length))
 
     def data_from(self, offset: int) -> int:
-        """Where, at this offset or behind it, something was written; the disk's size where nothing was."""
+        """Return the first offset from this one that holds written data, or the disk's size if there is none."""
         self.destage()
         try:
             return os.lseek(self._data, offset, os.SEEK_DATA)
@@ -117,7 +120,7 @@ class Platters:
             return self.size
 
     def write(self, offset: int, data: bytes) -> None:
-        """Raises ArrayError (BAD_REQUEST), OSError."""
+        """Write whole blocks to the disk's cache. Raises ArrayError (BAD_REQUEST), OSError."""
         self._check(offset, len(data))
         view = memoryview(data)
         for number, begin in enumerate(range(0, len(data), BLOCK), offset // BLOCK):
@@ -126,36 +129,36 @@ class Platters:
             self.destage()
 
     def destage(self) -> None:
-        """Put what is in memory onto the medium; `sync` makes sure that it is there. Raises OSError."""
-        for first, data in _runs(self._cache):
+        """Write the cache to the disk's files; `sync` then makes it durable. Raises OSError."""
+        for first, data in _contiguous_runs(self._cache):
             sums = self._sums
             for number, begin in enumerate(range(0, len(data), BLOCK), first):
                 checksum = zlib.crc32(data[begin : begin + BLOCK]) ^ ZEROS
-                if checksum != sums[2 * number]:  # else it was begun before, and what lies there is the older one's
+                if checksum != sums[2 * number]:  # on a retry, keep the checksum of the old data
                     sums[2 * number + 1], sums[2 * number] = sums[2 * number], checksum
             if os.pwrite(self._data, data, first * BLOCK) != len(data):
                 raise OSError("the disk accepted less than was written")
         self._cache.clear()
 
     def sync(self) -> None:
-        """Everything that was destaged is on the medium; may run beside reads and writes. Raises OSError."""
+        """Make the destaged data durable. This may run in parallel with reads and writes. Raises OSError."""
         os.fdatasync(self._data)
         os.fdatasync(self._sums_file)  # not `mmap.flush`, during which no other thread of Python runs
 
     def flush(self) -> None:
-        """Everything written so far is on the medium. Raises OSError."""
+        """Make all writes so far durable. Raises OSError."""
         self.destage()
         self.sync()
 
     def wipe(self) -> None:
-        """Blank again, with its serial number."""
+        """Erase the disk's data, keeping its serial number."""
         self._cache.clear()
         for file, size in ((self._data, self.size), (self._sums_file, len(self._map))):
             os.ftruncate(file, 0)
             os.ftruncate(file, size)
 
     def close(self) -> None:
-        """Let go of the files, in good order."""
+        """Write out the cache and close the disk's files."""
         self.destage()
         self._sums.release()
         self._map.close()
@@ -167,8 +170,8 @@ class Platters:
             raise ArrayError(Code.BAD_REQUEST, f"{length} bytes at {offset} are not whole blocks of this disk")
 
 
-def _runs(cache: dict[int, bytes]) -> Iterator[tuple[int, bytes]]:
-    """Blocks that lie side by side, together: the first one's number, and their data."""
+def _contiguous_runs(cache: dict[int, bytes]) -> Iterator[tuple[int, bytes]]:
+    """Yield (first block number, data) for each run of adjacent cached blocks."""
     run: list[bytes] = []
     first = 0
     for number in sorted(cache):
@@ -181,7 +184,7 @@ def _runs(cache: dict[int, bytes]) -> Iterator[tuple[int, bytes]]:
         yield first, b"".join(run)
 
 
-def _opened(path: Path, size: int) -> int:
+def _open_with_size(path: Path, size: int) -> int:
     file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     if os.fstat(file).st_size < size:
         os.ftruncate(file, size)

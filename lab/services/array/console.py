@@ -1,4 +1,4 @@
-"""The array's console: what can be asked of its controllers from outside."""
+"""The client for management requests to the array's controllers."""
 
 from __future__ import annotations
 
@@ -9,52 +9,53 @@ from typing import Any
 from lab.services.array.wire import Address, ArrayError, Code, Command, connect
 
 Values = dict[str, Any]
-SECONDS = 10.0
-HOUR = 3600.0  # a scrub reads everything
+TIMEOUT_S = 10.0
+SCRUB_TIMEOUT_S = 3600.0  # a scrub reads everything
 
 
-async def ask_owner(addresses: Sequence[Address], asked: Values) -> Values:
-    """Ask for what the owner alone does; every controller tells its own status, see `owner_status`. Raises ArrayError,
-    the owner's own or that there is none."""
-    last = ArrayError(Code.NOT_OWNER, "no controller answers")
-    for one in addresses:
+async def ask_owner(addresses: Sequence[Address], request: Values) -> Values:
+    """Send a request to the controller that owns the array. Raises ArrayError. For the status, use `owner_status`."""
+    last_error = ArrayError(Code.NOT_OWNER, "no controller answers")
+    for address in addresses:
         try:
-            return await _ask(one, asked, HOUR if asked["op"] == "scrub" else SECONDS)
+            return await _send(address, request, SCRUB_TIMEOUT_S if request["op"] == "scrub" else TIMEOUT_S)
         except ArrayError as error:
             if error.code not in (Code.NOT_OWNER, Code.IO):
                 raise
-            last = error
-    raise last
+            last_error = error
+    raise last_error
 
 
 async def every_status(addresses: Sequence[Address]) -> list[Values]:
-    """The status that each address tells; `unreachable` says why one does not."""
+    """Return the status from each controller address. If one fails, its `unreachable` key has the reason."""
 
-    async def one(address: Address) -> Values:
+    async def fetch_status(address: Address) -> Values:
         try:
-            return {"address": address[0], **await _ask(address, {"op": "status"}, 3.0)}
+            return {"address": address[0], **await _send(address, {"op": "status"}, 3.0)}
         except ArrayError as error:
             return {"address": address[0], "unreachable": str(error)}
 
-    return list(await asyncio.gather(*map(one, addresses)))
+    return list(await asyncio.gather(*map(fetch_status, addresses)))
 
 
 async def owner_status(addresses: Sequence[Address]) -> Values:
-    """The status as the owner tells it. Raises ArrayError where no controller owns the array."""
+    """Return the status from the controller that owns the array. Raises ArrayError if there is none."""
     answers = await every_status(addresses)
-    for one in answers:
-        if one.get("role") == "owner":
-            return one
-    raise ArrayError(Code.NOT_OWNER, "; ".join(f"{one['address']}: {_why_not(one)}" for one in answers))
+    for status in answers:
+        if status.get("role") == "owner":
+            return status
+    raise ArrayError(
+        Code.NOT_OWNER, "; ".join(f"{status['address']}: {_not_owner_reason(status)}" for status in answers)
+    )
 
 
-def _why_not(answer: Values) -> str:
+def _not_owner_reason(answer: Values) -> str:
     return str(answer.get("unreachable") or answer.get("why") or answer.get("role"))
 
 
-async def _ask(address: Address, asked: Values, seconds: float) -> Values:
+async def _send(address: Address, request: Values, seconds: float) -> Values:
     link = await connect(address, 1.0)
     try:
-        return await link.ask(Command.MANAGE, asked, seconds)
+        return await link.ask(Command.MANAGE, request, seconds)
     finally:
         link.close()

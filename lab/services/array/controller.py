@@ -25,18 +25,18 @@ from lab.services.array.wire import Address, ArrayError, ArrayRequest, Code, Com
 
 Values = dict[str, Any]
 NVRAM = "nvram.json"
-TIDY_EVERY = 8  # looks
+TIDY_EVERY = 8  # checks
 
 
 class Controller:
-    """One of the two. mirror: while it owns the array."""
+    """One of the disk array's two controllers."""
 
     def __init__(self, settings: ControllerSettings) -> None:
         self.settings = settings
         self.sessions: set[ServedConnection] = set()
         self._mirror: KeptMirror | None = None
-        self._taking = asyncio.Lock()
-        self._seen: dict[str, float] = {}  # initiator -> when
+        self._ownership_lock = asyncio.Lock()
+        self._last_seen: dict[str, float] = {}  # initiator -> monotonic time
         self._peer: Values = {}
         self._peer_seen = self._began = time.monotonic()
         self._work: dict[asyncio.Task[None], ServedConnection] = {}
@@ -44,41 +44,41 @@ class Controller:
         self._cut_off = False  # the disks do not let this controller own the array, however long it waits
         self.why = "not yet"
         settings.state.mkdir(parents=True, exist_ok=True)
-        self._remembered = self._recall()
+        self._remembered = self._load_nvram()
 
     @property
     def mirror(self) -> KeptMirror | None:
-        """The array, where this controller owns it."""
+        """The mirror, or None if this controller does not own the array."""
         return self._mirror if self._mirror is not None and not self._mirror.ended else None
 
     @property
     def role(self) -> str:
-        """owner or standby."""
+        """The controller's role: `owner` or `standby`."""
         return "owner" if self.mirror else "standby"
 
     # ---- what survives a restart
 
-    def _recall(self) -> Remembered:
+    def _load_nvram(self) -> Remembered:
         try:
             return Remembered(**json.loads((self.settings.state / NVRAM).read_text()))
         except (FileNotFoundError, ValueError, TypeError):
             return Remembered()
 
-    def _remember(self, generation: int, epoch: int) -> None:
+    def _save_nvram(self, generation: int, epoch: int) -> None:
         if generation <= self._remembered.generation:
             return
         self._remembered = Remembered(generation, epoch)
-        beside = self.settings.state / f"{NVRAM}.new"
-        beside.write_text(json.dumps(asdict(self._remembered)))
-        beside.replace(self.settings.state / NVRAM)
+        temporary = self.settings.state / f"{NVRAM}.new"
+        temporary.write_text(json.dumps(asdict(self._remembered)))
+        temporary.replace(self.settings.state / NVRAM)
 
     def _changed(self, state: ArrayState) -> None:
-        self._remember(state.generation, state.epoch)
+        self._save_nvram(state.generation, state.epoch)
 
     # ---- owner or standby
 
     async def run(self) -> None:
-        """Watch the other controller, and take over where it is gone."""
+        """Monitor the other controller, and take over the array if it fails."""
         await asyncio.gather(*map(self._watch_peer, self.settings.peers), self._watch())
 
     async def _watch_peer(self, address: Address) -> None:
@@ -89,7 +89,7 @@ class Controller:
                     link = await connect(address, 0.7)
                 self._peer = await link.ask(Command.PING, {"controller": self.settings.name}, 0.7)
                 self._peer_seen = time.monotonic()
-                self._remember(self._peer["generation"], self._peer["epoch"])
+                self._save_nvram(self._peer["generation"], self._peer["epoch"])
             except (ArrayError, KeyError):
                 if link is not None:
                     link.close()
@@ -97,23 +97,23 @@ class Controller:
             await asyncio.sleep(self.settings.timing.ping)
 
     async def _watch(self) -> None:
-        looks = 0
+        check_count = 0
         while True:
-            looks += 1
+            check_count += 1
             try:
-                await self._look(looks)
+                await self._check_ownership(check_count)
             except (ArrayError, OSError) as error:
                 if str(error) != self.why:
                     say(f"does not own the array: {error}")
                 self.why, self._cut_off = str(error), not isinstance(error, Incomplete)
             await asyncio.sleep(self.settings.timing.ping)
 
-    async def _look(self, looks: int) -> None:
+    async def _check_ownership(self, check_count: int) -> None:
         mirror = self.mirror
         if mirror is not None:
             if self._peer_alive and self._peer.get("epoch", 0) > mirror.state.epoch and self._peer["role"] == "owner":
                 mirror.end("the other controller has a higher epoch")
-            elif looks % TIDY_EVERY == 0:
+            elif check_count % TIDY_EVERY == 0:
                 await mirror.tidy()
             return
         if not self._peer_alive:
@@ -128,8 +128,8 @@ class Controller:
         return time.monotonic() - self._peer_seen < self.settings.timing.peer
 
     async def take_over(self, why: str) -> None:
-        """Own the array. Raises ArrayError where its disks do not allow it."""
-        async with self._taking:
+        """Take ownership of the array. Raises ArrayError if the mirror cannot be assembled."""
+        async with self._ownership_lock:
             if self.mirror is not None:
                 return
             begin = time.monotonic()
@@ -138,7 +138,7 @@ class Controller:
             mirror.on_change = self._changed
             self._changed(mirror.state)
             self._mirror, self.why, self._cut_off = mirror, "", False
-            self._seen = {mirror.state.reserved_by: begin}
+            self._last_seen = {mirror.state.reserved_by: begin}
             mirror.begin_work()
             states = ", ".join(member.state for member in mirror.members)
             say(
@@ -146,39 +146,39 @@ class Controller:
             )
 
     def _waited_enough(self, now: float) -> bool:
-        """Whether disks that do not answer have had their time to start."""
+        """Return whether the wait for missing disks to start is over."""
         self._waits_since = self._waits_since or now
         return now - self._waits_since > self.settings.timing.disks_start
 
     # ---- requests
 
     def handle(self, session: ServedConnection, request: ArrayRequest) -> None:
-        """Answer by a task of its own."""
+        """Start a task that answers the request."""
         task = asyncio.get_running_loop().create_task(self._answer(session, request))
         self._work[task] = session
         task.add_done_callback(self._work.pop)
 
     async def _answer(self, session: ServedConnection, request: ArrayRequest) -> None:
         try:
-            session.reply(request.tag, body=await self._served(session, request))
+            session.reply(request.tag, body=await self._dispatch(session, request))
         except ArrayError as error:
             session.refuse(request.tag, error)
         except Exception as error:  # a defect of ours must not leave the initiator waiting for ever
             say(f"defect: {error!r}")
             session.refuse(request.tag, ArrayError(Code.IO, repr(error)))
 
-    async def _served(self, session: ServedConnection, request: ArrayRequest) -> bytes:
+    async def _dispatch(self, session: ServedConnection, request: ArrayRequest) -> bytes:
         if request.command in (Command.READ, Command.WRITE, Command.FLUSH):
             return await self._lun(session, request)
-        asked = request.document()
+        params = request.document()
         if request.command == Command.PING:
-            return json.dumps(self._pong(asked)).encode()
+            return json.dumps(self._pong(params)).encode()
         if request.command == Command.LOGIN:
-            return json.dumps(await self._log_in(session, asked)).encode()
-        return json.dumps(await self._manage(asked)).encode()
+            return json.dumps(await self._log_in(session, params)).encode()
+        return json.dumps(await self._manage(params)).encode()
 
     async def _lun(self, session: ServedConnection, request: ArrayRequest) -> bytes:
-        mirror = self._owned()
+        mirror = self._require_mirror()
         if session.closed or session.granted.get("epoch") != mirror.state.epoch:
             raise ArrayError(Code.NOT_OWNER, "log in again")
         if session.granted["initiator"] != mirror.state.reserved_by:
@@ -191,99 +191,98 @@ class Controller:
             await mirror.flush()
         return b""
 
-    def _owned(self) -> KeptMirror:
+    def _require_mirror(self) -> KeptMirror:
         if self.mirror is None:
             raise ArrayError(Code.NOT_OWNER, self.why or "the other controller owns the array")
         return self.mirror
 
-    def _pong(self, asked: Values) -> Values:
-        if "initiator" in asked:
-            self._seen[asked["initiator"]] = time.monotonic()
-        known = {**asdict(self._remembered), "cut_off": self._cut_off}
-        return {"controller": self.settings.name, "role": self.role, **known}
+    def _pong(self, params: Values) -> Values:
+        if "initiator" in params:
+            self._last_seen[params["initiator"]] = time.monotonic()
+        state = {**asdict(self._remembered), "cut_off": self._cut_off}
+        return {"controller": self.settings.name, "role": self.role, **state}
 
-    async def _log_in(self, session: ServedConnection, asked: Values) -> Values:
-        """An initiator uses one path. What it sent on another one, and sends again on this, must not be done later."""
-        mirror = self._owned()
-        who = str(asked.get("initiator", ""))
-        if not who or who != mirror.state.reserved_by:
+    async def _log_in(self, session: ServedConnection, params: Values) -> Values:
+        """Log an initiator in, and end its other sessions so that their old requests cannot be applied later."""
+        mirror = self._require_mirror()
+        initiator = str(params.get("initiator", ""))
+        if not initiator or initiator != mirror.state.reserved_by:
             raise ArrayError(Code.RESERVED, f"reserved by {mirror.state.reserved_by or 'no server'}")
         await self._end_sessions(lambda other: other is not session)
-        session.granted = {"initiator": who, "epoch": mirror.state.epoch, "via": asked.get("via", "")}
-        self._seen[who] = time.monotonic()
+        session.granted = {"initiator": initiator, "epoch": mirror.state.epoch, "via": params.get("via", "")}
+        self._last_seen[initiator] = time.monotonic()
         return {"size": mirror.size, "disks": [member.started for member in mirror.current]}
 
     # ---- management
 
-    async def _manage(self, asked: Values) -> Values:
+    async def _manage(self, params: Values) -> Values:
         operations: dict[str, Callable[[Values], Awaitable[Values]]] = {
             "status": self._status,
-            "take-over": self._asked_to_take_over,
+            "take-over": self._take_over_on_request,
             "reserve": self._reserve,
             "release": self._release,
             "replace": self._replace,
             "rebuild-rate": self._set_rebuild_rate,
             "scrub": self._scrub,
         }
-        if asked.get("op") not in operations:
-            raise ArrayError(Code.BAD_REQUEST, f"a controller cannot {asked.get('op')!r}")
-        return await operations[asked["op"]](asked)
+        if params.get("op") not in operations:
+            raise ArrayError(Code.BAD_REQUEST, f"a controller cannot {params.get('op')!r}")
+        return await operations[params["op"]](params)
 
-    async def _asked_to_take_over(self, _: Values) -> Values:
+    async def _take_over_on_request(self, _: Values) -> Values:
         await self.take_over("asked to")
         return {"role": self.role}
 
-    async def _reserve(self, asked: Values) -> Values:
-        """Refused while another holder's lease runs; `lease` asks for a shorter one, `preempt` for none."""
-        mirror, who = self._owned(), str(asked["initiator"])
+    async def _reserve(self, params: Values) -> Values:
+        """Reserve the LUN, unless another initiator's lease is valid. `lease` shortens that; `preempt` ignores it."""
+        mirror, initiator = self._require_mirror(), str(params["initiator"])
         holder, lease = mirror.state.reserved_by, self.settings.timing.lease
-        if holder not in ("", who):
-            silent = time.monotonic() - self._seen.get(holder, 0.0)
-            if not asked.get("preempt") and silent < min(lease, float(asked.get("lease", lease))):
-                raise ArrayError(Code.RESERVED, f"reserved by {holder}, seen {silent:.1f} s ago")
-        if holder != who:
-            await mirror.change(reserved_by=who)
-            await self._end_sessions(lambda session: session.granted["initiator"] != who)
-            say(f"reserved by {who}, before by {holder or 'no server'}")
-        self._seen[who] = time.monotonic()
-        return {"reserved_by": who, "before": holder}
+        if holder not in ("", initiator):
+            silent_s = time.monotonic() - self._last_seen.get(holder, 0.0)
+            if not params.get("preempt") and silent_s < min(lease, float(params.get("lease", lease))):
+                raise ArrayError(Code.RESERVED, f"reserved by {holder}, seen {silent_s:.1f} s ago")
+        if holder != initiator:
+            await mirror.change(reserved_by=initiator)
+            await self._end_sessions(lambda session: session.granted["initiator"] != initiator)
+            say(f"reserved by {initiator}, before by {holder or 'no server'}")
+        self._last_seen[initiator] = time.monotonic()
+        return {"reserved_by": initiator, "before": holder}
 
-    async def _release(self, asked: Values) -> Values:
-        mirror = self._owned()
-        if mirror.state.reserved_by == asked["initiator"]:
+    async def _release(self, params: Values) -> Values:
+        mirror = self._require_mirror()
+        if mirror.state.reserved_by == params["initiator"]:
             await mirror.change(reserved_by="")
             await self._end_sessions(lambda _: True)
         return {"reserved_by": mirror.state.reserved_by}
 
-    async def _end_sessions(self, ends: Callable[[ServedConnection], bool]) -> None:
-        """Log out every session that is to end, and wait until nothing that it sent is under way any more: also of one
-        whose connection is gone already."""
-        under_way = [task for task, session in self._work.items() if session.granted and ends(session)]
+    async def _end_sessions(self, matches: Callable[[ServedConnection], bool]) -> None:
+        """Close the matching sessions and wait for their pending requests, even if they are already disconnected."""
+        pending = [task for task, session in self._work.items() if session.granted and matches(session)]
         for session in list(self.sessions):
-            if session.granted and ends(session):
+            if session.granted and matches(session):
                 session.close()
-        if under_way:
-            await asyncio.wait(under_way)
+        if pending:
+            await asyncio.wait(pending)
 
-    async def _replace(self, asked: Values) -> Values:
-        mirror = self._owned()
-        slot = int(asked["slot"])
+    async def _replace(self, params: Values) -> Values:
+        mirror = self._require_mirror()
+        slot = int(params["slot"])
         if not 0 <= slot < len(mirror.members):
             raise ArrayError(Code.BAD_REQUEST, f"there is no slot {slot}")
         return {"slot": slot, "serial": await mirror.replace(slot)}
 
-    async def _set_rebuild_rate(self, asked: Values) -> Values:
-        mirror, rate = self._owned(), int(asked["bytes_per_s"])
+    async def _set_rebuild_rate(self, params: Values) -> Values:
+        mirror, rate = self._require_mirror(), int(params["bytes_per_s"])
         if rate < 0:
             raise ArrayError(Code.BAD_REQUEST, f"a rebuild cannot copy {rate} bytes a second")
         mirror.rebuild_rate = rate
         return {"bytes_per_s": rate}
 
     async def _scrub(self, _: Values) -> Values:
-        return dict(await self._owned().scrub())
+        return dict(await self._require_mirror().scrub())
 
     async def _status(self, _: Values) -> Values:
-        """As a maker's console has it. health: of the whole, `standby` where the other one must be asked."""
+        """Return the controller's status. `health` is the array's, or `standby` if this controller is not the owner."""
         mirror = self.mirror
         status: Values = {
             "controller": self.settings.name,
@@ -293,9 +292,9 @@ class Controller:
         }
         if mirror is None:
             return {**status, "health": "standby"}
-        silent = time.monotonic() - self._seen.get(mirror.state.reserved_by, 0.0)
+        silent_s = time.monotonic() - self._last_seen.get(mirror.state.reserved_by, 0.0)
         paths = [session.granted for session in self.sessions if session.granted]
-        return {**status, **_health(mirror), "holder_silent_s": round(silent, 2), "paths": paths}
+        return {**status, **_health(mirror), "holder_silent_s": round(silent_s, 2), "paths": paths}
 
 
 def _health(mirror: KeptMirror) -> Values:
@@ -312,9 +311,9 @@ def _health(mirror: KeptMirror) -> Values:
         for member in mirror.members
     ]
     states = {member.state for member in mirror.members}
-    whole = "healthy" if states == {State.IN_SYNC} else "rebuilding" if State.REBUILDING in states else "degraded"
+    health = "healthy" if states == {State.IN_SYNC} else "rebuilding" if State.REBUILDING in states else "degraded"
     return {
-        "health": whole,
+        "health": health,
         "epoch": mirror.state.epoch,
         "generation": mirror.state.generation,
         "reserved_by": mirror.state.reserved_by,
@@ -326,9 +325,9 @@ def _health(mirror: KeptMirror) -> Values:
 
 
 def _rebuild(member: MirrorMember, size: int) -> Values:
-    """Per cent done, and the seconds that the rest takes at the pace so far."""
+    """Return a rebuild's progress in per cent and its estimated remaining seconds."""
     if member.state is not State.REBUILDING:
         return {"rebuilt": None, "left_s": None}
-    done, seconds = member.rebuilt_to - member.rebuild_from, time.monotonic() - member.rebuild_since
-    left = round((size - member.rebuilt_to) * seconds / done, 1) if done else None
-    return {"rebuilt": round(100 * member.rebuilt_to / size, 1), "left_s": left}
+    copied, seconds = member.rebuilt_to - member.rebuild_from, time.monotonic() - member.rebuild_since
+    remaining_s = round((size - member.rebuilt_to) * seconds / copied, 1) if copied else None
+    return {"rebuilt": round(100 * member.rebuilt_to / size, 1), "left_s": remaining_s}

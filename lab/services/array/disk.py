@@ -1,4 +1,4 @@
-"""A disk as a server: it obeys the controller with the highest epoch and refuses every other one."""
+"""The disk server, which accepts I/O only from the controller with the highest epoch."""
 
 from __future__ import annotations
 
@@ -16,8 +16,12 @@ from lab.services.array.wire import ArrayError, ArrayRequest, Code, Command, Ser
 
 
 class Disk:
-    """Serves one disk's platters. delay: seconds by which a worn-out disk answers late; started: another one each time
-    that it has power again, with an empty cache."""
+    """The network service of one disk.
+
+    Attributes:
+        delay: Seconds added to each I/O, to simulate a worn-out disk.
+        started: A random id that changes at each power-on, when the cache is lost.
+    """
 
     def __init__(self, platters: Platters) -> None:
         self.sessions: set[ServedConnection] = set()
@@ -27,14 +31,14 @@ class Disk:
         self.meter = Meter()
 
     def handle(self, session: ServedConnection, request: ArrayRequest) -> None:
-        """Answer at once, or `delay` later."""
+        """Answer a request, delaying I/O by `delay` seconds."""
         if self.delay and request.command in (Command.READ, Command.WRITE, Command.FLUSH):
             asyncio.get_running_loop().call_later(self.delay, self._answer, session, request)
         else:
             self._answer(session, request)
 
     def _answer(self, session: ServedConnection, request: ArrayRequest) -> None:
-        if session.closed:  # its controller has logged in anew since, and counts on nothing of before
+        if session.closed:  # a newer login has cancelled this session's requests
             return
         begin = time.monotonic()
         try:
@@ -52,7 +56,7 @@ class Disk:
                 self._check_epoch(session)
                 self._flush(session, request.tag, begin)
             else:
-                session.reply(request.tag, body=json.dumps(self._other(session, request)).encode())
+                session.reply(request.tag, body=json.dumps(self._handle_control(session, request)).encode())
         except ArrayError as error:
             session.refuse(request.tag, error)
         except OSError as error:
@@ -64,47 +68,47 @@ class Disk:
             raise ArrayError(Code.FENCED, f"another controller has epoch {self.platters.identity.epoch}")
 
     def _flush(self, session: ServedConnection, tag: int, begin: float) -> None:
-        def done(future: asyncio.Future[None]) -> None:
+        def on_synced(future: asyncio.Future[None]) -> None:
             self.meter.note(Command.FLUSH, time.monotonic() - begin)
             error = future.exception()
             session.reply(tag, Code.IO if error else Code.OK, str(error).encode() if error else b"")
 
         self.platters.destage()
-        asyncio.get_running_loop().run_in_executor(None, self.platters.sync).add_done_callback(done)
+        asyncio.get_running_loop().run_in_executor(None, self.platters.sync).add_done_callback(on_synced)
 
-    def _other(self, session: ServedConnection, request: ArrayRequest) -> dict[str, Any]:
-        asked = request.document()
-        if request.command == Command.LOGIN and "epoch" in asked:
-            self._log_in(session, asked)
+    def _handle_control(self, session: ServedConnection, request: ArrayRequest) -> dict[str, Any]:
+        params = request.document()
+        if request.command == Command.LOGIN and "epoch" in params:
+            self._log_in(session, params)
         elif request.command == Command.MANAGE:
-            return self._manage(session, asked)
-        return self._described()
+            return self._manage(session, params)
+        return self._status()
 
-    def _described(self) -> dict[str, Any]:
+    def _status(self) -> dict[str, Any]:
         figures = {"size": self.platters.size, "started": self.started, "delay": self.delay, "io": self.meter.figures()}
         return {**asdict(self.platters.identity), **figures}
 
-    def _log_in(self, session: ServedConnection, asked: dict[str, Any]) -> None:
-        """From now on nothing that was sent before, on another connection, is done any more."""
-        if self.platters.grant(int(asked["epoch"]), str(asked["controller"])):
-            say(f"{asked['controller']} writes from epoch {asked['epoch']} on")
+    def _log_in(self, session: ServedConnection, params: dict[str, Any]) -> None:
+        """Log a controller in, and close all earlier sessions so that their pending requests are dropped."""
+        if self.platters.grant(int(params["epoch"]), str(params["controller"])):
+            say(f"{params['controller']} writes from epoch {params['epoch']} on")
         for other in list(self.sessions):
             if other is not session and other.granted:
                 other.close()
-        session.granted = asked
+        session.granted = params
 
-    def _manage(self, session: ServedConnection, asked: dict[str, Any]) -> dict[str, Any]:
-        operation = asked.get("op")
+    def _manage(self, session: ServedConnection, params: dict[str, Any]) -> dict[str, Any]:
+        operation = params.get("op")
         if operation == "delay":
-            self.delay = float(asked["seconds"])
+            self.delay = float(params["seconds"])
         if operation in ("delay", "status"):
-            return self._described()
+            return self._status()
         self._check_epoch(session)
         if operation == "wipe":
             self.platters.wipe()
-            return self._described()
+            return self._status()
         if operation == "verify":
-            return {"crc": self.platters.verify(asked["offset"], asked["length"])}
+            return {"crc": self.platters.verify(params["offset"], params["length"])}
         if operation == "data-from":
-            return {"offset": self.platters.data_from(asked["offset"])}
+            return {"offset": self.platters.data_from(params["offset"])}
         raise ArrayError(Code.BAD_REQUEST, f"a disk cannot {operation!r}")

@@ -1,4 +1,4 @@
-"""Making disks that hold a LUN from the start: what a maker does before the array is delivered."""
+"""Creation of mirrored disks from a LUN image."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ CHUNK = 1 << 20
 
 
 def format_disks(image: Path, folders: Sequence[Path]) -> ArrayState:
-    """Make each folder a disk of one mirror with the image's content; what was in it goes. Raises OSError."""
+    """Format each folder as a disk of one mirror with the image's content, erasing the folder. Raises OSError."""
     size = image.stat().st_size
-    disks = [_blank(folder, DATA + size) for folder in folders]
+    disks = [_blank_disk(folder, DATA + size) for folder in folders]
     members = tuple(MemberState(disk.identity.serial, State.IN_SYNC) for disk in disks)
     state = ArrayState(secrets.token_hex(8), 1, 0, members)
     with image.open("rb") as file:
-        for begin, end in _stretches(file.fileno(), size):
+        for begin, end in _data_extents(file.fileno(), size):
             for at in range(begin, end, CHUNK):
                 data = os.pread(file.fileno(), min(CHUNK, end - at), at)
                 for disk in disks:
@@ -32,15 +32,15 @@ def format_disks(image: Path, folders: Sequence[Path]) -> ArrayState:
     return state
 
 
-def _blank(folder: Path, size: int) -> Platters:
+def _blank_disk(folder: Path, size: int) -> Platters:
     if folder.is_dir():
         for old in folder.iterdir():
             old.unlink()
     return Platters(folder, size)
 
 
-def _stretches(file: int, size: int) -> Iterator[tuple[int, int]]:
-    """[begin, end) of whole blocks that are no holes."""
+def _data_extents(file: int, size: int) -> Iterator[tuple[int, int]]:
+    """Yield the block-aligned [begin, end) ranges of a sparse file that hold data."""
     at = 0
     while at < size:
         try:

@@ -26,15 +26,15 @@ INIT = struct.Struct("<IIII")  # major, minor, read-ahead, flags
 INIT_REPLY = struct.Struct("<IIIIHHIIHHI7I")
 ATTRIBUTES = struct.Struct("<QII6Q10I")
 ROOT_OWNED_FILE = 0o100600
-LARGEST = 1 << 20
+MAX_IO_BYTES = 1 << 20
 FLAGS = 1 | 1 << 5 | 1 << 15 | 1 << 22  # asynchronous reads, large writes, asynchronous direct I/O, many pages
 DIRECT_IO = 1
 NOSUID_NODEV = 6
-AT_ONCE = 32
+REQUESTS_PER_BATCH = 32
 
 
 class Op(IntEnum):
-    """The opcodes that a single file needs."""
+    """The FUSE opcodes needed to serve a single file."""
 
     FORGET = 2
     GETATTR = 3
@@ -53,13 +53,13 @@ class Op(IntEnum):
 
 
 class LunFile:
-    """The file at `path`. gone: called when it was unmounted."""
+    """The LUN as a FUSE file at `path`. `gone` is called after it is unmounted."""
 
     def __init__(self, multipath: Multipath, path: Path, gone: Callable[[], None]) -> None:
-        self._multipath, self._path, self._gone = multipath, path, gone
-        self._buffer = bytearray(LARGEST + (64 << 10))
+        self._multipath, self._path, self._on_unmount = multipath, path, gone
+        self._buffer = bytearray(MAX_IO_BYTES + (64 << 10))
         self._device = -1
-        self._answers: dict[int, Callable[[int, int, memoryview], None]] = {
+        self._handlers: dict[int, Callable[[int, int, memoryview], None]] = {
             Op.READ: self._read,
             Op.WRITE: self._write,
             Op.FSYNC: self._sync,
@@ -77,7 +77,7 @@ class LunFile:
         }
 
     def mount(self) -> None:
-        """Make the file appear. Raises OSError where the kernel or the container does not allow it."""
+        """Mount the LUN as a file. Raises OSError if the kernel or the container does not allow it."""
         self._path.parent.mkdir(parents=True, exist_ok=True)
         self._path.touch()
         self._device = os.open("/dev/fuse", os.O_RDWR | os.O_NONBLOCK | os.O_CLOEXEC)
@@ -86,10 +86,10 @@ class LunFile:
         if libc.mount(b"array", str(self._path).encode(), b"fuse.array", NOSUID_NODEV, options.encode()):
             number = ctypes.get_errno()
             raise OSError(number, f"the LUN cannot be mounted: {os.strerror(number)}", str(self._path))
-        asyncio.get_running_loop().add_reader(self._device, self._ready)
+        asyncio.get_running_loop().add_reader(self._device, self._on_readable)
 
-    def _ready(self) -> None:
-        for _ in range(AT_ONCE):
+    def _on_readable(self) -> None:
+        for _ in range(REQUESTS_PER_BATCH):
             try:
                 length = os.readv(self._device, [self._buffer])
             except BlockingIOError:
@@ -99,15 +99,15 @@ class LunFile:
                     continue
                 if error.errno == errno.ENODEV:
                     asyncio.get_running_loop().remove_reader(self._device)
-                    self._gone()
+                    self._on_unmount()
                     return
                 raise
             _, opcode, unique, *_ = REQUEST.unpack_from(self._buffer)
-            answer = self._answers.get(opcode)
-            if answer is None:
+            handler = self._handlers.get(opcode)
+            if handler is None:
                 self._reply(unique, errno.ENOSYS)
             else:
-                answer(unique, opcode, memoryview(self._buffer)[REQUEST.size : length])
+                handler(unique, opcode, memoryview(self._buffer)[REQUEST.size : length])
 
     def _reply(self, unique: int, error: int = 0, *parts: bytes) -> None:
         try:
@@ -123,10 +123,10 @@ class LunFile:
             self._reply(unique)
             return
 
-        def done(data: bytes | None) -> None:
+        def on_done(data: bytes | None) -> None:
             self._reply(unique, errno.EIO) if data is None else self._reply(unique, 0, data)
 
-        self._multipath.submit(Work(Command.READ, offset, size, b"", done))
+        self._multipath.submit(Work(Command.READ, offset, size, b"", on_done))
 
     def _write(self, unique: int, _: int, body: memoryview) -> None:
         _, offset, size = READ_WRITE.unpack_from(body)
@@ -134,25 +134,25 @@ class LunFile:
             self._reply(unique, errno.EFBIG)
             return
 
-        def done(data: bytes | None) -> None:
+        def on_done(data: bytes | None) -> None:
             self._reply(unique, errno.EIO) if data is None else self._reply(unique, 0, struct.pack("<II", size, 0))
 
-        self._multipath.submit(Work(Command.WRITE, offset, 0, bytes(body[WRITE_HEAD : WRITE_HEAD + size]), done))
+        self._multipath.submit(Work(Command.WRITE, offset, 0, bytes(body[WRITE_HEAD : WRITE_HEAD + size]), on_done))
 
     def _sync(self, unique: int, *_: object) -> None:
-        def done(data: bytes | None) -> None:
+        def on_done(data: bytes | None) -> None:
             self._reply(unique, errno.EIO if data is None else 0)
 
-        self._multipath.submit(Work(Command.FLUSH, 0, 0, b"", done))
+        self._multipath.submit(Work(Command.FLUSH, 0, 0, b"", on_done))
 
     def _init(self, unique: int, _: int, body: memoryview) -> None:
         _, minor, read_ahead, flags = INIT.unpack_from(body)
-        read_ahead = min(read_ahead, LARGEST)
-        reply = (7, min(minor, 31), read_ahead, flags & FLAGS, 128, 96, LARGEST, 1, 256, 0, 0, *[0] * 7)
+        read_ahead = min(read_ahead, MAX_IO_BYTES)
+        reply = (7, min(minor, 31), read_ahead, flags & FLAGS, 128, 96, MAX_IO_BYTES, 1, 256, 0, 0, *[0] * 7)
         self._reply(unique, 0, INIT_REPLY.pack(*reply))
 
     def _attributes(self) -> bytes:
-        """Valid for an hour; inode 1, its size, no times, one link, root's."""
+        """Pack the file's FUSE attributes: valid for an hour, inode 1, no timestamps, one link, owned by root."""
         size = self._multipath.size
         return ATTRIBUTES.pack(3600, 0, 0, 1, size, size // 512, 0, 0, 0, 0, 0, 0, ROOT_OWNED_FILE, 1, 0, 0, 0, 4096, 0)
 

@@ -1,5 +1,4 @@
-"""The write-intent map: the regions in which the disks of the mirror may differ, marked on the disks before they are
-written, so that the next owner needs to bring only those into step."""
+"""The write-intent map. Regions are marked before a write, so a new owner resynchronises only the marked ones."""
 
 from __future__ import annotations
 
@@ -15,12 +14,12 @@ Put = Callable[[int, bytes], Awaitable[None]]  # (offset on the disk, block)
 
 
 class Intent:
-    """The map of one LUN. size: bytes of the LUN; known: what the disks had of it."""
+    """The write-intent map of a LUN of `size` bytes, merged from the maps stored on its disks."""
 
-    def __init__(self, size: int, known: Iterable[bytes] = ()) -> None:
+    def __init__(self, size: int, stored_maps: Iterable[bytes] = ()) -> None:
         self._regions = -(-size // REGION)
         self._map = bytearray(-(-self._regions // BLOCK) * BLOCK)
-        for other in known:
+        for other in stored_maps:
             for number, mark in enumerate(other[: self._regions]):
                 self._map[number] |= mark
         self._writers = [0] * self._regions
@@ -33,16 +32,16 @@ class Intent:
         return len(self._map)
 
     def marked(self) -> list[int]:
-        """The regions that may differ."""
+        """Return the numbers of the regions in which the disks may differ."""
         return [number for number in range(self._regions) if self._map[number]]
 
     def blocks(self) -> list[tuple[int, bytes]]:
-        """(offset on the disk, block) of the whole map."""
+        """Return the write-intent map as (disk offset, block) pairs."""
         return [(INTENT + at, bytes(self._map[at : at + BLOCK])) for at in range(0, len(self._map), BLOCK)]
 
     @asynccontextmanager
     async def writing(self, offset: int, length: int, put: Put) -> AsyncIterator[None]:
-        """While these bytes are written: their regions are marked on the disks before."""
+        """Mark the regions of a write on the disks, and keep them marked during the `with` block."""
         regions = range(offset // REGION, (offset + length - 1) // REGION + 1)
         for region in regions:
             self._writers[region] += 1
@@ -57,29 +56,28 @@ class Intent:
                 self._written[region] = now
 
     async def tidy(self, idle: float, put: Put, flush: Callable[[], Awaitable[None]]) -> None:
-        """Take back the marks of regions that have had no writes for so many seconds, once all of it is on the
-        media: a disk that lost its power would else lack what no mark tells of."""
+        """Unmark regions without writes for `idle` seconds. Flush first, so a power failure loses no unmarked data."""
         limit = time.monotonic() - idle
-        if rest := self._at_rest(limit):
+        if regions := self._idle_regions(limit):
             await flush()
-            await self._change(rest & self._at_rest(limit), 0, put)
+            await self._change(regions & self._idle_regions(limit), 0, put)
 
-    def _at_rest(self, since: float) -> set[int]:
+    def _idle_regions(self, since: float) -> set[int]:
         return {n for n in self.marked() if not self._writers[n] and self._written[n] < since}
 
     async def _change(self, regions: set[int], mark: int, put: Put) -> None:
-        """One lock for both directions: a mark is either on the disks, or its writer waits here."""
+        """Set or clear region marks on the disks, under one lock so that a writer waits until its mark is stored."""
         async with self._changing:
-            chosen = {n for n in regions if self._map[n] != mark and (mark or not self._writers[n])}
+            changed = {n for n in regions if self._map[n] != mark and (mark or not self._writers[n])}
             if not mark:
-                for number in chosen:
+                for number in changed:
                     self._map[number] = 0
-            wanted = bytearray(self._map)
-            for number in chosen:
-                wanted[number] = mark
-            for block in sorted({number // BLOCK for number in chosen}):
+            new_map = bytearray(self._map)
+            for number in changed:
+                new_map[number] = mark
+            for block in sorted({number // BLOCK for number in changed}):
                 at = block * BLOCK
-                await put(INTENT + at, bytes(wanted[at : at + BLOCK]))
+                await put(INTENT + at, bytes(new_map[at : at + BLOCK]))
             if mark:
-                for number in chosen:
+                for number in changed:
                     self._map[number] = mark

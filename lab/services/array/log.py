@@ -1,4 +1,4 @@
-"""What the array's programs say of themselves, for the journal."""
+"""Logging for the array's programs."""
 
 from __future__ import annotations
 
@@ -6,5 +6,5 @@ import sys
 
 
 def say(line: str) -> None:
-    """One line, at once."""
+    """Log one line to standard error, for the systemd journal."""
     print(line, file=sys.stderr, flush=True)

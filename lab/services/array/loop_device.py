@@ -8,7 +8,7 @@ from pathlib import Path
 
 from lab.services.array.wire import ArrayError
 
-# The device goes with its last user. Until it is mounted, and as long as the LUN is exported, that is the sleeper, so a
+# The device is removed with its last user. `sleep` keeps it open while the LUN is exported, so a
 # server that is killed at any moment leaves nothing on the machine.
 # Before Linux 6.17 the loop driver takes a FUSE file's cached size, which is 0 until `stat` has asked for it.
 HOLD = """
@@ -22,9 +22,9 @@ exec sleep infinity
 
 
 async def hold(file: Path) -> tuple[str, asyncio.subprocess.Process]:
-    """Make a loop device over the file. A process of its own makes and keeps it: this one must go on serving the file.
+    """Create a loop device over the file in a child process, since this process must keep serving the file.
 
-    Returns the device's path and its keeper, which asyncio ends with the last reference to it. Raises ArrayError.
+    Return the device's path and the child, which asyncio ends when it is no longer referenced. Raises ArrayError.
     """
     command = ["sh", "-c", HOLD, "sh", str(file)]
     keeper = await asyncio.create_subprocess_exec(*command, stdout=subprocess.PIPE, stderr=subprocess.PIPE)

@@ -1,4 +1,4 @@
-"""Keeping a mirror whole: regions in doubt, comparing the disks, and rebuilding a disk that was replaced."""
+"""Mirror maintenance: resynchronising, scrubbing, and rebuilding a replaced disk."""
 
 from __future__ import annotations
 
@@ -11,43 +11,47 @@ from lab.services.array.meter import Lateness
 from lab.services.array.mirror import CHUNK, Mirror, MirrorMember
 from lab.services.array.wire import ArrayError, Code, Command, answer_of, connect
 
-RECORD_EVERY = 64 << 20  # bytes of a rebuild after which its progress is on record
+RECORD_EVERY = 64 << 20  # bytes between two saves of a rebuild's progress
 ZERO_CHUNK = bytes(CHUNK)
 
 
 class KeptMirror(Mirror):
-    """A mirror that mends itself. to_resync: regions still in doubt; rebuild_rate: bytes a second that a rebuild may
-    copy at most, so that the servers keep theirs; 0: as many as it can."""
+    """A mirror that can resynchronise, scrub and rebuild its disks.
+
+    Attributes:
+        to_resync: The number of regions still to resynchronise.
+        rebuild_rate: The limit for a rebuild in bytes per second; 0 for none.
+    """
 
     to_resync = 0
     rebuild_rate = 0
 
     async def tidy(self) -> None:
-        """Take back the marks of regions at rest; none while a disk is missing or regions are brought into step."""
+        """Clear the write-intent marks of idle regions, unless a disk is missing or a resync is running."""
         if not self.to_resync and len(self.current) == len(self.members):
             await self.intent.tidy(self.timing.idle, self._write_map, self.flush)
 
     def begin_work(self) -> None:
-        """What a new owner has to do: regions in doubt, and rebuilds that were under way."""
-        self._begin(self._resync())
+        """Start the resync and resume unfinished rebuilds, after a controller has become the owner."""
+        self._spawn(self._resync())
         for member in self.members:
             if member.state is State.REBUILDING and member.link is not None:
-                self._begin(self._rebuild(member))
+                self._spawn(self._rebuild(member))
 
     async def _resync(self) -> None:
-        """Regions in which the disks may differ are made equal, from the one that is read from."""
+        """Copy the regions marked in the write-intent map from the first in-sync disk to the others."""
         regions = self.intent.marked()
         self.to_resync = len(regions)
         for region in regions:
             for begin in range(region * REGION, min((region + 1) * REGION, self.size), CHUNK):
                 if len(self.current) > 1:
-                    await self._equal(begin, min(begin + CHUNK, self.size))
+                    await self._resync_range(begin, min(begin + CHUNK, self.size))
             self.to_resync -= 1
         if regions:
             say(f"{len(regions)} regions synchronised")
 
-    async def _equal(self, begin: int, end: int) -> None:
-        """What is corrupt everywhere stays so: reading it gives an error. A disk that fails is rebuilt whole later."""
+    async def _resync_range(self, begin: int, end: int) -> None:
+        """Copy a range to the other disks. Only log an error if it is corrupt on all of them, or a disk fails."""
         try:
             await self._copy(begin, end, lambda: self.current[1:])
         except ArrayError as error:
@@ -56,7 +60,7 @@ class KeptMirror(Mirror):
             say(str(error))
 
     async def scrub(self) -> dict[str, int]:
-        """Read every disk whole; what is corrupt or differs is written anew from a sound copy. In bytes."""
+        """Verify all disks and repair bad data from an intact copy. Return the bytes `read` and `corrected`."""
         before = self.corrected
         for begin in range(0, self.size, CHUNK):
             end = min(begin + CHUNK, self.size)
@@ -66,31 +70,31 @@ class KeptMirror(Mirror):
         return {"read": self.size * len(self.current), "corrected": self.corrected - before}
 
     async def _compare(self, begin: int, length: int) -> list[MirrorMember]:
-        """The disks that are corrupt there, or differ from the one that is read from."""
+        """Return the disks on which this range is corrupt or differs from the first intact copy."""
         async with self._ranges.copying(begin, begin + length):
-            sound: int | None = None
+            reference_crc: int | None = None
             bad = []
             for member in self.current:
                 try:
-                    crc = await self._verified(member, begin, length)
+                    crc = await self._checksum(member, begin, length)
                 except ArrayError as error:
                     if error.code is Code.CORRUPT:
                         bad.append(member)
                     continue
-                if sound is None:
-                    sound = crc
-                elif crc != sound:
+                if reference_crc is None:
+                    reference_crc = crc
+                elif crc != reference_crc:
                     bad.append(member)
-            return bad if sound is not None else []
+            return bad if reference_crc is not None else []
 
-    async def _verified(self, member: MirrorMember, begin: int, length: int) -> int:
-        asked = {"op": "verify", "offset": DATA + begin, "length": length}
-        return int((await self._link(member).ask(Command.MANAGE, asked, self.timing.disk))["crc"])
+    async def _checksum(self, member: MirrorMember, begin: int, length: int) -> int:
+        request = {"op": "verify", "offset": DATA + begin, "length": length}
+        return int((await self._link(member).ask(Command.MANAGE, request, self.timing.disk))["crc"])
 
     # ---- replacing
 
     async def replace(self, slot: int) -> str:
-        """Take in the disk that is in this slot now, blank it and rebuild it. Raises ArrayError."""
+        """Wipe the replacement disk in a slot, start its rebuild, and return its serial number. Raises ArrayError."""
         member = self.members[slot]
         if member.state is not State.FAILED:
             raise ArrayError(Code.BAD_REQUEST, f"the disk in slot {slot} is {member.state}")
@@ -103,24 +107,24 @@ class KeptMirror(Mirror):
         except ArrayError:
             link.close()
             raise
-        async with self._records:
+        async with self._metadata_lock:
             member.link, member.serial, member.started = link, str(disk["serial"]), str(disk["started"])
             member.state = State.REBUILDING
             member.rebuilt_to, member.why, member.lateness = 0, "", Lateness()
             link.on_lost = self._lost
-            await self._record()
-        self._begin(self._rebuild(member))
+            await self._write_metadata()
+        self._spawn(self._rebuild(member))
         return member.serial
 
     async def _rebuild(self, member: MirrorMember) -> None:
-        """From where it was; zeros are not copied to a disk that is blank there."""
+        """Rebuild a disk from its saved position, skipping chunks of zeros."""
         say(f"slot {member.slot} is rebuilt from {member.rebuilt_to >> 20} MiB on")
         began, recorded = time.monotonic(), member.rebuilt_to
         member.rebuild_from, member.rebuild_since = recorded, began
         while member.rebuilt_to < self.size and member.state is State.REBUILDING:
             begin, end = member.rebuilt_to, min(member.rebuilt_to + CHUNK, self.size)
             async with self._ranges.copying(begin, end):
-                data = await self._sound(begin, end - begin)
+                data = await self._read_intact(begin, end - begin)
                 empty = data == ZERO_CHUNK[: len(data)]
                 if not empty:
                     await self._put(member, begin, data)
@@ -141,10 +145,10 @@ class KeptMirror(Mirror):
         say(f"slot {member.slot} ({member.serial}) is in sync after {time.monotonic() - began:.1f} s")
 
     async def _skip_hole(self, member: MirrorMember) -> None:
-        """To the next chunk that the disk that is read from has anything in; writes behind it wait meanwhile."""
+        """Advance a rebuild to the next chunk with data, blocking writes to the rest of the LUN meanwhile."""
         async with self._ranges.copying(member.rebuilt_to, self.size):
-            asked = {"op": "data-from", "offset": DATA + member.rebuilt_to}
-            answer = await self._link(self.current[0]).ask(Command.MANAGE, asked, self.timing.disk)
+            request = {"op": "data-from", "offset": DATA + member.rebuilt_to}
+            answer = await self._link(self.current[0]).ask(Command.MANAGE, request, self.timing.disk)
             begin = (int(answer["offset"]) - DATA) // CHUNK * CHUNK
             member.rebuilt_to = min(max(member.rebuilt_to, begin), self.size)
 

@@ -1,7 +1,6 @@
-"""What every disk of the array knows of the whole: who is in the mirror, how current, and who owns the LUN.
+"""The array's metadata on each disk: the mirror's members, their states, and the LUN's reservation.
 
-Two copies on each disk are written in turn, each with its length and CRC-32, so that one is whole at any moment. The
-highest generation counts.
+Two copies with length and CRC-32 are written in turn, so one is always intact. The highest generation is valid.
 """
 
 from __future__ import annotations
@@ -23,7 +22,7 @@ REGION = 4 << 20  # bytes of the LUN under one byte of the map
 
 
 class State(StrEnum):
-    """How current a disk is."""
+    """The synchronisation state of a disk."""
 
     IN_SYNC = "in sync"
     REBUILDING = "rebuilding"
@@ -32,7 +31,7 @@ class State(StrEnum):
 
 @dataclass(frozen=True)
 class MemberState:
-    """One slot. rebuilt_to: bytes of the LUN that are current while it is rebuilt."""
+    """The stored state of one disk slot. `rebuilt_to` is the progress of its rebuild in bytes."""
 
     serial: str
     state: State
@@ -41,7 +40,7 @@ class MemberState:
 
 @dataclass(frozen=True)
 class ArrayState:
-    """The array at one generation. reserved_by: the initiator that alone may read and write, if any."""
+    """One generation of the array's metadata. `reserved_by` is the only initiator that may use the LUN."""
 
     uuid: str
     generation: int
@@ -50,7 +49,7 @@ class ArrayState:
     reserved_by: str = ""
 
     def block(self) -> bytes:
-        """One block for a disk."""
+        """Serialise the metadata as one disk block."""
         text = json.dumps(asdict(self)).encode()
         if len(text) + HEAD.size > BLOCK:
             raise ValueError("the array's state is larger than a block")
@@ -58,12 +57,12 @@ class ArrayState:
 
     @property
     def place(self) -> int:
-        """Where on a disk this generation goes: never over the one before it."""
+        """The disk offset for this generation, which never overwrites the previous one."""
         return COPIES[self.generation % len(COPIES)]
 
 
 def parse(block: bytes) -> ArrayState | None:
-    """The state in this block; None where there is none, or it is torn."""
+    """Parse a metadata block. Return None if it is empty or damaged."""
     length, crc = HEAD.unpack_from(block)
     text = block[HEAD.size : HEAD.size + length]
     if not length or length > len(block) - HEAD.size or zlib.crc32(text) != crc:
@@ -74,6 +73,6 @@ def parse(block: bytes) -> ArrayState | None:
 
 
 def newest(blocks: Iterable[bytes]) -> ArrayState | None:
-    """The highest generation among them."""
+    """Return the valid metadata with the highest generation in these blocks, or None."""
     states = [state for state in map(parse, blocks) if state is not None]
     return max(states, key=lambda state: state.generation, default=None)

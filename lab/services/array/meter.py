@@ -1,4 +1,4 @@
-"""How many inputs and outputs there were and how long they took, and whether one disk lags behind the other."""
+"""I/O statistics, and detection of a slow disk."""
 
 from __future__ import annotations
 
@@ -7,56 +7,55 @@ from collections import deque
 from lab.services.array.wire import Command
 
 SAMPLES = 20
-COUNTED = 0.2  # seconds
+MAX_LAG_PER_ROUND_S = 0.2
 
 
 class Meter:
-    """Reads, writes and flushes since the start."""
+    """Counts and durations of reads, writes and flushes."""
 
     def __init__(self) -> None:
-        self._seen: dict[Command, tuple[int, float, float]] = {}
+        self._totals: dict[Command, tuple[int, float, float]] = {}
 
     def note(self, command: Command, seconds: float) -> None:
-        """One more."""
-        count, total, longest = self._seen.get(command, (0, 0.0, 0.0))
-        self._seen[command] = (count + 1, total + seconds, max(longest, seconds))
+        """Record the duration of one I/O request."""
+        count, total, longest = self._totals.get(command, (0, 0.0, 0.0))
+        self._totals[command] = (count + 1, total + seconds, max(longest, seconds))
 
     def figures(self) -> dict[str, dict[str, float]]:
-        """`read`, `write`, `flush` -> count, seconds in all, longest_s."""
+        """Return `count`, total `seconds` and `longest_s` for each of `read`, `write` and `flush`."""
         return {
             command.name.lower(): {"count": count, "seconds": round(total, 6), "longest_s": round(longest, 6)}
-            for command, (count, total, longest) in self._seen.items()
+            for command, (count, total, longest) in self._totals.items()
         }
 
 
 class Lateness:
-    """How much longer than it is allowed a disk has needed, seconds in sum over its last 20 rounds.
+    """The lag of a disk behind its mirror, over the last 20 rounds of concurrent requests.
 
-    What is allowed goes by what its mirror needs at times: where that is much, the machine is busy and not this disk
-    slow. Requests that were under way together are one round, and a round counts 0.2 s at most, so that a single
-    hiccup is no verdict.
+    The allowed time depends on the other disk: if both are slow, the machine is busy. A round counts for at most 0.2 s,
+    so a single delay does not fail the disk.
     """
 
     def __init__(self) -> None:
-        self._took: deque[float] = deque(maxlen=SAMPLES)
+        self._durations: deque[float] = deque(maxlen=SAMPLES)
         self._late: deque[float] = deque(maxlen=SAMPLES)
         self._round_until = 0.0
 
     def took(self, seconds: float) -> None:
-        """One more request was answered after so long."""
-        self._took.append(seconds)
+        """Record the response time of one request."""
+        self._durations.append(seconds)
 
     @property
     def longest(self) -> float:
-        """What the slowest of the last 20 requests took."""
-        return max(self._took, default=0.0)
+        """The longest response time of the last 20 requests, in seconds."""
+        return max(self._durations, default=0.0)
 
     def note(self, sent: float, answered: float, allowed: float) -> None:
-        """The request of these two moments was allowed so many seconds."""
-        late = min(max(0.0, answered - sent - allowed), COUNTED)
+        """Record by how much a request exceeded `allowed` seconds. `sent` and `answered` are monotonic times."""
+        late = min(max(0.0, answered - sent - allowed), MAX_LAG_PER_ROUND_S)
         if sent >= self._round_until:
             self._late.append(late)
-        elif late > self._late[-1]:  # what others of this round wait for began with it
+        elif late > self._late[-1]:  # a round counts with its slowest request
             self._late[-1] = late
         else:
             return
@@ -64,5 +63,5 @@ class Lateness:
 
     @property
     def spent(self) -> float:
-        """The sum."""
+        """The total lag of the last 20 rounds, in seconds."""
         return sum(self._late)

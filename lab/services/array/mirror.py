@@ -1,8 +1,8 @@
-"""The mirror: one LUN on several disks, written to all, read from the first that is current.
+"""The mirror: one LUN, written to all disks and read from the first that is in sync.
 
-A mirror lives as long as one controller owns the array (one epoch). Three rules keep every acknowledged write:
-a disk's failure is on record on the others before the write is acknowledged; a region is marked on the disks before it
-is written, and brought into step by the next owner; a disk whose epoch has passed on refuses, and ends this mirror.
+A mirror exists while one controller owns the array (one epoch). Three rules protect acknowledged writes. A disk failure
+is stored on the other disks before the write is acknowledged. A region is marked before it is written, and the next
+owner resynchronises it. A disk with a newer epoch refuses requests, which ends this mirror.
 """
 
 from __future__ import annotations
@@ -25,14 +25,13 @@ from lab.services.array.settings import Timing
 from lab.services.array.wire import Address, ArrayError, Code, Command, Link, answer_of, connect
 
 CHUNK = 1 << 20
-ALLOWED = 2.0  # of what the slowest of its mirror's last requests took; what a disk needs beyond that is late
-FENCED_SECONDS = 0.4  # for a disk that broke off to say why; a dead one says nothing
+LAG_FACTOR = 2.0  # a disk lags if it takes this many times longer than its mirror's slowest recent request
+FENCED_SECONDS = 0.4  # timeout for asking a disconnected disk whether we are fenced
 
 
 @dataclass
 class MirrorMember:
-    """One slot of the mirror and the link to the disk in it. started: as the disk tells it; lateness: behind the other
-    disk; meter: of its answers."""
+    """One disk slot of the mirror, with its connection and statistics. `started` is the disk's power-on id."""
 
     slot: int
     address: Address
@@ -48,20 +47,25 @@ class MirrorMember:
     meter: Meter = field(default_factory=Meter)
 
     def ask(self, link: Link, command: Command, offset: int, length: int, body: bytes = b"") -> asyncio.Future[bytes]:
-        """A read, write or flush, timed."""
+        """Send a read, write or flush to the disk, and record its duration."""
         begin = time.monotonic()
         future = link.request(command, offset, length, body)
         future.add_done_callback(lambda _: self.meter.note(command, time.monotonic() - begin))
         return future
 
     def takes(self, offset: int) -> bool:
-        """Whether a write that begins here goes to this disk."""
+        """Return whether a write at this offset must go to this disk."""
         return self.state is State.IN_SYNC or (self.state is State.REBUILDING and offset < self.rebuilt_to)
 
 
 class Mirror:
-    """What one owner of the array does with its disks. ended: why it is no owner any more, or nothing; corrected:
-    bytes read from the mirror and written anew because of a checksum; on_change: told each new generation."""
+    """The mirrored disks, as used by the controller that owns the array.
+
+    Attributes:
+        ended: Why the controller lost ownership; empty while it is the owner.
+        corrected: Bytes repaired from another disk after a checksum error.
+        on_change: Called with each new generation of the metadata.
+    """
 
     def __init__(
         self, me: str, members: list[MirrorMember], state: ArrayState, size: int, timing: Timing, intent: Intent
@@ -72,7 +76,7 @@ class Mirror:
         self.corrected = 0
         self.on_change: Callable[[ArrayState], None] = lambda _: None
         self._ranges = Ranges()
-        self._records = asyncio.Lock()
+        self._metadata_lock = asyncio.Lock()
         self._tasks: set[asyncio.Task[None]] = set()
         for member in members:
             if member.link is not None:
@@ -81,38 +85,38 @@ class Mirror:
     # ---- the LUN
 
     async def write(self, offset: int, data: bytes) -> None:
-        """On every current disk, or ArrayError: then it may be on some, and is to be sent again."""
+        """Write to all in-sync disks. After an ArrayError the write may be partial, and must be sent again."""
         self._check(offset, len(data))
         async with (
             self.intent.writing(offset, len(data), self._write_map),
             self._ranges.writing(offset, offset + len(data)),
         ):
-            takers = [member for member in self.members if member.takes(offset)]
-            await self._all(takers, Command.WRITE, DATA + offset, data)
+            writable = [member for member in self.members if member.takes(offset)]
+            await self._send_to_all(writable, Command.WRITE, DATA + offset, data)
 
     async def read(self, offset: int, length: int) -> bytes:
-        """From the first current disk whose checksums fit; what another one had wrong is put right."""
+        """Read from the first in-sync disk with valid checksums, and repair the corrupt copies found."""
         self._check(offset, length)
         corrupt: list[MirrorMember] = []
         while True:
-            left = [member for member in self.current if member not in corrupt]
-            if not left:
+            candidates = [member for member in self.current if member not in corrupt]
+            if not candidates:
                 raise ArrayError(Code.CORRUPT, f"no disk has {length} intact bytes at {offset}")
             try:
-                data = await self._prompt(left, offset, length)
+                data = await self._read_with_fallback(candidates, offset, length)
             except ArrayError as error:
                 if error.code is not Code.CORRUPT:
                     continue
-                say(f"slot {left[0].slot}: {error}; read from the mirror")
-                corrupt.append(left[0])
+                say(f"slot {candidates[0].slot}: {error}; read from the mirror")
+                corrupt.append(candidates[0])
             else:
                 if corrupt:
-                    self._begin(self._correct(corrupt, offset, length))
+                    self._spawn(self._correct(corrupt, offset, length))
                 return data
 
     async def flush(self) -> None:
-        """What was acknowledged is on the media."""
-        await self._all([member for member in self.members if member.link is not None], Command.FLUSH)
+        """Make all acknowledged writes durable."""
+        await self._send_to_all([member for member in self.members if member.link is not None], Command.FLUSH)
 
     @property
     def current(self) -> list[MirrorMember]:
@@ -125,76 +129,79 @@ class Mirror:
             raise ArrayError(Code.NOT_OWNER, self.ended)
 
     def _check(self, offset: int, length: int) -> None:
-        """A disk that refused it would count as failed."""
+        """Reject an invalid range early, because a disk that refused it would be marked as failed."""
         if offset % BLOCK or length % BLOCK or length <= 0 or offset + length > self.size:
             raise ArrayError(Code.BAD_REQUEST, f"{length} bytes at {offset} are not whole blocks of the LUN")
 
-    # ---- asking disks
+    # ---- disk requests
 
-    async def _all(self, members: Sequence[MirrorMember], command: Command, offset: int = 0, body: bytes = b"") -> None:
-        """The same to several disks. Those that fail are put on record before this returns; it fails where none in
-        sync did it."""
+    async def _send_to_all(
+        self, members: Sequence[MirrorMember], command: Command, offset: int = 0, body: bytes = b""
+    ) -> None:
+        """Send a request to several disks and store any failures. Raises ArrayError if no in-sync disk succeeds."""
         self._check_owner()
         begin = time.monotonic()
         sent = [(m, m.link, m.ask(m.link, command, offset, 0, body)) for m in members if m.link is not None]
-        answered = await self._answers(sent)
-        worn = self._worn(begin, answered)
-        done, failed = 0, []
+        answered = await self._await_replies(sent)
+        slow_disk = self._find_slow_disk(begin, answered)
+        successes, failed = 0, []
         for member, link, future in sent:
             error = future.exception()
             if isinstance(error, ArrayError):
                 failed.append((member, link, error))
                 continue
-            done += member.state is State.IN_SYNC
-            if member is worn:
+            successes += member.state is State.IN_SYNC
+            if member is slow_disk:
                 failed.append(
-                    (member, link, ArrayError(Code.IO, f"it lags behind: {member.lateness.spent:.1f} s of late"))
+                    (
+                        member,
+                        link,
+                        ArrayError(Code.IO, f"it lags behind: {member.lateness.spent:.1f} s in recent requests"),
+                    )
                 )
         for member, link, why in failed:
-            await self._failed(member, link, why)
-        if self._records.locked():  # a disk that was left out just now: not before that is on record
-            async with self._records:
+            await self._fail_disk(member, link, why)
+        if self._metadata_lock.locked():  # wait until a concurrent disk failure is stored
+            async with self._metadata_lock:
                 pass
         self._check_owner()
-        if not done:
-            raise ArrayError(Code.IO, "no disk in sync took it")
+        if not successes:
+            raise ArrayError(Code.IO, "no disk in sync completed the request")
 
-    async def _answers(self, sent: Sequence[Sent]) -> dict[int, float]:
-        """Wait for every answer, within `disk` seconds; a disk long behind one in sync must at least be alive. Slot ->
-        when it did what was asked."""
+    async def _await_replies(self, sent: Sequence[Sent]) -> dict[int, float]:
+        """Wait up to `timing.disk` for all replies, pinging late disks. Return slot -> time of its successful reply."""
         loop = asyncio.get_running_loop()
         answered: dict[int, float] = {}
-        limits = [loop.call_later(self.timing.disk, _expire, [future for *_, future in sent])]
+        timers = [loop.call_later(self.timing.disk, _expire, [future for *_, future in sent])]
 
         def note(member: MirrorMember, future: asyncio.Future[bytes]) -> None:
             if future.exception() is None:
                 if member.state is State.IN_SYNC and not answered:
-                    limits.append(loop.call_later(self.timing.lag, self._look_after, sent))
+                    timers.append(loop.call_later(self.timing.lag, self._ping_late_disks, sent))
                 answered[member.slot] = time.monotonic()
 
         for member, _, future in sent:
             future.add_done_callback(partial(note, member))
         if sent:
             await asyncio.wait([future for *_, future in sent])
-        for limit in limits:
-            limit.cancel()
+        for timer in timers:
+            timer.cancel()
         return answered
 
-    def _look_after(self, sent: Sequence[Sent]) -> None:
+    def _ping_late_disks(self, sent: Sequence[Sent]) -> None:
         for _, link, future in sent:
             if not future.done():
-                self._begin(self._is_alive(link, future))
+                self._spawn(self._expire_if_dead(link, future))
 
-    async def _is_alive(self, link: Link, future: asyncio.Future[bytes]) -> None:
-        """A worn-out disk is given its time; one that does not even answer a ping is not."""
+    async def _expire_if_dead(self, link: Link, future: asyncio.Future[bytes]) -> None:
+        """Fail a pending request if its disk does not answer a ping."""
         try:
             await link.ask(Command.PING, {}, self.timing.silent)
         except ArrayError:
             _expire([future])
 
-    def _worn(self, begin: float, answered: dict[int, float]) -> MirrorMember | None:
-        """The disk in sync that has been so much later than another one for so long that the array is better off
-        without it. answered: slot -> when it did what was asked at `begin`."""
+    def _find_slow_disk(self, begin: float, answered: dict[int, float]) -> MirrorMember | None:
+        """Update each disk's lag, and return the disk that is too slow to keep. `answered` maps slot to reply time."""
         in_sync = [member for member in self.members if member.state is State.IN_SYNC and member.slot in answered]
         if len(in_sync) < 2:
             return None
@@ -202,12 +209,12 @@ class Mirror:
             member.lateness.took(answered[member.slot] - begin)
         for member in in_sync:
             longest = max(other.lateness.longest for other in in_sync if other is not member)
-            member.lateness.note(begin, answered[member.slot], ALLOWED * longest)
+            member.lateness.note(begin, answered[member.slot], LAG_FACTOR * longest)
         slowest = max(in_sync, key=lambda member: member.lateness.spent)
         return slowest if slowest.lateness.spent > self.timing.worn else None
 
-    async def _prompt(self, members: Sequence[MirrorMember], offset: int, length: int) -> bytes:
-        """From the first of them; where it is late, from the second one."""
+    async def _read_with_fallback(self, members: Sequence[MirrorMember], offset: int, length: int) -> bytes:
+        """Read from the first disk, or from the second if the first is late."""
         first, *others = members
         link = self._link(first)
         future = first.ask(link, Command.READ, DATA + offset, length)
@@ -215,14 +222,14 @@ class Mirror:
         if others:
             await asyncio.wait({answer}, timeout=self.timing.lag)
             if not answer.done():
-                self._look_after([(first, link, future)])
+                self._ping_late_disks([(first, link, future)])
                 with suppress(ArrayError):
-                    data = await self._one(others[0], Command.READ, DATA + offset, length)
+                    data = await self._send_to_one(others[0], Command.READ, DATA + offset, length)
                     answer.add_done_callback(asyncio.Task.exception)  # no other task reads its result
                     return data
         return await answer
 
-    async def _one(self, member: MirrorMember, command: Command, offset: int, length: int) -> bytes:
+    async def _send_to_one(self, member: MirrorMember, command: Command, offset: int, length: int) -> bytes:
         link = self._link(member)
         return await self._answer(member, link, member.ask(link, command, offset, length))
 
@@ -231,18 +238,17 @@ class Mirror:
             return await answer_of(future, self.timing.disk)
         except ArrayError as error:
             if error.code is not Code.CORRUPT:
-                await self._failed(member, link, error)
+                await self._fail_disk(member, link, error)
             raise
 
     def _lost(self, link: Link) -> None:
         for member in self.members:
             if member.link is link and not self.ended:
-                self._begin(self._failed(member, link, ArrayError(Code.IO, "the connection is lost")))
+                self._spawn(self._fail_disk(member, link, ArrayError(Code.IO, "the connection is lost")))
 
-    async def _failed(self, member: MirrorMember, link: Link, error: ArrayError) -> None:
-        """Take the disk out of the mirror, on record, unless it is we who were fenced. The last one in sync is kept in
-        the record: the array stands still with it."""
-        async with self._records:
+    async def _fail_disk(self, member: MirrorMember, link: Link, error: ArrayError) -> None:
+        """Mark a disk as failed in the metadata. End the mirror instead if we are fenced or it is the last in sync."""
+        async with self._metadata_lock:
             if self.ended or member.link is not link:
                 return
             if error.code is Code.FENCED or await self._fenced(member):
@@ -254,17 +260,17 @@ class Mirror:
             link.close()
             member.link, member.state, member.rebuilt_to, member.why = None, State.FAILED, 0, str(error)
             say(f"slot {member.slot} ({member.serial}) FAILED: {error}")
-            await self._record()
+            await self._write_metadata()
 
     async def _fenced(self, member: MirrorMember) -> bool:
-        """Whether a broken link means that the other controller took the disks."""
+        """Return whether the other controller has taken over this disk."""
         try:
             link = await connect(member.address, FENCED_SECONDS)
         except ArrayError:
             return False
         try:
-            asked = {"epoch": self.state.epoch, "controller": self.me}
-            await link.ask(Command.LOGIN, asked, FENCED_SECONDS)
+            login = {"epoch": self.state.epoch, "controller": self.me}
+            await link.ask(Command.LOGIN, login, FENCED_SECONDS)
         except ArrayError as error:
             return error.code is Code.FENCED
         finally:
@@ -272,7 +278,7 @@ class Mirror:
         return False
 
     def end(self, why: str) -> None:
-        """No owner any more: links closed, tasks over."""
+        """Give up ownership of the array: close the disk connections and cancel the background tasks."""
         if self.ended:
             return
         self.ended = why
@@ -285,15 +291,15 @@ class Mirror:
             if task is not current:
                 task.cancel()
 
-    # ---- the record
+    # ---- metadata
 
     async def change(self, **values: Any) -> None:
-        """The next generation with these values, on every disk."""
-        async with self._records:
+        """Write a new generation of the metadata, with these changes, to every disk."""
+        async with self._metadata_lock:
             self.state = replace(self.state, **values)
-            await self._record()
+            await self._write_metadata()
 
-    async def _record(self) -> None:
+    async def _write_metadata(self) -> None:
         members = tuple(MemberState(m.serial, m.state, m.rebuilt_to) for m in self.members)
         self.state = replace(self.state, generation=self.state.generation + 1, members=members)
         written = 0
@@ -308,23 +314,23 @@ class Mirror:
                     if error.code is Code.FENCED:
                         self.end("fenced by the other controller")
                         break
-                    say(f"slot {member.slot}: the record was not written: {error}")
+                    say(f"slot {member.slot}: the metadata was not written: {error}")
         if not written:
-            self.end(self.ended or "no disk in sync took the record")
+            self.end(self.ended or "no disk in sync stored the metadata")
             raise ArrayError(Code.NOT_OWNER, self.ended)
         self.on_change(self.state)
 
     async def _write_map(self, offset: int, block: bytes) -> None:
-        await self._all([m for m in self.members if m.state is not State.FAILED], Command.WRITE, offset, block)
+        await self._send_to_all([m for m in self.members if m.state is not State.FAILED], Command.WRITE, offset, block)
 
     # ---- copying
 
-    def _begin(self, work: Coroutine[Any, Any, None]) -> None:
+    def _spawn(self, work: Coroutine[Any, Any, None]) -> None:
         async def guarded() -> None:
             try:
                 await work
             except ArrayError as error:
-                say(f"broken off: {error}")
+                say(f"background task failed: {error}")
 
         task = asyncio.get_running_loop().create_task(guarded())
         self._tasks.add(task)
@@ -332,15 +338,15 @@ class Mirror:
 
     async def _copy(self, begin: int, end: int, targets: Callable[[], Sequence[MirrorMember]]) -> None:
         async with self._ranges.copying(begin, end):
-            data = await self._sound(begin, end - begin)
+            data = await self._read_intact(begin, end - begin)
             for target in targets():
                 await self._put(target, begin, data)
 
-    async def _sound(self, begin: int, length: int) -> bytes:
-        """From the first disk in sync that has it sound."""
+    async def _read_intact(self, begin: int, length: int) -> bytes:
+        """Read a range from the first in-sync disk on which it is intact."""
         for member in self.current:
             try:
-                return await self._one(member, Command.READ, DATA + begin, length)
+                return await self._send_to_one(member, Command.READ, DATA + begin, length)
             except ArrayError as error:
                 say(f"slot {member.slot}: {error}")
         raise ArrayError(Code.CORRUPT, f"no disk has {length} intact bytes at {begin}")
@@ -350,7 +356,7 @@ class Mirror:
         try:
             await answer_of(link.request(Command.WRITE, DATA + begin, 0, data), self.timing.disk)
         except ArrayError as error:
-            await self._failed(member, link, error)
+            await self._fail_disk(member, link, error)
             raise
 
     async def _correct(self, corrupt: list[MirrorMember], offset: int, length: int) -> None:
@@ -364,7 +370,7 @@ class Mirror:
         return member.link
 
 
-Sent = tuple[MirrorMember, Link, "asyncio.Future[bytes]"]  # whom, how, and the answer to come
+Sent = tuple[MirrorMember, Link, "asyncio.Future[bytes]"]  # a pending disk request
 
 
 def _expire(futures: list[asyncio.Future[bytes]]) -> None:

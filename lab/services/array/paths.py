@@ -1,10 +1,10 @@
-"""Multipath on a database server: every controller through every switch, one path in use, the others watched.
+"""Multipath on a database server: one path to the array is in use, and the others are monitored.
 
-What is under way when a path breaks is kept and sent again on the next one. Without any path it waits, for `no_path`
-seconds; only then it fails. A server that has lost the reservation gets an error for everything, at once and for good.
+When a path fails, pending I/O is sent again on the next. Without any path, I/O fails after `no_path` seconds. After the
+server has lost its reservation, all I/O fails at once and permanently.
 
-Writes are kept until they are flushed, and written again where disks have been without power since: these had them in
-their caches. (NFS does the same with what was not committed, RFC 1813, 3.3.21.)
+Writes are kept until they are flushed, and repeated if a disk has lost power and so its cache. (NFS does the same with
+uncommitted writes: RFC 1813, 3.3.21.)
 """
 
 from __future__ import annotations
@@ -21,15 +21,15 @@ from lab.services.array.settings import HostSettings
 from lab.services.array.wire import Address, ArrayError, Code, Command, Link, answer_of, connect
 
 Done = Callable[[Optional[bytes]], None]  # noqa: UP045  what was read, b"" after a write, None after an error
-AGAIN = frozenset({Code.IO, Code.NOT_OWNER})
+RETRY_CODES = frozenset({Code.IO, Code.NOT_OWNER})
 ASK_AFTER = 2.0  # seconds without an owner until a controller is asked to take over
-STEPS = 5
-UNFLUSHED = 64 << 20  # bytes kept at most; beyond that they are flushed unasked
+TAKE_OVER_TIMEOUT_S = 5
+UNFLUSHED = 64 << 20  # more bytes than this trigger a flush
 
 
 @dataclass
 class Path:
-    """One way to one controller. answer: its last answer to a ping."""
+    """One network path to a controller. `answer` is the last ping reply."""
 
     address: Address
     link: Link | None = None
@@ -37,19 +37,18 @@ class Path:
 
     @property
     def up(self) -> bool:
-        """Whether the controller answers on it."""
+        """Whether the controller answers on this path."""
         return self.link is not None and not self.link.closed and bool(self.answer)
 
     @property
     def owner(self) -> bool:
-        """Whether it leads to the owner of the array."""
+        """Whether this path leads to the controller that owns the array."""
         return self.up and self.answer.get("role") == "owner"
 
 
 @dataclass(frozen=True)
 class Work:
-    """One read, write or flush under way. since: when it was asked for; covers: the number of the last write that was
-    acknowledged before."""
+    """A pending read, write or flush. `since` is its start; `covers` numbers the last write acknowledged before it."""
 
     command: Command
     offset: int
@@ -61,8 +60,12 @@ class Work:
 
 
 class Multipath:
-    """The LUN on one server. fenced: why it has no LUN any more, or nothing; stalled: the longest time without a path,
-    seconds; meter: of what was done for the server."""
+    """One server's access to the LUN over redundant paths.
+
+    Attributes:
+        fenced: Why the server has lost the LUN; empty if it has not.
+        stalled: The longest time without a path, in seconds.
+    """
 
     def __init__(self, settings: HostSettings) -> None:
         self.settings = settings
@@ -77,15 +80,15 @@ class Multipath:
         self._number = 0
         self._unflushed: dict[int, Work] = {}  # writes in the order in which they were acknowledged
         self._unflushed_bytes = self._acknowledged = 0
-        self._powered: set[str] = set()  # the disks in sync at the last login, each with its start
-        self._without_since = time.monotonic()
+        self._powered: set[str] = set()  # power-on ids of the disks in sync at the last login
+        self._no_path_since = time.monotonic()
         self._choosing = False
         self._tasks: set[asyncio.Task[None]] = set()
 
     # ---- input and output
 
     def submit(self, work: Work) -> None:
-        """Do it on the path in use, or as soon as there is one."""
+        """Send an I/O request on the active path, or queue it until there is one."""
         if self.fenced:
             work.done(None)
             return
@@ -106,32 +109,32 @@ class Multipath:
         if error is None:
             if work := self._work.pop(number, None):
                 self.meter.note(work.command, time.monotonic() - work.since)
-                self._keep(work)
+                self._track_unflushed(work)
                 work.done(answer.result())
         elif isinstance(error, ArrayError) and error.code is Code.RESERVED:
             self._fence(str(error))
-        elif isinstance(error, ArrayError) and error.code in AGAIN:
+        elif isinstance(error, ArrayError) and error.code in RETRY_CODES:
             if path.link is link:
-                self._leave(path, str(error))
+                self._drop_path(path, str(error))
         elif work := self._work.pop(number, None):
             say(
                 f"{work.command.name.lower()} of {work.length or len(work.body)} bytes at {work.offset} failed: {error}"
             )
             work.done(None)
 
-    def _keep(self, done: Work) -> None:
-        if done.command is Command.WRITE:
+    def _track_unflushed(self, completed: Work) -> None:
+        if completed.command is Command.WRITE:
             self._acknowledged += 1
-            self._unflushed[self._acknowledged] = done
-            self._unflushed_bytes += len(done.body)
-            if self._unflushed_bytes - len(done.body) <= UNFLUSHED < self._unflushed_bytes:
+            self._unflushed[self._acknowledged] = completed
+            self._unflushed_bytes += len(completed.body)
+            if self._unflushed_bytes - len(completed.body) <= UNFLUSHED < self._unflushed_bytes:
                 self.submit(Work(Command.FLUSH, 0, 0, b"", lambda _: None))
-        elif done.command is Command.FLUSH:
-            while self._unflushed and (first := next(iter(self._unflushed))) <= done.covers:
+        elif completed.command is Command.FLUSH:
+            while self._unflushed and (first := next(iter(self._unflushed))) <= completed.covers:
                 self._unflushed_bytes -= len(self._unflushed.pop(first).body)
 
     async def _write_again(self, link: Link) -> None:
-        """One after the other: a later one may be of the same blocks."""
+        """Repeat the unflushed writes one at a time, since they may overlap."""
         if self._unflushed:
             say(f"disks lost power: {len(self._unflushed)} writes are repeated")
         for work in list(self._unflushed.values()):
@@ -146,8 +149,8 @@ class Multipath:
 
     def _fail_all(self) -> None:
         work, self._work = self._work, {}
-        for one in work.values():
-            one.done(None)
+        for request in work.values():
+            request.done(None)
 
     # ---- paths
 
@@ -161,30 +164,30 @@ class Multipath:
             try:
                 if path.link is None or path.link.closed:
                     path.link = await connect(path.address, 1.0)
-                    path.link.on_lost = lambda _: self._leave(path, "the connection is lost")
-                asked = {"initiator": self.settings.initiator}
-                path.answer = await path.link.ask(Command.PING, asked, timing.path)
+                    path.link.on_lost = lambda _: self._drop_path(path, "the connection is lost")
+                params = {"initiator": self.settings.initiator}
+                path.answer = await path.link.ask(Command.PING, params, timing.path)
                 if path is self.used and not path.owner:
-                    self._leave(path, "its controller no longer owns the array")
+                    self._drop_path(path, "its controller no longer owns the array")
             except ArrayError as error:
-                self._leave(path, str(error))
+                self._drop_path(path, str(error))
             if self.used is None and not self.fenced:
-                await self._choose()
+                await self._select_path()
             await asyncio.sleep(timing.ping)
 
-    def _leave(self, path: Path, why: str) -> None:
+    def _drop_path(self, path: Path, why: str) -> None:
         if path.link is not None:
             path.link.close()
         path.link, path.answer = None, {}
         if self.used is path:
             say(f"leaves the path to {path.address[0]}: {why}")
-            self.used, self._without_since = None, time.monotonic()
-            task = asyncio.get_running_loop().create_task(self._choose())
+            self.used, self._no_path_since = None, time.monotonic()
+            task = asyncio.get_running_loop().create_task(self._select_path())
             self._tasks.add(task)
             task.add_done_callback(self._tasks.discard)
 
-    async def _choose(self) -> None:
-        """Use the first path to the owner; where there is none for long, ask a controller to become it."""
+    async def _select_path(self) -> None:
+        """Select the first path to the array's owner. If there is none for long, ask a controller to take over."""
         if self._choosing or self.used is not None or self.fenced:
             return
         self._choosing = True
@@ -192,11 +195,11 @@ class Multipath:
             for path in self.paths:
                 if path.owner and await self._log_in(path):
                     return
-            without = time.monotonic() - self._without_since
-            if without > ASK_AFTER:
+            no_path_s = time.monotonic() - self._no_path_since
+            if no_path_s > ASK_AFTER:
                 await self._ask_to_take_over()
-            if without > self.settings.timing.no_path and self._work:
-                say(f"no path for {without:.0f} s: input and output fail")
+            if no_path_s > self.settings.timing.no_path and self._work:
+                say(f"no path for {no_path_s:.0f} s: input and output fail")
                 self._fail_all()
         finally:
             self._choosing = False
@@ -206,8 +209,8 @@ class Multipath:
         if link is None:
             return False
         try:
-            asked = {"initiator": self.settings.initiator, "via": path.address[0]}
-            lun = await link.ask(Command.LOGIN, asked, self.settings.timing.path)
+            params = {"initiator": self.settings.initiator, "via": path.address[0]}
+            lun = await link.ask(Command.LOGIN, params, self.settings.timing.path)
             self.size, powered = int(lun["size"]), set(lun["disks"])
             if not powered <= self._powered:
                 await self._write_again(link)
@@ -215,15 +218,15 @@ class Multipath:
             if error.code is Code.RESERVED:
                 self._fence(str(error))
             else:
-                self._leave(path, str(error))
+                self._drop_path(path, str(error))
             return False
         if path.link is not link:
             return False
-        without = time.monotonic() - self._without_since
+        no_path_s = time.monotonic() - self._no_path_since
         if self.ready.is_set():
-            self.stalled = max(self.stalled, without)
+            self.stalled = max(self.stalled, no_path_s)
         self._powered = powered
-        say(f"uses the path to {path.address[0]} after {without:.2f} s; {len(self._work)} under way")
+        say(f"uses the path to {path.address[0]} after {no_path_s:.2f} s; {len(self._work)} under way")
         self.used = path
         self.ready.set()
         for number in list(self._work):
@@ -234,13 +237,13 @@ class Multipath:
         for path in self.paths:
             if path.up and path.link is not None:
                 try:
-                    await path.link.ask(Command.MANAGE, {"op": "take-over"}, STEPS)
+                    await path.link.ask(Command.MANAGE, {"op": "take-over"}, TAKE_OVER_TIMEOUT_S)
                     return
                 except ArrayError as error:
                     say(f"{path.address[0]} does not take over: {error}")
 
     def report(self) -> dict[str, Any]:
-        """The state of the paths, for the console."""
+        """Return the path states and I/O statistics as plain values."""
         states = [
             {
                 "address": path.address[0],

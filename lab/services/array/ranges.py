@@ -1,4 +1,4 @@
-"""Writes and copies on one LUN: a copy has its range to itself, and waits for the writes under way there."""
+"""Range locks that keep writes and disk-to-disk copies on a LUN apart."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from contextlib import asynccontextmanager
 
 
 class Ranges:
-    """The ranges in use. Any number of writes, one copy at a time."""
+    """Locks on byte ranges of a LUN, for any number of writes and one copy at a time."""
 
     def __init__(self) -> None:
         self._writes: dict[int, tuple[int, int]] = {}
@@ -19,7 +19,7 @@ class Ranges:
 
     @asynccontextmanager
     async def writing(self, begin: int, end: int) -> AsyncIterator[None]:
-        """While a write to [begin, end) is under way; waits for a copy of it."""
+        """Lock [begin, end) for a write, after waiting for any overlapping copy."""
         while self._copied is not None and _overlap(self._copied, (begin, end)):
             async with self._changed:
                 await self._changed.wait_for(lambda: self._copied is None or not _overlap(self._copied, (begin, end)))
@@ -31,11 +31,11 @@ class Ranges:
         finally:
             del self._writes[number]
             if self._copied is not None:
-                await self._tell()
+                await self._notify()
 
     @asynccontextmanager
     async def copying(self, begin: int, end: int) -> AsyncIterator[None]:
-        """While [begin, end) is copied: no write is under way there, and none begins."""
+        """Lock [begin, end) exclusively for a copy, after waiting for overlapping writes."""
         async with self._one_copy:
             self._copied = (begin, end)
             try:
@@ -46,12 +46,12 @@ class Ranges:
                 yield
             finally:
                 self._copied = None
-                await self._tell()
+                await self._notify()
 
-    async def _tell(self) -> None:
+    async def _notify(self) -> None:
         async with self._changed:
             self._changed.notify_all()
 
 
-def _overlap(one: tuple[int, int], other: tuple[int, int]) -> bool:
-    return one[0] < other[1] and one[1] > other[0]
+def _overlap(first: tuple[int, int], second: tuple[int, int]) -> bool:
+    return first[0] < second[1] and first[1] > second[0]

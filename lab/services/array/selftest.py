@@ -22,7 +22,7 @@ mount "$0" /mnt; trap 'umount /mnt' EXIT; grep -q written /mnt/file"""
 
 
 class MemoryLun:
-    """Takes the place of the paths to the array."""
+    """An in-memory LUN that replaces `Multipath` in the self-test."""
 
     size = 16 << 20
 
@@ -35,7 +35,7 @@ class MemoryLun:
         work.done(bytes(self._content[work.offset : work.offset + work.length]))
 
 
-async def _try() -> int:
+async def _run_selftest() -> int:
     file = Path("/run/selftest-lun")
     subprocess.call(["sh", "-ec", DEVICES])
     LunFile(cast(Multipath, MemoryLun()), file, lambda: None).mount()
@@ -49,6 +49,6 @@ async def _try() -> int:
 
 if __name__ == "__main__":
     try:
-        sys.exit(asyncio.run(_try()))
+        sys.exit(asyncio.run(_run_selftest()))
     except (ArrayError, OSError) as error:
         sys.exit(str(error))

@@ -19,12 +19,21 @@ class BadSettings(Exception):
 
 @dataclass(frozen=True)
 class Timing:
-    """Seconds. disk: until a disk that has not done what was asked counts as failed; lag: behind its mirror, after
-    which it must answer a ping; silent: that the ping may take; worn: that a disk may be late in sum, by its
-    `Lateness`; disks_start: that disks have to answer before the array goes on without them; peer: until a silent
-    controller is replaced; path: until a silent path is left; ping: between two looks; no_path: how long input and
-    output wait for any path; lease: how long a reservation holds after its holder was last seen; idle: until a
-    region's mark is taken back."""
+    """The disk array's timeouts and intervals, in seconds.
+
+    Attributes:
+        disk: Timeout of a disk request, after which the disk is failed.
+        lag: Delay behind the other disk after which a disk is pinged.
+        silent: Timeout of that ping.
+        worn: Largest total lag of a disk; see `Lateness`.
+        peer: Timeout of the other controller.
+        path: Timeout of a path.
+        disks_start: Wait for missing disks before the array starts without them.
+        ping: Interval between pings.
+        no_path: How long I/O waits for any path.
+        lease: How long a reservation lasts after its holder was last seen.
+        idle: Time without writes until a region's write-intent mark is cleared.
+    """
 
     disk: float = 8.0
     lag: float = 0.3
@@ -41,8 +50,13 @@ class Timing:
 
 @dataclass(frozen=True)
 class ControllerSettings:
-    """One controller. peers: the other controller's addresses, one on each network that both are on; size: bytes of the
-    LUN; preferred: the one that owns the array where both could."""
+    """The settings of one array controller.
+
+    Attributes:
+        preferred: Whether it owns the array when both controllers could.
+        peers: The other controller's address on each shared network.
+        size: The LUN's size in bytes.
+    """
 
     name: str
     preferred: bool
@@ -56,7 +70,7 @@ class ControllerSettings:
 
 @dataclass(frozen=True)
 class DiskSettings:
-    """One disk. size: bytes, the LUN's and the metadata's."""
+    """The settings of one disk. `size` is in bytes and includes the metadata."""
 
     folder: Path
     size: int
@@ -65,8 +79,7 @@ class DiskSettings:
 
 @dataclass(frozen=True)
 class HostSettings:
-    """The array as a database server sees it. paths: every controller through every switch; device: the file under
-    which the LUN appears; report: where the state of the paths is told."""
+    """A database server's multipath settings. `device` is the LUN's file; `report` is the file for the path states."""
 
     initiator: str
     paths: tuple[Address, ...]
@@ -80,7 +93,7 @@ T = TypeVar("T")
 
 
 def read_document(path: Path) -> Document:
-    """The file's JSON object. Raises BadSettings."""
+    """Read a JSON object from a settings file. Raises BadSettings."""
     try:
         return dict(json.loads(path.read_text()))
     except (OSError, ValueError, TypeError) as error:
@@ -88,7 +101,7 @@ def read_document(path: Path) -> Document:
 
 
 def address(text: object) -> Address:
-    """`host` or `host:port`. Raises BadSettings."""
+    """Parse `host` or `host:port`. Raises BadSettings."""
     host, _, port = str(text).partition(":")
     if not host or (port and not port.isdigit()):
         raise BadSettings(f"{text!r} is not an address")
@@ -96,15 +109,15 @@ def address(text: object) -> Address:
 
 
 def addresses(texts: object) -> tuple[Address, ...]:
-    """A list of them. Raises BadSettings."""
+    """Parse a non-empty list of addresses. Raises BadSettings."""
     if not isinstance(texts, list) or not texts:
         raise BadSettings(f"{texts!r} is not a list of addresses")
     return tuple(map(address, texts))
 
 
 def controller_settings(document: Document) -> ControllerSettings:
-    """Raises BadSettings."""
-    return _made(
+    """Parse a controller's settings. Raises BadSettings."""
+    return _build(
         lambda d: ControllerSettings(
             d["name"],
             bool(d["preferred"]),
@@ -120,13 +133,13 @@ def controller_settings(document: Document) -> ControllerSettings:
 
 
 def disk_settings(document: Document) -> DiskSettings:
-    """Raises BadSettings."""
-    return _made(lambda d: DiskSettings(Path(d["folder"]), int(d["size"]), addresses(d["listen"])), document)
+    """Parse a disk's settings. Raises BadSettings."""
+    return _build(lambda d: DiskSettings(Path(d["folder"]), int(d["size"]), addresses(d["listen"])), document)
 
 
 def host_settings(document: Document) -> HostSettings:
-    """Raises BadSettings."""
-    return _made(
+    """Parse a database server's multipath settings. Raises BadSettings."""
+    return _build(
         lambda d: HostSettings(
             d["initiator"],
             addresses(d["paths"]),
@@ -138,7 +151,7 @@ def host_settings(document: Document) -> HostSettings:
     )
 
 
-def _made(make: Callable[[dict[str, Any]], T], document: Document) -> T:
+def _build(make: Callable[[dict[str, Any]], T], document: Document) -> T:
     try:
         return make(document)
     except (KeyError, TypeError, ValueError) as error:

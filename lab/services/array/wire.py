@@ -1,7 +1,7 @@
-"""The array's protocol: framed requests and replies over TCP, many under way at once, in any order.
+"""The array's protocol: framed requests and replies over TCP, many pending at once, in any order.
 
 Request: magic, command, tag, offset, length, then `length` bytes where the command carries a body.
-Reply: magic, code, tag, length, then `length` bytes: what was read, JSON, or the words of an error.
+Reply: magic, code, tag, length, then `length` bytes: what was read, JSON, or an error message.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ ASK, ANSWER = b"SPRQ", b"SPRP"
 LARGE = 16_384  # bytes from which a body is not copied behind its header
 BUFFER = 64 << 20
 USER_TIMEOUT_MS = 5_000
-AT_ONCE = struct.pack("ii", 1, 0)  # struct linger
-MOST = 4 << 20  # no frame is longer: a peer that says so is broken
+NO_LINGER = struct.pack("ii", 1, 0)  # struct linger
+MOST = 4 << 20  # bytes; a longer frame closes the connection
 
 Address = tuple[str, int]
 
 
 class Command(IntEnum):
-    """What can be asked."""
+    """The request types of the array's protocol."""
 
     LOGIN = 0
     READ = 1
@@ -41,7 +41,7 @@ WITH_BODY = frozenset({Command.LOGIN, Command.WRITE, Command.PING, Command.MANAG
 
 
 class Code(IntEnum):
-    """How it went."""
+    """The status code of a reply."""
 
     OK = 0
     IO = 5
@@ -53,20 +53,20 @@ class Code(IntEnum):
 
 
 class ArrayError(Exception):
-    """A request that was refused or failed. code: the wire's word for it."""
+    """A refused or failed request to the array, with its status `code`."""
 
-    def __init__(self, code: Code, words: str) -> None:
-        super().__init__(words)
+    def __init__(self, code: Code, message: str) -> None:
+        super().__init__(message)
         self.code = code
 
     @classmethod
-    def unreachable(cls, words: str) -> ArrayError:
-        """The array, or the way to it, does not serve."""
-        return cls(Code.IO, words)
+    def unreachable(cls, message: str) -> ArrayError:
+        """Create the I/O error for an array that cannot be reached."""
+        return cls(Code.IO, message)
 
 
 class ArrayRequest(NamedTuple):
-    """One request as it arrived."""
+    """A request received by a disk or a controller."""
 
     command: int
     tag: int
@@ -75,7 +75,7 @@ class ArrayRequest(NamedTuple):
     body: bytes
 
     def document(self) -> dict[str, Any]:
-        """The body as JSON. Raises ArrayError (BAD_REQUEST)."""
+        """Parse the request's body as a JSON object. Raises ArrayError (BAD_REQUEST)."""
         try:
             return dict(json.loads(self.body))
         except (ValueError, TypeError):
@@ -83,31 +83,33 @@ class ArrayRequest(NamedTuple):
 
 
 class Frames(asyncio.Protocol):
-    """Cuts a stream into frames; what both ends have in common."""
+    """The base of both ends of a connection, which splits the byte stream into frames."""
 
     header: struct.Struct
     magic: bytes
 
     def __init__(self) -> None:
         self._buffer = bytearray()
-        self._wanted = 0
+        self._bytes_needed = 0
         self.transport: asyncio.Transport | None = None
         self.closed = False
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        """Set the TCP options and the write buffer limit."""
         self.transport = cast(asyncio.Transport, transport)
-        line = transport.get_extra_info("socket")
-        if line is not None and line.family == socket.AF_INET:
-            line.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            line.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, USER_TIMEOUT_MS)
+        sock = transport.get_extra_info("socket")
+        if sock is not None and sock.family == socket.AF_INET:
+            sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, USER_TIMEOUT_MS)
         self.transport.set_write_buffer_limits(BUFFER)
 
     def data_received(self, data: bytes) -> None:
+        """Buffer the data and handle each complete frame. Close the connection on an invalid one."""
         buffer, header = self._buffer, self.header
         buffer += data
-        if len(buffer) < self._wanted:
+        if len(buffer) < self._bytes_needed:
             return
-        begin, end, self._wanted = 0, len(buffer), 0
+        begin, end, self._bytes_needed = 0, len(buffer), 0
         while end - begin >= header.size:
             fields = header.unpack_from(buffer, begin)
             length = self.body_length(fields)
@@ -115,7 +117,7 @@ class Frames(asyncio.Protocol):
                 self.close()
                 return
             if end - begin < header.size + length:
-                self._wanted = header.size + length
+                self._bytes_needed = header.size + length
                 break
             body = bytes(memoryview(buffer)[begin + header.size : begin + header.size + length])
             begin += header.size + length
@@ -134,34 +136,34 @@ class Frames(asyncio.Protocol):
             self.transport.writelines((header, body))
 
     def close(self) -> None:
-        """Hang up, whatever is under way. What was sent and has not arrived must never arrive: it is thrown away."""
+        """Abort the connection, discarding unsent data so that it cannot arrive late."""
         if not self.closed and self.transport is not None:
-            line = self.transport.get_extra_info("socket")
-            if line is not None:
-                line.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, AT_ONCE)
+            sock = self.transport.get_extra_info("socket")
+            if sock is not None:
+                sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, NO_LINGER)
             self.transport.abort()
         self.closed = True
 
     def body_length(self, fields: tuple[Any, ...]) -> int:
-        """How many bytes follow this header."""
+        """Return the number of bytes that follow a frame header."""
         raise NotImplementedError
 
     def frame(self, fields: tuple[Any, ...], body: bytes) -> None:
-        """One whole frame has arrived."""
+        """Handle one complete frame."""
         raise NotImplementedError
 
 
 class Service(Protocol):
-    """What stands behind a listening port."""
+    """A request handler behind a listening port: a disk or a controller."""
 
     sessions: set[ServedConnection]
 
     def handle(self, session: ServedConnection, request: ArrayRequest) -> None:
-        """Answer, now or later, by `session.reply`."""
+        """Answer a request, now or later, with `session.reply`."""
 
 
 class ServedConnection(Frames):
-    """The served end of a connection. granted: what its log-in gave it."""
+    """The server end of a connection. `granted` holds its login data, such as the epoch."""
 
     header, magic = REQUEST, ASK
 
@@ -171,17 +173,21 @@ class ServedConnection(Frames):
         self.granted: dict[str, Any] = {}
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        """Register the session with its service."""
         super().connection_made(transport)
         self.service.sessions.add(self)
 
     def connection_lost(self, _: Exception | None) -> None:
+        """Remove the session from its service."""
         self.closed = True
         self.service.sessions.discard(self)
 
     def body_length(self, fields: tuple[Any, ...]) -> int:
+        """Return the length of a request's body in bytes."""
         return int(fields[4]) if fields[1] in WITH_BODY else 0
 
     def frame(self, fields: tuple[Any, ...], body: bytes) -> None:
+        """Pass a received request to the service."""
         _, command, tag, offset, length = fields
         self.service.handle(self, ArrayRequest(command, tag, offset, length, body))
 
@@ -190,12 +196,12 @@ class ServedConnection(Frames):
         self.send(REPLY.pack(ANSWER, code, tag, len(body)), body)
 
     def refuse(self, tag: int, error: ArrayError) -> None:
-        """Answer with an error and its words."""
+        """Answer a request with an error's code and message."""
         self.reply(tag, error.code, str(error).encode())
 
 
 class Link(Frames):
-    """The asking end of a connection. on_lost: called once when it breaks; not after `close`."""
+    """The client end of a connection. `on_lost` is called once if it breaks, but not after `close`."""
 
     header, magic = REPLY, ANSWER
 
@@ -206,9 +212,11 @@ class Link(Frames):
         self.on_lost: Callable[[Link], None] | None = None
 
     def body_length(self, fields: tuple[Any, ...]) -> int:
+        """Return the length of a reply's body in bytes."""
         return int(fields[3])
 
     def frame(self, fields: tuple[Any, ...], body: bytes) -> None:
+        """Complete the pending request that this reply belongs to."""
         _, code, tag, _ = fields
         future = self._waiting.pop(tag, None)
         if future is None or future.done():
@@ -219,25 +227,27 @@ class Link(Frames):
             future.set_result(body)
 
     def connection_lost(self, _: Exception | None) -> None:
+        """Fail all pending requests and call `on_lost`."""
         self.closed = True
-        self._give_up()
+        self._fail_pending()
         if self.on_lost is not None:
             callback, self.on_lost = self.on_lost, None
             callback(self)
 
     def close(self) -> None:
+        """Abort the connection and fail all pending requests."""
         self.on_lost = None
         super().close()
-        self._give_up()
+        self._fail_pending()
 
-    def _give_up(self) -> None:
+    def _fail_pending(self) -> None:
         waiting, self._waiting = self._waiting, {}
         for future in waiting.values():
             if not future.done():
                 future.set_exception(ArrayError(Code.IO, "the connection is lost"))
 
     def request(self, command: Command, offset: int = 0, length: int = 0, body: bytes = b"") -> asyncio.Future[bytes]:
-        """Ask; the future has the reply's body, or raises ArrayError."""
+        """Send a request, and return a future that gives the reply's body or raises ArrayError."""
         future: asyncio.Future[bytes] = asyncio.get_running_loop().create_future()
         if self.closed:
             future.set_exception(ArrayError(Code.IO, "the connection is closed"))
@@ -248,12 +258,12 @@ class Link(Frames):
         return future
 
     async def ask(self, command: Command, document: dict[str, Any], seconds: float = 3.0) -> dict[str, Any]:
-        """Ask with JSON for JSON. Raises ArrayError, also where no answer comes in time."""
+        """Send a JSON request and return the JSON reply. Raises ArrayError, also on a timeout."""
         return dict(json.loads(await answer_of(self.request(command, body=json.dumps(document).encode()), seconds)))
 
 
 async def answer_of(future: asyncio.Future[bytes], seconds: float) -> bytes:
-    """The reply, or ArrayError (IO) where it takes longer."""
+    """Wait for a reply. Raises ArrayError (IO) after `seconds`."""
     try:
         return await asyncio.wait_for(future, seconds)
     except asyncio.TimeoutError:  # noqa: UP041  a database server may have Python 3.9
@@ -261,7 +271,7 @@ async def answer_of(future: asyncio.Future[bytes], seconds: float) -> bytes:
 
 
 async def connect(address: Address, seconds: float = 1.5) -> Link:
-    """A connection. Raises ArrayError (IO) if no server is listening."""
+    """Connect to a disk or a controller. Raises ArrayError (IO) if it does not answer."""
     loop = asyncio.get_running_loop()
     try:
         _, link = await asyncio.wait_for(loop.create_connection(Link, *address), seconds)
@@ -271,6 +281,6 @@ async def connect(address: Address, seconds: float = 1.5) -> Link:
 
 
 async def listen(service: Service, address: Address) -> asyncio.Server:
-    """Serve on this address. Raises OSError where it is taken."""
+    """Start a service on this address. Raises OSError if the address is in use."""
     loop = asyncio.get_running_loop()
     return await loop.create_server(lambda: ServedConnection(service), *address)

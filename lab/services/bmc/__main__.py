@@ -16,7 +16,7 @@ from lab.services.bmc.settings import BmcSettings, SettingsError, read_password,
 
 
 def build(settings: BmcSettings) -> RedfishServer:
-    """The bound server. Raises SettingsError, OSError."""
+    """Create the Redfish server and bind its port. Raises SettingsError, OSError."""
     password = read_password(Path(settings.password_file))
     button = PowerButton(DockerEngine(settings.engine_socket, settings.container), settings.stop_timeout)
     service = RedfishService(settings.system, button, settings.user, password)
@@ -25,7 +25,7 @@ def build(settings: BmcSettings) -> RedfishServer:
 
 
 def main(arguments: list[str]) -> int:
-    """Serve until SIGTERM."""
+    """Run the BMC until SIGTERM, and return the exit status."""
     logging.basicConfig(level=logging.INFO, format="%(levelname)s %(message)s")
     if len(arguments) != 1:
         print("usage: python -m lab.services.bmc CONFIGURATION", file=sys.stderr)

@@ -8,10 +8,10 @@ import hmac
 
 
 def allowed(header: str | None, user: str, password: str) -> bool:
-    """Whether this Authorization header carries this account. Never raises, takes equally long for any wrong one."""
+    """Check an Authorization header against a user and password, in constant time. Never raises."""
     scheme, _, token = (header or "").partition(" ")
     try:
-        given = base64.b64decode(token.strip(), validate=True) if scheme.lower() == "basic" else b""
+        credentials = base64.b64decode(token.strip(), validate=True) if scheme.lower() == "basic" else b""
     except (binascii.Error, ValueError):
-        given = b""
-    return hmac.compare_digest(given, f"{user}:{password}".encode())
+        credentials = b""
+    return hmac.compare_digest(credentials, f"{user}:{password}".encode())

@@ -12,17 +12,17 @@ Document = dict[str, Any]
 
 
 def reset_target(system: str) -> str:
-    """Where ComputerSystem.Reset is posted to."""
+    """Return the URL path of the ComputerSystem.Reset action."""
     return f"{ROOT}/Systems/{system}/Actions/ComputerSystem.Reset"
 
 
 def version() -> Document:
-    """The document at /redfish."""
+    """Return the version document at /redfish."""
     return {"v1": f"{ROOT}/"}
 
 
 def service_root(system: str) -> Document:
-    """The entry of the tree; readable without authentication, as DSP0266 demands."""
+    """Return the Redfish service root, which needs no authentication (DSP0266)."""
     return {
         "@odata.id": f"{ROOT}/",
         "@odata.type": "#ServiceRoot.v1_5_0.ServiceRoot",
@@ -38,7 +38,7 @@ def service_root(system: str) -> Document:
 
 
 def tree(system: str, power_state: str) -> dict[str, Document]:
-    """Every protected document of the BMC, by path without a closing slash."""
+    """Return all Redfish documents that need authentication, by path without a trailing slash."""
     return {
         f"{ROOT}/Systems": _collection("Systems", "ComputerSystem", system),
         f"{ROOT}/Systems/{system}": _system(system, power_state),

@@ -1,4 +1,4 @@
-"""What a power button needs of the Docker engine (Engine API 1.41); a BMC reaches it through lab.services.bmc.proxy."""
+"""A minimal Docker client (Engine API 1.41) for power control. A BMC connects through lab.services.bmc.proxy."""
 
 from __future__ import annotations
 
@@ -19,20 +19,21 @@ class EngineError(Exception):
 
 @dataclass(frozen=True)
 class ContainerState:
-    """running: its processes exist (also when frozen). frozen: paused, so none of them gets any processor time."""
+    """A container's power state. A `frozen` (paused) container also counts as `running`."""
 
     running: bool
     frozen: bool
 
 
 class UnixConnection(http.client.HTTPConnection):
-    """HTTP over the engine's socket."""
+    """An HTTP connection over a Unix socket."""
 
     def __init__(self, path: str, timeout: float) -> None:
         super().__init__("docker", timeout=timeout)
         self._path = path
 
     def connect(self) -> None:
+        """Connect to the Unix socket."""
         self.sock = socket.socket(socket.AF_UNIX)
         # A socket with a time-out of Python's own does not wait for room in the engine's queue: it fails at once.
         self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_SNDTIMEO, struct.pack("ll", int(self.timeout or 0), 0))
@@ -41,14 +42,14 @@ class UnixConnection(http.client.HTTPConnection):
 
 
 class DockerEngine:
-    """One container, by way of the engine's socket. Every method raises EngineError."""
+    """A Docker client for one container. Every method raises EngineError."""
 
     def __init__(self, socket_path: str, container: str, timeout: float = 20.0) -> None:
         self._socket, self._timeout = socket_path, timeout
         self._path = f"{API}/containers/{quote(container, safe='')}"
 
     def state(self) -> ContainerState:
-        """How the container is now. An answer that does not say so is an error: "off" must never be a guess."""
+        """Return the container's state. An incomplete reply is an error, because "off" must never be a guess."""
         state = self._call("GET", "/json", (200,)).get("State")
         match state:
             case {"Running": bool(running), "Paused": bool(paused)}:
@@ -56,16 +57,16 @@ class DockerEngine:
         raise EngineError("the Docker engine does not report the container's state")
 
     def kill(self) -> None:
-        """End every process of the container, frozen or not, and return when none is left (409: none was)."""
+        """Kill the container, even if it is frozen, and wait until it has stopped (409: it was not running)."""
         self._call("POST", "/kill?signal=KILL", (204, 409))
         self._call("POST", "/wait?condition=not-running", (200,))
 
     def stop(self, seconds: int) -> None:
-        """Ask its init to shut down, kill it after this many seconds, and return when it is off."""
+        """Shut the container down, kill it after `seconds`, and wait until it has stopped."""
         self._call("POST", f"/stop?t={seconds}", (204, 304), timeout=seconds + self._timeout)
 
     def start(self) -> None:
-        """Start it (304: it ran already)."""
+        """Start the container (304: it was already running)."""
         self._call("POST", "/start", (204, 304))
 
     def _call(self, method: str, path: str, accepted: tuple[int, ...], timeout: float | None = None) -> dict[str, Any]:

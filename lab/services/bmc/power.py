@@ -10,7 +10,7 @@ from lab.services.bmc.engine import ContainerState
 
 
 class ResetType(StrEnum):
-    """What the button can do."""
+    """The supported Redfish power actions."""
 
     ON = "On"
     FORCE_ON = "ForceOn"
@@ -21,19 +21,23 @@ class ResetType(StrEnum):
 
 
 class PowerRefused(Exception):
-    """The server's state does not allow this now; the text says why and what would work."""
+    """The server's state does not allow the power action. The message says why, and what to use instead."""
 
 
 class PowerSwitch(Protocol):
-    """What starts and stops the server; see lab.services.bmc.engine.DockerEngine."""
+    """The interface for starting and stopping a server, which `DockerEngine` implements."""
 
-    def state(self) -> ContainerState: ...
+    def state(self) -> ContainerState:
+        """Return the server's power state."""
 
-    def kill(self) -> None: ...
+    def kill(self) -> None:
+        """Cut the server's power."""
 
-    def stop(self, seconds: int) -> None: ...
+    def stop(self, seconds: int) -> None:
+        """Shut the server down, and cut its power after `seconds`."""
 
-    def start(self) -> None: ...
+    def start(self) -> None:
+        """Power the server on."""
 
 
 class PowerButton:
@@ -49,23 +53,23 @@ class PowerButton:
         return self._engine.state().running
 
     def press(self, reset: ResetType) -> None:
-        """Do it and return when it is done. Raises PowerRefused and EngineError; then the state is what `on` says."""
+        """Perform a power action and wait for it. Raises PowerRefused or EngineError; then read the state from `on`."""
         if reset is ResetType.GRACEFUL_SHUTDOWN:
             self._shut_down()
             return
         with self._changing:
             if reset in (ResetType.FORCE_OFF, ResetType.FORCE_RESTART, ResetType.POWER_CYCLE):
-                self._cut()
+                self._force_off()
             if reset is not ResetType.FORCE_OFF:
                 self._engine.start()
 
-    def _cut(self) -> None:
+    def _force_off(self) -> None:
         self._engine.kill()
         if self._engine.state().running:
             raise PowerRefused("the server is still running after its power was cut; try ForceOff again")
 
     def _shut_down(self) -> None:
-        """Outside the lock: another request must be able to cut the power of a server that takes its time."""
+        """Shut the server down without taking the lock, so that another request can still force it off."""
         state = self._engine.state()
         if state.frozen:  # the engine would thaw it to deliver the signal, and a thawed server writes
             raise PowerRefused("the server is frozen and cannot shut down by itself; use ForceOff")

@@ -10,14 +10,14 @@ REGISTRY = "Base.1.8"
 
 @dataclass(eq=False)
 class Problem(Exception):
-    """An answer that says no. status: HTTP status; key: message of the Base registry; text: for people."""
+    """A Redfish error response: HTTP `status`, message `key` in the Base registry, and readable `text`."""
 
     status: int
     key: str
     text: str
 
     def body(self) -> dict[str, Any]:
-        """The document that Redfish clients understand."""
+        """Return the Redfish error document."""
         identity = f"{REGISTRY}.{self.key}"
         extended = {
             "@odata.type": "#Message.v1_1_0.Message",

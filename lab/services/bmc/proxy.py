@@ -1,7 +1,7 @@
-"""`python -m lab.services.bmc.proxy ENGINE FOLDER`: the Docker engine's socket, of which each BMC sees one container.
+"""A Docker socket proxy that limits each BMC to one container: `python -m lab.services.bmc.proxy ENGINE FOLDER`.
 
-Each folder in FOLDER bears a container's name and gets a socket `engine`. Through it, that container can be looked at,
-killed, stopped and started, and nothing else: who breaks into a BMC holds one power button, not the machine.
+Each folder in FOLDER is named after a container and gets a socket `engine`. That socket can only inspect, kill, stop
+and start the container, so a compromised BMC cannot control the machine.
 """
 
 from __future__ import annotations
@@ -24,13 +24,13 @@ from lab.services.bmc.silence import silence
 SOCKET = "engine"
 POWER = re.compile(r"GET /json|POST /(kill\?signal=KILL|wait\?condition=not-running|start|stop\?t=\d{1,4})", re.ASCII)
 STATE = ("Running", "Paused")
-PATIENCE = 10_000.0  # s: as long as any stop may take; the BMC itself gives up earlier
-END = {signal.SIGTERM, signal.SIGINT, signal.SIGRTMIN + 3}
+ENGINE_TIMEOUT_S = 10_000.0  # longer than any stop; the BMC itself times out earlier
+STOP_SIGNALS = {signal.SIGTERM, signal.SIGINT, signal.SIGRTMIN + 3}
 log = logging.getLogger("bmc")
 
 
 class ContainerProxy(socketserver.ThreadingUnixStreamServer):
-    """Passes on what concerns the power of one container."""
+    """A proxy that forwards only the power requests for one container to Docker."""
 
     daemon_threads = True
     request_queue_size = 32
@@ -46,8 +46,8 @@ class ContainerProxy(socketserver.ThreadingUnixStreamServer):
 class _ProxyHandler(BaseHTTPRequestHandler):
     server: ContainerProxy
 
-    def _pass_on(self) -> None:
-        """The request is written anew: nothing else that came with it reaches the engine."""
+    def _forward(self) -> None:
+        """Forward an allowed request to Docker, without its headers and body."""
         call = self.path.removeprefix(self.server.prefix)
         if call == self.path or not POWER.fullmatch(f"{self.command} {call}"):
             log.warning("refused: %s %s", self.command, self.path)
@@ -55,7 +55,7 @@ class _ProxyHandler(BaseHTTPRequestHandler):
             return
         if call.startswith("/kill"):
             self._silence()
-        connection = UnixConnection(self.server.engine, PATIENCE)
+        connection = UnixConnection(self.server.engine, ENGINE_TIMEOUT_S)
         try:
             connection.request(self.command, self.server.prefix + call)
             response = connection.getresponse()
@@ -65,11 +65,11 @@ class _ProxyHandler(BaseHTTPRequestHandler):
         finally:
             connection.close()
 
-    do_GET = do_POST = _pass_on  # noqa: N815 - names set by http.server
+    do_GET = do_POST = _forward  # noqa: N815 - names set by http.server
 
     def _silence(self) -> None:
         """Drop the server's packets. If that fails, it is fenced all the same."""
-        with closing(UnixConnection(self.server.engine, PATIENCE)) as connection:
+        with closing(UnixConnection(self.server.engine, ENGINE_TIMEOUT_S)) as connection:
             try:
                 connection.request("GET", f"{self.server.prefix}/json")
                 silence(json.load(connection.getresponse())["State"]["Pid"])
@@ -88,7 +88,7 @@ class _ProxyHandler(BaseHTTPRequestHandler):
 
 
 def _without_secrets(document: dict[str, object]) -> dict[str, object]:
-    """A container's description tells its environment and mounts; a power button needs its state."""
+    """Reduce a Docker reply to the power state or status, hiding the container's environment and mounts."""
     state = document.get("State")
     if isinstance(state, dict):
         return {"State": {name: state.get(name) for name in STATE}}
@@ -96,15 +96,15 @@ def _without_secrets(document: dict[str, object]) -> dict[str, object]:
 
 
 def main(arguments: list[str]) -> int:
-    """Serve every folder until told to stop."""
+    """Run a proxy for each container's folder until a stop signal arrives."""
     logging.basicConfig(level=logging.INFO, format="%(levelname)s %(message)s")
     if len(arguments) != 2:
         print("usage: python -m lab.services.bmc.proxy ENGINE FOLDER", file=sys.stderr)
         return 2
-    signal.pthread_sigmask(signal.SIG_BLOCK, END)
+    signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
     for folder in sorted(Path(arguments[1]).iterdir()):
         threading.Thread(target=ContainerProxy(arguments[0], folder).serve_forever, daemon=True).start()
-    signal.sigwait(END)
+    signal.sigwait(STOP_SIGNALS)
     return 0
 
 

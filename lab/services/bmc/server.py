@@ -1,4 +1,4 @@
-"""The HTTPS side of a BMC: one thread a connection, each with time-outs."""
+"""The BMC's HTTPS server, with one thread per connection."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class RedfishServer(ThreadingHTTPServer):
         super().__init__(address, _Handler)
 
     def finish_request(self, request: Any, client_address: Any) -> None:
-        """In the connection's own thread: the handshake, so that a silent client holds up no other."""
+        """Do the TLS handshake and serve the request in its own thread, so that an idle client blocks no other."""
         request.settimeout(self.handler_timeout)
         if self.tls is not None:
             request = self.tls.wrap_socket(request, server_side=True)
@@ -38,11 +38,12 @@ class RedfishServer(ThreadingHTTPServer):
             request.close()
 
     def handle_error(self, request: Any, client_address: Any) -> None:
+        """Log a connection that ended with an error."""
         log.info("connection of %s ended early", client_address[0], exc_info=log.isEnabledFor(logging.DEBUG))
 
 
 def make_tls(certificate: str, key: str) -> ssl.SSLContext:
-    """Server side TLS with this certificate. Raises OSError (ssl.SSLError is one)."""
+    """Create the server's TLS context. Raises OSError, which includes ssl.SSLError."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     context.load_cert_chain(certificate, key)

@@ -1,4 +1,4 @@
-"""What the BMC answers to a request, without sockets."""
+"""The BMC's request handling, independent of sockets."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ log = logging.getLogger("bmc")
 
 @dataclass(frozen=True)
 class RedfishRequest:
-    """One request. path: without query; authorization: that header, if there was one."""
+    """An HTTP request to the BMC. `path` has no query string; `authorization` is the header's value."""
 
     method: str
     path: str
@@ -28,7 +28,7 @@ class RedfishRequest:
 
 @dataclass(frozen=True)
 class RedfishAnswer:
-    """status and document; None is an empty body."""
+    """An HTTP response of the BMC. A `document` of None is an empty body."""
 
     status: int
     document: Document | None = None
@@ -42,7 +42,7 @@ class RedfishService:
         self._user, self._password = user, password
 
     def answer(self, request: RedfishRequest) -> RedfishAnswer:
-        """The answer; every refusal is one with a Redfish error body."""
+        """Handle a request. Errors become responses with a Redfish error body."""
         try:
             return self._route(request)
         except Problem as problem:
@@ -62,8 +62,8 @@ class RedfishService:
         return self._read(request.method, path)
 
     def _read(self, method: str, path: str) -> RedfishAnswer:
-        known = documents.tree(self._system, "")
-        if path not in known:
+        resources = documents.tree(self._system, "")
+        if path not in resources:
             raise Problem(404, "ResourceMissingAtURI", f"There is nothing at {path}.")
         if method not in ("GET", "HEAD"):
             raise Problem(405, "ActionNotSupported", f"{method} is not possible at {path}.")
@@ -91,11 +91,11 @@ class RedfishService:
 
 def _reset_type(body: bytes) -> ResetType:
     try:
-        wanted = json.loads(body)["ResetType"]
+        requested = json.loads(body)["ResetType"]
     except (ValueError, KeyError, TypeError):
         raise Problem(400, "ActionParameterMissing", 'The body must be {"ResetType": …}.') from None
     try:
-        return ResetType(wanted)
+        return ResetType(requested)
     except ValueError:
-        known = ", ".join(reset.value for reset in ResetType)
-        raise Problem(400, "ActionParameterNotSupported", f"ResetType {wanted!r} is none of {known}.") from None
+        supported = ", ".join(reset.value for reset in ResetType)
+        raise Problem(400, "ActionParameterNotSupported", f"ResetType {requested!r} is none of {supported}.") from None

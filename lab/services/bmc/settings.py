@@ -1,4 +1,4 @@
-"""What one BMC needs to know, read from its configuration file and from its own name."""
+"""A BMC's settings, from its configuration file and its host name."""
 
 from __future__ import annotations
 
@@ -14,12 +14,15 @@ class SettingsError(Exception):
 
 @dataclass(frozen=True)
 class BmcSettings:
-    """One BMC. container: the Docker container that stands for its server; `{system}` in it is replaced. system: the
-    server's Redfish id; empty: the BMC bears its name, bmc-<system>, and one configuration serves many BMCs.
+    """The settings of one BMC.
 
-    user: account whose password lies in password_file. engine_socket: where lab.services.bmc.proxy listens for this
-    BMC. run_as: the account the service drops to. stop_timeout: seconds a graceful shutdown may take before the engine
-    kills the server. request_timeout: seconds without a byte after which a client is dropped. Timeouts are positive.
+    Attributes:
+        container: Its server's Docker container; `{system}` is replaced.
+        system: The server's Redfish id; by default taken from the host name `bmc-<system>`.
+        engine_socket: The socket of lab.services.bmc.proxy for this BMC.
+        run_as: The account that the service switches to after it has started.
+        stop_timeout: Seconds for a graceful shutdown before the server is killed.
+        request_timeout: Seconds after which an idle client is dropped.
     """
 
     container: str
@@ -37,7 +40,7 @@ class BmcSettings:
 
 
 def read_settings(path: Path) -> BmcSettings:
-    """The settings in this JSON file. Raises SettingsError."""
+    """Read a BMC's settings from a JSON file. Raises SettingsError."""
     try:
         document = json.loads(path.read_text())
     except (OSError, ValueError) as error:
@@ -48,17 +51,17 @@ def read_settings(path: Path) -> BmcSettings:
     if unknown:
         raise SettingsError(f"{path}: unknown setting {unknown[0]!r}")
     try:
-        return _checked(_named(BmcSettings(**document)), path)
+        return _validate(_fill_system_name(BmcSettings(**document)), path)
     except TypeError as error:
         raise SettingsError(f"{path}: {error}") from None
 
 
-def _named(settings: BmcSettings) -> BmcSettings:
+def _fill_system_name(settings: BmcSettings) -> BmcSettings:
     system = settings.system or socket.gethostname().removeprefix("bmc-")
     return replace(settings, system=system, container=str(settings.container).replace("{system}", system))
 
 
-def _checked(settings: BmcSettings, path: Path) -> BmcSettings:
+def _validate(settings: BmcSettings, path: Path) -> BmcSettings:
     for name in ("system", "container", "certificate", "key", "password_file", "user"):
         if not isinstance(getattr(settings, name), str) or not getattr(settings, name):
             raise SettingsError(f"{path}: {name} is empty")
@@ -70,7 +73,7 @@ def _checked(settings: BmcSettings, path: Path) -> BmcSettings:
 
 
 def read_password(path: Path) -> str:
-    """The password in this file, which only its owner may read. Raises SettingsError."""
+    """Read a password from a file that only its owner may read. Raises SettingsError."""
     try:
         mode = path.stat().st_mode & 0o777
         password = path.read_text().rstrip("\n")

@@ -1,4 +1,4 @@
-"""Make a server silent before it loses power.
+"""Firewall rules that drop a server's packets before it loses power.
 
 When a container is killed, the kernel closes its sockets, and every peer learns of it at once. A real server without
 power sends nothing, so its clients wait until their own time-outs end.

@@ -1,8 +1,7 @@
-"""Connections to the database that survive its failing over, and its being busy.
+"""A connection pool that survives a failover and a busy database.
 
-A dead server ends the outage of all connections at once: the idle ones are dropped and a new one is made. A time-out
-costs the one connection it happened on; only when one separate check fails too are the others given up.
-There is at most one logon at a time; requests wait in line for what it brings and for what others give back.
+When the server is lost, all idle connections are dropped at once and a new one is made. A timeout drops only its own
+connection, unless a separate check fails too. Only one logon runs at a time; requests queue for a connection.
 """
 
 from __future__ import annotations
@@ -24,16 +23,16 @@ from lab.services.dbclient.settings import BadSetting, HisSettings
 log = logging.getLogger("his.connections")
 CLOSE_TIMEOUT = 2.0  # s, beyond what the driver itself waits for
 CHECK_TIMEOUT = 0.5  # s, for the ping or the logon that tells a busy database from a lost one
-# Shares of connect_timeout for one attempt after the other. A frozen server accepts and says nothing: attempts end
-# early, so that none outlasts the takeover by much, but some have longer, for a server that is only slow.
+# Fractions of connect_timeout for successive attempts. A frozen server accepts but never replies, so most attempts
+# are short, to end soon after a failover. Some are longer, for a server that is only slow.
 PATIENCE = (0.2, 0.2, 0.4, 0.2, 0.2, 0.4, 1.0)
-RESERVE = 1 / 8  # of a request's time: with less left it is not begun any more
+RESERVE = 1 / 8  # a request is not started with less than this fraction of its timeout remaining
 FAILURES = (oracledb.Error, OSError, TimeoutError, BadSetting)
 Lent = tuple[oracledb.AsyncConnection, int]  # with the generation it belongs to: `_lost` begins a new one
 
 
 class Connections:
-    """A small pool. `acquire()` lends a connection."""
+    """A small pool of database connections; see `acquire`."""
 
     def __init__(self, settings: HisSettings, logon: LogonAttempts | None = None) -> None:
         self._settings = settings
@@ -41,25 +40,25 @@ class Connections:
         self._idle: list[oracledb.AsyncConnection] = []
         self._waiting: deque[asyncio.Future[Lent]] = deque()
         self._slots = asyncio.Semaphore(settings.pool_size)
-        self._one_logon = asyncio.Lock()
+        self._logon_lock = asyncio.Lock()
         self._stopping = asyncio.Event()
         self._connected = False
         self._generation = 0
-        self._dialling: asyncio.Task[None] | None = None
-        self._checking: asyncio.Task[None] | None = None
+        self._connect_task: asyncio.Task[None] | None = None
+        self._check_task: asyncio.Task[None] | None = None
         self._background: set[asyncio.Task[Any]] = set()
         self._refusal = ""
-        self._trying: asyncio.Task[None] | None = None
+        self._logon_test_task: asyncio.Task[None] | None = None
 
     async def start(self) -> None:
-        """Begin to connect; does not wait for it."""
-        self._dial()
-        self._trying = asyncio.get_running_loop().create_task(self._try_logons())
+        """Start connecting to the database in the background."""
+        self._start_connecting()
+        self._logon_test_task = asyncio.get_running_loop().create_task(self._try_logons())
 
     async def stop(self) -> None:
-        """Close everything that is idle and end the attempts to connect."""
+        """Close the idle connections and stop connecting."""
         self._stopping.set()
-        for task in (self._dialling, self._checking, self._trying):
+        for task in (self._connect_task, self._check_task, self._logon_test_task):
             if task:
                 task.cancel()
         self._drop_idle()
@@ -67,7 +66,7 @@ class Connections:
             await asyncio.wait(self._background, timeout=CLOSE_TIMEOUT)
 
     async def log_on(self) -> None:
-        """Log on once more, as everybody must after a takeover, and log off. Raises NotDone, which says why not."""
+        """Test that a new logon works, as a failover will need one. Raises NotDone with the reason."""
         try:
             connection = await self._logon.connect(self._settings.connect_timeout)
         except FAILURES as error:
@@ -78,26 +77,27 @@ class Connections:
 
     @asynccontextmanager
     async def acquire(self, deadline: float) -> AsyncIterator[oracledb.AsyncConnection]:
-        """Lend a connection. deadline: the request's, on the event loop's clock. Raises NotDone where none can be had
-        with enough of the request's time left: a transaction begun too late would only break a good connection.
+        """Yield a pooled connection, and roll its transaction back if the block raises.
 
-        A body that ends with an error has its transaction rolled back.
+        Raises:
+            NotDone: None is free early enough before `deadline` (event loop time). A transaction that starts too late
+                would only break a good connection.
         """
         latest = deadline - self._settings.request_timeout * RESERVE
-        await self._enter(latest)
+        await self._acquire_slot(latest)
         try:
             connection, generation = await self._take(latest)
             try:
                 yield connection
             except BaseException as error:
-                failure = error if loss_of(error) is not Loss.NONE else await self._undo(connection)
-                self._give_back(connection, generation, failure)
+                failure = error if loss_of(error) is not Loss.NONE else await self._roll_back(connection)
+                self._release(connection, generation, failure)
                 raise
-            self._give_back(connection, generation, None)
+            self._release(connection, generation, None)
         finally:
             self._slots.release()
 
-    async def _enter(self, latest: float) -> None:
+    async def _acquire_slot(self, latest: float) -> None:
         if asyncio.get_running_loop().time() >= latest:
             raise NotDone("The request has run out of time")
         try:
@@ -111,29 +111,29 @@ class Connections:
             return self._idle.pop(), self._generation
         waiter: asyncio.Future[Lent] = asyncio.get_running_loop().create_future()
         self._waiting.append(waiter)
-        self._dial()
+        self._start_connecting()
         try:
             async with asyncio.timeout_at(latest):
                 return await waiter
         except BaseException as error:
             if waiter.done() and not waiter.cancelled():
-                self._give_back(*waiter.result(), None)
+                self._release(*waiter.result(), None)
             if isinstance(error, TimeoutError):
                 raise NotDone("The database does not answer") from None
             raise
 
-    def _give_back(self, connection: oracledb.AsyncConnection, generation: int, error: BaseException | None) -> None:
+    def _release(self, connection: oracledb.AsyncConnection, generation: int, error: BaseException | None) -> None:
         if error is not None:
             self._discard(connection)
             if generation == self._generation and not isinstance(error, asyncio.CancelledError):
-                self._lost(error) if loss_of(error) is Loss.DATABASE else self._suspect(error)
+                self._lost(error) if loss_of(error) is Loss.DATABASE else self._start_check(error)
         elif generation != self._generation:
             self._discard(connection)
         else:
             self._offer(connection)
 
     def _offer(self, connection: oracledb.AsyncConnection) -> None:
-        """To the caller that has waited longest, else kept for the next."""
+        """Give a connection to the caller that has waited longest, or keep it in the pool."""
         while self._waiting:
             waiter = self._waiting.popleft()
             if not waiter.done():
@@ -143,8 +143,8 @@ class Connections:
         else:
             self._discard(connection)
 
-    async def _undo(self, connection: oracledb.AsyncConnection) -> BaseException | None:
-        """Roll back after an error that left the connection alive; what went wrong with that, if anything."""
+    async def _roll_back(self, connection: oracledb.AsyncConnection) -> BaseException | None:
+        """Roll back the transaction, and return the error if that fails."""
         try:
             async with asyncio.timeout(self._settings.call_timeout):
                 await connection.rollback()
@@ -157,16 +157,16 @@ class Connections:
         self._generation += 1
         self._connected = False
         self._drop_idle()
-        self._dial()
+        self._start_connecting()
 
-    def _suspect(self, error: BaseException) -> None:
-        """Look once, however many requests ran out of time together."""
-        if self._checking is None or self._checking.done():
+    def _start_check(self, error: BaseException) -> None:
+        """Start one check of the database, even if many requests timed out together."""
+        if self._check_task is None or self._check_task.done():
             log.info("connection given up instance=%s error=%s", self._settings.instance, described(error))
-            self._checking = asyncio.get_running_loop().create_task(self._check())
+            self._check_task = asyncio.get_running_loop().create_task(self._check())
 
     async def _check(self) -> None:
-        """One round trip on an idle connection, or one logon where there is none; the database is lost if it fails."""
+        """Ping an idle connection, or log on if there is none. Treat the database as lost if that fails."""
         generation = self._generation
         connection = self._idle.pop() if self._idle else None
         try:
@@ -181,7 +181,7 @@ class Connections:
             if generation == self._generation:
                 self._lost(error)
             return
-        self._give_back(connection, generation, None)
+        self._release(connection, generation, None)
 
     def _drop_idle(self) -> None:
         idle, self._idle = self._idle, []
@@ -192,51 +192,53 @@ class Connections:
         self._spawn(self._close(connection))
 
     async def _close(self, connection: oracledb.AsyncConnection) -> None:
-        """The driver waits twice for its rollback, and then hangs up by itself. Cut off before that it would keep the
-        socket, and the session its locks, for good."""
+        """Close a connection, allowing for the driver's two rollback timeouts.
+
+        If cancelled earlier, the driver would keep the socket open, and the session would keep its locks.
+        """
         with suppress(Exception):
             async with asyncio.timeout(2 * self._settings.call_timeout + CLOSE_TIMEOUT):
                 await connection.close()
 
-    def _dial(self) -> None:
-        if self._dialling is None or self._dialling.done():
-            self._dialling = asyncio.get_running_loop().create_task(self._make_connections())
+    def _start_connecting(self) -> None:
+        if self._connect_task is None or self._connect_task.done():
+            self._connect_task = asyncio.get_running_loop().create_task(self._make_connections())
 
     async def _make_connections(self) -> None:
-        """One after the other, while the database is away or a caller waits."""
+        """Open connections one at a time, while the database is disconnected or a caller waits."""
         failures = 0
-        while not self._connected or self._wanted():
+        while not self._connected or self._has_waiters():
             try:
-                connection = await self._connect(self._patience(failures))
+                connection = await self._connect(self._connect_timeout(failures))
             except FAILURES as error:
                 failures += 1
                 self._note_refusal(error)
                 await self._pause(self._settings.reconnect_every)
             else:
                 failures = 0
-                self._made(connection)
+                self._on_connected(connection)
 
-    def _patience(self, failures: int) -> float:
+    def _connect_timeout(self, failures: int) -> float:
         share = 1.0 if self._connected else PATIENCE[failures % len(PATIENCE)]
         return self._settings.connect_timeout * share
 
-    def _wanted(self) -> bool:
+    def _has_waiters(self) -> bool:
         return any(not waiter.done() for waiter in self._waiting)
 
-    def _made(self, connection: oracledb.AsyncConnection) -> None:
+    def _on_connected(self, connection: oracledb.AsyncConnection) -> None:
         if not self._connected:
             log.info("database connected instance=%s", self._settings.instance)
         self._connected = True
         self._offer(connection)
 
-    async def _connect(self, patience: float) -> oracledb.AsyncConnection:
-        async with self._one_logon:
+    async def _connect(self, timeout: float) -> oracledb.AsyncConnection:
+        async with self._logon_lock:
             if not self._connected:
                 await self._logon.reach()
-            return await self._logon.connect(patience)
+            return await self._logon.connect(timeout)
 
     async def _try_logons(self) -> None:
-        """Who is logged on notices nothing of a locked account or a changed password: it would show at the takeover."""
+        """Test the logon regularly, to find a locked account or a changed password before a failover does."""
         while not self._stopping.is_set():
             await self._pause(self._settings.logon_every)
             if self._connected:
@@ -244,13 +246,16 @@ class Connections:
                     await self.log_on()
 
     def _note_refusal(self, error: BaseException) -> None:
-        """A warning, once, where the database answers and says no: that does not pass by itself."""
+        """Log a failed logon. Warn once if the database rejected it, since that needs an administrator."""
         text = described(error)
-        known = loss_of(error) is not Loss.NONE or text == self._refusal
+        expected = loss_of(error) is not Loss.NONE or text == self._refusal
         log.log(
-            logging.DEBUG if known else logging.WARNING, "no logon instance=%s error=%s", self._settings.instance, text
+            logging.DEBUG if expected else logging.WARNING,
+            "no logon instance=%s error=%s",
+            self._settings.instance,
+            text,
         )
-        self._refusal = self._refusal if known else text
+        self._refusal = self._refusal if expected else text
 
     async def _pause(self, seconds: float) -> None:
         with suppress(TimeoutError):

@@ -1,4 +1,4 @@
-"""Keeps python-oracledb 26.2 from crashing the process when a connection is lost at the wrong moment.
+"""A workaround for a crash of python-oracledb 26.2 when a connection is lost at the wrong moment.
 
 With a call timeout, the driver sends a request, and the break after a timeout, one turn of the event loop after it has
 checked the connection. If the connection is lost in that turn, it writes to a transport that is gone: a segmentation
@@ -18,7 +18,7 @@ SENDING = ("_process_message_helper", "_process_timeout_helper")
 
 @cache
 def guard_driver() -> None:
-    """From now on such a call raises ConnectionResetError, in all of this process's asynchronous connections."""
+    """Patch python-oracledb's async connections to raise ConnectionResetError instead of crashing the process."""
     protocol, original = thin_impl.AsyncProtocol, thin_impl.BaseAsyncProtocol
 
     def connection_made(self: Any, transport: Any) -> None:

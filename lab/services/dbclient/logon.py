@@ -14,15 +14,15 @@ REACH_TIMEOUT = 0.2  # s; the kernel answers for a busy listener too
 
 
 def _exact_numbers(cursor: oracledb.AsyncCursor, metadata: oracledb.FetchInfo) -> oracledb.Var | None:
-    """Whole numbers as int, all others as Decimal: money is never a float."""
+    """Fetch integer columns as int and other numbers as Decimal, so that money is never a float."""
     if metadata.type_code is not oracledb.DB_TYPE_NUMBER:
         return None
-    whole = metadata.scale == 0 and bool(metadata.precision)
-    return cursor.var(int if whole else Decimal, arraysize=cursor.arraysize)
+    is_integer = metadata.scale == 0 and bool(metadata.precision)
+    return cursor.var(int if is_integer else Decimal, arraysize=cursor.arraysize)
 
 
 class LogonAttempts:
-    """Attempts by these settings."""
+    """A factory for database connections."""
 
     def __init__(self, settings: HisSettings) -> None:
         guard_driver()
@@ -30,25 +30,22 @@ class LogonAttempts:
         self._address = _address(settings.dsn)
 
     async def reach(self) -> None:
-        """Whether something listens there at all: cheap for both, and quick to notice an address that has come back.
-
-        Raises OSError, TimeoutError.
-        """
+        """Check that the listener accepts TCP connections, which is cheaper than a logon. Raises OSError."""
         if self._address is None:
             return
         async with asyncio.timeout(REACH_TIMEOUT):
             _, writer = await asyncio.open_connection(*self._address)
         writer.close()
 
-    async def connect(self, patience: float) -> oracledb.AsyncConnection:
-        """patience: seconds for the whole attempt. Raises oracledb.Error, OSError, TimeoutError."""
+    async def connect(self, timeout: float) -> oracledb.AsyncConnection:
+        """Connect and log on within `timeout` seconds. Raises oracledb.Error, OSError, TimeoutError."""
         settings = self._settings
-        async with asyncio.timeout(patience):
+        async with asyncio.timeout(timeout):
             connection: oracledb.AsyncConnection = await oracledb.connect_async(
                 user=settings.user,
                 password=settings.password,
                 dsn=settings.dsn,
-                tcp_connect_timeout=patience,
+                tcp_connect_timeout=timeout,
             )
         if not connection.is_healthy():  # setting a time-out on a connection that is lost crashes the driver
             raise ConnectionResetError("The database closed the connection after the logon")
@@ -58,7 +55,7 @@ class LogonAttempts:
 
 
 def _address(dsn: str) -> tuple[str, int] | None:
-    """Host and port of a connect string with one address; None for any other."""
+    """Return the host and port of a connect string, or None unless it has exactly one address."""
     parameters = oracledb.ConnectParams()
     try:
         parameters.parse_connect_string(dsn)

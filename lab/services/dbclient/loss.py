@@ -1,4 +1,4 @@
-"""What an error says about the connection it came from, and about the database behind it."""
+"""Classification of errors by whether the connection or the whole database is lost."""
 
 from __future__ import annotations
 
@@ -9,8 +9,10 @@ import oracledb
 
 
 class Loss(Enum):
-    """NONE: an ordinary error. CONNECTION: this connection is of no more use, the others may be well: look before
-    giving them up. DATABASE: the server closed the connection or refuses new ones.
+    """The extent of a connection failure.
+
+    NONE: an ordinary error. CONNECTION: this connection is unusable, but others may work. DATABASE: the server closed
+    the connection or refuses new ones.
     """
 
     NONE = 0
@@ -18,7 +20,7 @@ class Loss(Enum):
     DATABASE = 2
 
 
-# Session killed, not logged on, call broken off; not connected, call timeout.
+# Session killed, not logged on, call cancelled; not connected, call timeout.
 CONNECTION_CODES = {"ORA-00028", "ORA-01012", "ORA-01013", "DPY-1001", "DPY-4024"}
 # In shutdown or not open, end of file, lost contact, and the failures to connect.
 DATABASE_CODES = {
@@ -29,7 +31,7 @@ DATABASE_CODES = {
 
 
 def loss_of(error: BaseException) -> Loss:
-    """A time-out, the request's own included, proves nothing about the database: a busy one looks the same."""
+    """Classify an error by what is lost. A timeout loses only its connection, since the database may just be busy."""
     if isinstance(error, TimeoutError | asyncio.CancelledError):
         return Loss.CONNECTION
     if isinstance(error, OSError):
@@ -41,5 +43,5 @@ def loss_of(error: BaseException) -> Loss:
 
 
 def described(error: BaseException) -> str:
-    """One line for the log; never empty."""
+    """Format an error as one non-empty line for the log."""
     return " ".join(str(error).split()) or type(error).__name__

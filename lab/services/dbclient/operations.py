@@ -32,7 +32,7 @@ STORED = "SELECT kind, request_hash, answer FROM {table} WHERE op_key = :op_key"
 
 @dataclass(frozen=True)
 class Request:
-    """kind: what is done (register, report_exam, …). key: the idempotency key. body: what was asked, JSON-able."""
+    """A request for one operation: its `kind` (such as `register`), idempotency `key` and JSON `body`."""
 
     kind: str
     key: str
@@ -45,20 +45,20 @@ class Request:
 
 
 class AlreadyStored(Exception):
-    """The key has a row: answer from it. Raised within this module only."""
+    """An internal signal that the idempotency key already has a stored result."""
 
 
 Work = Callable[[oracledb.AsyncCursor, Request], Awaitable[Answer]]
 
 
 class Operations:
-    """Runs operations against the database. table: where their keys are."""
+    """A runner of idempotent database operations, whose keys are stored in `table`."""
 
     def __init__(self, connections: Connections, settings: HisSettings, table: str = "operations") -> None:
         self._connections = connections
         self._settings = settings
         self._failures = FailureStreaks(settings.memory and settings.memory.with_name("failures.json"))
-        self._one_check = asyncio.Lock()
+        self._check_lock = asyncio.Lock()
         self._begin, self._finish, self._stored = (text.format(table=table) for text in (BEGIN, FINISH, STORED))
 
     async def run(self, request: Request, work: Work) -> Answer:
@@ -73,7 +73,7 @@ class Operations:
         for _ in range(2):
             try:
                 with self._failures.recording(request.kind, request.key):
-                    return await self._once(request, work, deadline)
+                    return await self._attempt(request, work, deadline)
             except OutcomeUnknown as error:
                 failure, commit_sent = error, True
             except NotDone as error:
@@ -82,7 +82,7 @@ class Operations:
             raise OutcomeUnknown(str(failure))
         raise failure
 
-    async def _once(self, request: Request, work: Work, deadline: float) -> Answer:
+    async def _attempt(self, request: Request, work: Work, deadline: float) -> Answer:
         commit_sent = False
         try:
             async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):
@@ -100,8 +100,8 @@ class Operations:
     async def _transaction(self, connection: oracledb.AsyncConnection, request: Request, work: Work) -> Answer:
         with connection.cursor() as cursor:
             await self._claim(cursor, request)
-            done = await work(cursor, request)
-            answer = {**done, "op_key": request.key, "instance": self._settings.instance}
+            result = await work(cursor, request)
+            answer = {**result, "op_key": request.key, "instance": self._settings.instance}
             await cursor.execute(self._finish, answer=json.dumps(answer, ensure_ascii=False), op_key=request.key)
         return answer
 
@@ -142,7 +142,7 @@ class Operations:
             NotDone: Nothing was committed in time.
         """
         deadline = asyncio.get_running_loop().time() + self._settings.request_timeout
-        async with self._one_check:  # its holder has an earlier deadline
+        async with self._check_lock:  # its holder has an earlier deadline
             for last in (False, True):
                 try:
                     return await self._commit_one_row(key, statements, deadline)

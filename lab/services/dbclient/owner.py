@@ -13,7 +13,7 @@ RIGHTS = "CREATE SESSION, CREATE TABLE, CREATE VIEW, CREATE SEQUENCE, CREATE PRO
 
 
 def ensure_owner(connection: oracledb.Connection, name: str, password: str) -> bool:
-    """Create the owner and give it its rights where it is missing; whether it was. Raises BadSetting."""
+    """Create the schema owner with its privileges. Return False if it already exists. Raises BadSetting."""
     if not re.fullmatch(r"[A-Za-z]\w{0,29}", name) or '"' in password:
         raise BadSetting("The owner's name or password holds a character that Oracle does not take")
     with connection.cursor() as cursor:

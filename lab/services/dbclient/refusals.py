@@ -1,4 +1,4 @@
-"""The four ways in which an operation ends without an answer, each with its own meaning for the desk."""
+"""The four errors of a database operation, which tell the client whether to retry."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ log = logging.getLogger("his.refusals")
 
 
 class Refused(Exception):
-    """A rule of business says no (4xx): certainly not done. code: for programs; message: for the person at the desk."""
+    """A business rule rejected the operation (4xx); nothing changed. `code` is for programs, `message` for users."""
 
     def __init__(self, status: int, code: str, message: str) -> None:
         super().__init__(message)
@@ -24,7 +24,7 @@ class NotDone(Exception):
 
 
 class Failed(Exception):
-    """The database refused a statement of ours (500): certainly not done, and sending it again helps nothing.
+    """The database refused a statement (500). Nothing changed, and a retry will not help.
 
     A missing table or right, a full tablespace: the log's line names it; the administrator must correct it.
     """
@@ -45,7 +45,7 @@ RULES = {
 
 
 def not_found(what: str, identity: object) -> Refused:
-    """The 404 for a thing that a request names."""
+    """Create the 404 error for a record that does not exist."""
     return Refused(404, "not_found", f"There is no {what} {identity}")
 
 
@@ -54,7 +54,7 @@ PASSING = {54, 60, 8177, 30006}
 
 
 def meaning_of(error: BaseException) -> Refused | NotDone | Failed:
-    """What an error before the commit means to the desk. Everything but a rule's refusal gets a line in the log."""
+    """Convert an error before the commit to the client's error. Log it unless a business rule caused it."""
     detail = error.args[0] if isinstance(error, oracledb.Error) and error.args else None
     code = getattr(detail, "code", 0)
     if code in RULES:

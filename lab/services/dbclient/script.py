@@ -27,7 +27,7 @@ TOKEN = re.compile(
 
 
 def split_statements(text: str) -> Iterator[str]:
-    """The statements of a script, without terminators.
+    """Split an SQL script into statements, without terminators.
 
     A statement ends with a semicolon or a line that holds only `/`; stored code and anonymous blocks with that line
     alone. Comments before a statement are dropped; semicolons in comments and strings do not count. `&` is an ordinary
@@ -41,7 +41,7 @@ def split_statements(text: str) -> Iterator[str]:
 
 
 def _next(text: str, begin: int) -> tuple[str, int]:
-    """The statement that begins here, and the position behind its terminator."""
+    """Return the statement that starts at `begin`, and the position after its terminator."""
     if text[begin] == "/":
         return "", begin + 1
     if call := EXECUTE.match(text, begin):

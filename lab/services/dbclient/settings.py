@@ -14,17 +14,19 @@ class BadSetting(Exception):
 
 @dataclass(frozen=True)
 class HisSettings:
-    """Where the database is and how long to wait for it. Times are in seconds.
+    """The application's settings, each from the variable `HIS_<NAME>`. Times are in seconds.
 
-    HIS_DSN: connect string or descriptor. HIS_USER. HIS_PASSWORD_FILE: a file readable by this user only.
-    HIS_INSTANCE: the program's name (CE00). HIS_LISTEN / HIS_PORT: where it listens.
-    HIS_POOL_SIZE: most connections at once. HIS_CONNECT_TIMEOUT: one attempt to connect and log on.
-    HIS_CALL_TIMEOUT: one call to the database. HIS_REQUEST_TIMEOUT: a whole request, its wait for a connection and its
-    one retry included. HIS_RECONNECT_EVERY: between a failed attempt to connect and the next.
-    HIS_LOGON_EVERY: between two logons that only show whether they still work.
-    HIS_FAILURES: so many requests in a row that end in an error of the program's own make it end itself. HIS_MEMORY:
-    the file in which it notes that, for the next process. HIS_EMERGENCY_COPY: on the emergency server, the ISO time of
-    the copy that it works on; empty on the main system.
+    Attributes:
+        password_file: A file that only the application's account can read.
+        instance: The program's name, such as CE00.
+        connect_timeout: Limit for one attempt to connect and log on.
+        call_timeout: Limit for one database call.
+        request_timeout: Limit for a whole request, including its wait for a connection and its one retry.
+        reconnect_every: Pause after a failed attempt to connect.
+        logon_every: Interval between test logons.
+        failures: The program exits after this many internal errors in a row.
+        memory: The file in which it records such an exit for the next process.
+        emergency_copy: ISO time of the copy in use on the emergency server; empty on the main system.
     """
 
     dsn: str
@@ -45,7 +47,7 @@ class HisSettings:
 
     @property
     def password(self) -> str:
-        """The password, read anew each time so that it may be changed while the program runs. Raises BadSetting."""
+        """The password, read again each time so that it may be changed while the program runs. Raises BadSetting."""
         try:
             return self.password_file.read_text(encoding="utf-8").strip()
         except OSError as error:
@@ -53,7 +55,7 @@ class HisSettings:
 
 
 def read_settings(environment: Mapping[str, str] | None = None) -> HisSettings:
-    """Settings from HIS_… keys. Raises BadSetting naming the key that is missing or wrong."""
+    """Read the settings from the HIS_* environment variables. Raises BadSetting for a missing or invalid one."""
     environment = os.environ if environment is None else environment
     values: dict[str, object] = {}
     for field in fields(HisSettings):

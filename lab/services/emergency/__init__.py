@@ -1,4 +1,4 @@
-"""The outpatient emergency server's own programs (plan 3.2.1): opening it, and carrying its day into the main database.
+"""The programs of the outpatient emergency server (plan 3.2.1): nightly copy, activation and merge.
 
-A site's tables are known only to its statements (`own.py`) or to its plug-in (`business.py`).
+Only a site's SQL statements (`own.py`) or its plug-in (`business.py`) know its tables.
 """

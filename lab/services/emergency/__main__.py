@@ -1,5 +1,4 @@
-"""`lab-emergency` on the emergency server (`python -m lab.services.emergency`): the nightly copy, and the day on the
-emergency system from its declaration to its merge."""
+"""The `lab-emergency` command (`python -m lab.services.emergency`): nightly copy, activation and merge."""
 
 from __future__ import annotations
 
@@ -28,10 +27,10 @@ from lab.services.emergency.watchdog import watch
 
 
 @click.group(epilog="Example: lab-emergency status")
-@click.option("--settings", type=click.Path(path_type=Path), default=PATH, show_default=True, help="The settings.")
+@click.option("--settings", type=click.Path(path_type=Path), default=PATH, show_default=True, help="Settings file.")
 @click.pass_context
 def cli(context: click.Context, settings: Path) -> None:
-    """The outpatient emergency server's own programs (plan 3.2.1). Everything may be run again after a failure."""
+    """Manage the outpatient emergency server (plan 3.2.1). Every command can be repeated after a failure."""
     context.obj = read_settings(settings)
 
 
@@ -41,28 +40,29 @@ def cli(context: click.Context, settings: Path) -> None:
 def nightly(settings: EmergencySettings, way: str | None) -> None:
     """Copy the main database: export, copy, import, verify, switch. Prints the new copy as JSON.
 
-    Whatever fails leaves the copy that was in use, and an alarm that `status` shows. Exit status 2 then."""
-    chosen = replace(settings, way=way or settings.way)
-    print_json(asdict(Night(chosen, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()))
+    After a failure the previous copy stays in use, `status` shows an alarm, and the exit status is 2.
+    """
+    run_settings = replace(settings, way=way or settings.way)
+    print_json(asdict(Night(run_settings, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()))
 
 
 @cli.command(epilog="Example: lab-emergency status")
 @click.option("--verify", is_flag=True, help="Also read the copy, and compare it with its checksums.")
 @click.pass_obj
 def status(settings: EmergencySettings, verify: bool) -> None:
-    """The copies, the last night's alarm, and whether the system is in use, as JSON. Exit status 1: something is not as
-    it should be."""
+    """Show the copies, the last alarm, and whether the system is in use, as JSON.
+
+    Exit status 1: there is a problem.
+    """
     now = utc_now()
     copies, opening = read_copies(settings.state), declaration.read_opening(settings.state)
-    concerns = copies.concerns(settings, now)
+    problems = copies.concerns(settings, now)
     if verify and copies.current and (opening is None or opening.merged):
-        concerns += filter(None, [damage(settings, copies.current)])
+        problems += filter(None, [damage(settings, copies.current)])
     age = round(copies.current.age(now).total_seconds(), 1) if copies.current else None
-    state_of_the_day = {"age_s": age, "concerns": concerns, "opening": opening.as_dict() if opening else None}
-    print_json(
-        {**copies.as_dict(), **state_of_the_day, "notice": read_notice(settings.state), "zh": translations(concerns)}
-    )
-    sys.exit(1 if concerns else 0)
+    summary = {"age_s": age, "concerns": problems, "opening": opening.as_dict() if opening else None}
+    print_json({**copies.as_dict(), **summary, "notice": read_notice(settings.state), "zh": translations(problems)})
+    sys.exit(1 if problems else 0)
 
 
 @cli.command(epilog="Example: lab-emergency keep his-backup.dmp --size 4096000")
@@ -70,25 +70,26 @@ def status(settings: EmergencySettings, verify: bool) -> None:
 @click.option("--size", type=click.IntRange(1), required=True, help="Its size in bytes on the main server.")
 @click.pass_obj
 def keep(settings: EmergencySettings, name: str, size: int) -> None:
-    """Fetch a backup of the main database, which lies on its server, and keep it among this server's dumps."""
+    """Fetch a backup from the main database server, and store it with this server's dumps."""
     print_json({"kept": str(keep_backup(settings, Dump(name, size)))})
 
 
 @cli.command("watch", epilog="Example: lab-emergency watch")
 @click.pass_obj
-def look(settings: EmergencySettings) -> None:
-    """Whether this night's copy is there, at the time when it has to be: a night that never began raises no alert.
+def watch_command(settings: EmergencySettings) -> None:
+    """Check that last night's copy exists. This detects a nightly job that never started.
 
-    Exit status 1: it is not; an alarm is raised and people are told."""
-    why = watch(settings, utc_now())
-    print_json({"missed": why})
-    sys.exit(1 if why else 0)
+    Exit status 1: the copy is missing; an alarm is raised and sent.
+    """
+    reason = watch(settings, utc_now())
+    print_json({"missed": reason})
+    sys.exit(1 if reason else 0)
 
 
 @cli.command(epilog="Example: lab-emergency facts")
 @click.pass_obj
 def facts(settings: EmergencySettings) -> None:
-    """What the copy in use holds: objects by kind, columns, operations and the last one's time, as JSON."""
+    """Show the current copy's object, column and operation counts and its last operation's time, as JSON."""
     copy = read_copies(settings.state).current
     if copy is None:
         raise BadInput("There is no verified copy", todo="lab-emergency nightly")
@@ -102,12 +103,13 @@ def facts(settings: EmergencySettings) -> None:
 @click.option("--main-is-up", is_flag=True, help="Declare it although the main database answers.")
 @click.pass_obj
 def declare(settings: EmergencySettings, who: str, accept_copy: str, main_is_up: bool) -> None:
-    """Put down who uses the emergency system, with which copy, and how old that is.
+    """Declare the use of the emergency system, and record who declared it and with which copy.
 
-    The copy is compared with its checksums first. If it was changed, the newest unchanged one is used instead."""
+    The copy is compared with its checksums first. If it was changed, the newest unchanged one is used instead.
+    """
     opening = declaration.declare(settings, who, accept_copy=accept_copy, main_is_up=main_is_up)
-    for concern in opening.overridden:
-        click.echo(f"warning: {concern}", err=True)
+    for problem in opening.overridden:
+        click.echo(f"warning: {problem}", err=True)
     print_json(opening.as_dict())
 
 
@@ -127,14 +129,14 @@ _opening_step(OpeningStep.OPEN, "Mark new rows, and allow the application to sta
 @cli.command(epilog="Example: lab-emergency close")
 @click.pass_obj
 def close(settings: EmergencySettings) -> None:
-    """No business from now on. Stop the programs first."""
+    """Close the emergency system to further business. Stop the application first."""
     print_json(declaration.close(settings).as_dict())
 
 
 @cli.command(epilog="Example: lab-emergency reopen")
 @click.pass_obj
 def reopen(settings: EmergencySettings) -> None:
-    """Go on with a day that was closed, where the main system failed again before all of it was there."""
+    """Reopen the emergency system, if the main system failed again before the merge was complete."""
     print_json(declaration.reopen(settings).as_dict())
 
 
@@ -146,24 +148,29 @@ def reopen(settings: EmergencySettings) -> None:
 @click.option("--settled", is_flag=True, help="The listed conflicts have been settled by hand.")
 @click.pass_obj
 def merge(settings: EmergencySettings, batch: str, group: int, settled: bool) -> None:
-    """Carry the emergency system's day into the main database, each operation once. Prints what was done as JSON.
+    """Merge the emergency system's operations into the main database, each once. Prints the result as JSON.
 
-    Exit status 1: something is left to settle by hand."""
+    Exit status 1: there are conflicts to settle by hand.
+    """
     opening = declaration.closed_for_merge(settings)
-    source, word = settings.source, settings.password
+    source, password = settings.source, settings.password
     with (
         database_errors(settings),
-        connected(settings.dsn, opening.schema, word) as theirs,
-        connected(source.dsn, settings.owner, settings.main_password) as ours,
+        connected(settings.dsn, opening.schema, password) as emergency_db,
+        connected(source.dsn, settings.owner, settings.main_password) as main_db,
     ):
-        ours.call_timeout = CALL_SECONDS * 1000
-        own, plugin = settings.own, load_plugin(EmergencyPlugin)
-        done = carry_over(theirs, ours, own, batch) if own else plugin.merge(theirs, ours, batch, group)
-    whole = settled or not done.conflicts
-    if whole and not opening.merged:
+        main_db.call_timeout = CALL_SECONDS * 1000
+        site_sql, plugin = settings.own, load_plugin(EmergencyPlugin)
+        result = (
+            carry_over(emergency_db, main_db, site_sql, batch)
+            if site_sql
+            else plugin.merge(emergency_db, main_db, batch, group)
+        )
+    complete = settled or not result.conflicts
+    if complete and not opening.merged:
         declaration.note_merged(settings)
-    print_json(asdict(done))
-    sys.exit(0 if whole else 1)
+    print_json(asdict(result))
+    sys.exit(0 if complete else 1)
 
 
 for _command in load_plugin(EmergencyPlugin).commands:
@@ -171,7 +178,7 @@ for _command in load_plugin(EmergencyPlugin).commands:
 
 
 def main() -> int:
-    """Exit status: 0 done, 1 something is left to do by hand, 2 refused, failed or bad usage."""
+    """Run the command line. Return 0 on success, 1 if manual work remains, 2 on a refusal, failure or bad usage."""
     try:
         cli.main(standalone_mode=False)
     except LabError as error:

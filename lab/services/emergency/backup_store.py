@@ -1,4 +1,4 @@
-"""A second place for a backup of the main database: made by a procedure on one of its servers, kept here too."""
+"""Second copies of the main database's backups, stored on the emergency server."""
 
 from __future__ import annotations
 
@@ -13,8 +13,12 @@ from lab.services.emergency.settings import EmergencySettings
 
 
 def keep_backup(settings: EmergencySettings, dump: Dump) -> Path:
-    """Where it lies now, in the place of one of the same name. Raises BadInput for the name of the night's own dump,
-    StepFailed where there is no room, or it does not arrive whole."""
+    """Fetch a backup from the main server, replacing any with the same name, and return its local path.
+
+    Raises:
+        BadInput: The name is a path, or that of the nightly dump.
+        StepFailed: The disk is too full, or the transfer failed.
+    """
     if Path(dump.name).name != dump.name or dump.name == DUMP:
         raise BadInput(f"A backup cannot be called {dump.name!r}", todo="Name one of the main server's dumps")
     check_space(settings.dumps, dump.size + (settings.spare_mib << 20))

@@ -1,4 +1,4 @@
-"""What every site's opening and merge have in common, and the plug-in that has the default site's."""
+"""Shared types for activating and merging the emergency system, and the default site's plug-in interface."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ import oracledb
 from lab.core.plugins import Plugin
 
 RAISE_BY = 100_000
-CALL_SECONDS = 60  # without an answer of the main database: it is gone, or moved to its other node
-GROUP = 100  # operations that arrive together
+CALL_SECONDS = 60  # after this timeout, the main database is down or has failed over
+GROUP = 100  # operations per merge transaction
 
 
 @dataclass(frozen=True)
 class Opened:
-    """What an opening did. emptied: table -> rows; sequences: how many were raised, by RAISE_BY increments each."""
+    """The result of activating a copy: rows deleted per table, and how many sequences were raised by RAISE_BY steps."""
 
     emptied: dict[str, int]
     sequences: int
 
 
 class OpeningStep(StrEnum):
-    """The steps of an opening, in order; each includes those before it."""
+    """The steps that activate the emergency system, in order; each includes those before it."""
 
     EMPTY = "empty"
     SEQUENCES = "sequences"
@@ -34,8 +34,7 @@ class OpeningStep(StrEnum):
 
 @dataclass(frozen=True)
 class Unsettled:
-    """What a person has to settle, and why. op_key: of an operation, the card of a patient who has another one, or the
-    table whose ids overlap."""
+    """A merge conflict. `op_key` is an operation key, a duplicate patient card, or a table whose ids clash."""
 
     op_key: str
     why: str
@@ -43,8 +42,15 @@ class Unsettled:
 
 @dataclass(frozen=True)
 class Merged:
-    """What one run of the merge did. new: operations carried over now; already: those that were there; patients: new
-    cards carried over now. conflicts: for a person to settle; noted: to know, though everything of it has arrived."""
+    """The result of one merge into the main database.
+
+    Attributes:
+        patients: New patient cards merged.
+        new: Operations merged.
+        already: Operations skipped because they were merged before.
+        conflicts: Problems that staff must settle.
+        noted: Warnings about data that was merged completely.
+    """
 
     batch: str
     patients: int = 0
@@ -56,11 +62,11 @@ class Merged:
 
 @dataclass(frozen=True)
 class EmergencyPlugin(Plugin):
-    """The default site's business on the emergency server.
+    """The default site's code for activating and merging the emergency system.
 
     Attributes:
-        open: Opens a copy. Takes its connection, who opens it, the last step, and the days that it has served before.
-        merge: Merges the day. Takes the copy's connection, the main one, the batch, and the operations per transaction.
+        open: Activates a copy. Takes its connection, who opens it, the last step, and how often it was used before.
+        merge: Takes the copy's connection, the main one, the batch name, and the operations per transaction.
         commands: Further commands of `lab-emergency`.
         bookkeeping: Tables that have an OP_KEY but record no business.
     """

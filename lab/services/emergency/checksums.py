@@ -1,4 +1,4 @@
-"""Checksums of a copy's contents, which show whether it was changed after its night."""
+"""Checksums of a copy's contents, which show whether it was changed after verification."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ def read_checksums(settings: EmergencySettings, schema: str) -> dict[str, str]:
 def damage(settings: EmergencySettings, copy: Copy) -> str:
     """Say how a copy differs from its recorded checksums; "" if it does not, or if it has none."""
     try:
-        now = read_checksums(settings, copy.schema) if copy.checksums else {}
+        actual = read_checksums(settings, copy.schema) if copy.checksums else {}
     except oracledb.Error as error:
         return f"{copy.schema} cannot be read: {str(error).splitlines()[0]}"
-    changed = sorted({name for name, _ in now.items() ^ copy.checksums.items()})
+    changed = sorted({name for name, _ in actual.items() ^ copy.checksums.items()})
     return f"{copy.schema} was changed after it was verified: {', '.join(changed[:5])}" if changed else ""
 
 

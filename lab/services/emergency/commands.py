@@ -26,13 +26,13 @@ ALIVE = ("-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6")
 
 @dataclass(frozen=True)
 class Deadline:
-    """until: on the monotonic clock, in seconds."""
+    """A deadline on the monotonic clock, in seconds."""
 
     until: float
 
     @property
     def left(self) -> float:
-        """Seconds. Raises StepFailed where the time is over."""
+        """The seconds until the deadline. Raises StepFailed if it has passed."""
         seconds = self.until - time.monotonic()
         if seconds <= 0:
             raise StepFailed("The copy would be late", todo="Find out why it takes longer than before")
@@ -41,8 +41,7 @@ class Deadline:
 
 @dataclass(frozen=True)
 class Dump:
-    """What the source says of its dump. size: bytes; sha256: of what it sent, empty for what it did not send;
-    warning: the errors that the export completed with."""
+    """A dump file as the main server reports it: bytes, checksum (once it is sent), and non-fatal export errors."""
 
     name: str
     size: int
@@ -52,47 +51,46 @@ class Dump:
 
 @dataclass(frozen=True)
 class DumpSource:
-    """The main database's SSH server, which knows three commands (role dump_source)."""
+    """The SSH client for the dump commands on the main database server (role dump_source)."""
 
     source: Source
     deadline: Deadline
 
     def check_room(self, name: str, needed: int) -> None:
-        """Raises StepFailed where fewer bytes are free at the source, a dump of the night before counted as free."""
+        """Raise StepFailed unless the main server has `needed` bytes free. The previous dump counts as free space."""
         run(self._command("room", name, str(needed)), 60, "The main server's disk is too full")
 
     def export(self, name: str, empty: Sequence[str]) -> Dump:
-        """A dump as of one moment, without the rows of the tables in `empty`. Raises StepFailed."""
-        said = run(self._command("export", name, *empty), self.deadline.left, "The export failed")
-        return _answered(name, (said.splitlines() or [""])[-1])
+        """Export a consistent dump, without the rows of the tables in `empty`. Raises StepFailed."""
+        output = run(self._command("export", name, *empty), self.deadline.left, "The export failed")
+        return _parse_dump_reply(name, (output.splitlines() or [""])[-1])
 
     def export_straight(self, name: str, empty: Sequence[str], place: Path, owner: str) -> Dump:
-        """The same dump, written by the source straight into `place`, whose files belong to `owner`. Raises
-        StepFailed."""
+        """Export a dump directly into the local folder `place`, as the account `owner`. Raises StepFailed."""
         seconds = str(int(self.deadline.left) + 1)
         serve = ["/usr/lib/openssh/sftp-server", "-u", "0077", "-d", str(place)]
         try:
             account = pwd.getpwnam(owner)
             rights: dict[str, Any] = {"user": account.pw_uid, "group": account.pw_gid, "extra_groups": []}
-            serving = subprocess.Popen(serve, stdin=subprocess.PIPE, stdout=subprocess.PIPE, **rights)
+            sftp_server = subprocess.Popen(serve, stdin=subprocess.PIPE, stdout=subprocess.PIPE, **rights)
         except (OSError, KeyError) as error:
             raise StepFailed("The export failed", where=str(error)) from None
-        with serving:
-            done = subprocess.run(
+        with sftp_server:
+            result = subprocess.run(
                 ["timeout", seconds, *self._command("straight", name, *empty)],
-                stdin=serving.stdout, stdout=serving.stdin, stderr=subprocess.PIPE, text=True,
+                stdin=sftp_server.stdout, stdout=sftp_server.stdin, stderr=subprocess.PIPE, text=True,
             )  # fmt: skip
-            serving.terminate()
-        last = (done.stderr.strip().splitlines() or [f"ssh exited with status {done.returncode}"])[-1]
-        if done.returncode:
-            raise StepFailed("The export failed", where=last)
-        dump = _answered(name, last)
+            sftp_server.terminate()
+        last_line = (result.stderr.strip().splitlines() or [f"ssh exited with status {result.returncode}"])[-1]
+        if result.returncode:
+            raise StepFailed("The export failed", where=last_line)
+        dump = _parse_dump_reply(name, last_line)
         if (size := (place / name).stat().st_size) != dump.size:
             raise StepFailed("The dump arrived truncated", where=f"{size} of {dump.size} bytes")
         return dump
 
     def fetch(self, dump: Dump, target: Path) -> None:
-        """The dump, whole and unchanged, or nothing. Raises StepFailed."""
+        """Download a dump, and keep it only if its size and checksum match. Raises StepFailed."""
         part = target.with_name(target.name + ".part")
         try:
             sent, digest = self._receive(dump, part)
@@ -105,11 +103,11 @@ class DumpSource:
             part.unlink(missing_ok=True)
 
     def remove(self, name: str) -> None:
-        """The source keeps no dumps."""
+        """Delete a dump on the main server."""
         run(self._command("remove", name), 30, "The dump could not be removed at its source")
 
     def _receive(self, dump: Dump, part: Path) -> tuple[Dump, str]:
-        """What the source says that it sent, and the checksum of what came."""
+        """Download a dump into `part`. Return the sender's description of it and the SHA-256 of the received data."""
         digest = hashlib.sha256()
         with subprocess.Popen(
             ["timeout", str(int(self.deadline.left) + 1), *self._command("fetch", dump.name)],
@@ -118,18 +116,18 @@ class DumpSource:
             stderr=subprocess.PIPE,
         ) as process:
             assert process.stdout is not None and process.stderr is not None
-            with open(part, "wb", opener=_private) as file:
+            with open(part, "wb", opener=_open_private) as file:
                 while piece := process.stdout.read(CHUNK):
                     file.write(piece)
                     digest.update(piece)
-            said = process.stderr.read().decode(errors="replace").strip()
-        last = (said.splitlines() or [f"ssh exited with status {process.returncode}"])[-1]
+            output = process.stderr.read().decode(errors="replace").strip()
+        last_line = (output.splitlines() or [f"ssh exited with status {process.returncode}"])[-1]
         if process.returncode:
-            raise StepFailed("The dump did not arrive", where=last)
-        return _answered(dump.name, last), digest.hexdigest()
+            raise StepFailed("The dump did not arrive", where=last_line)
+        return _parse_dump_reply(dump.name, last_line), digest.hexdigest()
 
-    def _command(self, *words: str) -> list[str]:
-        own = [
+    def _command(self, *arguments: str) -> list[str]:
+        options = [
             "-p",
             str(self.source.port),
             "-i",
@@ -137,10 +135,10 @@ class DumpSource:
             "-o",
             f"UserKnownHostsFile={self.source.known_hosts}",
         ]
-        return ["ssh", *SSH, *ALIVE, *own, f"{self.source.user}@{self.source.host}", *words]
+        return ["ssh", *SSH, *ALIVE, *options, f"{self.source.user}@{self.source.host}", *arguments]
 
 
-def _answered(name: str, line: str) -> Dump:
+def _parse_dump_reply(name: str, line: str) -> Dump:
     try:
         values = json.loads(line)
         return Dump(name, int(values["size"]), str(values.get("sha256", "")), str(values.get("warning", "")))
@@ -150,39 +148,39 @@ def _answered(name: str, line: str) -> Dump:
 
 @dataclass(frozen=True)
 class OwnDatabase:
-    """This server's database, by its own tools, without a password."""
+    """The emergency server's local database, accessed with Oracle's tools as SYSDBA."""
 
     settings: EmergencySettings
     deadline: Deadline
 
     def make_room(self, schema: str) -> None:
-        """Drop what an earlier copy, or one that was broken off, left there; the new one's owner has the password."""
+        """Drop and recreate the schema for a new copy. Raises StepFailed."""
         drop, create = (
             f"DROP USER {schema} CASCADE;\n",
             f'CREATE USER {schema} IDENTIFIED BY "{self.settings.password}";\n'
             f"GRANT UNLIMITED TABLESPACE TO {schema};\n",
         )
-        said = self._sqlplus(drop + create, "There is no room for the copy", allowed=(0, 1))
-        wrong = [line for line in said.splitlines() if "ORA-" in line and NO_SUCH_USER not in line]
-        if wrong:
-            raise StepFailed("There is no room for the copy", where=wrong[0].strip())
+        output = self._sqlplus(drop + create, "The schema for the copy could not be created", allowed=(0, 1))
+        error_lines = [line for line in output.splitlines() if "ORA-" in line and NO_SUCH_USER not in line]
+        if error_lines:
+            raise StepFailed("The schema for the copy could not be created", where=error_lines[0].strip())
 
     def load(self, dump: Path, schema: str) -> str:
-        """What the import complained of most: nothing, as a rule. Raises StepFailed."""
-        words = ["impdp", *self._parameters(dump, schema), REPLACE]
-        return cause(run(words, self.deadline.left, "The import failed", allowed=COMPLETED))
+        """Import a dump into a schema, and return its main non-fatal error, usually empty. Raises StepFailed."""
+        arguments = ["impdp", *self._parameters(dump, schema), REPLACE]
+        return cause(run(arguments, self.deadline.left, "The import failed", allowed=COMPLETED))
 
-    def compare(self, dump: Path, schema: str, complaint: str = "") -> dict[str, Any]:
-        """The copy against its dump, every row. complaint: of its import. Raises StepFailed where they differ."""
-        words = ["lab-dumpcheck", *self._parameters(dump, schema)]
-        said = run(words, self.deadline.left, "The copy could not be compared", allowed=(0, 1))
+    def compare(self, dump: Path, schema: str, import_error: str = "") -> dict[str, Any]:
+        """Compare every row of a copy with its dump. Raises StepFailed, quoting the import's error, if they differ."""
+        arguments = ["lab-dumpcheck", *self._parameters(dump, schema)]
+        output = run(arguments, self.deadline.left, "The copy could not be compared", allowed=(0, 1))
         try:
-            answer: dict[str, Any] = json.loads(said.splitlines()[-1])
+            answer: dict[str, Any] = json.loads(output.splitlines()[-1])
         except (IndexError, ValueError):
-            raise StepFailed("The copy could not be compared", where=said[-200:]) from None
+            raise StepFailed("The copy could not be compared", where=output[-200:]) from None
         if not answer.get("checksums_equal"):
-            wrong = answer.get("different") or ["nothing was compared"]
-            difference = str(wrong[0]) + (f"; the import reported {complaint}" if complaint else "")
+            differences = answer.get("different") or ["nothing was compared"]
+            difference = str(differences[0]) + (f"; the import reported {import_error}" if import_error else "")
             raise StepFailed("The copy differs from its dump", where=difference)
         return answer
 
@@ -199,12 +197,12 @@ class OwnDatabase:
 
 
 def run(
-    words: Sequence[str], seconds: float, failed: str, *, allowed: Sequence[int] = (0,), stdin: str | None = None
+    arguments: Sequence[str], seconds: float, failed: str, *, allowed: Sequence[int] = (0,), stdin: str | None = None
 ) -> str:
-    """Its standard error, where Oracle's Data Pump writes, followed by its standard output. Raises StepFailed."""
+    """Run a program and return its stderr (where Data Pump writes), then its stdout. Raises StepFailed(`failed`)."""
     try:
-        done = subprocess.run(
-            list(words),
+        result = subprocess.run(
+            list(arguments),
             input=stdin,
             stdin=subprocess.DEVNULL if stdin is None else None,
             capture_output=True,
@@ -212,21 +210,21 @@ def run(
             timeout=seconds,
         )
     except subprocess.TimeoutExpired:
-        raise StepFailed(failed, where=f"{words[0]} did not finish in time") from None
+        raise StepFailed(failed, where=f"{arguments[0]} did not finish in time") from None
     except OSError as error:
         raise StepFailed(failed, where=str(error)) from None
-    if done.returncode not in allowed:
-        said = f"{done.stdout}\n{done.stderr}".strip() or f"{words[0]} exited with status {done.returncode}"
-        raise StepFailed(failed, where=cause(said) or said.splitlines()[-1].strip())
-    return f"{done.stderr}\n{done.stdout}".strip()
+    if result.returncode not in allowed:
+        output = f"{result.stdout}\n{result.stderr}".strip() or f"{arguments[0]} exited with status {result.returncode}"
+        raise StepFailed(failed, where=cause(output) or output.splitlines()[-1].strip())
+    return f"{result.stderr}\n{result.stdout}".strip()
 
 
-def _private(path: str, flags: int) -> int:
+def _open_private(path: str, flags: int) -> int:
     return os.open(path, flags, 0o600)
 
 
 def check_space(place: Path, needed: int) -> None:
-    """Raises StepFailed where fewer bytes are free."""
+    """Raise StepFailed unless the folder's file system has `needed` bytes free."""
     free = shutil.disk_usage(place).free
     if free < needed:
         raise StepFailed("The disk is too full", where=f"{place}: {free >> 20} of {needed >> 20} MiB free")

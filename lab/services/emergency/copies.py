@@ -1,7 +1,4 @@
-"""What is known of the copies of the main database: which one is in use, which are kept, how the last night went.
-
-One file, replaced as a whole: a reader sees the state before a switch or after it, never between.
-"""
+"""The record of the nightly copies and the last alarm, kept in one file that is replaced atomically."""
 
 from __future__ import annotations
 
@@ -18,16 +15,23 @@ from lab.core.text import Text
 from lab.services.emergency.settings import EmergencySettings
 
 AGE = Text("the copy is {:.1f} hours old", "拷贝已有 {:.1f} 小时")
-ENDED = Text("the night ended at {}: {}", "夜间拷贝止于 {}：{}")
+ENDED = Text("the nightly copy failed at stage {}: {}", "夜间拷贝止于 {}：{}")
 FILE = "copies.json"
 
 
 @dataclass(frozen=True)
 class Copy:
-    """A verified copy. schema: where it lies; moment: ISO time (UTC): what the main database had committed by then
-    is in it; tables, rows: compared; scope: of it; seconds: stage -> duration; size: bytes of the dump; newest: when
-    its last operation was done, empty where it has none; warning: the errors that Data Pump completed with;
-    checksums: see lab/services/emergency/checksums.py."""
+    """A verified copy of the main database, in a schema on the emergency server.
+
+    Attributes:
+        moment: ISO time (UTC); the copy has everything committed before it.
+        tables: The number of tables compared; likewise `rows`.
+        size: The dump's size in bytes.
+        seconds: Stage -> duration.
+        newest: The time of its last operation; empty if it has none.
+        warning: Non-fatal Data Pump errors.
+        checksums: The result of `read_checksums`.
+    """
 
     schema: str
     moment: str
@@ -41,13 +45,13 @@ class Copy:
     checksums: dict[str, str] = field(default_factory=dict)
 
     def age(self, now: datetime) -> timedelta:
-        """How much of the main system's business it lacks: the RPO of an opening now."""
+        """Return the copy's age, which is the data loss (RPO) if it is activated now."""
         return now - datetime.fromisoformat(self.moment)
 
 
 @dataclass(frozen=True)
 class Alarm:
-    """A night that left yesterday's copy in place. at: ISO time (UTC); stage: where it ended; why: one line."""
+    """A failure of the nightly copy: its ISO time (UTC), the failed stage, and the reason in one line."""
 
     at: str
     stage: str
@@ -56,8 +60,14 @@ class Alarm:
 
 @dataclass(frozen=True)
 class Copies:
-    """current: the copy that an opening uses; kept: older ones, newest first; alarm: of the last night; rejected: what
-    that night imported and did not find to be good, or not in time: opened only by its name."""
+    """The database copies on the emergency server.
+
+    Attributes:
+        current: The copy that an activation uses.
+        kept: Older copies, newest first.
+        alarm: The failure of the last nightly run.
+        rejected: That run's copy, if it was late or failed verification. It is used only when named.
+    """
 
     current: Copy | None = None
     kept: tuple[Copy, ...] = ()
@@ -66,12 +76,12 @@ class Copies:
 
     @property
     def all(self) -> tuple[Copy, ...]:
-        """Newest first."""
+        """All verified copies, newest first."""
         return ((self.current,) if self.current else ()) + self.kept
 
     def with_new(self, copy: Copy, generations: int) -> Copies:
-        """The copy in use from now on; no alarm."""
-        return Copies(copy, tuple(one for one in self.all if one.schema != copy.schema)[: generations - 1])
+        """Return the record with a new current copy, at most `generations` copies, and no alarm."""
+        return Copies(copy, tuple(older for older in self.all if older.schema != copy.schema)[: generations - 1])
 
     def with_checksums(self, schema: str, checksums: dict[str, str]) -> Copies:
         """Return the same copies, with new checksums for one that was changed on purpose."""
@@ -79,42 +89,42 @@ class Copies:
         return replace(self, current=copies[0], kept=tuple(copies[1:])) if self.current else self
 
     def with_alarm(self, alarm: Alarm) -> Copies:
-        """The same copies, and an alarm."""
+        """Return the record of copies with this alarm."""
         return replace(self, alarm=alarm)
 
     def with_rejected(self, copy: Copy | None) -> Copies:
-        """The same copies, and one that did not pass; None: its schema is needed again."""
+        """Return the record of copies with this rejected copy, or with none so that its schema can be reused."""
         return replace(self, rejected=copy)
 
     def concerns(self, settings: EmergencySettings, now: datetime) -> list[str]:
-        """What an operator has to look at, in words; nothing where the newest copy is good and fresh."""
-        concerns: list[str] = [ENDED.format(self.alarm.stage, self.alarm.why)] if self.alarm else []
+        """Return messages for a failed nightly run and for a missing or stale copy."""
+        problems: list[str] = [ENDED.format(self.alarm.stage, self.alarm.why)] if self.alarm else []
         if self.current is None:
-            return [*concerns, Text("there is no verified copy", "尚无校验合格的数据库拷贝")]
-        hours = self.current.age(now).total_seconds() / 3600
-        if hours > settings.stale_hours:
-            concerns.append(AGE.format(hours))
-        return concerns
+            return [*problems, Text("there is no verified copy", "尚无校验合格的数据库拷贝")]
+        age_hours = self.current.age(now).total_seconds() / 3600
+        if age_hours > settings.stale_hours:
+            problems.append(AGE.format(age_hours))
+        return problems
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values."""
+        """Return plain values for JSON."""
         return asdict(self)
 
 
 def utc_now() -> datetime:
-    """The time, with its zone."""
+    """Return the current time in UTC, with its time zone."""
     return datetime.now(UTC)
 
 
 def read_copies(state: Path) -> Copies:
-    """Nothing known where there is no file yet. Raises BadInput for a damaged one."""
+    """Read the record of copies, which is empty if there is no file. Raises BadInput for a damaged file."""
     path = state / FILE
     try:
         values = json.loads(path.read_text(encoding="utf-8"))
         current, alarm, rejected = values["current"], values["alarm"], values.get("rejected")
         return Copies(
             Copy(**current) if current else None,
-            tuple(Copy(**one) for one in values["kept"]),
+            tuple(Copy(**entry) for entry in values["kept"]),
             Alarm(**alarm) if alarm else None,
             Copy(**rejected) if rejected else None,
         )
@@ -129,28 +139,28 @@ def read_copies(state: Path) -> Copies:
 
 
 def write_copies(state: Path, copies: Copies) -> None:
-    """Switch in one step: all of it, durable, or nothing."""
+    """Save the record of copies atomically and durably."""
     write_durable(state / FILE, json.dumps(copies.as_dict(), indent=1, ensure_ascii=False) + "\n")
 
 
 def write_durable(path: Path, text: str) -> None:
-    """Replace a file as a whole; readable by root alone."""
+    """Replace a file atomically and durably, with mode 0600."""
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-    fresh = path.with_name(path.name + ".new")
-    descriptor = os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+    temporary = path.with_name(path.name + ".new")
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with os.fdopen(descriptor, "w", encoding="utf-8") as file:
         file.write(text)
         file.flush()
         os.fsync(file.fileno())
-    fresh.replace(path)
+    temporary.replace(path)
 
 
 def free_schema(copies: Copies, generations: int, prefix: str = "COPY") -> str:
-    """The name of a schema for the next copy: not that of one that is still kept once the new one is in use."""
-    taken = {one.schema for one in copies.all[:generations]}
+    """Return a schema name for the next copy that no retained copy uses."""
+    taken = {copy.schema for copy in copies.all[:generations]}
     return next(name for name in names(generations + 1, prefix) if name not in taken)
 
 
 def names(count: int, prefix: str = "COPY") -> Sequence[str]:
-    """The schemas that copies may lie in."""
+    """Return the schema names for copies: COPY1, COPY2 and so on."""
     return [f"{prefix}{number}" for number in range(1, count + 1)]

@@ -1,6 +1,7 @@
-"""How Data Pump is called, and how its answer is read: by the nightly copy, and by the lab wherever it imports a dump.
+"""Data Pump's arguments and error messages, for the nightly copy and every other import.
 
-Exit status 5 means that the job completed with errors. That is a warning to report, and the comparison decides."""
+Exit status 5 means that the job completed with errors. That is only a warning; the comparison of the data decides.
+"""
 
 from __future__ import annotations
 
@@ -15,17 +16,17 @@ PREAMBLES = ("ORA-31693", "ORA-39001", "ORA-39002")  # the cause is in a later l
 
 
 def copy_parameters(dump: str, owner: str, schema: str, parfile: str) -> list[str]:
-    """For `impdp` and `lab-dumpcheck`: `owner`'s objects in a file of DATA_PUMP_DIR become those of `schema`."""
+    """Return the `impdp` and `lab-dumpcheck` arguments that remap a dump in DATA_PUMP_DIR from `owner` to `schema`."""
     remap = f"remap_schema={owner}:{schema}"
     return [SYSDBA, "directory=DATA_PUMP_DIR", f"dumpfile={dump}", remap, f"parfile={parfile}", "parallel=2"]
 
 
 def errors(output: str) -> list[str]:
-    """The distinct lines with an error number in the output of one of Oracle's programs."""
+    """Return the distinct lines with an unexpected error number in an Oracle tool's output."""
     lines = dict.fromkeys(map(str.strip, output.splitlines()))
     return [line for line in lines if ERROR.search(line) and not line.startswith(EXPECTED)]
 
 
 def cause(output: str) -> str:
-    """The first of the `errors` that gives a reason; empty if there are none."""
+    """Return the first error line in an Oracle tool's output that gives a cause; empty if there is no error."""
     return min(errors(output), key=lambda line: line.startswith(PREAMBLES), default="")

@@ -1,6 +1,6 @@
-"""Declaring that the emergency system is used, opening it, closing it, and its day's end (plan 3.2.1, F to I and P).
+"""The emergency system's life cycle: declare, open, close, merge (plan 3.2.1, F to I and P).
 
-What was declared, by whom and with how old a copy stands in one file beside the copies.
+Its state is stored in one file beside the record of copies.
 """
 
 from __future__ import annotations
@@ -24,15 +24,21 @@ from lab.services.emergency.facts import connected
 from lab.services.emergency.own import numbers_to_reach, open_own
 from lab.services.emergency.settings import EmergencySettings
 
-ANSWER_SECONDS = 3.0  # a main database that works answers a logon in a tenth of it; people wait for this
+ANSWER_SECONDS = 3.0  # ten times a normal logon; kept short because staff wait for it
 FILE, APPLICATION = "opening.json", "application.env"
 
 
 @dataclass(frozen=True)
 class Opening:
-    """One use of the emergency system. schema, moment: of its copy; who declared it; times are ISO (UTC), empty until
-    then; overridden: the concerns that were accepted; used: how many days the copy served before this one; numbers:
-    sequence -> where it is raised to, for your hospital."""
+    """One activation of the emergency system. Times are ISO (UTC), and empty until the event.
+
+    Attributes:
+        schema: The copy in use, which was taken at `moment`.
+        who: The person who declared it.
+        overridden: The copy's problems that were accepted.
+        used: How often the copy was activated before.
+        numbers: Sequence -> restart value, for sites other than the sample.
+    """
 
     schema: str
     moment: str
@@ -46,12 +52,12 @@ class Opening:
     numbers: Mapping[str, int] = field(default_factory=dict)
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values."""
+        """Return plain values for JSON."""
         return asdict(self)
 
 
 def read_opening(state: Path) -> Opening | None:
-    """The last use, or None. Raises BadInput for a damaged file."""
+    """Read the emergency system's last activation, or None. Raises BadInput for a damaged file."""
     path = state / FILE
     try:
         values = json.loads(path.read_text(encoding="utf-8"))
@@ -63,59 +69,65 @@ def read_opening(state: Path) -> Opening | None:
 
 
 def declare(settings: EmergencySettings, who: str, *, accept_copy: str = "", main_is_up: bool = False) -> Opening:
-    """Put down who uses the emergency system, with which copy. accept_copy: the schema of a copy that is used although
-    something speaks against it; main_is_up: whether that is known. Declared again while it is in use, the same is
-    returned. Raises BadInput."""
+    """Record who activates the emergency system, and with which copy. Raises BadInput.
+
+    If it is already in use, return the existing record.
+
+    Args:
+        accept_copy: The schema of a copy to use despite its problems.
+        main_is_up: Continue even if the main database answers.
+    """
     if not who.strip():
         raise BadInput("The declaration has no name", todo="Say who declares it")
-    before = read_opening(settings.state)
-    if before and not before.merged:
-        return before
+    previous = read_opening(settings.state)
+    if previous and not previous.merged:
+        return previous
     copies = read_copies(settings.state)
-    copy = _chosen(copies, accept_copy)
-    concerns = _concerns(settings, copies, copy)
-    if concerns and accept_copy != copy.schema:
+    copy = _select_copy(copies, accept_copy)
+    problems = _copy_problems(settings, copies, copy)
+    if problems and accept_copy != copy.schema:
         raise BadInput(
-            f"The copy {copy.schema} should not be opened: {'; '.join(concerns)}",
+            f"The copy {copy.schema} should not be opened: {'; '.join(problems)}",
             todo=f"Make a new one, or accept it by name (--accept-copy {copy.schema})",
         )
-    if not main_is_up and _answers(settings):
+    if not main_is_up and _main_is_reachable(settings):
         raise BadInput(
             "The main database answers: two systems would do business at the same time",
             todo="Use the main system, or confirm that this is known (--main-is-up)",
         )
-    copy, passed_over = _first_undamaged(settings, [copy, *(copies.kept if copy == copies.current else ())])
-    concerns += passed_over
-    used = _days_served(copy, before)
-    opening = Opening(copy.schema, copy.moment, who, utc_now().isoformat(), overridden=tuple(concerns), used=used)
+    copy, damage_notes = _first_undamaged(settings, [copy, *(copies.kept if copy == copies.current else ())])
+    problems += damage_notes
+    used = _previous_uses(copy, previous)
+    opening = Opening(copy.schema, copy.moment, who, utc_now().isoformat(), overridden=tuple(problems), used=used)
     _write(settings, opening)
     return opening
 
 
 def prepare(settings: EmergencySettings, step: OpeningStep) -> Opened:
-    """One step of the opening; with the last one the application may start. Raises BadInput without a declaration,
-    oracledb.Error."""
-    opening = _in_use(settings)
+    """Run an activation step; the last lets the application start. Raises BadInput if undeclared, or oracledb.Error."""
+    opening = _require_declaration(settings)
     with connected(settings.dsn, opening.schema, settings.password) as connection:
         if settings.own is None:
-            done = load_plugin(EmergencyPlugin).open(connection, opening.who, step, opening.used)
+            result = load_plugin(EmergencyPlugin).open(connection, opening.who, step, opening.used)
         elif opening.opened:
             raise BadInput(f"The emergency system has been open since {opening.opened}", todo="Continue to use it")
         else:
             if not opening.numbers:
                 opening = replace(opening, numbers=numbers_to_reach(connection))
                 _write(settings, opening)
-            done = open_own(connection, settings.own, opening.numbers, step)
+            result = open_own(connection, settings.own, opening.numbers, step)
     if step is OpeningStep.OPEN:
         _let_application_start(settings, opening)
         _write(settings, replace(opening, opened=utc_now().isoformat()))
-    return done
+    return result
 
 
 def reopen(settings: EmergencySettings) -> Opening:
-    """The day goes on after it was closed: the main system failed again before everything of it was there. Nothing is
-    emptied or raised; what was carried over already stays, and the next merge brings the rest. Raises BadInput."""
-    opening = _in_use(settings)
+    """Reopen the closed emergency system if the main system fails again before the merge ends. Raises BadInput.
+
+    Tables and sequences are unchanged. Merged operations stay merged, and the next merge adds the rest.
+    """
+    opening = _require_declaration(settings)
     if not opening.closed:
         raise BadInput("The emergency system was not closed", todo="Continue with it, or open it")
     _let_application_start(settings, opening)
@@ -125,8 +137,8 @@ def reopen(settings: EmergencySettings) -> Opening:
 
 
 def close(settings: EmergencySettings) -> Opening:
-    """No business from now on: without its settings the application does not start again. Stop it first."""
-    opening = _in_use(settings)
+    """Close the emergency system by removing the settings that the application needs to start. Stop it first."""
+    opening = _require_declaration(settings)
     (settings.state / APPLICATION).unlink(missing_ok=True)
     _update_firewall(settings)
     if not opening.closed:
@@ -136,9 +148,9 @@ def close(settings: EmergencySettings) -> Opening:
 
 
 def note_merged(settings: EmergencySettings, *, merged: bool = True) -> None:
-    """Everything of the day is in the main system; or, after it was taken out, is not."""
-    opening = _in_use(settings) if merged else read_opening(settings.state)
-    if opening and merged:  # the day has changed its copy, which may have to serve again before the next night
+    """Record that the merge is complete or, with `merged=False`, that it was undone."""
+    opening = _require_declaration(settings) if merged else read_opening(settings.state)
+    if opening and merged:  # use has changed the copy, and it may be needed again before the next nightly run
         checksums = read_checksums(settings, opening.schema)
         write_copies(settings.state, read_copies(settings.state).with_checksums(opening.schema, checksums))
     if opening:
@@ -146,7 +158,7 @@ def note_merged(settings: EmergencySettings, *, merged: bool = True) -> None:
 
 
 def closed_for_merge(settings: EmergencySettings) -> Opening:
-    """The opening whose day can be carried over. Raises BadInput while business is still done."""
+    """Return the activation to merge. Raises BadInput unless the emergency system was opened and then closed."""
     opening = read_opening(settings.state)
     if opening is None or not opening.opened:
         raise BadInput("The emergency system was not open", todo="There is nothing to merge")
@@ -180,38 +192,42 @@ def _first_undamaged(settings: EmergencySettings, candidates: list[Copy]) -> tup
     raise BadInput("The copy cannot be used", where="; ".join(problems), todo=todo)
 
 
-def _chosen(copies: Copies, name: str) -> Copy:
-    """The one in use, or by its name any other, one that did not pass its verification too."""
-    every = [*copies.all, *([copies.rejected] if copies.rejected else [])]
-    chosen = next((one for one in every if one.schema == name), None) if name else copies.current
+def _select_copy(copies: Copies, name: str) -> Copy:
+    """Return the named copy, even a rejected one, or the current copy if no name is given. Raises BadInput."""
+    all_copies = [*copies.all, *([copies.rejected] if copies.rejected else [])]
+    chosen = next((candidate for candidate in all_copies if candidate.schema == name), None) if name else copies.current
     if chosen is None:
-        have = ", ".join(f"{one.schema}{', not verified' * (one == copies.rejected)}" for one in every) or "none"
-        raise BadInput(f"There is no verified copy {name}".rstrip(), todo=f"There are: {have}")
+        available = (
+            ", ".join(
+                f"{candidate.schema}{', not verified' * (candidate == copies.rejected)}" for candidate in all_copies
+            )
+            or "none"
+        )
+        raise BadInput(f"There is no verified copy {name}".rstrip(), todo=f"There are: {available}")
     return chosen
 
 
-def _days_served(copy: Copy, before: Opening | None) -> int:
-    """By this copy, all merged. Raises BadInput for one that is older than the copy of the last day: its numbers would
-    be those that were given on that day."""
-    if before is None or copy.moment > before.moment:
+def _previous_uses(copy: Copy, previous: Opening | None) -> int:
+    """Count a copy's earlier activations. Raises BadInput if it is older than the last used, as ids would repeat."""
+    if previous is None or copy.moment > previous.moment:
         return 0
-    if (copy.schema, copy.moment) != (before.schema, before.moment):
+    if (copy.schema, copy.moment) != (previous.schema, previous.moment):
         raise BadInput(
-            f"{copy.schema} is older than {before.schema}, whose day has been merged: numbers would be issued twice",
-            todo=f"Use {before.schema} again, or make a new copy",
+            f"{copy.schema} is older than {previous.schema}, whose data has been merged: numbers would be issued twice",
+            todo=f"Use {previous.schema} again, or make a new copy",
         )
-    return before.used + bool(before.opened)
+    return previous.used + bool(previous.opened)
 
 
-def _concerns(settings: EmergencySettings, copies: Copies, copy: Copy) -> list[str]:
-    """What speaks against opening this one."""
+def _copy_problems(settings: EmergencySettings, copies: Copies, copy: Copy) -> list[str]:
+    """Return the reasons not to activate this copy."""
     if copy == copies.current:
         return copies.concerns(settings, utc_now()) + ([] if copy.checksums else ["it has no checksums"])
     return [f"{copy.schema} {'did not pass its verification' if copy == copies.rejected else 'is an older copy'}"]
 
 
-def _answers(settings: EmergencySettings) -> bool:
-    """Whether the main database lets us in now; one that is frozen takes the call and says nothing."""
+def _main_is_reachable(settings: EmergencySettings) -> bool:
+    """Return whether a logon to the main database succeeds in time. A frozen one accepts but never replies."""
     try:
         asyncio.run(_log_on(settings))
         return True
@@ -231,7 +247,7 @@ async def _log_on(settings: EmergencySettings) -> None:
         await connection.close()
 
 
-def _in_use(settings: EmergencySettings) -> Opening:
+def _require_declaration(settings: EmergencySettings) -> Opening:
     opening = read_opening(settings.state)
     if opening is None or opening.merged:
         raise BadInput("The use of the emergency system has not been declared", todo="lab-emergency declare --by NAME")

@@ -1,4 +1,4 @@
-"""What a database is asked on both sides of a copy: objects by kind, and how far the business has come."""
+"""Schema statistics, for comparing a copy with the main database."""
 
 from __future__ import annotations
 
@@ -21,8 +21,10 @@ CONNECT_SECONDS = 5.0
 
 @dataclass(frozen=True)
 class Facts:
-    """objects: kind -> how many; operations: how many were done; newest: when the last one was, as text that sorts;
-    columns: of all tables and views; rows: table -> how many it has."""
+    """A schema's counts: objects by kind, operations, columns, and rows by table.
+
+    `newest` is the time of the last operation, as sortable text.
+    """
 
     objects: dict[str, int]
     operations: int
@@ -32,7 +34,7 @@ class Facts:
 
 
 def read_facts(connection: oracledb.Connection, ledger: str) -> Facts:
-    """Of the connected user's schema. ledger: the table with a row for each operation. Raises oracledb.Error."""
+    """Read the connected schema's statistics. `ledger` is its table of operations. Raises oracledb.Error."""
     with connection.cursor() as cursor:
         cursor.execute(OBJECTS)
         objects = {kind: int(count) for kind, count in cursor if kind in KINDS}
@@ -47,14 +49,12 @@ def read_facts(connection: oracledb.Connection, ledger: str) -> Facts:
 
 
 def short_tables(main: Facts, copy: Facts) -> set[str]:
-    """Those of which the copy has fewer rows."""
+    """Return the tables that have fewer rows in the copy than in the main database."""
     return {name for name, rows in main.rows.items() if copy.rows.get(name, 0) < rows}
 
 
 def differences(main: Facts, copy: Facts, scope: str) -> list[str]:
-    """Why this is no copy of what the main database held when `main` was read; nothing where it is one.
-
-    A job that reports success and brings the day before yesterday's data is found here, not by its exit status."""
+    """List how a copy's statistics differ from the main database's. This detects a successful import of stale data."""
     assert scope in SCOPES
     kinds = sorted(main.objects.keys() | copy.objects.keys())
     differences = [
@@ -76,6 +76,6 @@ def differences(main: Facts, copy: Facts, scope: str) -> list[str]:
 
 @contextmanager
 def connected(dsn: str, user: str, password: str) -> Iterator[oracledb.Connection]:
-    """A connection that is closed afterwards. Raises oracledb.Error."""
+    """Open a database connection for the duration of the block. Raises oracledb.Error."""
     with oracledb.connect(user=user, password=password, dsn=dsn, tcp_connect_timeout=CONNECT_SECONDS) as connection:
         yield connection

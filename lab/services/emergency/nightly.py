@@ -1,6 +1,6 @@
 """The nightly copy (plan 3.2.1, A to E): export, copy, import, verify, switch; all unattended.
 
-Until the last step yesterday's copy is in use and untouched. Whatever goes wrong leaves it there, and an alarm.
+Until the last step yesterday's copy is in use and untouched. A failure keeps it in use and raises an alarm.
 """
 
 from __future__ import annotations
@@ -42,8 +42,7 @@ LOADED = 4  # bytes in the database for each byte of a dump, at the most
 
 @dataclass
 class Night:
-    """One run. stage: the one under way; seconds: of those that are done. Both, and the failure, are in PROGRESS in the
-    state directory while it goes on and afterwards."""
+    """One run of the nightly copy. Its current stage, stage durations and any failure are saved in progress.json."""
 
     settings: EmergencySettings
     say: Say
@@ -52,54 +51,54 @@ class Night:
     seconds: dict[str, float] = field(default_factory=dict)
 
     def run(self) -> Copy:
-        """The new copy, in use. Raises LabError; the alarm is written down then."""
-        with self._alone():
+        """Make, verify and switch to a new copy, and return it. On a failure, record an alarm and raise LabError."""
+        with self._lock():
             try:
                 return self._copy()
             except (LabError, oracledb.Error, OSError) as error:
-                why = error.line() if isinstance(error, LabError) else str(error)
-                self._raise_alarm(why)
+                reason = error.line() if isinstance(error, LabError) else str(error)
+                self._raise_alarm(reason)
                 if isinstance(error, LabError):
                     raise
-                raise StepFailed(f"The night ended at {self.stage}", where=why) from None
+                raise StepFailed(f"The nightly copy failed at stage {self.stage}", where=reason) from None
 
     def _copy(self) -> Copy:
-        settings, before = self.settings, read_copies(self.settings.state)
+        settings, previous = self.settings, read_copies(self.settings.state)
         deadline = Deadline(time.monotonic() + settings.limit_hours * 3600)
-        source, own = DumpSource(settings.source, deadline), OwnDatabase(settings, deadline)
+        source, local_db = DumpSource(settings.source, deadline), OwnDatabase(settings, deadline)
         dump_file = settings.dumps / DUMP
-        schema = free_schema(before, settings.generations)
+        schema = free_schema(previous, settings.generations)
         with ExitStack() as stack:
             with self._stage("begin"):
                 self._refuse_while_open()
                 check_space(settings.dumps, settings.spare_mib << 20)
-                self._check_rooms(settings.spare_mib << 20)
-                main, empty = self._look_at_main()
+                self._check_database_space(settings.spare_mib << 20)
+                main, empty = self._read_main_facts()
                 write_copies(settings.state, read_copies(settings.state).with_rejected(None))
-                own.make_room(schema)
-                self._check_room(source, before)
+                local_db.make_room(schema)
+                self._check_space_for_dump(source, previous)
             moment = utc_now()
             with self._stage("export"):
                 stack.callback(dump_file.unlink, missing_ok=True)
                 if settings.way == "straight":
                     dump = source.export_straight(DUMP, empty, settings.dumps, settings.dump_owner)
                 else:
-                    stack.callback(_quietly, lambda: source.remove(DUMP))
+                    stack.callback(_ignore_failure, lambda: source.remove(DUMP))
                     dump = source.export(DUMP, empty)
             with self._stage("copy"):
-                self._check_rooms(LOADED * dump.size + (settings.spare_mib << 20))
+                self._check_database_space(LOADED * dump.size + (settings.spare_mib << 20))
                 if settings.way == "copy":
                     check_space(settings.dumps, dump.size + (settings.spare_mib << 20))
                     source.fetch(dump, dump_file)
                     shutil.chown(dump_file, settings.dump_owner)
             with self._stage("import"):
-                complaint = own.load(dump_file, schema)
-            if warning := "; ".join(filter(None, (dump.warning, complaint))):
+                import_error = local_db.load(dump_file, schema)
+            if warning := "; ".join(filter(None, (dump.warning, import_error))):
                 self.say(f"warning: {warning}")
             copy = Copy(schema, moment.isoformat(), 0, 0, settings.scope, dump.size, {}, warning=warning)
             with self._kept_if_rejected(copy):
                 with self._stage("verify"):
-                    compared = own.compare(dump_file, schema, complaint)
+                    compared = local_db.compare(dump_file, schema, import_error)
                     newest = self._verify(schema, main, empty)
                     checksums = read_checksums(settings, schema)
                 with self._stage("switch"):
@@ -110,11 +109,11 @@ class Night:
         opening = read_opening(self.settings.state)
         if opening and not opening.merged:
             raise BadInput(
-                f"The emergency system was opened by {opening.who}, and its day has not been merged yet",
-                todo="Close it and merge its day, then repeat the copy",
+                f"The emergency system was opened by {opening.who}, and its data has not been merged yet",
+                todo="Close it and merge its data, then repeat the copy",
             )
 
-    def _look_at_main(self) -> tuple[Facts, list[str]]:
+    def _read_main_facts(self) -> tuple[Facts, list[str]]:
         settings = self.settings
         with connected(settings.source.dsn, settings.owner, settings.main_password) as connection:
             facts = read_facts(connection, settings.ledger)
@@ -123,31 +122,31 @@ class Night:
     def _verify(self, schema: str, main: Facts, empty: list[str]) -> str:
         with connected(self.settings.dsn, schema, self.settings.password) as connection:
             facts = read_facts(connection, self.settings.ledger)
-        wrong = differences(main, facts, self.settings.scope)
+        mismatches = differences(main, facts, self.settings.scope)
         if short := short_tables(main, facts).difference(empty):
-            short &= short_tables(self._look_at_main()[0], facts)  # else the rows were deleted before the export
-            wrong += [f"{facts.rows.get(name, 0)} of {main.rows[name]} rows of {name}" for name in sorted(short)]
-        if wrong:
-            raise StepFailed("The copy differs from what the main database held", where="; ".join(wrong[:3]))
+            short &= short_tables(self._read_main_facts()[0], facts)  # else the rows were deleted before the export
+            mismatches += [f"{facts.rows.get(name, 0)} of {main.rows[name]} rows of {name}" for name in sorted(short)]
+        if mismatches:
+            raise StepFailed("The copy differs from what the main database held", where="; ".join(mismatches[:3]))
         return facts.newest
 
-    def _check_room(self, source: DumpSource, before: Copies) -> None:
-        """For a dump as large as the last one, before anything is exported; here, and where it is written."""
-        settings, size = self.settings, before.current.size if before.current else 0
+    def _check_space_for_dump(self, source: DumpSource, previous: Copies) -> None:
+        """Check that both servers have space for a dump as large as the last one."""
+        settings, size = self.settings, previous.current.size if previous.current else 0
         spare = settings.spare_mib << 20
         check_space(settings.dumps, size + spare)
-        self._check_rooms(LOADED * size + spare)
+        self._check_database_space(LOADED * size + spare)
         if settings.way == "copy":
             source.check_room(DUMP, size + spare)
 
-    def _check_rooms(self, needed: int) -> None:
-        """For the database's own files."""
-        for place in self.settings.rooms:
-            check_space(place, needed)
+    def _check_database_space(self, needed: int) -> None:
+        """Check that each folder of the local database has `needed` bytes free."""
+        for folder in self.settings.rooms:
+            check_space(folder, needed)
 
     @contextmanager
     def _kept_if_rejected(self, copy: Copy) -> Iterator[None]:
-        """Imported, and not found good, or too late: it is used only when asked for by name."""
+        """Record the imported copy as rejected if the block fails, so that it can still be selected by name."""
         try:
             yield
         except (LabError, oracledb.Error):
@@ -165,13 +164,13 @@ class Night:
     def _stage(self, name: str) -> Iterator[None]:
         self.stage = name
         self.say(name)
-        self._note()
+        self._save_progress()
         begin = time.monotonic()
         yield
         self.seconds[name] = round(time.monotonic() - begin, 3)
-        self._note()
+        self._save_progress()
 
-    def _note(self, failed: str = "") -> None:
+    def _save_progress(self, failed: str = "") -> None:
         progress = {
             "began": self.began,
             "way": self.settings.way,
@@ -182,8 +181,8 @@ class Night:
         write_durable(self.settings.state / PROGRESS, json.dumps(progress) + "\n")
 
     @contextmanager
-    def _alone(self) -> Iterator[None]:
-        """Raises LabBusy while another run is at it."""
+    def _lock(self) -> Iterator[None]:
+        """Hold the nightly copy's lock during the block. Raises LabBusy if another run has it."""
         self.settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
         with (self.settings.state / "nightly.lock").open("w") as file:
             try:
@@ -192,14 +191,14 @@ class Night:
                 raise LabBusy("Another copy is already being made", todo="Wait for it") from None
             yield
 
-    def _raise_alarm(self, why: str) -> None:
-        alarm = Alarm(utc_now().isoformat(), self.stage, why)
+    def _raise_alarm(self, reason: str) -> None:
+        alarm = Alarm(utc_now().isoformat(), self.stage, reason)
         write_copies(self.settings.state, read_copies(self.settings.state).with_alarm(alarm))
-        self._note(why)
+        self._save_progress(reason)
         give_notice(self.settings, alarm)
 
 
-def _quietly(act: Callable[[], None]) -> None:
-    """What is left at the source is written over tomorrow."""
+def _ignore_failure(action: Callable[[], None]) -> None:
+    """Run a clean-up and ignore a LabError, since the next nightly run overwrites any leftover dump."""
     with suppress(LabError):
-        act()
+        action()

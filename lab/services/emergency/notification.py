@@ -1,4 +1,4 @@
-"""Telling people of an alarm: a text that stays beside the copies, and a command of the hospital's that sends it."""
+"""Alarm notices, which are saved in a file and sent with the hospital's notification command."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from lab.services.emergency.copies import Alarm, write_durable
 from lab.services.emergency.settings import EmergencySettings
 
 FILE = "notice.txt"
-SECONDS = 30.0
+SEND_TIMEOUT_S = 30.0
 TEXT = """Emergency server: the nightly copy has a problem / 应急服务器：夜间拷贝异常
 at {at} (UTC), stage {stage}: {why}
 The previous copy is still in use; `lab-emergency status` shows its age.
@@ -18,15 +18,15 @@ The previous copy is still in use; `lab-emergency status` shows its age.
 
 
 def give_notice(settings: EmergencySettings, alarm: Alarm) -> None:
-    """Keep the text and send it. A message that cannot be sent is no reason to end: the text says so then."""
+    """Save and send an alarm notice. If sending fails, add that to the saved notice instead of raising."""
     text = TEXT.format(at=alarm.at, stage=alarm.stage, why=alarm.why)
     write_durable(settings.state / FILE, text)
-    if settings.notice and (why := _sent(settings.notice, text)):
-        write_durable(settings.state / FILE, f"{text}NOT SENT by {settings.notice[0]}: {why}\n")
+    if settings.notice and (failure := _send(settings.notice, text)):
+        write_durable(settings.state / FILE, f"{text}NOT SENT by {settings.notice[0]}: {failure}\n")
 
 
 def read_notice(state: Path) -> str:
-    """The text of the last one; empty where there is none."""
+    """Return the last alarm notice; empty if there is none."""
     try:
         return (state / FILE).read_text(encoding="utf-8")
     except OSError:
@@ -34,14 +34,14 @@ def read_notice(state: Path) -> str:
 
 
 def withdraw_notice(state: Path) -> None:
-    """All is well again."""
+    """Delete the saved alarm notice."""
     (state / FILE).unlink(missing_ok=True)
 
 
-def _sent(command: tuple[str, ...], text: str) -> str:
-    """Why it was not; empty where it was."""
+def _send(command: tuple[str, ...], text: str) -> str:
+    """Pipe the text to the notification command. Return the error message, or an empty string on success."""
     try:
-        done = subprocess.run(command, input=text, text=True, capture_output=True, timeout=SECONDS)
+        result = subprocess.run(command, input=text, text=True, capture_output=True, timeout=SEND_TIMEOUT_S)
     except (OSError, subprocess.TimeoutExpired) as error:
         return str(error)
-    return f"exit status {done.returncode}: {done.stderr.strip()[-200:]}" if done.returncode else ""
+    return f"exit status {result.returncode}: {result.stderr.strip()[-200:]}" if result.returncode else ""

@@ -1,7 +1,7 @@
-"""The business of your hospital on the emergency server. What is known of it are its statements and their keys.
+"""Activation and merge of the emergency system with a site's own SQL statements.
 
-A copy is opened by the hospital's own statements. The day done with it is carried over by doing each operation once
-more in the main database, in the same order, under the same key: there it gets the main system's own numbers.
+The merge replays each operation in the main database, in the same order and with the same key. There the operation gets
+new ids from the main system.
 """
 
 from __future__ import annotations
@@ -14,20 +14,24 @@ import oracledb
 
 from lab.services.emergency.business import RAISE_BY, Merged, Opened, OpeningStep, Unsettled
 
-# Those of identity columns cannot be altered. They need not be: the main system gives numbers of its own.
+# Sequences of identity columns cannot be altered, and need not be: the main system assigns new ids.
 SEQUENCES = """
 SELECT sequence_name, last_number + increment_by * :raise_by FROM user_sequences
 WHERE sequence_name NOT LIKE 'ISEQ$$%'"""
-DAY = "SELECT op_key, kind, request_hash, answer, instance FROM {ledger} ORDER BY created_at, op_key"
-KNOWN = "SELECT kind FROM {ledger} WHERE op_key = :op_key"
-ARRIVES = "INSERT INTO {ledger} (op_key, kind, request_hash, answer, instance) VALUES (:1, :2, :3, :4, :5)"
+SELECT_OPERATIONS = "SELECT op_key, kind, request_hash, answer, instance FROM {ledger} ORDER BY created_at, op_key"
+FIND_OPERATION = "SELECT kind FROM {ledger} WHERE op_key = :op_key"
+INSERT_OPERATION = "INSERT INTO {ledger} (op_key, kind, request_hash, answer, instance) VALUES (:1, :2, :3, :4, :5)"
 
 
 @dataclass(frozen=True)
 class OwnBusiness:
-    """ledger: the table in which each operation's transaction leaves its key, and as its answer the `values` of its
-    binds. operations: kind -> its statements, each with the names of its binds. opening: statements that make a copy
-    ready for a day; as every step of an opening, they may be run again."""
+    """A site's SQL for the emergency server.
+
+    Attributes:
+        ledger: The table in which each operation stores its key and, in its answer, its bind `values`.
+        operations: Kind -> its statements, each with the names of its binds.
+        opening: Statements that prepare a copy for use. They must be safe to repeat.
+    """
 
     ledger: str
     operations: Mapping[str, Sequence[tuple[str, Sequence[str]]]]
@@ -35,7 +39,7 @@ class OwnBusiness:
 
 
 def numbers_to_reach(connection: oracledb.Connection) -> dict[str, int]:
-    """Sequence -> where it has to be when the copy is opened."""
+    """Return sequence name -> the value at which it must restart when the copy is activated."""
     with connection.cursor() as cursor:
         cursor.execute(SEQUENCES, raise_by=RAISE_BY)
         return {str(name): int(number) for name, number in cursor}
@@ -44,8 +48,10 @@ def numbers_to_reach(connection: oracledb.Connection) -> dict[str, int]:
 def open_own(
     connection: oracledb.Connection, own: OwnBusiness, numbers: Mapping[str, int], until: OpeningStep
 ) -> Opened:
-    """Make this copy the emergency system, up to a step. numbers: from `numbers_to_reach`, decided once. May be
-    repeated as long as it is not in use. Raises oracledb.Error."""
+    """Activate a copy with the site's SQL, up to the step `until`. Raises oracledb.Error.
+
+    `numbers` is the saved result of `numbers_to_reach`. This can be repeated until the copy is in use.
+    """
     emptied = {}
     with connection.cursor() as cursor:
         for statement in (*own.opening, f"DELETE FROM {own.ledger}"):
@@ -60,22 +66,24 @@ def open_own(
 
 
 def carry_over(emergency: oracledb.Connection, main: oracledb.Connection, own: OwnBusiness, batch: str) -> Merged:
-    """Do the day's operations in the main database, a transaction each; those that are there already are passed over,
-    so that a merge which was killed is simply run again. What the main database refuses is a conflict for a person.
-    Raises oracledb.Error where a database fails."""
+    """Replay the emergency system's operations in the main database, one transaction each.
+
+    Merged operations are skipped, so an interrupted merge can be repeated. Rejected ones are returned as conflicts.
+    Raises oracledb.Error if a database fails.
+    """
     new, already, conflicts = 0, 0, list[Unsettled]()
-    with emergency.cursor() as theirs, main.cursor() as ours:
-        theirs.execute(DAY.format(ledger=own.ledger))
-        for row in theirs:
+    with emergency.cursor() as source, main.cursor() as target:
+        source.execute(SELECT_OPERATIONS.format(ledger=own.ledger))
+        for row in source:
             key, kind, _, answer, _ = row
-            if ours.execute(KNOWN.format(ledger=own.ledger), op_key=key).fetchone():
+            if target.execute(FIND_OPERATION.format(ledger=own.ledger), op_key=key).fetchone():
                 already += 1
                 continue
             try:
-                ours.execute(ARRIVES.format(ledger=own.ledger), list(row))
+                target.execute(INSERT_OPERATION.format(ledger=own.ledger), list(row))
                 values = json.loads(answer)["values"]
                 for statement, binds in own.operations[kind]:
-                    ours.execute(statement, {name: values[name] for name in binds})
+                    target.execute(statement, {name: values[name] for name in binds})
                 main.commit()
                 new += 1
             except oracledb.DatabaseError as error:

@@ -17,7 +17,7 @@ WAYS = ("copy", "straight")
 
 @dataclass(frozen=True)
 class Source:
-    """Where the dump comes from. host, port, user, key, known_hosts: of its SSH server; dsn: of the main database."""
+    """The SSH settings and the connect string of the main database server."""
 
     host: str
     port: int
@@ -29,14 +29,25 @@ class Source:
 
 @dataclass(frozen=True)
 class EmergencySettings:
-    """dsn: of this server's database. owner: of the schema in the main one. scope: of SCOPES;
-    way: of WAYS. generations: copies kept.
-    limit_hours: until a copy must be ready; stale_hours: its age from which on it is stale; spare_mib: free space
-    before anything begins. rooms: where the database's files take room; dumps: where Data Pump reads, as dump_owner;
-    parfile: further parameters of its jobs, among them what the dumps are encrypted with. state: what is known of the
-    copies. notice: a command that sends an alarm's text, which it reads from its standard input, to people; none where
-    it is empty. own: your hospital's business; None for the sample's. firewall: the command that opens this
-    server's database to the LAN while the emergency system is open, and closes it otherwise."""
+    """The emergency server's settings.
+
+    Attributes:
+        dsn: Connect string of the local database.
+        owner: The schema owner in the main database.
+        scope: What is copied; one of SCOPES.
+        way: How the dump is transferred; one of WAYS.
+        generations: The number of copies to keep.
+        limit_hours: Time limit for making a copy.
+        stale_hours: The age at which a copy is stale.
+        spare_mib: Disk space that must stay free.
+        rooms: The folders of the database's files.
+        dumps: The folder that Data Pump reads, as `dump_owner`.
+        parfile: More Data Pump parameters, including the encryption password.
+        state: The folder for the record of copies.
+        notice: Command that sends an alarm from its standard input; may be empty.
+        own: The site's SQL; None for the sample.
+        firewall: Command that opens the database to the LAN only while the emergency system is open.
+    """
 
     source: Source
     dsn: str
@@ -82,16 +93,18 @@ def _read_password(path: Path) -> str:
 
 
 def read_settings(path: Path = PATH) -> EmergencySettings:
-    """Raises BadInput naming what is missing or wrong."""
+    """Read the emergency server's settings. Raises BadInput for a missing or invalid value."""
     try:
         values: dict[str, Any] = json.loads(path.read_text(encoding="utf-8"))
-        made = {item.name: values[item.name] for item in fields(EmergencySettings)}
+        parsed = {item.name: values[item.name] for item in fields(EmergencySettings)}
         for name in ("password_file", "main_password_file", "dumps", "parfile", "state"):
-            made[name] = Path(made[name])
-        made["rooms"] = tuple(map(Path, made["rooms"]))
-        made["notice"] = tuple(map(str, made["notice"]))
-        made["own"] = OwnBusiness(**json.loads(Path(made["own"]).read_text(encoding="utf-8"))) if made["own"] else None
-        settings = EmergencySettings(**{**made, "source": Source(**values["source"])})
+            parsed[name] = Path(parsed[name])
+        parsed["rooms"] = tuple(map(Path, parsed["rooms"]))
+        parsed["notice"] = tuple(map(str, parsed["notice"]))
+        parsed["own"] = (
+            OwnBusiness(**json.loads(Path(parsed["own"]).read_text(encoding="utf-8"))) if parsed["own"] else None
+        )
+        settings = EmergencySettings(**{**parsed, "source": Source(**values["source"])})
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise BadInput("The settings cannot be read", where=f"{path}: {error!r}", todo="Apply the role again") from None
     if settings.scope not in SCOPES:

@@ -17,7 +17,7 @@ WHERE c.constraint_type = 'R'"""
 
 
 def business_tables(connection: oracledb.Connection) -> list[str]:
-    """Their names, each after those that it refers to. Raises oracledb.Error."""
+    """Return the names of the business tables, parents before children. Raises oracledb.Error."""
     with connection.cursor() as cursor:
         cursor.execute(KEYED)
         tables = {name for (name,) in cursor} - set(load_plugin(EmergencyPlugin).bookkeeping)
@@ -30,7 +30,7 @@ def business_tables(connection: oracledb.Connection) -> list[str]:
 
 
 def columns(connection: oracledb.Connection, table: str) -> list[str]:
-    """A table's columns in order, lower case."""
+    """Return a table's column names in order, in lower case."""
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT LOWER(column_name) FROM user_tab_columns WHERE table_name = :name ORDER BY column_id", name=table

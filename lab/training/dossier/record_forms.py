@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from lab.core.text import COLON
-from lab.core.text import SEMICOLON
-from lab.core.text import Text
+from lab.core.text import COLON, SEMICOLON, Text
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.declared import DECISION

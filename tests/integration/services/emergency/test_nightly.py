@@ -256,7 +256,7 @@ def test_a_copy_that_failed_its_verification_is_opened_by_its_name_alone(
         run(settings)
     copies = read_copies(settings.state)
     assert copies.current == YESTERDAY and copies.rejected is not None and copies.rejected.schema == "COPY2"
-    monkeypatch.setattr(declaration, "_answers", lambda _: False)
+    monkeypatch.setattr(declaration, "_main_is_reachable", lambda _: False)
     with pytest.raises(BadInput, match="COPY1 should not be opened"):
         declare(settings)
     with pytest.raises(BadInput, match="COPY2, not verified"):
@@ -297,7 +297,7 @@ def test_a_stale_copy_and_none_at_all_are_concerns(settings: EmergencySettings) 
     assert "31.0 hours old" in Copies(old).concerns(settings, utc_now())[0]
     assert Copies().concerns(settings, utc_now()) == ["there is no verified copy"]
     assert Copies(YESTERDAY, alarm=Alarm("x", "copy", "why")).concerns(settings, utc_now()) == [
-        "the night ended at copy: why"
+        "the nightly copy failed at stage copy: why"
     ]
 
 
@@ -398,26 +398,26 @@ def test_a_main_system_that_takes_the_call_and_says_nothing_is_down(
 def test_a_declaration_needs_a_name_a_good_copy_and_a_main_system_that_is_down(
     settings: EmergencySettings, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(declaration, "_answers", lambda _: True)
+    monkeypatch.setattr(declaration, "_main_is_reachable", lambda _: True)
     with pytest.raises(BadInput, match="has no name"):
         declaration.declare(settings, " ")
     with pytest.raises(BadInput, match="two systems would do business"):
         declare(settings)
-    monkeypatch.setattr(declaration, "_answers", lambda _: False)
+    monkeypatch.setattr(declaration, "_main_is_reachable", lambda _: False)
     write_copies(settings.state, Copies(YESTERDAY).with_alarm(Alarm("x", "verify", "differs")))
     with pytest.raises(BadInput, match="--accept-copy COPY1"):
         declare(settings)
     with pytest.raises(BadInput, match="no verified copy COPY9"):
         declare(settings, accept_copy="COPY9")
     opening = declare(settings, accept_copy="COPY1")
-    assert opening.overridden == ("the night ended at verify: differs",)
+    assert opening.overridden == ("the nightly copy failed at stage verify: differs",)
     assert declare(settings) == opening
 
 
 def test_a_day_that_was_closed_goes_on_where_the_main_system_fails_again(
     settings: EmergencySettings, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(declaration, "_answers", lambda _: False)
+    monkeypatch.setattr(declaration, "_main_is_reachable", lambda _: False)
     with pytest.raises(BadInput, match="has not been declared"):
         declaration.reopen(settings)
     declare(settings)
@@ -435,7 +435,7 @@ def test_a_day_that_was_closed_goes_on_where_the_main_system_fails_again(
 def test_a_copy_serves_again_but_none_that_is_older_than_the_last_that_served(
     settings: EmergencySettings, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(declaration, "_answers", lambda _: False)
+    monkeypatch.setattr(declaration, "_main_is_reachable", lambda _: False)
     older = replace(YESTERDAY, schema="COPY3", moment=(utc_now() - timedelta(hours=48)).isoformat())
     write_copies(settings.state, Copies(YESTERDAY, (older,)))
     assert declare(settings).used == 0

@@ -37,7 +37,7 @@ BAD: dict[str, Any] = {
     "before": "COPY2",
     "alarm": {"stage": "copy", "why": "The dump did not arrive"},
     "notice": "The dump did not arrive",
-    "concerns": ["the night ended at copy: The dump did not arrive"],
+    "concerns": ["the nightly copy failed at stage copy: The dump did not arrive"],
 }
 HELD: dict[str, Any] = {"operations": 500, "columns": 180}
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pytest import approx
 
-from lab.services.array.meter import COUNTED, SAMPLES, Lateness
+from lab.services.array.meter import MAX_LAG_PER_ROUND_S, SAMPLES, Lateness
 from lab.services.array.settings import Timing
 
 
@@ -33,9 +33,9 @@ def test_requests_that_were_under_way_together_count_once() -> None:
     lateness = Lateness()
     for number in range(10):
         lateness.note(number / 100, 2.0, allowed=0.0)
-    assert lateness.spent == approx(COUNTED)
+    assert lateness.spent == approx(MAX_LAG_PER_ROUND_S)
     lateness.note(2.0, 2.1, allowed=0.0)
-    assert lateness.spent == approx(COUNTED + 0.1)
+    assert lateness.spent == approx(MAX_LAG_PER_ROUND_S + 0.1)
 
 
 def test_a_hiccup_that_begins_in_the_middle_of_a_round_counts_once() -> None:
@@ -43,7 +43,7 @@ def test_a_hiccup_that_begins_in_the_middle_of_a_round_counts_once() -> None:
     lateness.note(0.0, 0.002, allowed=0.01)
     for number in range(1, 10):
         lateness.note(number / 1000, 2.0, allowed=0.01)
-    assert lateness.spent == approx(COUNTED)
+    assert lateness.spent == approx(MAX_LAG_PER_ROUND_S)
 
 
 def test_the_worst_of_those_under_way_together_is_what_counts() -> None:

@@ -71,12 +71,12 @@ class FakeDatabase(LogonAttempts):
         if self.refuses:
             raise ConnectionRefusedError("refused")
 
-    async def connect(self, patience: float) -> Any:
+    async def connect(self, timeout: float) -> Any:
         self.logons += 1
         self.at_once += 1
         self.most_at_once = max(self.most_at_once, self.at_once)
         try:
-            async with asyncio.timeout(patience):
+            async with asyncio.timeout(timeout):
                 await self.answer()
                 await asyncio.wait([asyncio.ensure_future(asyncio.Event().wait())], timeout=self.seconds)
         finally:
