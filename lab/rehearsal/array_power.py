@@ -1,4 +1,4 @@
-"""Shutting the disk array down and starting it, as those do who see to it."""
+"""Shutdown and start of the disk array, as its administrators do them."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ OWNER_SECONDS = 60.0
 
 
 def shut_down(lab: Lab) -> str:
-    """Controllers first, then disks; a frozen one has its plug pulled. What was done, in words."""
+    """Stop the controllers, then the disks, and return a message. Frozen ones are killed."""
     for container in [*_containers(lab, "controllers"), *_containers(lab, "disks")]:
         if container.status == RUNNING:
             container.stop(timeout=STOP_SECONDS)
@@ -25,8 +25,10 @@ def shut_down(lab: Lab) -> str:
 
 
 def start(lab: Lab) -> str:
-    """Disks first, then controllers; wait until one owns the array, and have it take what is in a failed slot. Raises
-    TimedOut, StepFailed."""
+    """Start the disks and controllers, wait for an owner, rebuild failed disks, and return a message.
+
+    Raises TimedOut, StepFailed.
+    """
     for container in [*_containers(lab, "disks"), *_containers(lab, "controllers")]:
         container.start()
     wait_until(

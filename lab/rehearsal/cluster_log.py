@@ -1,4 +1,4 @@
-"""When the cluster noticed, fenced and moved: read from its own log after the takeover."""
+"""The times of detection, fencing and failover, read from the cluster's log."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ STARTED = re.compile(r"Result of start operation for (?P<resource>storage|databa
 
 @dataclass(frozen=True)
 class ClusterEvent:
-    """One line of the log that matters. time: Unix seconds. kind: detected, fenced, or started."""
+    """An event in the cluster's log. `time` is in Unix seconds; `kind` is detected, fenced or started."""
 
     time: float
     kind: str
@@ -32,16 +32,16 @@ class ClusterEvent:
 
 
 def moments(lines: Iterator[str] | list[str]) -> list[ClusterEvent]:
-    """The moments in a log written with `journalctl -o short-unix`."""
-    marks = []
+    """Parse the cluster's events from the output of `journalctl -o short-unix`."""
+    events = []
     for line in lines:
         head = LINE.match(line)
-        if head and (moment := _moment(float(head["time"]), head["text"])):
-            marks.append(moment)
-    return marks
+        if head and (event := _parse_event(float(head["time"]), head["text"])):
+            events.append(event)
+    return events
 
 
-def _moment(time: float, text: str) -> ClusterEvent | None:
+def _parse_event(time: float, text: str) -> ClusterEvent | None:
     if match := STARTED.search(text):
         return ClusterEvent(time, "started", match["host"], text, match["resource"])
     if match := FENCED.search(text):
@@ -52,25 +52,25 @@ def _moment(time: float, text: str) -> ClusterEvent | None:
 
 
 def mark_cluster(lab: Lab, record: RunRecord, reader: str, fault_time: float, old: str | None) -> None:
-    """Put the cluster's moments since the fault on the timeline, as the node `reader` wrote them down."""
+    """Add the cluster's events since the fault to the timeline, from the log of the node `reader`."""
     command = ["journalctl", "--no-pager", "-o", "short-unix", "-u", "pacemaker", "-u", "corosync", "--since", "-5min"]
     try:
         text = lab.exec(reader, command, timeout=20, check=False).stdout
     except LabError:
         return
     (record.folder.logs / f"cluster-{reader}.log").write_text(text)
-    seen: set[str] = set()
-    for moment in moments(text.splitlines()):
-        time, kind = record.from_unix(moment.time), moment.kind
-        if kind == "started" and moment.resource == "vip":
+    recorded: set[str] = set()
+    for event in moments(text.splitlines()):
+        time, kind = record.from_unix(event.time), event.kind
+        if kind == "started" and event.resource == "vip":
             kind = "takeover"
-        what = moment.resource if kind == "started" else kind
-        if time < fault_time or what in seen or (moment.kind == "started" and moment.host == old):
+        key = event.resource if kind == "started" else kind
+        if time < fault_time or key in recorded or (event.kind == "started" and event.host == old):
             continue
-        seen.add(what)
+        recorded.add(key)
         details: dict[str, dict[str, Any]] = {
-            "takeover": {"from": old, "to": moment.host},
-            "fenced": {"host": moment.host},
-            "started": {"resource": moment.resource, "host": moment.host},
+            "takeover": {"from": old, "to": event.host},
+            "fenced": {"host": event.host},
+            "started": {"resource": event.resource, "host": event.host},
         }
-        record.mark(kind, time, name=moment.text[:160], **details.get(kind, {}))
+        record.mark(kind, time, name=event.text[:160], **details.get(kind, {}))

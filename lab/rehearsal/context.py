@@ -1,6 +1,6 @@
-"""The stage of one rehearsal: what its phases share, and the phases themselves.
+"""The shared state and the phases of one rehearsal.
 
-A story uses them through `hospital.py`. What comes before and after every story is in `lifecycle.py`.
+Tests use them through `hospital.py`. What runs before and after every test body is in `lifecycle.py`.
 """
 
 from __future__ import annotations
@@ -46,9 +46,9 @@ from lab.replica.workload.process import Desks
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.history import HistoryWriter
 
-SILENCE_SECONDS = 5.0  # without any answer, before anybody decides anything
+SILENCE_SECONDS = 5.0  # without any answer, before staff make a decision
 SERVED = 2  # times for each operation at each server, which makes answers enough for a 99th percentile
-RARE_SECONDS = 30.0  # until a few patients have come for the rarest thing
+RARE_SECONDS = 30.0  # time-out for the rarest operation to occur a few times
 
 Step = Callable[[], str]
 Steps = Mapping[str, Step]
@@ -56,12 +56,19 @@ Steps = Mapping[str, Step]
 
 @dataclass
 class Stage:
-    """One scenario on one lab. hours: when its desks are open. variables: of the procedures' playbooks. struck:
-    (fault, host) of everything that is not repaired yet. reads: what the judge is given of the end, read one after
-    the other. afterwards: what is left to do when every fault is healed, however the rehearsal ends. asked: clause ->
-    what people were asked to do for it, in the playbook's words. desks: those at work, once they are open. endings:
-    what completes a story that came to its end. struck_at: when the last fault began. disturbed: something has happened
-    since every desk was last seen served."""
+    """The state of one scenario while it runs on a replica.
+
+    Attributes:
+        hours: The workload, which several rehearsals may share.
+        variables: Extra variables for the procedures' playbooks.
+        struck: (fault, host) of each fault that is not yet healed.
+        reads: Functions that read the final data for the checkers, called in order.
+        afterwards: Clean-up that runs after healing, however the rehearsal ends.
+        asked: Clause id -> the playbook's instruction for that manual step.
+        endings: Functions to call after a test body that did not fail.
+        struck_at: When the last fault began, in seconds of the run.
+        disturbed: Whether anything has happened since all clients were last served.
+    """
 
     lab: Lab
     scenario: Scenario
@@ -86,34 +93,36 @@ class Stage:
 
     @property
     def emergency(self) -> EmergencyServer:
-        """The emergency server, whose nights go by the clock, rehearsal or not."""
+        """The emergency server, whose timer makes nightly copies outside rehearsals too."""
         return EmergencyServer(self.lab, self.record, audit=self.copies)
 
     @cached_property
     def copies(self) -> CopyAudit:
-        """Return what compares each second copy of the data with its source."""
+        """The audit that compares each copy of the data with its source."""
         return CopyAudit(self.lab, self.record)
 
     @cached_property
     def ledger(self) -> PeoplesLedger:
-        """Where people write down what they do beside the desks."""
+        """The ledger writer for the simulated staff's manual operations."""
         history = HistoryWriter(self.record.folder.history)
         self.afterwards.callback(history.close)
         return PeoplesLedger(history, self.record.now)
 
     def further_keys(self) -> str:
-        """What the keys of people beside the desks begin with: this run's name, and something new."""
+        """Return a new, unique prefix for idempotency keys of this run."""
         return f"{self.record.folder.run['parameters']['run']}-{uuid.uuid4().hex[:4]}"
 
     def url_of(self, server: str) -> str:
-        """Where an application server's desks find it."""
+        """Return an application server's URL on the LAN."""
         return f"http://{self.lab.topology.host(server).addresses['lan']}"
 
     # ---- steady
 
     def steady(self, when: str) -> None:
-        """Switch on what is off and wait until all is well. when: before, between or after the faults. Raises
-        StepFailed where it is not, and has to be."""
+        """Power on all servers and wait for the steady state.
+
+        `when` is "before", "between" or "after" the faults. Raises StepFailed if the replica is unhealthy "before".
+        """
         if when == "before" and self.hours.settled:
             self.hours.settled = False
             self._note_steady(when, [])
@@ -148,27 +157,26 @@ class Stage:
             "steady", self.record.now(), name=when, when=when, healthy=not reasons, active=active, reasons=reasons
         )
 
-    # ---- the desks
+    # ---- clients
 
     def open_desks(self) -> bool:
-        """Those of the scenario; desks that are still open from the rehearsal before go on where they are the same, and
-        the answer is yes."""
+        """Start the scenario's clients. Return True if those of the previous rehearsal were reused."""
         folder, run = self.record.folder, uuid.uuid4().hex[:8]
-        module, own = self.lab.hospital.clients(self.scenario.desks_of)
-        orders = Orders(
+        module, options = self.lab.hospital.clients(self.scenario.desks_of)
+        config = Orders(
             epoch=self.record.epoch,
             history=str(folder.history),
             run=run,
             seed=self.scenario.seed,
             pace=self.scenario.pace,
             probed=self.scenario.purpose not in WITH_PEOPLE,
-            **own,
+            **options,
         )
-        folder.update(parameters={"run": run, "pace": vars(self.scenario.pace), "groups": dict(orders.areas)})
-        folder.update(reads=orders.probed and not orders.own)
-        wanted = Desks(orders, folder.logs / "desks.log", module=self.hours.module or module)
-        self.desks = self.hours.open(wanted)
-        return self.desks is not wanted
+        folder.update(parameters={"run": run, "pace": vars(self.scenario.pace), "groups": dict(config.areas)})
+        folder.update(reads=config.probed and not config.own)
+        clients = Desks(config, folder.logs / "desks.log", module=self.hours.module or module)
+        self.desks = self.hours.open(clients)
+        return self.desks is not clients
 
     def await_service(
         self,
@@ -178,28 +186,37 @@ class Stage:
         patience: float | None = None,
         meanwhile: bool = False,
     ) -> None:
-        """Each of these servers has desks, every usual operation of theirs is acknowledged there, and then so many
-        seconds more (settle). Left out: the servers in use, the main system's desks, the scenario's `settle` and, for
-        the patience, its `recovery`. meanwhile: those seconds pass while the caller looks around. Raises TimedOut."""
-        since, working = self.record.now(), desks or self.desks
-        wanted, least = set(servers or working.used.values()), min(SERVED, self.scenario.served)
+        """Wait until each server has clients and has acknowledged each of their usual operations.
 
-        def lacking() -> list[str]:
-            counts, expected = working.acknowledged(since), working.expected(wanted)
-            unused = wanted - {server for server, _ in expected}
-            few = [
+        Args:
+            servers: By default, the servers in use.
+            desks: By default, the main system's clients.
+            settle: Further seconds of undisturbed service; by default, the scenario's `settle`.
+            patience: The time-out in seconds; by default, the scenario's `recovery`.
+            meanwhile: Return without waiting for `settle`; the next `disturb()` waits for the rest.
+
+        Raises:
+            TimedOut: The service did not come back.
+        """
+        since, clients = self.record.now(), desks or self.desks
+        required, minimum = set(servers or clients.used.values()), min(SERVED, self.scenario.served)
+
+        def missing() -> list[str]:
+            counts, expected = clients.acknowledged(since), clients.expected(required)
+            unused = required - {server for server, _ in expected}
+            too_few = [
                 Text("{} at {}", "{1} 上的 {0}").format(name, server)
                 for server, name in expected
-                if counts[server, name] < least
+                if counts[server, name] < minimum
             ]
-            return sorted([*few, *(Text(f"any desk at {server}", f"{server} 的任一窗口") for server in unused)])
+            return sorted([*too_few, *(Text(f"any client at {server}", f"{server} 的任一窗口") for server in unused)])
 
         wait_until(
-            lambda: not lacking(),
+            lambda: not missing(),
             self.scenario.recovery if patience is None else patience,
-            Text("every desk to be served on every server", "各服务器的所有窗口都办成业务"),
+            Text("every client to be served on every server", "各服务器的所有窗口都办成业务"),
             interval=0.3,
-            context=lambda: Text("still not: {}", "尚缺：{}").format(COMMA.join(lacking())),
+            context=lambda: Text("still not: {}", "尚缺：{}").format(COMMA.join(missing())),
         )
         self._calm_until = self.record.now() + (self.scenario.settle if settle is None else settle)
         if not meanwhile:
@@ -207,26 +224,28 @@ class Stage:
         self.disturbed = False
 
     def disturb(self) -> None:
-        """Call this before whatever may touch the service: it lets the calm after the last recovery run out."""
+        """Wait until the settling time is over. Call this before any action that may affect the service."""
         pace(self._calm_until - self.record.now())
         self.disturbed = True
 
     def await_every_kind(self) -> None:
-        """Each of the hospital's kinds of operation was acknowledged often enough to judge the run; the rare ones,
-        such as a refund, may need some seconds more. The verdict says where it was not."""
+        """Wait until each kind of operation, even a rare one, was acknowledged often enough to check the run.
+
+        A time-out is ignored here; the verdict reports it.
+        """
         kinds = self.lab.hospital.site.kinds
 
         def enough() -> bool:
-            done: Counter[str] = Counter()
+            counts: Counter[str] = Counter()
             for (_, kind), count in self.desks.acknowledged().items():
-                done[kind] += count
-            return all(done[kind] >= self.scenario.served for kind in kinds)
+                counts[kind] += count
+            return all(counts[kind] >= self.scenario.served for kind in kinds)
 
         with suppress(LabError):
             wait_until(enough, RARE_SECONDS, Text("every kind of operation", "各类业务都办成"), interval=0.3)
 
     def silence(self) -> float:
-        """Seconds since anybody's operation was acknowledged anywhere."""
+        """Return the seconds since the last acknowledged operation of any client."""
         return self.record.now() - self.desks.last_acknowledged()
 
     def await_silence(self) -> None:
@@ -234,23 +253,25 @@ class Stage:
         wait_until(
             lambda: self.silence() >= SILENCE_SECONDS,
             60,
-            Text("the desks to fall silent", "各窗口得不到应答"),
+            Text("the clients to lose service", "各窗口得不到应答"),
             interval=0.5,
         )
 
     def tell(self, desks_of: str, server: str) -> str:
-        """Have the desks of an application server use another one, or their own again."""
+        """Redirect the clients of the application server `desks_of` to `server`, and return a message."""
         self.disturb()
         begin = self.record.now()
         self.desks.tell(Notice(desks_of, server, self.url_of(server)))
         self.record.mark("address_change", begin, name=f"{desks_of} to {server}", desks_of=desks_of, to=server)
-        return Text("the desks of {} now use {}", "{} 的窗口已改连 {}").format(desks_of, server)
+        return Text("the clients of {} now use {}", "{} 的窗口已改连 {}").format(desks_of, server)
 
-    # ---- strike and repair
+    # ---- inject and heal
 
     def strike(self, fault: str, target: str, hosts: Sequence[str] = (), *, kind: str = "fault") -> float:
-        """Inject the fault into its target, or these hosts, until it shows; returns when that began. kind: `fault` if
-        the service must come back from it in time, `loss` for a further loss during an outage, or `change`."""
+        """Inject a fault into the target or the given hosts, confirm its effect, and return its start time.
+
+        `kind` is "fault" if the RTO applies, "loss" for a further failure during an outage, or "change".
+        """
         self.disturb()
         targets = hosts or self.hosts_of(target)
         detail = {"fault": fault, "host": ", ".join(targets), "role": str(target)}
@@ -265,70 +286,80 @@ class Stage:
         return self.struck_at
 
     def hosts_of(self, target: str) -> list[str]:
-        """Whom a fault of this target strikes now. Raises TimedOut where a node of the pair is meant and no single one
-        has the database open."""
-        asked = target in (Target.ACTIVE, Target.PASSIVE)
+        """Resolve a target to host names. Raises TimedOut if that needs the active node, and there is none."""
+        needs_active = target in (Target.ACTIVE, Target.PASSIVE)
         active = (
             wait_until(
                 lambda: self.sampler.active, 30, Text("one node to have the database open", "某个节点打开数据库")
             )
-            if asked
+            if needs_active
             else None
         )
         return hosts_of(self.lab.topology, target, active or "")
 
     def repair(self, *only: str, host: str = "") -> str:
-        """What "repair the failed server" means on the replica: the cause is gone; its power stays as it is. only,
-        host: just these faults, or this server's."""
-        chosen = [(name, at) for name, at in self.struck if (not only or name in only) and host in ("", at)]
+        """Heal the active faults without powering anything on. `only` and `host` filter by fault and server."""
+        chosen = [(name, server) for name, server in self.struck if (not only or name in only) and host in ("", server)]
         for fault in dict.fromkeys(name for name, _ in chosen):
-            self.scenario.cue()  # a server that boots would slow down the other replica's takeover
+            self.scenario.cue()  # a server that boots would slow down the other replica's failover
             pace(self._calm_until - self.record.now())
-            begin, hosts = self.record.now(), [at for name, at in chosen if name == fault]
-            for at in hosts:
-                registry.heal(self.lab, fault, at)
-                self.struck.remove((fault, at))
+            begin, hosts = self.record.now(), [server for name, server in chosen if name == fault]
+            for server in hosts:
+                registry.heal(self.lab, fault, server)
+                self.struck.remove((fault, server))
             self.record.mark("heal", begin, name=fault, until=self.record.now(), fault=fault, host=", ".join(hosts))
         return "repaired"
 
     def repair_and_start(self) -> None:
-        """Repair, and switch on what is off."""
+        """Heal all faults and power on the servers that are off."""
         self.repair()
         registry.switch_on(self.lab)
 
     # ---- the procedure
 
     def play(self, procedure: str, steps: Steps | None = None, tags: Sequence[str] = ()) -> None:
-        """Run a procedure's playbook. steps: clause -> what the people do who are asked for it, and what they say then,
-        where the plan does not say it itself. tags: of the plays, if not those of all steps that the plan has. Raises
-        StepFailed, or the AssertionError of a step."""
-        played = read_catalogue().procedure(procedure)
-        does: dict[SimulatedAction, Step] = {
+        """Run a procedure's playbook, with simulated staff for its manual steps.
+
+        Args:
+            steps: Clause id -> a function that performs the step and returns a reply; overrides the plan's action.
+            tags: The plays to run; by default, all steps of the plan.
+
+        Raises:
+            StepFailed: The playbook failed.
+            AssertionError: An assertion in a manual step failed.
+        """
+        definition = read_catalogue().procedure(procedure)
+        simulated: dict[SimulatedAction, Step] = {
             SimulatedAction.REPAIR: self.repair,
             SimulatedAction.CONFIRM: lambda: "done",
         }
-        known = {clause.id: does[clause.person] for clause in played.clauses if clause.person} | dict(steps or {})
+        actions = {clause.id: simulated[clause.person] for clause in definition.clauses if clause.person} | dict(
+            steps or {}
+        )
         folder = self.record.folder.path
-        desk = Path(tempfile.mkdtemp(prefix=f"desk-{played.id}-", dir=folder))
+        request_folder = Path(tempfile.mkdtemp(prefix=f"desk-{definition.id}-", dir=folder))
 
-        def work(asked: dict[str, Any]) -> str:
-            clause = str(asked["clause"])
-            self.asked[clause] = str(asked["what"])
-            if clause not in known:
+        def work(request: dict[str, Any]) -> str:
+            clause = str(request["clause"])
+            self.asked[clause] = str(request["what"])
+            if clause not in actions:
                 raise StepFailed(
                     Text("No simulated person performs this step", "本次演练中没有模拟人员执行此步骤"),
                     where=clause,
                     todo=Text("Give it a `person` in the plan", "请在预案中为它写明 `person`"),
                 )
-            return known[clause]()
+            return actions[clause]()
 
-        on_backup = self._audit_backup(played)
+        on_backup = self._audit_backup(definition)
         self.disturb()
-        places = {"human_step_desk": str(desk), "evidence_directory": str(folder)}
+        places = {"human_step_desk": str(request_folder), "evidence_directory": str(folder)}
         variables = {"failed_server": self._failed_server(), **places, **self.variables}
-        with People(desk, work) as people, closing(StepWatch(self.record, played, people, on_backup)) as watch:
-            wanted, name = tags or tags_without_struck(played), f"{folder.name}-{played.id}"
-            run_playbook(self.lab, played.playbook, variables, watch, tags=wanted, log_name=name)
+        with (
+            People(request_folder, work) as people,
+            closing(StepWatch(self.record, definition, people, on_backup)) as watch,
+        ):
+            play_tags, name = tags or tags_without_struck(definition), f"{folder.name}-{definition.id}"
+            run_playbook(self.lab, definition.playbook, variables, watch, tags=play_tags, log_name=name)
         self.disturbed = True
 
     def _audit_backup(self, procedure: Procedure) -> Callable[[str], None] | None:
@@ -341,7 +372,7 @@ class Stage:
         return backup.taken
 
     def _failed_server(self) -> str:
-        """The server that people find failed: where the struck one kept the database, the other one was fenced."""
-        struck, active = self.struck[0][1] if self.struck else "", self.sampler.active
+        """Return the host of the first fault or, if that host is still active, its fenced partner."""
+        faulty, active = self.struck[0][1] if self.struck else "", self.sampler.active
         others = [host.name for host in self.lab.topology.group("dbservers") if host.name != active]
-        return others[0] if struck and struck == active else struck
+        return others[0] if faulty and faulty == active else faulty

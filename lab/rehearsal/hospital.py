@@ -1,4 +1,4 @@
-"""What a rehearsal's story is told with: the hospital and its servers. docs/extending.md shows them in use."""
+"""The API for rehearsal tests: the hospital and its servers. See docs/extending.md for examples."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ START_SECONDS = 90.0
 
 @dataclass(frozen=True)
 class RehearsalPlugin(Plugin):
-    """What simulates a site's staff at the emergency server (plan 3.2.1), and without any server (3.3.1)."""
+    """The classes that simulate a site's staff on the emergency server (plan 3.2.1) and offline (3.3.1)."""
 
     module = "rehearsal"
     emergency_day: type[EmergencyDay] = EmergencyDay
@@ -42,11 +42,11 @@ class RehearsalPlugin(Plugin):
 
 
 class StepsLeftOut(Exception):
-    """Ends the story of a brief scenario where its lettered steps would begin."""
+    """Raised to end the test body of a `brief` scenario before its runbook."""
 
 
 class Server(Host):  # type: ignore[misc]
-    """testinfra's host, which can also be struck and mended. name: as in the inventory."""
+    """A testinfra host on which faults can be injected and healed. `name` is its inventory name."""
 
     def __init__(self, hospital: Hospital, name: str, role: str = "") -> None:
         super().__init__(LabBackend(hospital.lab.topology.host(name).container))
@@ -64,25 +64,25 @@ class Server(Host):  # type: ignore[misc]
 
     @property
     def is_on(self) -> bool:
-        """Whether it has power; a frozen server has."""
+        """Whether the server is powered on; true for a frozen server too."""
         return self._hospital.lab.container(self.name).status in ("running", "paused")
 
     def mount_point(self, path: str) -> MountPoint:
-        """testinfra's, behind symbolic links too: with Oracle's images, /opt/oracle is one."""
+        """Return testinfra's mount point after resolving symbolic links, such as /opt/oracle in Oracle's images."""
         return MountPoint.get_module(self)(self.check_output("realpath -m %s", path))
 
     def strike(self, fault: str, *, kind: str = "fault") -> None:
-        """Inject one of `lab faults`. kind: see `Stage.strike`. Raises LabError if it does not take effect."""
+        """Inject one of `lab faults`; see `Stage.strike` for `kind`. Raises LabError if it does not take effect."""
         self._hospital.stage.strike(fault, self._role, [self.name], kind=kind)
 
     def mend(self) -> None:
-        """Heal its faults, switch it on, and wait until it has booted."""
+        """Heal the server's faults, power it on, and wait until it has booted."""
         self._hospital.stage.repair(host=self.name)
         self._hospital.lab.container(self.name).start()
         self.await_boot()
 
     def await_boot(self) -> None:
-        """Wait until it has booted and, if it is an application server, commits."""
+        """Wait until the server has booted and, on an application server, a test transaction succeeds."""
         lab = self._hospital.lab
         lab.await_boot(self.name)
         if lab.topology.host(self.name).server_class == "appserver":
@@ -94,7 +94,7 @@ class Server(Host):  # type: ignore[misc]
 
 
 class Hospital:
-    """The replica with its desks at work. Whatever waits raises TimedOut in the end, which breaks the rehearsal off."""
+    """The replica under workload, as a test sees it. Any wait may raise TimedOut, which aborts the rehearsal."""
 
     def __init__(self, lab: Lab) -> None:
         self.lab = lab
@@ -104,16 +104,16 @@ class Hospital:
 
     @cached_property
     def stage(self) -> Stage:
-        """The machinery behind the story, which the runner sets."""
+        """The context of the current run, set by the runner."""
         raise BadInput(
             Text("The rehearsal has not begun", "演练尚未开始"),
             todo=Text(
-                "Strike and follow in the test's body, not in a fixture",
-                "请在测试函数中调用 strike 和 follow，不要放在 fixture 中",
+                "Inject faults and run runbooks in the test's body, not in a fixture",
+                "请在测试函数中注入故障、执行处置流程，不要放在 fixture 中",
             ),
         )
 
-    # ---- its parts
+    # ---- servers
 
     @property
     def active(self) -> Server:
@@ -122,13 +122,13 @@ class Hospital:
 
     @property
     def passive(self) -> Server:
-        """The other database server."""
+        """The database server that does not have the service now."""
         return self.server(Target.PASSIVE)
 
     def server(self, target: str) -> Server:
-        """By its name, or by a target that means one server. Raises BadInput."""
-        first, *more = self.servers(target)
-        if more:
+        """Return the single server that a host name or target refers to. Raises BadInput."""
+        first, *others = self.servers(target)
+        if others:
             raise BadInput(
                 Text("{} is more than one server", "{} 不止一台服务器").format(target),
                 todo=Text("Use hospital.servers or hospital.strike", "请使用 hospital.servers 或 hospital.strike"),
@@ -136,48 +136,47 @@ class Hospital:
         return first
 
     def servers(self, target: str) -> list[Server]:
-        """Those that a name or a target (`lab faults inject --help`) means now. Raises BadInput."""
-        asked = target in (Target.ACTIVE, Target.PASSIVE)
+        """Return the servers that a host name or target (`lab faults inject --help`) refers to now. Raises BadInput."""
+        needs_active = target in (Target.ACTIVE, Target.PASSIVE)
         active = (
             wait_until(self.lab.active, 30, Text("one node to have the service address", "某个节点取得服务地址"))
-            if asked
+            if needs_active
             else ""
         )
         return [Server(self, name, target) for name in hosts_of(self.lab.topology, target, active or "")]
 
     @cached_property
     def array(self) -> DiskArray:
-        """The disk array. Once a story has used it, it is rebuilt at the end, and its disks are compared."""
+        """The disk array. If a test fails one of its parts, the disks are rebuilt and compared at the end."""
         return DiskArray(self.stage)
 
     def connect(self) -> oracledb.Connection:
-        """To the main database, as the schema's owner. Raises oracledb.Error."""
+        """Connect to the main database as the schema's owner. Raises oracledb.Error."""
         return connect(self.lab)
 
     def can_have(self, fault: str) -> bool:
-        """False where the fault needs the sample's programs or tables, and this is another hospital."""
+        """Return whether a fault applies to this site; some need the sample's programs or tables."""
         return self.lab.hospital.site.can_have(fault)
 
-    # ---- what goes wrong
+    # ---- faults
 
     def strike(self, fault: str, target: str, *, kind: str = "fault") -> None:
-        """`Server.strike` for all servers of a target at once."""
+        """Inject a fault into all servers of a target at once."""
         self.stage.strike(fault, target, kind=kind)
 
     @contextmanager
     def disturbance(self, name: str) -> Iterator[None]:
-        """What is done inside takes the place of a fault: the outage is measured from its beginning. The lab cannot
-        undo it, so the story must."""
+        """Treat the block as a fault, and measure the outage from its start. The test must undo its effects."""
         self.stage.disturb()
         self.stage.scenario.cue()
         begin = self.stage.record.now()
         yield
         self.stage.record.mark("fault", begin, name=name, until=self.stage.record.now(), fault=name, host="", role="")
 
-    # ---- what follows by itself
+    # ---- automatic reactions
 
     def taken_over(self, from_: Server) -> Server:
-        """Wait until the other database server serves every desk, and return that server."""
+        """Wait for a failover and until all clients are served. Return the new active node."""
         stage, old = self.stage, from_.name
         wait_until(
             lambda: stage.sampler.active not in (None, old),
@@ -190,11 +189,11 @@ class Hospital:
         return successor
 
     def await_service(self) -> None:
-        """Wait until every desk is served, wherever it works now."""
+        """Wait until all clients are served by the servers that they use now."""
         self.stage.await_service(meanwhile=True)
 
     def await_silence(self) -> None:
-        """Wait until no desk has had an answer for so long that people would act."""
+        """Wait until the outage has lasted long enough for staff to act."""
         self.stage.await_silence()
 
     def await_status(self, symptom: str, on: Server | None = None) -> None:
@@ -213,24 +212,23 @@ class Hospital:
         wait_until(reported, seconds, what, interval=1, context=lambda: SEMICOLON.join(problem_lines(problems)))
 
     def carry_on(self, seconds: float = 10.0) -> None:
-        """Leave things as they are, long enough for the cluster to react; then wait until every desk is served."""
+        """Keep the fault active for `seconds`, so that the cluster can react; then wait until clients are served."""
         stage, before = self.stage, self.stage.sampler.active
         pace(seconds)
         stage.await_service(settle=0)
         mark_cluster(self.lab, stage.record, self.active.name, stage.struck_at, before)
 
-    # ---- what people do
+    # ---- manual actions
 
     def follow(self, procedure: str, steps: Steps | None = None, **variables: str) -> None:
-        """Perform a procedure's lettered steps by its playbook. steps: clause -> what the person does who is asked for
-        it, where the plan does not say so itself. variables: of the playbook. Raises StepFailed."""
+        """Run a procedure's playbook with these variables; see `Stage.play` for `steps`. Raises StepFailed."""
         if self.stage.scenario.brief:
             raise StepsLeftOut
         self.stage.variables |= variables
         self.stage.play(procedure, steps)
 
     def tell(self, *desks_of: Server, use: Server) -> str:
-        """Have the desks of these application servers use another one, or their own again; returns what was said."""
+        """Redirect the clients of these application servers to the server `use`, and return a message."""
         return SEMICOLON.join(self.stage.tell(home.name, use.name) for home in desks_of)
 
     def repair(self) -> None:
@@ -239,11 +237,11 @@ class Hospital:
         self.stage.steady("between")
 
     def emergency_day(self) -> EmergencyDay:
-        """Plan 3.2.1, as a context that begins with last night's copy: enter it before the fault."""
+        """Return a context manager for plan 3.2.1 that first makes a nightly copy. Enter it before the fault."""
         return self.lab.hospital.site.plugin(RehearsalPlugin()).emergency_day(self.stage)
 
     def offline_day(self) -> OfflineDay:
-        """Plan 3.3.1, with PCs and forms made ready: call it before the fault."""
+        """Prepare the PCs and forms for offline work (plan 3.3.1). Call this before the fault."""
         day = self.lab.hospital.site.plugin(RehearsalPlugin()).offline_day(self.stage)
         day.prepare()
         return day

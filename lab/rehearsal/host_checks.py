@@ -14,38 +14,46 @@ from lab.core.privacy import masked
 from lab.core.text import Text, labelled
 from lab.replica.provision import Lab
 
-PATIENCE = 600  # seconds for all of them
+TIMEOUT_S = 600  # seconds for all of them
 COLLECTED = (0, 1)  # pytest's exit statuses where tests ran
 
 
 def failed_checks(lab: Lab, files: Path) -> list[str]:
-    """A line for each check that fails; on every server, unless a file says on which (`testinfra_hosts`). files: a
-    file, or a folder of `test_*.py`. Raises BadInput where there is no check, or they cannot run."""
+    """Run a testinfra file or folder, and return a line for each failed check.
+
+    Checks run on all servers unless a file sets `testinfra_hosts`. Raises BadInput if there is no check, or they cannot
+    run.
+    """
     hosts = ",".join(f"ansible://{host.name}" for host in lab.topology.manned)
     with tempfile.TemporaryDirectory(prefix="lab-checks-") as folder:
         result = Path(folder) / "result.xml"
         pytest = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-c", os.devnull]
-        places = [
+        options = [
             f"--rootdir={folder}",
             f"--ansible-inventory={lab.settings.inventory}",
             f"--hosts={hosts}",
             f"--junitxml={result}",
         ]
         # testinfra calls Ansible's programs by name, whether this environment is activated or not.
-        own = {**os.environ, "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ.get('PATH', os.defpath)}"}
-        command = [*pytest, *places, str(files)]
+        environment = {
+            **os.environ,
+            "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ.get('PATH', os.defpath)}",
+        }
+        command = [*pytest, *options, str(files)]
         try:
-            done = subprocess.run(command, env=own, capture_output=True, text=True, timeout=PATIENCE)
+            process = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=TIMEOUT_S)
         except subprocess.TimeoutExpired:
-            return [Text("{} did not end within {} s", "{} 未能在 {} 秒内结束").format(files, PATIENCE)]
-        if done.returncode not in COLLECTED:
-            said = (
-                done.stdout.strip().splitlines() or done.stderr.strip().splitlines() or [Text("no output", "没有输出")]
+            return [Text("{} did not end within {} s", "{} 未能在 {} 秒内结束").format(files, TIMEOUT_S)]
+        if process.returncode not in COLLECTED:
+            output = (
+                process.stdout.strip().splitlines()
+                or process.stderr.strip().splitlines()
+                or [Text("no output", "没有输出")]
             )
-            why = next((line for line in said if line.startswith("ERROR")), said[-1])
+            reason = next((line for line in output if line.startswith("ERROR")), output[-1])
             raise BadInput(
                 Text("Your checks cannot run", "贵院的检查无法运行"),
-                where=labelled(files, why),
+                where=labelled(files, reason),
                 todo=Text("Try them with pytest (docs/rehearse.md)", "请先用 pytest 试运行（docs/rehearse.md）"),
             )
         return [

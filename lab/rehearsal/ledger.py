@@ -1,4 +1,4 @@
-"""People's operations beside the simulated desks, in the same ledger."""
+"""Ledger records for the manual operations of simulated staff."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PATIENCE = 60.0  # seconds for which one operation is tried with the same key
 
 @dataclass
 class PeoplesLedger:
-    """Writes down every attempt, as `lab.replica.workload.executor` does. now: seconds since the run began."""
+    """A recorder of every attempt at a manual operation. `now` returns the seconds since the run began."""
 
     history: HistoryWriter
     now: Callable[[], float]
@@ -27,8 +27,10 @@ class PeoplesLedger:
     def carry_out(
         self, desk: str, operation: str, key: str, server: str, body: dict[str, Any], ask: Callable[[], RequestOutcome]
     ) -> dict[str, Any]:
-        """The acknowledged answer; the same key again until the outcome is known. Raises StepFailed for a refusal, and
-        where it never becomes known."""
+        """Retry an operation with the same key until its outcome is known, and return the response.
+
+        Raises StepFailed if it is refused, and TimedOut if the outcome stays unknown.
+        """
         attempt = 0
 
         def attempted() -> RequestOutcome | None:
@@ -36,8 +38,8 @@ class PeoplesLedger:
             attempt += 1
             self._write(Phase.INVOKE, desk, operation, key, attempt, server, request=body)
             answer = ask()
-            said = {"response": answer.response, "error": answer.error}
-            self._write(answer.phase, desk, operation, key, attempt, server, **said)
+            fields = {"response": answer.response, "error": answer.error}
+            self._write(answer.phase, desk, operation, key, attempt, server, **fields)
             return None if answer.again else answer
 
         outcome = wait_until(

@@ -1,4 +1,4 @@
-"""What surrounds every story, in one fixed order: steady state, desks, the story, healing, steady state, final reads.
+"""The life cycle of a run: steady state, workload, test body, healing, steady state, final reads.
 
 Healing happens however the run ends. A run that was killed is healed when the next one begins.
 """
@@ -23,11 +23,11 @@ from lab.replica.health.versions import versions_by_group
 
 
 def perform(stage: Stage, story: Callable[[], object]) -> None:
-    """All of it; no fault is left behind. Raises what broke the story off, after everything was healed and read."""
+    """Run a test body with all phases around it. Its error is raised after healing and the final reads."""
     __tracebackhide__ = True
     record, scenario = stage.record, stage.scenario
     with stage.afterwards, ExitStack() as stack:
-        stack.callback(_leave_nothing, stage)
+        stack.callback(_clean_up, stage)
         stage.steady("before")
         stage.emergency.hold_nights()
         stack.enter_context(stage.sampler)
@@ -38,7 +38,7 @@ def perform(stage: Stage, story: Callable[[], object]) -> None:
             stage.await_service(settle=0 if warm else scenario.warm_up, patience=scenario.opening)
         begin, pressure = record.now(), CpuPressure()
         record.mark("workload", begin, name="desks")
-        problem = _attempt(stage, story)
+        problem = _run_body(stage, story)
         if problem is not None:
             stack.callback(_raise, problem)  # also where the final reads fail because of it
         stage.repair()
@@ -63,8 +63,8 @@ def _recording_versions(stage: Stage) -> Iterator[None]:
     stage.record.folder.update(facts=versions.result())
 
 
-def _attempt(stage: Stage, story: Callable[[], object]) -> BaseException | None:
-    """A failure here must not keep us from healing and reading what is there."""
+def _run_body(stage: Stage, story: Callable[[], object]) -> BaseException | None:
+    """Run the test body and return its failure, if any, so that healing and the final reads still happen."""
     __tracebackhide__ = True
     try:
         with suppress(StepsLeftOut):
@@ -93,7 +93,7 @@ def _switch_spares_off(stage: Stage) -> None:
             container.kill()
 
 
-def _leave_nothing(stage: Stage) -> None:
+def _clean_up(stage: Stage) -> None:
     registry.heal_all(stage.lab)
     registry.switch_on(stage.lab)
     _switch_spares_off(stage)

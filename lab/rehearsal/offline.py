@@ -1,4 +1,4 @@
-"""What every day without the system has: the decision to go offline, and the repair at the end."""
+"""The steps that all offline work (plan 3.3.1) shares: the decision to go offline, and the repair."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ ANNOUNCER = "Zhao of the information centre"
 
 @dataclass
 class OfflineDay:
-    """The day of one rehearsal."""
+    """A period of work without any server, in one rehearsal."""
 
     stage: Stage
 
     def prepare(self) -> None:
-        """In good times. Raises StepFailed."""
+        """Prepare for offline work before the fault. Raises StepFailed."""
 
     def steps(self) -> Steps:
-        """What people do for each clause."""
+        """Return the staff's simulated actions, by clause id."""
         return {"3.3.1-not-soon": self._decide, "repair": self.repair}
 
     def play(self, otherwise: Steps | None = None) -> str:
-        """The whole of 3.3.1. otherwise: what people do instead of their `steps`."""
+        """Run procedure 3.3.1. `otherwise` overrides entries of `steps()`."""
         self.stage.play(PROCEDURE, {**self.steps(), **(otherwise or {})})
         return Text(
             "the hospital worked with the cashiers' PCs and on paper until the system was back",
@@ -39,7 +39,7 @@ class OfflineDay:
         record, silence = self.stage.record, self.stage.silence()
         record.mark("decision", record.now(), name=DECISION, who=ANNOUNCER, silent_s=round(silence, 1))
         return Text(
-            f"no desk has had an answer for {silence:.1f} s, and the repair will take long",
+            f"no client has had an answer for {silence:.1f} s, and the repair will take long",
             f"各窗口已 {silence:.1f} 秒没有得到应答，且短时间内无法修复",
         )
 

@@ -1,6 +1,6 @@
-"""Your hospital without any computer: operations are written on its forms, and entered when the system is back.
+"""A site's fallback to paper: operations are written on forms, and entered when the system is back.
 
-Who has a form in hand was told that the thing is done, so the ledger has it as acknowledged from then on.
+The ledger counts an operation as acknowledged as soon as its form is filled in.
 """
 
 from __future__ import annotations
@@ -25,30 +25,35 @@ PAPER = "paper"
 
 @dataclass
 class OwnPaperDay(OfflineDay):
-    """values: operation -> bind -> what people know by heart. written: operation, key and values of each form."""
+    """Offline work with a site's own paper forms.
+
+    Attributes:
+        values: Operation -> bind variable -> possible values.
+        written: (operation, key, values) of each completed form.
+    """
 
     values: dict[str, dict[str, list[Any]]] = field(default_factory=dict)
     written: list[tuple[str, str, dict[str, Any]]] = field(default_factory=list)
 
     @property
     def hospital(self) -> SiteDatabase:
-        """Your hospital. Raises StepFailed for the sample."""
-        if not isinstance(own := self.stage.lab.hospital, SiteDatabase):
+        """The site's database. Raises StepFailed for the sample."""
+        if not isinstance(database := self.stage.lab.hospital, SiteDatabase):
             raise StepFailed(Text("The sample hospital has forms of its own", "示例医院使用自带的单据"))
-        return own
+        return database
 
     def prepare(self) -> None:
-        """See whom and what there is to write down."""
+        """Read the values that staff can write on the forms."""
         self.values = self.hospital.values()
 
     def steps(self) -> Steps:
-        """Beside the decision and the repair: writing, and entering."""
+        """Return the common offline actions, plus filling in the forms and entering them."""
         return {**super().steps(), "3.3.1-B": self._write, "3.3.1-H": self._enter}
 
     def _write(self) -> str:
         random, run = Random(self.stage.scenario.seed), self.stage.further_keys()
         for operation, number in self._forms():
-            values = {name: random.choice(known) for name, known in self.values[operation].items()}
+            values = {name: random.choice(choices) for name, choices in self.values[operation].items()}
             key = f"{run}-{number}-{operation}"
             self.stage.ledger.carry_out(
                 PAPER, operation, key, PAPER, values, lambda: RequestOutcome(Phase.OK, again=False, response={})
@@ -57,7 +62,7 @@ class OwnPaperDay(OfflineDay):
         return Text("{} forms filled in", "已填写 {} 张单据").format(len(self.written))
 
     def _forms(self) -> Iterator[tuple[str, str]]:
-        """Operation and number of each, as the packs have them."""
+        """Yield the operation and the printed number of each form to fill in."""
         site = self.hospital.site
         for role, forms in site.forms.items():
             for form in forms:

@@ -1,4 +1,4 @@
-"""Simulated people: they find the requests that a human step leaves on the desk, do the work, and answer."""
+"""Simulated staff, who perform a playbook's manual steps and answer its requests."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ Work = Callable[[dict[str, Any]], str]
 
 @dataclass
 class People:
-    """Watches a folder for `<clause>.ask.json` (`clause`, `who`, `what`) and writes `<clause>.done.json` beside it.
+    """A thread that answers each `<clause>.ask.json` in a folder with a `<clause>.done.json`.
 
-    work: does what the person would do and returns what they say; called for every request, in its own thread.
+    `work` receives the request (`clause`, `who`, `what`), performs the step, and returns the reply.
     """
 
     desk: Path
@@ -58,14 +58,14 @@ class People:
 
     def _answer(self, path: Path, answer: Path) -> None:
         try:
-            asked = json.loads(path.read_text(encoding="utf-8"))
+            request = json.loads(path.read_text(encoding="utf-8"))
         except ValueError:
             return  # still being written
         try:
-            said: dict[str, Any] = {"status": "ok", "said": self.work(asked)}
+            reply: dict[str, Any] = {"status": "ok", "said": self.work(request)}
         except Exception as error:
             self._asserted = error if isinstance(error, AssertionError) else self._asserted
-            said = {"status": "failed", "said": str(error)}
-        said["answered_by"] = Text("simulated {}", "模拟人员（{}）").format(asked.get("who", "person"))
-        self.answers[str(asked.get("clause", path.name))] = said
-        write_whole(answer, json.dumps(said, ensure_ascii=False) + "\n")
+            reply = {"status": "failed", "said": str(error)}
+        reply["answered_by"] = Text("simulated {}", "模拟人员（{}）").format(request.get("who", "person"))
+        self.answers[str(request.get("clause", path.name))] = reply
+        write_whole(answer, json.dumps(reply, ensure_ascii=False) + "\n")

@@ -20,16 +20,16 @@ NOT_TRIGGERED = Text("no matching fault was injected", "没有注入相应的故
 
 def objections(plan: Catalogue, site: Site, evidence: Evidence) -> dict[str, Text]:
     """Return clause id -> reason, for each claimed or performed clause that this run cannot prove."""
-    named = {*evidence.run.get("clauses", ()), *evidence.owed.procedure, *evidence.owed.inside}
-    clauses = [clause for clause in plan.clauses.values() if clause.id in named]
+    claimed = {*evidence.run.get("clauses", ()), *evidence.owed.procedure, *evidence.owed.inside}
+    clauses = [clause for clause in plan.clauses.values() if clause.id in claimed]
     injected = [mark for mark in evidence.timeline if mark.kind in ("fault", "loss") and mark.detail.get("proof")]
     opening_s = CAPABILITIES[evidence.run["engine"]].opening_s
     reasons = {}
     for clause in clauses:
         limits = plan.limits(clause.procedure, [other.id for other in clauses])
         if clause.kind is Kind.AUTOMATIC:  # it does not get the time that the plan allows for people's steps
-            own = plan.limits(clause.procedure, [clause.id])
-            limits = replace(limits, rto_s=own.rto_s, failed_attempts=own.failed_attempts)
+            clause_limits = plan.limits(clause.procedure, [clause.id])
+            limits = replace(limits, rto_s=clause_limits.rto_s, failed_attempts=clause_limits.failed_attempts)
         if evidence.limits.looser_than(site.limits_for(limits).slower_by(opening_s)):
             reasons[clause.id] = LOOSER_LIMITS
         elif not _was_called_for(plan, clause, injected):
@@ -38,7 +38,7 @@ def objections(plan: Catalogue, site: Site, evidence: Evidence) -> dict[str, Tex
 
 
 def _was_called_for(plan: Catalogue, clause: Clause, injected: Sequence[Mark]) -> bool:
-    """A trigger needs its own fault, and an automatic reaction needs a trigger of its procedure."""
+    """Return whether a fault justifies the clause: a trigger's own, or any trigger's for an automatic reaction."""
     if clause.kind is Kind.TRIGGER:
         return _was_triggered(plan, clause, injected)
     triggers = [other for other in plan.procedures[clause.procedure].clauses if other.kind is Kind.TRIGGER]
@@ -51,6 +51,12 @@ def _was_triggered(plan: Catalogue, trigger: Clause, injected: Sequence[Mark]) -
     proof = plan.procedures[trigger.procedure].proofs.get(trigger.id)
     faults = {fault.name for fault in read_faults().values() if trigger.id in fault.clauses}
     faults |= set(proof.faults if proof else ())
-    hosts = [host for mark in injected if mark.name in faults for host, seen in mark.detail["proof"].items() if seen]
+    hosts = [
+        host
+        for mark in injected
+        if mark.name in faults
+        for host, confirmed in mark.detail["proof"].items()
+        if confirmed
+    ]
     patterns = proof.hosts if proof else ()
     return bool(hosts) and all(any(re.fullmatch(pattern, host) for host in hosts) for pattern in patterns)

@@ -1,4 +1,4 @@
-"""The pytest plugin: a test marked `@rehearses` is performed on the replica, with the desks at work, and judged.
+"""The pytest plugin: a test marked `@rehearses` runs on the replica under workload, and is then checked.
 
 Every pytest of this environment loads it, so it imports the lab only once it meets such a test.
 """
@@ -22,82 +22,85 @@ DAY = "lab-day"  # the name under which a session's `Day` is registered
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
+    """Add the options --lab and --site."""
     group = parser.getgroup("lab", "rehearsals of the emergency plan")
     group.addoption("--lab", metavar="NAME", help="The lab to rehearse on; it is started if need be, and stays up.")
     group.addoption("--site", metavar="FOLDER", help="Your hospital's folder. Default: the tests' own, or the lab's.")
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    """Register the markers `rehearses` and `daily`."""
     config.addinivalue_line("markers", "rehearses: a rehearsal; see lab.rehearses")
     config.addinivalue_line("markers", "daily: a rehearsal of the standard day, which performs every clause once")
 
 
 @pytest.hookimpl(tryfirst=True, specname="pytest_collection_modifyitems")
 def pytest_read_marks(config: pytest.Config, items: list[pytest.Function]) -> None:
-    """Before -k and -m choose, so that they see labels and `daily`."""
+    """Read the `rehearses` marks early, so that -k and -m can select by label and by `daily`."""
     if marked := [item for item in items if item.get_closest_marker("rehearses")]:
         try:
-            (config.pluginmanager.get_plugin(DAY) or _new_day(config, marked)).read(marked)
+            (config.pluginmanager.get_plugin(DAY) or _new_suite(config, marked)).read(marked)
         except LabError as error:
             raise pytest.UsageError(error.line()) from None
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """After -k and -m have chosen, and before pytest-split takes this machine's part."""
-    if day := config.pluginmanager.get_plugin(DAY):
-        day.arrange(config, items)
+    """Filter and sort the rehearsals, after -k and -m and before pytest-split."""
+    if suite := config.pluginmanager.get_plugin(DAY):
+        suite.arrange(config, items)
 
 
-def _new_day(config: pytest.Config, items: list[pytest.Function]) -> Day:
+def _new_suite(config: pytest.Config, items: list[pytest.Function]) -> Day:
     from lab.rehearsal.suites.day import Day
     from lab.replica.provision import Lab
     from lab.replica.site.loader import SITE, wanted_settings
 
-    around = (folder for item in items for folder in item.path.parents if (folder / SITE).is_file())
-    if site := config.getoption("site") or next(around, None):
+    site_folders = (folder for item in items for folder in item.path.parents if (folder / SITE).is_file())
+    if site := config.getoption("site") or next(site_folders, None):
         os.environ["LAB_SITE"] = str(Path(site).resolve())
     settings = wanted_settings(config.getoption("lab"))
     worker = os.environ.get("PYTEST_XDIST_WORKER", "gw0")  # with -n, each further worker has a replica of its own
-    day = Day(Lab(settings)) if worker == "gw0" else Day(Lab(settings.twin(worker)), keep=False)
-    config.pluginmanager.register(day, DAY)
-    return day
+    suite = Day(Lab(settings)) if worker == "gw0" else Day(Lab(settings.twin(worker)), keep=False)
+    config.pluginmanager.register(suite, DAY)
+    return suite
 
 
 @pytest.fixture
 def hospital(request: pytest.FixtureRequest) -> Hospital:
-    """The replica with its desks at work."""
-    day: Day | None = request.config.pluginmanager.get_plugin(DAY)
-    if day is None or request.node not in day.rehearsals:
+    """Provide the replica under workload."""
+    suite: Day | None = request.config.pluginmanager.get_plugin(DAY)
+    if suite is None or request.node not in suite.rehearsals:
         pytest.fail("Only a rehearsal has a hospital. Mark this test with @rehearses()", pytrace=False)
-    return day.hospital(request.node)
+    return suite.hospital(request.node)
 
 
 @pytest.fixture
 def active(hospital: Hospital) -> Server:
-    """The database server that has the service when the rehearsal begins."""
+    """Provide the database node that is active when the rehearsal begins."""
     return hospital.active
 
 
 @pytest.fixture
 def passive(hospital: Hospital) -> Server:
-    """The other database server."""
+    """Provide the database node that is passive when the rehearsal begins."""
     return hospital.passive
 
 
 @pytest.fixture
 def server(hospital: Hospital, target: str) -> Server:
-    """The server that the test's parameter `target` means when the rehearsal begins."""
+    """Provide the server that the test's parameter `target` refers to when the rehearsal begins."""
     return hospital.server(target)
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> bool | None:
+    """Run a rehearsal's test function inside the life cycle; leave other tests to pytest."""
     __tracebackhide__ = True
-    day: Day | None = pyfuncitem.config.pluginmanager.get_plugin(DAY)
-    if day is None or pyfuncitem not in day.rehearsals:
+    suite: Day | None = pyfuncitem.config.pluginmanager.get_plugin(DAY)
+    if suite is None or pyfuncitem not in suite.rehearsals:
         return None
-    wanted = inspect.signature(pyfuncitem.obj).parameters
-    arguments = {name: value for name, value in pyfuncitem.funcargs.items() if name in wanted}
-    day.perform(pyfuncitem, lambda _: pyfuncitem.obj(**arguments))
+    parameters = inspect.signature(pyfuncitem.obj).parameters
+    arguments = {name: value for name, value in pyfuncitem.funcargs.items() if name in parameters}
+    suite.perform(pyfuncitem, lambda _: pyfuncitem.obj(**arguments))
     return True

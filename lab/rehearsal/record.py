@@ -14,7 +14,7 @@ from lab.results.store import RunFolder
 
 @dataclass
 class RunRecord:
-    """epoch: the run's zero on the monotonic clock; offset: what added to a run's time gives Unix time."""
+    """The thread-safe writer of a run's timeline and samples. `epoch` is the run's start on the monotonic clock."""
 
     folder: RunFolder
     say: Say
@@ -22,11 +22,11 @@ class RunRecord:
     _lock: threading.RLock = field(default_factory=threading.RLock)
 
     def now(self) -> float:
-        """Seconds since the run began."""
+        """Return the seconds since the run began."""
         return time.monotonic() - self.epoch
 
     def from_unix(self, seconds: float) -> float:
-        """A wall-clock time of this machine (its servers share the clock) as seconds since the run began."""
+        """Convert a Unix time of this machine or its containers to seconds since the run began."""
         return seconds - time.time() + self.now()
 
     def mark(
@@ -37,11 +37,11 @@ class RunRecord:
         self.add(Mark(round(time, 3), kind, name, clause, end, detail))
 
     def add(self, *marks: Mark) -> None:
-        """The same for entries that are ready; the timeline is written once."""
+        """Add several entries to the timeline in one write."""
         with self._lock:
             self.folder.mark(*marks)
 
     def sample(self, sample: Sample) -> None:
-        """Keep one look at the nodes."""
+        """Store one sample of the database nodes."""
         with self._lock:
             self.folder.sample(sample)

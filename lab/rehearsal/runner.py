@@ -1,4 +1,4 @@
-"""Running one rehearsal: perform it, judge it, store both."""
+"""The runner that performs one rehearsal, checks it and stores the result."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ from lab.results.verdict import Verdict
 
 @dataclass(frozen=True)
 class Rehearsed:
-    """A finished rehearsal: its folder, verdict and report. error: what broke its story off."""
+    """A finished rehearsal: its folder, verdict and report, and the error that aborted its test body, if any."""
 
     path: Path
     verdict: Verdict
@@ -46,16 +46,18 @@ class Rehearsed:
 
 
 def rehearse(lab: Lab, scenario: Scenario, story: Story, say: Say, hours: WorkloadSession | None = None) -> Rehearsed:
-    """Perform a story on a running lab and judge it. hours: the desks' opening hours, if several rehearsals share them.
-    A failed assertion is `fail`; a defect is `unknown`, with its traceback in the run's logs. Raises LabBusy while
-    another rehearsal runs."""
+    """Run a test body on a running replica, then check and store the run.
+
+    Pass `hours` to share a workload between rehearsals. A failed assertion gives `fail`; a crash gives `unknown`, with
+    a traceback in the run's logs. Raises LabBusy while another rehearsal runs.
+    """
     return rehearse_in(Hospital(lab), scenario, story, say, hours)
 
 
 def rehearse_in(
     hospital: Hospital, scenario: Scenario, story: Story, say: Say, hours: WorkloadSession | None
 ) -> Rehearsed:
-    """The same in a hospital that pytest's fixtures have already handed out."""
+    """Run, check and store a rehearsal like `rehearse`, with an existing `Hospital` from a fixture."""
     __tracebackhide__ = True
     lab, problem = hospital.lab, None
     with lab_lock(lab.settings):
@@ -66,27 +68,35 @@ def rehearse_in(
             perform(hospital.stage, partial(story, hospital))
         except (Exception, pytest.fail.Exception) as error:
             problem = error
-            _note(folder, error, say)
+            _record_error(folder, error, say)
     if not scenario.purpose:  # steps that a test follows without claiming them are judged all the same
-        done = [mark.clause for mark in folder.timeline if mark.kind == "step" and mark.detail["status"] != "skipped"]
-        folder.update(owed=owed_steps(scenario, *done)._asdict())
+        performed = [
+            mark.clause for mark in folder.timeline if mark.kind == "step" and mark.detail["status"] != "skipped"
+        ]
+        folder.update(owed=owed_steps(scenario, *performed)._asdict())
     folder.update(unproved=_unproved(lab, folder))  # also adds the Chinese of the whole timeline
     folder.history.touch()
     verdict = judge(load_evidence(folder.path))
     folder.finish(verdict)
-    if why := folder.run.get("unsealed"):
-        say(Text("the run is not sealed: ", "本次演练未能封存：") + why)
+    if reason := folder.run.get("unsealed"):
+        say(Text("the run is not sealed: ", "本次演练未能封存：") + reason)
     return Rehearsed(folder.path, verdict, write_report(folder.path), problem)
 
 
 def owed_steps(scenario: Scenario, *more: str) -> Owed:
-    """The steps among its clauses and these."""
-    plan, named = read_catalogue(), () if scenario.brief else (*scenario.clauses, *more)
-    clauses = [one for one in plan.clauses.values() if one.id in named and not one.struck]
-    steps = [one for one in clauses if one.kind is Kind.STEP or one.id in plan.procedures[one.procedure].played]
-    backups = (one.id for one in steps if "proved-backup" in plan.procedures[one.procedure].checks.get(one.id, ()))
-    own = [one.id for one in steps if one.procedure == scenario.procedure]
-    return Owed(own, [one.id for one in steps if one.id not in own], next(backups, ""))
+    """Return the steps that a run must perform, from the scenario's clauses and the clause ids in `more`."""
+    plan, claimed = read_catalogue(), () if scenario.brief else (*scenario.clauses, *more)
+    clauses = [clause for clause in plan.clauses.values() if clause.id in claimed and not clause.struck]
+    steps = [
+        clause
+        for clause in clauses
+        if clause.kind is Kind.STEP or clause.id in plan.procedures[clause.procedure].played
+    ]
+    backups = (
+        clause.id for clause in steps if "proved-backup" in plan.procedures[clause.procedure].checks.get(clause.id, ())
+    )
+    own_steps = [clause.id for clause in steps if clause.procedure == scenario.procedure]
+    return Owed(own_steps, [clause.id for clause in steps if clause.id not in own_steps], next(backups, ""))
 
 
 def _unproved(lab: Lab, folder: RunFolder) -> list[tuple[str, list[str]]]:
@@ -97,7 +107,7 @@ def _unproved(lab: Lab, folder: RunFolder) -> list[tuple[str, list[str]]]:
 
 
 def _new_run(lab: Lab, scenario: Scenario) -> RunFolder:
-    own, limits = engine(lab.settings.engine), scenario.limits
+    database, limits = engine(lab.settings.engine), scenario.limits
     optional = {"site": lab.settings.site, "purpose": scenario.purpose, "wanted": scenario.wanted}
     optional["hospital"] = lab.settings.site and lab.hospital.site.title
     return new_run(
@@ -107,12 +117,12 @@ def _new_run(lab: Lab, scenario: Scenario) -> RunFolder:
         target=scenario.target,
         engine=lab.settings.engine,
         lab=lab.settings.name,
-        limits=limits.slower_by(own.can.opening_s).as_dict(),
+        limits=limits.slower_by(database.can.opening_s).as_dict(),
         plan_limits=scenario.plan_limits.as_dict() if scenario.plan_limits else {},
         clauses=scenario.clauses,
         owed=owed_steps(scenario)._asdict(),
         versions=versions(),
-        image=digest_of(own, lab.client),
+        image=digest_of(database, lab.client),
         git=git_state(),
         machine=machine(),
         plan_hash=read_catalogue().hash,
@@ -122,8 +132,8 @@ def _new_run(lab: Lab, scenario: Scenario) -> RunFolder:
     )
 
 
-def _note(folder: RunFolder, error: BaseException, say: Say) -> None:
-    """Put into run.json what broke the story off."""
+def _record_error(folder: RunFolder, error: BaseException, say: Say) -> None:
+    """Store the error that aborted the test body in run.json."""
     if isinstance(error, LabError):
         folder.update(problem=error.line())
         say(error.line())
@@ -131,9 +141,11 @@ def _note(folder: RunFolder, error: BaseException, say: Say) -> None:
     (folder.logs / "traceback.txt").write_text(traceback.format_exc(), encoding="utf-8")
     if isinstance(error, AssertionError | pytest.fail.Exception):
         frames = traceback.extract_tb(error.__traceback__)
-        at = next((one for one in reversed(frames) if Path(one.filename).name.startswith("test_")), frames[-1])
-        why = re.sub(r"\s*\n[ +]*", "; ", str(error))  # pytest's explanation, in one line
-        folder.update(assertion=f"{Path(at.filename).name}:{at.lineno}: {at.line}\n{why}")
+        location = next(
+            (frame for frame in reversed(frames) if Path(frame.filename).name.startswith("test_")), frames[-1]
+        )
+        explanation = re.sub(r"\s*\n[ +]*", "; ", str(error))  # pytest's explanation, in one line
+        folder.update(assertion=f"{Path(location.filename).name}:{location.lineno}: {location.line}\n{explanation}")
     else:
         folder.update(crash=f"{type(error).__name__}: {error}")
         say(

@@ -1,4 +1,4 @@
-"""Watches the pair continuously: where database processes run, and that the storage refuses a second owner."""
+"""Continuous checks of the pair: where the database runs, and that the storage refuses a second owner."""
 
 from __future__ import annotations
 
@@ -20,20 +20,22 @@ LOCK_PERIOD = 5.0
 
 
 class Look:
-    """Finds the database servers that have the database open. It asks the machine alone, since the engine is silent on
-    a server that it starts. A server keeps its container, and a process never leaves it."""
+    """A scanner of this machine's /proc for the nodes that run database processes.
+
+    It avoids Docker, which does not answer about a starting container. Each process's container is cached.
+    """
 
     def __init__(self, lab: Replica) -> None:
         servers = {host.name: find(lab.client, host.container) for host in lab.topology.group("dbservers")}
         self._hosts = {container.id: name for name, container in servers.items() if container is not None}
         self._pattern = database_pattern(lab.settings.engine)
-        self._containers: dict[int, str] = {}  # of every process of the machine at the last look
+        self._containers: dict[int, str] = {}  # of every process of the machine at the last sample
 
     def open_nodes(self) -> tuple[str, ...]:
-        """Where a database process exists at this moment, running, stopped or frozen."""
-        known = self._containers
+        """Return the nodes that have a database process now, even a stopped or frozen one."""
+        cached = self._containers
         processes = [int(name) for name in os.listdir(PROC) if name.isdigit()]
-        self._containers = {pid: known[pid] if pid in known else container_of(pid) for pid in processes}
+        self._containers = {pid: cached[pid] if pid in cached else container_of(pid) for pid in processes}
         running = {
             container
             for pid, container in self._containers.items()
@@ -43,15 +45,17 @@ class Look:
 
 
 def open_nodes(lab: Replica) -> tuple[str, ...]:
-    """The database servers on which a database process exists at this moment, running, stopped or frozen."""
+    """Return the nodes that have a database process now, even a stopped or frozen one."""
     return Look(lab).open_nodes()
 
 
 @dataclass
 class Sampler:
-    """Takes a sample every PERIOD seconds, in a separate thread. Every LOCK_PERIOD seconds it lets the passive node try
-    to take the storage, which must be refused (the positive control). now: seconds since the run began. keep: receives
-    each sample."""
+    """Background threads that sample which nodes have the database open, every PERIOD seconds.
+
+    Every LOCK_PERIOD seconds, the passive node tries to take the storage, which must be refused. `now` returns the
+    seconds since the run began; `keep` receives each sample.
+    """
 
     lab: Replica
     now: Callable[[], float]
@@ -61,7 +65,7 @@ class Sampler:
     _threads: list[threading.Thread] = field(default_factory=list)
 
     def __enter__(self) -> Sampler:
-        for work, arguments in ((self._look, (Look(self.lab),)), (self._try_lock, ())):
+        for work, arguments in ((self._sample_nodes, (Look(self.lab),)), (self._try_lock, ())):
             thread = threading.Thread(target=work, args=arguments, daemon=True, name=f"sampler {work.__name__}")
             thread.start()
             self._threads.append(thread)
@@ -76,14 +80,14 @@ class Sampler:
 
     @property
     def active(self) -> str | None:
-        """The one node that had the database open at the last look."""
+        """The one node that had the database open at the last sample."""
         return self.last.open[0] if self.last and len(self.last.open) == 1 else None
 
-    def _look(self, look: Look) -> None:
+    def _sample_nodes(self, scanner: Look) -> None:
         while not self._stop.is_set():
             begin = self.now()
             try:
-                self.last = Sample(round(begin, 3), look.open_nodes())
+                self.last = Sample(round(begin, 3), scanner.open_nodes())
                 self.keep(self.last)
             except (LabError, OSError):
                 pass  # no sample: the checker sees the gap
@@ -91,22 +95,22 @@ class Sampler:
 
     def _try_lock(self) -> None:
         while not self._stop.wait(LOCK_PERIOD):
-            sample = self._one_try()
+            sample = self._probe_storage()
             if sample is not None:
                 self.keep(sample)
 
-    def _one_try(self) -> Sample | None:
-        """An attempt counts only where the same node had the database open before it and after it."""
+    def _probe_storage(self) -> Sample | None:
+        """Let the passive node try to take the storage. Return None if the result is unclear or the owner changed."""
         owner = self.active
         others = [host.name for host in self.lab.topology.group("dbservers") if host.name != owner]
         if owner is None or not others or self.lab.container(others[0]).status != "running":
             return None
         begin = self.now()
         try:
-            done = self.lab.exec(others[0], ["lab-storage", "probe"], timeout=5, check=False)
-            still = open_nodes(self.lab)
+            result = self.lab.exec(others[0], ["lab-storage", "probe"], timeout=5, check=False)
+            open_after = open_nodes(self.lab)
         except (LabError, OSError):
             return None
-        if still != (owner,) or done.status not in (0, 1):
+        if open_after != (owner,) or result.status not in (0, 1):
             return None
-        return Sample(round(begin, 3), (owner,), done.status == 1)
+        return Sample(round(begin, 3), (owner,), result.status == 1)

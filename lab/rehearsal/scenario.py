@@ -1,4 +1,4 @@
-"""A rehearsal as a value: everything that is decided before it begins."""
+"""The settings of a rehearsal, fixed before it begins."""
 
 from __future__ import annotations
 
@@ -13,18 +13,27 @@ from lab.replica.workload.config import Pace
 
 @dataclass(frozen=True)
 class Scenario:
-    """The conditions of one rehearsal; what happens in it is its story, the body of a test.
+    """The conditions under which one test body runs.
 
-    procedure: the id under which its runs are stored. trigger, target: its label in tables. clauses: those that it
-    claims to rehearse; the steps among them must be performed. brief: the story ends where people would begin the
-    lettered steps. purpose: see `lab.results.checkers.checker`. desks_of: the application servers whose desks open,
-    None for all. served: how often each kind of operation is awaited. warm_up, settle: seconds of undisturbed service
-    after the desks have opened and after the service is back. opening, recovery, steady: seconds to wait for the desks'
-    first service, for the service after a fault, and for the steady state at the end. checks: testinfra files that must
-    pass before and after. wanted: the names of all rehearsals of the same day, on whichever machine. plan_limits: what
-    the plan sets, before a test, a site or a caller changed them. runs: where its run is stored, if not in `runs/`.
-    cue: called before the desks open, and before each fault and repair; a comparison keeps two replicas in step by
-    it."""
+    Attributes:
+        procedure: The id under which runs are stored.
+        trigger: With `target`, the label in tables.
+        clauses: The clauses that it claims to rehearse; the steps among them must be performed.
+        brief: Whether the test ends before the runbook.
+        purpose: See `lab.results.checkers.checker`.
+        desks_of: The application servers whose clients run; None for all.
+        served: How many acknowledgements of each kind of operation to wait for.
+        warm_up: Seconds of undisturbed service after the clients start.
+        settle: Seconds of undisturbed service after a recovery.
+        opening: Seconds to wait for the clients' first answers.
+        recovery: Seconds to wait for the service after a fault.
+        steady: Seconds to wait for the final steady state.
+        checks: testinfra files that must pass before and after.
+        wanted: The names of all rehearsals of the suite, on any machine.
+        plan_limits: The plan's limits, before a test, site or caller changed them.
+        runs: Where to store the run, if not in `runs/`.
+        cue: Called before the clients start and before each fault and repair, to synchronise two replicas.
+    """
 
     procedure: str
     trigger: str
@@ -50,17 +59,17 @@ class Scenario:
 
     @property
     def label(self) -> str:
-        """`power-loss, active`."""
+        """The trigger and target, such as `power-loss, active`."""
         return f"{self.trigger}, {self.target}" if self.target else self.trigger
 
     @property
     def name(self) -> str:
-        """`3.1-one-node: power-loss, active`."""
+        """The procedure and label, such as `3.1-one-node: power-loss, active`."""
         return f"{self.procedure}: {self.label}"
 
     def unhurried(self) -> Self:
-        """The same for a machine that is busy with other things: no limit on time, and five times the patience."""
+        """Return a copy for a busy machine: no time limits, and time-outs five times as long."""
         times = {name: 86_400.0 for name in self.limits.as_dict() if name.endswith("_s") and name != "sustained_s"}
         limits = self.limits.with_({**times, "failed_attempts": None, "min_operations": 1})
-        patience = {name: getattr(self, name) * 5 for name in ("opening", "recovery", "steady")}
-        return replace(self, limits=limits, served=1, warm_up=1.0, settle=1.5, **patience)
+        timeouts = {name: getattr(self, name) * 5 for name in ("opening", "recovery", "steady")}
+        return replace(self, limits=limits, served=1, warm_up=1.0, settle=1.5, **timeouts)

@@ -31,9 +31,10 @@ EPOCH = datetime(1970, 1, 1)
 
 @dataclass(frozen=True)
 class ReplicaState:
-    """A replica whose desks rest. servers: without the parts that did not answer.
-    zone: by how many seconds the database's
-    clock is ahead of UTC."""
+    """A snapshot of a replica whose clients are paused.
+
+    `servers` omits the parts that did not answer. `zone` is the database clock's offset from UTC, in seconds.
+    """
 
     data: Snapshot
     servers: Facts
@@ -42,7 +43,7 @@ class ReplicaState:
 
 @dataclass
 class States:
-    """The two looks of one rehearsal."""
+    """The snapshots of the replica before and after one rehearsal."""
 
     lab: Lab
     record: RunRecord
@@ -50,17 +51,22 @@ class States:
     after: ReplicaState | None = None
 
     def begin(self, earlier: States | None = None) -> None:
-        """Look before the desks open. earlier: those of the rehearsal before, if nothing has happened since. Raises
-        TimedOut."""
-        ended = earlier.after if earlier else None
-        self.before = ended if ended and len(ended.servers) == len(self._parts) else self._look({})
+        """Take the first snapshot, or reuse the last one of `earlier` if nothing has happened since.
+
+        Raises TimedOut.
+        """
+        previous = earlier.after if earlier else None
+        self.before = previous if previous and len(previous.servers) == len(self._parts) else self._snapshot({})
 
     def end(self) -> Rows:
-        """Look when the desks rest, store what has changed, and return the final reads. Raises TimedOut, StepFailed."""
+        """Take the last snapshot, store the changes, and return the final reads.
+
+        The clients must be paused. Raises TimedOut, StepFailed.
+        """
         before, folder, hospital = self.before, self.record.folder, self.lab.hospital
         assert before is not None, "begin() comes first"
         compared = {} if folder.run.get("purpose") in (CHANGE, *WITH_PEOPLE) else before.servers
-        self.after = after = self._look(compared)
+        self.after = after = self._snapshot(compared)
         now, wall = self.record.now(), time.time()
         history = business(ledger := read_ledger(folder.history))
         state = {
@@ -77,7 +83,7 @@ class States:
         return hospital.final_rows({} if late else before.data, after.data)
 
     def so_far(self) -> Rows:
-        """What the final reads would be now. Raises TimedOut, StepFailed."""
+        """Return the final reads as they would be now. Raises TimedOut, StepFailed."""
         before = self.before
         assert before is not None, "begin() comes first"
         what = Text("the final reads", "读取最终数据")
@@ -85,7 +91,7 @@ class States:
             lambda: self.lab.hospital.final_rows(before.data, self._data()[0]), PATIENCE, what, interval=1
         )
 
-    def _look(self, expected: Facts) -> ReplicaState:
+    def _snapshot(self, expected: Facts) -> ReplicaState:
         with ThreadPoolExecutor(max_workers=1) as pool:
             servers = pool.submit(self._servers, expected)
             data, zone = wait_until(self._data, PATIENCE, Text("the final reads", "读取最终数据"), interval=1)
@@ -122,7 +128,7 @@ class States:
 def _stored(before: Facts, after: Facts) -> dict[str, Any]:
     """Reduce thousands of facts to those that differ, and the releases."""
 
-    def own(state: Facts, other: Facts) -> Facts:
+    def differing(state: Facts, other: Facts) -> Facts:
         return {
             part: {
                 name: value
@@ -134,8 +140,8 @@ def _stored(before: Facts, after: Facts) -> dict[str, Any]:
 
     files = {part: [name for name in facts if name.startswith("/")] for part, facts in before.items()}
     return {
-        "before": own(before, after),
-        "after": own(after, before),
+        "before": differing(before, after),
+        "after": differing(after, before),
         "compared": sum(len(facts) for part, facts in before.items() if part in after),
         "modified": {server: paths for server, paths in files.items() if paths},
     }

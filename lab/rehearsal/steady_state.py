@@ -1,4 +1,4 @@
-"""Whether everything is in service: servers, units, both nodes, every resource, commits through every server."""
+"""The wait for the steady state, in which all servers, units and cluster resources are healthy."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def wait_steady(lab: Lab, seconds: float = STEADY_SECONDS, hold: float = 0.0, *,
 
 
 def forget_failures(lab: Lab) -> None:
-    """Have the cluster forget past failures, the last act after a repair; a silent node is passed over."""
+    """Clear Pacemaker's failure and fencing history after a repair, on the first node that answers."""
     for host in lab.topology.group("dbservers"):
         try:
             lab.exec(host.name, ["crm_resource", "--cleanup"], timeout=20)

@@ -21,12 +21,12 @@ ARGUMENTS = "validate_argument_spec"
 
 @dataclass
 class StepWatch:
-    """Takes ansible-runner's events and keeps `step` and `planned_stop` marks up to date.
+    """A handler of ansible-runner's events that records `step` and `planned_stop` entries on the timeline.
 
-    A step begins with its first task, the check of a role's arguments left out: Ansible has that one run even in plays
-    that were not asked for. A step of which every task was skipped has not been performed. A task may set the facts
-    `logical_backup_figures` (of a proved backup) and, on every server that a planned stop concerns, `lab_planned_stop`
-    (`begin`, `end`). on_backup: called with the server that has taken a backup.
+    A step begins with its first task, except argument validation, which Ansible runs even in unselected plays. If all
+    its tasks were skipped, it was not performed. A task may set the facts `logical_backup_figures` (of a verified
+    backup) and, on each server of a planned stop, `lab_planned_stop` (`begin`, `end`). `on_backup` is called with the
+    server that took a backup.
     """
 
     record: RunRecord
@@ -45,6 +45,7 @@ class StepWatch:
     _started: set[str] = field(default_factory=set)
 
     def __call__(self, event: dict[str, Any]) -> None:
+        """Handle one event of ansible-runner."""
         data = event.get("event_data") or {}
         kind = event.get("event", "")
         time = self._time(event)
@@ -64,7 +65,7 @@ class StepWatch:
             self._finish(time)
 
     def close(self) -> None:
-        """The playbook has ended, however it did; the step under way ended with it."""
+        """End the current step and any planned stop, however the playbook ended."""
         self._finish(self.record.now())
         if self._stopped:
             self._mark_stop(self.record.now())
@@ -107,7 +108,7 @@ class StepWatch:
                 self._stopped, self._started = set(), set()
 
     def _mark_stop(self, until: float | None) -> None:
-        """One planned stop: from the first server's to the moment when the last one serves again."""
+        """Record a planned stop, from the first server's stop until the last server is back."""
         self.record.mark("planned_stop", self._stop_begin, until=until, servers=sorted(self._stopped))
 
     def _time(self, event: dict[str, Any]) -> float:

@@ -1,4 +1,4 @@
-"""Which servers a strike's target is, at this moment."""
+"""Fault targets, such as `active`, and the servers that they refer to."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from lab.replica.docker.array import array_status, console_status
 
 
 class Target(StrEnum):
-    """What a fault strikes. meaning: the same in words, for help texts."""
+    """A role or group of servers into which a fault is injected. `meaning` describes it for help texts."""
 
     ACTIVE = "active", Text("the database server that has the database open", "当前打开数据库的服务器")
     PASSIVE = "passive", Text("the other database server", "另一台数据库服务器")
@@ -41,18 +41,19 @@ class Target(StrEnum):
     meaning: str
 
     def __new__(cls, name: str, meaning: str = "") -> Self:
+        """Create a member from its name and description."""
         target = str.__new__(cls, name)
         target._value_, target.meaning = name, meaning
         return target
 
     @classmethod
     def explained(cls) -> str:
-        """Every target with its meaning, a line each."""
+        """Return every target with its meaning, a line each."""
         return NEWLINE.join([Text("Targets:", "目标："), *(f"  {target:<18} " + target.meaning for target in cls)])
 
 
 class Strike(NamedTuple):
-    """A fault, and the target or server that it strikes."""
+    """A fault, and the target or server to inject it into."""
 
     fault: str
     target: str
@@ -67,15 +68,14 @@ CLASSES = {
 
 
 def hosts_of(topology: Topology, target: str, active: str = "") -> list[str]:
-    """The hosts that a fault of this target strikes. active: the node that has the database. A server's name is
-    a target, too. Raises BadInput."""
+    """Resolve a target or host name to host names, given the `active` database node. Raises BadInput."""
     if target in topology.hosts:
         return [str(target)]
     if target not in set(Target):
-        known = ", ".join(dict.fromkeys([*Target, *topology.hosts]))
+        choices = ", ".join(dict.fromkeys([*Target, *topology.hosts]))
         raise BadInput(
             Text(f"Unknown target {target!r}", f"没有目标 {target!r}"),
-            todo=Text("Use one of {}", "可选：{}").format(known),
+            todo=Text("Use one of {}", "可选：{}").format(choices),
         )
     target = Target(target)
     if target in CLASSES:
@@ -83,11 +83,11 @@ def hosts_of(topology: Topology, target: str, active: str = "") -> list[str]:
     if target in (Target.ACTIVE, Target.PASSIVE):
         pair = [host.name for host in topology.group("dbservers")]
         return [name for name in pair if (name == active) == (target is Target.ACTIVE)]
-    return _part_of_the_array(topology, target)
+    return _storage_hosts(topology, target)
 
 
 def switch_in_use(topology: Topology) -> str:
-    """The switch through which the server that has the LUN reaches it now. Raises StepFailed where there is none."""
+    """Return the storage switch of the active path to the LUN. Raises StepFailed if there is none."""
     status = array_status(topology)
     paths = (status.paths or {}).get(status.reserved_by, {})
     active = next((path for path, state in paths.items() if state == "active"), "")
@@ -100,12 +100,12 @@ def switch_in_use(topology: Topology) -> str:
 
 
 def plugged_into(topology: Topology, network: str) -> list[str]:
-    """Every server with a cable to this switch."""
+    """Return the servers that are connected to a network."""
     return [host.name for host in topology.manned if network in host.addresses]
 
 
-def _part_of_the_array(topology: Topology, target: Target) -> list[str]:
-    """For the first switch, all that are plugged into it."""
+def _storage_hosts(topology: Topology, target: Target) -> list[str]:
+    """Resolve a storage target to host names; a switch stands for all servers connected to it."""
     status = console_status(topology)
     disks, controllers = ([host.name for host in topology.group(name)] for name in ("disks", "controllers"))
     return {

@@ -1,4 +1,4 @@
-"""With what a run was made: versions of programs, and the state of this checkout."""
+"""The environment of a run: package versions, the machine, and the state of this checkout."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ PACKAGES = ("lab", "ansible-core", "oracledb", "docker")
 
 
 def versions() -> dict[str, str]:
-    """Package -> version, with Python's own."""
+    """Return the versions of Python and the main packages, by name."""
     numbers = {"python": platform.python_version()}
     for name in PACKAGES:
         try:
@@ -25,13 +25,13 @@ def versions() -> dict[str, str]:
 
 
 def machine() -> str:
-    """What it was made on: `2 processors, 24 GiB`."""
+    """Describe this machine, such as `2 processors, 24 GiB`."""
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
     return Text("{} processors, {:.0f} GiB", "{} 个处理器，{:.0f} GiB").format(os.cpu_count(), memory)
 
 
 def git_state() -> dict[str, str | bool]:
-    """Commit and whether files were changed since; empty outside a checkout."""
+    """Return the current commit and whether there are uncommitted changes; empty outside a checkout."""
     try:
         commit = _git("rev-parse", "HEAD")
         return {"commit": commit, "changed": bool(_git("status", "--porcelain"))}
@@ -39,6 +39,6 @@ def git_state() -> dict[str, str | bool]:
         return {}
 
 
-def _git(*words: str) -> str:
-    done = subprocess.run(["git", "-C", str(PROJECT), *words], capture_output=True, text=True, timeout=20, check=True)
-    return done.stdout.strip()
+def _git(*args: str) -> str:
+    process = subprocess.run(["git", "-C", str(PROJECT), *args], capture_output=True, text=True, timeout=20, check=True)
+    return process.stdout.strip()

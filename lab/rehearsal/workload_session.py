@@ -1,4 +1,4 @@
-"""Desks that stay open from one rehearsal to the next: a hospital's bad day does not begin anew after each fault."""
+"""Clients that keep running from one rehearsal to the next."""
 
 from __future__ import annotations
 
@@ -13,9 +13,14 @@ from lab.replica.workload.process import Desks
 
 @dataclass
 class WorkloadSession:
-    """all_day: what opens stays open for the next rehearsal, until `close`; otherwise each opens desks of its own. As a
-    context, an error closes them. module: what the desks' process runs, if not the hospital's usual. settled: the last
-    look found the replica steady, and nothing has happened since. states: of the last rehearsal."""
+    """The clients of one or more rehearsals. As a context manager, it stops them on an error.
+
+    Attributes:
+        all_day: Whether clients are kept for the next rehearsal, until `close`.
+        module: The module that the clients' process runs, if not the site's default.
+        settled: Whether the last check found the steady state, and nothing has happened since.
+        states: The snapshots of the last rehearsal.
+    """
 
     all_day: bool = False
     module: str = ""
@@ -33,32 +38,32 @@ class WorkloadSession:
             self.close()
 
     def open(self, wanted: Desks) -> Desks:
-        """These desks at work, or those that are open already where they are the same."""
-        self._open = self._going_on(wanted) or wanted.__enter__()
+        """Start and return these clients, or reuse the running ones if their configuration is the same."""
+        self._open = self._reuse(wanted) or wanted.__enter__()
         return self._open
 
     def rest(self, desks: Desks) -> None:
-        """Have the ledger whole: the day is over, or the desks rest until the next rehearsal."""
+        """Complete the ledger: pause the clients if the next rehearsal can reuse them, or else stop them."""
         if self.all_day and desks.open and all(home == server for home, server in desks.used.items()):
             desks.rest()
         else:
             desks.close()
 
     def close(self) -> None:
-        """The end of the day; a second call does nothing."""
+        """Stop the clients; a second call does nothing."""
         if self._open is not None:
             self._open.close()
         self._open, self.settled = None, False
 
-    def _going_on(self, wanted: Desks) -> Desks | None:
-        there = self._open
-        if there is None or not there.open or _work(there) != _work(wanted):
+    def _reuse(self, wanted: Desks) -> Desks | None:
+        running = self._open
+        if running is None or not running.open or _configuration(running) != _configuration(wanted):
             self.close()
             return None
-        there.go_on(Page(wanted.orders.history, wanted.orders.epoch, wanted.orders.run, wanted.orders.seed))
-        return there
+        running.go_on(Page(wanted.orders.history, wanted.orders.epoch, wanted.orders.run, wanted.orders.seed))
+        return running
 
 
-def _work(desks: Desks) -> tuple[str, Orders]:
-    """What the desks do, whichever run it is for."""
-    return desks.module, replace(desks.orders, history="", epoch=0.0, run="", seed=0)
+def _configuration(clients: Desks) -> tuple[str, Orders]:
+    """Return the clients' configuration without the values that differ from run to run."""
+    return clients.module, replace(clients.orders, history="", epoch=0.0, run="", seed=0)

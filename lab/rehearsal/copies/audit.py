@@ -64,7 +64,7 @@ class CopyAudit:
 
     @property
     def enabled(self) -> bool:
-        """Tell whether copies are compared: not while people or `lab verify` may change anything at any moment."""
+        """Whether copies are compared: not while people or `lab verify` may change the data at any time."""
         return self.record.folder.run.get("purpose") not in (CHANGE, *WITH_PEOPLE)
 
     def note(self, kind: str, name: str, compare: Callable[[], CopyComparison], at: float | None = None) -> None:
@@ -120,12 +120,12 @@ class CopyAudit:
             self.note("night", schema, compare)
 
     def check_stored(self, schema: str) -> None:
-        """Compare a nightly copy of this rehearsal with what it held after its night."""
+        """Check that a nightly copy of this rehearsal has not changed since it was made."""
         if old := self._copies.get(schema):
             self.note("stored", schema, lambda: compare_copy(old, self._read_copy(schema, old), old, Writes()))
 
     def check_opened(self, schema: str) -> None:
-        """Compare an opened copy with what it held after its night, except for what an opening has to change."""
+        """Check that the activation changed nothing in a nightly copy except what it has to."""
 
         def compare() -> CopyComparison:
             self._opened = self._read_copy(schema, old)

@@ -29,7 +29,7 @@ PARFILE = f"/run/{SCRATCH}.par"
 
 @dataclass
 class BackupAudit:
-    """One backup. variables: of its playbook. before: the main database before that playbook began."""
+    """The check of one backup, given its playbook's `variables` and the main database's contents `before` it."""
 
     audit: CopyAudit
     variables: Mapping[str, str]
@@ -44,54 +44,58 @@ class BackupAudit:
         self._after = self.audit.read_main(self.before, timeout=0)
 
     def compare(self) -> Rows:
-        """Compare both of its files. Call this with the final reads, so that the restore delays no client."""
+        """Check the dump and its second copy. Call this with the final reads, so that the restore delays no client."""
         if self._host and (after := self._after or self.audit.read_main(self.before, TIMEOUT_S)):
-            name, keeper = self._role["dumpfile"], self._role["keeper"]
+            name, keeper = self._role_variables["dumpfile"], self._role_variables["keeper"]
             self.audit.note("backup", f"{self._host}:{name}", partial(self._compare_rows, after), self._time)
             if keeper:
                 self.audit.note("kept-backup", name, partial(self._compare_files, keeper), self._time)
         return {}
 
     @cached_property
-    def _role(self) -> dict[str, Any]:
-        """Return the role's variables without their prefix."""
+    def _role_variables(self) -> dict[str, Any]:
+        """The variables of the role `logical_backup`, without their prefix."""
         values = {**yaml.safe_load(DEFAULTS.read_text()), **self.audit.lab.topology.host(self._host).vars}
         return {name.removeprefix("logical_backup_"): value for name, value in {**values, **self.variables}.items()}
 
     def _compare_files(self, keeper: str) -> CopyComparison:
-        original, second = self._sha256(self._host, self._role["path"]), self._sha256(keeper, PLACE)
+        original, second = self._sha256(self._host, self._role_variables["path"]), self._sha256(keeper, PLACE)
         return CopyComparison(1).add(keeper, "file", int(not second or second != original))
 
     def _sha256(self, host: str, folder: str) -> str:
-        command = ["sha256sum", f"{folder}/{self._role['dumpfile']}"]
+        command = ["sha256sum", f"{folder}/{self._role_variables['dumpfile']}"]
         return self.audit.lab.exec(host, command, timeout=SECONDS, check=False).stdout[:64]
 
     def _compare_rows(self, after: Contents) -> CopyComparison:
-        lab, schema = self.audit.lab, self._role["proof_schema"]
+        lab, schema = self.audit.lab, self._role_variables["proof_schema"]
         with self._on_the_active_node() as node, self._account(schema) as password:
-            words = copy_parameters(f"{SCRATCH}.dmp", lab.hospital.account[0], schema, PARFILE)
-            done = lab.exec(node, ["impdp", *words, "nologfile=y"], timeout=SECONDS, check=False)
-            if done.status not in COMPLETED:
-                raise UnreadableCopy.because(done.stdout + done.stderr)
+            arguments = copy_parameters(f"{SCRATCH}.dmp", lab.hospital.account[0], schema, PARFILE)
+            result = lab.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=SECONDS, check=False)
+            if result.status not in COMPLETED:
+                raise UnreadableCopy.because(result.stdout + result.stderr)
             connector = partial(oracledb.connect, user=schema, password=password, dsn=lab.hospital.dsn)
             return compare_copy(self.before, read_copy(connector, self.before), after, self.audit.writes())
 
     @contextmanager
     def _on_the_active_node(self) -> Iterator[str]:
         """Copy the dump and its password to the node that has the database now, and yield that node."""
-        lab, folder, path = self.audit.lab, f"{PLACE}/{SCRATCH}", f"{self._role['path']}/{self._role['dumpfile']}"
+        lab, folder, path = (
+            self.audit.lab,
+            f"{PLACE}/{SCRATCH}",
+            f"{self._role_variables['path']}/{self._role_variables['dumpfile']}",
+        )
         node = str(wait_until(lab.active, TIMEOUT_S, Text("one node to have the database open", "某个节点打开数据库")))
         if lab.exec(self._host, ["test", "-f", path], check=False).status:
             raise UnreadableCopy(Text("the file is missing", "文件不存在"))
         encrypted = engine(lab.settings.engine).can.encrypts_dumps
         secret = f'encryption_password="{lab.secrets["dump_password"]}"\n' if encrypted else "# not encrypted\n"
-        install = ["install", "-m", "600", "-o", self._role["user"]]
+        install = ["install", "-m", "600", "-o", self._role_variables["user"]]
         try:
             lab.exec(node, [*install, "/dev/stdin", PARFILE], stdin=secret)
             if node != self._host:
                 lab.exec(node, ["mkdir", "-p", "-m", "700", folder])
                 lab.container(node).put_archive(folder, lab.container(self._host).get_archive(path)[0])
-                path = f"{folder}/{self._role['dumpfile']}"
+                path = f"{folder}/{self._role_variables['dumpfile']}"
             lab.exec(node, [*install, path, f"{folder}.dmp"], timeout=SECONDS)
             yield node
         finally:

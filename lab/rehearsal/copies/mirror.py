@@ -40,7 +40,8 @@ def compare_disks(lab: Lab) -> CopyComparison:
 def compare_blocks(first: Path, second: Path, timeout: float = TIMEOUT_S) -> tuple[int, int]:
     """Return how many data blocks of two disks were compared, and how many differ.
 
-    The database keeps writing, so a block that differs is read again until it was equal once. Raises OSError."""
+    The database keeps writing, so a block that differs is read again until it was equal once. Raises OSError.
+    """
     with first.open("rb") as original, second.open("rb") as mirror:
 
         def differs(offset: int, length: int) -> bool:
@@ -50,14 +51,14 @@ def compare_blocks(first: Path, second: Path, timeout: float = TIMEOUT_S) -> tup
             blocks[:] = [block for block in blocks if differs(block, BLOCK)]
             return not blocks
 
-        chunks = sorted({*_written(original.fileno()), *_written(mirror.fileno())})
+        chunks = sorted({*_data_chunks(original.fileno()), *_data_chunks(mirror.fileno())})
         blocks = [block for chunk in chunks if differs(chunk, CHUNK) for block in range(chunk, chunk + CHUNK, BLOCK)]
         with suppress(TimedOut):
             wait_until(settled, timeout, Text("the disks to be equal", "两块磁盘一致"))
     return len(chunks) * CHUNK // BLOCK, len(blocks)
 
 
-def _written(file: int) -> Iterator[int]:
+def _data_chunks(file: int) -> Iterator[int]:
     """Yield the offsets of the chunks that are not holes."""
     offset = DATA
     try:

@@ -1,1 +1,1 @@
-"""Rehearsals of the outpatient emergency server (plan 3.2.1): its nights, and a day on it."""
+"""Rehearsals of the outpatient emergency server (plan 3.2.1): nightly copies, activation and merge."""

@@ -1,5 +1,4 @@
-"""Plan 3.2.1, F to R: last night's copy, the main system lost, the emergency system opened and worked on, its day
-merged, and the main system open again."""
+"""Plan 3.2.1, F to R: activate the emergency system, work on it, and merge its data into the main database."""
 
 from __future__ import annotations
 
@@ -32,7 +31,7 @@ PATIENCE = 5  # seconds for a pair that has nothing to synchronise with
 
 
 def await_database(lab: Lab) -> None:
-    """Until the main database answers, its nodes just started. Raises TimedOut."""
+    """Wait until the main database answers after its nodes were started. Raises TimedOut."""
 
     def answers() -> bool:
         try:
@@ -48,9 +47,13 @@ def await_database(lab: Lab) -> None:
 
 @dataclass
 class EmergencyDay:
-    """A day with last night's copy of the main database. As a context, it begins in good times, and leaves no desk
-    open. rows: of the day, for the judge; main_rows: what the main system had done when its database was back; desks:
-    those at the emergency system, once it is in use."""
+    """A period of work on the emergency server; a context manager to enter before the fault.
+
+    Attributes:
+        rows: Observations for the checkers.
+        main_rows: The main database's business rows after its repair, before the merge.
+        desks: The emergency system's clients, once it is in use. They are stopped on exit.
+    """
 
     stage: Stage
     rows: list[dict[str, Any]] = field(default_factory=list)
@@ -81,7 +84,7 @@ class EmergencyDay:
         self.close_desks()
 
     def play(self, otherwise: Mapping[str, Step] = {}) -> str:
-        """The whole of 3.2.1. otherwise: what people do instead of their `steps`."""
+        """Run procedure 3.2.1. `otherwise` overrides entries of `steps()`."""
         self.stage.play(PROCEDURE, {**self.steps(), **otherwise})
         return Text(
             "the emergency server served until its day was merged into the main database",
@@ -89,19 +92,19 @@ class EmergencyDay:
         )
 
     def steps(self) -> Steps:
-        """What people do for each clause."""
+        """Return the staff's simulated actions, by clause id."""
         return {"3.2.1-F": self._decide, "3.2.1-M": self._work, "repair": self._repair_database}
 
     def close_desks(self) -> None:
-        """End the work at the emergency system; a second call does nothing."""
+        """Stop the emergency system's clients; a second call does nothing."""
         if self.desks is not None:
             self.desks.close()
 
     def _prepare(self) -> None:
-        """The last thing in good times."""
+        """Do a subclass's last preparations before the fault."""
 
     def _read(self) -> Rows:
-        """What was seen of the day on the emergency system; of one that broke off, what there is."""
+        """Return the observations for the checkers, after repeating the merge if it was completed."""
         opening = self.server.status()["opening"]
         if opening and opening["merged"]:
             self._merge_again()
@@ -127,12 +130,12 @@ class EmergencyDay:
         evidence = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
         record.mark("decision", record.now(), name=DECISION, **evidence)
         return Text(
-            "no desk has had an answer for {} s; the copy is {:.0f} s old",
+            "no client has had an answer for {} s; the copy is {:.0f} s old",
             "各窗口已 {} 秒没有得到应答；拷贝落后 {:.0f} 秒",
         ).format(silence, status["age_s"])
 
     def _look_at_opened(self) -> None:
-        """Put down what the copy holds before anybody works with it."""
+        """Record the activated copy's contents before clients use it."""
         assert self._before_opening is not None
         schema = self.server.status()["opening"]["schema"]
         opened = look(self.stage.lab, schema)
@@ -141,28 +144,28 @@ class EmergencyDay:
         self.rows.append({"record": "opened copy", "business": opened.business, "raised": raised})
 
     def _work(self) -> str:
-        """Your hospital's clients do there what they do at the main database."""
+        """Run the site's usual workload on the activated copy."""
         self._look_at_opened()
         self._open_desks()
         return Text("the clients work with the copy", "客户端已改用拷贝")
 
     def _open_desks(self) -> None:
-        """Until everybody was served there."""
+        """Start clients on the emergency server, and wait until all are served."""
         scenario, record, lab = self.stage.scenario, self.stage.record, self.stage.lab
         schema = str(self.server.status()["opening"]["schema"])
-        module, own = lab.hospital.clients_of_copy(
+        module, options = lab.hospital.clients_of_copy(
             self.server.name, copy_address(lab), schema, lab.secrets["copy_password"]
         )
-        orders = Orders(
+        config = Orders(
             epoch=record.epoch,
             history=str(record.folder.history),
             run=self.stage.further_keys(),
             seed=scenario.seed + 1,
             pace=scenario.pace,
             probed=self.stage.desks.orders.probed,
-            **own,
+            **options,
         )
-        self.desks = Desks(orders, record.folder.logs / "emergency-desks.log", module=module).__enter__()
+        self.desks = Desks(config, record.folder.logs / "emergency-desks.log", module=module).__enter__()
         self.stage.await_service(self.server.name, desks=self.desks)
 
     def _repair_database(self) -> str:
@@ -175,7 +178,7 @@ class EmergencyDay:
         return Text("the database servers are repaired and the database answers", "数据库服务器已修复，数据库有应答")
 
     def _merge_again(self) -> None:
-        """A second merge has nothing to bring; put down what came of it, and who opened and closed the system when."""
-        again = self.server.command("merge", "--batch", f"{BATCH}-again", allowed=(0, 1))
+        """Repeat the merge, which must add nothing, and record its result and the activation's details."""
+        result = self.server.command("merge", "--batch", f"{BATCH}-again", allowed=(0, 1))
         opening = self.server.status()["opening"]
-        self.rows += [{"record": "opening", **opening}, {"record": "merged again", **again}]
+        self.rows += [{"record": "opening", **opening}, {"record": "merged again", **result}]

@@ -1,4 +1,4 @@
-"""The copy that an opening uses, seen with Oracle's own driver: how far its sequences are, and the day's rows."""
+"""The sequences and row counts of the emergency server's copy, read with Oracle's driver."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ SELECT sequence_name, last_number, increment_by FROM user_sequences WHERE sequen
 
 @dataclass(frozen=True)
 class OpenedCopy:
-    """One look. sequences: name -> (last number, increment); business: rows of the tables that record the day."""
+    """A copy's `sequences` (name -> last number, increment) and the number of rows in its `business` tables."""
 
     sequences: dict[str, tuple[int, int]]
     business: int
 
     def raised_since(self, before: OpenedCopy) -> dict[str, float]:
-        """Each sequence: by how many increments."""
+        """Return by how many increments each sequence has advanced since `before`."""
         return {
             name: (number - before.sequences[name][0]) / step
             for name, (number, step) in self.sequences.items()
@@ -33,10 +33,10 @@ class OpenedCopy:
 
 
 def look(lab: Lab, schema: str) -> OpenedCopy:
-    """Raises StepFailed."""
+    """Read the sequences and the business row count of a copy. Raises StepFailed."""
     with connect_to_copy(lab, schema) as connection:
         try:
-            return _look(connection)
+            return _inspect(connection)
         except oracledb.Error as error:
             raise StepFailed(
                 Text("The emergency server's copy cannot be read", "无法读取应急服务器的拷贝"), where=str(error)
@@ -50,17 +50,17 @@ def copy_address(lab: Lab, network: str = "lan") -> str:
 
 
 def connect_to_copy(lab: Lab, schema: str) -> oracledb.Connection:
-    """As the copy's owner. Raises StepFailed."""
-    dsn, word = copy_address(lab, "management"), lab.secrets["copy_password"]
+    """Connect to the emergency database as the owner of a copy. Raises StepFailed."""
+    dsn, password = copy_address(lab, "management"), lab.secrets["copy_password"]
     try:
-        return oracledb.connect(user=schema, password=word, dsn=dsn, tcp_connect_timeout=3)
+        return oracledb.connect(user=schema, password=password, dsn=dsn, tcp_connect_timeout=3)
     except oracledb.Error as error:
         raise StepFailed(
             Text("The emergency server's copy cannot be read", "无法读取应急服务器的拷贝"), where=f"{dsn}: {error}"
         ) from None
 
 
-def _look(connection: oracledb.Connection) -> OpenedCopy:
+def _inspect(connection: oracledb.Connection) -> OpenedCopy:
     with connection.cursor() as cursor:
         cursor.execute(SEQUENCES)
         sequences = {str(name): (int(number), int(step)) for name, number, step in cursor}

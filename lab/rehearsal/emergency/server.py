@@ -1,4 +1,4 @@
-"""The emergency server as a rehearsal sees it: its commands, and what its nights left behind."""
+"""Control of the emergency server in a rehearsal: its commands, timers and nightly copies."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ UNITS = (UNIT, "emergency-watch.service")
 BEGINS, DUE = (
     2,
     12,
-)  # seconds from the start of the timers to the night's hour, and to that when its copy has to be ready
-# Both hours come soon: what the timers and the settings say of them is put aside for that.
+)  # seconds from the start of the timers until the nightly copy begins, and until it must be ready
+# Override the timers and the settings with these two short delays.
 SOON = f"""
 set -eu
 for one in {TIMER}:{BEGINS} {WATCH}:{DUE}; do
@@ -45,19 +45,22 @@ Values = dict[str, Any]
 
 
 class Story(Protocol):
-    """Where what happens is told (`RunRecord` is one). now: seconds; mark: an entry of the timeline."""
+    """A receiver of progress messages and timeline entries, such as `RunRecord`."""
 
     @property
-    def say(self) -> Say: ...
+    def say(self) -> Say:
+        """The function that prints progress."""
 
-    def now(self) -> float: ...
+    def now(self) -> float:
+        """Return the seconds since the run began."""
 
-    def mark(self, kind: str, time: float, *, name: str = "", until: float | None = None, **detail: Any) -> None: ...
+    def mark(self, kind: str, time: float, *, name: str = "", until: float | None = None, **detail: Any) -> None:
+        """Add an entry to the timeline."""
 
 
 @dataclass
 class EmergencyServer:
-    """One lab's emergency server. patience: seconds until a night must have ended. audit: compares its copies."""
+    """A replica's emergency server. `patience` is a nightly copy's time-out in seconds; `audit` compares the copies."""
 
     lab: Lab
     record: Story
@@ -66,48 +69,52 @@ class EmergencyServer:
 
     @property
     def name(self) -> str:
-        """Its host name."""
+        """The server's host name."""
         return self.lab.topology.group("emergency")[0].name
 
     @property
     def url(self) -> str:
-        """Where its application answers once it is open."""
+        """The URL of the emergency application, once it is activated."""
         return f"http://{self.lab.topology.host(self.name).addresses['lan']}"
 
-    def command(self, *words: str, allowed: tuple[int, ...] = (0,), timeout: float = 120.0, stdin: str = "") -> Values:
-        """What `lab-emergency` answers. Raises StepFailed with its line."""
-        done = self.lab.exec(self.name, ["lab-emergency", *words], timeout=timeout, check=False, stdin=stdin)
-        if done.status not in allowed:
-            said = (done.stderr.strip().splitlines() or [Text("exit status {}", "退出码 {}").format(done.status)])[-1]
-            raise StepFailed(Text("lab-emergency {} failed", "lab-emergency {} 执行失败").format(words[0]), where=said)
-        answer: Values = json.loads(done.stdout.splitlines()[-1])
+    def command(self, *args: str, allowed: tuple[int, ...] = (0,), timeout: float = 120.0, stdin: str = "") -> Values:
+        """Run `lab-emergency` and return its JSON output. Raises StepFailed if the exit status is not `allowed`."""
+        result = self.lab.exec(self.name, ["lab-emergency", *args], timeout=timeout, check=False, stdin=stdin)
+        if result.status not in allowed:
+            message = (
+                result.stderr.strip().splitlines() or [Text("exit status {}", "退出码 {}").format(result.status)]
+            )[-1]
+            raise StepFailed(
+                Text("lab-emergency {} failed", "lab-emergency {} 执行失败").format(args[0]), where=message
+            )
+        answer: Values = json.loads(result.stdout.splitlines()[-1])
         return answer
 
     def status(self) -> Values:
-        """Copies, alarm, opening."""
+        """Return the output of `lab-emergency status`: copies, alarm and activation."""
         return self.command("status", allowed=(0, 1))
 
     def note_copy(self) -> None:
-        """Put on the timeline what the copy in use holds."""
-        held = self.command("facts")
-        self.record.mark("copy", self.record.now(), name=f"{held['schema']} of {held['moment']}", **held)
+        """Record a summary of the current copy's contents on the timeline."""
+        facts = self.command("facts")
+        self.record.mark("copy", self.record.now(), name=f"{facts['schema']} of {facts['moment']}", **facts)
 
     def compare_stored(self) -> None:
-        """Compare the copies that can be opened with what they held after their nights."""
+        """Check that the stored copies have not changed since they were made."""
         status = self.status()
         for copy in (status["current"], *status["kept"]):
             if copy and self.audit:
                 self.audit.check_stored(copy["schema"])
 
     def note_missed_night(self, name: str) -> None:
-        """Put on the timeline what `lab-emergency status` says after a night that never was."""
+        """Record the server's problems and alarm on the timeline after a missed nightly copy."""
         status = self.status()
         detail = {key: status[key] for key in ("concerns", "alarm", "notice")}
         self.record.mark("missed-night", self.record.now(), name=name, **detail)
 
     @contextmanager
     def soon(self) -> Iterator[None]:
-        """The night's hour and that of its end come a few seconds after the timers are started, as they are at boot."""
+        """Make the copy timer and the watch timer fire a few seconds after their start, within the block."""
         self.lab.exec(self.name, ["bash", "-c", SOON])
         try:
             yield
@@ -115,11 +122,11 @@ class EmergencyServer:
             self.lab.exec(self.name, ["bash", "-c", AS_EVER])
 
     def let_the_hours_come(self, *, watched: bool) -> None:
-        """Start the timers that are enabled; watched: and the one that checks whether there is a copy."""
+        """Start the enabled timers and, with `watched`, the timer that checks for a missing copy."""
         self.lab.exec(self.name, ["systemctl", "start", "timers.target", *[WATCH] * watched])
 
     def await_alarm(self, stage: str) -> None:
-        """Until an alert says that a night ended there. Raises TimedOut."""
+        """Wait for an alarm that a nightly copy failed at this stage. Raises TimedOut."""
 
         def alarmed() -> bool:
             alarm = self.status()["alarm"]
@@ -128,7 +135,7 @@ class EmergencyServer:
         wait_until(alarmed, DUE + 60, Text(f"an alarm about the stage {stage}", f"{stage} 阶段的告警"), interval=1)
 
     def await_night(self, begun_before: str) -> None:
-        """Until a night has begun that is not the one that began then. Raises TimedOut."""
+        """Wait until a nightly copy begins after the one that began at `begun_before`. Raises TimedOut."""
         wait_until(
             lambda: self.began() != begun_before,
             BEGINS + 60,
@@ -137,15 +144,14 @@ class EmergencyServer:
         )
 
     def began(self) -> str:
-        """When the last night did, by its own account; empty before the first."""
+        """Return the start time of the last nightly copy; empty before the first."""
         try:
             return str(json.loads(self._read("progress.json"))["began"])
         except (LabError, ValueError):
             return ""
 
     def abandon(self) -> bool:
-        """Give up a day that a broken-off rehearsal left open: its application stopped, its opening forgotten. Its
-        business was a rehearsal's, and will not be merged. Whether there was one."""
+        """Discard an unmerged activation left by an interrupted rehearsal. Return whether there was one."""
         opening = self.status()["opening"]
         if opening is None or opening["merged"]:
             return False
@@ -162,34 +168,33 @@ class EmergencyServer:
         return True
 
     def start_programs(self) -> None:
-        """As soon as the system is open; until the application answers. Raises TimedOut."""
+        """Start the activated system's application and wait until it answers. Raises TimedOut."""
         self.lab.exec(self.name, ["systemctl", "start", *PROGRAMS], timeout=60)
         wait_until(
             self.answers, 60, Text("the emergency system's application to answer", "应急系统的应用应答"), interval=0.5
         )
 
     def answers(self) -> bool:
-        """Whether its application can commit."""
+        """Return whether the application's test transaction succeeds."""
         with suppress(httpx.HTTPError):
             return httpx.get(f"{self.url}/health", timeout=5, trust_env=False).is_success
         return False
 
     def stop_programs(self) -> None:
-        """So that nothing new is done here."""
+        """Stop the application, so that no new operations arrive."""
         self.lab.exec(self.name, ["systemctl", "stop", *PROGRAMS], timeout=60)
 
     def forget_failures(self) -> None:
-        """Of the nights of a rehearsal that was broken off."""
+        """Reset the failed state of the nightly units, which an interrupted rehearsal may leave."""
         self.lab.exec(self.name, ["systemctl", "reset-failed", *UNITS], check=False)
 
     def hold_nights(self) -> None:
-        """No night by the clock until `resume_nights`: one that began during a rehearsal would meet its fault. One
-        under way is waited for."""
+        """Stop the timers and wait for a running copy to end, so that no fault hits a scheduled copy."""
         self.lab.exec(self.name, ["systemctl", "stop", TIMER, WATCH])
         self._wait_until_ended()
 
     def resume_nights(self) -> None:
-        """By the clock again; one that was due in between is made up for now. A server that boots does so itself."""
+        """Start the nightly timer again, as a reboot also does. A missed copy runs at once."""
         self.lab.exec(self.name, ["systemctl", "start", TIMER], check=False)
 
     def before_night(self) -> Values:
@@ -199,22 +204,22 @@ class EmergencyServer:
         return self.status()
 
     def night(self, name: str) -> Values:
-        """Have the unit make a copy now, and put what came of it on the timeline; `failed` is empty for a good one."""
+        """Run the nightly copy's unit now; record and return its result, whose `failed` is empty on success."""
         before, begin = self.before_night(), self.record.now()
         self.record.say(Text("nightly copy: {}", "夜间拷贝：{}").format(name))
-        # In one call: to ask again and again costs a night on a small machine a good part of its time.
+        # One blocking call: on a small machine, polling would slow the copy down.
         self.lab.exec(self.name, ["systemctl", "start", UNIT], timeout=self.patience, check=False)
         return self.ended(name, before, begin)
 
     def night_straight(self, name: str) -> Values:
-        """The same by hand, exported straight onto this server."""
+        """Run a nightly copy that exports directly onto this server; record and return its result."""
         before, begin = self.before_night(), self.record.now()
         self.record.say(Text("nightly copy: {}", "夜间拷贝：{}").format(name))
         self.lab.exec(self.name, ["lab-emergency", "nightly", "--way", "straight"], timeout=self.patience, check=False)
         return self.ended(name, before, begin)
 
     def ended(self, name: str, before: Values, begin: float) -> Values:
-        """Wait for the night under way, and note it."""
+        """Wait for the running nightly copy to end; record and return its result."""
         self._wait_until_ended()
         until, after = self.record.now(), self.status()
         progress: Values = json.loads(self._read("progress.json"))
@@ -227,11 +232,11 @@ class EmergencyServer:
         return progress
 
     def _wait_until_ended(self) -> None:
-        def at_rest() -> bool:
-            done = self.lab.exec(self.name, ["systemctl", "is-active", UNIT], check=False)
-            return done.stdout.strip() not in ("activating", "active", "deactivating")
+        def inactive() -> bool:
+            result = self.lab.exec(self.name, ["systemctl", "is-active", UNIT], check=False)
+            return result.stdout.strip() not in ("activating", "active", "deactivating")
 
-        wait_until(at_rest, self.patience, Text("the nightly copy to finish", "夜间拷贝完成"), interval=0.3)
+        wait_until(inactive, self.patience, Text("the nightly copy to finish", "夜间拷贝完成"), interval=0.3)
 
     def _read(self, name: str) -> str:
         return self.lab.exec(self.name, ["cat", f"{COPIES}/{name}"]).stdout

@@ -21,8 +21,7 @@ from lab.results.verdict import Outcome, Verdict
 
 @dataclass(frozen=True)
 class Coverage:
-    """One clause's state. performed_by: rehearsals or runs that perform it. checked_by: checkers (that passed, for
-    runs)."""
+    """The rehearsals or runs that perform one clause, and its checkers (for runs, those that passed)."""
 
     clause: Clause
     performed_by: tuple[str, ...]
@@ -30,30 +29,29 @@ class Coverage:
 
     @property
     def covered(self) -> bool:
-        """Performed and checked; one without the other shows nothing."""
+        """Whether the clause is both performed and checked."""
         return bool(self.performed_by and self.checked_by)
 
 
 def defined_coverage(catalogue: Catalogue, rehearsals: Sequence[Scenario]) -> list[Coverage]:
-    """Coverage by what the tests claim, and the checkers that exist. A step needs its play, too."""
+    """Compute coverage from the tests' claims and the existing checkers. A step also needs a play."""
     coverage = []
     for clause in catalogue.clauses.values():
         procedure = catalogue.procedures[clause.procedure]
         possible = clause.kind is not Kind.STEP or clause.id in procedure.played
-        performed = tuple(one.label for one in rehearsals if possible and clause.id in one.clauses)
+        performed = tuple(rehearsal.label for rehearsal in rehearsals if possible and clause.id in rehearsal.clauses)
         coverage.append(Coverage(clause, performed, _checkers(procedure, clause.id)))
     return coverage
 
 
 def _checkers(procedure: Procedure, clause: str) -> tuple[str, ...]:
-    """Those that check the clause; with your hospital's plan, without what only the sample's application has."""
-    known = (name for name in procedure.checks.get(clause, ()) if name in CHECKERS)
-    return tuple(name for name in known if not (procedure.own and CHECKERS[name].sample))
+    """Return a clause's checkers; for a site's own plan, omit those that need the sample application."""
+    existing = (name for name in procedure.checks.get(clause, ()) if name in CHECKERS)
+    return tuple(name for name in existing if not (procedure.own and CHECKERS[name].sample))
 
 
 def proved_coverage(catalogue: Catalogue, runs: Iterable[StoredRun]) -> list[Coverage]:
-    """Coverage by what stored runs of this very plan show: performed in a finished run whose own checkers of the
-    clause all passed."""
+    """Compute coverage from finished runs of this plan version in which all of a clause's checkers passed."""
     proofs: dict[str, list[tuple[str, tuple[str, ...]]]] = {}
     for run in runs:
         if run.state != FINISHED or run.verdict is None or run.run.get("plan_hash") != catalogue.hash:
@@ -75,7 +73,7 @@ def _proved(catalogue: Catalogue, run: StoredRun, verdict: Verdict) -> Iterable[
         return
     evidence = load_evidence(run.path)
     performed = [mark.clause for mark in evidence.marks("step") if mark.detail.get("status") == "ok"]
-    performed += [one for one in run.run["clauses"] if catalogue.clause(one).kind is not Kind.STEP]
+    performed += [clause_id for clause_id in run.run["clauses"] if catalogue.clause(clause_id).kind is not Kind.STEP]
     unproved = objections(catalogue, read_site(chosen_site()), evidence)
     for clause in (clause for clause in performed if clause not in unproved):
         checkers = _checkers(catalogue.procedures[catalogue.clause(clause).procedure], clause)
@@ -85,12 +83,13 @@ def _proved(catalogue: Catalogue, run: StoredRun, verdict: Verdict) -> Iterable[
 
 
 def coverage_lines(coverage: Sequence[Coverage], language: Language) -> list[str]:
-    """A line for each clause that is not covered, saying what it lacks, and the count, in which no clause is that is
-    struck out."""
+    """Format a line for each clause, and a total that omits the clauses removed from the plan."""
     plan = [item for item in coverage if not item.clause.struck]
-    done = sum(item.covered for item in plan)
+    covered = sum(item.covered for item in plan)
     lines = [
-        Text("open     {:26} {:28} {}", "未覆盖   {:26} {}  {}").format(item.clause.id, _lack(item), item.clause.text)
+        Text("open     {:26} {:28} {}", "未覆盖   {:26} {}  {}").format(
+            item.clause.id, _missing_parts(item), item.clause.text
+        )
         for item in plan
         if not item.covered
     ]
@@ -106,12 +105,12 @@ def coverage_lines(coverage: Sequence[Coverage], language: Language) -> list[str
     ]
     lines += [
         Text("{} of {} clauses performed and checked ({} %)", "{1} 项条款中 {0} 项已执行并检查（{2}%）").format(
-            done, len(plan), 100 * done // max(len(plan), 1)
+            covered, len(plan), 100 * covered // max(len(plan), 1)
         )
     ]
     return [local(line, language) for line in lines]
 
 
-def _lack(item: Coverage) -> str:
+def _missing_parts(item: Coverage) -> str:
     parts = {Text("not performed", "未执行"): item.performed_by, Text("not checked", "未检查"): item.checked_by}
     return Text(" and ", "、").join(name for name, have in parts.items() if not have)

@@ -1,4 +1,4 @@
-"""A pytest session's rehearsals as one continuous day: replica and desks go on from one test to the next."""
+"""A pytest session's rehearsals as one suite, which shares the replica and the clients between tests."""
 
 from __future__ import annotations
 
@@ -25,14 +25,20 @@ from lab.results.verdict import Outcome
 
 
 class MaybeTooSlow(pytest.fail.Exception):  # type: ignore[misc,name-defined]
-    """A verdict that a slow machine or the rehearsal before can explain: the only kind that is repeated."""
+    """A failure that a slow machine or the previous rehearsal can explain: the only kind that is retried."""
 
 
 @dataclass(eq=False)
 class Day:
-    """choose: each rehearsal as it is to be performed, or None to leave it out. keep: the replica stays up afterwards.
-    planned: what this session is to perform, in order. runs: pytest's id -> its attempts, of which the last one counts.
-    error: what ended the session."""
+    """The pytest plugin that runs a session's rehearsals on one replica.
+
+    Attributes:
+        choose: Returns a rehearsal as it should run, or None to deselect it.
+        keep: Whether the replica stays up afterwards.
+        planned: The rehearsals to run, in order.
+        runs: pytest's node id -> its attempts, of which the last one counts.
+        error: The error that ended the session.
+    """
 
     lab: Lab
     say: Say = print
@@ -42,9 +48,9 @@ class Day:
     planned: list[Rehearsal] = field(default_factory=list)
     runs: dict[str, list[Rehearsed]] = field(default_factory=dict)
     error: LabError | None = None
-    _hours: WorkloadSession | None = None
+    _workload: WorkloadSession | None = None
     _closing: ExitStack = field(default_factory=ExitStack)
-    _spoiled: bool = False
+    _needs_reset: bool = False
     __name__ = "lab-day"
 
     def read(self, items: list[pytest.Function]) -> None:
@@ -58,39 +64,42 @@ class Day:
                         Text("A rehearsal needs the hospital", "演练需要用到 hospital"),
                         todo=Text("Add the argument `hospital`", "请加上参数 `hospital`"),
                     )
-                one = rehearsal_of(item, plan, site)
+                rehearsal = rehearsal_of(item, plan, site)
             except BadInput as error:
                 raise BadInput(error.what, where=item.nodeid, todo=error.todo) from None
-            self.rehearsals[item] = replace(one, trigger=item.nodeid) if one.name in names else one
-            names.add(one.name)
-            item.extra_keyword_matches.add(one.name)
-            if one.daily:
+            self.rehearsals[item] = replace(rehearsal, trigger=item.nodeid) if rehearsal.name in names else rehearsal
+            names.add(rehearsal.name)
+            item.extra_keyword_matches.add(rehearsal.name)
+            if rehearsal.daily:
                 item.add_marker("daily")
 
     def arrange(self, config: pytest.Config, items: list[pytest.Item]) -> None:
-        """Leave out what is not chosen or what the hospital cannot have, and put the rest in the plan's order."""
+        """Deselect the rehearsals that are not chosen or do not apply to the site; sort the rest in plan order."""
         fitting = (item for item in items if item in self.rehearsals and self.rehearsals[item].fits)
-        chosen = {item: one for item in fitting if (one := self.choose(self.rehearsals[item]))}
+        chosen = {item: rehearsal for item in fitting if (rehearsal := self.choose(self.rehearsals[item]))}
         config.hook.pytest_deselected(items=[item for item in items if item in self.rehearsals and item not in chosen])
-        order = [*read_catalogue().procedures, *(one.procedure for one in chosen.values())]
-        day = sorted(chosen, key=lambda item: order.index(chosen[item].procedure))
-        items[:] = [*(item for item in items if item not in self.rehearsals), *day]
-        for item in day:
-            self.rehearsals[item] = replace(chosen[item], wanted=tuple(chosen[one].name for one in day))
-            item.add_marker(pytest.mark.flaky(reruns=int(len(day) > 1), only_rerun=MaybeTooSlow.__name__), append=False)
+        order = [*read_catalogue().procedures, *(rehearsal.procedure for rehearsal in chosen.values())]
+        ordered = sorted(chosen, key=lambda item: order.index(chosen[item].procedure))
+        items[:] = [*(item for item in items if item not in self.rehearsals), *ordered]
+        for item in ordered:
+            self.rehearsals[item] = replace(chosen[item], wanted=tuple(chosen[test].name for test in ordered))
+            item.add_marker(
+                pytest.mark.flaky(reruns=int(len(ordered) > 1), only_rerun=MaybeTooSlow.__name__), append=False
+            )
             if config.pluginmanager.has_plugin("timeout"):  # every wait of a rehearsal has its own deadline
                 item.add_marker(pytest.mark.timeout(0))
 
     def pytest_collection_finish(self, session: pytest.Session) -> None:
+        """Store the final list of rehearsals to run."""
         self.planned = [self.rehearsals[item] for item in session.items if item in self.rehearsals]
 
     def hospital(self, item: pytest.Item) -> Hospital:
-        """The replica: started for the first rehearsal, and reset after one that did not pass."""
+        """Return the replica; start it for the first rehearsal, and reset it after one that did not pass."""
         try:
-            if self._hours is None:
+            if self._workload is None:
                 self._open()
-            elif self._spoiled:
-                self._hours.close()
+            elif self._needs_reset:
+                self._workload.close()
                 self.say(
                     Text(
                         "resetting the replica, since the last rehearsal did not pass", "上一项演练未通过，正在重置副本"
@@ -100,7 +109,7 @@ class Day:
         except LabError as error:
             self.error = error
             pytest.exit(error.line(), error.exit_status)
-        rehearsal, self._spoiled = self.rehearsals[item], False
+        rehearsal, self._needs_reset = self.rehearsals[item], False
         self.say(
             Text("rehearsal {} of {}: {}", "演练 {}/{}：{}").format(
                 self.planned.index(rehearsal) + 1, len(self.planned), rehearsal.name
@@ -113,28 +122,29 @@ class Day:
         if not self.keep:
             self._closing.callback(self.lab.down)
         self.lab.up(self.say, new_data=True)
-        self._hours = self._closing.enter_context(closing(WorkloadSession(all_day=len(self.planned) > 1)))
+        self._workload = self._closing.enter_context(closing(WorkloadSession(all_day=len(self.planned) > 1)))
 
     def perform(self, item: pytest.Function, story: Story) -> None:
-        """Perform and judge one test; raises what makes it red."""
+        """Run and check one test, and raise its failure unless the verdict is pass."""
         __tracebackhide__ = True
-        self._spoiled, hospital = True, cast(Hospital, item.funcargs["hospital"])
-        done = rehearse_in(hospital, self.rehearsals[item], story, self.say, self._hours)
-        attempts, verdict = self.runs.setdefault(item.nodeid, []), done.verdict
-        facts = {"verdict": verdict.verdict, "engine": verdict.engine, **verdict.figures, "report": done.report}
+        self._needs_reset, hospital = True, cast(Hospital, item.funcargs["hospital"])
+        result = rehearse_in(hospital, self.rehearsals[item], story, self.say, self._workload)
+        attempts, verdict = self.runs.setdefault(item.nodeid, []), result.verdict
+        facts = {"verdict": verdict.verdict, "engine": verdict.engine, **verdict.figures, "report": result.report}
         facts |= {"first_attempt": attempts[0].report} if attempts else {}
         item.user_properties[:] = {**dict(item.user_properties), **{k: str(v) for k, v in facts.items()}}.items()
-        attempts.append(done)
-        self._spoiled = verdict.verdict is not Outcome.PASS
-        if not self._spoiled:
+        attempts.append(result)
+        self._needs_reset = verdict.verdict is not Outcome.PASS
+        if not self._needs_reset:
             return
-        text = "\n".join([f"verdict on {verdict.engine}: {verdict.verdict}", *reasons(verdict), str(done.report)])
-        if done.error and not isinstance(done.error, LabError):
+        text = "\n".join([f"verdict on {verdict.engine}: {verdict.verdict}", *reasons(verdict), str(result.report)])
+        if result.error and not isinstance(result.error, LabError):
             item.add_report_section("call", "verdict", text)
-            raise done.error
+            raise result.error
         __tracebackhide__ = False  # or pytest would remark that every frame is hidden
-        again = time_may_explain(verdict) and not isinstance(done.error, BadInput)
-        raise (MaybeTooSlow if again else pytest.fail.Exception)(text, pytrace=False)
+        retry = time_may_explain(verdict) and not isinstance(result.error, BadInput)
+        raise (MaybeTooSlow if retry else pytest.fail.Exception)(text, pytrace=False)
 
     def pytest_unconfigure(self) -> None:
+        """Stop the clients, remove the replica unless it is kept, and release its lock."""
         self._closing.close()

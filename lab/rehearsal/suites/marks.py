@@ -1,4 +1,4 @@
-"""What a test says about itself: `@rehearses`, and the scenario that follows from it."""
+"""The `@rehearses` mark, and the scenario that is built from it."""
 
 from __future__ import annotations
 
@@ -26,27 +26,32 @@ LETTERS = re.compile(r"(.+-)([A-Z])\.\.([A-Z])")
 
 
 def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
-    """Make a test a rehearsal. Marks of a file, a function and a case add up; the closest one's options win.
+    """Mark a test as a rehearsal. Marks of a file, a function and a case add up; the closest one's options win.
 
-    clauses: ids from `lab plan list`, ranges of steps (`3.1-one-A..H`), or whole procedures; none for something that
-    the plan does not know. Options:
-    within: the longest outage in seconds, short for `rto_s`; any other field of `lab.plan.limits.Limits` by its name. A
-    test may tighten the plan's limits; one that loosens them proves no clause.
-    daily: whether it is part of the standard day, as a site's own are by default; "fallback": only for a hospital that
-    cannot have the worst day. label: its short name in tables, by default its `fault` and `target`, or the test's name.
-    needs: what a hospital must have for it, from `lab.replica.site.site.FEATURES`. recovers: the service comes back
-    before the lettered steps, so that comparisons can leave them out. purpose: see `lab.results.checkers.checker`."""
+    Args:
+        clauses: Ids from `lab plan list`, ranges of steps (`3.1-one-A..H`) or procedures; none if the plan has none.
+        options: Those below, or any field of `lab.plan.limits.Limits`. A test that loosens a limit proves no clause.
+
+    Keyword Args:
+        within: The longest allowed outage in seconds; short for `rto_s`.
+        daily: Whether it is in the default suite, as a site's own tests are by default. "fallback": only for a site
+            that cannot run the full escalation.
+        label: The short name in tables; by default `fault` and `target`, or the test's name.
+        needs: The required site features, from `lab.replica.site.site.FEATURES`.
+        recovers: Whether the service comes back before the runbook, so that comparisons can skip it.
+        purpose: See `lab.results.checkers.checker`.
+    """
     return pytest.mark.rehearses(*clauses, **options)
 
 
 def case(fault: str, target: str, *clauses: str, **options: Any) -> Any:
-    """One row for `@pytest.mark.parametrize("fault, target", …)`, with what `rehearses` says of this row alone."""
+    """Return a row for `@pytest.mark.parametrize("fault, target", …)` with its own `rehearses` mark."""
     return pytest.param(fault, target, marks=rehearses(*clauses, **options))
 
 
 @dataclass(frozen=True, kw_only=True)
 class Rehearsal(Scenario):
-    """A scenario with the test that tells its story. test: pytest's id. fits: whether the hospital can have it."""
+    """A scenario with its test function. `test` is pytest's node id; `fits` is whether it applies to the site."""
 
     test: str
     function: Callable[..., object]
@@ -57,28 +62,30 @@ class Rehearsal(Scenario):
 
     def story(self, hospital: Hospital) -> None:
         """Call the test outside pytest, for comparisons and benches. Raises BadInput if it has fixtures of its own."""
-        given = {"hospital": hospital, **self.parameters}
+        arguments = {"hospital": hospital, **self.parameters}
         servers = {"active": "active", "passive": "passive", "server": self.target}
-        wanted = inspect.signature(self.function).parameters
-        if others := wanted.keys() - given.keys() - servers.keys():
+        parameters = inspect.signature(self.function).parameters
+        if fixtures := parameters.keys() - arguments.keys() - servers.keys():
             raise BadInput(
-                Text("Only pytest can supply {}", "只有 pytest 能提供 {}").format(", ".join(sorted(others))),
+                Text("Only pytest can supply {}", "只有 pytest 能提供 {}").format(", ".join(sorted(fixtures))),
                 where=self.test,
             )
-        self.function(**{name: given[name] if name in given else hospital.server(servers[name]) for name in wanted})
+        self.function(
+            **{name: arguments[name] if name in arguments else hospital.server(servers[name]) for name in parameters}
+        )
 
     def matches(self, procedures: Sequence[str] = (), trigger: str | None = None, target: str | None = None) -> bool:
-        """Whether it is one of those asked for; what is left out does not matter."""
-        mine = not procedures or self.procedure in procedures
-        return mine and trigger in (None, self.trigger) and target in (None, self.target)
+        """Return whether the rehearsal matches all the filters that are given."""
+        procedure_matches = not procedures or self.procedure in procedures
+        return procedure_matches and trigger in (None, self.trigger) and target in (None, self.target)
 
     def without_steps(self) -> Self:
-        """The same up to the lettered steps, where the service comes back without them."""
+        """Return a copy that skips the runbook, if the service recovers without it."""
         return replace(self, brief=self.recovers)
 
 
 def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsal:
-    """What a collected test rehearses in this hospital. Raises BadInput for an unknown clause, fault or option."""
+    """Build the rehearsal of a collected test for a site. Raises BadInput for an unknown clause, fault or option."""
     marks = sorted(reversed([*item.iter_markers("rehearses")]), key=lambda mark: mark in _case_marks(item))
     options = {"rto_s" if name == "within" else name: value for mark in marks for name, value in mark.kwargs.items()}
     if unknown := options.keys() - {*OPTIONS, *Limits().as_dict().keys() - {"servers"}}:  # no group is left out
@@ -88,9 +95,9 @@ def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsa
                 ", ".join(OPTIONS)
             ),
         )
-    named = [plan.clause(one) for mark in marks for text in mark.args for one in _ids(text, plan)]
+    claimed = [plan.clause(clause) for mark in marks for text in mark.args for clause in _clause_ids(text, plan)]
     by_file = {f"test_{re.sub('[.-]', '_', name)}": name for name in plan.procedures}.get(item.path.stem)
-    name = by_file or (named[0].procedure if named else item.path.stem.removeprefix("test_").replace("_", "-"))
+    name = by_file or (claimed[0].procedure if claimed else item.path.stem.removeprefix("test_").replace("_", "-"))
     parameters = item.callspec.params if hasattr(item, "callspec") else {}
     trigger, target = _label(item, parameters, options.pop("label", ""))
     needs = set(options.pop("needs", "").split())
@@ -104,7 +111,7 @@ def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsa
         plan.procedures.get(name),
         "fault" not in parameters or site.can_have(str(parameters["fault"])),
     )
-    clauses = tuple(one.id for one in plan.clauses.values() if one in named and not one.struck)
+    clauses = tuple(clause.id for clause in plan.clauses.values() if clause in claimed and not clause.struck)
     return Rehearsal(
         name,
         trigger,
@@ -126,24 +133,26 @@ def _case_marks(item: pytest.Function) -> list[pytest.Mark]:
     return item.callspec.marks if hasattr(item, "callspec") else []
 
 
-def _ids(text: str, plan: Catalogue) -> Iterator[str]:
+def _clause_ids(text: str, plan: Catalogue) -> Iterator[str]:
     if text in plan.procedures:
         yield from (clause.id for clause in plan.procedures[text].clauses)
     elif match := LETTERS.fullmatch(text):
         first, last = plan.clause(match[1] + match[2]), plan.clause(match[1] + match[3])
         clauses = plan.procedures[first.procedure].clauses
-        yield from (one.id for one in clauses if one.kind is Kind.STEP and first.letter <= one.letter <= last.letter)
+        yield from (
+            step.id for step in clauses if step.kind is Kind.STEP and first.letter <= step.letter <= last.letter
+        )
     else:
         yield text
 
 
 def _label(item: pytest.Function, parameters: Mapping[str, Any], given: str) -> tuple[str, str]:
-    """Trigger and target."""
+    """Return a test's (trigger, target) for tables, from its label, its parameters or its name."""
     if not given and parameters.keys() == {"fault", "target"}:
         return parameters["fault"], parameters["target"]
     if given and not parameters and ", " in given:
         trigger, _, target = given.rpartition(", ")
         return trigger, target
-    words = given or item.originalname.removeprefix("test_").replace("_", " ")
+    label = given or item.originalname.removeprefix("test_").replace("_", " ")
     others = parameters.keys() - {"fault" if given else "", "target"}
-    return (f"{words} [{item.callspec.id}]" if others else words), str(parameters.get("target", ""))
+    return (f"{label} [{item.callspec.id}]" if others else label), str(parameters.get("target", ""))

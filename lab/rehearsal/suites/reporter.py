@@ -24,7 +24,7 @@ USUAL_SECONDS = 30.0  # of a rehearsal that was never measured
 
 
 class Reporter:
-    """A pytest plugin; it also adds the time left to the day's progress lines. quiet: print no table."""
+    """A pytest plugin that prints the table, unless `quiet`, and adds the remaining time to progress lines."""
 
     def __init__(self, day: Day, *, quiet: bool) -> None:
         self._day, self._quiet, self._streams = day, quiet, (sys.stdout, sys.stderr)
@@ -35,24 +35,25 @@ class Reporter:
 
     @property
     def done(self) -> list[Rehearsed]:
-        """The run that counts of each rehearsal so far."""
+        """The last attempt of each rehearsal so far."""
         return [attempts[-1] for attempts in self._day.runs.values()]
 
     @property
     def outcome(self) -> Outcome:
-        """Of the whole day; no pass unless everything that was planned has passed."""
-        whole = len(self.done) == len(self._day.planned) and not self._errors
-        return worst([*(one.verdict.verdict for one in self.done), Outcome.PASS if whole else Outcome.UNKNOWN])
+        """The suite's outcome; pass only if every planned rehearsal has passed."""
+        complete = len(self.done) == len(self._day.planned) and not self._errors
+        return worst([*(run.verdict.verdict for run in self.done), Outcome.PASS if complete else Outcome.UNKNOWN])
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        """Print a finished rehearsal's row, or remember an error outside the test body."""
         attempts = self._day.runs.get(report.nodeid)
         if report.when != "call" or not attempts:
             if not report.passed:
                 lines = report.longreprtext.splitlines()
-                why = next((line[1:].strip() for line in lines if line.startswith("E ")), "".join(lines[-1:]))
+                reason = next((line[1:].strip() for line in lines if line.startswith("E ")), "".join(lines[-1:]))
                 self._errors.append(
                     Text("{}: {} in its {}: {}", "{0}：{2} 阶段{1}：{3}").format(
-                        report.nodeid, term(report.outcome), report.when, why
+                        report.nodeid, term(report.outcome), report.when, reason
                     )
                 )
         elif not self._quiet:
@@ -62,40 +63,44 @@ class Reporter:
                 else ""
             )
             with self._terminal():
-                self._table = self._table or GrowingTable([(one.procedure, one.label) for one in self._day.planned])
+                self._table = self._table or GrowingTable(
+                    [(rehearsal.procedure, rehearsal.label) for rehearsal in self._day.planned]
+                )
                 self._table.add(
                     attempts[-1].verdict,
                     Text("will be repeated", "将重做") if str(report.outcome) == "rerun" else first,
                 )
 
     def summary(self) -> Iterator[str]:
-        """The closing lines, also of a day that was interrupted."""
-        done, seconds = self.done, time.monotonic() - self._begin
-        red = [one for one in done if one.verdict.verdict is not Outcome.PASS]
+        """Yield the summary lines, also for an interrupted suite."""
+        results, seconds = self.done, time.monotonic() - self._begin
+        failed = [run for run in results if run.verdict.verdict is not Outcome.PASS]
         missing = (
-            Text(", {} not rehearsed", "，{} 项未演练").format(left)
-            if (left := len(self._day.planned) - len(done))
+            Text(", {} not rehearsed", "，{} 项未演练").format(remaining)
+            if (remaining := len(self._day.planned) - len(results))
             else ""
         )
-        yield from footnotes(one.verdict.figures for one in done)
+        yield from footnotes(run.verdict.figures for run in results)
         yield from self._errors
         yield Text(
             "{} of {} passed{}, in {:.0f} min {:.0f} s", "{1} 项中 {0} 项通过{2}，用时 {3:.0f} 分 {4:.0f} 秒"
-        ).format(len(done) - len(red), len(done), missing, seconds // 60, seconds % 60)
-        yield from (Text("report: {}", "报告：{}").format(one.report) for one in (done if len(done) == 1 else red))
-        if len(done) > 1:
+        ).format(len(results) - len(failed), len(results), missing, seconds // 60, seconds % 60)
+        yield from (
+            Text("report: {}", "报告：{}").format(run.report) for run in (results if len(results) == 1 else failed)
+        )
+        if len(results) > 1:
             yield Text(
                 "reports: {}/PROCEDURE/TIME/report.html; `lab report --list` lists them",
                 "报告：{}/流程/时间/report.html；可用 `lab report --list` 列出",
             ).format(runs_root())
-        if done:
-            seal = inspect(done[-1].path)
+        if results:
+            seal = inspect(results[-1].path)
             yield from (seal.line(), LIMITS_OF_A_SEAL) if seal.signer else (seal.line(),)
 
     def _progress(self, text: str) -> None:
-        usual = {one.test: self._durations.get(one.test, USUAL_SECONDS) for one in self._day.planned}
+        usual = {item.test: self._durations.get(item.test, USUAL_SECONDS) for item in self._day.planned}
         so_far = sum(usual[test] for test in self._day.runs)
-        slowness = sum(one.verdict.figures["lasted_s"] for one in self.done) / so_far if so_far else 0.0
+        slowness = sum(run.verdict.figures["lasted_s"] for run in self.done) / so_far if so_far else 0.0
         minutes = (sum(usual.values()) - so_far) * slowness / 60
         with self._terminal():
             self._say(
@@ -106,6 +111,6 @@ class Reporter:
 
     @contextmanager
     def _terminal(self) -> Iterator[None]:
-        """While pytest runs, what is printed goes to its log."""
+        """Print to the real terminal within the block, instead of pytest's captured output."""
         with redirect_stdout(self._streams[0]), redirect_stderr(self._streams[1]):
             yield

@@ -24,8 +24,8 @@ DURATIONS = SUITES / "durations.json"  # pytest-split's: `pytest --store-duratio
 OWN = "rehearsals"  # in a site's folder
 
 
-class _Strict:
-    """Stops at a file that cannot be imported, and at a test that is no rehearsal."""
+class _StrictCollection:
+    """A pytest plugin that rejects files that cannot be imported and tests that are not rehearsals."""
 
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         if report.failed:
@@ -48,24 +48,29 @@ class _Strict:
             )
 
     def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
-        """By itself, --lf chooses everything if only other tests of the project have failed."""
+        """Limit --lf to failed rehearsals; pytest would select all of them if only other tests have failed."""
         if config.getoption("lf", False):
             items[:] = [item for item in items if item.nodeid in config.cache.get("cache/lastfailed", {})]
 
 
 def run_pytest(day: Day, *options: str, plugins: Sequence[object] = ()) -> str:
-    """Run the project's suites and those of the lab's site; returns what pytest printed. The results are in `day`.
-    Raises BadInput for a mistake in a suite or an option, LabError if the replica does not come up."""
-    own = Path(day.lab.settings.site or os.devnull) / OWN
-    words = ["-c", os.devnull, f"--rootdir={PROJECT}", f"--confcutdir={SUITES}", "--disable-plugin-autoload", "-s"]
-    words += [*(f"-p{name}" for name in PLUGINS), *(f"-pno:{name}" for name in UNUSED)]
-    words += [f"--durations-path={DURATIONS}", "--color=no", *options]
-    said, errors, path = io.StringIO(), io.StringIO(), list(sys.path)
-    with redirect_stdout(said), redirect_stderr(errors):
-        status = pytest.main([*words, str(SUITES), *[str(own)] * own.is_dir()], [day, _Strict(), *plugins])
+    """Run the project's and the site's rehearsals, and return pytest's output.
+
+    The results are in `day`. Raises BadInput for a mistake in a suite or an option, LabError if the replica does not
+    come up.
+    """
+    site_tests = Path(day.lab.settings.site or os.devnull) / OWN
+    arguments = ["-c", os.devnull, f"--rootdir={PROJECT}", f"--confcutdir={SUITES}", "--disable-plugin-autoload", "-s"]
+    arguments += [*(f"-p{name}" for name in PLUGINS), *(f"-pno:{name}" for name in UNUSED)]
+    arguments += [f"--durations-path={DURATIONS}", "--color=no", *options]
+    output, errors, path = io.StringIO(), io.StringIO(), list(sys.path)
+    with redirect_stdout(output), redirect_stderr(errors):
+        status = pytest.main(
+            [*arguments, str(SUITES), *[str(site_tests)] * site_tests.is_dir()], [day, _StrictCollection(), *plugins]
+        )
     sys.path[:] = path
     for name, module in list(sys.modules.items()):  # another site may have files of the same names
-        if str(vars(module).get("__file__")).startswith(f"{own}/"):
+        if str(vars(module).get("__file__")).startswith(f"{site_tests}/"):
             del sys.modules[name]
     if day.error:
         raise day.error
@@ -74,23 +79,22 @@ def run_pytest(day: Day, *options: str, plugins: Sequence[object] = ()) -> str:
     if status == pytest.ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
     if status == pytest.ExitCode.INTERNAL_ERROR:
-        raise RuntimeError(said.getvalue() + errors.getvalue())
-    return said.getvalue() + errors.getvalue()
+        raise RuntimeError(output.getvalue() + errors.getvalue())
+    return output.getvalue() + errors.getvalue()
 
 
 def rehearsals(site: Path | None = None) -> list[Rehearsal]:
-    """All that a hospital can have, in the plan's order. site: its folder, by default the chosen one. Raises
-    BadInput."""
-    day = Day(Lab(LabSettings(site=str(site or chosen_site() or ""))))
-    run_pytest(day, "--collect-only", "-qq", "-pno:cacheprovider")
-    return day.planned
+    """Collect the rehearsals that apply to a site (by default, the chosen one), in plan order. Raises BadInput."""
+    suite = Day(Lab(LabSettings(site=str(site or chosen_site() or ""))))
+    run_pytest(suite, "--collect-only", "-qq", "-pno:cacheprovider")
+    return suite.planned
 
 
 def rehearsal(procedure: str, trigger: str | None = None, target: str | None = None) -> Rehearsal:
-    """The procedure's first rehearsal with this label. Raises BadInput."""
-    for one in rehearsals():
-        if one.matches([procedure], trigger, target):
-            return one
+    """Return the procedure's first rehearsal with this label. Raises BadInput."""
+    for candidate in rehearsals():
+        if candidate.matches([procedure], trigger, target):
+            return candidate
     raise BadInput(
         Text("No rehearsal matches", "没有符合条件的演练"),
         where=procedure,
