@@ -1,10 +1,8 @@
-"""The client-side ledger: what every desk asked for and which answer it got, in order.
+"""The client-side ledger: every request and its answer, in order.
 
-There is one record per line in `history.jsonl`. Times are monotonic seconds since the start of the run, from the one
-clock of the lab process, so that records, faults and steps can be compared directly. Each writer's last line is
-`{"end": N}`, the number of its records, which reveals a truncated ledger.
-
-Each record ends with `"chain": "WRITER:HASH"`, a hash of itself and of the same writer's link before it.
+`history.jsonl` has one record per line. Times are seconds since the start of the run, on the same monotonic clock as
+faults and steps. Each writer's last line is `{"end": N}`, its record count, which reveals truncation. Each record ends
+with `"chain": "WRITER:HASH"`, a hash of the record and of the same writer's previous link.
 """
 
 from __future__ import annotations
@@ -38,7 +36,7 @@ LINK = re.compile(r'"((\w+):\w+)"}')
 
 
 class Phase(StrEnum):
-    """invoke: sent. ok: acknowledged. fail: certainly not done. info: the client never learned the outcome."""
+    """The state of an attempt: sent (invoke), acknowledged (ok), certainly not done (fail), or unknown (info)."""
 
     INVOKE = "invoke"
     OK = "ok"
@@ -68,15 +66,14 @@ class Record:
 
 
 class HistoryWriter:
-    """Appends records to a file and flushes each at once: every record in the file was really seen, whatever kills the
-    run."""
+    """A ledger writer that flushes each record at once, so that a killed run keeps its records."""
 
     def __init__(self, path: Path) -> None:
         self._file: TextIO = path.open("a", encoding="utf-8", buffering=1)
         self._written, self._link, self._lock = 0, secrets.token_hex(3), threading.Lock()
 
     def append(self, record: Record) -> None:
-        """Write one record; an answer that comes after the end is left out, and so unknown."""
+        """Write one record. After `close` it is dropped, so its outcome stays unknown."""
         body = json.dumps(vars(record), ensure_ascii=False, separators=(",", ":"))[:-1]
         with self._lock:
             if not self._file.closed:
@@ -85,7 +82,7 @@ class HistoryWriter:
                 self._written += 1
 
     def close(self, written: int | None = None) -> None:
-        """Write the end and close the file; a second call does nothing. written: for a copy, its original's count."""
+        """Write the end marker and close the file, once. `written` overrides the record count, for a copy."""
         with self._lock:
             if not self._file.closed:
                 self._file.write(json.dumps({END: self._written if written is None else written}) + "\n")
@@ -93,14 +90,13 @@ class HistoryWriter:
 
 
 def broken_link(ledger: bytes) -> int | None:
-    """The number of the first line that does not follow from its writer's line before. None where all do.
-    A half-written last line (a killed run) is left out."""
+    """Return the number of the first line that breaks the hash chain, or None. A partial last line is ignored."""
     links: dict[str, str] = {}
     lines = ledger.decode(errors="replace").split("\n")[:-1]
     for number, line in enumerate(lines, 1):
         body, _, rest = line.rpartition(f',"{CHAIN}":')
-        if (found := LINK.fullmatch(rest)) and found[1] == _next_link(links.get(found[2], found[2]), body):
-            links[found[2]] = found[1]
+        if (match := LINK.fullmatch(rest)) and match[1] == _next_link(links.get(match[2], match[2]), body):
+            links[match[2]] = match[1]
         elif not line.startswith(f'{{"{END}"'):
             return number
     return None
@@ -111,7 +107,7 @@ def _next_link(link: str, body: str) -> str:
 
 
 class GrowingHistory:
-    """A ledger that is still written to, of which each line is parsed once. Several threads may ask."""
+    """A thread-safe, incremental reader of a ledger that is still being written."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -123,14 +119,14 @@ class GrowingHistory:
         with self._lock, suppress(FileNotFoundError), self.path.open("rb") as file:
             file.seek(self._read)
             text = file.read()
-            whole = text[: text.rfind(b"\n") + 1]
-            self._records += business(_parse(_split(whole), self.path))  # all of them or none
-            self._read += len(whole)
+            complete = text[: text.rfind(b"\n") + 1]
+            self._records += business(_parse(_split(complete), self.path))  # all of them or none
+            self._read += len(complete)
         return self._records
 
 
 def business(records: Iterable[Record]) -> list[Record]:
-    """Return the records without the probe's and the lookups'."""
+    """Return the records without probes and lookups."""
     return [record for record in records if record.operation not in (PROBE, READ)]
 
 
@@ -145,7 +141,7 @@ def read_ledger(path: Path) -> list[Record]:
 
 
 def records_written(path: Path) -> int | None:
-    """How many records the writers that closed the ledger say they wrote; None where none closed it."""
+    """Return the total record count of the ledger's end markers; None if it has none."""
     ends = [int(end[1]) for line in _lines(path) if (end := re.fullmatch(rf'{{"{END}": ?(\d+)}}', line))]
     return sum(ends) if ends else None
 
@@ -183,9 +179,9 @@ def _parse(lines: list[str], path: Path) -> Iterator[Record]:
 
 
 def acknowledged(history: Iterable[Record]) -> list[Record]:
-    """The operations that were confirmed to a client, once each, in order."""
-    seen: dict[str, Record] = {}
+    """Return the operations that were confirmed to a client, once each, in order."""
+    by_key: dict[str, Record] = {}
     for record in history:
         if record.phase is Phase.OK:
-            seen.setdefault(record.key, record)
-    return list(seen.values())
+            by_key.setdefault(record.key, record)
+    return list(by_key.values())

@@ -23,8 +23,7 @@ FILES = ("history.jsonl", "timeline.json", "samples.jsonl", "final.json", "state
 
 @dataclass(frozen=True)
 class Mark:
-    """One entry of the timeline. time, until: seconds since the run began; the kinds are listed in
-    docs/contracts.md."""
+    """A timeline entry. `time` and `until` are seconds since the run began; docs/contracts.md lists the kinds."""
 
     time: float
     kind: str
@@ -41,8 +40,12 @@ class Mark:
 
 @dataclass(frozen=True)
 class Sample:
-    """One look at the database nodes. open: hosts on which database processes run. lock_refused: whether another node's
-    attempt to take the storage was refused; None where it was not tried."""
+    """One observation of the database nodes.
+
+    Attributes:
+        open: The hosts that run database processes.
+        lock_refused: Whether the storage refused the other node; None if that was not tried.
+    """
 
     time: float
     open: tuple[str, ...]
@@ -50,8 +53,13 @@ class Sample:
 
 
 class Owed(NamedTuple):
-    """The lettered steps that a run set out to perform, as clause ids in the plan's order. procedure: of its own
-    procedure. inside: of those that it leads to. backup: the step that must prove a backup restorable, if any."""
+    """The steps that a run must perform, as clause ids in plan order.
+
+    Attributes:
+        procedure: The steps of its own procedure.
+        inside: The steps of the procedures that it escalates to.
+        backup: The step that must prove a backup restorable, if any.
+    """
 
     procedure: Sequence[str] = ()
     inside: Sequence[str] = ()
@@ -60,10 +68,15 @@ class Owed(NamedTuple):
 
 @dataclass(frozen=True)
 class Evidence:
-    """Everything that a run left behind. final: None where the final reads never happened. written: the number of
-    records that the ledger's writers say they wrote; None where none of them closed it. state: the data and the
-    servers before and after. altered: the files, and the values of run.json, that no longer match their digests.
-    history, probes, reads: the ledger's records of business, of the availability probe, and of lookups."""
+    """All stored data of one run.
+
+    Attributes:
+        history: The ledger's business records; `probes` and `reads` have those of the probe and of lookups.
+        final: The final reads by table; None if they never happened.
+        written: The record count of the ledger's end markers; None if it has none.
+        state: The data and the servers before and after.
+        altered: The files and run.json values that no longer match their digests.
+    """
 
     run: Mapping[str, Any]
     limits: Limits
@@ -79,18 +92,18 @@ class Evidence:
 
     @property
     def states(self) -> Mapping[str, Any]:
-        """`state`. Raises CannotJudge where it is missing."""
+        """The replica's state before and after the run. Raises CannotJudge if it is missing."""
         if self.state is None:
             raise CannotJudge(Text("The run has no record of the state before and after", "没有演练前后的状态记录"))
         return self.state
 
     @property
     def owed(self) -> Owed:
-        """Return the steps that the run had to perform."""
+        """The steps that the run had to perform."""
         return Owed(**self.run.get("owed", {}))
 
     def marks(self, kind: str) -> list[Mark]:
-        """The timeline's entries of one kind, in order of time."""
+        """Return the timeline's entries of one kind, in order of time."""
         return sorted((mark for mark in self.timeline if mark.kind == kind), key=lambda mark: mark.time)
 
     @cached_property
@@ -102,7 +115,7 @@ class Evidence:
         return faults
 
     def rows(self, table: str) -> tuple[Row, ...]:
-        """The rows of one table at the end. Raises CannotJudge where they were not read."""
+        """Return the rows of one table at the end. Raises CannotJudge where they were not read."""
         if self.final is None:
             raise CannotJudge(Text("The run has no final reads", "没有演练结束时读取的数据"))
         if table not in self.final:
@@ -117,8 +130,7 @@ class Evidence:
 
 
 def load_evidence(directory: Path) -> Evidence:
-    """Read a run's folder. Missing final reads, samples or timeline become empty, and the checkers say so; a run
-    without run.json or history raises CannotJudge."""
+    """Read a run's folder. Raises CannotJudge without run.json or the ledger; other files may be missing."""
     run = _json(directory / "run.json")
     if not isinstance(run, dict):
         raise CannotJudge(
@@ -144,8 +156,10 @@ def load_evidence(directory: Path) -> Evidence:
 
 
 def digests(directory: Path, run: Mapping[str, Any]) -> dict[str, str]:
-    """Of each file of evidence and each value of run.json. They reveal an edit or a mix-up of runs; they are no
-    signature, so a forger can compute them again."""
+    """Hash each data file and each value of run.json.
+
+    The digests reveal edits and mixed-up runs. They are not a signature: a forger can compute them again.
+    """
     parts = {name: json.dumps(value, default=str).encode() for name, value in run.items() if name != "digests"}
     parts |= {name: (directory / name).read_bytes() for name in FILES if (directory / name).exists()}
     return {name: hashlib.sha256(content).hexdigest()[:16] for name, content in parts.items()}
@@ -182,7 +196,7 @@ def _marks(path: Path, chinese: Mapping[str, str]) -> tuple[Mark, ...]:
 
 
 def _samples(path: Path) -> tuple[Sample, ...]:
-    """The samples; a half-written last line (a killed run) is left out."""
+    """Read the samples, ignoring the partial last line of a killed run."""
     if not path.exists():
         return ()
     lines = path.read_text(encoding="utf-8").splitlines()

@@ -26,8 +26,7 @@ RUNNING = "running"
 
 @dataclass
 class RunFolder:
-    """A run being written. Every file is replaced whole or appended to by whole lines, so it can be read at any
-    moment."""
+    """The folder of a run in progress. Files are replaced atomically or grow by whole lines, so they stay readable."""
 
     path: Path
     run: dict[str, Any]
@@ -35,7 +34,7 @@ class RunFolder:
 
     @property
     def history(self) -> Path:
-        """Where the ledger goes (`lab.results.history.HistoryWriter`)."""
+        """The path of the ledger."""
         return self.path / "history.jsonl"
 
     @property
@@ -44,8 +43,7 @@ class RunFolder:
         return self.path / "logs"
 
     def update(self, **values: Any) -> None:
-        """Add values to `run.json`, with the Chinese of its texts and the timeline's; to that of a finished run also
-        the digests of its evidence."""
+        """Add values to `run.json`, with Chinese translations and, for a finished run, new digests."""
         self.run.update(values)
         self._keep_chinese()
         if self.run["state"] == FINISHED:
@@ -53,15 +51,14 @@ class RunFolder:
         self.write("run.json", self.run)
 
     def mark(self, *marks: Mark) -> None:
-        """Add entries to the timeline; an entry of the same kind, name, clause and time is replaced (its `until`
-        came)."""
+        """Add entries to the timeline, replacing any with the same kind, name, clause and time."""
         identities = {(m.kind, m.name, m.clause, m.time) for m in marks}
         self.timeline = [*(m for m in self.timeline if (m.kind, m.name, m.clause, m.time) not in identities), *marks]
         self.timeline.sort(key=lambda entry: entry.time)
         self.write("timeline.json", [asdict(entry) for entry in self.timeline])
 
     def sample(self, sample: Sample) -> None:
-        """Append one look at who has the database open."""
+        """Append one sample of the database nodes."""
         with (self.path / "samples.jsonl").open("a", encoding="utf-8") as file:
             file.write(json.dumps(asdict(sample)) + "\n")
 
@@ -70,8 +67,10 @@ class RunFolder:
         self.write("final.json", {table: [dict(row) for row in rows] for table, rows in tables.items()}, indent=None)
 
     def finish(self, verdict: Verdict) -> None:
-        """Store the verdict, seal the run, mark it as finished, and let `latest` point to it. A run that cannot be
-        sealed is finished all the same; `unsealed` in run.json says why."""
+        """Store the verdict, seal the run, mark it as finished, and point `latest` to it.
+
+        If sealing fails, the run is still finished, and `unsealed` in run.json gives the reason.
+        """
         self.write("verdict.json", verdict.as_dict())
         self.run.update(state=FINISHED, finished=_now().isoformat(timespec="seconds"))
         try:
@@ -80,14 +79,14 @@ class RunFolder:
             self.run.pop("signer", None)
             self.update(unsealed=str(error))
         for link in (self.path.parent / "latest", self.path.parent.parent / "latest"):
-            _point(link, self.path)
+            _replace_symlink(link, self.path)
 
     def _keep_chinese(self) -> None:
         if chinese := translations([self.run, *map(vars, self.timeline)]):
             self.run["zh"] = chinese
 
     def _seal(self) -> None:
-        """run.json comes last, so a run that is killed here is unfinished, and never finished without its seal."""
+        """Seal the run and write run.json last, so that a killed run is never finished without its seal."""
         key = signing_key()
         self._keep_chinese()
         self.run["signer"] = fingerprint(key.public_key())
@@ -97,13 +96,13 @@ class RunFolder:
         write_whole(self.path / "run.json", text)
 
     def write(self, name: str, value: Any, indent: int | None = 1) -> None:
-        """Replace one JSON file of the run at once. indent: as of `json.dumps`, which takes far longer with one."""
+        """Replace one JSON file of the run atomically. `indent=None` is much faster for large values."""
         write_whole(self.path / name, json.dumps(value, ensure_ascii=False, indent=indent, default=str) + "\n")
 
 
 @dataclass(frozen=True)
 class StoredRun:
-    """One line of the list of runs. verdict: with the seal applied, so it is no pass unless the seal is trusted."""
+    """A stored run's metadata and verdict. The verdict is pass only if the seal is trusted."""
 
     path: Path
     run: Mapping[str, Any]
@@ -112,7 +111,7 @@ class StoredRun:
 
     @property
     def state(self) -> str:
-        """finished, or unfinished for a run that was killed or still goes on."""
+        """The run's state: "finished", or "unfinished" if it was killed or is still running."""
         return FINISHED if self.run.get("state") == FINISHED and self.verdict else "unfinished"
 
 
@@ -126,8 +125,7 @@ def new_run(
     limits: Mapping[str, Any],
     **values: Any,
 ) -> RunFolder:
-    """Make the folder of a new run and its `run.json`. runs: where, if not in `runs/`. values: versions, git,
-    plan_hash, seed, parameters."""
+    """Create a run's folder below `runs` (by default `runs/`), and its `run.json` with these values."""
     started = _now()
     run = {
         "schema": SCHEMA,
@@ -147,8 +145,10 @@ def new_run(
 
 
 def private_runs() -> Path:
-    """The folder of runs, made if need be, and readable by its owner alone: a ledger holds what the desks entered. If
-    $LAB_RUNS names a folder with other uses, such as /tmp, it keeps its mode, and only each run is private."""
+    """Create and return the runs folder, readable only by its owner, since ledgers hold what clients entered.
+
+    If $LAB_RUNS names a shared folder such as /tmp, its mode is kept, and only each run is private.
+    """
     root = runs_root()
     root.mkdir(parents=True, exist_ok=True, mode=0o700)
     if root.name == "runs" or not any(root.iterdir()):
@@ -158,27 +158,31 @@ def private_runs() -> Path:
 
 
 def stored_runs(procedure: str | None = None) -> list[StoredRun]:
-    """The stored runs, oldest first. Folders without a run are skipped."""
+    """Return the stored runs, oldest first. Folders without a run are skipped."""
     return runs_below(runs_root(), procedure or "*")
 
 
 def runs_below(root: Path, procedure: str = "*") -> list[StoredRun]:
-    """Those of a folder `runs`, wherever it is; oldest first."""
-    runs = [run for path in root.glob(f"{procedure}/*") if (run := _stored(path))]
+    """Return the runs stored below `root`, oldest first."""
+    runs = [run for path in root.glob(f"{procedure}/*") if (run := _read_run(path))]
     return sorted(runs, key=lambda run: (str(run.run.get("started")), run.path.name))
 
 
 def find_run(name: str | None) -> Path:
-    """The folder of a run: a path, `<procedure>/<time>`, a procedure (its newest finished run), or None for the
-    newest of all. Raises BadInput."""
+    """Find a run's folder by path, `<procedure>/<time>` or procedure (its newest finished run).
+
+    None selects the newest of all. Raises BadInput.
+    """
     root = runs_root()
     candidates = [Path(name), root / name, root / name / "latest"] if name else [root / "latest"]
     for path in candidates:
         if (path / "run.json").is_file():
             return path.resolve()
-    what = Text(f"No stored run {name!r}", f"没有演练记录 {name!r}") if name else Text("No stored run", "没有演练记录")
+    message = (
+        Text(f"No stored run {name!r}", f"没有演练记录 {name!r}") if name else Text("No stored run", "没有演练记录")
+    )
     raise BadInput(
-        what,
+        message,
         where=str(root),
         todo=Text("Name a folder below runs/, or rehearse first", "请指定 runs/ 下的目录，或先进行演练"),
     )
@@ -216,7 +220,7 @@ def write_whole(path: Path, text: str) -> None:
     os.replace(part, path)
 
 
-def _stored(path: Path) -> StoredRun | None:
+def _read_run(path: Path) -> StoredRun | None:
     if path.is_symlink() or not (path / "run.json").is_file():
         return None
     sealed = inspect(path, quick=True)
@@ -230,7 +234,7 @@ def _stored(path: Path) -> StoredRun | None:
 
 
 def dated_folder(parent: Path, started: datetime) -> Path:
-    """A new private folder that is named after this UTC time."""
+    """Create a private folder named after this UTC time."""
     parent.mkdir(parents=True, exist_ok=True)
     stem = started.strftime("%Y%m%dT%H%M%SZ")
     for number in range(1, 1000):
@@ -241,7 +245,7 @@ def dated_folder(parent: Path, started: datetime) -> Path:
     raise BadInput(Text("No free name is left for the run's folder", "演练目录已没有可用的名称"), where=str(parent))
 
 
-def _point(link: Path, target: Path) -> None:
+def _replace_symlink(link: Path, target: Path) -> None:
     part = link.with_name(f".{link.name}.part")
     part.unlink(missing_ok=True)
     part.symlink_to(os.path.relpath(target, link.parent))

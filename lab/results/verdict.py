@@ -13,8 +13,11 @@ SCHEMA = 1
 
 
 class Outcome(StrEnum):
-    """pass: shown to hold. fail: shown not to hold. unknown: could not be shown. not checked, for a
-    finding only: there was no limit or nothing to compare; that neither fails the run nor proves a clause."""
+    """The result of a check: pass, fail, or unknown if neither could be shown.
+
+    A finding can also be "not checked" (no limit, or nothing to compare), which neither fails a run nor proves a
+    clause.
+    """
 
     PASS = "pass"
     FAIL = "fail"
@@ -27,7 +30,7 @@ SEVERITY = {Outcome.PASS: 0, Outcome.UNKNOWN: 1, Outcome.FAIL: 2}
 
 
 def worst(outcomes: Iterable[Outcome]) -> Outcome:
-    """The worst of these outcomes; `fail` if there are none, since a run without checks proves nothing."""
+    """Return the worst of these outcomes; `fail` if there are none, since a run without checks proves nothing."""
     return max(filter(SEVERITY.__contains__, outcomes), key=SEVERITY.__getitem__, default=Outcome.FAIL)
 
 
@@ -49,11 +52,14 @@ class Finding:
 
 @dataclass(frozen=True)
 class Verdict:
-    """The judgement of one run. figures: `outage_s` (RTO; None where not measured), `lost` (acknowledged operations
-    missing at the end, RPO; None where not read), `operations` (acknowledged), `lasted_s` (the whole rehearsal), and
-    the other figures of the checker `outage`.
-    caveats: why it may prove less than the plan asks for, a line each. starved: it is unknown only because
-    an overloaded machine explains its failure."""
+    """The result of checking one run.
+
+    Attributes:
+        figures: `outage_s` (RTO) and `lost` (acknowledged operations missing, RPO), each None if not measured;
+            `operations` (acknowledged); `lasted_s` (the whole run); and the other figures of the checker `outage`.
+        caveats: Why the run may prove less than the plan asks for, a line each.
+        starved: Whether a failure became unknown only because the machine was overloaded.
+    """
 
     procedure: str
     trigger: str
@@ -68,27 +74,27 @@ class Verdict:
 
     @property
     def as_measured(self) -> Outcome:
-        """The verdict without that excuse, for comparing runs that shared a machine."""
+        """The outcome without allowance for an overloaded machine, for comparing runs that shared one."""
         return Outcome.FAIL if self.starved else self.verdict
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values for `verdict.json`. Its texts are English; `zh` has the Chinese of each."""
+        """Return plain values for `verdict.json`. Its texts are English; `zh` has the Chinese of each."""
         values = asdict(self)
         return {"schema": SCHEMA, **values, "zh": translations(values)}
 
     def finding(self, checker: str) -> Finding | None:
-        """What this checker found, or None where it did not run."""
+        """Return a checker's finding, or None if it did not run."""
         return next((finding for finding in self.findings if finding.checker == checker), None)
 
 
 def read_verdict(values: Mapping[str, Any]) -> Verdict:
-    """A verdict from `verdict.json`'s values. Raises KeyError, TypeError or ValueError where they are not one."""
-    kept = restored(
+    """Build a verdict from the values of `verdict.json`. Raises KeyError, TypeError or ValueError if invalid."""
+    fields = restored(
         {name: value for name, value in values.items() if name not in ("schema", "zh")}, values.get("zh", {})
     )
     findings = tuple(
         Finding(**{**item, "verdict": Outcome(item["verdict"]), "details": tuple(item["details"])})
-        for item in kept.pop("findings")
+        for item in fields.pop("findings")
     )
-    kept["caveats"] = tuple(kept.get("caveats", ()))
-    return Verdict(**{**kept, "verdict": Outcome(kept["verdict"]), "findings": findings})
+    fields["caveats"] = tuple(fields.get("caveats", ()))
+    return Verdict(**{**fields, "verdict": Outcome(fields["verdict"]), "findings": findings})

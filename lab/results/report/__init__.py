@@ -1,0 +1,1 @@
+"""Reports of stored runs: the HTML page, terminal tables and trends."""

@@ -1,4 +1,4 @@
-"""The timeline drawn: answers and failures of each server, who had the database open, and what happened when."""
+"""The timeline chart: answers and failures of each server, the active database node, and events."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ STALE_S = 1.0
 
 @dataclass(frozen=True)
 class Panel:
-    """One server's bars. ok, bad: SVG path data. peak: most answers a second, in words."""
+    """One server's bar chart. `ok` and `bad` are SVG path data; `peak` is the label of the highest rate."""
 
     server: str
     y: float
@@ -31,7 +31,7 @@ class Panel:
 
 @dataclass(frozen=True)
 class ChartBar:
-    """A rectangle with words: a stretch with the database open, or a step. kind: a CSS class."""
+    """A labelled rectangle for a step, or for a period with the database open. `kind` is a CSS class."""
 
     x: float
     y: float
@@ -64,7 +64,7 @@ class Chart:
 
 
 def draw(evidence: Evidence, tries: Sequence[Attempt], span: Span, name: str, title: str) -> Chart:
-    """The chart of one stretch of the run. name: unique in the page."""
+    """Build the chart of one time span of a run. `name` must be unique in the page."""
     zero = min([mark.time for mark in evidence.marks("fault")], default=0.0)
     marks, rows = labels(evidence, span, zero)
     top = rows * ROW + 8.0
@@ -113,7 +113,7 @@ def _panels(tries: Sequence[Attempt], span: Span, top: float) -> tuple[tuple[Pan
 
 
 def _counts(tries: Sequence[Attempt], server: str, span: Span) -> tuple[Counter[int], Counter[int]]:
-    """How many attempts ended well and badly in each bar; one that never ended counts when it was sent."""
+    """Count successful and failed attempts per bar; an unanswered one counts at the time it was sent."""
     ok, bad = Counter[int](), Counter[int]()
     for attempt in tries:
         time = attempt.ended if attempt.ended != float("inf") else attempt.invoked
@@ -137,31 +137,33 @@ def _strips(evidence: Evidence, span: Span, y: float) -> tuple[list[ChartBar], l
     for number, host in enumerate(hosts):
         top = y + number * STRIP
         names.append((top + 11, host))
-        for start, end, double in _open_stretches(evidence.samples, host):
+        for start, end, double in _open_periods(evidence.samples, host):
             if end < span.start or start > span.end:
                 continue
             x, width = span.x(start), max(span.x(end) - span.x(start), 1.5)
-            words = Text(
+            title = Text(
                 "{} had the database open{}, {:.2f} to {:.2f} s", "数据库在 {} 上打开{}，第 {:.2f} 至 {:.2f} 秒"
             ).format(host, Text(" WITH ANOTHER", "（另一节点也同时打开）") if double else "", start, end)
-            blocks.append(ChartBar(x, top + 2, round(width, 1), STRIP - 6, "double" if double else "open", "", words))
+            blocks.append(ChartBar(x, top + 2, round(width, 1), STRIP - 6, "double" if double else "open", "", title))
     return blocks, names, y + len(hosts) * STRIP + (GAP if hosts else 0)
 
 
-def _open_stretches(samples: Sequence[Sample], host: str) -> list[tuple[float, float, bool]]:
-    """When samples saw the host open: from, until, and whether another was open too. A stretch ends where the host, the
-    doubling or, for more than STALE_S seconds, the sampling changes."""
-    stretches: list[tuple[float, float, bool]] = []
+def _open_periods(samples: Sequence[Sample], host: str) -> list[tuple[float, float, bool]]:
+    """Return (start, end, also open elsewhere) for each period in which a host had the database open.
+
+    A gap of more than STALE_S seconds between samples ends a period.
+    """
+    periods: list[tuple[float, float, bool]] = []
     last = float("-inf")
     for sample in samples:
         double = len(set(sample.open)) > 1
         if host in sample.open:
-            if stretches and stretches[-1][1] == last and stretches[-1][2] == double and sample.time - last <= STALE_S:
-                stretches[-1] = (stretches[-1][0], sample.time, double)
+            if periods and periods[-1][1] == last and periods[-1][2] == double and sample.time - last <= STALE_S:
+                periods[-1] = (periods[-1][0], sample.time, double)
             else:
-                stretches.append((sample.time, sample.time, double))
+                periods.append((sample.time, sample.time, double))
         last = sample.time
-    return stretches
+    return periods
 
 
 def _steps(evidence: Evidence, span: Span, y: float) -> tuple[list[ChartBar], list[tuple[float, str]], float]:

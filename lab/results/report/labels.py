@@ -1,4 +1,4 @@
-"""Labels of the moments that matter, placed so that no two overlap."""
+"""Labels of the chart's events, placed so that no two overlap."""
 
 from __future__ import annotations
 
@@ -14,15 +14,18 @@ WORDS = {
     "fault": Text("fault", "故障"),
     "detected": Text("detected", "发现"),
     "fenced": Text("fenced", "隔离"),
-    "takeover": Text("takeover", "接管"),
+    "takeover": Text("failover", "接管"),
     "heal": Text("healed", "已清除"),
 }
 
 
 @dataclass(frozen=True)
 class Label:
-    """A vertical line with words above. row: 0 is nearest to the drawing. anchor: SVG text-anchor. until: where a
-    shaded stretch ends (a planned stop), else equal to x."""
+    """A vertical line in the chart, with text above it.
+
+    `row` 0 is nearest to the drawing. `anchor` is SVG's text-anchor. `until` is where the shading of a planned stop
+    ends, or else equal to `x`.
+    """
 
     x: float
     until: float
@@ -33,17 +36,17 @@ class Label:
 
 
 def labels(evidence: Evidence, span: Span, zero: float) -> tuple[tuple[Label, ...], int]:
-    """The labels within the span and how many rows they need. Times are told in seconds from `zero`."""
-    wanted = [mark for mark in evidence.timeline if mark.kind in (*WORDS, "planned_stop") and span.holds(mark.time)]
+    """Return the labels within the span and the number of rows they need. Times are shown relative to `zero`."""
+    events = [mark for mark in evidence.timeline if mark.kind in (*WORDS, "planned_stop") and span.holds(mark.time)]
     ends: list[float] = []
     placed = []
-    for mark in sorted(wanted, key=lambda entry: entry.time):
+    for mark in sorted(events, key=lambda entry: entry.time):
         text = _text(mark, zero)
         width, x = max(_width(local(text, language)) for language in Language), span.x(mark.time)
         anchor = "end" if x + width > WIDTH - RIGHT else "start"
-        left = x - width if anchor == "end" else x
-        row = next((i for i, end in enumerate(ends) if end + 10 <= left), len(ends))
-        ends[row : row + 1] = [left + width]
+        start_x = x - width if anchor == "end" else x
+        row = next((i for i, end in enumerate(ends) if end + 10 <= start_x), len(ends))
+        ends[row : row + 1] = [start_x + width]
         placed.append(Label(x, span.x(mark.end), row, mark.kind, text, anchor))
     return tuple(placed), max(len(ends), 1)
 

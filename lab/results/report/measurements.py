@@ -20,9 +20,10 @@ UNTIMED = "depends on people"
 
 
 def measured_times(catalogue: Catalogue, procedure: Procedure, runs: Iterable[StoredRun]) -> str:
-    """Markdown: what each rehearsal's newest passing run says of outage and loss, how long each automatic step took in
-    the median of them, and what the engine proves. Raises BadInput where no run passed, or they are of more than one
-    engine, which no single figure may mix."""
+    """Format the newest passed run of each rehearsal as Markdown: outage, loss, step times and engine note.
+
+    Raises BadInput if no run passed, or if the runs used different engines.
+    """
     if not procedure.steps:
         raise BadInput(
             Text(f"{procedure.id} has no rehearsal of its own", f"{procedure.id} 没有单独的演练"),
@@ -47,7 +48,7 @@ def measured_times(catalogue: Catalogue, procedure: Procedure, runs: Iterable[St
 
 
 def _newest(procedure: str, runs: Iterable[StoredRun]) -> list[tuple[StoredRun, Verdict]]:
-    """By trigger and target; runs come oldest first."""
+    """Return the newest passed run for each trigger and target. `runs` must be sorted oldest first."""
     newest: dict[tuple[str, str], tuple[StoredRun, Verdict]] = {}
     for run in runs:
         verdict = run.verdict

@@ -1,4 +1,4 @@
-"""The runs of several machines brought together, as if one had made them all."""
+"""The merge of runs from several machines into one `runs/` folder."""
 
 from __future__ import annotations
 
@@ -17,9 +17,15 @@ from lab.results.store import FINISHED, StoredRun, private_runs, runs_below
 
 
 def merged(folders: Sequence[Path]) -> tuple[list[StoredRun], list[str]]:
-    """Copy the runs below these folders into `runs/`. Returns the run that counts of each rehearsal, in the day's
-    order, and the names of those that were wanted but have no finished run. The last run counts, unless an earlier one
-    failed for good. Raises BadInput where a folder has no run."""
+    """Copy the runs below these folders into `runs/`.
+
+    Returns:
+        The run that counts for each rehearsal, in suite order, and the names of those without a finished run.
+        The last run counts, unless an earlier one had a failure that a slow machine cannot explain.
+
+    Raises:
+        BadInput: A folder has no run.
+    """
     if not folders:
         raise BadInput(
             Text("Nothing to merge", "没有可合并的内容"),
@@ -33,10 +39,10 @@ def merged(folders: Sequence[Path]) -> tuple[list[StoredRun], list[str]]:
         build = (engine, str(run.run.get("plan_hash")), str((run.run.get("git") or {}).get("commit")))
         for name in run.run.get("wanted", ()):
             counted.setdefault((name, *build), None)
-        key, here = (f"{procedure}: {trigger}, {target}".removesuffix(", "), *build), _brought(run)
+        key, imported = (f"{procedure}: {trigger}, {target}".removesuffix(", "), *build), _import_run(run)
         before = counted.get(key)
         if not (before and before.verdict) or time_may_explain(before.verdict):
-            counted[key] = here if run.state == FINISHED else None
+            counted[key] = imported if run.state == FINISHED else None
     return [run for run in counted.values() if run], [name for (name, *_), run in counted.items() if run is None]
 
 
@@ -50,20 +56,20 @@ def _runs(folder: Path) -> list[StoredRun]:
     )
 
 
-def _brought(run: StoredRun) -> StoredRun:
-    """Copy a run here, unless it was changed. Its report has no seal, and is made again."""
+def _import_run(run: StoredRun) -> StoredRun:
+    """Copy a run into `runs/`, unless its seal is broken. Its report is not sealed, so it is rebuilt."""
     if run.seal.changes:
         return run
-    place = private_runs() / run.path.parent.name / run.path.name
+    destination = private_runs() / run.path.parent.name / run.path.name
     number = 1
-    while place.exists() and (place / "run.json").read_bytes() != (run.path / "run.json").read_bytes():
+    while destination.exists() and (destination / "run.json").read_bytes() != (run.path / "run.json").read_bytes():
         number += 1
-        place = place.with_name(f"{run.path.name}-{number}")
-    if not place.exists():
-        part = place.with_name(f".{place.name}.part")
+        destination = destination.with_name(f"{run.path.name}-{number}")
+    if not destination.exists():
+        part = destination.with_name(f".{destination.name}.part")
         shutil.rmtree(part, ignore_errors=True)
         shutil.copytree(run.path, part, symlinks=True, ignore=shutil.ignore_patterns("report.html", ".*"))
-        part.rename(place)
+        part.rename(destination)
         with suppress(CannotJudge):
-            write_report(place)
-    return replace(run, path=place)
+            write_report(destination)
+    return replace(run, path=destination)

@@ -41,8 +41,7 @@ class Figure:
 
 
 def write_report(directory: Path) -> Path:
-    """Build `report.html` of a stored run from its files and return its path. Raises CannotJudge where it has no
-    verdict."""
+    """Write a stored run's `report.html` and return its path. Raises CannotJudge if it has no verdict."""
     verdict = stored_verdict(directory)
     if verdict is None:
         raise CannotJudge(
@@ -57,27 +56,27 @@ def write_report(directory: Path) -> Path:
 
 @dataclass(frozen=True)
 class History:
-    """The same rehearsal's earlier runs. compared: this run's outage with the last one's, in words."""
+    """The trend of a rehearsal's runs: a sentence that compares the last two outages, and a chart."""
 
     compared: str = ""
     picture: Picture | None = None
 
 
 def _history(directory: Path) -> History:
-    """Of the runs stored beside this one, up to it."""
+    """Build the trend of this run and the earlier runs of the same rehearsal."""
     runs = runs_below(directory.parent.parent, directory.parent.name)
-    own = next((run for run in runs if run.path == directory), None)
-    if own is None:
+    current = next((run for run in runs if run.path == directory), None)
+    if current is None:
         return History()
-    same = [run for run in runs[: runs.index(own) + 1] if rehearsal_of(run) == rehearsal_of(own)]
-    points = points_of(same)
+    comparable = [run for run in runs[: runs.index(current) + 1] if rehearsal_of(run) == rehearsal_of(current)]
+    points = points_of(comparable)
     return History(compared_with_the_last(points), picture(points))
 
 
 def render(
     evidence: Evidence, verdict: Verdict, catalogue: Catalogue | None = None, history: History | None = None
 ) -> str:
-    """The page's HTML, in the reader's language. Everything that came out of the run is escaped."""
+    """Render the report as HTML in the reader's language. All data from the run is escaped."""
     catalogue = catalogue or read_catalogue()
     procedure = catalogue.procedures.get(verdict.procedure)
     return (
@@ -146,7 +145,7 @@ def _figures(evidence: Evidence, verdict: Verdict) -> list[Figure]:
 
 
 def _pressure(share: float | None) -> list[Figure]:
-    """How short of processors the lab's machine was: what makes an outage long that the replica is not to blame for."""
+    """Return the figure for the machine's CPU pressure, if measured; high pressure can lengthen an outage."""
     return (
         []
         if share is None
@@ -172,7 +171,7 @@ def _samples(verdict: Verdict) -> str:
 def _charts(evidence: Evidence) -> list[Any]:
     tries = attempts(evidence.history)
     faults = evidence.marks("fault")
-    close = [
+    close_ups = [
         draw(
             evidence,
             tries,
@@ -183,7 +182,7 @@ def _charts(evidence: Evidence) -> list[Any]:
         for i, f in enumerate(faults, 1)
     ]
     return [
-        *close,
+        *close_ups,
         draw(evidence, tries, Span(0.0, max(evidence.end, 1.0)), "whole", Text("The whole run", "演练全程")),
     ]
 

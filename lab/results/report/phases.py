@@ -1,4 +1,4 @@
-"""Where the time of a takeover went: from the fault to the first answer after it."""
+"""The phases of a failover, from the fault to the first answer after it."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ FIRST_COMMIT = Text("first commit through an application server", "经应用服�
 
 @dataclass(frozen=True)
 class Milestone:
-    """One moment after a fault. fault: its number. since: seconds after the fault; step: after the moment before."""
+    """An event after fault number `fault`: `since` seconds after it, and `step` seconds after the previous event."""
 
     fault: int
     name: str
@@ -31,9 +31,9 @@ class Milestone:
 
 def phases(evidence: Evidence) -> list[Milestone]:
     """List the moments after each fault: what the cluster did, and when each group's longest outage ended."""
-    listed, groups = [], availability(evidence)
+    milestones, groups = [], availability(evidence)
     for number, window in enumerate(windows(evidence), 1):
-        moments = [
+        events = [
             (mark.time, WORDS[mark.kind])
             for mark in evidence.timeline
             if mark.kind in WORDS and window.start <= mark.time <= window.end
@@ -44,24 +44,26 @@ def phases(evidence: Evidence) -> list[Milestone]:
             ]
             longest = max(outages, key=lambda gap: gap.seconds, default=None)
             if longest and longest.end < workload_end(evidence):
-                moments.append((longest.end, Text("{} clients served again", "{}业务恢复").format(term(group.name))))
+                events.append((longest.end, Text("{} clients served again", "{}业务恢复").format(term(group.name))))
         previous = window.start
-        for time, name in sorted(moments):
-            listed.append(Milestone(number, name, time - window.start, time - previous))
+        for time, name in sorted(events):
+            milestones.append(Milestone(number, name, time - window.start, time - previous))
             previous = time
-    return listed
+    return milestones
 
 
 def first_moments(evidence: Evidence) -> dict[str, float]:
-    """Each kind of moment once, at its first: seconds after the fault. The first commit is that of the group that
-    was served first. Raises CannotJudge where there was no fault."""
-    moments = [(FIRST_COMMIT if p.name.endswith("served again") else p.name, p.since) for p in phases(evidence)]
+    """Return the seconds from the fault to the first event of each kind, including any group's first commit.
+
+    Raises CannotJudge if there was no fault.
+    """
+    events = [(FIRST_COMMIT if p.name.endswith("served again") else p.name, p.since) for p in phases(evidence)]
     fault = evidence.faults[0].time
-    moments += [
+    events += [
         (Text("{} started", "{} 已启动").format(m.detail.get("resource")), m.time - fault)
         for m in evidence.marks("started")
     ]
     first: dict[str, float] = {}
-    for name, since in sorted(moments, key=lambda item: item[1]):
+    for name, since in sorted(events, key=lambda item: item[1]):
         first.setdefault(name, round(since, 3))
     return first

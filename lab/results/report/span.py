@@ -1,4 +1,4 @@
-"""A stretch of a run drawn on a horizontal axis."""
+"""A time span of a run, drawn on a horizontal axis."""
 
 from __future__ import annotations
 
@@ -19,20 +19,20 @@ class Span:
 
     @property
     def seconds(self) -> float:
-        """Its length; never zero."""
+        """The span's length; never zero."""
         return max(self.end - self.start, 0.001)
 
     def x(self, time: float) -> float:
-        """The horizontal position of a moment, kept within the drawing."""
+        """Return the horizontal position of a moment, kept within the drawing."""
         share = (min(max(time, self.start), self.end) - self.start) / self.seconds
         return round(LEFT + share * (WIDTH - LEFT - RIGHT), 1)
 
     def holds(self, time: float) -> bool:
-        """Whether the moment lies within."""
+        """Return whether a time lies within the span."""
         return self.start <= time <= self.end
 
     def ticks(self, zero: float) -> list[tuple[float, str]]:
-        """Positions and labels of the axis: seconds counted from `zero`, at round numbers."""
+        """Return the axis ticks as (x, label), at round numbers of seconds from `zero`."""
         step = next((step for step in TICKS if self.seconds / step <= 14), TICKS[-1])
         first = -(-(self.start - zero) // step)
         count = int((self.end - zero - first * step) // step) + 1

@@ -26,12 +26,14 @@ class StepRow:
 
 
 def step_rows(evidence: Evidence, catalogue: Catalogue) -> list[StepRow]:
-    """The steps that the run owed, in the plan's order, and then any other that it performed."""
-    owed = list(evidence.owed.procedure)
+    """Return a row for each required step, in plan order, and then for any other step that was performed."""
+    required = list(evidence.owed.procedure)
     steps = evidence.marks("step")
-    marks = {mark.clause: mark for mark in steps if mark.clause in owed or mark.detail.get("status") != "skipped"}
+    marks = {mark.clause: mark for mark in steps if mark.clause in required or mark.detail.get("status") != "skipped"}
     zero = min([mark.time for mark in evidence.marks("fault")], default=0.0)
-    return [_row(name, marks.get(name), catalogue, zero) for name in [*owed, *(m for m in marks if m not in owed)]]
+    return [
+        _row(name, marks.get(name), catalogue, zero) for name in [*required, *(m for m in marks if m not in required)]
+    ]
 
 
 def _row(name: str, mark: Mark | None, catalogue: Catalogue, zero: float) -> StepRow:
@@ -42,8 +44,8 @@ def _row(name: str, mark: Mark | None, catalogue: Catalogue, zero: float) -> Ste
         return StepRow(name, text, who, None, None, Text("not performed", "未执行"), False)
     status = str(mark.detail.get("status", Text("no result", "没有结果")))
     answered = mark.detail.get("answered_by")
-    said = mark.detail.get("said")
+    reply = mark.detail.get("said")
     result = Text("{}, confirmed by {}", "{}，由{}确认").format(term(status), answered) if answered else term(status)
-    result += COLON + said if said and said != "done" else ""
+    result += COLON + reply if reply and reply != "done" else ""
     seconds = None if mark.until is None else mark.until - mark.time
     return StepRow(name, text, who, mark.time - zero, seconds, result, status == "ok")

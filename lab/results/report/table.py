@@ -26,9 +26,9 @@ COLUMNS = (
     Text("procedure", "流程"),
     Text("trigger", "触发故障"),
     Text("verdict", "结论"),
-    Text("outage s", "中断(秒)"),
+    Text("outage (RTO)", "中断(秒)"),
     Text("planned s", "计划(秒)"),
-    Text("lost", "丢失"),
+    Text("lost (RPO)", "丢失"),
     Text("operations", "业务笔数"),
     Text("engine", "数据库引擎"),
 )
@@ -37,9 +37,9 @@ PRESSURE = Text(
     "本机处理器过于繁忙：{:.0%} 的时间有程序在等待处理器",
 )
 FOOTNOTE = "* " + SIMULATED
-SCARCE = 0.3  # from there on it may be the cause of what has to do with time
-NUMBERS = {"outage s", "planned s", "lost", "operations"}
-WIDTHS = {"verdict": 8, "outage s": 8, "planned s": 9, "lost": 4, "operations": 10, "engine": 11}
+SCARCE = 0.3  # CPU pressure from which it may explain a missed time limit
+NUMBERS = {"outage (RTO)", "planned s", "lost (RPO)", "operations"}
+WIDTHS = {"verdict": 8, "outage (RTO)": 12, "planned s": 9, "lost (RPO)": 10, "operations": 10, "engine": 11}
 
 
 def times(figures: Mapping[str, Any]) -> tuple[str, str]:
@@ -57,7 +57,7 @@ def footnotes(figures: Iterable[Mapping[str, Any]]) -> list[Text]:
 
 
 def row(verdict: Verdict) -> tuple[str, ...]:
-    """One verdict's cells, in the order of COLUMNS; "-" for what was not measured."""
+    """Return one verdict's cells, in the order of COLUMNS; "-" for what was not measured."""
     figures = verdict.figures
     lost = figures.get("lost")
     return (
@@ -72,19 +72,19 @@ def row(verdict: Verdict) -> tuple[str, ...]:
 
 
 def verdict_table(verdicts: Sequence[Verdict]) -> Table:
-    """The table for a terminal; printed without one it is plain text of the same columns."""
+    """Build the table of verdicts; outside a terminal it prints as plain text."""
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False)
     for name in COLUMNS:
         table.add_column(local(name), justify="right" if name in NUMBERS else "left", no_wrap=name != "trigger")
     for verdict in verdicts:
         style = STYLES[verdict.verdict]
-        table.add_row(*(Styled(_shown(cell), style if cell == verdict.verdict else "") for cell in row(verdict)))
+        table.add_row(*(Styled(_display_text(cell), style if cell == verdict.verdict else "") for cell in row(verdict)))
     return table
 
 
 @dataclass
 class GrowingTable:
-    """The same table, printed row by row while rehearsals go on. names: what the first two columns will hold."""
+    """A verdict table that is printed row by row. `names` lists every (procedure, label), for the column widths."""
 
     names: Sequence[tuple[str, str]]
     console: Console = field(default_factory=lambda: wide_console())
@@ -114,26 +114,29 @@ class GrowingTable:
 
 
 def reasons(verdict: Verdict) -> list[str]:
-    """Why a verdict is not pass: a line for each finding, with its first detail."""
+    """Return a line for each finding that keeps a verdict from passing, with its first detail."""
     failures = [finding for finding in verdict.findings if finding.red]
     lines: list[str] = [
-        labelled(one.checker, one.summary) + (Text(" ({})", "（{}）").format(one.details[0]) if one.details else "")
-        for one in failures
+        labelled(failure.checker, failure.summary)
+        + (Text(" ({})", "（{}）").format(failure.details[0]) if failure.details else "")
+        for failure in failures
     ]
     lines = [*map(masked_error, lines)]
-    short = verdict.figures.get("cpu_pressure")
-    busy = short is not None and short >= SCARCE and failures and time_may_explain(verdict)
-    return [*lines, PRESSURE.format(short)] if busy else lines
+    pressure = verdict.figures.get("cpu_pressure")
+    busy = pressure is not None and pressure >= SCARCE and failures and time_may_explain(verdict)
+    return [*lines, PRESSURE.format(pressure)] if busy else lines
 
 
 def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) -> None:
-    """Print the table and, below it, why each verdict that is not pass is so."""
+    """Print the verdict table, followed by the reasons for each verdict other than pass."""
     console = console or wide_console()
     console.print(verdict_table(verdicts))
     _print_footnotes(console, (verdict.figures for verdict in verdicts))
     for verdict in verdicts:
         for text in (*reasons(verdict), *verdict.caveats):
-            console.print(Styled(_shown(f"{verdict.procedure}: {row(verdict)[1]}: {local(text)}")), soft_wrap=True)
+            console.print(
+                Styled(_display_text(f"{verdict.procedure}: {row(verdict)[1]}: {local(text)}")), soft_wrap=True
+            )
 
 
 def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> None:
@@ -144,7 +147,10 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
     for run in runs:
         cells = row(run.verdict)[1:] if run.verdict else (str(run.run.get("trigger", "")), *["-"] * (len(COLUMNS) - 2))
         table.add_row(
-            *(Styled(_shown(cell)) for cell in (f"{run.path.parent.name}/{run.path.name}", term(run.state), *cells))
+            *(
+                Styled(_display_text(cell))
+                for cell in (f"{run.path.parent.name}/{run.path.name}", term(run.state), *cells)
+            )
         )
     console = console or wide_console()
     console.print(table)
@@ -152,12 +158,12 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
 
 
 def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Console | None = None) -> None:
-    """A table for each rehearsal: its outages, and where their time went, run by run."""
+    """Print a table for each rehearsal, with each run's outage and phases."""
     console = console or wide_console()
     for (procedure, trigger, target, engine), points in trends.items():
         names = list(dict.fromkeys(name for point in points for name in point.moments))
         title = f"{procedure}: {trigger}, {target} ({engine})"
-        table = Table(box=box.SIMPLE_HEAD, title=Styled(_shown(title)), title_justify="left", pad_edge=False)
+        table = Table(box=box.SIMPLE_HEAD, title=Styled(_display_text(title)), title_justify="left", pad_edge=False)
         for name in (Text("started", "开始时间"), Text("commit", "提交"), Text("machine", "机器"), *COLUMNS[2:5]):
             table.add_column(local(name), no_wrap=True)
         for moment in names:
@@ -181,12 +187,12 @@ def _print_footnotes(console: Console, figures: Iterable[Mapping[str, Any]]) -> 
         console.print(local(note), soft_wrap=True)
 
 
-def _shown(text: str) -> str:
-    """Localise and escape: a stored run may come from a stranger."""
+def _display_text(text: str) -> str:
+    """Localise and escape text from a stored run, which is untrusted input."""
     return local(escaped(text))
 
 
 def wide_console() -> Console:
-    """A console that never squeezes the table where the output is no terminal."""
+    """Return a console that is 160 columns wide if the output is not a terminal."""
     console = Console(highlight=False)
     return console if console.is_terminal else Console(highlight=False, width=160)

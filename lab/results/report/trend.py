@@ -21,7 +21,7 @@ WIDTH, HEIGHT, LEFT, TOP = 1120.0, 150.0, 60.0, 14.0
 
 @dataclass(frozen=True)
 class TrendPoint:
-    """One run. outage_s, planned_s, simulated: the verdict's figures. moments: seconds after the first fault."""
+    """One run's figures in a trend. `moments` maps events to seconds after the first fault."""
 
     started: str
     commit: str
@@ -34,7 +34,7 @@ class TrendPoint:
     simulated: bool = False
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for --json."""
+        """Return plain values, for --json."""
         return {**asdict(self), "path": str(self.path)}
 
 
@@ -42,48 +42,47 @@ Rehearsal = tuple[str, str, str, str]  # procedure, trigger, target, engine
 
 
 def trends(runs: Sequence[StoredRun], *, moments: bool = True) -> dict[Rehearsal, list[TrendPoint]]:
-    """The newest runs of each rehearsal, oldest first. moments: as for `points_of`."""
+    """Return the trend points of each rehearsal, oldest first; see `points_of` for `moments`."""
     stored: dict[Rehearsal, list[StoredRun]] = defaultdict(list)
     for run in runs:
         if run.verdict:
             stored[rehearsal_of(run)].append(run)
-    return {name: points_of(own, moments=moments) for name, own in sorted(stored.items())}
+    return {name: points_of(group, moments=moments) for name, group in sorted(stored.items())}
 
 
 def points_of(runs: Sequence[StoredRun], *, moments: bool = False) -> list[TrendPoint]:
-    """The newest of these runs. moments: whether to look up where the time went, too, which takes longer."""
+    """Return trend points for the newest runs. With `moments`, also read their phases, which is slower."""
     return [_point(run, moments) for run in runs[-SHOWN:]]
 
 
 def rehearsal_of(run: StoredRun) -> Rehearsal:
-    """Whatever has to be equal for two runs to be comparable."""
+    """Return (procedure, trigger, target, engine); runs are comparable if these are equal."""
     procedure, trigger, target, engine = (str(run.run.get(n, "")) for n in ("procedure", "trigger", "target", "engine"))
     return procedure, trigger, target, engine
 
 
 def compared_with_the_last(points: Sequence[TrendPoint]) -> str:
-    """The last point with the one before: `0.4 s longer than in the last run, of 2026-12-18 04:10 (commit 67ba61a4)`;
-    empty where there is nothing to compare."""
-    known = [point for point in points if point.outage_s is not None]
-    if len(known) < 2 or known[-1] is not points[-1]:
+    """Describe how the last outage differs from the previous one; empty if there is nothing to compare."""
+    measured = [point for point in points if point.outage_s is not None]
+    if len(measured) < 2 or measured[-1] is not points[-1]:
         return ""
-    last, now = known[-2:]
-    more = (now.outage_s or 0) - (last.outage_s or 0)
-    word = (
+    last, now = measured[-2:]
+    difference = (now.outage_s or 0) - (last.outage_s or 0)
+    comparison = (
         Text("{:.1f} s {} than", "{1} {0:.1f} 秒").format(
-            abs(more), Text("longer", "长") if more > 0 else Text("shorter", "短")
+            abs(difference), Text("longer", "长") if difference > 0 else Text("shorter", "短")
         )
-        if abs(more) >= 0.05
+        if abs(difference) >= 0.05
         else Text("as long as", "持平")
     )
     return Text("{} in the last run, of {} (commit {})", "与上次（{1}，提交 {2}）相比{0}").format(
-        word, last.started[:16].replace("T", " "), last.commit or Text("unknown", "未知")
+        comparison, last.started[:16].replace("T", " "), last.commit or Text("unknown", "未知")
     )
 
 
 @dataclass(frozen=True)
 class Picture:
-    """The outages of a rehearsal's runs from left to right. dots: x, y, class, words; ticks: y, words."""
+    """A chart of a rehearsal's outages. `dots` are (x, y, CSS class, title); `ticks` are (y, label)."""
 
     dots: tuple[tuple[float, float, str, str], ...]
     ticks: tuple[tuple[float, str], ...]
@@ -93,24 +92,24 @@ class Picture:
 
 
 def picture(points: Sequence[TrendPoint]) -> Picture | None:
-    """None where fewer than two runs have an outage."""
-    known = [(point, point.outage_s) for point in points if point.outage_s is not None]
-    if len(known) < 2:
+    """Build the trend chart; None if fewer than two runs measured an outage."""
+    measured = [(point, point.outage_s) for point in points if point.outage_s is not None]
+    if len(measured) < 2:
         return None
-    most = max(outage for _, outage in known) or 1.0
-    room, step = HEIGHT - 2 * TOP, (WIDTH - LEFT - 2 * TOP) / (len(known) - 1)
+    longest = max(outage for _, outage in measured) or 1.0
+    height, step = HEIGHT - 2 * TOP, (WIDTH - LEFT - 2 * TOP) / (len(measured) - 1)
     dots = tuple(
         (
             round(LEFT + TOP + number * step, 1),
-            round(TOP + room * (1 - outage / most), 1),
+            round(TOP + height * (1 - outage / longest), 1),
             point.verdict,
             Text("{}, commit {}: {:.2f} s", "{}，提交 {}：{:.2f} 秒").format(
                 point.started[:16].replace("T", " "), point.commit or Text("unknown", "未知"), outage
             ),
         )
-        for number, (point, outage) in enumerate(known)
+        for number, (point, outage) in enumerate(measured)
     )
-    return Picture(dots, tuple((TOP + room * (1 - share), f"{most * share:.1f} s") for share in (0, 0.5, 1)))
+    return Picture(dots, tuple((TOP + height * (1 - share), f"{longest * share:.1f} s") for share in (0, 0.5, 1)))
 
 
 def _point(run: StoredRun, moments: bool) -> TrendPoint:

@@ -36,12 +36,14 @@ CUT = Text("the ledger was cut short: {} records instead of {}", "台账被截�
 
 
 def outline(files: Mapping[str, bytes]) -> Outline:
-    """Of a run's files by name, however damaged they are."""
+    """Summarise a run's files (name -> content), even damaged ones, for its seal."""
     run, verdict = parsed(files.get("run.json", b"")), parsed(files.get("verdict.json", b""))
     values = {**_mapping(verdict.get("figures")), **run, "verdict": verdict.get("verdict")}
-    records = [one for one in map(parsed, files.get("history.jsonl", b"").splitlines()) if one and END not in one]
-    events = [" ".join([str(one.get(name)) for name in ENVELOPE]) for one in records]
-    timed = [f"{one.get('time')} {event}" for one, event in zip(records, events, strict=True)]
+    records = [
+        record for record in map(parsed, files.get("history.jsonl", b"").splitlines()) if record and END not in record
+    ]
+    events = [" ".join([str(record.get(name)) for name in ENVELOPE]) for record in records]
+    timed = [f"{record.get('time')} {event}" for record, event in zip(records, events, strict=True)]
     digests = {"events": sorted(events), "times": sorted(timed), "order": timed, "last": events[-1:]}
     return {
         **{name: values.get(name) for name in VALUES},
@@ -51,7 +53,7 @@ def outline(files: Mapping[str, bytes]) -> Outline:
 
 
 def differences(sealed: Outline, now: Outline) -> Iterator[Text]:
-    """What was done to a run, a line each."""
+    """Yield a line for each difference between a run's sealed outline and its current one."""
     yield from _ledger(sealed["ledger"], now["ledger"])
     yield from (CHANGED.format(VALUES[name], sealed[name], now[name]) for name in VALUES if sealed[name] != now[name])
     for name, value in sealed["limits"].items():
@@ -60,7 +62,7 @@ def differences(sealed: Outline, now: Outline) -> Iterator[Text]:
 
 
 def parsed(content: bytes) -> dict[str, Any]:
-    """A JSON object; empty for anything else."""
+    """Parse a JSON object; return an empty dict for anything else."""
     with suppress(ValueError):
         return _mapping(json.loads(content.decode()))
     return {}

@@ -20,7 +20,7 @@ from lab.results.verdict import Finding, Outcome, Verdict, worst
 
 SEAL, DRILL = "seal.json", "drill.json"
 ORIGINAL = "original-seal.json"  # in a pseudonymised copy: the seal that the run got when it ended
-# Not report.html, which is made from these, nor logs/, to which a whole day's desks go on writing.
+# Not report.html, which is made from these, nor logs/, to which a suite's shared clients keep writing.
 SEALED = {
     "run.json": Text("the run's description", "演练说明"),
     "history.jsonl": Text("the ledger", "台账"),
@@ -42,19 +42,18 @@ LIMITS_OF_A_SEAL = Text(
 
 @dataclass(frozen=True)
 class Seal:
-    """What an inspection found. signer: the key's fingerprint; empty for a run without a valid seal. changes: what
-    was done to the run since, a line each."""
+    """The result of checking a seal: the signer's fingerprint (empty if not valid), and a line for each change."""
 
     signer: str = ""
     changes: tuple[Text, ...] = ()
 
     def trusted(self, others: Collection[str] = ()) -> bool:
-        """Whether the run is unchanged, and sealed with this machine's key, one of these, or one in $LAB_TRUST."""
+        """Return whether the run is unchanged and signed by this machine, by `others`, or by a key in $LAB_TRUST."""
         others = (*others, *os.environ.get("LAB_TRUST", "").split())
         return bool(self.signer) and not self.changes and self.signer in (own_fingerprint(), *others)
 
     def line(self) -> Text:
-        """Its state in one line."""
+        """Describe the seal's state in one line."""
         if self.changes:
             return Text("changed after it was recorded: ", "记录被改动过：") + escaped(SEMICOLON.join(self.changes))
         if not self.signer:
@@ -67,7 +66,7 @@ class Seal:
 
     @property
     def outcome(self) -> Outcome:
-        """pass for a trusted run, fail for a changed one, unknown without a seal or with a stranger's."""
+        """Pass for a trusted run, fail for a changed one, unknown without a seal or with an untrusted key."""
         return Outcome.FAIL if self.changes else Outcome.PASS if self.trusted() else Outcome.UNKNOWN
 
     def applied_to(self, verdict: Verdict) -> Verdict:
@@ -99,7 +98,7 @@ def attach_drill(path: Path, record: Mapping[str, Any], key: Key) -> None:
 
 
 def seal_drill(entry: str) -> None:
-    """Attach a drill's entry in the register (JSON) to its `run`. A drill without a seal still gets its mark."""
+    """Attach a drill's entry in the register (JSON) to its `run`. A drill without a seal still gets its score."""
     record = json.loads(entry)
     with suppress(BadInput, OSError):
         if record.get("run") and signer(Path(record["run"], SEAL)):
@@ -119,26 +118,28 @@ def inspect(path: Path, *, quick: bool = False) -> Seal:
 
 
 def sha256(content: bytes) -> str:
-    """In hexadecimal digits."""
+    """Return the SHA-256 digest in hexadecimal."""
     return hashlib.sha256(content).hexdigest()
 
 
 def outline_of(path: Path) -> Mapping[str, Any]:
-    """The outline of a run as it is now."""
+    """Return the outline of a run as it is now."""
     return outline(_files(path))
 
 
 def _changes(path: Path, files: Mapping[str, bytes]) -> Iterator[Text]:
-    sealed, now = parsed((path / SEAL).read_bytes()), _digests(files)
+    sealed, current = parsed((path / SEAL).read_bytes()), _digests(files)
     try:
-        other = [name for name in SEALED if sealed["sha256"].get(name) != now.get(name)]
-        yield from differences(sealed["outline"], outline(files)) if other else ()
+        changed = [name for name in SEALED if sealed["sha256"].get(name) != current.get(name)]
+        yield from differences(sealed["outline"], outline(files)) if changed else ()
     except (KeyError, TypeError, AttributeError):
         yield Text("the seal cannot be read", "封存文件无法读取")
         return
-    for name in other:
-        how = Text("is not the file that was sealed", "与封存时不同") if name in now else Text("is missing", "缺失")
-        yield Text("{} ({}) {}", "{}（{}）{}").format(name, SEALED[name], how)
+    for name in changed:
+        problem = (
+            Text("is not the file that was sealed", "与封存时不同") if name in current else Text("is missing", "缺失")
+        )
+        yield Text("{} ({}) {}", "{}（{}）{}").format(name, SEALED[name], problem)
 
 
 def _chain(files: Mapping[str, bytes]) -> Iterator[Text]:

@@ -26,12 +26,12 @@ PUBLIC_KEY, SIGNATURE = slice(33, 65), slice(-64, None)  # in a blob, all of who
 
 
 def key_file() -> Path:
-    """$LAB_SIGNING_KEY, or one key for all labs of this checkout; `lab down --purge` keeps it."""
+    """Return the signing key's path: $LAB_SIGNING_KEY, or this checkout's key, which `lab down --purge` keeps."""
     return Path(os.environ.get("LAB_SIGNING_KEY") or state_root() / "signing-key")
 
 
 def signing_key() -> Key:
-    """This machine's key; the default one is made on first use. Raises BadInput."""
+    """Load this machine's signing key; the default key is created on first use. Raises BadInput."""
     path = key_file()
     with suppress(OSError, ValueError, TypeError, UnsupportedAlgorithm):
         if not path.exists() and not os.environ.get("LAB_SIGNING_KEY"):
@@ -43,14 +43,14 @@ def signing_key() -> Key:
 
 
 def own_fingerprint() -> str:
-    """That of this machine's key; empty where it has no usable one. Makes none."""
+    """Return the fingerprint of this machine's key without creating one; empty if there is no usable key."""
     with suppress(BadInput, OSError):
         return fingerprint(signing_key().public_key()) if key_file().exists() else ""
     return ""
 
 
 def fingerprint(key: Ed25519PublicKey) -> str:
-    """As `ssh-keygen -l` prints it."""
+    """Return a key's fingerprint as `ssh-keygen -l` prints it."""
     digest = hashlib.sha256(_strings(ALGORITHM, key.public_bytes_raw())).digest()
     return f"SHA256:{base64.b64encode(digest).decode().rstrip('=')}"
 
@@ -64,7 +64,7 @@ def write_signed(path: Path, content: bytes, key: Key) -> None:
 
 
 def signer(path: Path) -> str:
-    """The fingerprint of the key that signed this very file; empty where NAME.sig is missing or does not match."""
+    """Return the fingerprint of the key that signed a file; empty if NAME.sig is missing or invalid."""
     with suppress(OSError, ValueError, InvalidSignature):
         blob = base64.b64decode("".join(Path(f"{path}.sig").read_text().splitlines()[1:-1]))
         key = Ed25519PublicKey.from_public_bytes(blob[PUBLIC_KEY])
@@ -74,7 +74,7 @@ def signer(path: Path) -> str:
 
 
 def _create(path: Path) -> None:
-    """Linked into place once it is whole (mode 0600): of several first users one wins, and none sees half a key."""
+    """Create a key file (mode 0600) atomically; if several processes try, the first one wins."""
     path.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.NamedTemporaryFile(dir=path.parent, prefix=".key-", buffering=0) as part, suppress(FileExistsError):
         part.write(Key.generate().private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()))
