@@ -24,9 +24,15 @@ SITE = ANSIBLE / "site.yml"
 
 @dataclass(frozen=True)
 class Change:
-    """What is changed, and how it is taken back. variables: of roles, by group of servers; playbook, sql: files, None
-    where there is none; release: a folder with the application's programs; back_playbook, back_sql: the way back.
-    programs: the release's folder, also where it is installed by way of `variables`, as a site's is."""
+    """A change and its rollback.
+
+    Attributes:
+        variables: Role variables, by server group.
+        release: A folder with the application's programs.
+        back_playbook: The rollback of `playbook`.
+        back_sql: The rollback of `sql`.
+        programs: The release's folder, even if it is installed through `variables`, as a site's is.
+    """
 
     title: str = "no change"
     variables: Variables = field(default_factory=dict)
@@ -39,88 +45,94 @@ class Change:
 
     @property
     def parts(self) -> list[str]:
-        """What it consists of, a line each."""
+        """The change's settings, scripts and release, a line each."""
         files = ((Text("playbook {}", "剧本 {}"), self.playbook), (Text("SQL script {}", "SQL 脚本 {}"), self.sql))
         named = (*files, (Text("release {}", "应用版本 {}"), self.programs))
-        own = [f"{group}: {name} = {value}" for group, name, value in self._settings]
-        return own + [words.format(path.name) for words, path in named if path]
+        settings = [f"{group}: {name} = {value}" for group, name, value in self._settings]
+        return settings + [template.format(path.name) for template, path in named if path]
 
     @property
     def way_back(self) -> list[str]:
-        """The steps that take it back, in order."""
+        """The rollback steps, in order."""
         steps = [Text("Install the former release", "重新部署原版本")] if self.programs or not self.parts else []
         steps += [Text("Run {}", "执行 {}").format(path.name) for path in (self.back_sql, self.back_playbook) if path]
         steps += [
             Text("On {}, restore {}", "在 {} 上恢复 {} 的原值").format(group, name) for group, name, _ in self._settings
         ]
-        return [*steps, *map(Text("Its {} has no way back", "其 {} 没有回退方法").format, self.lacks)]
+        return [*steps, *map(Text("Its {} has no rollback", "其 {} 没有回退方法").format, self.lacks)]
 
     @property
     def _settings(self) -> list[tuple[str, str, Any]]:
         hidden = ("app_server_own", "app_server_database_user") if self.programs else ()
-        own = ((group, *item) for group, values in self.variables.items() for item in values.items())
-        return [(group, name, "…" if "password" in name else value) for group, name, value in own if name not in hidden]
+        settings = ((group, *item) for group, values in self.variables.items() for item in values.items())
+        return [
+            (group, name, "…" if "password" in name else value) for group, name, value in settings if name not in hidden
+        ]
 
     @property
     def lacks(self) -> list[str]:
-        """What has no way back of its own."""
+        """The parts ("playbook", "sql") that have no rollback."""
         ways = {"playbook": self.back_playbook, "sql": self.back_sql}
         return [name for name, back in ways.items() if getattr(self, name) and not back]
 
 
-def _beside(name: Path, info: ValidationInfo) -> Path:
-    place: Path = (cast(Path, info.context) / name).resolve()
-    if not (any(place.glob("*")) if info.field_name == "release" else place.is_file()):
-        words = Text(
+def _resolve_path(name: Path, info: ValidationInfo) -> Path:
+    path: Path = (cast(Path, info.context) / name).resolve()
+    if not (any(path.glob("*")) if info.field_name == "release" else path.is_file()):
+        message = Text(
             "{!r} was not found. Name it from the change's own folder", "找不到 {!r}。路径应从变更文件所在目录算起"
         )
-        raise ValueError(words.format(str(name)))
-    return place
+        raise ValueError(message.format(str(name)))
+    return path
 
 
-def _readable(script: Path) -> Path:
+def _validate_sql(script: Path) -> Path:
     statements_of(script)
     return script
 
 
-def _known(variables: Variables) -> Variables:
+def _validate_variables(variables: Variables) -> Variables:
     groups = sorted({name.strip() for play in load_yaml(SITE) for name in str(play["hosts"]).split(",")})
-    for group, own in variables.items():
+    for group, values in variables.items():
         if group not in groups:
             raise BadInput(
                 Text("no group of servers is called {!r}", "没有服务器组 {!r}").format(group), todo=one_of(groups)
             )
         specs = (load_yaml(ANSIBLE / "roles" / role / "meta" / "argument_specs.yml") for role in roles_of(SITE, group))
         allowed = [name for spec in specs for name in spec["argument_specs"]["main"].get("options", {})]
-        for name in sorted(own.keys() - set(allowed)):
-            what = Text("no role of {} has {!r}", "{} 的角色都没有变量 {!r}").format(group, name)
-            raise BadInput(what, todo=one_of(get_close_matches(name, allowed) or allowed))
-        validated(ClusterTimings, own.get("db_cluster_timing_overrides", {}))
+        for name in sorted(values.keys() - set(allowed)):
+            message = Text("no role of {} has {!r}", "{} 的角色都没有变量 {!r}").format(group, name)
+            raise BadInput(message, todo=one_of(get_close_matches(name, allowed) or allowed))
+        validated(ClusterTimings, values.get("db_cluster_timing_overrides", {}))
     return variables
 
 
-Beside = Annotated[Path, AfterValidator(_beside)]
+Beside = Annotated[Path, AfterValidator(_resolve_path)]
 
 
 class Scripts(Model):
-    """Files beside the change."""
+    """A playbook and an SQL script, with paths relative to the change file."""
 
     playbook: Beside | None = Field(None, description="An Ansible playbook.")
-    sql: Annotated[Beside, rule(_readable)] | None = Field(None, description="Run as the hospital's schema.")
+    sql: Annotated[Beside, rule(_validate_sql)] | None = Field(None, description="Run as the hospital's schema.")
 
 
 class ChangeFile(Scripts):
     """A change for `lab verify`."""
 
     title: str = Field("", coerce_numbers_to_str=True)
-    variables: Annotated[dict[str, dict[str, Any]], rule(_known)] = Field({}, description="Of roles, by group.")
+    variables: Annotated[dict[str, dict[str, Any]], rule(_validate_variables)] = Field(
+        {}, description="Of roles, by group."
+    )
     release: Beside | None = Field(None, description="A folder with the application's next release.")
     back: Scripts = Field(default_factory=lambda: Scripts.model_validate({}), description="What takes the change back.")
 
 
 def read_change(path: Path, site: Site | None = None) -> Change:
-    """A change from its file. site: the hospital, whose application's release may be a change of the application
-    servers' variables. Raises BadInput: the key, the file, and what is allowed."""
+    """Read and validate a change file. For a `site`, a release may become application server variables.
+
+    Raises BadInput with the key, the file and the allowed values.
+    """
     file = read_yaml(path, ChangeFile, path.parent)
     if not (file.variables or file.playbook or file.sql or file.release):
         what = Text("The change changes nothing", "变更没有任何内容")

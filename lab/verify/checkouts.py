@@ -24,13 +24,15 @@ from lab.results.run_data import load_evidence
 from lab.verify.sides import SIDES, saying
 
 PERFORMER = "lab/verify/performer.py"  # each checkout's own
-PATIENCE = 300  # s for the replica's removal
+REMOVAL_TIMEOUT_S = 300  # s for the replica's removal
 
 
 @dataclass
 class Checkout:
-    """One side: a process that imports the code below `folder`. Its runs are judged here, so that both sides' are
-    judged alike."""
+    """One side of a comparison: a subprocess that rehearses with the code in `folder`.
+
+    This process checks its runs, so that both sides get the same checkers.
+    """
 
     name: str
     folder: Path
@@ -54,14 +56,14 @@ class Checkout:
             )
 
     def open(self, settings: LabSettings, *, keep: bool) -> None:
-        """Bring its replica up. Raises StepFailed."""
-        wanted = {"engine": settings.engine, "size": settings.size, "variables": settings.variables, "keep": keep}
-        self._ask({"name": settings.twin(self.name).name, **wanted})
+        """Start this side's replica. Raises StepFailed."""
+        options = {"engine": settings.engine, "size": settings.size, "variables": settings.variables, "keep": keep}
+        self._request({"name": settings.twin(self.name).name, **options})
 
     def rehearse(self, scenario: Rehearsal) -> Rehearsed:
-        """One run of the scenario that its own plan has under the same name. Raises StepFailed."""
-        order = {"procedure": scenario.procedure, "trigger": scenario.trigger, "target": scenario.target}
-        path = Path(self._ask({**order, "seed": scenario.seed}, scenario.cue)["run"])
+        """Run the checkout's own rehearsal of the same name, and check it. Raises StepFailed."""
+        request = {"procedure": scenario.procedure, "trigger": scenario.trigger, "target": scenario.target}
+        path = Path(self._request({**request, "seed": scenario.seed}, scenario.cue)["run"])
         return Rehearsed(path, judge(load_evidence(path)), path / "report.html")
 
     def close(self) -> None:
@@ -69,39 +71,42 @@ class Checkout:
         assert self._process.stdin is not None
         self._process.stdin.close()
         try:
-            self._process.wait(PATIENCE)
+            self._process.wait(REMOVAL_TIMEOUT_S)
         except subprocess.TimeoutExpired:
             self._process.kill()
             self._process.wait()
 
-    def _ask(self, order: dict[str, Any], cue: Callable[[], None] = lambda: None) -> dict[str, Any]:
+    def _request(self, order: dict[str, Any], cue: Callable[[], None] = lambda: None) -> dict[str, Any]:
         assert self._process.stdout is not None
-        self._tell(order)
+        self._send(order)
         for line in self._process.stdout:
             answer: dict[str, Any] = json.loads(line)
             if "say" in answer:
                 self.say(Text(answer["say"], answer.get("zh", answer["say"])))
             elif "cue" in answer:
                 cue()
-                self._tell({})
+                self._send({})
             elif "error" in answer:
                 raise StepFailed(COLON.join((self.name, Text(answer["error"], answer.get("zh", answer["error"])))))
             else:
                 return answer
         last = (self.log.read_text(errors="replace").strip().splitlines() or [""])[-1]
-        what, todo = Text("The rehearsals broke off: {}", "演练中途停止：{}"), Text("See {}", "详见 {}")
+        what, todo = Text("The rehearsals were aborted: {}", "演练中途停止：{}"), Text("See {}", "详见 {}")
         raise StepFailed(what.format(self.name), where=last, todo=todo.format(self.log))
 
-    def _tell(self, order: dict[str, Any]) -> None:
+    def _send(self, order: dict[str, Any]) -> None:
         with suppress(BrokenPipeError):  # the reason follows
             print(json.dumps(order), file=self._process.stdin, flush=True)
 
 
 @contextmanager
 def two_commits(commit: str, settings: LabSettings, runs: Path, say: Say, *, keep: bool) -> Iterator[list[Checkout]]:
-    """That commit, and this checkout as it is. Raises BadInput for an unknown commit, StepFailed."""
-    known = _git("rev-parse", "--verify", "--quiet", f"{commit}^{{commit}}")
-    if known.returncode:
+    """Yield two running sides: the given commit, and the working tree.
+
+    Raises BadInput for an unknown commit, StepFailed.
+    """
+    resolved = _git("rev-parse", "--verify", "--quiet", f"{commit}^{{commit}}")
+    if resolved.returncode:
         what, todo = (
             Text("There is no commit {!r}", "没有提交 {!r}"),
             Text("Fetch it, or name another", "请先获取，或另选一个"),
@@ -111,23 +116,23 @@ def two_commits(commit: str, settings: LabSettings, runs: Path, say: Say, *, kee
     with ExitStack() as stack:
         shutil.rmtree(folder, ignore_errors=True)
         stack.callback(shutil.rmtree, folder, ignore_errors=True)
-        _done(_git("clone", "-q", "--shared", "--no-checkout", str(PROJECT), str(folder)))
-        _done(_git("checkout", "-q", "--detach", known.stdout.strip(), folder=folder))
+        _check_git(_git("clone", "-q", "--shared", "--no-checkout", str(PROJECT), str(folder)))
+        _check_git(_git("checkout", "-q", "--detach", resolved.stdout.strip(), folder=folder))
         sides = []
-        for name, place in zip(SIDES, (folder, PROJECT), strict=True):
-            side = Checkout(name, place, saying(name, say), runs / f"{name}.log", runs / name.en)
+        for name, path in zip(SIDES, (folder, PROJECT), strict=True):
+            side = Checkout(name, path, saying(name, say), runs / f"{name}.log", runs / name.en)
             stack.callback(side.close)
             side.open(settings, keep=keep)
             sides.append(side)
         yield sides
 
 
-def _git(*words: str, folder: Path = PROJECT) -> subprocess.CompletedProcess[str]:
+def _git(*args: str, folder: Path = PROJECT) -> subprocess.CompletedProcess[str]:
     programs.require("git")
-    return subprocess.run(["git", "-C", str(folder), *words], capture_output=True, text=True)
+    return subprocess.run(["git", "-C", str(folder), *args], capture_output=True, text=True)
 
 
-def _done(git: subprocess.CompletedProcess[str]) -> None:
+def _check_git(git: subprocess.CompletedProcess[str]) -> None:
     if git.returncode:
         last = (git.stderr.strip().splitlines() or [""])[-1]
         raise StepFailed(Text("git could not check the commit out", "git 无法检出该提交"), where=last)

@@ -1,4 +1,4 @@
-"""Is one build slower than another? Decided on pairs of runs that shared the machine in the same seconds.
+"""A test of whether one build is slower than another, on pairs of simultaneous runs on one machine.
 
 Source of the method: Bulej et al., "Duet Benchmarking: Improving Measurement Accuracy in the Cloud" (ICPE 2020).
 """
@@ -29,7 +29,7 @@ class Difference(StrEnum):
 
 @dataclass(frozen=True)
 class Comparison:
-    """before, after: seconds, pair by pair. margin: the least difference that matters, in seconds."""
+    """Paired times before and after a change, and the smallest difference that matters, all in seconds."""
 
     before: tuple[float, ...]
     after: tuple[float, ...]
@@ -47,32 +47,34 @@ class Comparison:
 
     @property
     def shift(self) -> Difference:
-        """What the pairs so far show."""
-        more, typical = self.differences, self.difference
-        if len(more) < PAIRS:
+        """The conclusion from the pairs so far: slower, faster, the same, or undecided."""
+        deltas, typical = self.differences, self.difference
+        if len(deltas) < PAIRS:
             return Difference.OPEN
         noise = self.margin / 2  # five pairs of equal builds have the same sign once in sixteen comparisons
         if typical > self.margin:
-            return Difference.SLOWER if _positive([one - noise for one in more], ALARM) else Difference.OPEN
-        if typical < -self.margin and _positive([-one - noise for one in more], ALARM):
+            return Difference.SLOWER if _positive([delta - noise for delta in deltas], ALARM) else Difference.OPEN
+        if typical < -self.margin and _positive([-delta - noise for delta in deltas], ALARM):
             return Difference.FASTER
-        return Difference.SAME if _positive([2 * self.margin - one for one in more], OVERSIGHT) else Difference.OPEN
+        return (
+            Difference.SAME if _positive([2 * self.margin - delta for delta in deltas], OVERSIGHT) else Difference.OPEN
+        )
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for reports."""
+        """Return plain values, for reports."""
         times = {"before_s": list(self.before), "after_s": list(self.after)}
         return {**times, "difference_s": round(self.difference, 2), "change": str(self.shift)}
 
 
 def compare(pairs: Iterable[tuple[float | None, float | None]], margin: tuple[float, float] = MARGIN) -> Comparison:
-    """pairs: seconds before and after; one that lacks either is left out. margin: as MARGIN."""
-    whole = [(one, other) for one, other in pairs if one is not None and other is not None]
-    before, after = tuple(one for one, _ in whole), tuple(other for _, other in whole)
+    """Compare (before, after) times in seconds, skipping incomplete pairs. See MARGIN for `margin`."""
+    complete = [(old, new) for old, new in pairs if old is not None and new is not None]
+    before, after = tuple(old for old, _ in complete), tuple(new for _, new in complete)
     return Comparison(before, after, max(margin[0] * median(before or [0.0]), margin[1]))
 
 
 def _positive(values: Sequence[float], level: float) -> bool:
-    """Wilcoxon's signed-rank test, one-sided."""
+    """Return whether the values are significantly above zero, by Wilcoxon's one-sided signed-rank test."""
     from scipy import stats  # slow to import
 
     return float(stats.wilcoxon(values, alternative="greater", method="exact").pvalue) < level

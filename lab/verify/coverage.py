@@ -1,7 +1,7 @@
-"""What a change touches and no operation uses: a green verdict says nothing about that.
+"""The parts of a change that no operation uses, and that a pass therefore does not cover.
 
 Use is read from the text of the operations and the application, and from the views, triggers and programs that these
-reach. What is named here was certainly not used; what is not named may still lie in a branch that never ran.
+reach. What is reported was certainly not used; the rest may still lie in a branch that never ran.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from lab.verify.leftovers import GONE, Look, Thing
 from lab.verify.sources import read_sources
 
 WORD = re.compile(r"[\w$#]+")
-REMARK = re.compile(r"--[^\n]*|/\*.*?\*/", re.DOTALL)
+COMMENT = re.compile(r"--[^\n]*|/\*.*?\*/", re.DOTALL)
 WRITTEN = re.compile(r'\b(?:INTO|UPDATE|DELETE(?:\s+FROM)?)\s+(?:[\w$#"]+\.)?"?([\w$#]+)')
 CODE = ("VIEW", "SYNONYM", "TRIGGER", "PROCEDURE", "FUNCTION", "PACKAGE", "TYPE")
 # A statement that would use it: {0} is its whole name, {1} and {2} are the parts before and after the dot.
@@ -42,12 +42,15 @@ NO_TRACE = Text(
 
 
 def unexercised(change: Change, site: Site, touched: Mapping[Thing, str], now: Look) -> Iterator[str]:
-    """A line for each. touched: what the change has altered, and how. now: the replica with the change."""
+    """Yield a line for each part of a change that the workload does not use.
+
+    `touched` is what the change altered, and how; `now` is the snapshot of the changed replica.
+    """
     if not touched and not change.programs:
         yield NO_TRACE
-    statements = [text for one in site.operations for text, _ in one.statements]
+    statements = [text for operation in site.operations for text, _ in operation.statements]
     programs = read_sources(site.programs(change.programs)).values() if site.asks_the_application else ()
-    for thing in unused(touched, now, "\n".join([*(REMARK.sub(" ", text) for text in statements), *programs])):
+    for thing in unused(touched, now, "\n".join([*(COMMENT.sub(" ", text) for text in statements), *programs])):
         table, _, part = thing.name.partition(".")
         yield UNUSED.format(thing.words, USES.get(thing.kind, "SELECT … FROM {1}").format(thing.name, table, part))
     if settings := sorted({thing.name for thing in touched if change.playbook and not thing.kind.isupper()}):
@@ -56,7 +59,7 @@ def unexercised(change: Change, site: Site, touched: Mapping[Thing, str], now: L
 
 
 def unused(touched: Mapping[Thing, str], now: Look, application: str) -> list[Thing]:
-    """Those in the database that the application's text does not reach; a table or package stands for its parts."""
+    """Return the changed database objects that the application never reaches; a table or package hides its parts."""
     reached: set[Thing] = set()
     words: set[str] = set()
     written: set[str] = set()
@@ -64,12 +67,12 @@ def unused(touched: Mapping[Thing, str], now: Look, application: str) -> list[Th
     while text:
         words.update(WORD.findall(text.upper()))
         written.update(WRITTEN.findall(text.upper()))
-        more = {thing for thing in now.keys() - reached if _is_used(thing, words, written)}
-        reached |= more
-        text = "\n".join(REMARK.sub(" ", now[thing]) for thing in more if thing.kind in CODE)
-    idle = [one for one, how in touched.items() if one.kind.isupper() and how != GONE and one not in reached]
-    wholes = {one.name: one for one in idle if one.kind in ("TABLE", "VIEW", "PACKAGE")}
-    return [one for one in idle if wholes.get(one.name.partition(".")[0], one) == one and "$$" not in one.name]
+        newly_reached = {thing for thing in now.keys() - reached if _is_used(thing, words, written)}
+        reached |= newly_reached
+        text = "\n".join(COMMENT.sub(" ", now[thing]) for thing in newly_reached if thing.kind in CODE)
+    idle = [item for item, how in touched.items() if item.kind.isupper() and how != GONE and item not in reached]
+    parents = {item.name: item for item in idle if item.kind in ("TABLE", "VIEW", "PACKAGE")}
+    return [item for item in idle if parents.get(item.name.partition(".")[0], item) == item and "$$" not in item.name]
 
 
 def _is_used(thing: Thing, words: set[str], written: set[str]) -> bool:

@@ -1,4 +1,4 @@
-"""Making a change on a running replica, taking it back, and what can be said of it without one."""
+"""Static checks, deployment and rollback of a change on a running replica."""
 
 from __future__ import annotations
 
@@ -27,18 +27,18 @@ GUARDED = re.compile(rf'(?<=")[^"]*{PROMISE}')
 
 
 def proofread(change: Change, engine: str) -> None:
-    """Read its SQL and playbooks, without a replica. Raises StepFailed with the first mistake."""
+    """Check a change's SQL and playbooks without a replica. Raises StepFailed with the first mistake."""
     for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[engine].own_grammar else ()):
         for statement in statements_of(script):
             if error := mistake(statement):
                 raise StepFailed(error.text, where=excerpt(script, statement))
     for playbook in filter(None, (change.playbook, change.back_playbook)):
-        if said := review_playbook(playbook):
-            raise StepFailed(said, where=playbook.name)
+        if problem := review_playbook(playbook):
+            raise StepFailed(problem, where=playbook.name)
 
 
 def apply(lab: Lab, change: Change) -> None:
-    """Variables first, then the playbook, the SQL and the release. Raises StepFailed with what refused it."""
+    """Apply a change: variables, playbook, SQL, then the release. Raises StepFailed."""
     if change.variables:
         _configure(lab, merged(lab.settings.variables, change.variables), change)
     if change.playbook:
@@ -50,8 +50,10 @@ def apply(lab: Lab, change: Change) -> None:
 
 
 def take_back(lab: Lab, change: Change, before: Variables) -> None:
-    """In the opposite order. before: the variables as they were. What has no way back of its own stays. Raises
-    StepFailed."""
+    """Roll a change back in reverse order, restoring the variables `before`.
+
+    Parts without a rollback stay. Raises StepFailed.
+    """
     if change.release:
         _install(lab, PROJECT)
     if change.back_sql:
@@ -63,33 +65,35 @@ def take_back(lab: Lab, change: Change, before: Variables) -> None:
 
 
 def refusal(event: Event) -> str:
-    """The server's own words if this task failed, also where SQL*Plus reported an error and still exited with 0. A
-    task with `failed_when` or `ignore_errors` decides for itself."""
+    """Return the error message of an Ansible task's event; empty if the task succeeded.
+
+    An SQL*Plus error counts even with exit status 0, unless the task has `failed_when` or `ignore_errors`.
+    """
     data, failed = event.get("event_data", {}), event["event"] in ("runner_on_failed", "runner_on_unreachable")
     if guarded := GUARDED.search(json.dumps(data.get("res", {}), default=str)):  # no task may ignore the guard
         return guarded[0]
     if data.get("ignore_errors") or not (failed or event["event"] == "runner_on_ok"):
         return ""
-    whole = data.get("res", {})
-    for result in [*(one for one in whole.get("results", ()) if isinstance(one, dict)), whole]:
-        said = DATABASE_ERROR.search(f"{result.get('stdout', '')}\n{result.get('stderr', '')}")
-        if said and (failed or "failed_when_result" not in result):
-            return said[0]
-        if failed and (result is whole or result.get("failed")):
+    task_result = data.get("res", {})
+    for result in [*(item for item in task_result.get("results", ()) if isinstance(item, dict)), task_result]:
+        error = DATABASE_ERROR.search(f"{result.get('stdout', '')}\n{result.get('stderr', '')}")
+        if error and (failed or "failed_when_result" not in result):
+            return error[0]
+        if failed and (result is task_result or result.get("failed")):
             return str(result.get("stderr") or result.get("msg") or result).strip().splitlines()[-1]
     return ""
 
 
 def _play(lab: Lab, playbook: Path) -> None:
     events: list[Event] = []
-    played = lab.apply(playbook, on_event=events.append, check=False)
-    refused = {said: event["event_data"] for event in events if (said := refusal(event))}
-    if refused:
-        places = (f"{said} ({playbook.name}: {at['task']}, {at['host']})" for said, at in refused.items())
+    result = lab.apply(playbook, on_event=events.append, check=False)
+    errors = {message: event["event_data"] for event in events if (message := refusal(event))}
+    if errors:
+        places = (f"{message} ({playbook.name}: {data['task']}, {data['host']})" for message, data in errors.items())
         raise StepFailed(SEMICOLON.join(places))
-    if not played.ok:
-        raise StepFailed(Text("{} broke off", "{} 中途停止").format(playbook.name), where=str(played.log))
-    if all(task.status == "skipped" for task in played.tasks):
+    if not result.ok:
+        raise StepFailed(Text("{} broke off", "{} 中途停止").format(playbook.name), where=str(result.log))
+    if all(task.status == "skipped" for task in result.tasks):
         todo = Text("Check its `hosts` and `when`", "请检查其中的 `hosts` 和 `when`")
         raise StepFailed(
             Text("No task ran on any server", "没有任何任务在服务器上执行"), where=playbook.name, todo=todo
@@ -97,19 +101,19 @@ def _play(lab: Lab, playbook: Path) -> None:
 
 
 def _configure(lab: Lab, variables: Variables, change: Change) -> None:
-    """Only the servers that are concerned, by the roles that built them."""
+    """Set the variables, and run the roles again on the affected servers only."""
     lab.reconfigure(variables)
     lab.apply(SITE, tags=("configure", "run"), limit=",".join(change.variables))
 
 
 def _install(lab: Lab, release: Path) -> None:
-    """One program after the other."""
+    """Install a release on the application servers, one program at a time."""
     payload = make_payload("app_server", release)
     lab.apply(SITE, payload.variables() if payload else {}, tags=("bake", "configure", "run"), limit="appservers")
 
 
 def _run_sql(lab: Lab, script: Path) -> None:
-    """As the hospital's schema, statement by statement; what went before a refused one stays."""
+    """Run a script as the schema's owner. Statements before a failed one are not undone."""
     try:
         with connect(lab) as connection:
             run_script(connection, script)

@@ -1,4 +1,4 @@
-"""How long the desks wait for an answer: a lost index or a locked table shows here, and not in a server's outages."""
+"""Client response times, which reveal a lost index or a locked table that causes no outage."""
 
 from __future__ import annotations
 
@@ -15,26 +15,27 @@ from lab.results.run_data import Evidence, load_evidence
 from lab.verify.comparison import Difference, compare
 
 LEAST = 5  # answers of a run, for its median to say anything
-MARGIN = (0.5, 0.015)  # share of the median before, and seconds: a desk does not notice less
+MARGIN = (0.5, 0.015)  # share of the median before, and seconds: a user does not notice less
 
 
 def slower_answers(pairs: Sequence[tuple[Rehearsed, Rehearsed]]) -> list[str]:
-    """A line for each operation that is plainly slower, the worst first; none with too few pairs."""
+    """Return a line for each significantly slower operation, the worst first; none with too few pairs."""
     medians = [(_medians(before), _medians(after)) for before, after in pairs]
     operations = {name for before, _ in medians for name in before}
     compared = {
-        name: compare(((one.get(name), other.get(name)) for one, other in medians), MARGIN) for name in operations
+        name: compare(((times.get(name), new_times.get(name)) for times, new_times in medians), MARGIN)
+        for name in operations
     }
-    words = Text("{} is answered in {:.2f} s instead of {:.2f} s", "{} 的响应时间为 {:.2f} 秒，原为 {:.2f} 秒")
+    message = Text("{} is answered in {:.2f} s instead of {:.2f} s", "{} 的响应时间为 {:.2f} 秒，原为 {:.2f} 秒")
     return [
-        words.format(name, median(one.after), median(one.before))
-        for name, one in sorted(compared.items(), key=lambda item: -item[1].difference)
-        if one.shift is Difference.SLOWER
+        message.format(name, median(times.after), median(times.before))
+        for name, times in sorted(compared.items(), key=lambda item: -item[1].difference)
+        if times.shift is Difference.SLOWER
     ]
 
 
 def longest_wait(run: Rehearsed) -> tuple[float, str]:
-    """Seconds from a request's first attempt to its acknowledgement, and its operation. Raises CannotJudge."""
+    """Return the longest time from a first attempt to its answer, as (seconds, operation). Raises CannotJudge."""
     evidence = load_evidence(run.path)
     waits = (
         (min(attempt.ended, evidence.end) - begun, attempt.operation)
@@ -44,7 +45,7 @@ def longest_wait(run: Rehearsed) -> tuple[float, str]:
 
 
 def _medians(run: Rehearsed) -> dict[str, float]:
-    """Operation -> seconds. The few answers that an outage delays hardly move a median."""
+    """Return each operation's median response time in seconds, which an outage hardly affects."""
     with suppress(CannotJudge):  # it left no ledger: the verdict says so
         answers = _answers(load_evidence(run.path))
         return {operation: median(times) for operation, times in answers.items() if len(times) >= LEAST}

@@ -20,14 +20,14 @@ ROWS = "ROWS"
 
 
 class Thing(NamedTuple):
-    """kind: in capitals for the database, such as COLUMN; otherwise the server whose setting it is."""
+    """A database object or server setting. `kind` is the object type in capitals, or the server's name."""
 
     kind: str
     name: str
 
     @property
     def words(self) -> str:
-        """`COLUMN PATIENTS.NAME`, `dbserver-a: /etc/motd`."""
+        """The display name, such as `COLUMN PATIENTS.NAME` or `dbserver-a: /etc/motd`."""
         if self.kind == ROWS:
             return Text("rows of {}", "{} 的数据").format(self.name)
         return f"{self.kind}{'' if self.kind.isupper() else ':'} {self.name}"
@@ -73,19 +73,19 @@ GONE, NEW, CHANGED = Text("gone", "已不存在"), Text("new", "新增"), Text("
 
 
 def look(lab: Lab) -> Look:
-    """All of it, on a lab at rest. Raises LabError, oracledb.Error."""
+    """Read an idle replica's settings, schema and master data. Raises LabError, oracledb.Error."""
     with ThreadPoolExecutor(4) as pool:
         servers = list(pool.map(lambda host: _settings(lab, host.name), lab.topology.manned))
     with administer(lab) as connection, connection.cursor() as cursor:
-        servers += [{Thing("database", name): value for name, value in cursor.execute(one)} for one in ADMINISTERED]
+        servers += [{Thing("database", name): value for name, value in cursor.execute(query)} for query in ADMINISTERED]
     with connect(lab) as connection:
         return {key: value for part in (*servers, schema(connection)) for key, value in part.items()}
 
 
 def differences(earlier: Sequence[Look], later: Sequence[Look]) -> dict[Thing, Text]:
-    """What is GONE, NEW or CHANGED on the second side alone; what the first one shares is the day's business."""
-    usual, own = map(_differences, earlier, later)
-    return {thing: how for thing, how in own.items() if thing not in usual}
+    """Return what is GONE, NEW or CHANGED on the second replica only; shared changes come from the workload."""
+    baseline, changes = map(_differences, earlier, later)
+    return {thing: how for thing, how in changes.items() if thing not in baseline}
 
 
 def _differences(before: Look, after: Look) -> dict[Thing, Text]:
@@ -100,24 +100,24 @@ def _settings(lab: Lab, host: str) -> Look:
 
 
 def schema(connection: oracledb.Connection) -> Look:
-    """The structure, programs and master data of the connected user. Raises oracledb.Error."""
-    seen: dict[Thing, str] = defaultdict(str)
+    """Return the structure, programs and master data of the connected user. Raises oracledb.Error."""
+    items: dict[Thing, str] = defaultdict(str)
     with connection.cursor() as cursor:
         cursor.arraysize = 2_000
         for kind, query in STRUCTURE.items():
-            seen |= {Thing(kind, name): " ".join(map(str, values)) for name, *values in cursor.execute(query)}
+            items |= {Thing(kind, name): " ".join(map(str, values)) for name, *values in cursor.execute(query)}
         for (kind, name), lines in groupby(cursor.execute(SOURCE).fetchall(), lambda row: row[:2]):
             for thing, text in _units(kind, name, "".join(text or "" for *_, text in lines)):
-                seen[thing] += f"{text.strip()}\n"
-        for table in sorted({one.name for one in seen if one.kind == "TABLE"} - set(business_tables(connection))):
+                items[thing] += f"{text.strip()}\n"
+        for table in sorted({item.name for item in items if item.kind == "TABLE"} - set(business_tables(connection))):
             rows = sorted(map(repr, cursor.execute(f'SELECT * FROM "{table}"', fetch_lobs=False)))
-            seen[Thing(ROWS, table)] = f"{len(rows)} {hash(tuple(rows))}"
-    return dict(seen)
+            items[Thing(ROWS, table)] = f"{len(rows)} {hash(tuple(rows))}"
+    return dict(items)
 
 
 def _units(kind: str, name: str, source: str) -> Iterator[tuple[Thing, str]]:
-    """A package falls into its subprograms, since an application may call one of them and not another."""
+    """Yield a program's source; split a package into subprograms, since an application may call only some."""
     head, *rest = SUBPROGRAM.split(PACKAGE_END.sub("", source)) if kind.startswith("PACKAGE") else [source]
     yield Thing(kind.split()[0], name), head
-    for own, text in zip(rest[::2], rest[1::2], strict=True):
-        yield Thing("PROCEDURE", f"{name}.{own.upper()}"), text
+    for subprogram, text in zip(rest[::2], rest[1::2], strict=True):
+        yield Thing("PROCEDURE", f"{name}.{subprogram.upper()}"), text

@@ -29,19 +29,18 @@ PAIR_S, AROUND_S = 42, 240  # on two cores: one pair of runs; building, changing
 
 
 class Pair(NamedTuple):
-    """Two runs of the same moment: without the change, and with it."""
+    """Two simultaneous runs: without the change, and with it."""
 
     before: Rehearsed
     after: Rehearsed
 
     def blame(self, *, final: bool = False) -> str:
-        """What is wrong with the second run and not with the first; empty if nothing. final: only what a slow machine
-        cannot explain."""
-        shared = {one.checker for one in _red(self.before)} | ({"outage"} if self._close else set())
-        own = [one for one in _red(self.after) if one.checker not in shared]
-        verdict = replace(self.after.verdict, findings=tuple(own))
-        failed = any(one.verdict is Outcome.FAIL or one.checker == "completed" for one in own)
-        if not failed or _crashed(self.after) or (final and _slow(self.after, own)):
+        """Describe what fails only with the change, if anything. With `final`, ignore what a slow machine explains."""
+        shared = {finding.checker for finding in _failures(self.before)} | ({"outage"} if self._within_noise else set())
+        new_findings = [finding for finding in _failures(self.after) if finding.checker not in shared]
+        verdict = replace(self.after.verdict, findings=tuple(new_findings))
+        failed = any(finding.verdict is Outcome.FAIL or finding.checker == "completed" for finding in new_findings)
+        if not failed or _crashed(self.after) or (final and _slowness_explains(self.after, new_findings)):
             return ""
         return why(replace(self.after, verdict=verdict))
 
@@ -51,7 +50,7 @@ class Pair(NamedTuple):
         return _outage(self.before), _outage(self.after)
 
     @property
-    def _close(self) -> bool:
+    def _within_noise(self) -> bool:
         """Whether chance may have put the outages on different sides of the limit; only more pairs can tell."""
         before, after = map(_outage, self)
         return before is not None and after is not None and after < BY_CHANCE * before
@@ -59,7 +58,7 @@ class Pair(NamedTuple):
 
 @dataclass(frozen=True)
 class Compared:
-    """One rehearsal's pairs. timed: how the outages compare has to be shown; otherwise, only that it still works."""
+    """The pairs of runs of one rehearsal. If `timed`, outages are compared; otherwise it only has to work."""
 
     scenario: Rehearsal
     pairs: tuple[Pair, ...]
@@ -67,7 +66,7 @@ class Compared:
 
     @property
     def outages(self) -> Comparison:
-        """Of the pairs in which the service came back on both sides."""
+        """The comparison of outages, over the pairs in which both sides recovered."""
         return compare(pair.outages for pair in self.pairs)
 
     @property
@@ -79,13 +78,15 @@ class Compared:
 
     @property
     def broken_before(self) -> str:
-        """What fails without the change, and not for lack of time."""
+        """The failure without the change that a slow machine cannot explain; empty if there is none."""
         return next((why(pair.before) for pair in self.pairs if not time_may_explain(pair.before.verdict)), "")
 
     @property
     def unjudged(self) -> str:
         """Why the runs with the change could not be judged, if none could."""
-        unknown = [pair.after for pair in self.pairs if any(f.verdict is Outcome.UNKNOWN for f in _red(pair.after))]
+        unknown = [
+            pair.after for pair in self.pairs if any(f.verdict is Outcome.UNKNOWN for f in _failures(pair.after))
+        ]
         return why(unknown[0]) if len(unknown) == len(self.pairs) else ""
 
     @property
@@ -99,18 +100,18 @@ class Compared:
 
     @property
     def phases(self) -> list[tuple[str, float]]:
-        """Where the difference arises: moment -> seconds more than before, between it and the moment before it."""
-        one, other = map(_moments, zip(*self.pairs, strict=True))
+        """The phases whose duration differs, as (event that ends the phase, extra seconds with the change)."""
+        before, after = map(_median_event_times, zip(*self.pairs, strict=True))
         steps, so_far = [], 0.0
-        for name in sorted(one.keys() & other.keys(), key=one.__getitem__):
-            more = other[name] - one[name]
-            if abs(more - so_far) >= WORTH_SAYING_S:
-                steps.append((name, round(more - so_far, 1)))
-            so_far = more
+        for name in sorted(before.keys() & after.keys(), key=before.__getitem__):
+            difference = after[name] - before[name]
+            if abs(difference - so_far) >= WORTH_SAYING_S:
+                steps.append((name, round(difference - so_far, 1)))
+            so_far = difference
         return steps
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for reports."""
+        """Return plain values, for reports."""
         return {
             **{name: getattr(self.scenario, name) for name in ("procedure", "trigger", "target")},
             **{name: getattr(self, name) for name in ("timed", "broken", "broken_before")},
@@ -121,15 +122,20 @@ class Compared:
 
 
 def pairs_of(before: Side, after: Side, scenario: Rehearsal) -> Iterator[Pair]:
-    """One pair after the other, each with patients of its own. Raises LabError."""
+    """Run and yield pairs without end, each with a new workload seed. Raises LabError."""
     for seed in count(1):
         yield Pair(*in_step(for_a_pair(scenario, seed), before.rehearse, after.rehearse))
 
 
 @dataclass(frozen=True)
 class ComparisonPlan:
-    """What both sides rehearse. scenarios: the first is timed, with at most `most` pairs; the others too, as long as
-    they look slower with the change. once: only to see whether they still work."""
+    """The rehearsals that both sides run.
+
+    Attributes:
+        scenarios: The first is always timed; the others only while they look slower with the change.
+        most: The maximum number of pairs for each rehearsal.
+        once: Rehearsals that only have to work, and are not timed.
+    """
 
     scenarios: Sequence[Rehearsal]
     most: int
@@ -142,7 +148,7 @@ class ComparisonPlan:
         return round((AROUND_S + pairs * PAIR_S) / 60)
 
     def perform(self, before: Side, after: Side, say: Say) -> Iterator[Compared]:
-        """Each rehearsal, up to the first that speaks against the change. Raises LabError."""
+        """Compare each rehearsal, and stop after the first that is broken or slower. Raises LabError."""
         for scenario in (*self.scenarios, *self.once):
             yield (compared := self._compare(scenario, pairs_of(before, after, scenario), say))
             if compared.broken or compared.outages.shift is Difference.SLOWER:
@@ -161,28 +167,30 @@ class ComparisonPlan:
 
 
 def broke_off(run: Rehearsed) -> str:
-    """What kept a run from its end; empty if nothing did."""
+    """Return why a run was aborted; empty if it completed."""
     return finding.summary if (finding := run.verdict.finding("completed")) else ""
 
 
 def why(run: Rehearsed) -> str:
-    """Why a run did not pass: what broke it off, or else the gravest finding."""
-    gravest = sorted(_red(run), key=lambda one: (_slow(run, [one]), one.verdict is not Outcome.FAIL))
-    return broke_off(run) or reasons(replace(run.verdict, findings=tuple(gravest)))[0]
+    """Return why a run did not pass: the reason it was aborted, or else its most serious finding."""
+    by_severity = sorted(
+        _failures(run), key=lambda finding: (_slowness_explains(run, [finding]), finding.verdict is not Outcome.FAIL)
+    )
+    return broke_off(run) or reasons(replace(run.verdict, findings=tuple(by_severity)))[0]
 
 
-def _red(run: Rehearsed) -> list[Finding]:
-    return [one for one in run.verdict.findings if one.red]
+def _failures(run: Rehearsed) -> list[Finding]:
+    return [finding for finding in run.verdict.findings if finding.red]
 
 
-def _slow(run: Rehearsed, findings: Sequence[Finding]) -> bool:
-    """Whether a slow machine can explain these findings of the run."""
-    ended = [one for one in run.verdict.findings if one.checker == "completed"]
-    return time_may_explain(replace(run.verdict, findings=(*findings, *ended)))
+def _slowness_explains(run: Rehearsed, findings: Sequence[Finding]) -> bool:
+    """Return whether a slow machine can explain these findings of the run."""
+    aborts = [finding for finding in run.verdict.findings if finding.checker == "completed"]
+    return time_may_explain(replace(run.verdict, findings=(*findings, *aborts)))
 
 
 def _crashed(run: Rehearsed) -> bool:
-    """A defect of the lab says nothing about the change."""
+    """Return whether the lab itself crashed, which says nothing about the change."""
     return "crash" in json.loads((run.path / "run.json").read_text(encoding="utf-8"))
 
 
@@ -190,8 +198,8 @@ def _outage(run: Rehearsed) -> float | None:
     return run.verdict.figures.get("outage_s")
 
 
-def _moments(runs: Sequence[Rehearsed]) -> dict[str, float]:
-    """Each moment's median, in seconds after the fault."""
+def _median_event_times(runs: Sequence[Rehearsed]) -> dict[str, float]:
+    """Return each event's median time, in seconds after the fault."""
     times: dict[str, list[float]] = defaultdict(list)
     for run in runs:
         with suppress(CannotJudge):

@@ -1,8 +1,8 @@
-"""Rehearses for `checkouts.py`, which runs this file of each of the two commits.
+"""The worker process that `checkouts.py` starts in each of the two commits.
 
-It reads a line of JSON for each rehearsal, and answers with lines of JSON: `say`, `ready`, `run` (a stored run's
-folder), `error`, or `cue`, after which it waits for a line. Older commits speak the same, so these words must not
-change; one that has no `cue` is rehearsed first, and the other one after it.
+It reads a JSON line for each rehearsal, and answers with JSON lines: `say`, `ready`, `run` (a stored run's folder),
+`error`, or `cue`, after which it waits for a line. Older commits use the same protocol, so these keys must not change.
+A commit without `cue` runs first, and the other one after it.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from lab.verify.sides import for_a_pair
 
 
 def answer(**values: Any) -> None:
-    """One line, for the caller."""
+    """Send one JSON line to the parent process."""
     print(json.dumps(values), file=ANSWERS, flush=True)
 
 
 def say(text: str) -> None:
-    """What is going on."""
+    """Send a progress message in both languages."""
     answer(say=text, zh=local(text, Language.ZH))
 
 
@@ -41,22 +41,22 @@ def cue() -> None:
 
 def main() -> None:
     """Bring the replica up, rehearse what is asked for, and remove the replica at the end of the input."""
-    wanted = json.loads(sys.stdin.readline())
-    settings = make_settings(wanted["name"], engine=wanted["engine"], size=wanted["size"])
-    if wanted["variables"]:
-        settings = replace(settings, variables=wanted["variables"])
+    options = json.loads(sys.stdin.readline())
+    settings = make_settings(options["name"], engine=options["engine"], size=options["size"])
+    if options["variables"]:
+        settings = replace(settings, variables=options["variables"])
     lab = Lab(settings)
     try:
         lab.up(say, new_data=True)
         answer(ready=True)
-        with closing(WorkloadSession(all_day=True)) as hours:
+        with closing(WorkloadSession(all_day=True)) as workload:
             for line in sys.stdin:
-                order = json.loads(line)
-                one = rehearsal(order["procedure"], order["trigger"], order["target"]).without_steps()
-                one = replace(for_a_pair(one, order["seed"]), cue=cue) if "seed" in order else one
-                answer(run=str(rehearse(lab, one, one.story, say, hours).path))
+                request = json.loads(line)
+                scenario = rehearsal(request["procedure"], request["trigger"], request["target"]).without_steps()
+                scenario = replace(for_a_pair(scenario, request["seed"]), cue=cue) if "seed" in request else scenario
+                answer(run=str(rehearse(lab, scenario, scenario.story, say, workload).path))
     finally:
-        if not wanted["keep"]:
+        if not options["keep"]:
             lab.down()
 
 

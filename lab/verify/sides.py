@@ -1,4 +1,4 @@
-"""The two sides of a comparison, and how they keep in step."""
+"""The two sides of a comparison, and their synchronisation."""
 
 from __future__ import annotations
 
@@ -29,17 +29,17 @@ T = TypeVar("T")
 S = TypeVar("S", bound=Scenario)
 SIDES = (Text("before", "变更前"), Text("after", "变更后"))
 # Production's cluster probes the database this often (role db_cluster, probe_interval). Without a random delay, faults
-# could strike one side just before a probe and the other side just after, pair after pair.
+# could hit one side just before a probe and the other side just after, pair after pair.
 PROBE_S = 1.0
 NICENESS = 10
 LOAD = 0.4  # of the usual patients: with all of them, two replicas on two cores fall behind and never catch up
 
 
 class Side(Protocol):
-    """One of the two."""
+    """One of the two replicas of a comparison."""
 
     def rehearse(self, scenario: Rehearsal) -> Rehearsed:
-        """One run of a scenario. Raises LabError."""
+        """Run a rehearsal once. Raises LabError."""
 
 
 @dataclass
@@ -53,28 +53,28 @@ class BuiltSide:
     hours: WorkloadSession = field(default_factory=partial(WorkloadSession, all_day=True))
 
     def build(self) -> None:
-        """From the images, without whatever an earlier change did to it. Raises LabError."""
+        """Build the replica from the images, discarding any earlier change. Raises LabError."""
         self.remove()
         self.lab = Lab(self.settings)
         self.lab.up(self.say, new_data=True)
 
     def remove(self) -> None:
-        """Whatever state it is in."""
+        """Stop the clients and remove the replica, in any state."""
         self.hours.close()
         Lab(self.settings).down()
 
     def rehearse(self, scenario: Rehearsal) -> Rehearsed:
-        """One run of a test. Raises LabBusy."""
+        """Run a rehearsal once. Raises LabBusy."""
         return self.perform(scenario.story, scenario)
 
     def perform(self, story: Story, scenario: Scenario) -> Rehearsed:
-        """One run of any story. Raises LabBusy."""
+        """Run any test body once under a scenario. Raises LabBusy."""
         return rehearse(self.lab, replace(scenario, runs=self.runs), story, self.say, self.hours)
 
 
 @contextmanager
 def two_replicas(settings: LabSettings, folder: Path, say: Say, *, keep: bool = False) -> Iterator[list[BuiltSide]]:
-    """Both sides, still to be built; afterwards they are removed, unless `keep`. folder: the comparison's."""
+    """Yield two unbuilt sides that store runs below `folder`; remove them afterwards, unless `keep`."""
     sides = [BuiltSide(settings.twin(name.en), folder / name.en, saying(name, say)) for name in SIDES]
     with ExitStack() as stack:
         stack.callback(together, *(side.hours.close if keep else side.remove for side in sides))
@@ -82,12 +82,15 @@ def two_replicas(settings: LabSettings, folder: Path, say: Say, *, keep: bool = 
 
 
 def saying(side: str, say: Say) -> Say:
-    """Progress that names its side."""
+    """Return a progress function that prefixes each message with the side's name."""
     return lambda text: say(COLON.join((side, text)))
 
 
 def together(*works: Callable[[], T]) -> list[T]:
-    """Their results. The first error, or Ctrl-C, breaks the others off and is raised when they have ended."""
+    """Run functions in parallel and return their results.
+
+    The first error, or Ctrl-C, cancels the others and is raised when they have ended.
+    """
     with ThreadPoolExecutor(len(works)) as pool:
         futures = [pool.submit(work) for work in works]
         try:
@@ -101,24 +104,28 @@ def together(*works: Callable[[], T]) -> list[T]:
 
 
 def yielding(work: Callable[[], None]) -> None:
-    """Do it at a low priority. Ansible has a machine of its own in production; here it would starve the replica that
-    it changes, and the change would be blamed."""
+    """Run a function at a low CPU priority.
+
+    In production Ansible has its own machine; here it would slow the replica down, and the change would be blamed.
+    """
     # On Linux, niceness belongs to one thread and to the programs that it starts.
     with ThreadPoolExecutor(1, initializer=os.nice, initargs=(NICENESS,)) as pool:
         pool.submit(work).result()
 
 
 def for_a_pair(scenario: S, seed: int) -> S:
-    """As each side performs it: over as soon as each operation has been served, and with fewer patients. Where the
-    database must stay, all of them come: too few would meet a fault of the application."""
+    """Adapt a scenario for a paired run: less load, and only one acknowledgement of each operation.
+
+    If failover is forbidden the load stays full, since too few requests would meet an application fault.
+    """
     load = 1 if scenario.limits.takeover is Takeover.FORBIDDEN else LOAD
     fewer = replace(scenario.pace, visits_per_second=load * scenario.pace.visits_per_second)
     return replace(scenario, seed=seed, pace=fewer, served=1, limits=replace(scenario.limits, min_operations=1))
 
 
 def in_step(scenario: S, *performers: Callable[[S], Rehearsed]) -> list[Rehearsed]:
-    """A run of each, waiting for the others at every cue. Once one has ended, the others go on alone."""
-    delays = iter([0.0, random.SystemRandom().uniform(0, PROBE_S)])  # the desks open; the first fault
+    """Run a scenario on all sides at once, synchronised at each cue until one of them ends."""
+    delays = iter([0.0, random.SystemRandom().uniform(0, PROBE_S)])  # the clients start; the first fault
     barrier = threading.Barrier(len(performers), lambda: pace(next(delays, 0.0)))
 
     def cue() -> None:

@@ -11,8 +11,8 @@ from pathlib import Path
 
 
 def read_sources(files: Mapping[str, Path]) -> dict[str, str]:
-    """Name -> text. An archive's members go by their own names, since the archive's changes with each release."""
-    return dict(one for name, path in files.items() for one in _texts(name, path.read_bytes()))
+    """Return file name -> text. Archive members omit the archive's name, which changes with each release."""
+    return dict(entry for name, path in files.items() for entry in _texts(name, path.read_bytes()))
 
 
 def _texts(name: str, content: bytes) -> Iterator[tuple[str, str]]:

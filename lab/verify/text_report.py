@@ -32,23 +32,25 @@ LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points o
 
 
 def lines(report: Report) -> Iterator[str]:
-    """In the reader's language, the decision first."""
+    """Yield the terminal report in the reader's language, the decision first."""
     yield from (f"{local(report.decision)}  {local(reason)}" for reason in report.reasons)
     if rows := list(_rows(report)):
         cells = [[local(cell) for cell in row] for row in (HEAD, *rows)]
         widths = [max(map(cell_len, column)) + 2 for column in zip(*cells, strict=True)]
         yield ""
         for row in cells:
-            yield "".join(cell + " " * (wide - cell_len(cell)) for cell, wide in zip(row, widths, strict=True)).rstrip()
+            yield "".join(
+                cell + " " * (width - cell_len(cell)) for cell, width in zip(row, widths, strict=True)
+            ).rstrip()
         yield ""
         yield from (local(COLON.join((NOT_TRIED, text))) for text in _not_tried(report))
     yield from (local(COLON.join((NOTE, text))) for text in (*report.remarks, _conditions(report)))
 
 
 def write_page(report: Report, hospital: str) -> Path:
-    """`decision.html` in the comparison's folder: self-contained, in the reader's language, printed on one sheet."""
+    """Write `decision.html`, a self-contained single page in the reader's language, and return its path."""
     pages = jinja2.Environment(loader=jinja2.PackageLoader("lab.verify", "."), autoescape=True, finalize=local)
-    shown = max(report.compared, key=lambda one: (bool(one.broken), len(one.pairs)), default=None)
+    shown = max(report.compared, key=lambda result: (bool(result.broken), len(result.pairs)), default=None)
     span = math.ceil(max([*shown.outages.before, *shown.outages.after, 4]) + 2) if shown else 0
     page = pages.get_template("decision.html.j2").render(
         T=Text,
@@ -70,45 +72,49 @@ def write_page(report: Report, hospital: str) -> Path:
 
 
 def _rows(report: Report) -> Iterator[tuple[str, ...]]:
-    for one in report.compared:
-        medians = (SECONDS.format(median(times)) if times else "-" for times in (one.outages.before, one.outages.after))
-        yield one.scenario.name, *medians, str(len(one.pairs)), _found(one)
+    for result in report.compared:
+        medians = (
+            SECONDS.format(median(times)) if times else "-" for times in (result.outages.before, result.outages.after)
+        )
+        yield result.scenario.name, *medians, str(len(result.pairs)), _conclusion(result)
     for what, pair in ((APPLYING, report.applied), (TAKING_BACK, report.taken_back)):
         if pair:
             restored = what is TAKING_BACK and report.looked_at and not report.left
-            found = Text("{} settings and objects as before", "{} 项配置和对象均已复原").format(report.looked_at)
-            yield what, *(SECONDS.format(waited(run)) for run in pair), "1", found if restored else ""
+            note = Text("{} settings and objects as before", "{} 项配置和对象均已复原").format(report.looked_at)
+            yield what, *(SECONDS.format(waited(run)) for run in pair), "1", note if restored else ""
 
 
-def _found(one: Compared) -> str:
-    if one.broken:
+def _conclusion(result: Compared) -> str:
+    if result.broken:
         return Text("BROKEN", "变更后失败")
-    if one.outages.shift in (Difference.SLOWER, Difference.FASTER):
-        return shift_of(one)
-    if one.broken_before or one.unjudged or (one.timed and one.outages.shift is Difference.OPEN):
+    if result.outages.shift in (Difference.SLOWER, Difference.FASTER):
+        return shift_of(result)
+    if result.broken_before or result.unjudged or (result.timed and result.outages.shift is Difference.OPEN):
         return Text("cannot tell", "无法判定")
-    return Text("same", "相当") if one.timed else Text("works", "正常")
+    return Text("same", "相当") if result.timed else Text("works", "正常")
 
 
 def _not_tried(report: Report) -> Iterator[str]:
     yield from report.unexercised
-    done = {one.scenario.procedure for one in report.compared}
-    if skipped := [one.name for one in report.programme.scenarios[len(report.compared) :]]:
+    rehearsed = {item.scenario.procedure for item in report.compared}
+    if skipped := [item.name for item in report.programme.scenarios[len(report.compared) :]]:
         yield Text("; ", "；").join(skipped)
-    if others := [name for name, one in read_catalogue().procedures.items() if one.steps and name not in done]:
+    if others := [name for name, item in read_catalogue().procedures.items() if item.steps and name not in rehearsed]:
         yield Text("the procedures {} (--all)", "以下处置流程：{}（--all）").format(COMMA.join(others))
 
 
 def _conditions(report: Report) -> str:
     settings = report.settings
-    own = [f"{name} = {value}" for name, value in settings.variables.get("dbservers", {}).items() if "timing" in name]
+    timings = [
+        f"{name} = {value}" for name, value in settings.variables.get("dbservers", {}).items() if "timing" in name
+    ]
     return COMMA.join(
-        (Text("engine {}, size {}", "数据库引擎 {}，数据规模 {}").format(settings.engine, settings.size), *own)
+        (Text("engine {}, size {}", "数据库引擎 {}，数据规模 {}").format(settings.engine, settings.size), *timings)
     )
 
 
 def _curve(runs: Sequence[Rehearsed], span: float) -> list[float]:
-    """Operations acknowledged since LEAD_S before the fault, at POINTS moments up to `span` after it; mean of runs."""
+    """Return the runs' mean count of acknowledged operations, from LEAD_S before the fault to `span` after."""
     served = []
     for run in runs:
         with suppress(CannotJudge):

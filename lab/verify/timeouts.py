@@ -21,8 +21,8 @@ SETTING = re.compile(
 )
 # No request waits for these.
 HARMLESS = re.compile(r"idle|session|keep.?alive|shutdown|cache|start|stop|error|exception", re.IGNORECASE)
-REMARK = re.compile(r"(?:^|\s)(?:#|//).*")
-SECONDS = {"ms": 0.001, "s": 1, "m": 60, "min": 60}
+COMMENT = re.compile(r"(?:^|\s)(?:#|//).*")
+UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "min": 60}
 MILLISECONDS_FROM = 500  # a number without a unit
 HANGS = Text(
     "a request may hang for {:g} s ({}), the plan allows {:g} s", "一个请求可能卡住 {:g} 秒（{}），预案只允许 {:g} 秒"
@@ -30,33 +30,33 @@ HANGS = Text(
 
 
 def too_long(change: Change, site: Site) -> list[str]:
-    """A line for each one that the change sets."""
+    """Return a line for each time-out that the change sets above the RTO."""
     limit = site.limits_for(Limits()).rto_s
-    found = [
+    timeouts = [
         (value, name)
-        for own in change.variables.values()
-        for name, value in own.items()
+        for values in change.variables.values()
+        for name, value in values.items()
         if re.fullmatch("app_server_(call|request|answer|connect)_timeout", name) and isinstance(value, int | float)
     ]
     if change.programs:
-        found += raised(read_sources(site.programs()), read_sources(site.programs(change.programs)))
-    return [HANGS.format(seconds, where, limit) for seconds, where in found if seconds > limit]
+        timeouts += raised(read_sources(site.programs()), read_sources(site.programs(change.programs)))
+    return [HANGS.format(seconds, where, limit) for seconds, where in timeouts if seconds > limit]
 
 
 def raised(old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[tuple[float, str]]:
-    """Seconds and place of each time-out that a release adds or raises. old, new: file -> text."""
+    """Yield (seconds, location) of each time-out that a release adds or raises. Arguments map file -> text."""
     for file, text in new.items():
         if text != old.get(file) and "\0" not in text and not file.endswith((".md", ".txt")):
             before = [(name, seconds) for _, name, seconds in _settings(old.get(file, ""))]
             for line, name, seconds in _settings(text):
-                if all(seconds > then for known, then in before if known == name):
+                if all(seconds > old_seconds for old_name, old_seconds in before if old_name == name):
                     yield seconds, f"{file}:{line}: {name}"
 
 
 def _settings(text: str) -> Iterator[tuple[int, str, float]]:
     for line, content in enumerate(text.splitlines(), 1):
-        for found in SETTING.finditer(REMARK.sub("", content)):
-            number, name = float(found["number"].replace("_", "")), found["name"]
-            small = number >= MILLISECONDS_FROM or re.search("ms$|milli", name, re.IGNORECASE)
+        for match in SETTING.finditer(COMMENT.sub("", content)):
+            number, name = float(match["number"].replace("_", "")), match["name"]
+            in_ms = number >= MILLISECONDS_FROM or re.search("ms$|milli", name, re.IGNORECASE)
             if not HARMLESS.search(name):
-                yield line, name, number * SECONDS[(found["unit"] or ("ms" if small else "s")).lower()]
+                yield line, name, number * UNIT_SECONDS[(match["unit"] or ("ms" if in_ms else "s")).lower()]

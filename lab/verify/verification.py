@@ -1,4 +1,4 @@
-"""All of `lab verify`: make the change, compare, take it back, decide."""
+"""The steps of `lab verify`: apply the change, compare, roll back, decide."""
 
 from __future__ import annotations
 
@@ -38,14 +38,14 @@ EXPECTED = Text(
 def verify(change: Change, programme: ComparisonPlan, settings: LabSettings, say: Say, *, keep: bool = False) -> Report:
     """Compare a replica with the change to one without. settings: of both. Raises LabError if they do not come up."""
     report = Report(change, settings, programme, new_folder())
-    if refused := _refused(partial(proofread, change, settings.engine)):
+    if refused := _error_of(partial(proofread, change, settings.engine)):
         return replace(report, refused=refused)
     say(EXPECTED.format(programme.minutes))
     with lab_lock(settings.twin("verify")), two_replicas(settings, report.folder, say, keep=keep) as (before, after):
         if change.sql or change.playbook:
             after.build()
             say(Text("trying whether the change can be made at all", "先试一下变更能否执行"))
-            if refused := _refused(partial(apply, after.lab, change)):
+            if refused := _error_of(partial(apply, after.lab, change)):
                 return replace(report, refused=refused)
         together(before.build, after.build)
         _compare(report, before, after, say)
@@ -65,15 +65,15 @@ def verify_commit(
 
 
 def new_folder() -> Path:
-    """For one comparison's runs, which lie too deep there for the trend and for other readers of `runs/`."""
+    """Create the folder for one comparison's runs, nested so that trends and run lists do not include them."""
     return dated_folder(private_runs() / "verify", datetime.now(UTC))
 
 
 def _compare(report: Report, before: BuiltSide, after: BuiltSide, say: Say) -> None:
     change, site = report.change, after.lab.hospital.site
-    looks = partial(together, partial(look, before.lab), partial(look, after.lab))
-    first, keys = looks(), unindexed_keys(after.lab)
-    report.applied, report.refused = _under_way(before, after, APPLYING, partial(apply, after.lab, change))
+    snapshots = partial(together, partial(look, before.lab), partial(look, after.lab))
+    first, keys = snapshots(), unindexed_keys(after.lab)
+    report.applied, report.refused = _run_under_load(before, after, APPLYING, partial(apply, after.lab, change))
     report.objections += too_long(change, site)
     if report.refused or any(map(broke_off, report.applied)):
         return
@@ -81,32 +81,32 @@ def _compare(report: Report, before: BuiltSide, after: BuiltSide, say: Say) -> N
         "the foreign key {} has no index: Oracle locks the whole table", "外键 {} 没有索引，Oracle 会锁住整张表"
     )
     report.objections += map(locks.format, sorted(unindexed_keys(after.lab) - keys))
-    changed = looks()
+    changed = snapshots()
     report.compared += report.programme.perform(before, after, say)
     report.unexercised += unexercised(change, site, differences(first, changed), changed[1])
-    back = partial(take_back, after.lab, change, report.settings.variables)
-    report.taken_back, report.back_refused = _under_way(before, after, TAKING_BACK, back)
+    rollback = partial(take_back, after.lab, change, report.settings.variables)
+    report.taken_back, report.back_refused = _run_under_load(before, after, TAKING_BACK, rollback)
     if not report.back_refused and not any(map(broke_off, report.taken_back)):
-        report.left, report.looked_at = differences(first, looks()), len(first[1])
+        report.left, report.looked_at = differences(first, snapshots()), len(first[1])
 
 
-def _under_way(before: BuiltSide, after: BuiltSide, what: str, work: Callable[[], None]) -> tuple[Pair, str]:
-    """Do it on one side while both serve the same patients; returns their runs, and what refused the work."""
-    refused: list[str] = []
+def _run_under_load(before: BuiltSide, after: BuiltSide, what: str, work: Callable[[], None]) -> tuple[Pair, str]:
+    """Run `work` on the changed side while both serve the same workload. Return their runs and any error."""
+    errors: list[str] = []
 
-    def story(own: Callable[[], None], hospital: Hospital) -> None:
+    def body(own: Callable[[], None], hospital: Hospital) -> None:
         with hospital.disturbance(what):
-            refused.append(_refused(partial(yielding, own)))
+            errors.append(_error_of(partial(yielding, own)))
             hospital.stage.scenario.cue()
 
     after.say(what)
     limits = after.lab.hospital.site.limits_for(Limits())
     scenario = for_a_pair(Scenario("3.1-one-node", what, limits=limits, purpose=CHANGE), seed=0)
-    sides = partial(before.perform, partial(story, lambda: None)), partial(after.perform, partial(story, work))
-    return Pair(*in_step(scenario, *sides)), max(refused, default="")
+    sides = partial(before.perform, partial(body, lambda: None)), partial(after.perform, partial(body, work))
+    return Pair(*in_step(scenario, *sides)), max(errors, default="")
 
 
-def _refused(work: Callable[[], None]) -> str:
+def _error_of(work: Callable[[], None]) -> str:
     try:
         work()
     except StepFailed as error:
