@@ -31,7 +31,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     """Register the markers `rehearses` and `daily`."""
     config.addinivalue_line("markers", "rehearses: a rehearsal; see lab.rehearses")
-    config.addinivalue_line("markers", "daily: a rehearsal of the standard day, which performs every clause once")
+    config.addinivalue_line("markers", "daily: a rehearsal of the default suite, which performs every clause once")
 
 
 @pytest.hookimpl(tryfirst=True, specname="pytest_collection_modifyitems")

@@ -49,7 +49,7 @@ class Centre:
 
     @property
     def base_file(self) -> Path:
-        """Where the PCs fetch their base data; on the worst day, a stick that is carried from PC to PC."""
+        """Where the PCs fetch their base data; in the full escalation, a stick that is carried from PC to PC."""
         return self.directory / "base.data"
 
     def prepare(self) -> None:

@@ -1,4 +1,4 @@
-"""The people of the departments on the worst day: what they write, stamp, hand out, and enter again afterwards."""
+"""The departments' staff in the full escalation: what they write, stamp, hand out, and enter afterwards."""
 
 from __future__ import annotations
 

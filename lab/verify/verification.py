@@ -94,9 +94,9 @@ def _run_under_load(before: BuiltSide, after: BuiltSide, what: str, work: Callab
     """Run `work` on the changed side while both serve the same workload. Return their runs and any error."""
     errors: list[str] = []
 
-    def body(own: Callable[[], None], hospital: Hospital) -> None:
+    def body(action: Callable[[], None], hospital: Hospital) -> None:
         with hospital.disturbance(what):
-            errors.append(_error_of(partial(yielding, own)))
+            errors.append(_error_of(partial(yielding, action)))
             hospital.stage.scenario.cue()
 
     after.say(what)

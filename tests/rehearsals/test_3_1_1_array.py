@@ -1,4 +1,4 @@
-"""Plan 3.1.1: a part of the disk array fails. No desk notices, and the part is replaced in the night."""
+"""Plan 3.1.1: a part of the disk array fails. No client notices, and the part is replaced in the night."""
 
 from contextlib import closing
 
@@ -9,7 +9,7 @@ from lab.rehearsal import array_power
 from lab.sample.desktop_day import DesktopDay
 from lab.sample.emergency_day import KNOWN, OutpatientsDay
 from tests.rehearsals.support.checks import DATA, assert_has_the_database, running_programs
-from tests.rehearsals.support.full_escalation import WorstDay
+from tests.rehearsals.support.full_escalation import FullEscalation
 
 DISK = ("3.1.1-trigger-disk", "3.1.1-automatic")
 CONTROLLER = ("3.1.1-trigger-controller", "3.1.1-automatic")
@@ -23,7 +23,7 @@ repair_fails = rehearses("3.1.1-trigger-controller", "3.1.1-A..I", "3.1.1-L", "3
     "fault, target",
     [case("power-loss", "array-disk", *DISK, daily=True), case("power-loss", "array-owner", *CONTROLLER)],
 )
-def test_a_part_dies_and_is_replaced_in_the_night(hospital: Hospital, active: Server, server: Server, fault, target):
+def test_failed_part_is_replaced_in_a_planned_stop(hospital: Hospital, active: Server, server: Server, fault, target):
     hospital.array.fail(fault, target)
     assert not server.is_on
     assert "rw" in active.mount_point(DATA).options
@@ -47,14 +47,14 @@ def test_a_part_dies_and_is_replaced_in_the_night(hospital: Hospital, active: Se
         case("restart", "array-owner"),
     ],
 )
-def test_a_part_fails_and_is_mended_in_service(hospital: Hospital, active: Server, fault: str, target: str):
+def test_failed_part_is_repaired_online(hospital: Hospital, active: Server, fault: str, target: str):
     hospital.array.fail(fault, target)
     assert "rw" in active.mount_point(DATA).options
     assert_has_the_database(active)
 
 
 @rehearses(label="disk, then controller, array-disk")
-def test_a_controller_dies_while_a_disk_is_rebuilt(hospital: Hospital, active: Server):
+def test_controller_fails_over_during_a_rebuild(hospital: Hospital, active: Server):
     successor = hospital.server("array-standby")
     hospital.array.fail("power-loss", "array-disk")
     hospital.array.begin_rebuild()
@@ -66,7 +66,7 @@ def test_a_controller_dies_while_a_disk_is_rebuilt(hospital: Hospital, active: S
 
 @standstill
 @rehearses(label="disk, then its mirror, array-disk")
-def test_the_last_good_disk_drops_out_during_the_rebuild_and_nothing_is_lost(hospital: Hospital):
+def test_mirror_failure_during_a_rebuild_loses_no_data(hospital: Hospital):
     hospital.array.fail("power-loss", "array-disk")
     hospital.array.begin_rebuild()
     hospital.strike("power-loss", "array-mirror")
@@ -76,7 +76,7 @@ def test_the_last_good_disk_drops_out_during_the_rebuild_and_nothing_is_lost(hos
 
 @standstill
 @pytest.mark.parametrize("fault, target", [case("power-loss", "array-controllers"), case("power-loss", "array")])
-def test_nothing_serves_the_data_for_ten_seconds_and_nothing_is_lost(hospital: Hospital, fault: str, target: str):
+def test_ten_second_array_outage_loses_no_data(hospital: Hospital, fault: str, target: str):
     hospital.array.fail(fault, target, serves=False)
     hospital.array.stand_still(seconds=10)
     assert all(part.service("disk-array").is_running for part in hospital.servers(target))
@@ -85,7 +85,7 @@ def test_nothing_serves_the_data_for_ten_seconds_and_nothing_is_lost(hospital: H
 
 @repair_fails
 @rehearses(label="power-loss, array-standby", needs="copy", daily="fallback", failed_attempts=0)
-def test_the_repair_fails_and_outpatients_move_to_the_emergency_server(hospital: Hospital):
+def test_failed_array_repair_falls_back_to_the_emergency_server(hospital: Hospital):
     def start_in_vain() -> str:
         array_power.start(hospital.lab)
         hospital.strike("storage-lost", "pair", kind="loss")
@@ -99,16 +99,16 @@ def test_the_repair_fails_and_outpatients_move_to_the_emergency_server(hospital:
 
 
 @repair_fails
-@rehearses("3.2.1-trigger", "3.2.1-R", "4.2-departments", label="worst day, array-standby", needs="departments")
+@rehearses("3.2.1-trigger", "3.2.1-R", "4.2-departments", label="full escalation", needs="departments")
 @rehearses("3.3.1-trigger-network", "3.3.1-not-soon", "3.3.1-before-export", "3.3.1-before-prices", "3.3.1-A..H")
 @rehearses(daily=True, level_changes=["3 to 2", "2 to 1", "1 to 2", "2 to 3"])
 @rehearses(decide_s=30, declare_s=30, switch_s=60, verify_s=60, announce_s=60, return_s=600)
-def test_the_worst_day_goes_down_to_paper_and_back_by_way_of_the_backup(hospital: Hospital):
+def test_full_escalation_falls_back_to_paper_and_restores_the_backup(hospital: Hospital):
     with OutpatientsDay(hospital.stage) as emergency:
         desktop = DesktopDay(hospital.stage, passed_over=KNOWN)
         desktop.prepare()
         hospital.array.fail("power-loss", "array-standby")
-        with closing(WorstDay(hospital.stage, emergency, desktop)) as day:
+        with closing(FullEscalation(hospital.stage, emergency, desktop)) as day:
             steps = {
                 "3.1.1-B": day.close_for_the_night,
                 "3.1.1-H": day.find_the_disks_blank,

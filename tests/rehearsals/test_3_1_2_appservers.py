@@ -1,4 +1,4 @@
-"""Plan 3.1.2: an application program fails and no desk notices, or a whole server fails and its desks move."""
+"""Plan 3.1.2: an application program fails and no client notices, or a whole server fails and its clients move."""
 
 import pytest
 
@@ -28,11 +28,11 @@ both_fail = rehearses("3.1.2-trigger-server", "3.1.2-A", "3.1.2-C")
         case("leak-ce01", "appserver-1", added_latency_s=3),
         case("disk-full", "appserver-1", failed_attempts=0),
         case("bad-release", "appserver-2"),
-        # Started again at once; the desks cannot connect until then.
+        # Started again at once; the clients cannot connect until then.
         case("kill-httpserver", "appserver-1", within=5, added_latency_s=3, failed_attempts=None),
     ],
 )
-def test_a_program_fails_and_its_server_goes_on_serving(hospital: Hospital, server: Server, fault: str):
+def test_server_keeps_serving_when_one_program_fails(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
     hospital.await_service()
     assert server.service("haproxy").is_running
@@ -49,7 +49,7 @@ def test_a_program_fails_and_its_server_goes_on_serving(hospital: Hospital, serv
         case("httpserver-dead", "appserver-2"),
     ],
 )
-def test_a_server_fails_and_its_desks_move_to_the_other_one(hospital: Hospital, server: Server, fault: str):
+def test_clients_move_to_the_other_server_when_one_fails(hospital: Hospital, server: Server, fault: str):
     (other,) = set(hospital.servers("appservers")) - {server}
     server.strike(fault)
     hospital.follow("3.1.2-appservers", {"3.1.2-B": lambda: hospital.tell(server, use=other)})
@@ -61,7 +61,7 @@ def test_a_server_fails_and_its_desks_move_to_the_other_one(hospital: Hospital, 
 
 @both_fail
 @rehearses(label="power-loss, appservers", daily=True)
-def test_both_servers_fail_and_every_desk_moves_to_the_spare(hospital: Hospital):
+def test_clients_move_to_the_spare_when_both_servers_fail(hospital: Hospital):
     spare = move_to_the_spare(hospital)
     assert running_programs(spare) == PROGRAMS
     move_back(hospital, *hospital.servers("appservers"))
@@ -69,7 +69,7 @@ def test_both_servers_fail_and_every_desk_moves_to_the_spare(hospital: Hospital)
 
 @both_fail
 @rehearses(label="all three fail, appservers")
-def test_the_spare_fails_too_and_the_departments_wait_for_the_repair(hospital: Hospital):
+def test_clients_wait_for_the_repair_when_the_spare_fails_too(hospital: Hospital):
     spare = move_to_the_spare(hospital)
     spare.strike("power-loss", kind="loss")
     hospital.await_silence()
@@ -82,7 +82,7 @@ def move_to_the_spare(hospital: Hospital) -> Server:
     assert not spare.is_on
     hospital.strike("power-loss", "appservers")
     hospital.await_silence()
-    steps, names = {"3.1.2-C": lambda: hospital.tell(*failed, use=spare)}, ",".join(one.name for one in failed)
+    steps, names = {"3.1.2-C": lambda: hospital.tell(*failed, use=spare)}, ",".join(server.name for server in failed)
     hospital.follow("3.1.2-appservers", steps, failed_server=names, other_server_failed_too="true")
     hospital.await_service()
     return spare

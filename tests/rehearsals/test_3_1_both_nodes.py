@@ -31,7 +31,7 @@ def test_both_servers_fail_and_are_started_one_after_the_other(hospital: Hospita
 
 
 @rehearses(label="only one server comes back, pair")
-def test_only_one_server_comes_back_and_starts_alone_with_the_third_vote(hospital: Hospital):
+def test_single_node_starts_with_the_quorum_device(hospital: Hospital):
     dead, survivor = hospital.servers("pair")
     hospital.strike("power-loss", "pair")
     hospital.await_silence()
@@ -42,7 +42,7 @@ def test_only_one_server_comes_back_and_starts_alone_with_the_third_vote(hospita
 
 
 @rehearses(*UNTIL_I, "3.2.1-trigger", "3.2.1-F..Q", label="storage-lost, pair", needs="copy", daily="fallback")
-def test_the_data_stay_out_of_reach_and_outpatients_move_to_the_emergency_server(hospital: Hospital):
+def test_lost_storage_falls_back_to_the_emergency_server(hospital: Hospital):
     with hospital.emergency_day() as day:
         hospital.strike("storage-lost", "pair")
         hospital.await_silence()
@@ -51,9 +51,9 @@ def test_the_data_stay_out_of_reach_and_outpatients_move_to_the_emergency_server
     assert running_programs(hospital.server("emergency-server")) == ()
 
 
-@rehearses(*UNTIL_I, label="on to paper, pair", needs="paper", daily=True)
+@rehearses(*UNTIL_I, label="both nodes down, fall back to paper", needs="paper", daily=True)
 @rehearses("3.3.1-trigger-storage", "3.3.1-not-soon", "3.3.1-before-export", "3.3.1-before-prices", "3.3.1-A..H")
-def test_the_data_stay_out_of_reach_and_the_hospital_goes_on_with_paper(hospital: Hospital):
+def test_lost_storage_falls_back_to_paper(hospital: Hospital):
     day = hospital.offline_day()
 
     def repair() -> str:

@@ -18,10 +18,10 @@ DATABASE = ("3.1-one-trigger-database", "3.1-one-only")
         case("kill-database", "active", *DATABASE, daily=True),
         case("hang-database", "active", *DATABASE),
         case("cut-lan", "active", *HARDWARE),  # the cluster's own cables are sound
-        case("port-closed", "active"),  # every program is well, and no client gets an answer
+        case("port-closed", "active"),  # every program is healthy, but no client gets an answer
     ],
 )
-def test_the_database_cannot_serve_and_moves_to_the_other_server(hospital: Hospital, server: Server, fault: str):
+def test_failover_when_the_database_cannot_serve(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
     successor = hospital.taken_over(from_=server)
     assert_has_the_database(successor)
@@ -29,7 +29,7 @@ def test_the_database_cannot_serve_and_moves_to_the_other_server(hospital: Hospi
 
 
 @rehearses(*HARDWARE, "3.1-one-automatic", "3.1-one-A..H", label="power-loss, active", daily=True)
-def test_the_server_with_the_database_loses_its_power(hospital: Hospital):
+def test_failover_when_the_active_node_loses_power(hospital: Hospital):
     failed = hospital.active
     failed.strike("power-loss")
     successor = hospital.taken_over(from_=failed)
@@ -49,7 +49,7 @@ def test_the_server_with_the_database_loses_its_power(hospital: Hospital):
         case("power-supply", "active", *HARDWARE),  # its BMC is dead too, so the disk array has to keep it out
     ],
 )
-def test_a_silent_server_is_fenced_before_the_other_takes_over(hospital: Hospital, server: Server, fault: str):
+def test_unresponsive_node_is_fenced_before_failover(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
     successor = hospital.taken_over(from_=server)
     assert_has_the_database(successor)
@@ -65,7 +65,7 @@ def test_a_silent_server_is_fenced_before_the_other_takes_over(hospital: Hospita
         case("cut-all-networks", "passive", *HARDWARE),
     ],
 )
-def test_the_standby_fails_and_no_desk_notices(hospital: Hospital, active: Server, server: Server, fault: str):
+def test_passive_node_failure_does_not_affect_clients(hospital: Hospital, active: Server, server: Server, fault: str):
     server.strike(fault)
     hospital.carry_on()
     assert_has_the_database(active)
@@ -78,18 +78,18 @@ def test_the_standby_fails_and_no_desk_notices(hospital: Hospital, active: Serve
     "fault, target",
     [
         case("bmc-dead", "active", failed_attempts=0),
-        case("split-brain", "active"),  # each believes the other one dead: the standby has to lose
+        case("split-brain", "active"),  # each believes the other one dead: the passive node has to lose
         case("address-conflict", "emergency-server"),  # another machine has taken the service address
     ],
 )
-def test_a_healthy_database_stays_where_it_is(hospital: Hospital, active: Server, server: Server, fault: str):
+def test_no_failover_while_the_database_is_healthy(hospital: Hospital, active: Server, server: Server, fault: str):
     server.strike(fault)
     hospital.carry_on()
     assert_has_the_database(active)
 
 
 @pytest.mark.parametrize("fault, target", [case("cut-interconnect", "active"), case("cut-interconnect", "passive")])
-def test_the_cluster_goes_on_with_one_of_its_two_rings(hospital: Hospital, server: Server, fault: str):
+def test_cluster_survives_the_loss_of_one_ring(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
     hospital.carry_on()
     assert "disconnected" in hospital.active.run("corosync-cfgtool -s").stdout
@@ -97,7 +97,7 @@ def test_the_cluster_goes_on_with_one_of_its_two_rings(hospital: Hospital, serve
 
 
 @rehearses(*DATABASE, "3.1-one-automatic", label="database, then its new node, active")
-def test_the_successor_fails_before_the_first_server_was_looked_at(hospital: Hospital, active: Server):
+def test_second_failover_returns_to_the_unrepaired_node(hospital: Hospital, active: Server):
     active.strike("kill-database")
     successor = hospital.taken_over(from_=active)
     successor.strike("power-loss")
@@ -106,7 +106,7 @@ def test_the_successor_fails_before_the_first_server_was_looked_at(hospital: Hos
 
 
 @rehearses(label="switchover, active", takeover="required")
-def test_the_administrator_moves_the_database_on_purpose(hospital: Hospital, active: Server):
+def test_switchover_moves_the_database(hospital: Hospital, active: Server):
     active.strike("switchover")
     assert_has_the_database(hospital.taken_over(from_=active))
     assert_stands_by(active)

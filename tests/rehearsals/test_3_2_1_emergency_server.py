@@ -10,7 +10,7 @@ pytestmark = rehearses("3.2.1-emergency-server", needs="copy")
 
 
 @rehearses(label="power-loss, everything")
-def test_the_main_system_is_lost_and_outpatients_are_served_by_the_emergency_server(hospital: Hospital):
+def test_emergency_server_serves_outpatients_when_the_main_system_is_lost(hospital: Hospital):
     emergency = hospital.server("emergency-server")
 
     def repair() -> str:
@@ -29,7 +29,7 @@ def test_the_main_system_is_lost_and_outpatients_are_served_by_the_emergency_ser
 
 
 @rehearses(label="mishaps, everything", needs="departments", purpose="mishaps", opening_s=60)
-def test_the_opening_and_the_merge_are_broken_off_and_still_come_to_their_end(hospital: Hospital):
+def test_interrupted_activation_and_merge_still_complete(hospital: Hospital):
     with OutpatientsDay(hospital.stage) as day:
         wrong, steps = Mishaps(hospital.stage, day), day.steps()
         wrong.while_the_main_system_is_up()

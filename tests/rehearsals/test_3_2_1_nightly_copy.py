@@ -9,40 +9,40 @@ from lab.replica.docker.servers import COPIES
 from lab.services.emergency.watchdog import STAGE
 
 pytestmark = rehearses("3.2.1-nightly-copy", needs="copy")
-HERE, NOTICE = "emergency-server", f"{COPIES}/notice.txt"
+EMERGENCY, NOTICE = "emergency-server", f"{COPIES}/notice.txt"
 
 
 @rehearses(label="cut-lan, emergency-server", daily=True)
-def test_a_night_without_the_network_keeps_yesterdays_copy_and_raises_the_alarm(hospital: Hospital):
-    with between_good_nights(hospital):
-        bad_night(hospital, "cut-lan", HERE)
+def test_network_failure_keeps_the_previous_copy_and_raises_an_alarm(hospital: Hospital):
+    with between_good_copies(hospital):
+        assert_copy_fails(hospital, "cut-lan", EMERGENCY)
 
 
-@rehearses(label="bad nights, emergency-server")
-def test_something_else_goes_wrong_night_after_night(hospital: Hospital):
-    with between_good_nights(hospital) as copies:
-        bad_night(hospital, "dumps-full", HERE)
-        bad_night(hospital, "export-fails", "active")
-        bad_night(hospital, "cut-in-copy", HERE)
-        bad_night(hospital, "dump-truncated", "active")
-        bad_night(hospital, "dump-damaged", "active")
-        bad_night(hospital, "import-fails", HERE)
-        bad_night(hospital, "import-hangs", HERE)
+@rehearses(label="failed copies, emergency-server")
+def test_each_copy_failure_keeps_the_previous_copy_and_raises_an_alarm(hospital: Hospital):
+    with between_good_copies(hospital) as copies:
+        assert_copy_fails(hospital, "dumps-full", EMERGENCY)
+        assert_copy_fails(hospital, "export-fails", "active")
+        assert_copy_fails(hospital, "cut-in-copy", EMERGENCY)
+        assert_copy_fails(hospital, "dump-truncated", "active")
+        assert_copy_fails(hospital, "dump-damaged", "active")
+        assert_copy_fails(hospital, "import-fails", EMERGENCY)
+        assert_copy_fails(hospital, "import-hangs", EMERGENCY)
         if hospital.can_have("text-too-long"):
-            bad_night(hospital, "text-too-long", "active")
+            assert_copy_fails(hospital, "text-too-long", "active")
         copies.compare_stored()
-        night_that_never_begins(hospital, copies)
-        with struck(hospital, "stale-copy", HERE):
+        assert_missed_copy_alarms(hospital, copies)
+        with injected(hospital, "stale-copy", EMERGENCY):
             copies.note_missed_night("stale-copy")
         if hospital.can_have("schema-changed"):
-            with struck(hospital, "schema-changed", "active", kind="change"):
+            with injected(hospital, "schema-changed", "active", kind="change"):
                 assert not copies.night("disturbed by schema-changed")["failed"]
 
 
 @contextmanager
-def between_good_nights(hospital: Hospital) -> Iterator[EmergencyServer]:
-    """One by the playbook before; afterwards one by the unit, and one straight onto the server."""
-    copies, server = hospital.stage.emergency, hospital.server(HERE)
+def between_good_copies(hospital: Hospital) -> Iterator[EmergencyServer]:
+    """Make a good copy by playbook before the block, and two after it: by the unit and by direct export."""
+    copies, server = hospital.stage.emergency, hospital.server(EMERGENCY)
     copies.abandon()
     before, begin = copies.before_night(), hospital.stage.record.now()
     try:
@@ -59,8 +59,8 @@ def between_good_nights(hospital: Hospital) -> Iterator[EmergencyServer]:
 
 
 @contextmanager
-def struck(hospital: Hospital, fault: str, target: str, kind: str = "fault") -> Iterator[None]:
-    """The judge compares what the copy in use holds before and after."""
+def injected(hospital: Hospital, fault: str, target: str, kind: str = "fault") -> Iterator[None]:
+    """Inject a fault for the block, and record the current copy before and after for the checkers."""
     hospital.stage.emergency.note_copy()
     hospital.strike(fault, target, kind=kind)
     yield
@@ -68,18 +68,18 @@ def struck(hospital: Hospital, fault: str, target: str, kind: str = "fault") -> 
     hospital.stage.emergency.note_copy()
 
 
-def bad_night(hospital: Hospital, fault: str, target: str) -> None:
-    with struck(hospital, fault, target):
+def assert_copy_fails(hospital: Hospital, fault: str, target: str) -> None:
+    with injected(hospital, fault, target):
         assert hospital.stage.emergency.night(f"disturbed by {fault}")["failed"]
-        assert hospital.server(HERE).file(NOTICE).exists
+        assert hospital.server(EMERGENCY).file(NOTICE).exists
 
 
-def night_that_never_begins(hospital: Hospital, copies: EmergencyServer) -> None:
-    """Its hour comes and goes, and the morning's watch raises the alarm. After the repair, the timer starts it."""
+def assert_missed_copy_alarms(hospital: Hospital, copies: EmergencyServer) -> None:
+    """Check that a disabled timer raises the alarm, and that it starts a copy after the repair."""
     last = copies.began()
     copies.note_copy()
     with copies.soon():
-        hospital.strike("timer-off", HERE)
+        hospital.strike("timer-off", EMERGENCY)
         copies.let_the_hours_come(watched=True)
         copies.await_alarm(STAGE)
         assert copies.began() == last

@@ -1,4 +1,4 @@
-"""What pairs meet in other hospitals and the plan does not list: the service stays, or `lab status` says why not."""
+"""Cluster incidents that the plan does not list: the service stays up, or `lab status` reports the cause."""
 
 import pytest
 
@@ -8,7 +8,7 @@ from lab.replica.faults.registry import fault_named
 from tests.rehearsals.support.checks import assert_has_the_database
 
 pytestmark = rehearses("3.1-one-only")
-SICK = (
+NETWORK_FAULTS = (
     "port-blocked",
     "connections-full",
     "packet-loss-40",
@@ -17,18 +17,16 @@ SICK = (
     "cut-lan",
     "cut-fabric1",
 )
-UNFIT = ("port-taken", "node-standby", "cluster-stopped")
+FAILOVER_BLOCKERS = ("port-taken", "node-standby", "cluster-stopped")
 
 
 def symptom_of(fault: str) -> str:
     return fault_named(fault).symptom
 
 
-@rehearses(label="sick in ten ways, passive", takeover="forbidden", failed_attempts=0)
-def test_nothing_that_is_wrong_with_the_standby_touches_the_service(
-    hospital: Hospital, active: Server, passive: Server
-):
-    for fault in (*SICK, *UNFIT):
+@rehearses(label="ten faults in turn, passive", takeover="forbidden", failed_attempts=0)
+def test_passive_node_faults_are_reported_without_an_outage(hospital: Hospital, active: Server, passive: Server):
+    for fault in (*NETWORK_FAULTS, *FAILOVER_BLOCKERS):
         passive.strike(fault)
         hospital.carry_on(6)
         hospital.await_status(symptom_of(fault), on=passive)
@@ -38,7 +36,7 @@ def test_nothing_that_is_wrong_with_the_standby_touches_the_service(
 
 @rehearses(takeover="forbidden", failed_attempts=0)
 @pytest.mark.parametrize("fault, target", [case("port-restricted", "active")])
-def test_the_standby_alone_is_no_witness_against_the_database(hospital: Hospital, server: Server, fault: str):
+def test_no_failover_when_only_the_passive_node_cannot_connect(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
     hospital.await_status(symptom_of(fault))
     hospital.carry_on()
@@ -47,14 +45,14 @@ def test_the_standby_alone_is_no_witness_against_the_database(hospital: Hospital
 
 @rehearses(takeover="required", within=15, recovers=True)
 @pytest.mark.parametrize("fault, target", [case("port-blocked", "active"), case("wrong-vlan", "active")])
-def test_the_database_leaves_a_server_that_no_client_reaches(hospital: Hospital, server: Server, fault: str):
+def test_failover_when_no_client_reaches_the_active_node(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
     assert_has_the_database(hospital.taken_over(from_=server))
     hospital.await_status(symptom_of(fault), on=server)
 
 
-@rehearses(label="sick network, active", within=60)
-def test_a_network_that_half_works_is_named(hospital: Hospital):
+@rehearses(label="degraded network, active", within=60)
+def test_status_reports_a_degraded_network(hospital: Hospital):
     for fault in ("packet-loss-20", "big-packets-lost", "connections-full"):
         (server := hospital.active).strike(fault)
         hospital.await_status(symptom_of(fault), on=server)
@@ -64,14 +62,14 @@ def test_a_network_that_half_works_is_named(hospital: Hospital):
 
 @rehearses(takeover="forbidden", within=60)
 @pytest.mark.parametrize("fault, target", [case("table-locked", "appserver-2")])
-def test_the_holder_of_a_lock_is_named(hospital: Hospital, server: Server, fault: str):
+def test_status_reports_a_blocking_lock(hospital: Hospital, server: Server, fault: str):
     server.strike(fault)
     hospital.await_status(symptom_of(fault))
 
 
 @rehearses(within=60)
 @pytest.mark.parametrize("fault, target", [case("password-expired", "active")])
-def test_an_expired_password_is_named_after_the_takeover_too(hospital: Hospital, server: Server, fault: str):
+def test_status_reports_an_expired_password_after_failover(hospital: Hospital, server: Server, fault: str):
     server.strike(fault, kind="change")
     server.strike("kill-database")
     hospital.await_silence()
@@ -79,7 +77,7 @@ def test_an_expired_password_is_named_after_the_takeover_too(hospital: Hospital,
 
 
 @rehearses(label="both disks slow, array", takeover="forbidden", within=90)
-def test_the_database_does_not_move_for_a_fault_that_both_nodes_share(hospital: Hospital, active: Server):
+def test_no_failover_when_the_shared_storage_is_slow(hospital: Hospital, active: Server):
     hospital.strike("slow-disk", "array-disk")
     hospital.strike("slow-disk", "array-mirror", kind="loss")
     pace(20)  # longer than all the cluster's probes together
@@ -106,7 +104,7 @@ def test_the_database_comes_back_once_the_shared_disk_has_room(hospital: Hospita
 
 
 @rehearses(label="third-vote-stopped then power-loss, active", within=120)
-def test_without_the_third_vote_a_takeover_waits_for_it(hospital: Hospital, active: Server):
+def test_failover_waits_for_the_quorum_device(hospital: Hospital, active: Server):
     (witness := hospital.server("emergency-server")).strike("third-vote-stopped", kind="change")
     hospital.await_status("quorum-device-lost")
     active.strike("power-loss")
@@ -117,7 +115,7 @@ def test_without_the_third_vote_a_takeover_waits_for_it(hospital: Hospital, acti
 
 
 @rehearses(label="cluster-stopped, pair", within=120)
-def test_a_cluster_that_is_stopped_on_both_nodes_is_named(hospital: Hospital, active: Server, passive: Server):
+def test_status_reports_a_cluster_stopped_on_both_nodes(hospital: Hospital, active: Server, passive: Server):
     passive.strike("cluster-stopped", kind="change")
     active.strike("cluster-stopped")
     for node in (active, passive):

@@ -14,11 +14,11 @@ from lab.rehearsal.suites.session import run_pytest
 from lab.replica.provision import Lab
 from tests.conftest import say
 
-# What touches every procedure of the plan. On the worst day, 3.1.1 leads to 3.2.1, with a night's copy, and to 3.3.1.
+# These cover every procedure. In the full escalation, 3.1.1 leads to 3.2.1, with a nightly copy, and to 3.3.1.
 DAY = (
     "3.1-one-node: power-loss, active",
     "3.1-both-nodes: power-loss, pair",
-    "3.1.1-array: worst day, array-standby",
+    "3.1.1-array: full escalation",
     "3.1.2-appservers: freeze, appserver-2",
 )
 

@@ -1,6 +1,6 @@
 """The hospital with the files of Oracle's published image, as far as a double of that image can tell.
 
-Whatever the roles, the cluster and the emergency server ask of an engine is asked of this one. The worst day comes
+Whatever the roles, the cluster and the emergency server ask of an engine is asked of this one. The full escalation runs
 twice: its restored database is restored once more, on servers that have had one.
 """
 
@@ -21,15 +21,15 @@ from tests.oracle_double import EDITIONS, build_double
 from tests.replica.conftest import perform
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(3600)]  # each engine: a quarter of an hour
-WORST = "3.1.1-array: worst day, array-standby"
+ESCALATION = "3.1.1-array: full escalation"
 DAY = (
     "3.1-one-node: power-loss, active",
     "3.1-one-node: power-loss, passive",
     "3.1-one-node: freeze, active",
     "3.1-both-nodes: power-loss, pair",
     "3.2.1-nightly-copy: cut-lan, emergency-server",
-    WORST,
-    WORST,
+    ESCALATION,
+    ESCALATION,
 )
 
 
@@ -46,7 +46,7 @@ def day(engine: str, runs: Path) -> Iterator[list[Rehearsed]]:
         lab = Lab(make_settings("on-oracle", engine=engine, size="tiny"))
         try:
             lab.up(say, new_data=True)
-            yield [*perform(lab, *DAY[:-1]), *perform(lab, WORST)]
+            yield [*perform(lab, *DAY[:-1]), *perform(lab, ESCALATION)]
         finally:
             lab.down()
 

@@ -95,7 +95,7 @@ def test_what_was_written_on_paper_arrives_there_too(lab: Lab, run: Rehearsed) -
 
 
 def test_a_night_in_which_much_goes_wrong_leaves_a_copy_of_ones_own_schema(lab: Lab, run: Rehearsed) -> None:
-    rehearsed(lab, "3.2.1-nightly-copy", "bad nights", "emergency-server")
+    rehearsed(lab, "3.2.1-nightly-copy", "failed copies", "emergency-server")
 
 
 def test_what_is_planted_into_the_run_is_found_and_names_the_operation(run: Rehearsed) -> None:

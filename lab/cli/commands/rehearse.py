@@ -38,7 +38,7 @@ def _part(context: click.Context, parameter: click.Parameter, value: str | None)
 @click.command(
     help=Text(
         "Rehearse the emergency plan on the replica, and start the replica if it is not up.\n\n"
-        "PROCEDURE is an id from `lab plan list`. Without one, the standard day is rehearsed, which performs and "
+        "PROCEDURE is an id from `lab plan list`. Without one, the default suite is rehearsed, which performs and "
         "checks every clause once. The rehearsals are the tests in tests/rehearsals and in your site's rehearsals/, "
         "run by pytest. When several are run, one that is too slow or unfinished is repeated on a reset replica; "
         "any other failure is final.\n\n"
@@ -56,7 +56,7 @@ def _part(context: click.Context, parameter: click.Parameter, value: str | None)
     "--all",
     "everything",
     is_flag=True,
-    help=Text("Run every rehearsal, not only those of the standard day.", "运行全部演练，而不只是标准演练日的。"),
+    help=Text("Run every rehearsal, not only those of the default suite.", "运行全部演练，而不只是标准演练日的。"),
 )
 @option(
     "--trigger",

@@ -162,7 +162,7 @@ def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Cons
     console = console or wide_console()
     for (procedure, trigger, target, engine), points in trends.items():
         names = list(dict.fromkeys(name for point in points for name in point.moments))
-        title = f"{procedure}: {trigger}, {target} ({engine})"
+        title = f"{procedure}: {trigger}, {target}".removesuffix(", ") + f" ({engine})"
         table = Table(box=box.SIMPLE_HEAD, title=Styled(_display_text(title)), title_justify="left", pad_edge=False)
         for name in (Text("started", "开始时间"), Text("commit", "提交"), Text("machine", "机器"), *COLUMNS[2:5]):
             table.add_column(local(name), no_wrap=True)
@@ -193,6 +193,6 @@ def _display_text(text: str) -> str:
 
 
 def wide_console() -> Console:
-    """Return a console that is 160 columns wide if the output is not a terminal."""
+    """Return a console that is 170 columns wide if the output is not a terminal."""
     console = Console(highlight=False)
-    return console if console.is_terminal else Console(highlight=False, width=160)
+    return console if console.is_terminal else Console(highlight=False, width=170)

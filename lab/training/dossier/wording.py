@@ -226,7 +226,7 @@ WORDING = {
     "due.some": Text("{} of {} clauses due", "{1} 项条款中 {0} 项待演练"),
     "due.fresh": Text("proved until {}", "有效期至{}"),
     "due.total": Text(
-        "{} of {} clauses have no fresh proof on {}. Run `lab rehearse`, with --all for what the standard day"
+        "{} of {} clauses have no fresh proof on {}. Run `lab rehearse`, with --all for what the default suite"
         " leaves open",
         "在 {2} 上，{1} 项条款中 {0} 项没有有效证据。请运行 `lab rehearse`；标准演练未覆盖的条款请加 --all",
     ),

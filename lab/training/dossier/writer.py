@@ -145,7 +145,7 @@ def _write_junit(path: Path, scenes: Sequence[Scene]) -> None:
     suite = Element("testsuite", name="lab", tests=str(len(scenes)), failures=str(len(red)))
     for scene in scenes:
         verdict = scene.verdict
-        name = f"{scene.copy.name} {verdict.trigger}, {verdict.target} ({verdict.engine})"
+        name = f"{scene.copy.name} {verdict.trigger}, {verdict.target}".removesuffix(", ") + f" ({verdict.engine})"
         case = SubElement(suite, "testcase", classname=verdict.procedure, name=name, time=f"{scene.evidence.end:.1f}")
         if scene.number in red:
             SubElement(case, "failure", message=printable(LINES.join(text for text, _ in scene.findings)))

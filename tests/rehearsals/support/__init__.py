@@ -1,1 +1,1 @@
-"""What several rehearsals look at, and the long stretches of the two longest stories."""
+"""Shared assertions, and the steps of the two longest rehearsals."""

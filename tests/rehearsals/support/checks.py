@@ -1,4 +1,4 @@
-"""What an operator looks at on a server."""
+"""Checks that an operator makes on a server."""
 
 from lab import Server
 
@@ -18,5 +18,5 @@ def assert_stands_by(host: Server) -> None:
 
 
 def running_programs(host: Server) -> tuple[str, ...]:
-    """Those of an application server's PROGRAMS that run."""
+    """Return the PROGRAMS that are running on an application server."""
     return tuple(name for name in PROGRAMS if host.service(name).is_running)

@@ -36,9 +36,8 @@ DAY_SECONDS = 3_600.0  # for everything that the people on paper wait for
 
 
 @dataclass
-class WorstDay:
-    """What people do on three levels, each phase of a change put on the timeline. on_paper: the whole of 3.3.1, in a
-    thread of its own."""
+class FullEscalation:
+    """The staff's actions on all three levels, each phase recorded. `on_paper` is the result of 3.3.1's thread."""
 
     stage: Stage
     emergency: OutpatientsDay
@@ -58,10 +57,10 @@ class WorstDay:
     # ---- level 3: the repair of the array fails
 
     def close_for_the_night(self) -> str:
-        """What is done between the backup and the stop of the applications would not be in the backup."""
+        """Stop the clients before the backup, which would miss any later operation."""
         self._backup_on = self.stage.sampler.active or ""
         self.stage.desks.close()
-        return "tonight; every desk is closed before the backup begins"
+        return "tonight; every client is stopped before the backup begins"
 
     def find_the_disks_blank(self) -> str:
         topology = self.stage.lab.topology
@@ -74,11 +73,11 @@ class WorstDay:
     # ---- level 2: the emergency server
 
     def go_down_to_paper_and_back(self) -> str:
-        """Step L: the whole of 3.2.1, and then the end of 3.3.1."""
+        """Perform step L: run 3.2.1, then wait for the end of 3.3.1."""
         lost = "; ".join(array_status(self.stage.lab.topology).concerns)
         self._phase(TO_EMERGENCY, "detect", self._since["lost"], evidence=lost)
         steps = self.emergency.steps()
-        said = self.emergency.play(
+        reply = self.emergency.play(
             {
                 "3.2.1-F": lambda: self._decided(TO_EMERGENCY, DECLARER, steps["3.2.1-F"]),
                 "3.2.1-J": lambda: self._first_registration(steps["3.2.1-J"]),
@@ -88,49 +87,49 @@ class WorstDay:
             }
         )
         self.on_paper.result(DAY_SECONDS)
-        return f"{said}; then the cashiers' PCs and the paper records were merged"
+        return f"{reply}; then the cashiers' PCs and the paper records were merged"
 
     def _first_registration(self, register: Step) -> str:
         opening = self.emergency.server.status()["opening"]
-        declared, opened = (self._moment(opening[name]) for name in ("declared", "opened"))
+        declared, opened = (self._run_time(opening[name]) for name in ("declared", "opened"))
         decided = self._since[f"{TO_EMERGENCY} decided"]
         declaration = {"who": opening["who"], "evidence": f"the copy of {opening['moment']}"}
         self._phase(TO_EMERGENCY, "declare", min(decided, declared), until=declared, **declaration)
         self._phase(TO_EMERGENCY, "switch", declared, until=opened)
-        said = register()
-        self._phase(TO_EMERGENCY, "verify", opened, evidence=said)
+        reply = register()
+        self._phase(TO_EMERGENCY, "verify", opened, evidence=reply)
         self._since["emergency verified"] = self.stage.record.now()
-        return said
+        return reply
 
     def _work(self, work: Step) -> str:
-        """Step M, until the backbone network is lost, and again when it is back."""
-        said = work()
+        """Perform step M, cut the backbone network, and work offline until it is back."""
+        reply = work()
         self._phase(TO_EMERGENCY, "announce", self._since["emergency verified"], who=DECLARER)
         self._lose_the_backbone()
-        Thread(target=self._go_on_with_paper, daemon=True, name="on-paper").start()
+        Thread(target=self._run_offline_procedure, daemon=True, name="on-paper").start()
         wait_until(lambda: self._network_back.is_set() or self.on_paper.done(), DAY_SECONDS, "the network to be back")
         if not self._network_back.is_set():
             self.on_paper.result()
             raise StepFailed("The work on paper ended before the network was back")
-        return f"{said}; then the network was lost, and the patients were served with PCs and paper"
+        return f"{reply}; then the network was lost, and the patients were served with PCs and paper"
 
     def _lose_the_backbone(self) -> None:
         manned = self.stage.lab.topology.manned
         names = [host.name for host in manned if host.server_class in ("appserver", "emergency")]
         since = self.stage.strike(*CUT, names, kind="loss")
         self.stage.await_silence()
-        self._phase(TO_DESKTOP, "detect", since, evidence=f"no desk has had an answer for {SILENCE_SECONDS:g} s")
+        self._phase(TO_DESKTOP, "detect", since, evidence=f"no client has had an answer for {SILENCE_SECONDS:g} s")
 
     # ---- level 1: the cashiers' PCs and paper, in a thread of their own
 
-    def _go_on_with_paper(self) -> None:
+    def _run_offline_procedure(self) -> None:
         steps = self.desktop.steps()
         timed: dict[str, Step] = {
             "3.3.1-not-soon": lambda: self._decided(TO_DESKTOP, ANNOUNCER, steps["3.3.1-not-soon"]),
             "3.3.1-A": lambda: self._approve(steps["3.3.1-A"]),
             "3.3.1-B": lambda: self._timed(TO_DESKTOP, "announce", steps["3.3.1-B"]),
             "3.3.1-E": lambda: self._timed(TO_DESKTOP, "verify", steps["3.3.1-E"]),
-            "repair": self._mend_the_network,
+            "repair": self._repair_network,
         }
         try:
             self.desktop.play(timed)
@@ -143,8 +142,8 @@ class WorstDay:
         self._phase(TO_DESKTOP, "declare", decided, who=ANNOUNCER, evidence="the decision, told to every department")
         return self._timed(TO_DESKTOP, "switch", approve)
 
-    def _mend_the_network(self) -> str:
-        """The network is back long before the main system: the emergency server goes on, and the papers wait."""
+    def _repair_network(self) -> str:
+        """Repair the network, resume work on the emergency server, and wait for the main system."""
         record = self.stage.record
         begin = record.now()
         self.stage.repair(CUT.fault)
@@ -180,28 +179,28 @@ class WorstDay:
         return f"{repair()}; it was restored from the backup of {self._backup_on}"
 
     def _settle(self, settle: Step) -> str:
-        """Step Q; then the desks are told that the main system is back."""
+        """Perform step Q, then start the main system's clients again."""
         self._phase(TO_MAIN, "return", self._since["returning"])
-        said = self._timed(TO_MAIN, "verify", settle)
+        reply = self._timed(TO_MAIN, "verify", settle)
         begin = self.stage.record.now()
         self.stage.open_desks()
         self.stage.await_service()
         self._phase(TO_MAIN, "announce", begin, who=DECLARER)
         self._main_back.set()
-        return said
+        return reply
 
     # ---- the timeline
 
     def _decided(self, change: str, who: str, decide: Step) -> str:
-        said = self._timed(change, "decide", decide, who=who)
+        reply = self._timed(change, "decide", decide, who=who)
         self._since[f"{change} decided"] = self.stage.record.now()
-        return said
+        return reply
 
     def _timed(self, change: str, name: str, work: Step, who: str = "") -> str:
         begin = self.stage.record.now()
-        said = work()
-        self._phase(change, name, begin, who=who, evidence=said)
-        return said
+        reply = work()
+        self._phase(change, name, begin, who=who, evidence=reply)
+        return reply
 
     def _phase(
         self, change: str, name: str, begin: float, *, until: float | None = None, who: str = "", evidence: str = ""
@@ -209,5 +208,5 @@ class WorstDay:
         end = self.stage.record.now() if until is None else until
         self.stage.record.mark("phase", begin, name=name, until=end, change=change, who=who, evidence=evidence)
 
-    def _moment(self, iso: str) -> float:
+    def _run_time(self, iso: str) -> float:
         return self.stage.record.from_unix(datetime.fromisoformat(iso).timestamp())

@@ -1,5 +1,4 @@
-"""Plan 3.2.1 on a day on which everything goes wrong that may: what must be refused is tried, the opening and the merge
-are killed half-way, and the main database fails while the day is merged into it."""
+"""Plan 3.2.1 with forbidden commands, a killed activation and merge, and a database failure during the merge."""
 
 from __future__ import annotations
 
@@ -51,26 +50,26 @@ FILL_SHELF = "UPDATE stock SET on_hand = on_hand + :on_hand WHERE pharmacy_id = 
 
 @dataclass
 class Mishaps:
-    """What goes wrong on that day."""
+    """Operator errors and failures to inject into the emergency procedure."""
 
     stage: Stage
     day: OutpatientsDay
-    _last_look: list[tuple[int, int]] = field(default_factory=list)
+    _last_activity: list[tuple[int, int]] = field(default_factory=list)
 
     def while_the_main_system_is_up(self) -> None:
-        """What must be refused then, and business on both systems at once."""
+        """Try the commands that must be refused while the main system is up, then work on both systems at once."""
         self._attempt("declared while the main system is up", REFUSED, "declare", "--by", DECLARER)
         self._attempt("opened before the declaration", REFUSED, "open")
         self._attempt("closed before the declaration", REFUSED, "close")
         self._split_business()
 
     def _split_business(self) -> None:
-        """Opened although the main system is up; a new night then, for this copy was used."""
+        """Work on both systems, merge, and make a new nightly copy to replace the used one."""
         split = Split(self.day.server, self.day.people, DECLARER)
         cards = split.do_business()
-        done = self._run("merge", "--batch", SPLIT)
-        self._note("split business merged", LISTED, done)
-        self.stage.record.say(split.listed(done, cards))
+        result = self._run("merge", "--batch", SPLIT)
+        self._record_attempt("split business merged", LISTED, result)
+        self.stage.record.say(split.listed(result, cards))
         self.day.server.command("merge", "--batch", f"{SPLIT}-settled", "--settled")
         self.day.note_marked()
         if failed := self.day.server.night("after the split business")["failed"]:
@@ -79,12 +78,12 @@ class Mishaps:
     # ---- the opening
 
     def declare_and_break_off(self, decide: Step) -> str:
-        """A stale copy is refused; then the opening is killed again and again before the procedure does it."""
+        """Check that a stale copy is refused, then declare the emergency and kill the activation several times."""
         server = self.day.server
         self.stage.strike(*STALE, kind="loss")
         self._attempt("declared with a stale copy", REFUSED, "declare", "--by", DECLARER)
         self.stage.repair(STALE.fault)
-        said = decide()
+        reply = decide()
         server.command("declare", "--by", DECLARER)
         self._attempt("declared twice", AGAIN, "declare", "--by", "somebody else")
         if (who := server.status()["opening"]["who"]) != DECLARER:
@@ -92,97 +91,98 @@ class Mishaps:
         server.command("empty")
         for number in range(1, KILLS + 1):
             self._kill_while_raising(number, server.status()["opening"]["schema"])
-        return said
+        return reply
 
     def _kill_while_raising(self, number: int, schema: str) -> None:
-        """When a sequence is raised and that is not yet noted."""
+        """Kill `raise-sequences` after it has advanced a sequence, but before it records that."""
         name = f"the raising of the sequences killed, {number}"
-        with self._held(connect_to_copy(self.stage.lab, schema), HOLD_SEQUENCE, name, "raise-sequences"):
+        with self._blocked_command(connect_to_copy(self.stage.lab, schema), HOLD_SEQUENCE, name, "raise-sequences"):
             self._kill("raise-sequences")
 
     def open_again(self, register: Step) -> str:
-        said = register()
+        reply = register()
         self._play_again()
         self._attempt("opened twice", REFUSED, "open")
         self._attempt("sequences raised again", REFUSED, "raise-sequences")
         self._attempt("tables emptied again", REFUSED, "empty")
         self._attempt("a night while it is in use", REFUSED, "nightly")
         self._attempt("merged before it is closed", REFUSED, "merge", "--batch", "too-early")
-        return said
+        return reply
 
     def _play_again(self) -> None:
-        """The playbook is run once more, as after it died: it comes as far as this step, and has changed nothing."""
+        """Run the playbook again, as after a crash, and check that it reaches step J without changing anything."""
 
-        def work(asked: dict[str, Any]) -> str:
-            if asked["clause"] == "3.2.1-F":
+        def work(request: dict[str, Any]) -> str:
+            if request["clause"] == "3.2.1-F":
                 return "already declared"
             raise StepFailed("Stopped on purpose: the repeated run need go no further")
 
-        before, desk = self._opened(), self.stage.record.folder.path / "desk-again"
-        with People(desk, work):
-            extra = {"human_step_desk": str(desk), **self.stage.variables}
+        before, folder = self._opened(), self.stage.record.folder.path / "desk-again"
+        with People(folder, work):
+            extra = {"human_step_desk": str(folder), **self.stage.variables}
             log = f"{self.stage.record.folder.path.name}-again"
-            done = run_playbook(
+            result = run_playbook(
                 self.stage.lab, read_catalogue().procedure(PROCEDURE).playbook, extra, check=False, log_name=log
             )
-        far = [task for task in done.failed if task.play.startswith("3.2.1-J ")]
-        if not far or self._opened() != before:
-            raise StepFailed("The playbook cannot be repeated", where=f"see {done.log}")
+        stopped_at_j = [task for task in result.failed if task.play.startswith("3.2.1-J ")]
+        if not stopped_at_j or self._opened() != before:
+            raise StepFailed("The playbook cannot be repeated", where=f"see {result.log}")
         self.stage.record.say("the playbook was repeated, and opened nothing twice")
 
     def _opened(self) -> tuple[dict[str, Any], OpenedCopy]:
-        """What is put down of the opening, and how the copy is: its sequences, and the day's rows."""
+        """Return the activation's record, and the copy's sequences and row count."""
         opening = self.day.server.status()["opening"]
         return opening, look(self.stage.lab, opening["schema"])
 
     # ---- the merge
 
     def merge_in_vain(self, repair: Step) -> str:
-        """Killed, struck by the main database's failure, stopped by empty shelves; the procedure merges the rest."""
-        said = repair()
+        """Interrupt the merge by a kill, a database failure and missing stock; the procedure merges the rest."""
+        reply = repair()
         self.day.server.stop_programs()
         self.day.server.command("close")
-        with self._held(connect(self.stage.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived):
+        with self._blocked_command(
+            connect(self.stage.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived
+        ):
             self._kill("merge")
-        self._strike_main_during_merge()
+        self._fail_main_during_merge()
         self._merge_with_empty_shelves()
-        return said
+        return reply
 
     @contextmanager
-    def _held(
-        self, holder: oracledb.Connection, lock: str, name: str, *words: str, begun: Callable[[], bool] = lambda: True
+    def _blocked_command(
+        self, holder: oracledb.Connection, lock: str, name: str, *args: str, begun: Callable[[], bool] = lambda: True
     ) -> Iterator[None]:
-        """A command of the emergency server's under way, which waits in the middle of its work for rows that the holder
-        has locked. Whatever becomes of it is noted as an attempt that was broken off."""
+        """Run a `lab-emergency` command until it blocks on the holder's row lock; record it as interrupted."""
 
         def work() -> None:
-            self._note(name, BROKEN_OFF, self._run(*words, timeout=2 * CALL_SECONDS))
+            self._record_attempt(name, BROKEN_OFF, self._run(*args, timeout=2 * CALL_SECONDS))
 
         working = Thread(target=work, daemon=True)
         try:
             holder.cursor().execute(lock)
             working.start()
-            what = f"lab-emergency {words[0]} to wait for a row"
-            wait_until(lambda: begun() and self._waits(words[0]), 60, what, interval=0.5)
+            what = f"lab-emergency {args[0]} to wait for a row"
+            wait_until(lambda: begun() and self._is_blocked(args[0]), 60, what, interval=0.5)
             yield
         finally:
             with suppress(oracledb.Error):  # the database may have failed since
                 holder.close()
         working.join(2 * CALL_SECONDS)
         if working.is_alive():
-            raise StepFailed(f"lab-emergency {words[0]} neither failed nor finished")
+            raise StepFailed(f"lab-emergency {args[0]} neither failed nor finished")
 
     def _something_arrived(self) -> bool:
-        """In the main database, under the name of the merge that is broken off."""
+        """Return whether the interrupted merge has written anything to the main database."""
         with connect(self.stage.lab) as connection, connection.cursor() as cursor:
             cursor.execute(ARRIVED, batch=MERGE[2])
             (count,) = cursor.fetchone() or (0,)
         return bool(count)
 
-    def _waits(self, command: str) -> bool:
-        """It runs, and has done nothing since the last look."""
-        before, self._last_look = self._last_look, [(pid, work_done(pid)) for pid in self._processes(command)]
-        return bool(before) and before == self._last_look
+    def _is_blocked(self, command: str) -> bool:
+        """Return whether the command is running but has done no work since the last call."""
+        before, self._last_activity = self._last_activity, [(pid, work_done(pid)) for pid in self._processes(command)]
+        return bool(before) and before == self._last_activity
 
     def _processes(self, command: str) -> list[int]:
         space = namespace_of(first_process(self.stage.lab, self.day.server.name))
@@ -191,17 +191,19 @@ class Mishaps:
     def _kill(self, command: str) -> None:
         signal_all(self._processes(command), signal.SIGKILL)
 
-    def _strike_main_during_merge(self) -> None:
+    def _fail_main_during_merge(self) -> None:
         (active,) = self.stage.hosts_of(Target.ACTIVE)
-        with self._held(connect(self.stage.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived):
+        with self._blocked_command(
+            connect(self.stage.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived
+        ):
             self.stage.strike(*POWER, [active], kind="loss")
-        self._go_on_meanwhile()
+        self._reopen_during_merge()
         self.stage.repair()
         self.stage.lab.container(active).start()  # the application servers stay off until the day is merged
         await_database(self.stage.lab)
 
-    def _go_on_meanwhile(self) -> None:
-        """The outpatients do not wait for the main system: the day that was closed goes on, half merged as it is."""
+    def _reopen_during_merge(self) -> None:
+        """Reopen the half-merged emergency system, register a patient, and close it again."""
         self._attempt("the day gone on with", AGAIN, "reopen")
         self.day.server.start_programs()
         self.day.people.register()
@@ -209,31 +211,31 @@ class Mishaps:
         self.day.server.command("close")
 
     def _merge_with_empty_shelves(self) -> None:
-        """What cannot be handed out of an empty shelf is a conflict, and a person's to settle."""
+        """Merge with zero stock, which must report conflicts for a person to resolve."""
         with connect(self.stage.lab) as connection, connection.cursor() as cursor:
             shelves = cursor.execute(HAND_OUT).fetchall()
             cursor.execute(EMPTY_SHELVES)
             connection.commit()
-            done = self._run("merge", "--batch", f"{BATCH}-conflicting")
-            self._note("merged with empty shelves", LISTED, done)
-            if done.stdout and not json.loads(done.stdout.splitlines()[-1])["already"]:
+            result = self._run("merge", "--batch", f"{BATCH}-conflicting")
+            self._record_attempt("merged with empty shelves", LISTED, result)
+            if result.stdout and not json.loads(result.stdout.splitlines()[-1])["already"]:
                 raise StepFailed("The merge was interrupted before anything had arrived", where="it must be half-way")
-            stock = [{"pharmacy": one, "drug": drug, "on_hand": number} for one, drug, number in shelves]
+            stock = [{"pharmacy": pharmacy, "drug": drug, "on_hand": number} for pharmacy, drug, number in shelves]
             cursor.executemany(FILL_SHELF, stock)
             connection.commit()
 
     # ---- attempts
 
-    def _attempt(self, name: str, wanted: str, *words: str) -> None:
-        self._note(name, wanted, self._run(*words))
+    def _attempt(self, name: str, wanted: str, *args: str) -> None:
+        self._record_attempt(name, wanted, self._run(*args))
 
-    def _run(self, *words: str, timeout: float = 60.0) -> Completed:
-        return self.stage.lab.exec(self.day.server.name, ["lab-emergency", *words], check=False, timeout=timeout)
+    def _run(self, *args: str, timeout: float = 60.0) -> Completed:
+        return self.stage.lab.exec(self.day.server.name, ["lab-emergency", *args], check=False, timeout=timeout)
 
-    def _note(self, name: str, wanted: str, done: Completed) -> None:
-        said = (done.stderr.strip() or done.stdout.strip()).splitlines()
-        last = (said or [""])[-1][:400]
+    def _record_attempt(self, name: str, wanted: str, result: Completed) -> None:
+        lines = (result.stderr.strip() or result.stdout.strip()).splitlines()
+        last = (lines or [""])[-1][:400]
         self.stage.record.mark(
-            "attempt", self.stage.record.now(), name=name, wanted=wanted, status=done.status, said=last
+            "attempt", self.stage.record.now(), name=name, wanted=wanted, status=result.status, said=last
         )
         self.stage.record.say(f"{name}: {last[:150]}")

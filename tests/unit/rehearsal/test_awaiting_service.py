@@ -34,7 +34,7 @@ def test_desks_that_are_served_where_they_are() -> None:
 
 @pytest.mark.parametrize(
     ("used", "lacking"),
-    [({ONE: 3, OTHER: 1}, f"charge at {OTHER}"), ({ONE: 3}, f"any desk at {OTHER}"), ({}, f"any desk at {ONE}")],
+    [({ONE: 3, OTHER: 1}, f"charge at {OTHER}"), ({ONE: 3}, f"any client at {OTHER}"), ({}, f"any client at {ONE}")],
 )
 def test_too_few_answers_and_no_desks_at_all_are_no_service(used: dict[str, int], lacking: str) -> None:
     with pytest.raises(TimedOut, match=lacking):

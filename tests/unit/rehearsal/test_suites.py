@@ -65,7 +65,7 @@ def listed(capsys: pytest.CaptureFixture[str], *words: str) -> list[str]:
     return capsys.readouterr().out.splitlines()
 
 
-def test_the_standard_day_performs_every_clause_in_the_plans_order() -> None:
+def test_the_default_suite_performs_every_clause_in_the_plans_order() -> None:
     day, plan = [one for one in rehearsals() if one.daily], read_catalogue()
     assert {clause for one in day for clause in one.clauses} == set(plan.clauses)
     assert day == sorted(day, key=lambda one: plan.procedures[one.procedure].order)
@@ -89,10 +89,10 @@ def test_plain_pytest_chooses_by_keywords_and_finds_a_tests_site(site: Path) -> 
 
 
 def test_the_steps_that_a_test_claims_are_owed_unless_a_comparison_leaves_them_out() -> None:
-    one, worst_day = rehearsal("3.1-one-node", "power-loss", "active"), rehearsal("3.1.1-array", "worst day")
+    one, escalation = rehearsal("3.1-one-node", "power-loss", "active"), rehearsal("3.1.1-array", "full escalation")
     assert owed_steps(one) == ([f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A")
     assert owed_steps(one.without_steps()) == ([], [], "")
-    assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(owed_steps(worst_day.without_steps()).inside)
+    assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(owed_steps(escalation.without_steps()).inside)
 
 
 def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:

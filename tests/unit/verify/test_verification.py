@@ -55,11 +55,11 @@ def compared(folder: Path, before: list[float], after: list[float]) -> Report:
 @pytest.mark.parametrize(
     ("before", "after", "first", "pairs"),
     [
-        ([5], [5.1], "GO  nothing speaks against it", [5, 1]),
-        ([11, 5, 12, 5, 14], [9.9, 5.1, 12.2, 5, 13], "GO  nothing speaks against it", [5, 1]),
-        ([9.9, 9, 9, 9, 9], [10.1, 9, 9, 9, 9], "GO  nothing speaks against it", [5, 1]),
-        ([9.2], [9.2] * 5 + [12.1, 12.5, 8, 9, 9.1, 9], "GO  nothing speaks against it", [5, 4]),
-        ([12], [9, 9.2, 11.2, 11.6, 10.3], "GO  nothing speaks against it", [5, 1]),
+        ([5], [5.1], "GO  no problems found", [5, 1]),
+        ([11, 5, 12, 5, 14], [9.9, 5.1, 12.2, 5, 13], "GO  no problems found", [5, 1]),
+        ([9.9, 9, 9, 9, 9], [10.1, 9, 9, 9, 9], "GO  no problems found", [5, 1]),
+        ([9.2], [9.2] * 5 + [12.1, 12.5, 8, 9, 9.1, 9], "GO  no problems found", [5, 4]),
+        ([12], [9, 9.2, 11.2, 11.6, 10.3], "GO  no problems found", [5, 1]),
         ([5], [6], "NO-GO  3.1-one-node: power-loss: SLOWER by 1.0 s", [5]),
         ([5], [5] * 5 + [8] * 5, "NO-GO  3.1-one-node: freeze: SLOWER by 3.0 s", [5, 5]),
         ([5], [15], "NO-GO  3.1-one-node: power-loss: outage: too long", [2]),

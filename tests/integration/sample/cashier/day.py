@@ -24,7 +24,7 @@ from tests.unit.sample.cashier.world import CENTRE, PASSWORD, World, sale
 
 @dataclass
 class Day:
-    """One PC on the worst day, and the hospital it hands over to."""
+    """One PC in the full escalation, and the hospital it hands over to."""
 
     hospital: Hospital
     world: World

@@ -39,7 +39,7 @@ def test_where_people_bring_the_service_back_the_plan_says_how_long_it_may_take(
 
 def test_what_needs_the_samples_application_or_tables_is_left_out() -> None:
     triggers = {one.trigger for one in rehearsals(EXAMPLE)}
-    assert "bad nights" in triggers and not triggers & {"mishaps", "worst day", "error-ce00"}
+    assert "failed copies" in triggers and not triggers & {"mishaps", "full escalation", "error-ce00"}
     assert SITE.can_have("dump-damaged") and not SITE.can_have("schema-changed")
 
 
@@ -48,7 +48,7 @@ def test_without_an_operation_for_it_there_is_no_day_on_paper() -> None:
     assert SITE.features - without.features == {"paper"}
 
 
-def test_the_standard_day_is_what_remains_of_it() -> None:
+def test_the_default_suite_is_what_remains_of_it() -> None:
     performed = {clause for one in rehearsals(EXAMPLE) if one.daily for clause in one.clauses}
     assert performed == {one.id for one in read_catalogue(own=EXAMPLE / "plan").clauses.values() if not one.struck}
 

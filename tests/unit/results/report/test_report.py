@@ -84,7 +84,7 @@ def test_the_page_needs_no_network_and_shows_every_step_checker_and_figure() -> 
         "3.1-one-H",
         "proved-backup",
         "simulated engineer",
-        "takeover dbserver-b +3.9 s",
+        "failover dbserver-b +3.9 s",
     ):
         assert words in page
 
