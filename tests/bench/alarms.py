@@ -61,7 +61,7 @@ def watch(lab: Lab, minutes: float, busy: int, say: Say) -> Watch:
         alarms.extend(alarms_since(lab, since))
 
     done = rehearse(lab, Scenario("3.1-one-node", "nothing happens", limits=limits, pace=VISITS), story, say)
-    problems = [f"{one.checker}: {one.summary}" for one in done.verdict.findings if one.red]
+    problems = [f"{finding.checker}: {finding.summary}" for finding in done.verdict.findings if finding.red]
     return Watch(minutes, busy, tuple(alarms), done.verdict.figures.get("outage_s"), tuple(problems), str(done.path))
 
 
@@ -85,10 +85,8 @@ def busy_machine(loops: int, seconds: float) -> Iterator[None]:
         yield
 
 
-def lines(one: Watch) -> list[str]:
+def lines(watched: Watch) -> list[str]:
     """For people."""
-    outage = "unknown" if one.outage_s is None else f"{one.outage_s:.1f} s"
-    head = (
-        f"{one.minutes:g} min beside {one.busy} busy programs: {len(one.alarms)} false alarms, longest outage {outage}"
-    )
-    return [head, *(f"    {line}" for line in (*one.alarms[:20], *one.problems))]
+    outage = "unknown" if watched.outage_s is None else f"{watched.outage_s:.1f} s"
+    head = f"{watched.minutes:g} min beside {watched.busy} busy programs: {len(watched.alarms)} false alarms, longest outage {outage}"
+    return [head, *(f"    {line}" for line in (*watched.alarms[:20], *watched.problems))]

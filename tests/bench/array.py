@@ -230,10 +230,10 @@ def within_budget(figures: Values) -> bool:
 def lines(figures: Values) -> list[str]:
     """A line a figure."""
     text: list[str] = []
-    for one in figures.get("stalls", []):
+    for stall in figures.get("stalls", []):
         text.append(
-            f"{one['name']:18} median {one['median_s']:.2f} s, worst {one['worst_s']:.2f} s of {len(one['stalls_s'])};"
-            f" budget {one['budget_s']:g} s; {one['lost']} of {one['commits']} commits lost"
+            f"{stall['name']:18} median {stall['median_s']:.2f} s, worst {stall['worst_s']:.2f} s of {len(stall['stalls_s'])};"
+            f" budget {stall['budget_s']:g} s; {stall['lost']} of {stall['commits']} commits lost"
         )
     if rebuilt := figures.get("rebuild"):
         used = rebuilt["used_bytes"] / GIB

@@ -88,12 +88,12 @@ def takeover(options: Options, runs: int, trigger: str | None, production: bool)
             if not options.json:  # an interrupted run keeps what is measured
                 heading, *text = takeover_bench.lines(measured[-1:])
                 click.echo("\n".join([heading, *text] if len(measured) == 1 else text))
-        plain = [one.as_dict() for one in measured]
+        plain = [measurement.as_dict() for measurement in measured]
         stored = store("takeover", {"production": production, "triggers": plain}, lab.settings)
     if options.json:
         click.echo(json.dumps(plain, indent=1))
     click.echo(f"figures: {stored}", err=True)
-    return 0 if all(one.within_budget for one in measured) else 1
+    return 0 if all(measurement.within_budget for measurement in measured) else 1
 
 
 @command.command(epilog="Example: lab bench array --only stalls --runs 5")
@@ -192,9 +192,9 @@ def changes(options: Options, run: str | None, count: int, seed: int) -> int:
 
     Exit status: 0 at least 95 % were noticed, 1 fewer, 2 the run does not pass as it is."""
     tried = list(random_changes(load_evidence(find_run(run)), count, seed))
-    missed = sorted(f"survived: {one.what}" for one in tried if not one.noticed)
-    said = "\n".join((*missed, f"{count - len(missed)} of {count} random changes were noticed"))
-    click.echo(json.dumps([asdict(one) for one in tried], indent=1) if options.json else said)
+    missed = sorted(f"survived: {trial.what}" for trial in tried if not trial.noticed)
+    summary = "\n".join((*missed, f"{count - len(missed)} of {count} random changes were noticed"))
+    click.echo(json.dumps([asdict(trial) for trial in tried], indent=1) if options.json else summary)
     return 0 if count - len(missed) >= NOTICED_SHARE * count else 1
 
 
@@ -212,15 +212,17 @@ def incidents(options: Options, pairs: int, seed: int) -> int:
     Exit status: 0 all of that held, 1 it did not."""
     endured = []
     with _replica(options) as (lab, say):
-        for one in incidents_bench.endure(lab, pairs, seed, say):
-            endured.append(one)
+        for pair_result in incidents_bench.endure(lab, pairs, seed, say):
+            endured.append(pair_result)
             if not options.json:
-                click.echo("\n".join(incidents_bench.lines(one)))
-        stored = store("incidents", {"seed": seed, "pairs": [one.as_dict() for one in endured]}, lab.settings)
-    plain = [one.as_dict() for one in endured]
+                click.echo("\n".join(incidents_bench.lines(pair_result)))
+        stored = store(
+            "incidents", {"seed": seed, "pairs": [pair_result.as_dict() for pair_result in endured]}, lab.settings
+        )
+    plain = [pair_result.as_dict() for pair_result in endured]
     click.echo(json.dumps(plain, indent=1) if options.json else incidents_bench.summary(endured))
     click.echo(f"figures: {stored}", err=True)
-    return 0 if all(one.sound for one in endured) else 1
+    return 0 if all(pair_result.sound for pair_result in endured) else 1
 
 
 @command.command(epilog="Example: lab bench alarms --minutes 60 --production")
@@ -233,11 +235,11 @@ def alarms(options: Options, minutes: float, busy: int, production: bool) -> int
 
     Exit status: 0 it did nothing, 1 it did, or a request failed."""
     with _replica(options, production) as (lab, say):
-        one = alarms_bench.watch(lab, minutes, busy, say)
-        stored = store("alarms", {"production": production, **one.as_dict()}, lab.settings)
-    click.echo(json.dumps(one.as_dict(), indent=1) if options.json else "\n".join(alarms_bench.lines(one)))
+        watched = alarms_bench.watch(lab, minutes, busy, say)
+        stored = store("alarms", {"production": production, **watched.as_dict()}, lab.settings)
+    click.echo(json.dumps(watched.as_dict(), indent=1) if options.json else "\n".join(alarms_bench.lines(watched)))
     click.echo(f"figures: {stored}", err=True)
-    return 0 if one.quiet else 1
+    return 0 if watched.quiet else 1
 
 
 @command.command(epilog="Example: lab bench verify --comparisons 20")

@@ -34,12 +34,12 @@ class Trust:
     @property
     def false_alarms(self) -> int:
         """Equal builds that were taken for different ones."""
-        return sum(one.shift in (Difference.SLOWER, Difference.FASTER) for one in self.alike)
+        return sum(comparison.shift in (Difference.SLOWER, Difference.FASTER) for comparison in self.alike)
 
     @property
     def sound(self) -> bool:
         """No false alarm, few undecided, and the slower takeover was found."""
-        undecided = sum(one.shift is Difference.OPEN for one in self.alike)
+        undecided = sum(comparison.shift is Difference.OPEN for comparison in self.alike)
         return (
             not self.false_alarms
             and undecided <= UNDECIDED * len(self.alike)
@@ -48,7 +48,11 @@ class Trust:
 
     def as_dict(self) -> dict[str, Any]:
         """Plain values, for --json."""
-        return {"sound": self.sound, "alike": [one.as_dict() for one in self.alike], "slower": self.slower.as_dict()}
+        return {
+            "sound": self.sound,
+            "alike": [comparison.as_dict() for comparison in self.alike],
+            "slower": self.slower.as_dict(),
+        }
 
 
 def measure(settings: LabSettings, takeover: Rehearsal, comparisons: int, say: Say) -> Trust:
@@ -59,12 +63,12 @@ def measure(settings: LabSettings, takeover: Rehearsal, comparisons: int, say: S
         pairs = pairs_of(before, after, takeover)
 
         def compared(name: str) -> Comparison:
-            one = Compared(takeover, tuple(islice(pairs, PAIRS))).outages
-            say(f"{name}: {one.shift} ({' '.join(f'{more:+.2f}' for more in one.differences)} s)")
-            return one
+            comparison = Compared(takeover, tuple(islice(pairs, PAIRS))).outages
+            say(f"{name}: {comparison.shift} ({' '.join(f'{more:+.2f}' for more in comparison.differences)} s)")
+            return comparison
 
         alike = tuple(compared(f"equal builds, {number + 1} of {comparisons}") for number in range(comparisons))
-        apply(after.lab, _later(after.lab, (SLOWER - 1) * median(s for one in alike for s in one.before)))
+        apply(after.lab, _later(after.lab, (SLOWER - 1) * median(s for comparison in alike for s in comparison.before)))
         after.hours.close()
         return Trust(alike, compared("a slower takeover"))
 
@@ -79,10 +83,10 @@ def _later(lab: Lab, seconds: float) -> Change:
 
 def lines(trust: Trust) -> list[str]:
     """For people."""
-    answers = Counter(str(one.shift) for one in trust.alike)
-    said = ", ".join(f"{count} {answer}" for answer, count in answers.most_common())
-    one = trust.slower
+    answers = Counter(str(comparison.shift) for comparison in trust.alike)
+    summary = ", ".join(f"{count} {answer}" for answer, count in answers.most_common())
+    comparison = trust.slower
     return [
-        f"{len(trust.alike)} comparisons of equal builds: {trust.false_alarms} false alarms ({said})",
-        f"{median(one.after):.1f} s instead of {median(one.before):.1f} s: {one.shift}, {len(one.after)} pairs",
+        f"{len(trust.alike)} comparisons of equal builds: {trust.false_alarms} false alarms ({summary})",
+        f"{median(comparison.after):.1f} s instead of {median(comparison.before):.1f} s: {comparison.shift}, {len(comparison.after)} pairs",
     ]

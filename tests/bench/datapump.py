@@ -111,7 +111,8 @@ def lines(figures: Values) -> list[str]:
         "by hand": size / (seconds["rawdump"] + seconds["rawrestore"]),
     }
     return [
-        f"{size / 1000:.2f} GB, s: " + ", ".join(f"{name} {two_digits(one)}" for name, one in seconds.items()),
+        f"{size / 1000:.2f} GB, s: "
+        + ", ".join(f"{name} {two_digits(durations)}" for name, durations in seconds.items()),
         ", ".join(f"{name} {rate:.1f} MB/s" for name, rate in rates.items())
         + f", ratio {two_digits(figures['ratio'])} (at least {LEAST_RATIO:g})",
         f"{figures['rows']} rows, equal and a consistent snapshot; {figures['written']} transactions meanwhile",

@@ -32,7 +32,7 @@ class Openings:
     @property
     def median_s(self) -> float | None:
         """Of the openings; None where a day had none."""
-        known = [one for one in self.opening_s if one is not None]
+        known = [seconds for seconds in self.opening_s if seconds is not None]
         return round(median(known), 1) if known and len(known) == len(self.opening_s) else None
 
     @property
@@ -56,7 +56,7 @@ def measure(lab: Lab, runs: int, say: Say) -> Openings:
     for number in range(1, runs + 1):
         say(f"day {number} of {runs}")
         done = rehearse(lab, scenario, scenario.story, say)
-        figures = next((one.figures for one in done.verdict.findings if one.checker == RULES), {})
+        figures = next((finding.figures for finding in done.verdict.findings if finding.checker == RULES), {})
         openings.append(figures.get("opening_s"))
         ages.append(figures.get("copy_age_s"))
         verdicts.append(str(done.verdict.verdict))

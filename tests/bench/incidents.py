@@ -98,7 +98,7 @@ def shrunk(pair: tuple[Strike, ...], endured: Endured, trial: Callable[[tuple[St
     it ended well. trial: rehearses incidents, so many seconds apart."""
     if endured.sound and endured.by_itself:
         return ""
-    simpler = {f"{named([one])} alone": ((one,), 0.0) for one in pair} | {
+    simpler = {f"{named([incident])} alone": ((incident,), 0.0) for incident in pair} | {
         f"both, even {APART:g} s apart": (pair, APART)
     }
     for cause, incidents in simpler.items():
@@ -144,8 +144,8 @@ def problems(verdict: Verdict, strikes: Sequence[Strike]) -> list[str]:
     """What must not happen whichever two incidents these were, a line each."""
     faults = {strike.fault for strike in strikes}
     excused = MAY_HAPPEN | (UNFENCED_MAY_LOSE if any(some <= faults for some in UNFENCED) else set())
-    bad = [one for one in verdict.findings if one.red and one.checker not in excused]
-    return [f"{one.checker}: {one.summary}" for one in bad]
+    bad = [finding for finding in verdict.findings if finding.red and finding.checker not in excused]
+    return [f"{finding.checker}: {finding.summary}" for finding in bad]
 
 
 def named(strikes: Sequence[Strike]) -> str:
@@ -153,17 +153,20 @@ def named(strikes: Sequence[Strike]) -> str:
     return " then ".join(f"{strike.fault} on {strike.target}" for strike in strikes)
 
 
-def lines(one: Endured) -> list[str]:
+def lines(pair_result: Endured) -> list[str]:
     """One pair for people, with what a person was needed for below it."""
-    how = "by itself" if one.by_itself else "a person was needed"
-    outage = "-" if one.outage_s is None else f"{one.outage_s:.1f} s"
-    first = f"{'' if one.sound else 'BAD: '}{one.incidents}: {outage}, {how}"
-    cause = [f"it takes {one.cause}"] if one.cause else []
-    return [first, *(f"    {why}" for why in (*cause, *one.needed[:6], *one.problems))]
+    how = "by itself" if pair_result.by_itself else "a person was needed"
+    outage = "-" if pair_result.outage_s is None else f"{pair_result.outage_s:.1f} s"
+    first = f"{'' if pair_result.sound else 'BAD: '}{pair_result.incidents}: {outage}, {how}"
+    cause = [f"it takes {pair_result.cause}"] if pair_result.cause else []
+    return [first, *(f"    {why}" for why in (*cause, *pair_result.needed[:6], *pair_result.problems))]
 
 
 def summary(endured: Sequence[Endured]) -> str:
     """All of them in a line."""
-    alone, bad = sum(one.by_itself for one in endured), sum(not one.sound for one in endured)
-    helped = sum(one.sound and not one.by_itself for one in endured)
+    alone, bad = (
+        sum(pair_result.by_itself for pair_result in endured),
+        sum(not pair_result.sound for pair_result in endured),
+    )
+    helped = sum(pair_result.sound and not pair_result.by_itself for pair_result in endured)
     return f"{len(endured)} pairs: {alone} by itself, {helped} with a person who was told why, {bad} bad"

@@ -118,7 +118,7 @@ def measure(lab: Lab, gigabytes: Sequence[float], say: Say) -> Values:
 def judged(sizes: Sequence[Values]) -> Values:
     """memory_ratio: of the largest size to the smallest; within_budget: whether every size keeps up with the tools by
     hand, which encrypt nothing, and the memory stays flat."""
-    keeps_up = all(one["ratio"].get(PLAIN, LEAST_RATIO) >= LEAST_RATIO for one in sizes)
+    keeps_up = all(size_figures["ratio"].get(PLAIN, LEAST_RATIO) >= LEAST_RATIO for size_figures in sizes)
     memory = round(sizes[-1]["memory_mib"] / max(sizes[0]["memory_mib"], 1.0), 2)
     flat = memory <= FLAT
     return {"memory_ratio": memory, "within_budget": flat and keeps_up}
@@ -137,22 +137,22 @@ def project(sizes: Sequence[Values]) -> Values:
 
 def lines(figures: Values) -> list[str]:
     """For people."""
-    said = []
-    for one in figures["sizes"]:
-        stages = ", ".join(f"{name} {two_digits(one['seconds'][name])}" for name in one["seconds"])
+    report_lines = []
+    for size_figures in figures["sizes"]:
+        stages = ", ".join(f"{name} {two_digits(size_figures['seconds'][name])}" for name in size_figures["seconds"])
         against = "".join(
-            f"; by hand {kind} {rate:.1f} MB/s, ratio {two_digits(one['ratio'][kind])}"
-            for kind, rate in one["by_hand_mb_per_s"].items()
+            f"; by hand {kind} {rate:.1f} MB/s, ratio {two_digits(size_figures['ratio'][kind])}"
+            for kind, rate in size_figures["by_hand_mb_per_s"].items()
         )
-        size = f"{one['bytes'] / GB:.2f} GB (dump {one['dump_bytes'] / GB:.2f} GB), median of {one['rounds']}"
-        said.append(
-            f"{size}, s: {stages}; export and import {one['mb_per_s']:.1f} MB/s{against}; "
-            f"memory {one['memory_mib']:.0f} MiB"
+        size = f"{size_figures['bytes'] / GB:.2f} GB (dump {size_figures['dump_bytes'] / GB:.2f} GB), median of {size_figures['rounds']}"
+        report_lines.append(
+            f"{size}, s: {stages}; export and import {size_figures['mb_per_s']:.1f} MB/s{against}; "
+            f"memory {size_figures['memory_mib']:.0f} MiB"
         )
     projection = figures["projection"]
     hours = ", ".join(f"{name} {value:.2f}" for name, value in projection["hours"].items())
     return [
-        *said,
+        *report_lines,
         f"ratio of the memory for the largest and the smallest size: {figures['memory_ratio']:.2f}",
         f"{PLANNED_GB} GB, at the rate of {projection['from_gb']:g} GB here and a gigabit link, hours: {hours} "
         f"(plan: export {BUDGET_HOURS['export']:g}, import {BUDGET_HOURS['import']:g}, all {BUDGET_HOURS['all']:g})",
@@ -190,23 +190,23 @@ def _round(lab: Lab, gigabytes: float, say: Say) -> Values:
 
 def of_rounds(size: int, rounds: Sequence[Values]) -> Values:
     """What is said of one size, in bytes: medians of its rounds, ratios those of neighbours; the most memory."""
-    seconds = {stage: round(median(one["seconds"][stage] for one in rounds), 3) for stage in rounds[0]["seconds"]}
+    seconds = {stage: round(median(round_["seconds"][stage] for round_ in rounds), 3) for stage in rounds[0]["seconds"]}
     hand, ratio = {}, {}
     for kind in rounds[0]["by_hand_s"]:
-        taken = [_through(one["by_hand_s"][kind], "dump", "restore") for one in rounds]
+        taken = [_through(round_["by_hand_s"][kind], "dump", "restore") for round_ in rounds]
         hand[kind] = round(size / 1e6 / median(taken), 1)
-        nights = (_through(one["seconds"], "export", "import") for one in rounds)
+        nights = (_through(round_["seconds"], "export", "import") for round_ in rounds)
         ratio[kind] = round(median(by_hand / night for by_hand, night in zip(taken, nights, strict=True)), 2)
     return {
         "bytes": size,
         "rounds": len(rounds),
         "dump_bytes": rounds[-1]["dump_bytes"],
         "seconds": seconds,
-        "mb_per_s": round(size / 1e6 / median(_through(one["seconds"], "export", "import") for one in rounds), 1),
-        "by_hand_s": [one["by_hand_s"] for one in rounds],
+        "mb_per_s": round(size / 1e6 / median(_through(round_["seconds"], "export", "import") for round_ in rounds), 1),
+        "by_hand_s": [round_["by_hand_s"] for round_ in rounds],
         "by_hand_mb_per_s": hand,
         "ratio": ratio,
-        "memory_mib": max(one["memory_mib"] for one in rounds),
+        "memory_mib": max(round_["memory_mib"] for round_ in rounds),
     }
 
 

@@ -149,25 +149,25 @@ def within_budget(figures: Values) -> bool:
 
 def lines(figures: Values) -> list[str]:
     """For people."""
-    said = [
-        f"{name.replace('_', ' '):13} {one['standin']:10.0f}/s, psycopg {one['plain']:10.0f}/s, ratio "
-        f"{two_digits(one['ratio'])} (at least {LEAST[name]:g})"
-        for name, one in figures["rates"].items()
+    report_lines = [
+        f"{name.replace('_', ' '):13} {figure['standin']:10.0f}/s, psycopg {figure['plain']:10.0f}/s, ratio "
+        f"{two_digits(figure['ratio'])} (at least {LEAST[name]:g})"
+        for name, figure in figures["rates"].items()
     ]
     burst = figures["burst"]
-    said[1:1] = [  # after the single rows, which they are about
+    report_lines[1:1] = [  # after the single rows, which they are about
         f"in bursts of {loads.BURST}  {burst['standin']:10.0f}/s, psycopg {burst['plain']:10.0f}/s, ratio "
         f"{two_digits(burst['ratio'])} (no budget)",
         *ceiling_lines(figures["ceiling"], LEAST["single_row"]),
     ]
     start, memory = figures["start"], figures["memory"]
-    said += [
-        f"{SESSIONS} sessions at once, {who}: p50 {one['p50_ms']:.1f} ms, p99 {one['p99_ms']:.1f} ms, "
-        f"{one['per_s']:.0f}/s; each session took {one['fastest_s']:.2f} to {one['slowest_s']:.2f} s"
-        for who, one in figures["crowd"].items()
+    report_lines += [
+        f"{SESSIONS} sessions at once, {who}: p50 {figure['p50_ms']:.1f} ms, p99 {figure['p99_ms']:.1f} ms, "
+        f"{figure['per_s']:.0f}/s; each session took {figure['fastest_s']:.2f} to {figure['slowest_s']:.2f} s"
+        for who, figure in figures["crowd"].items()
     ]
     return [
-        *said,
+        *report_lines,
         f"memory: an idle session {memory['idle_session_mib']:.2f} MiB; growth after {CYCLES} logons "
         f"{memory['logons_mib']:.2f} MiB, by a result of {LARGE} rows {memory['large_result_mib']:.2f} MiB "
         f"(at most {GROWTH_MIB:g})",

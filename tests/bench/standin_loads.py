@@ -131,7 +131,7 @@ def _times(connection: Any, statement: str) -> list[float]:
 
 def summary(sessions: list[list[float]], seconds: float) -> dict[str, float]:
     """Of the seconds of each query of each session."""
-    every = [one for times in sessions for one in times]
+    every = [durations for times in sessions for durations in times]
     cuts = quantiles(every, n=100)
     own = sorted(sum(times) for times in sessions)
     return {

@@ -65,8 +65,14 @@ class Takeovers:
 
 def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
     """The rehearsals in which the database must move, without their steps. Raises BadInput."""
-    moving = (one for one in rehearsals() if one.limits.takeover is Takeover.REQUIRED and " then " not in one.trigger)
-    if chosen := [one.without_steps() for one in moving if one.matches(["3.1-one-node"], trigger, "active")]:
+    moving = (
+        scenario
+        for scenario in rehearsals()
+        if scenario.limits.takeover is Takeover.REQUIRED and " then " not in scenario.trigger
+    )
+    if chosen := [
+        scenario.without_steps() for scenario in moving if scenario.matches(["3.1-one-node"], trigger, "active")
+    ]:
         return chosen
     raise BadInput("No rehearsal fits", where=trigger or "", todo="`lab rehearse --list --all` names them")
 
@@ -110,10 +116,10 @@ def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
 def lines(takeovers: Sequence[Takeovers]) -> list[str]:
     """For people: a line a trigger, and below it where the time went."""
     text = [f"{'trigger':18} {'runs':>4} {'median s':>9} {'worst s':>8}  budget {BUDGET_S:g} s"]
-    for one in takeovers:
-        word = "within" if one.within_budget else "over"
+    for trigger_runs in takeovers:
+        word = "within" if trigger_runs.within_budget else "over"
         text.append(
-            f"{one.trigger:18} {len(one.outages):4} {two_digits(one.median_s):>9} {two_digits(one.worst_s):>8}  {word}"
+            f"{trigger_runs.trigger:18} {len(trigger_runs.outages):4} {two_digits(trigger_runs.median_s):>9} {two_digits(trigger_runs.worst_s):>8}  {word}"
         )
-        text += [f"    {seconds:6.2f} s  {name}" for name, seconds in one.phases.items()]
+        text += [f"    {seconds:6.2f} s  {name}" for name, seconds in trigger_runs.phases.items()]
     return text

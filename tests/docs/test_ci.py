@@ -16,9 +16,10 @@ WORKFLOWS = [path for place in PLACES for path in place.glob(".github/workflows/
 
 
 @pytest.mark.parametrize(
-    ("schema", "paths"), [("github-workflows", WORKFLOWS), ("gitlab-ci", [one / ".gitlab-ci.yml" for one in PLACES])]
+    ("schema", "paths"),
+    [("github-workflows", WORKFLOWS), ("gitlab-ci", [place / ".gitlab-ci.yml" for place in PLACES])],
 )
-def test_a_workflow_fits_its_services_schema(schema: str, paths: list[Path]) -> None:
+def test_workflow_matches_its_ci_schema(schema: str, paths: list[Path]) -> None:
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.{schema}", *map(str, paths)]
     checked = subprocess.run(command, capture_output=True, text=True)
     assert checked.returncode == 0, checked.stdout
@@ -38,7 +39,7 @@ def test_a_workflow_runs_the_readmes_two_commands_word_for_word() -> None:
 
 @pytest.mark.thorough
 @pytest.mark.skipif(not shutil.which("actionlint"), reason="needs actionlint, which conda-forge has")
-def test_actionlint_has_no_objection() -> None:
+def test_actionlint_passes() -> None:
     checked = subprocess.run(["actionlint", *WORKFLOWS], cwd=PROJECT, capture_output=True, text=True)
     assert checked.returncode == 0, checked.stdout
 

@@ -14,7 +14,7 @@ TOUR = (PROJECT / "docs" / "tour.md").read_text()
 
 @pytest.mark.parametrize("name", LISTED)
 @pytest.mark.parametrize("pages", [("README.md", "docs/rehearse.md"), ("README.zh.md",)], ids=["en", "zh"])
-def test_every_command_is_introduced(name: str, pages: tuple[str, ...]) -> None:
+def test_every_command_is_documented(name: str, pages: tuple[str, ...]) -> None:
     text = "".join((PROJECT / page).read_text() for page in pages)
     assert re.search(rf"\blab {name}\b", text), f"`lab {name}` is not in {pages}"
 
@@ -22,21 +22,21 @@ def test_every_command_is_introduced(name: str, pages: tuple[str, ...]) -> None:
 @pytest.mark.parametrize("role", sorted(path.name for path in (ANSIBLE / "roles").iterdir() if path.is_dir()))
 def test_every_role_is_in_the_tour_and_has_a_readme(role: str) -> None:
     assert f"`{role}`" in TOUR
-    test_every_link_leads_somewhere(f"ansible/roles/{role}/README.md")
+    test_no_link_is_broken(f"ansible/roles/{role}/README.md")
 
 
 @pytest.mark.parametrize(
     "document",
     [str(path.relative_to(PROJECT)) for folder in FOLDERS for path in sorted((PROJECT / folder).glob("*.md"))],
 )
-def test_every_link_leads_somewhere(document: str) -> None:
+def test_no_link_is_broken(document: str) -> None:
     path = PROJECT / document
     for target in re.findall(r"\]\(([^)#:]+)\)", path.read_text()):
         target = re.sub(r"^\.\./\.\./actions/(workflows/[^/]+).*", r".github/\1", target)  # its page or badge on GitHub
         assert (path.parent / target).exists(), f"{document}: {target}"
 
 
-def test_every_place_of_the_tour_exists() -> None:
+def test_every_path_in_the_tour_exists() -> None:
     for row in re.findall(r"^\| (`[^|]+`[^|]*) \|", TOUR, re.MULTILINE):
         for place in re.findall(r"`([^`]+)`", row):
             exists = any((base / place).exists() for base in (PROJECT, ANSIBLE))

@@ -33,23 +33,23 @@ def parse(words: list[str]) -> None:
 
 
 @pytest.mark.parametrize("document", sorted(DOCUMENTS))
-def test_every_command_line_is_one_that_the_lab_takes(document: str) -> None:
+def test_documented_command_lines_parse(document: str) -> None:
     for line in re.findall(r"^lab (.+?)(?:  .*)?$", "".join(blocks(document)), re.MULTILINE):
         parse(shlex.split(line))
 
 
 @pytest.mark.parametrize("line", ["verfy", "verify --agains HEAD", "--site x site chek"])
-def test_a_wrong_command_line_is_noticed(line: str) -> None:
+def test_a_wrong_command_line_is_detected(line: str) -> None:
     with pytest.raises(click.UsageError):
         parse(line.split())
 
 
-def test_the_changes_are_whole(tmp_path: Path) -> None:
+def test_example_changes_are_valid(tmp_path: Path) -> None:
     changes = [read_change(path) for path in save_examples("docs/verify.md", tmp_path) if "title:" in path.read_text()]
     assert [change.lacks for change in changes] == [[], [], []]
 
 
-def test_a_site_takes_the_operations_and_the_application(tmp_path: Path) -> None:
+def test_example_operations_and_application_load_in_a_site(tmp_path: Path) -> None:
     make_site(tmp_path, proposals(tmp_path))
     (tmp_path / "application").mkdir()
     (tmp_path / "application" / "server.py").touch()

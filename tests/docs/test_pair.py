@@ -16,24 +16,26 @@ TABLE = re.compile(re.escape(HEAD) + r"(?:\|.*\n)*")
 
 
 def incidents() -> list[Rehearsal]:
-    return [one for one in rehearsals() if "test_pair_incidents" in one.test]
+    return [scenario for scenario in rehearsals() if "test_pair_incidents" in scenario.test]
 
 
-def beginning(one: Rehearsal) -> str:
-    return f"| {one.label} | {one.function.__name__.removeprefix('test_').replace('_', ' ')} |"
+def beginning(incident: Rehearsal) -> str:
+    return f"| {incident.label} | {incident.function.__name__.removeprefix('test_').replace('_', ' ')} |"
 
 
-def row(one: Rehearsal) -> str:
-    runs = [run for run in stored_runs() if one.matches([run.run["procedure"]], run.run["trigger"], run.run["target"])]
+def row(incident: Rehearsal) -> str:
+    runs = [
+        run for run in stored_runs() if incident.matches([run.run["procedure"]], run.run["trigger"], run.run["target"])
+    ]
     verdict = max((run for run in runs if run.verdict), key=lambda run: run.path.name).verdict
     assert verdict is not None
-    return f"{beginning(one)} {verdict.figures['outage_s']:.1f} s | {verdict.verdict} |\n"
+    return f"{beginning(incident)} {verdict.figures['outage_s']:.1f} s | {verdict.verdict} |\n"
 
 
-def test_every_incident_has_its_row_and_there_is_no_other() -> None:
+def test_incident_table_matches_the_rehearsals() -> None:
     (table,) = TABLE.findall(PAGE.read_text(encoding="utf-8"))
     rows = [line.rsplit("|", 3)[0] + "|" for line in table.splitlines()[2:]]
-    assert rows == [beginning(one) for one in incidents()]
+    assert rows == [beginning(incident) for incident in incidents()]
 
 
 if __name__ == "__main__":

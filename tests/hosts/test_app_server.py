@@ -89,7 +89,7 @@ def test_both_programs_are_restarted_one_by_one(lab: Lab, desk: httpx.Client) ->
     assert not_done(during(lab, desk, ["/opt/his/release", "restart"])) in AT_MOST_ONE
 
 
-def test_a_release_that_does_not_work_is_taken_back(lab: Lab, desk: httpx.Client) -> None:
+def test_a_broken_release_is_rolled_back(lab: Lab, desk: httpx.Client) -> None:
     status = json.loads(lab.exec(SERVER, ["/opt/his/release", "status"]).stdout)
     try:
         answers = during(lab, desk, ["bash", "-c", DEPLOY, "deploy", BROKEN])
@@ -116,7 +116,7 @@ def test_a_killed_program_costs_at_most_the_request_it_was_doing(lab: Lab, desk:
     assert 0 in times, "its unit tells the HttpServer before the checks find out, which may cost another request"
 
 
-def test_a_program_that_rests_is_sent_nothing(lab: Lab, desk: httpx.Client) -> None:
+def test_a_program_in_backoff_gets_no_requests(lab: Lab, desk: httpx.Client) -> None:
     """As after it ended itself because of its own errors."""
     served: list[set[str]] = []
     try:
@@ -128,7 +128,7 @@ def test_a_program_that_rests_is_sent_nothing(lab: Lab, desk: httpx.Client) -> N
     assert len(served) > 1 and all(names == {"CE00"} for names in served[:-1]), served
 
 
-def test_with_both_programs_stopped_the_desk_is_told_that_nothing_was_done(lab: Lab, desk: httpx.Client) -> None:
+def test_with_both_programs_stopped_requests_fail_as_not_done(lab: Lab, desk: httpx.Client) -> None:
     lab.exec(SERVER, ["systemctl", "stop", *PROGRAMS])
     answer = health(desk)
     assert answer.status_code == 503

@@ -74,7 +74,7 @@ def test_its_certificate_is_not_that_of_any_other_name(lab: Lab, trusted: ssl.SS
         client.get(f"https://{address}/redfish/v1/", extensions={"sni_hostname": "bmc-dbserver-b"})
 
 
-def test_who_breaks_into_it_holds_one_power_button_and_not_the_machine(host) -> None:
+def test_a_compromised_bmc_controls_only_its_own_servers_power(host) -> None:
     """It reaches no engine but through the proxy, which refuses other containers."""
     assert not host.file("/run/docker.sock").exists
     ask = "import socket; s = socket.socket(socket.AF_UNIX); s.connect('/run/engine/engine'); "

@@ -92,7 +92,7 @@ def test_your_own_checks_are_red_on_each_server_that_fails_them(lab: Lab, tmp_pa
         failed_checks(lab, checks)
 
 
-def test_the_documented_ways_onto_a_server_lead_there(lab: Lab, tmp_path: Path) -> None:
+def test_documented_login_commands_work(lab: Lab, tmp_path: Path) -> None:
     guide = (
         (PROJECT / "docs/rehearse.md")
         .read_text(encoding="utf-8")

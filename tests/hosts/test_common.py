@@ -19,7 +19,7 @@ def test_the_server_knows_its_name_and_the_others(host) -> None:
         assert host.check_output(f"getent ahostsv4 {other}").split()[2] == other
 
 
-def test_the_clock_is_the_hospitals(host) -> None:
+def test_clock_uses_the_hospitals_time_zone(host) -> None:
     assert host.check_output("date +%Z") == "CST"
 
 

@@ -36,7 +36,7 @@ def test_the_cluster_runs_and_starts_with_the_server(host, name: str) -> None:
         ("/var/lib/pacemaker/cib/cib.xml", "hacluster", 0o600),
     ],
 )
-def test_files_belong_to_those_who_need_them(host, path: str, owner: str, mode: int) -> None:
+def test_file_ownership_is_restricted(host, path: str, owner: str, mode: int) -> None:
     assert (host.file(path).user, host.file(path).mode) == (owner, mode)
 
 
@@ -45,7 +45,7 @@ def test_no_secret_is_readable_by_everybody(host, lab: Lab, name: str) -> None:
     assert readable_by_everybody(lab, host.backend.name, secret(lab, name)) == ""
 
 
-def test_the_search_for_secrets_would_find_one(host, lab: Lab) -> None:
+def test_secret_search_finds_a_planted_secret(host, lab: Lab) -> None:
     place = readable_by_everybody(lab, host.backend.name, host.backend.name, "/etc/hostname")
     assert place == "/etc/hostname"
 
@@ -61,7 +61,7 @@ def test_both_links_connect_both_nodes(host) -> None:
     assert links.count("connected") - links.count("disconnected") == 2
 
 
-def test_membership_is_given_up_by_a_thread_with_a_right_to_the_processor(host) -> None:
+def test_cluster_membership_thread_has_scheduling_priority(host) -> None:
     """Else a busy machine would have healthy nodes fenced."""
     assert host.check_output("ps -o cls= -C corosync").strip() == "RR"
 
@@ -73,7 +73,7 @@ def test_it_listens_on_its_own_links_only(host, lab: Lab) -> None:
     assert bound == {addresses["interconnect"], addresses["management"]}
 
 
-def test_the_properties_that_safety_hangs_on(pair: Pair) -> None:
+def test_safety_critical_cluster_properties_are_set(pair: Pair) -> None:
     properties = {p.get("name"): p.get("value") for p in pair.xml("cibadmin", "--query").iter("nvpair")}
     wanted = {"stonith-enabled": "true", "stonith-action": "off", "no-quorum-policy": "stop", "have-watchdog": "false"}
     assert {name: properties.get(name) for name in wanted} == wanted
@@ -89,14 +89,14 @@ def test_a_database_that_does_not_stop_is_fenced(pair: Pair) -> None:
 def test_the_group_starts_the_storage_then_the_database_then_the_address(pair: Pair) -> None:
     group = pair.xml("cibadmin", "--query", "--scope", "resources").find("group[@id='g-db']")
     assert group is not None
-    assert [one.get("id") for one in group.findall("primitive")] == ["storage", "database", "vip"]
+    assert [resource.get("id") for resource in group.findall("primitive")] == ["storage", "database", "vip"]
 
 
 def test_everything_runs_and_no_node_fences_itself(pair: Pair) -> None:
     resources = list(pair.xml("crm_mon", "--one-shot", "--output-as=xml").iter("resource"))
     where: dict[str | None, list[str | None]] = {}
-    for one in resources:
-        where.setdefault(one.get("id"), []).extend(node.get("name") for node in one.findall("node"))
+    for resource in resources:
+        where.setdefault(resource.get("id"), []).extend(node.get("name") for node in resource.findall("node"))
     assert sorted(map(str, where.pop("service-check"))) == ["dbserver-a", "dbserver-b"]
     assert len(where.pop("fence-storage")) == 1
     assert where == {
@@ -106,7 +106,7 @@ def test_everything_runs_and_no_node_fences_itself(pair: Pair) -> None:
         "database": [pair.active],
         "vip": [pair.active],
     }
-    assert {(one.get("failed"), one.get("managed"), one.get("blocked")) for one in resources} == {
+    assert {(resource.get("failed"), resource.get("managed"), resource.get("blocked")) for resource in resources} == {
         ("false", "true", "false")
     }
 
@@ -147,7 +147,7 @@ def test_check_mode_shows_a_manual_change_and_a_real_run_reverts_it(pair: Pair) 
         pair.on_active(*attribute, "--update", original)
 
 
-def test_the_fence_agent_logs_on_to_no_stranger(host) -> None:
+def test_fence_agent_refuses_an_untrusted_bmc(host) -> None:
     """An impostor answers at a BMC's address, with an untrusted certificate."""
     script = """cd $(mktemp -d)
     openssl req -x509 -newkey rsa:2048 -nodes -keyout k -out c -subj /CN=x -addext subjectAltName=IP:127.0.0.1 2>&-
@@ -160,7 +160,7 @@ def test_the_fence_agent_logs_on_to_no_stranger(host) -> None:
 
 
 @pytest.mark.parametrize(("trust", "told"), [("ssl_secure=1", False), ("ssl_insecure=1", True)])
-def test_whoever_is_asked_to_fence_tells_the_password_to_no_stranger_either(host, trust: str, told: bool) -> None:
+def test_fencing_sends_no_password_to_an_untrusted_bmc(host, trust: str, told: bool) -> None:
     script = f"""cd $(mktemp -d)
     openssl req -x509 -newkey rsa:2048 -nodes -keyout k -out c -subj /CN=x -addext subjectAltName=IP:127.0.0.1 2>&-
     sleep 30 2>&- | openssl s_server -accept 127.0.0.1:4444 -key k -cert c >heard 2>&1 &
@@ -171,5 +171,5 @@ def test_whoever_is_asked_to_fence_tells_the_password_to_no_stranger_either(host
     echo "status $?"
     cat heard
     pkill -f 'accept 127.0.0.1:4444'"""
-    said = host.run(script).stdout
-    assert "status 0" not in said and ("Authorization: Basic" in said) is told
+    output = host.run(script).stdout
+    assert "status 0" not in output and ("Authorization: Basic" in output) is told

@@ -74,18 +74,18 @@ def test_bad_usage_is_status_two(host) -> None:
 AT_WORK = "yes >/dev/null & echo $! >$WORK/pid; until pgrep -x yes >/dev/null; do :; done"
 
 
-def test_a_slow_commit_of_an_instance_at_work_is_no_hang(pair: Pair) -> None:
+def test_a_slow_commit_on_a_busy_instance_is_not_a_hang(pair: Pair) -> None:
     """The first commit is late; the instance runs, so the probe looks again."""
     assert _probe_with(pair, AT_WORK, "[ -e $WORK/asked ] || { touch $WORK/asked; exit 1; }") == 0
 
 
-def test_an_instance_that_does_nothing_and_commits_nothing_has_hung(pair: Pair) -> None:
+def test_an_idle_instance_that_does_not_commit_counts_as_hung(pair: Pair) -> None:
     """The second commit would be in time, but it is never requested."""
     idle = f"{AT_WORK}; kill -STOP $!; until pgrep -x -r T yes >/dev/null; do :; done"  # a signal takes its time
     assert _probe_with(pair, idle, "[ -e $WORK/asked ] || { touch $WORK/asked; exit 1; }") == 1
 
 
-def test_an_instance_at_work_that_never_commits_has_hung_in_the_end(pair: Pair) -> None:
+def test_a_busy_instance_that_never_commits_eventually_counts_as_hung(pair: Pair) -> None:
     assert _probe_with(pair, AT_WORK, "exit 1") == 1
 
 

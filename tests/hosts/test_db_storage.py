@@ -26,12 +26,12 @@ def test_the_active_node_has_the_lun_mounted_and_the_passive_one_nothing(pair: P
     assert pair.on_passive("findmnt", "/opt/oracle/oradata").status == 1
 
 
-def test_the_cluster_alone_starts_what_brings_the_lun(host) -> None:
+def test_only_the_cluster_starts_the_storage_units(host) -> None:
     assert host.check_output("systemctl is-enabled lab-array-host") == "static"
     assert host.file("/usr/local/sbin/lab-storage").mode == 0o755
 
 
-def test_the_active_node_owns_it(pair: Pair) -> None:
+def test_the_active_node_owns_the_lun(pair: Pair) -> None:
     assert pair.on_active("lab-storage", "status").stdout.strip() == "owned"
     assert pair.on_passive("lab-storage", "status").stdout.strip() == "taken"
 
@@ -49,7 +49,7 @@ def test_the_passive_node_is_refused_and_stays_healthy(pair: Pair) -> None:
     assert pair.on_passive("systemctl", "is-failed", "lab-array-host").stdout.strip() != "failed"
 
 
-def test_even_the_owner_cannot_take_it_twice(pair: Pair) -> None:
+def test_the_owner_cannot_acquire_the_storage_twice(pair: Pair) -> None:
     assert pair.on_active("lab-storage", "probe").status == 1
 
 
@@ -59,7 +59,7 @@ def test_nothing_runs_on_storage_that_this_server_does_not_own(pair: Pair) -> No
     assert pair.on_passive("test", "-e", "/tmp/ran").status == 1
 
 
-def test_a_program_in_the_way_keeps_the_storage_and_says_so(pair: Pair) -> None:
+def test_releasing_busy_storage_fails_with_a_message(pair: Pair) -> None:
     """The cluster would fence this server, rather than mount the LUN twice."""
     refused = pair.on_active("lab-storage", "detach")
     assert refused.status == 1 and "stop the database first" in refused.stderr
@@ -81,12 +81,12 @@ def test_no_loop_device_is_left_for_anybody_else(pair: Pair) -> None:
     wait_until(as_many_as_labs, 60, "no more than one device for each lab, with AUTOCLEAR and DIO")
 
 
-def test_bad_usage_is_told_apart_from_a_refusal(host) -> None:
+def test_bad_usage_is_distinguished_from_a_refusal(host) -> None:
     assert host.run("lab-storage steal").rc == 2
     assert host.run("lab-storage").rc == 2
 
 
-def test_storage_with_anything_on_it_is_not_made_ready_for_a_new_database(pair: Pair) -> None:
+def test_non_empty_storage_is_not_initialized(pair: Pair) -> None:
     in_use, taken = pair.on_active("lab-storage", "format"), pair.on_passive("lab-storage", "format")
     assert (in_use.status, in_use.stderr.strip()) == (1, "lab-storage: the storage is in use here")
     assert (taken.status, taken.stderr.strip()) == (1, "lab-storage: another server owns the storage")

@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # each restarts a server
 
 
 @pytest.mark.parametrize("how", ["power-loss", "power-supply", "fencing"])
-def test_a_client_hears_nothing_from_a_dead_server(lab: Lab, how: str) -> None:
+def test_a_dead_server_does_not_respond(lab: Lab, how: str) -> None:
     pair = find_pair(lab)
     try:
         with socket.create_connection((lab.topology.host(pair.active).addresses["lan"], 1521), 10) as client:
@@ -31,7 +31,7 @@ def test_a_client_hears_nothing_from_a_dead_server(lab: Lab, how: str) -> None:
         lab.up()
 
 
-def test_a_storage_that_starts_nowhere_is_named_with_its_log(lab: Lab) -> None:
+def test_a_storage_that_starts_nowhere_is_reported_with_its_log(lab: Lab) -> None:
     nodes, program = [host.name for host in lab.topology.group("dbservers")], "/usr/local/sbin/lab-storage"
     try:
         for node in nodes:

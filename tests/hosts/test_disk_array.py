@@ -13,7 +13,7 @@ pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://controllers", "lab://disks"]
 
 
-def test_every_part_runs_and_keeps_its_own_things(host) -> None:
+def test_every_array_part_runs_with_its_own_files(host) -> None:
     assert host.service("disk-array").is_running and host.service("disk-array").is_enabled
     settings = json.loads(host.check_output("cat /etc/array/array.json"))
     folder = settings.get("folder") or settings["state"]
@@ -21,7 +21,7 @@ def test_every_part_runs_and_keeps_its_own_things(host) -> None:
     assert host.socket("tcp://0.0.0.0:4420").is_listening
 
 
-def test_the_array_is_whole(lab: Lab) -> None:
+def test_the_array_is_healthy(lab: Lab) -> None:
     status = array_status(lab.topology)
     assert (status.health, status.concerns) == ("healthy", [])
     assert sorted(status.controllers.values()) == ["owner", "standby"]
@@ -30,6 +30,6 @@ def test_the_array_is_whole(lab: Lab) -> None:
     assert set(status.paths or {}) == {status.reserved_by} <= {"dbserver-a", "dbserver-b"}
 
 
-def test_the_status_shows_it_as_its_console_would(lab: Lab) -> None:
+def test_status_shows_the_array_state(lab: Lab) -> None:
     shown = lab.status()
     assert (shown.array.health, shown.array.concerns) == ("healthy", []) and not shown.problems

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.lab
         pytest.param("disk-full", "appserver-1", "disk-full:/var/log", marks=pytest.mark.thorough),
     ],
 )
-def test_a_trap_is_named_before_anybody_falls_into_it(lab: Lab, fault: str, where: str, warning: str) -> None:
+def test_status_warns_of_a_latent_fault(lab: Lab, fault: str, where: str, warning: str) -> None:
     pair = find_pair(lab)
     host = {"active": pair.active, "passive": pair.passive}.get(where, where)
 

@@ -28,27 +28,27 @@ def test_its_database_runs_and_its_application_does_not(host) -> None:
 
 
 def test_the_copy_is_made_at_night(host) -> None:
-    said = host.check_output("systemctl show emergency-nightly.timer --property TimersCalendar")
-    assert "OnCalendar=*-*-* 01:00:00" in said
+    output = host.check_output("systemctl show emergency-nightly.timer --property TimersCalendar")
+    assert "OnCalendar=*-*-* 01:00:00" in output
 
 
-def test_a_replica_makes_up_for_no_night_when_it_starts(host) -> None:
+def test_replica_does_not_catch_up_on_missed_nightly_copies(host) -> None:
     assert host.check_output("systemctl show emergency-nightly.timer --property Persistent") == "Persistent=no"
 
 
-def test_nobody_looks_in_the_morning_at_a_replica_that_may_not_have_been_there(host) -> None:
+def test_morning_watchdog_does_not_run_on_a_replica(host) -> None:
     timer = host.service("emergency-watch.timer")
     assert "OnCalendar=*-*-* 07:00:00" in host.check_output("systemctl show emergency-watch.timer -p TimersCalendar")
     assert not timer.is_running and not timer.is_enabled
 
 
 @pytest.mark.parametrize("name", ["password", "main-password", "source.key", "known_hosts", "emergency.json"])
-def test_what_is_secret_is_roots_alone(host, name: str) -> None:
+def test_only_root_can_read_the_secrets(host, name: str) -> None:
     file = host.file(f"/etc/emergency/{name}")
     assert (file.user, file.mode) == ("root", 0o600)
 
 
-def test_what_the_dumps_are_encrypted_with_is_the_databases_alone(host) -> None:
+def test_only_the_database_user_can_read_the_dump_key(host) -> None:
     file = host.file("/etc/lab-emergency.par")
     assert (file.user, file.mode) == ("oracle", 0o400)
     assert file.content_string.startswith("ENCRYPTION_PASSWORD=")
@@ -64,7 +64,7 @@ def before_the_first_night(lab: Lab) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("before_the_first_night")
-def test_before_the_first_night_there_is_nothing_to_open(host) -> None:
+def test_opening_is_refused_before_the_first_nightly_copy(host) -> None:
     done = host.run("lab-emergency status")
     assert done.rc == 1 and json.loads(done.stdout)["concerns"] == ["there is no verified copy"]
     refused = host.run("lab-emergency declare --by Zhao")
@@ -79,13 +79,13 @@ def test_the_application_does_not_start_without_an_opening(host) -> None:
 @pytest.mark.parametrize(
     "words", [["id"], ["export", "../x.dmp"], ["export", "x.dmp", "a;id"], ["fetch", "/etc/passwd"], []]
 )
-def test_its_key_opens_nothing_but_the_export(lab: Lab, words: list[str]) -> None:
+def test_ssh_key_allows_only_the_export(lab: Lab, words: list[str]) -> None:
     name = lab.topology.group("emergency")[0].name
     done = lab.exec(name, [*SSH, *KNOWN, "oracle@db-vip", *words], check=False)
     assert done.status == 2 and "lab-dump-source: " in done.stderr and done.stdout == ""
 
 
-def test_nobody_else_is_let_in(lab: Lab) -> None:
+def test_other_logins_are_refused(lab: Lab) -> None:
     name = lab.topology.group("emergency")[0].name
     done = lab.exec(name, [*SSH, *KNOWN, "root@db-vip", "id"], check=False)
     assert done.status == 255 and "Permission denied" in done.stderr
@@ -101,7 +101,7 @@ def test_no_other_server_reaches_the_closed_copies(lab: Lab) -> None:
 
 @pytest.mark.thorough  # two nights each
 @pytest.mark.parametrize("attack", ["UPDATE patients SET name = 'x'", "CREATE VIEW ransom AS SELECT 1 n FROM dual"])
-def test_a_changed_copy_is_named_and_the_older_one_is_declared(lab: Lab, host, attack: str) -> None:
+def test_a_changed_copy_is_reported_and_the_older_one_is_declared(lab: Lab, host, attack: str) -> None:
     while not (copies := json.loads(host.run("lab-emergency status").stdout))["kept"]:
         host.check_output("lab-emergency nightly")
     dsn = f"{lab.topology.host('emergency-server').addresses['management']}/XEPDB1"

@@ -8,7 +8,7 @@ from lab.replica.provision import Lab
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 
 
-def test_it_changes_nothing_anywhere(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_second_run_changes_nothing(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LAB_MITOGEN", "1")
     assert changed_by_the_site(lab, {host.name for host in lab.topology.manned}) == []
 

@@ -22,7 +22,7 @@ def test_both_nodes_have_its_vote_and_have_shown_their_certificates(lab: Lab) ->
     assert clients.count("TLS active:\t\tYes (client certificate verified)") == 2, clients
 
 
-def test_a_vote_that_is_missing_is_reported_and_comes_back(lab: Lab) -> None:
+def test_unreachable_quorum_device_is_reported_and_recovers(lab: Lab) -> None:
     def missing() -> bool:
         return any(error.matches("quorum-device-lost") for error in check_replica(lab, measure=False).errors)
 
@@ -53,7 +53,7 @@ def test_its_restart_brings_no_server_back_into_the_cluster(lab: Lab) -> None:
 
 
 @pytest.mark.thorough  # half a minute
-def test_where_neither_node_reaches_anybody_the_database_stays_open(lab: Lab) -> None:
+def test_database_stays_open_when_both_nodes_are_isolated(lab: Lab) -> None:
     pair = find_pair(lab)
     oldest = ["pgrep", "-o", "-x", "postgres"]
     before = lab.exec(pair.active, oldest).stdout

@@ -63,14 +63,14 @@ def test_the_database_lies_in_the_encrypted_files(host) -> None:
     assert host.service("lab-seal").is_running and host.service("lab-seal").is_enabled
     needed = host.check_output("systemctl show emergency-database -p Requires -p After")
     assert needed.count("lab-seal.service") == 2, "the database does not start without it, nor before it"
-    said = host.check_output("fscrypt status %s", f"{BESIDE}/data")
-    assert "is encrypted with fscrypt" in said and "AES_256_XTS" in said
+    output = host.check_output("fscrypt status %s", f"{BESIDE}/data")
+    assert "is encrypted with fscrypt" in output and "AES_256_XTS" in output
     device = host.check_output("losetup --noheadings --output AUTOCLEAR --associated %s", IMAGE)
     assert device.split() == ["1"], "it goes with the mount, also when the server is killed"
     assert host.file(KEPT).user == "oracle" and host.file(f"{KEPT}/.owner.lock").exists
 
 
-def test_what_is_written_there_is_not_in_the_image(host) -> None:
+def test_written_data_is_not_plaintext_in_the_image(host) -> None:
     text = "YSBwYXRpZW50IG9mIHRoaXMgaG9zcGl0YWw="
     assert in_the_image(host, BESIDE) == text, "beside the encrypted directory it is: the look can tell"
     assert in_the_image(host, KEPT) not in ("", text)
@@ -87,7 +87,7 @@ def test_it_is_not_closed_while_the_database_uses_it(host) -> None:
     assert refused.rc == 1 and "is in use" in refused.stderr and host.run("lab-seal status").rc == 0
 
 
-def test_another_key_opens_nothing_and_harms_nothing(elsewhere: Callable[[str], CommandResult]) -> None:
+def test_a_wrong_key_fails_without_damage(elsewhere: Callable[[str], CommandResult]) -> None:
     done = elsewhere(WRONG_KEY)
     assert done.rc == 0 and done.stdout.split() == ["closed", "kept"], done.stderr
     assert "the key does not open /var/tmp/seal/place/sealed.img" in done.stderr
@@ -98,5 +98,5 @@ def test_files_that_are_not_encrypted_are_not_covered_by_an_image(elsewhere: Cal
     assert done.rc == 0 and done.stdout.split() == ["plain"] and "move them away" in done.stderr, done.stderr
 
 
-def test_bad_usage_is_told_apart_from_a_refusal(host) -> None:
+def test_bad_usage_is_distinguished_from_a_refusal(host) -> None:
     assert host.run("lab-seal break").rc == 2

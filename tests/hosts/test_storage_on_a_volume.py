@@ -21,5 +21,5 @@ def test_a_program_started_on_it_holds_the_lock_itself(host) -> None:
     assert "/opt/oracle/oradata/.owner.lock" in host.check_output(f"lab-storage run sh -c '{script}'").split()
 
 
-def test_bad_usage_is_told_apart_from_a_refusal(host) -> None:
+def test_bad_usage_is_distinguished_from_a_refusal(host) -> None:
     assert host.run("lab-storage steal").rc == 2

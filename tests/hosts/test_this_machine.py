@@ -28,7 +28,7 @@ def open_to_others() -> list[str]:
         for pid in re.findall(r"pid=(\d+)", line):
             with suppress(FileNotFoundError, ProcessLookupError):  # it has ended meanwhile
                 command = Path(f"/proc/{pid}/cmdline").read_bytes().replace(b"\0", b" ").decode()
-                if any(one in command for one in OURS):
+                if any(marker in command for marker in OURS):
                     sockets.append(f"{line.split()[4]} {command}")
     return sockets
 
@@ -41,7 +41,7 @@ def test_nothing_listens_beyond_loopback(lab: Lab) -> None:
     assert not [name for name, ports in published.items() if ports]
 
 
-def test_the_search_would_find_one() -> None:
+def test_listener_search_finds_a_planted_listener() -> None:
     with socket.create_server(("0.0.0.0", 0)) as door:  # noqa: S104 - closed at once
         assert any(f":{door.getsockname()[1]} " in line for line in open_to_others())
 

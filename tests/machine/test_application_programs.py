@@ -47,7 +47,7 @@ def _child(pid: int) -> int:
     return int(children[0]) if children else 0
 
 
-def test_a_killed_program_is_gone_and_the_other_is_well(server: Any) -> None:
+def test_killing_one_program_leaves_the_other_running(server: Any) -> None:
     other = program_processes(server, HOST, "CE01")
     assert fault_named("kill-ce00").inject(server, HOST) == "processes of CE00 gone: 1 of 1"
     assert not program_processes(server, HOST, "CE00")
@@ -55,7 +55,7 @@ def test_a_killed_program_is_gone_and_the_other_is_well(server: Any) -> None:
     assert fault_named("kill-ce00").left(server) == []
 
 
-def test_a_hung_program_stops_shows_itself_and_goes_on(server: Any) -> None:
+def test_a_hung_program_is_detected_and_resumes(server: Any) -> None:
     fault = fault_named("hang-ce01")
     fault.inject(server, HOST)
     wait_until(lambda: fault.left(server) == [HOST], 60, "the hung program to show")

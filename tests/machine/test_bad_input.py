@@ -56,18 +56,18 @@ def left(client: docker.DockerClient, name: str) -> list[str]:
     ]
 
 
-def test_an_unknown_procedure_is_named(state: Path) -> None:
+def test_an_unknown_procedure_is_reported(state: Path) -> None:
     refused(call("rehearse", "9.9-nonsense", "--lab", "wrong"), "9.9-nonsense")
 
 
-def test_an_engine_that_does_not_answer_is_named(state: Path) -> None:
+def test_an_engine_that_does_not_answer_is_reported(state: Path) -> None:
     refused(call("up", "--lab", "wrong", DOCKER_HOST="unix:///nonexistent.sock"), "No Docker engine answers")
 
 
 @pytest.mark.parametrize(
     ("option", "value"), [("--subnet", "10.1.2.3/20"), ("--subnet", "8.8.0.0/20"), ("--lab", "No Such!")]
 )
-def test_an_unusable_setting_is_named(state: Path, option: str, value: str) -> None:
+def test_an_unusable_setting_is_reported(state: Path, option: str, value: str) -> None:
     refused(call("up", option, value), value)
 
 

@@ -85,7 +85,7 @@ def test_a_damaged_dump_is_as_long_and_has_one_other_byte(struck: Lab) -> None:
 
 
 @pytest.mark.parametrize("struck", [("export-fails", MAIN)], indirect=True)
-def test_nobody_writes_where_the_export_goes(struck: Lab) -> None:
+def test_the_export_directory_becomes_unwritable(struck: Lab) -> None:
     assert struck.exec(MAIN, ["stat", "-c", "%a", "/srv/dumps"]).stdout == "0\n"
 
 
@@ -108,7 +108,7 @@ def test_a_copy_is_three_days_old(struck: Lab) -> None:
     assert copies["current"]["moment"] == "2026-11-20T01:00:00+00:00"
 
 
-def test_everything_is_as_it_was(servers: Lab) -> None:
+def test_healing_restores_the_original_state(servers: Lab) -> None:
     assert fetched(servers) == "00" * DUMP_BYTES
     assert servers.exec(MAIN, ["stat", "-c", "%a", "/srv/dumps"]).stdout == "750\n"
     assert servers.exec(EMERGENCY, ["impdp", "a"]).stdout == "imported a\n"
@@ -117,7 +117,7 @@ def test_everything_is_as_it_was(servers: Lab) -> None:
     assert copies["current"]["moment"] == "2026-11-23T01:00:00+00:00"
 
 
-def test_a_night_that_came_meanwhile_keeps_its_own_time(servers: Lab) -> None:
+def test_healing_keeps_the_timestamp_of_a_newer_copy(servers: Lab) -> None:
     registry.inject(servers, "stale-copy", EMERGENCY)
     fresh = '{"current": {"moment": "2026-11-24T01:00:00+00:00"}}'
     servers.exec(EMERGENCY, ["bash", "-c", f"echo '{fresh}' >{COPIES}/copies.json"])

@@ -41,7 +41,7 @@ def doctor(engine: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("engine", EDITIONS)
-def test_a_sound_engine_passes_every_step_and_its_warnings_are_told(engine: str) -> None:
+def test_a_valid_engine_passes_every_step_and_its_warnings_are_reported(engine: str) -> None:
     report = doctor(engine)
     assert report["problems"] == []
     assert report["skipped"] == [] and report["ready"]

@@ -115,8 +115,8 @@ def test_a_command_runs_as_the_engine_would_run_it(server: Lab, monkeypatch: pyt
     direct = seen()
     server.exec(HOST, ["bash", "-c", f"({DATABASE.replace('600', '602')}) &"])
     wait_until(lambda: len(database_processes(server, HOST)) == 3, 60, "the process that it leaves behind")
-    (left,) = (pid for pid in database_processes(server, HOST) if "602" in command_line(pid))
-    assert execution.container_of(left) == server.container(HOST).id
+    (survivor,) = (pid for pid in database_processes(server, HOST) if "602" in command_line(pid))
+    assert execution.container_of(survivor) == server.container(HOST).id
     with pytest.raises(TimedOut):
         server.exec(HOST, ["sleep", "601"], timeout=0.5)
     assert server.exec(HOST, ["pgrep", "-f", "^sleep 601"], check=False).status == 1
@@ -180,7 +180,7 @@ def test_pulled_cables_are_pulled_and_plugged_in_again(server: Lab, fault: str, 
     assert all(cable.plugged for cable in cables(server, HOST)) and registry.left(server) == []
 
 
-def test_a_server_fenced_while_its_cables_are_looked_at_has_none(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_server_fenced_during_the_cable_check_has_no_cables(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     (cable, *_) = cables(server, HOST)
     fenced = first_process(server, HOST)
     server.container(HOST).kill()
@@ -252,7 +252,7 @@ def answers(lab: Lab, name: str) -> bool:
     return False
 
 
-def test_a_slow_disk_shows_itself_and_recovers(disk: Lab) -> None:
+def test_a_slow_disk_is_detected_and_recovers(disk: Lab) -> None:
     name = disk.topology.group("disks")[0].name
     registry.inject(disk, "slow-disk", name)
     (SETTINGS.state / "faults.json").unlink()

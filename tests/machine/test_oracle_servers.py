@@ -72,17 +72,17 @@ def server(request: pytest.FixtureRequest) -> Iterator[Server]:
     try:
         container.start()
         wait_booted("lab-test-oracle")
-        one = Server("lab-test-oracle")
-        one.run(f"{HERE}/dbstart")
-        one.sql(OWNER)
-        yield one
+        db_server = Server("lab-test-oracle")
+        db_server.run(f"{HERE}/dbstart")
+        db_server.sql(OWNER)
+        yield db_server
     finally:
         remove_all(client, [container])
         volume.remove(force=True)
 
 
-def image_of(one: Engine, client: docker.DockerClient) -> str:
-    return one.image(client, ensure_base(client, print), print)
+def image_of(db_engine: Engine, client: docker.DockerClient) -> str:
+    return db_engine.image(client, ensure_base(client, print), print)
 
 
 def test_root_and_the_database_user_are_in_the_hospitals_database(server: Server) -> None:
@@ -108,12 +108,12 @@ def test_an_acknowledged_commit_survives_the_death_of_every_process(server: Serv
 
 def test_an_orderly_shutdown_may_take_longer_than_the_stand_ins(server: Server) -> None:
     """By the role's own program, with the patience that the role gives it."""
-    one = engine("oracle-xe")
+    db_engine = engine("oracle-xe")
     environment = {
-        "ENGINE_USER": one.user,
-        "ENGINE_PROCESS_PATTERN": one.process_pattern.replace("_XE", ""),
-        "ENGINE_STOP": one.verbs["stop"],
-        "STOP_TIMEOUT": one.seconds["stop"],
+        "ENGINE_USER": db_engine.user,
+        "ENGINE_PROCESS_PATTERN": db_engine.process_pattern.replace("_XE", ""),
+        "ENGINE_STOP": db_engine.verbs["stop"],
+        "STOP_TIMEOUT": db_engine.seconds["stop"],
         "KILL_TIMEOUT": 3,
     }
     server.run("cat >/etc/lab-engine.env", "".join(f"{name}='{value}'\n" for name, value in environment.items()))
@@ -146,7 +146,7 @@ def test_the_double_refuses_what_the_free_editions_refuse(server: Server, typed:
     assert error in server.run(f"! {typed} schemas=HIS 2>&1 >/dev/null && ! ls /tmp/*.par")
 
 
-def test_an_instance_starts_beside_what_a_killed_one_left_and_a_second_start_does_no_harm(server: Server) -> None:
+def test_instance_starts_despite_crash_leftovers_and_start_is_idempotent(server: Server) -> None:
     server.run("pkill -KILL -u oracle -f '_pmon_|postgres|tools.serve'; pidwait -u oracle -f '_pmon_|postgres'; true")
     server.run("pgrep tnslsnr && ipcs -m | grep oracle && ipcs -s | grep oracle")
     assert server.run(f"{HERE}/dbstart && ipcs -s") == server.run(f"{HERE}/dbstart && ipcs -s")
@@ -155,8 +155,10 @@ def test_an_instance_starts_beside_what_a_killed_one_left_and_a_second_start_doe
 def test_a_second_new_database_can_be_made_on_the_same_server(server: Server) -> None:
     """The image's entrypoint moves its configuration away and deletes its archive with the first one. What a killed
     start left half made is no database."""
-    for left in ("", f"mkdir -p {ORADATA}/dbconfig/{{XE,FREE}}; touch {ORADATA}/.lab-half-made; "):
-        server.run(f"{HERE}/dbstop; pkill -KILL -u oracle; find {ORADATA}/ -mindepth 1 -delete; {left}{HERE}/dbstart")
+    for leftovers in ("", f"mkdir -p {ORADATA}/dbconfig/{{XE,FREE}}; touch {ORADATA}/.lab-half-made; "):
+        server.run(
+            f"{HERE}/dbstop; pkill -KILL -u oracle; find {ORADATA}/ -mindepth 1 -delete; {leftovers}{HERE}/dbstart"
+        )
         assert "ORA-00942" in server.sql("SELECT COUNT(*) FROM his.patients;")
     server.sql(OWNER)
 

@@ -60,7 +60,7 @@ APART = [
     ["unreachable:*refused"],
     ["unreachable:Host key"],
 ]
-ROUNDS = [list(WARNING), [one for one in BLOCKING if not any(one in some for some in APART)], *APART]
+ROUNDS = [list(WARNING), [trouble for trouble in BLOCKING if not any(trouble in some for some in APART)], *APART]
 
 
 def ready(hospital: Hospital, *options: str) -> tuple[int, str]:
@@ -88,9 +88,9 @@ def unchanged(hospital: Hospital) -> Iterator[None]:
 
 def test_all_is_ready_and_asking_changes_nothing(hospital: Hospital) -> None:
     with unchanged(hospital):
-        status, said = ready(hospital)
-    print(said)
-    assert status == 0 and said.count(" ready ") == 7 and "the database is on: ora" in said
+        status, output = ready(hospital)
+    print(output)
+    assert status == 0 and output.count(" ready ") == 7 and "the database is on: ora" in output
     assert Bmc.methods == ["GET"] * 6
 
 
@@ -98,8 +98,10 @@ def test_playbooks_are_refused_and_change_nothing(hospital: Hospital) -> None:
     as_root = f"-c docker -e lab_name=hospital -e ansible_host={hospital.containers['ora1']}"
     typed = [f"{book} {more}" for book in (ONE_NODE, "ansible/site.yml") for more in ("", "--check", as_root)]
     with unchanged(hospital):
-        said = outputs([f"ansible-playbook -i {hospital.folder}/hosts.yml {one}".split() for one in typed], PROJECT)
-    assert all(text.count(REFUSED) == 1 for text in said), said
+        printed = outputs(
+            [f"ansible-playbook -i {hospital.folder}/hosts.yml {command}".split() for command in typed], PROJECT
+        )
+    assert all(text.count(REFUSED) == 1 for text in printed), printed
 
 
 def test_a_change_would_be_noticed(hospital: Hospital) -> None:
@@ -108,7 +110,7 @@ def test_a_change_would_be_noticed(hospital: Hospital) -> None:
 
 
 def test_pytest_runs_the_same_suite(hospital: Hospital) -> None:
-    passed = [one for one in json.loads(ready(hospital, "--json")[1])["checks"] if not one["problems"]]
+    passed = [check for check in json.loads(ready(hospital, "--json")[1])["checks"] if not check["problems"]]
     words = [
         "env",
         f"LAB_RUNS={hospital.folder}/runs",
@@ -123,7 +125,7 @@ def test_pytest_runs_the_same_suite(hospital: Hospital) -> None:
 
 
 @pytest.mark.parametrize("reasons", ROUNDS, ids=lambda reasons: reasons[0])
-def test_every_trouble_is_named(hospital: Hospital, reasons: list[str]) -> None:
+def test_every_planted_problem_is_reported(hospital: Hospital, reasons: list[str]) -> None:
     with ExitStack() as repairs:
         for name, trouble, repair in map((BLOCKING | WARNING).__getitem__, reasons):
             hospital.sh(name, trouble)

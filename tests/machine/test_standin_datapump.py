@@ -31,13 +31,13 @@ def standin():
     client = docker.from_env()
     image = build_standin_image(client, ensure_base(client, print))
     volume = client.volumes.create(labels={"lab.test": "datapump"})
-    one = start(image, volume.name)
+    container = start(image, volume.name)
     try:
-        one.ready()
-        fill(one)
-        yield one
+        container.ready()
+        fill(container)
+        yield container
     finally:
-        one.container.remove(force=True)
+        container.container.remove(force=True)
         volume.remove(force=True)
 
 
@@ -90,7 +90,7 @@ def test_a_backup_taken_while_rows_are_written_is_restored_under_another_name_an
         assert cursor.execute("select proof.bed_numbers.nextval from dual").fetchone()[0] > 500
 
 
-def test_a_changed_row_makes_the_comparison_say_no(standin):
+def test_a_changed_row_fails_the_comparison(standin):
     assert export(standin, "changed.dmp").returncode == 0
     assert standin.run("impdp", "dumpfile=changed.dmp", "remap_schema=APP:CHANGED").returncode == 0
     with standin.connect("system", "system-pw") as connection:

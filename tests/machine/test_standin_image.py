@@ -31,9 +31,9 @@ def volume():
 
 @pytest.fixture
 def standin(image, volume):
-    one = start(image, volume)
-    yield one
-    one.container.remove(force=True)
+    container = start(image, volume)
+    yield container
+    container.container.remove(force=True)
 
 
 def add_row(standin, number):
@@ -67,7 +67,7 @@ def redo_begins(standin):
     return re.search(r"REDO location: +(\S+)", state)[1]
 
 
-def test_what_a_recovery_has_redone_is_not_redone_by_the_next_one(standin):
+def test_recovery_does_not_repeat_earlier_redo(standin):
     """However soon it is needed: a pair that fails again and again would take longer each time."""
     standin.ready()
     with standin.connect() as connection:
@@ -78,7 +78,7 @@ def test_what_a_recovery_has_redone_is_not_redone_by_the_next_one(standin):
     wait_until(lambda: redo_begins(standin) != before, 30, "a checkpoint after the recovery")
 
 
-def test_the_health_check_says_no_when_the_database_is_frozen_or_gone(standin):
+def test_the_health_check_fails_when_the_database_is_frozen_or_gone(standin):
     standin.ready()
     assert standin.run("healthcheck.sh").returncode == 0
     standin.run("pkill", "-STOP", "-u", "oracle", "-f", "^postgres: ")
@@ -103,11 +103,11 @@ def test_the_health_check_says_no_when_the_database_is_frozen_or_gone(standin):
     ],
 )
 def test_variables_that_contradict_are_refused_before_anything_is_made(image, volume, variables, message):
-    one = start(image, volume, **variables)
+    container = start(image, volume, **variables)
     try:
-        assert one.ended() == 1 and message in one.logs()
+        assert container.ended() == 1 and message in container.logs()
     finally:
-        one.container.remove(force=True)
+        container.container.remove(force=True)
 
 
 def scripts(place):
@@ -167,29 +167,29 @@ def test_a_new_database_is_set_up_as_asked_and_keeps_it_in_its_volume(image, vol
     another_container_finds_it(image, volume, places)
 
 
-def test_a_random_password_is_told_and_every_variable_has_a_file(image, volume, places, tmp_path):
+def test_a_random_password_is_reported_and_every_variable_has_a_file(image, volume, places, tmp_path):
     for name, text in (("app", "app from a file"), ("database", "night")):
         (tmp_path / "secrets" / name).write_text(f"{text}\n")
     files = {"APP_USER_PASSWORD_FILE": "/run/secrets/app", "ORACLE_DATABASE_FILE": "/run/secrets/database"}
     given = {"ORACLE_PASSWORD": "", "ORACLE_RANDOM_PASSWORD": "yes", "APP_USER_PASSWORD": "", **files}
     secrets = {place: where for place, where in places.items() if place == "/run/secrets"}
-    one = start(image, volume, secrets, **given)
+    container = start(image, volume, secrets, **given)
     try:
-        one.ready()
-        (password,) = re.findall(r"ORACLE PASSWORD FOR SYS AND SYSTEM: (\S+)", one.logs())
-        one.connect("system", password, "NIGHT").close()
-        one.connect("app", "app from a file", "night").close()
+        container.ready()
+        (password,) = re.findall(r"ORACLE PASSWORD FOR SYS AND SYSTEM: (\S+)", container.logs())
+        container.connect("system", password, "NIGHT").close()
+        container.connect("app", "app from a file", "night").close()
         with pytest.raises(oracledb.DatabaseError, match="ORA-01017"):
-            one.connect("system", "system-pw")
+            container.connect("system", "system-pw")
     finally:
-        one.container.remove(force=True)
+        container.container.remove(force=True)
 
 
-def check_scripts(said):
+def check_scripts(output):
     place = "/container-entrypoint-initdb.d"
-    ran = [said.index(f"running {place}/{name} ...") for name in ("01.sql", "02/a.sql", "03.sh", "05.sql.gz")]
-    assert ran == sorted(ran) and f"CONTAINER: sourcing {place}/04.sh" in said
-    assert "ORA-00942" in said and f"CONTAINER: ignoring {place}/07.txt" in said
+    ran = [output.index(f"running {place}/{name} ...") for name in ("01.sql", "02/a.sql", "03.sh", "05.sql.gz")]
+    assert ran == sorted(ran) and f"CONTAINER: sourcing {place}/04.sh" in output
+    assert "ORA-00942" in output and f"CONTAINER: ignoring {place}/07.txt" in output
 
 
 def another_container_finds_it(image, volume, places):
@@ -213,12 +213,12 @@ def steps(standin):
 def test_a_script_that_fails_stops_the_container_with_its_database_closed(image, volume, tmp_path):
     tmp_path.chmod(0o755)
     (tmp_path / "1.sql").write_text("whenever sqlerror exit failure\nselect * from nowhere;\n")
-    one = start(image, volume, {"/container-entrypoint-initdb.d": str(tmp_path)})
+    container = start(image, volume, {"/container-entrypoint-initdb.d": str(tmp_path)})
     try:
-        assert one.ended() == 1
-        assert "1.sql failed" in one.logs() and "DATABASE IS READY" not in one.logs()
+        assert container.ended() == 1
+        assert "1.sql failed" in container.logs() and "DATABASE IS READY" not in container.logs()
     finally:
-        one.container.remove(force=True)
+        container.container.remove(force=True)
 
 
 NEWER = "insert into sys.bootstrap$ values ('999_newer.sql')"
@@ -234,23 +234,23 @@ NEWER = "insert into sys.bootstrap$ values ('999_newer.sql')"
         ),
     ],
 )
-def test_a_volume_of_another_layout_is_one_clear_line(image, volume, spoil, message):
-    one = start(image, volume)
+def test_a_volume_of_another_layout_gives_a_one_line_error(image, volume, spoil, message):
+    container = start(image, volume)
     try:
-        one.ready()
-        one.container.stop()
-        docker.from_env().containers.run(image, ["bash", "-c", spoil], volumes=one.mounts, remove=True)
-        one.container.start()
-        assert one.ended() == 1
-        assert message in one.logs() and "DATABASE STARTUP FAILED!" in one.logs()
+        container.ready()
+        container.container.stop()
+        docker.from_env().containers.run(image, ["bash", "-c", spoil], volumes=container.mounts, remove=True)
+        container.container.start()
+        assert container.ended() == 1
+        assert message in container.logs() and "DATABASE STARTUP FAILED!" in container.logs()
     finally:
-        one.container.remove(force=True)
+        container.container.remove(force=True)
 
 
-def test_a_full_disk_is_said_and_the_container_ends(image):
-    one = start(image, "")
+def test_a_full_disk_is_reported_and_the_container_ends(image):
+    container = start(image, "")
     try:
-        assert one.ended() == 1
-        assert "No space left on device" in one.logs() and "DATABASE STARTUP FAILED!" in one.logs()
+        assert container.ended() == 1
+        assert "No space left on device" in container.logs() and "DATABASE STARTUP FAILED!" in container.logs()
     finally:
-        one.container.remove(force=True)
+        container.container.remove(force=True)

@@ -21,13 +21,13 @@ def container() -> Iterator[StandinContainer]:
     client = docker.from_env()
     image = build_standin_image(client, ensure_base(client, print))
     volume = client.volumes.create(labels={"lab.test": "killing"})
-    one = start(image, volume.name)
+    container = start(image, volume.name)
     try:
-        one.ready()
-        one.learn_address()
-        yield one
+        container.ready()
+        container.learn_address()
+        yield container
     finally:
-        one.container.remove(force=True)
+        container.container.remove(force=True)
         volume.remove(force=True)
 
 

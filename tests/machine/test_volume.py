@@ -68,7 +68,7 @@ def _programs() -> bytes:
 
 def volumes_of(client: docker.DockerClient, lab: str | None) -> set[str]:
     """A lab's volumes; the unowned ones, which another lab has for a moment, too, for None."""
-    return {one.name for one in client.volumes.list() if (one.attrs["Labels"] or {}).get("lab.name") == lab}
+    return {volume.name for volume in client.volumes.list() if (volume.attrs["Labels"] or {}).get("lab.name") == lab}
 
 
 def test_a_packed_volume_becomes_two_disks_with_the_same_lun_and_leaves_nothing_else(
@@ -88,7 +88,7 @@ def test_a_packed_volume_becomes_two_disks_with_the_same_lun_and_leaves_nothing_
     assert not client.containers.list(all=True, filters={"name": "h8v-"})
 
 
-def test_a_copy_that_fails_counts_as_none_and_says_why(client: docker.DockerClient) -> None:
+def test_a_failed_copy_is_discarded_with_a_reason(client: docker.DockerClient) -> None:
     with pytest.raises(StepFailed, match="could not be copied.*tar: "):
         ensure_disks(client, SETTINGS, DISKS, TOOLS)
     assert filled_from(client, SETTINGS, DISKS) is None

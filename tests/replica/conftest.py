@@ -25,9 +25,9 @@ DAY = (
 
 def perform(lab: Lab, *names: str) -> list[Rehearsed]:
     """These tests of the suites as one day, in the plan's order, on a machine that is busy with other things."""
-    day = Day(lab, say, lambda one: one.unhurried() if one.name in names else None)
+    day = Day(lab, say, lambda scenario: scenario.unhurried() if scenario.name in names else None)
     say(run_pytest(day, "--tb=short", "-pno:cacheprovider"))
-    runs = {one.name: day.runs[one.test][-1] for one in day.planned}
+    runs = {scenario.name: day.runs[scenario.test][-1] for scenario in day.planned}
     return [runs[name] for name in names]
 
 

@@ -38,7 +38,7 @@ class Leaders:
     async def begin(self, desks: Sequence[Person]) -> None:
         async def all_serve() -> bool:
             served = re.findall(r"已接诊 (\d+) 人", await self.screen.inner_text("#seats"))
-            return not any(one.mishap for one in desks) and len(served) == len(desks) and min(map(int, served)) >= 1
+            return not any(desk.mishap for desk in desks) and len(served) == len(desks) and min(map(int, served)) >= 1
 
         await press(self.instructor, "开始演练")
         await wait_until_async(all_serve, PATIENCE, "every desk to serve", interval=1)
@@ -64,7 +64,7 @@ class Leaders:
 
     async def level_one(self, desks: Sequence[Person]) -> None:
         async def all_have_written() -> bool:
-            return all(len(one.written) == 2 for one in desks if one.name != "nurse")
+            return all(len(desk.written) == 2 for desk in desks if desk.name != "nurse")
 
         await self._strike("主干网络中断，建议一级")
         await self._declare("宣布一级响应", "应急服务器也连不上")

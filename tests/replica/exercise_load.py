@@ -49,7 +49,7 @@ async def load(folder: Folder) -> dict[str, list[float]]:
                 await timed("operation", sent)
 
     seats = [seat for seat in folder.programme.seats if seat.role is Role.DESK]
-    await asyncio.wait_for(asyncio.gather(*(desk(*one) for one in enumerate(seats))), 900)
+    await asyncio.wait_for(asyncio.gather(*(desk(*numbered_seat) for numbered_seat in enumerate(seats))), 900)
     return seconds
 
 
@@ -57,7 +57,7 @@ def _request(page: str, form) -> tuple[str, dict | None]:
     """What the hospital's page would send for the values that the patient's box shows."""
     shown = dict(re.findall(r"<dt>(.*?)</dt><dd>(.*?)</dd>", html.unescape(page)))
     body, patient, line = {}, {}, {}
-    for field in (one for one in form.fields if one.required):
+    for field in (field for field in form.fields if field.required):
         value = {words.zh: value for value, words in field.options}.get(shown[field.label.zh], shown[field.label.zh])
         parent, _, name = field.name.rpartition(".")
         place = {"": body, "patient": patient, "lines.0": line}[parent]

@@ -44,7 +44,7 @@ async def press(page: Page, name: str, within: str = "main") -> None:
         with suppress(*([] if last else [Error])):
             button = page.locator(within).get_by_role("button", name=name, exact=True).first
             await button.wait_for()
-            async with page.expect_response(lambda one: one.request.method == "POST", timeout=4 * GLANCE):
+            async with page.expect_response(lambda response: response.request.method == "POST", timeout=4 * GLANCE):
                 await button.click()
             return
 
@@ -165,7 +165,7 @@ async def closes_the_window(person: Person, send: Callable[[], Awaitable[None]])
     cookies = await context.cookies()
     await context.close()
     person.page = await person.browser.new_page(viewport=PHONE, ignore_https_errors=True)
-    await person.page.context.add_cookies([one for one in cookies if one["expires"] > 0])  # as after a restart
+    await person.page.context.add_cookies([cookie for cookie in cookies if cookie["expires"] > 0])  # as after a restart
     await visit(person.page, address)
 
 

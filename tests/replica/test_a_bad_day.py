@@ -30,14 +30,14 @@ def test_every_step_is_performed_and_nothing_is_lost(bad_day: list[Rehearsed], p
 
 
 def test_every_rehearsal_has_its_own_run_and_report(bad_day: list[Rehearsed]) -> None:
-    runs = [one.path for one in bad_day]
+    runs = [rehearsed.path for rehearsed in bad_day]
     assert len(set(runs)) == len(DAY) and set(runs) <= {run.path for run in stored_runs() if run.state == "finished"}
-    assert all(one.report.is_file() for one in bad_day)
+    assert all(rehearsed.report.is_file() for rehearsed in bad_day)
 
 
 def test_no_planted_breakage_survives(bad_day: list[Rehearsed]) -> None:
     """What is broken on purpose in these runs is found by the checker that must say so."""
-    results = judge_mutants([one.path for one in bad_day if one.verdict.verdict is Outcome.PASS])
+    results = judge_mutants([rehearsed.path for rehearsed in bad_day if rehearsed.verdict.verdict is Outcome.PASS])
     assert [(result.mutant.name, result.red) for result in results if result.survived] == []
     assert sum(result.killed for result in results) >= 40
 

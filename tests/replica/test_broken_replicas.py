@@ -34,14 +34,14 @@ def stumble(hospital: Hospital) -> None:
     raise ZeroDivisionError("a defect of our own")
 
 
-def test_a_defect_of_our_own_is_unknown_and_leaves_no_fault(lab: Lab) -> None:
+def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: Lab) -> None:
     done = rehearse(lab, one_node(), stumble, say)
     assert done.verdict.verdict is Outcome.UNKNOWN
     assert "ZeroDivisionError" in (done.path / "logs" / "traceback.txt").read_text()
     assert registry.left(lab) == [] and lab.status().up
 
 
-def test_a_rehearsal_in_which_nobody_worked_fails(lab: Lab) -> None:
+def test_a_rehearsal_without_workload_fails(lab: Lab) -> None:
     idle = one_node("kill-database")
     done = rehearse(lab, replace(idle, desks_of=(), limits=idle.limits.with_({"servers": ()})), idle.story, say)
     assert done.verdict.verdict is Outcome.FAIL and done.verdict.figures["operations"] == 0

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.lab
 TOGETHER = ("back-from-lunch", "no-room", "green-lamps")
 
 
-def test_three_drills_are_sound(replica: Lab, runs: Path) -> None:
+def test_three_drills_can_be_solved(replica: Lab, runs: Path) -> None:
     first, *more = map(drill_named, TOGETHER)
     assert selftest(replica, first, say, *more) == []
     assert list((runs / "drills").glob("*/*/run.json")), "its run is kept apart from the rehearsals'"
@@ -24,7 +24,7 @@ def test_three_drills_are_sound(replica: Lab, runs: Path) -> None:
 
 @pytest.mark.thorough  # more than a minute each
 @pytest.mark.parametrize("name", [drill.id for drill in read_drills() if drill.id not in TOGETHER])
-def test_a_drill_is_sound(replica: Lab, runs: Path, name: str) -> None:
+def test_a_drill_can_be_solved(replica: Lab, runs: Path, name: str) -> None:
     assert selftest(replica, drill_named(name), say) == []
 
 

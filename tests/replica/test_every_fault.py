@@ -39,7 +39,7 @@ def victim(lab: Lab, fault: Fault) -> str:
 
 
 @pytest.mark.parametrize("fault", read_faults().values(), ids=lambda fault: fault.name)
-def test_it_proves_itself_and_leaves_nothing_behind(replica: Lab, fault: Fault) -> None:
+def test_fault_is_verified_and_heals_without_leftovers(replica: Lab, fault: Fault) -> None:
     host = victim(replica, fault)
     try:
         proof = registry.inject(replica, fault.name, host)

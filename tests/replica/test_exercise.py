@@ -73,26 +73,30 @@ def addresses(folder: Folder) -> dict[str, str]:
 def findings(lab: Lab) -> tuple[Path, dict[str, tuple[str, ...]]]:
     """The closed exercise's run, and what did not pass."""
     run = close_exercise(room_of(lab.settings), say)
-    return run, {one.checker: (one.summary, *one.details) for one in stored_verdict(run).findings if one.red}
+    return run, {
+        finding.checker: (finding.summary, *finding.details) for finding in stored_verdict(run).findings if finding.red
+    }
 
 
 @pytest.mark.skipif(not CHROMIUM, reason="no chromium: apt-get install chromium")
-def test_ten_desks_go_down_to_paper_and_back(lab: Lab, new, tmp_path: Path) -> None:
+def test_ten_desks_fall_back_to_paper_and_return(lab: Lab, new, tmp_path: Path) -> None:
     folder = new(minutes=dict.fromkeys(("served", "notice", "decide", "declare", "switch", "tell"), 60))
     assert main(["exercise", "open", str(folder.path)]) == 0
     asyncio.run(_afternoon(addresses(folder)))
     run, red = findings(lab)
     planted = ("form F06000002 was not entered", "form G01000001 was entered more than once")
-    assert {name: said[1:] for name, said in red.items()} == {"forms-entered": planted}
+    assert {name: detail[1:] for name, detail in red.items()} == {"forms-entered": planted}
     evidence = load_evidence(run)
     assert len(evidence.marks("joined")) == len(folder.programme.seats)
-    assert any(one.desk == "staff cashier-1" and (one.response or {}).get("replayed") for one in evidence.history)
+    assert any(
+        record.desk == "staff cashier-1" and (record.response or {}).get("replayed") for record in evidence.history
+    )
     with pytest.raises(httpx.ConnectError):
         httpx.get(folder.programme.url, verify=False, trust_env=False)
 
     assert main(["evidence", "--lang", "zh", "--out", str(out := tmp_path / "dossier")]) == 0
     assert main(["evidence", "verify", str(out)]) == 0
-    papers = " ".join(docx.Document(str(one)).element.xml for one in out.glob("*.docx"))
+    papers = " ".join(docx.Document(str(document)).element.xml for document in out.glob("*.docx"))
     for words in (
         "RTO 中的人员用时",
         "F06000002",
@@ -123,7 +127,7 @@ async def _afternoon(cards: dict[str, str]) -> None:
         for name in SAMPLE.forms:
             browser = await playwright.chromium.launch(**LIGHT)
             desks.append(people.Person(browser, cards[f"{name}-1"], name, **habits.get(name, {})))
-        working = [group.create_task(one.work()) for one in desks]
+        working = [group.create_task(desk.work()) for desk in desks]
         leaders = await Leaders.join(await playwright.chromium.launch(**LIGHT), cards)
         await leaders.begin(desks)
         await leaders.level_two()
@@ -153,7 +157,9 @@ def test_sixty_desks_work_at_once_and_a_stranger_gets_nothing(lab: Lab, new) -> 
         say(f"{kind}: {len(some)} requests, median {cuts[49]:.2f} s, p99 {cuts[98]:.2f} s, longest {max(some):.2f} s")
     run, red = findings(lab)
     assert red.keys() == {"workload-ran", "one-node-open", "departments-served"}, "these three need a fault"
-    done = [one for one in load_evidence(run).history if one.desk.startswith("staff") and one.phase is Phase.OK]
+    done = [
+        record for record in load_evidence(run).history if record.desk.startswith("staff") and record.phase is Phase.OK
+    ]
     assert len(done) == 54 * PATIENTS  # the records office only reads
 
 

@@ -35,9 +35,13 @@ def start(lab: Lab, tmp_path: Path) -> Iterator[Start]:
     started: list[subprocess.Popen[bytes]] = []
 
     def begin(*words: str) -> subprocess.Popen[bytes]:
-        with (tmp_path / "said").open("wb") as said:
+        with (tmp_path / "said").open("wb") as output_file:
             process = subprocess.Popen(
-                command(lab, "rehearse", *words), stdout=said, stderr=said, start_new_session=True, cwd=PROJECT
+                command(lab, "rehearse", *words),
+                stdout=output_file,
+                stderr=output_file,
+                start_new_session=True,
+                cwd=PROJECT,
             )
         started.append(process)
         return process
@@ -63,9 +67,11 @@ def processes_of(runs: str) -> list[str]:
 def wait_said(tmp_path: Path, process: subprocess.Popen[bytes], words: str) -> None:
     """Until the command has printed this; a command that ended instead fails the test."""
 
-    said = tmp_path / "said"
-    wait_until(lambda: words in said.read_text() or process.poll() is not None, 150, f"the rehearsal to say {words!r}")
-    assert words in said.read_text(), said.read_text()
+    output_file = tmp_path / "said"
+    wait_until(
+        lambda: words in output_file.read_text() or process.poll() is not None, 150, f"the rehearsal to say {words!r}"
+    )
+    assert words in output_file.read_text(), output_file.read_text()
 
 
 def all_gone() -> bool:
@@ -86,7 +92,7 @@ def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: Lab, start: St
 
 
 @pytest.mark.thorough
-def test_services_that_a_broken_off_procedure_stopped_are_started_by_the_next_up(lab: Lab) -> None:
+def test_services_that_an_aborted_procedure_stopped_are_started_by_the_next_up(lab: Lab) -> None:
     names = [host.name for host in lab.topology.group("appservers")]
     for name in names:
         lab.exec(name, ["systemctl", "stop", "haproxy", "ce@00", "ce@01"])
@@ -113,7 +119,7 @@ def test_kill_9_in_the_middle_is_healed_by_the_next_command(lab: Lab, start: Sta
 
 
 @pytest.mark.thorough
-def test_what_a_killed_rehearsal_left_does_not_keep_the_next_from_passing(lab: Lab) -> None:
+def test_a_rehearsal_passes_after_a_killed_one(lab: Lab) -> None:
     active = lab.active()
     passive = next(host.name for host in lab.topology.group("dbservers") if host.name != active)
     registry.inject(lab, "cut-all-networks", passive)

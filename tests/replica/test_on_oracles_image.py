@@ -52,7 +52,7 @@ def day(engine: str, runs: Path) -> Iterator[list[Rehearsed]]:
 
 
 @pytest.mark.parametrize("place", range(len(DAY)), ids=DAY)
-def test_everything_comes_back_and_nothing_is_lost(engine: str, day: list[Rehearsed], place: int) -> None:
+def test_service_recovers_without_data_loss(engine: str, day: list[Rehearsed], place: int) -> None:
     verdict = day[place].verdict
-    assert verdict.verdict is Outcome.PASS, [one for one in verdict.findings if one.red]
+    assert verdict.verdict is Outcome.PASS, [finding for finding in verdict.findings if finding.red]
     assert verdict.engine == engine

@@ -60,7 +60,7 @@ def rehearsed(lab: Lab, procedure: str, trigger: str, target: str) -> Rehearsed:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_SITE", lab.settings.site)
         (run,) = perform(lab, f"{procedure}: {trigger}, {target}")
-    assert [(one.checker, one.summary) for one in run.verdict.findings if one.red] == []
+    assert [(finding.checker, finding.summary) for finding in run.verdict.findings if finding.red] == []
     return run
 
 
@@ -82,23 +82,23 @@ def test_the_clients_of_an_application_server_that_fails_move_to_the_other_one(l
     assert moved and moved.figures["moves"]
 
 
-def test_the_day_at_the_emergency_server_arrives_in_the_main_database(lab: Lab, run: Rehearsed) -> None:
+def test_emergency_data_is_merged_into_the_main_database(lab: Lab, run: Rehearsed) -> None:
     done = rehearsed(lab, "3.2.1-emergency-server", "power-loss", "everything")
     there = [record for record in read_history(done.path / "history.jsonl") if record.server == "emergency-server"]
     assert {record.operation for record in there} == set(OPERATIONS[:2])
     assert (opened := done.verdict.finding("emergency-opened")) and opened.figures["opening_s"] > 0
 
 
-def test_what_was_written_on_paper_arrives_there_too(lab: Lab, run: Rehearsed) -> None:
+def test_paper_forms_reach_the_main_database(lab: Lab, run: Rehearsed) -> None:
     done = rehearsed(lab, "3.3.1-desktop", "cut-lan", "everything")
     assert sum(record.server == "paper" for record in acknowledged(read_history(done.path / "history.jsonl"))) == 5
 
 
-def test_a_night_in_which_much_goes_wrong_leaves_a_copy_of_ones_own_schema(lab: Lab, run: Rehearsed) -> None:
+def test_nightly_faults_still_leave_a_copy_of_the_sites_schema(lab: Lab, run: Rehearsed) -> None:
     rehearsed(lab, "3.2.1-nightly-copy", "failed copies", "emergency-server")
 
 
-def test_what_is_planted_into_the_run_is_found_and_names_the_operation(run: Rehearsed) -> None:
+def test_a_planted_error_is_reported_with_its_operation(run: Rehearsed) -> None:
     results = judge_mutants([run.path], [mutant for mutant in read_mutants() if mutant.site])
     results = [result for result in results if result.run]  # with an application, its tables are not compared
     assert len(results) == 3
@@ -108,7 +108,7 @@ def test_what_is_planted_into_the_run_is_found_and_names_the_operation(run: Rehe
 
 
 @pytest.mark.parametrize("name", ["gone-quiet", "closed-door", "quiet-lamp"])
-def test_a_drill_is_sound_with_ones_own_clients(lab: Lab, run: Rehearsed, name: str) -> None:
+def test_a_drill_can_be_solved_with_custom_clients(lab: Lab, run: Rehearsed, name: str) -> None:
     assert selftest(lab, drill_named(name), say) == []
 
 

@@ -37,22 +37,24 @@ def verified(folder: Path, there: str, back: str, runs: Path) -> Report:
     (folder / "there.sql").write_text(there)
     (folder / "back.sql").write_text(back)
     site, change = read_site(folder), read_change(folder / "change.yml")
-    scenarios = [one.without_steps() for one in rehearsals(folder) if one.matches((), "power-loss", "active")]
+    scenarios = [
+        scenario.without_steps() for scenario in rehearsals(folder) if scenario.matches((), "power-loss", "active")
+    ]
     return verify(change, ComparisonPlan(scenarios, 1), site.settings(make_settings(NAME, size="tiny")), say)
 
 
-def test_nothing_speaks_against_a_harmless_migration(folder: Path, runs: Path) -> None:
+def test_a_harmless_migration_is_not_refused(folder: Path, runs: Path) -> None:
     report = verified(folder, "CREATE INDEX by_name ON employees (name);", "DROP INDEX by_name;", runs)
     assert report.against == [] and report.looked_at > 100
     assert report.decision == OPEN and "too few outages to compare" in report.doubts[0]
-    assert all(run.verdict.finding("own-checks") for one in report.compared for run in one.pairs[0])
+    assert all(run.verdict.finding("own-checks") for comparison in report.compared for run in comparison.pairs[0])
 
 
-def test_a_migration_that_breaks_a_rule_of_ones_own_is_refused_by_the_rules_name(folder: Path, runs: Path) -> None:
+def test_a_migration_that_breaks_a_site_rule_is_refused_by_rule_name(folder: Path, runs: Path) -> None:
     moved = "UPDATE employees SET department_id = MOD(department_id, 8) + 1;"
     report = verified(folder, moved, moved, runs)
     assert report.decision == NO_GO and "half-done.sql" in report.against[0], report.against
-    assert not any(one.broken_before for one in report.compared)
+    assert not any(comparison.broken_before for comparison in report.compared)
 
 
 def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, runs: Path) -> None:
@@ -68,6 +70,6 @@ def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, ru
     (own / "change.yml").write_text("release: next\n")
     site = read_site(own)
     change = read_change(own / "change.yml", site)
-    scenarios = [one for one in rehearsals(own) if one.matches((), "kill-ce00")]
+    scenarios = [scenario for scenario in rehearsals(own) if scenario.matches((), "kill-ce00")]
     report = verify(change, ComparisonPlan(scenarios, 1), site.settings(make_settings(NAME, size="tiny")), say)
     assert report.decision == NO_GO and "posting" in report.against[0], report.against

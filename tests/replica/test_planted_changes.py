@@ -51,7 +51,7 @@ def test_a_harmful_change_is_refused(name: str, procedure: str, trigger: str, wh
     refused(read_change(CHANGES / f"{name}.yml"), procedure, trigger, why)
 
 
-def test_nothing_speaks_against_a_new_table_and_a_new_index() -> None:
+def test_a_new_table_and_index_are_not_refused() -> None:
     """Whether it is slower, one run a side cannot tell."""
     report = verified(read_change(CHANGES / "new-table.yml"), "3.1-one-node", "power-loss")
     assert "TABLE RECALLS" in report.unexercised[0]
@@ -68,7 +68,7 @@ def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["token", "index", "logons"])
-def test_the_documents_examples_can_be_made_and_taken_back(name: str, tmp_path: Path) -> None:
+def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> None:
     save_examples("docs/verify.md", tmp_path)
     report = verified(read_change(tmp_path / f"{name}.yml"), "3.1-one-node", "power-loss")
     assert report.looked_at and not report.left and NO_TRACE not in report.unexercised, report.reasons

@@ -93,7 +93,7 @@ def test_harmless_changes_are_listed_and_pass(lab: Lab) -> None:
     assert [finding for finding in verdict.findings if finding.red] == []
 
 
-def test_every_breakage_is_named(lab: Lab) -> None:
+def test_every_breakage_is_reported(lab: Lab) -> None:
     verdict, finding = rehearse_with(lab, BREAKAGES)
     assert verdict.verdict is finding.verdict is Outcome.FAIL
     assert any(error.matches("cannot-fence") for error in check_replica(lab, measure=False).errors)

@@ -19,7 +19,7 @@ def pins(path: Path) -> dict[str, str]:
 
 
 @pytest.mark.parametrize("lock", LOCKS)
-def test_a_lock_agrees_with_the_whole_one(lock: str) -> None:
+def test_each_lock_file_agrees_with_the_full_lock_file(lock: str) -> None:
     whole, part = pins(PROJECT / WHOLE), pins(PROJECT / lock)
     assert part, f"{lock} pins nothing"
     assert {name: version for name, version in part.items() if whole.get(name) != version} == {}

@@ -39,13 +39,13 @@ def test_an_optional_argument_has_its_default_in_defaults(role: Path) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
-def test_every_knob_carries_the_roles_name(role: Path) -> None:
+def test_every_variable_is_prefixed_with_its_role_name(role: Path) -> None:
     shared = ("lab_", "engine_")
     for name in read(role / "defaults" / "main.yml"):
         assert name.startswith((role.name + "_", *shared)), f"{role.name}: {name}"
 
 
-def test_strangers_are_told_from_servers_and_bmcs_by_default() -> None:
+def test_host_keys_and_certificates_are_verified_by_default() -> None:
     """No host gets a password, or is believed, without a certificate or a host key that is known."""
     settings = configparser.ConfigParser()
     settings.read(PROJECT / "ansible.cfg")

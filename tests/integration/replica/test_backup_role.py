@@ -70,7 +70,7 @@ def schemas(dsn: str) -> list[str]:
 
 
 @pytest.mark.thorough
-def test_a_backup_is_encrypted_and_kept_elsewhere_and_its_proof_is_gone(
+def test_backup_is_encrypted_and_copied_and_its_test_restore_removed(
     backup: Backup, database: str, tmp_path: Path
 ) -> None:
     done = backup()
@@ -85,16 +85,14 @@ def test_a_backup_is_encrypted_and_kept_elsewhere_and_its_proof_is_gone(
 
 
 @pytest.mark.thorough
-def test_without_a_keeper_a_backup_stays_where_it_was_made(backup: Backup, tmp_path: Path) -> None:
+def test_without_a_remote_store_a_backup_stays_local(backup: Backup, tmp_path: Path) -> None:
     done = backup("-e", "logical_backup_keeper=")
     assert done.returncode == 0, done.stdout[-2000:]
     assert (tmp_path / "backed.dmp").exists() and not (tmp_path / "kept").exists()
 
 
 @pytest.mark.thorough
-def test_a_backup_that_is_none_leaves_no_second_copy_of_the_patients(
-    backup: Backup, database: str, tmp_path: Path
-) -> None:
+def test_a_failed_backup_leaves_no_copy_of_patient_data(backup: Backup, database: str, tmp_path: Path) -> None:
     program(tmp_path, "lab-dumpcheck", 'echo {\\"different\\": [\\"PATIENTS\\"]}; exit 1')
     done = backup()
     assert done.returncode == 2 and "The backup does not match" in done.stdout

@@ -89,7 +89,7 @@ def worked(main: SiteDatabase, folder: Path) -> list[Record]:
     return acknowledged(read_history(history))
 
 
-def test_a_day_at_the_copy_arrives_whole_and_once(main: SiteDatabase, copy: SiteDatabase, tmp_path: Path) -> None:
+def test_emergency_data_is_merged_completely_and_once(main: SiteDatabase, copy: SiteDatabase, tmp_path: Path) -> None:
     before = dict(asked(copy, "SELECT sequence_name, last_number FROM user_sequences"))
     with copy.connect() as connection:
         numbers = numbers_to_reach(connection)
@@ -108,9 +108,7 @@ def test_a_day_at_the_copy_arrives_whole_and_once(main: SiteDatabase, copy: Site
     assert asked(main, "SELECT COUNT(*) FROM postings WHERE file_no <> 'initial'") == [(first.new,)]
 
 
-def test_what_the_main_database_refuses_is_left_to_a_person(
-    main: SiteDatabase, copy: SiteDatabase, tmp_path: Path
-) -> None:
+def test_rejected_rows_are_listed_as_conflicts(main: SiteDatabase, copy: SiteDatabase, tmp_path: Path) -> None:
     with copy.connect() as connection:
         open_own(connection, business(main), {}, OpeningStep.OPEN)
     done = worked(main, tmp_path)
@@ -118,7 +116,7 @@ def test_what_the_main_database_refuses_is_left_to_a_person(
         cursor.execute("ALTER TABLE employees ADD CONSTRAINT nobody_new CHECK (id < 1000)")
     first = merged(copy, main)
     hired = {record.key for record in done if record.operation == "hire"}
-    assert hired <= {one.op_key for one in first.conflicts} and "ORA-02290" in first.conflicts[0].why
+    assert hired <= {conflict.op_key for conflict in first.conflicts} and "ORA-02290" in first.conflicts[0].why
     assert asked(main, f"SELECT COUNT(*) FROM {LEDGER} WHERE kind = 'hire'") == [(0,)], "and nothing half-done"
     assert first.new >= ENOUGH
 

@@ -74,7 +74,7 @@ def test_the_schema_is_made_once_and_again_when_it_changes(database: SiteDatabas
     assert count(changed, "departments") == 9
 
 
-def test_a_schema_that_was_left_half_made_is_made_anew(database: SiteDatabase) -> None:
+def test_a_schema_that_was_left_half_made_is_made_again(database: SiteDatabase) -> None:
     broken = with_file(database, "schema/015_broken.sql", "CREATE TABLE oops (id NUMBER REFERENCES nobody);")
     with pytest.raises(StepFailed, match="015_broken.sql: CREATE TABLE oops"):
         broken.ensure(anew=False)
@@ -111,7 +111,7 @@ def test_trying_the_operations_leaves_nothing_behind(database: SiteDatabase) -> 
         ),
     ],
 )
-def test_what_cannot_work_is_said_before_the_rehearsal(
+def test_invalid_setup_is_reported_before_the_rehearsal(
     database: SiteDatabase, name: str, text: str, words: str
 ) -> None:
     wrong = with_file(database, name, text)
@@ -120,7 +120,7 @@ def test_what_cannot_work_is_said_before_the_rehearsal(
         wrong.try_out(print)
 
 
-def test_every_operation_that_the_database_refuses_is_named_at_once(database: SiteDatabase) -> None:
+def test_every_operation_that_the_database_refuses_is_reported_at_once(database: SiteDatabase) -> None:
     wrong = with_file(database, "operations/x.sql", "/* every: 1 */ DELETE FROM nothing;")
     (wrong.site.folder / "operations" / "y.sql").write_text("/* every: 1 */ DELETE FROM nowhere;")
     wrong = replace(wrong, site=read_site(wrong.site.folder))
@@ -136,7 +136,7 @@ def test_every_acknowledged_operation_is_in_the_ledger_and_in_the_tables(
     with clients_of(database, tmp_path) as clients:
         wanted = clients.expected([DATABASE])
         assert wanted == {(DATABASE, "hire"), (DATABASE, "transfer")}
-        wait_until(lambda: all(clients.acknowledged()[one] >= 5 for one in wanted), LONG, "five of each")
+        wait_until(lambda: all(clients.acknowledged()[expected] >= 5 for expected in wanted), LONG, "five of each")
     history = read_history(tmp_path / "history.jsonl")
     assert {record.phase for record in history} == {Phase.INVOKE, Phase.OK}
     done, final = {(record.key, record.operation) for record in acknowledged(history)}, database.final_rows({}, {})
@@ -145,7 +145,7 @@ def test_every_acknowledged_operation_is_in_the_ledger_and_in_the_tables(
     assert count(database, "postings") == 200 + len(done)
 
 
-def test_what_was_on_paper_is_entered_once(database: SiteDatabase) -> None:
+def test_paper_forms_are_entered_once(database: SiteDatabase) -> None:
     database.ensure(anew=False)
     database.enter("hire", "paper-A01000001-hire", {"name": "Chen Min", "department": 3})
     with pytest.raises(StepFailed, match="ORA-00001"):
@@ -155,18 +155,20 @@ def test_what_was_on_paper_is_entered_once(database: SiteDatabase) -> None:
 
 
 @pytest.mark.thorough
-def test_a_rule_of_the_applications_own_is_a_refusal_and_no_outage(database: SiteDatabase, tmp_path: Path) -> None:
+def test_a_business_rule_error_is_not_an_outage(database: SiteDatabase, tmp_path: Path) -> None:
     rule = "BEGIN\n IF :amount > 10 THEN\n  RAISE_APPLICATION_ERROR(-20001, 'too much');\n END IF;\nEND;\n/\n"
     own = with_file(database, "operations/charge.sql", f"/* {{every: 0.1, binds: {{amount: [5, 50]}}}} */ {rule}")
     own.ensure(anew=False)
     own.try_out(print)
 
     def refused() -> list[Attempt]:
-        return [one for one in attempts(read_history(tmp_path / "history.jsonl")) if one.phase is Phase.FAIL]
+        return [
+            attempt for attempt in attempts(read_history(tmp_path / "history.jsonl")) if attempt.phase is Phase.FAIL
+        ]
 
     with clients_of(own, tmp_path):
         wait_until(refused, LONG, "a payment of 50")
-    assert all(one.refused and "too much" in one.error for one in refused())
+    assert all(attempt.refused and "too much" in attempt.error for attempt in refused())
 
 
 def test_empty_tables_get_rows_that_respect_types_keys_and_checks(database: SiteDatabase) -> None:
@@ -198,7 +200,7 @@ def test_empty_tables_get_rows_that_respect_types_keys_and_checks(database: Site
     assert count(own, "(SELECT DISTINCT kind FROM stays)") == 2
 
 
-def test_a_table_whose_rule_nobody_can_guess_is_named(database: SiteDatabase) -> None:
+def test_a_table_that_cannot_be_seeded_is_reported(database: SiteDatabase) -> None:
     rule = "CREATE TABLE guarded (id NUMBER(9) PRIMARY KEY, CHECK (MOD(id, 97) = 98));"
     own = with_file(database, "schema/030_guarded.sql", rule)
     with pytest.raises(StepFailed, match=r"No row can be made for GUARDED \(ORA-02290.*Write its rows into a file"):
@@ -248,10 +250,13 @@ def test_an_export_is_taken_and_a_package_that_does_not_compile_is_blamed_on_its
     chinese = (
         "\ufeff/*\nevery: 1\ntitle: 改名\nbinds: {姓名: [王芳]}\n*/\nUPDATE employees SET name = :姓名 WHERE id = 1;"
     )
-    exported, said = with_file(with_file(database, "schema/030_pay.sql", EXPORT), "operations/name.sql", chinese), []
+    exported, messages = (
+        with_file(with_file(database, "schema/030_pay.sql", EXPORT), "operations/name.sql", chinese),
+        [],
+    )
     exported.ensure(anew=False)
-    exported.try_out(said.append)
-    assert len(said) == 2 and "PACKAGE BODY PAY" in said[1]
+    exported.try_out(messages.append)
+    assert len(messages) == 2 and "PACKAGE BODY PAY" in messages[1]
     with pytest.raises(BadInput, match="ORA-00904.*030_pay.sql"):
         with_file(exported, "operations/pay.sql", "/* every: 1 */ BEGIN pay.run; END;").try_out(print)
 
@@ -266,7 +271,7 @@ def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDat
     assert differences([{}, looks[0]], [{}, looks[1]]) == {("PROCEDURE", "P.B"): "new"}
 
 
-def test_the_holder_of_a_lock_and_an_expiring_password_are_named(
+def test_the_holder_of_a_lock_and_an_expiring_password_are_reported(
     database: SiteDatabase, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def problems() -> list[str]:

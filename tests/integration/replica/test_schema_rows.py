@@ -43,7 +43,7 @@ def ask(postgres_dsn: str, tmp_path: Path) -> Ask:
     return run
 
 
-def test_what_a_backup_lacks_of_the_database_is_named(ask: Ask) -> None:
+def test_rows_missing_from_a_backup_are_reported(ask: Ask) -> None:
     counted = ask("count", "COUNTED")
     assert counted.startswith("BEDS 3\nWARDS 20\n")
     assert ask("missing", "COUNTED", text=counted) == ""

@@ -32,7 +32,7 @@ def test_a_failed_step_shows_the_end_of_its_log_above_the_line(monkeypatch, caps
     assert capsys.readouterr().err.splitlines() == ["TASK [last]", "fatal: no room", "lab: It broke"]
 
 
-def test_a_command_that_an_error_tells_to_type_names_the_same_lab(
+def test_a_command_suggested_in_an_error_names_the_same_lab(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
@@ -40,14 +40,14 @@ def test_a_command_that_an_error_tells_to_type_names_the_same_lab(
     assert "Run `lab up --lab training`" in capsys.readouterr().err
 
 
-def test_a_command_that_an_answer_tells_to_type_names_the_same_lab(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_command_suggested_in_output_names_the_same_lab(capsys: pytest.CaptureFixture[str]) -> None:
     line = "`lab heal freeze dbserver-a` ends it; `lab plan list` names them; see `lab plan runbook 3.1-one-node`"
     for name, expected in (("training", "`lab heal freeze dbserver-a --lab training` ends it"), (None, line)):
         Options(name).show({}, line)
-        said = capsys.readouterr().out
-        assert expected in said and "`lab plan list` names them" in said
+        output = capsys.readouterr().out
+        assert expected in output and "`lab plan list` names them" in output
         # Its commands are for the servers of one lab: pasted, another's would stop the wrong hospital.
-        assert f"`lab plan runbook 3.1-one-node{f' --lab {name}' if name else ''}`" in said
+        assert f"`lab plan runbook 3.1-one-node{f' --lab {name}' if name else ''}`" in output
 
 
 def test_a_servers_command_keeps_its_own_options() -> None:
@@ -59,8 +59,8 @@ def test_a_servers_command_keeps_its_own_options() -> None:
 
 def test_the_help_imports_no_command() -> None:
     words = [sys.executable, "-c", "import sys, lab.cli; lab.cli.main(['--help']); print(*sys.modules)"]
-    said = subprocess.run(words, capture_output=True, text=True, check=True).stdout
-    assert "Practise:" in said and not set(COMMANDS.values()) & set(said.split())
+    output = subprocess.run(words, capture_output=True, text=True, check=True).stdout
+    assert "Practise:" in output and not set(COMMANDS.values()) & set(output.split())
 
 
 @pytest.mark.parametrize("group", ["drill", "evidence", "exercise", "faults", "plan", "site"])
@@ -69,7 +69,7 @@ def test_no_subcommands_summary_is_cut_off(group: str, capsys: pytest.CaptureFix
     assert "..." not in capsys.readouterr().out.partition("Commands:")[2]
 
 
-def test_an_unforeseen_error_is_one_line_and_a_private_log(tmp_path: Path, monkeypatch, capsys) -> None:
+def test_an_unforeseen_error_gives_a_one_line_error_and_a_private_log(tmp_path: Path, monkeypatch, capsys) -> None:
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     monkeypatch.setattr("lab.cli.cli.main", lambda *_, **__: int("two\nlines"))
     assert main(["status"]) == 2

@@ -10,7 +10,7 @@ import pytest
 from lab.core.interruption import end_like_ctrl_c, interruptible, others_broken_off
 
 
-def test_ctrl_c_ends_what_other_threads_run_too_and_is_raised_afterwards() -> None:
+def test_ctrl_c_stops_processes_of_other_threads_and_is_reraised() -> None:
     ended: list[bool] = []
 
     def inside() -> None:
@@ -31,7 +31,7 @@ def test_ctrl_c_ends_what_other_threads_run_too_and_is_raised_afterwards() -> No
     assert ended == [False, True]
 
 
-def test_the_next_playbook_is_not_asked_to_end() -> None:
+def test_an_interrupt_does_not_affect_the_next_playbook() -> None:
     with pytest.raises(KeyboardInterrupt), interruptible():
         signal.raise_signal(signal.SIGINT)
     with interruptible() as stop:
@@ -39,7 +39,7 @@ def test_the_next_playbook_is_not_asked_to_end() -> None:
 
 
 @pytest.mark.parametrize("ctrl_c", [signal.default_int_handler, signal.SIG_IGN], ids=["terminal", "background"])
-def test_a_command_that_is_told_to_end_does_what_it_does_after_ctrl_c(ctrl_c: signal.Handlers) -> None:
+def test_termination_is_handled_like_ctrl_c(ctrl_c: signal.Handlers) -> None:
     before = {number: signal.getsignal(number) for number in (signal.SIGTERM, signal.SIGINT)}
     try:
         signal.signal(signal.SIGINT, ctrl_c)

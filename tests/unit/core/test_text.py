@@ -53,7 +53,7 @@ def test_json_is_english_and_the_chinese_comes_back() -> None:
     ("environment", "language"),
     [({}, "en"), ({"LANG": "zh_CN.UTF-8"}, "zh"), ({"LANG": "zh_CN", "LAB_LANG": "en"}, "en"), ({"LANG": "de"}, "en")],
 )
-def test_the_reader_chooses_before_the_locale(monkeypatch, environment: dict[str, str], language: str) -> None:
+def test_explicit_language_overrides_the_locale(monkeypatch, environment: dict[str, str], language: str) -> None:
     for name in ("LAB_LANG", *LOCALE):
         monkeypatch.setenv(name, environment.get(name, ""))
     assert reader_language() is Language(language)
@@ -87,7 +87,7 @@ def messages(node: ast.AST, yields: bool) -> Iterator[ast.AST | None]:
             yield value
         case ast.Call(func=function, args=args, keywords=keywords):
             yield from args[READ.get(name_of(function), len(args)) :][:1]
-            yield from (one.value for one in keywords if one.arg in ("todo", "help"))
+            yield from (keyword.value for keyword in keywords if keyword.arg in ("todo", "help"))
         case ast.Assign(targets=[to]) | ast.AugAssign(target=to) | ast.AnnAssign(target=to) if name_of(to) in COLLECTED:
             yield node.value
         case ast.Yield() if yields:
@@ -106,12 +106,12 @@ def fields(template: str) -> set[str]:
 def lacking(source: str, yields: bool = True) -> Iterator[str]:
     """Messages without Chinese, and those whose Chinese asks for a value that the English is not given."""
     nodes = list(ast.walk(ast.parse(source)))
-    names = {name_of(one.targets[0]): one.value for one in nodes if isinstance(one, ast.Assign)}
+    names = {name_of(child.targets[0]): child.value for child in nodes if isinstance(child, ast.Assign)}
     for node in nodes:
-        yield from (text for one in messages(node, yields) for text in literals(one, names) if is_english(text))
+        yield from (text for message in messages(node, yields) for text in literals(message, names) if is_english(text))
         if isinstance(node, ast.Call) and name_of(node.func) == "Text" and len(node.args) == 2:
-            en, zh = ("".join(literals(one, {})) for one in node.args)
-            templates = all(isinstance(one, ast.Constant) for one in node.args)
+            en, zh = ("".join(literals(argument, {})) for argument in node.args)
+            templates = all(isinstance(argument, ast.Constant) for argument in node.args)
             if (is_english(en) and zh.isascii() and is_english(zh) and " -" not in en) or (
                 templates and not fields(zh) <= fields(en)
             ):
@@ -120,7 +120,7 @@ def lacking(source: str, yields: bool = True) -> Iterator[str]:
 
 def test_every_message_has_both_languages() -> None:
     files = {str(path.relative_to(PROJECT / "lab")): path for path in (PROJECT / "lab").rglob("*.py")}
-    found = [
+    untranslated = [
         f"{name}: {text}"
         for name, path in files.items()
         if not name.startswith(EXEMPT)
@@ -137,7 +137,7 @@ def test_every_message_has_both_languages() -> None:
             ),
         )
     ]
-    assert not found, "write Text(english, chinese):\n" + "\n".join(found)
+    assert not untranslated, "write Text(english, chinese):\n" + "\n".join(untranslated)
 
 
 @pytest.mark.parametrize(

@@ -23,7 +23,7 @@ def test_an_exception_counts_as_not_yet() -> None:
     assert wait_until(probe, 5, "a connection", interval=0)
 
 
-def test_the_failure_says_what_was_awaited_what_was_seen_and_the_context() -> None:
+def test_timeout_reports_condition_last_value_and_context() -> None:
     def probe() -> bool:
         raise OSError("connection refused")
 

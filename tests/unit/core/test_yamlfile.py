@@ -32,7 +32,7 @@ class Example(Model):
         ("hints: 中文", "not UTF-8", "iconv"),
     ],
 )
-def test_a_mistake_is_named(tmp_path: Path, written: str, english: str, chinese: str) -> None:
+def test_a_mistake_is_reported(tmp_path: Path, written: str, english: str, chinese: str) -> None:
     (path := tmp_path / "example.yml").write_text(written, encoding="gb18030")
     with pytest.raises(BadInput) as refused:
         read_yaml(path, Example)

@@ -56,7 +56,7 @@ def test_every_named_checker_and_play_exists(procedure) -> None:  # type: ignore
 
 @pytest.mark.parametrize("language", Language)
 @pytest.mark.parametrize("procedure", CATALOGUE.procedures.values(), ids=lambda p: p.id)
-def test_every_runbook_is_there_and_says_what_the_plan_says(procedure: Procedure, language: Language) -> None:
+def test_every_runbook_exists_and_matches_the_plan(procedure: Procedure, language: Language) -> None:
     text = procedure.runbook(language).read_text(encoding="utf-8")
     assert text == Runbook(CATALOGUE, procedure, language, fault_titles=chinese_titles()).text(), (
         "run `lab plan runbook PROCEDURE --write`"
@@ -66,7 +66,7 @@ def test_every_runbook_is_there_and_says_what_the_plan_says(procedure: Procedure
 
 
 @pytest.mark.parametrize("procedure", CATALOGUE.procedures.values(), ids=lambda p: p.id)
-def test_a_runbook_speaks_its_readers_language_alone(procedure: Procedure) -> None:
+def test_a_runbook_uses_only_one_language(procedure: Procedure) -> None:
     english, chinese = (procedure.runbook(language).read_text(encoding="utf-8") for language in Language)
     assert re.findall(r"[\u4e00-\u9fff]+", english) == []
     text = re.sub(r"```.*?```|`[^`]*`|^- [\d.]+-\S+: [a-z, -]+$| then ", "", chinese, flags=re.DOTALL | re.MULTILINE)
@@ -102,7 +102,7 @@ def test_every_clause_of_the_plan_is_performed_and_checked() -> None:
 
 
 def test_a_clause_without_a_rehearsal_is_not_covered() -> None:
-    fewer = [replace(one, clauses=tuple(set(one.clauses) - {"3.2.1-A-time"})) for one in rehearsals()]
+    fewer = [replace(scenario, clauses=tuple(set(scenario.clauses) - {"3.2.1-A-time"})) for scenario in rehearsals()]
     assert [item.clause.id for item in defined_coverage(CATALOGUE, fewer) if not item.covered] == ["3.2.1-A-time"]
 
 
@@ -133,7 +133,9 @@ def test_a_step_that_no_play_is_named_by_is_not_covered(tmp_path: Path) -> None:
         ("roles.yml", "cashier:", "cashier: [", "Invalid YAML in line"),
     ],
 )
-def test_a_broken_catalogue_is_one_clear_line(tmp_path: Path, file: str, old: str, new: str, expected: str) -> None:
+def test_a_broken_catalogue_gives_a_one_line_error(
+    tmp_path: Path, file: str, old: str, new: str, expected: str
+) -> None:
     shutil.copytree(SOURCE, tmp_path / "plan")
     path = tmp_path / "plan" / file
     assert old in path.read_text(encoding="utf-8")
@@ -153,6 +155,6 @@ def test_the_command_answers(words: list[str], capsys: pytest.CaptureFixture[str
     assert capsys.readouterr().out.strip()
 
 
-def test_an_unknown_clause_is_one_line(capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_unknown_clause_gives_a_one_line_error(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["plan", "show", "9.9-Z"]) == 2
     assert capsys.readouterr().err == "lab: No clause '9.9-Z' in the plan. `lab plan list` names them\n"

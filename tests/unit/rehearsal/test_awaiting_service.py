@@ -28,7 +28,7 @@ def awaited(used: dict[str, int], *servers: str) -> None:
     stage.await_service(*servers, settle=0.0)
 
 
-def test_desks_that_are_served_where_they_are() -> None:
+def test_service_is_awaited_only_on_servers_in_use() -> None:
     awaited({ONE: 2, OTHER: 4}, ONE, OTHER)
 
 
@@ -36,7 +36,7 @@ def test_desks_that_are_served_where_they_are() -> None:
     ("used", "lacking"),
     [({ONE: 3, OTHER: 1}, f"charge at {OTHER}"), ({ONE: 3}, f"any client at {OTHER}"), ({}, f"any client at {ONE}")],
 )
-def test_too_few_answers_and_no_desks_at_all_are_no_service(used: dict[str, int], lacking: str) -> None:
+def test_too_few_responses_or_no_clients_mean_no_service(used: dict[str, int], lacking: str) -> None:
     with pytest.raises(TimedOut, match=lacking):
         awaited(used, ONE, OTHER)
 

@@ -37,17 +37,17 @@ def test_only_triggers_after_which_the_database_must_move_are_measured() -> None
 
 
 def test_a_run_that_never_came_back_has_no_median_and_is_over_the_budget() -> None:
-    one = Takeovers("freeze", (4.0, None, 4.2))
-    assert (one.median_s, one.worst_s, one.within_budget) == (None, None, False)
+    takeovers = Takeovers("freeze", (4.0, None, 4.2))
+    assert (takeovers.median_s, takeovers.worst_s, takeovers.within_budget) == (None, None, False)
 
 
 def test_one_slow_run_is_over_the_budget_though_the_median_is_within() -> None:
-    one = Takeovers("freeze", (3.0, 3.1, 10.5))
-    assert one.median_s == 3.1 and not one.within_budget
-    assert "over" in lines([one])[1]
+    takeovers = Takeovers("freeze", (3.0, 3.1, 10.5))
+    assert takeovers.median_s == 3.1 and not takeovers.within_budget
+    assert "over" in lines([takeovers])[1]
 
 
-def test_who_ends_the_measuring_keeps_what_is_measured(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_interrupted_benchmark_keeps_its_results(monkeypatch: pytest.MonkeyPatch) -> None:
     def measured(_lab: object, scenario: Scenario, _runs: int, _say: object) -> Takeovers:
         if scenario.trigger == "cut-lan":
             raise KeyboardInterrupt
@@ -98,7 +98,7 @@ STALL = {
 }
 
 
-def test_a_figure_over_its_budget_spoils_the_whole() -> None:
+def test_one_figure_over_budget_fails_the_benchmark() -> None:
     sound = {"stalls": [STALL]}
     assert array_bench.within_budget(sound)
     assert not array_bench.within_budget({**sound, "stalls": [STALL, {**STALL, "within_budget": False}]})
@@ -114,7 +114,7 @@ def test_every_part_of_the_array_has_its_line() -> None:
     assert all(word in text for word in ("disk dead", "10.0 s/GiB", "60.0 MiB"))
 
 
-def test_a_seed_draws_its_faults_again_and_another_one_others() -> None:
+def test_the_seed_determines_the_faults() -> None:
     assert drawn(20, 7) == drawn(20, 7) != drawn(20, 8) and len(drawn(20, 7)) == 20
 
 
@@ -151,13 +151,13 @@ def test_a_night_is_projected_from_the_largest_size() -> None:
         ([_night(0.1, 5, 100, None)], True),
     ],
 )
-def test_a_night_keeps_up_and_its_memory_stays_flat(nights: list[dict[str, Any]], good: bool) -> None:
+def test_nightly_budget_needs_speed_and_flat_memory(nights: list[dict[str, Any]], good: bool) -> None:
     assert nightly.judged(nights)["within_budget"] is good
     figures = {"sizes": nights, "projection": nightly.project(nights), **nightly.judged(nights)}
     assert all(line for line in nightly.lines(figures))
 
 
-def test_a_size_is_told_by_medians_and_by_the_ratios_of_neighbours() -> None:
+def test_size_figures_are_medians_and_paired_ratios() -> None:
     def one(night: float, by_hand: float, memory: float) -> dict[str, Any]:
         stages = {"export": night, "copy": 9.0, "import": night}
         plain = {"dump": by_hand, "copy": 9.0, "restore": by_hand}
@@ -179,12 +179,12 @@ def test_a_size_is_told_by_medians_and_by_the_ratios_of_neighbours() -> None:
         (Openings((9.0, 9.0, 12.0), (60.0, 60.0, 60.0), ("pass", "fail", "pass")), False),
     ],
 )
-def test_an_opening_is_in_time_says_how_old_its_copy_is_and_is_judged_well(openings: Openings, good: bool) -> None:
+def test_opening_budget_needs_rto_copy_age_and_a_pass(openings: Openings, good: bool) -> None:
     assert openings.within_budget is good
     assert opening_lines(openings)[0].endswith("within" if good else "over")
 
 
-def test_data_pump_keeps_up_only_where_somebody_wrote_meanwhile() -> None:
+def test_data_pump_budget_needs_concurrent_writes() -> None:
     seconds = {"expdp": 10.0, "impdp": 20.0, "dumpcheck": 5.0, "rawdump": 8.0, "rawrestore": 18.0}
     figures = {"bytes": 10**9, "rows": 5_000, "written": 90, "seconds": seconds, "ratio": 0.87}
     assert datapump.within_budget(figures) and "33.3 MB/s" in datapump.lines(figures)[1]

@@ -31,5 +31,5 @@ def test_a_failed_probe_of_the_database_is_a_detection() -> None:
     assert [moment.kind for moment in moments([line])] == ["detected"]
 
 
-def test_an_ordinary_log_has_no_moments() -> None:
+def test_an_ordinary_log_has_no_failover_events() -> None:
     assert moments([f"{HEAD} notice: State transition S_IDLE -> S_POLICY_ENGINE"]) == []

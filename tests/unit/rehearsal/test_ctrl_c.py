@@ -45,7 +45,7 @@ with People(here, lambda asked: play("inner.yml", here / "unattended")):
 """
 
 
-def test_a_procedure_inside_a_persons_answer_ends_with_the_outer_one(tmp_path: Path) -> None:
+def test_ctrl_c_also_stops_a_nested_procedure(tmp_path: Path) -> None:
     for name, text in (("outer.yml", OUTER), ("inner.yml", INNER), ("hosts", "localhost\n")):
         (tmp_path / name).write_text(text)
     (tmp_path / "unattended").mkdir()

@@ -44,12 +44,12 @@ def test_a_step_that_fails_says_how_to_continue(tmp_path: Path) -> None:
 
 def test_a_procedure_that_is_stopped_before_its_first_step_says_that_nothing_was_changed(tmp_path: Path) -> None:
     command = procedure(tmp_path, "false", "true", "true", "true")
-    said = run(command)
-    assert "stopped before its first step; nothing was changed" in said
-    assert said.splitlines()[-1].split() == ["ansible-playbook", *command[1:]]
+    output = run(command)
+    assert "stopped before its first step; nothing was changed" in output
+    assert output.splitlines()[-1].split() == ["ansible-playbook", *command[1:]]
 
 
-def test_ctrl_c_is_answered_in_the_same_way(tmp_path: Path) -> None:
+def test_ctrl_c_says_how_to_continue(tmp_path: Path) -> None:
     command = procedure(tmp_path, "true", "true", f'sh -c "touch {tmp_path}/begun; sleep 600"', "true")
     process = subprocess.Popen(command, env=UNGUARDED, stdout=subprocess.PIPE, text=True)
     wait_until((tmp_path / "begun").exists, 60, "the procedure to begin")
@@ -57,6 +57,6 @@ def test_ctrl_c_is_answered_in_the_same_way(tmp_path: Path) -> None:
     assert process.communicate(timeout=60)[0].endswith("--tags B,C\n")
 
 
-def test_a_procedure_that_came_to_its_end_says_nothing_of_it(tmp_path: Path) -> None:
-    said = run(procedure(tmp_path, "true", "true", "true", "true"))
-    assert "failed=0" in said and "continue with" not in said
+def test_a_completed_procedure_prints_no_resume_hint(tmp_path: Path) -> None:
+    output = run(procedure(tmp_path, "true", "true", "true", "true"))
+    assert "failed=0" in output and "continue with" not in output

@@ -26,7 +26,9 @@ STOPPED, CUT = Strike("cluster-stopped", Target.PASSIVE), Strike("cut-all-networ
         ("one-node-open", (STOPPED, CUT), True),
     ],
 )
-def test_only_what_two_incidents_may_do_is_excused(checker: str, strikes: tuple[Strike, ...], bad: bool) -> None:
+def test_only_expected_effects_of_two_incidents_are_excused(
+    checker: str, strikes: tuple[Strike, ...], bad: bool
+) -> None:
     finding = Finding(checker, Outcome.FAIL, "it did")
     verdict = Verdict("p", "t", "active", "standin", Outcome.FAIL, (finding,), {}, {})
     assert problems(verdict, strikes) == ([f"{checker}: it did"] if bad else [])
@@ -41,7 +43,7 @@ def test_only_what_two_incidents_may_do_is_excused(checker: str, strikes: tuple[
         (True, (), ("lost",), False),
     ],
 )
-def test_a_service_that_stays_away_without_a_reason_is_bad(
+def test_an_unexplained_lasting_outage_fails(
     by_itself: bool, needed: tuple[str, ...], wrong: tuple[str, ...], sound: bool
 ) -> None:
     assert Endured("a then b", 1.0, by_itself, needed, wrong, "").sound is sound
@@ -56,7 +58,7 @@ def test_a_service_that_stays_away_without_a_reason_is_bad(
         (lambda strikes, delay: len(strikes) == 2 and delay < 5, "both within seconds"),
     ],
 )
-def test_a_pair_that_ends_badly_is_made_smaller(stays_away, cause: str) -> None:
+def test_a_failing_incident_pair_is_shrunk(stays_away, cause: str) -> None:
     def trial(strikes: tuple[Strike, ...], delay: float) -> Endured:
         return Endured("", 1.0, not stays_away(strikes, delay), ("why",), (), "")
 

@@ -66,7 +66,7 @@ def test_the_order_is_the_same_for_every_kind(done: list[str]) -> None:
 
 
 @pytest.mark.parametrize("error", [StepFailed, AssertionError])
-def test_a_story_that_breaks_off_is_healed_and_read_and_then_told(done: list[str], error: type[Exception]) -> None:
+def test_an_aborted_test_body_is_healed_read_and_reported(done: list[str], error: type[Exception]) -> None:
     def story() -> None:
         raise error("no")
 
@@ -77,7 +77,7 @@ def test_a_story_that_breaks_off_is_healed_and_read_and_then_told(done: list[str
 
 
 @pytest.mark.parametrize("error", [KeyboardInterrupt, ZeroDivisionError])
-def test_ctrl_c_and_a_defect_close_the_desks_and_heal_at_once(done: list[str], error: type[BaseException]) -> None:
+def test_ctrl_c_or_a_bug_stops_the_clients_and_heals_at_once(done: list[str], error: type[BaseException]) -> None:
     def story() -> None:
         raise error
 
@@ -97,5 +97,5 @@ def test_ctrl_c_and_a_defect_close_the_desks_and_heal_at_once(done: list[str], e
         (Target.EMERGENCY, ["emergency-server"]),
     ],
 )
-def test_a_target_is_the_servers_that_it_names(target: Target, hosts: list[str]) -> None:
+def test_a_target_resolves_to_its_servers(target: Target, hosts: list[str]) -> None:
     assert hosts_of(read_topology(LabSettings()), target, "dbserver-b") == hosts

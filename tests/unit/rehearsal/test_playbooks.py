@@ -60,8 +60,8 @@ def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def listed(checkout: Path) -> dict[str, str]:
     """Each command of a header -> what it would do, typed at the repository's root. Ansible is loaded once for all."""
     commands = [command for path in PLAYBOOKS for command in commands_of(path)]
-    said = outputs([[*shlex.split(command), "--list-hosts", "--list-tasks"] for command in commands], checkout)
-    return dict(zip(commands, said, strict=True))
+    printed = outputs([[*shlex.split(command), "--list-hosts", "--list-tasks"] for command in commands], checkout)
+    return dict(zip(commands, printed, strict=True))
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.stem)
@@ -86,7 +86,7 @@ def test_every_lettered_step_has_tasks_and_its_letter_as_a_tag(path: Path, liste
 
 
 @pytest.mark.parametrize("path", PROCEDURES, ids=lambda path: path.stem)
-def test_a_procedure_that_touches_servers_looks_before_its_first_step_and_stops_when_one_fails(path: Path) -> None:
+def test_procedures_check_first_and_stop_on_failure(path: Path) -> None:
     plays = yaml.safe_load(path.read_text(encoding="utf-8"))
     if all(play["hosts"] == "localhost" for play in plays):
         return
@@ -116,7 +116,7 @@ def test_a_human_step_waits_at_the_terminal_for_done(human_step: Path, typed: st
     assert child.exitstatus == status
 
 
-def test_a_human_step_with_nobody_at_a_terminal_is_not_done(human_step: Path) -> None:
+def test_a_manual_step_without_a_terminal_is_not_done(human_step: Path) -> None:
     assert playbook(human_step).returncode == 2
 
 

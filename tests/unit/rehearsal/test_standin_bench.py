@@ -40,7 +40,7 @@ def test_figures_at_their_bounds_are_within_the_budget() -> None:
 
 
 @pytest.mark.parametrize("name", standin.LEAST)
-def test_one_rate_that_is_too_low_spoils_the_whole(name: str) -> None:
+def test_one_low_rate_fails_the_budget(name: str) -> None:
     slow = {**SOUND["rates"][name], "ratio": standin.LEAST[name] - 0.01}
     figures = changed("rates", name, slow)
     assert standin.over_budget(figures) == [name] and not standin.within_budget(figures)
@@ -55,18 +55,18 @@ def test_one_rate_that_is_too_low_spoils_the_whole(name: str) -> None:
         ("memory", "large_result_mib", 300.0),
     ],
 )
-def test_a_late_start_and_memory_that_grows_spoil_it_too(part: str, name: str, value: float) -> None:
+def test_slow_start_or_growing_memory_fails_the_budget(part: str, name: str, value: float) -> None:
     assert standin.over_budget(changed(part, name, value)) == [name]
 
 
-def test_a_crowd_is_told_by_its_queries_and_by_the_session_that_waited_longest() -> None:
+def test_concurrency_figures_cover_queries_and_the_slowest_session() -> None:
     figures = summary([[0.010] * 40, [0.010] * 39 + [0.200]], seconds=2.0)
     assert (figures["p50_ms"], figures["per_s"]) == (10.0, 40)
     assert figures["p99_ms"] > 100
     assert (figures["fastest_s"], figures["slowest_s"]) == (0.4, 0.59)
 
 
-def test_what_a_server_between_costs_and_the_driver_more_bound_what_can_be_reached() -> None:
+def test_relay_and_driver_overhead_bound_the_reachable_rate() -> None:
     ceiling = ceiling_figures([Turn(100e-6, 150e-6, 40e-6, 90e-6), Turn(50e-6, 100e-6, 20e-6, 20e-6)] * 2, 0.5)
     assert (ceiling["plain"], ceiling["ratio"]) == (15000.0, 0.58)
     assert ceiling["best"] == 0.5, "100 of 150 + 50 us, and 50 of 100"
@@ -74,7 +74,7 @@ def test_what_a_server_between_costs_and_the_driver_more_bound_what_can_be_reach
     assert ceiling_figures([Turn(100e-6, 150e-6, 40e-6, 60e-6)], 0.5)["room_us"] == 30, "200 us less 150 and 20"
 
 
-def test_a_burst_is_told_with_its_own_ratio() -> None:
+def test_a_burst_is_reported_with_its_own_ratio() -> None:
     assert [line for line in standin.lines(SOUND) if "burst" in line and "0.25" in line]
 
 

@@ -23,7 +23,7 @@ OFF, NO_FENCING, FAILED = [Code.SERVER_STATE("exited")], [Code.FENCING_OFF()], [
         pytest.param([OFF], [], 5, 2, 1, id="the cluster has noticed"),
     ],
 )
-def test_waiting(
+def test_waiting_for_steady_state_checks_health_and_times_out(
     monkeypatch: pytest.MonkeyPatch, quick: list, full: list[Problem], hold: int, seconds: int, full_checks: int
 ) -> None:
     now, check = [0.0], Mock(return_value=Mock(errors=full))

@@ -101,13 +101,13 @@ def _ask(people: People) -> dict[str, Any]:
     return answer
 
 
-def test_a_person_does_what_is_asked_and_says_so(tmp_path: Path) -> None:
+def test_a_simulated_operator_performs_and_confirms_a_step(tmp_path: Path) -> None:
     with People(tmp_path, lambda asked: f"did {asked['what']}") as people:
         answer = _ask(people)
     assert answer == {"status": "ok", "said": "did repair dbserver-a", "answered_by": "simulated vendor-engineer"}
 
 
-def test_a_person_who_cannot_do_it_says_no(tmp_path: Path) -> None:
+def test_a_simulated_operator_reports_a_failed_step(tmp_path: Path) -> None:
     def work(asked: dict[str, Any]) -> str:
         raise RuntimeError("no spare part")
 
@@ -115,7 +115,7 @@ def test_a_person_who_cannot_do_it_says_no(tmp_path: Path) -> None:
         assert _ask(people)["status"] == "failed"
 
 
-def test_somebody_in_a_rehearsal_does_what_a_playbook_asks_of_people() -> None:
+def test_rehearsal_performs_the_manual_steps_of_a_playbook() -> None:
     asked = {
         clause
         for path in (ANSIBLE / "procedures").glob("*.yml")

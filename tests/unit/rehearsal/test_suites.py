@@ -36,21 +36,23 @@ def apart(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture
 def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]:
     """Label -> what the judge finds, attempt by attempt; after those it passes. Under `done`: what was done."""
-    found: dict[str, list] = defaultdict(list)
+    by_label: dict[str, list] = defaultdict(list)
 
-    def judged(hospital, one, *_) -> Rehearsed:
-        found["done"].append(one.label)
-        red = found[one.label].pop(0) if found[one.label] else {"outage": "pass"}
+    def judged(hospital, scenario, *_) -> Rehearsed:
+        by_label["done"].append(scenario.label)
+        red = by_label[scenario.label].pop(0) if by_label[scenario.label] else {"outage": "pass"}
         all_ = tuple(Finding(name, Outcome(word), "so") for name, word in red.items())
         outcome = worst(finding.verdict for finding in all_)
-        verdict = Verdict(one.procedure, one.trigger, one.target, "standin", outcome, all_, {"lasted_s": 1}, {})
+        verdict = Verdict(
+            scenario.procedure, scenario.trigger, scenario.target, "standin", outcome, all_, {"lasted_s": 1}, {}
+        )
         return Rehearsed(tmp_path, verdict, tmp_path / "report.html")
 
     monkeypatch.setattr("lab.rehearsal.suites.day.rehearse_in", judged)
     monkeypatch.setattr(Lab, "up", lambda *_, **__: None)
-    monkeypatch.setattr(Lab, "reset", lambda *_: found["done"].append("reset"))
+    monkeypatch.setattr(Lab, "reset", lambda *_: by_label["done"].append("reset"))
     monkeypatch.setattr(Lab, "active", lambda _: "dbserver-a")
-    return found
+    return by_label
 
 
 @pytest.fixture
@@ -66,9 +68,9 @@ def listed(capsys: pytest.CaptureFixture[str], *words: str) -> list[str]:
 
 
 def test_the_default_suite_performs_every_clause_in_the_plans_order() -> None:
-    day, plan = [one for one in rehearsals() if one.daily], read_catalogue()
-    assert {clause for one in day for clause in one.clauses} == set(plan.clauses)
-    assert day == sorted(day, key=lambda one: plan.procedures[one.procedure].order)
+    day, plan = [scenario for scenario in rehearsals() if scenario.daily], read_catalogue()
+    assert {clause for scenario in day for clause in scenario.clauses} == set(plan.clauses)
+    assert day == sorted(day, key=lambda scenario: plan.procedures[scenario.procedure].order)
 
 
 def test_plain_pytest_chooses_by_keywords_and_finds_a_tests_site(site: Path) -> None:
@@ -88,10 +90,10 @@ def test_plain_pytest_chooses_by_keywords_and_finds_a_tests_site(site: Path) -> 
     assert frozen.endswith("[freeze-active]") and "test_5_1_standby.py" in own
 
 
-def test_the_steps_that_a_test_claims_are_owed_unless_a_comparison_leaves_them_out() -> None:
-    one, escalation = rehearsal("3.1-one-node", "power-loss", "active"), rehearsal("3.1.1-array", "full escalation")
-    assert owed_steps(one) == ([f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A")
-    assert owed_steps(one.without_steps()) == ([], [], "")
+def test_claimed_steps_are_required_unless_a_comparison_omits_them() -> None:
+    one_node, escalation = rehearsal("3.1-one-node", "power-loss", "active"), rehearsal("3.1.1-array", "full escalation")
+    assert owed_steps(one_node) == ([f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A")
+    assert owed_steps(one_node.without_steps()) == ([], [], "")
     assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(owed_steps(escalation.without_steps()).inside)
 
 
@@ -110,11 +112,11 @@ def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:
 def test_every_rehearsal_is_in_one_shard(capsys: pytest.CaptureFixture[str]) -> None:
     parts = [name for number in (1, 2, 3) for name in listed(capsys, "rehearse", "--shard", f"{number}/3")]
     assert sorted(parts) == sorted(listed(capsys, "rehearse"))
-    assert json.loads(DURATIONS.read_text()).keys() <= {one.test for one in rehearsals()}
+    assert json.loads(DURATIONS.read_text()).keys() <= {scenario.test for scenario in rehearsals()}
 
 
 @pytest.mark.parametrize("words", ["nonsense", "--trigger earthquake", "--shard 5/4", "-k (", "--lf"])
-def test_a_choice_of_nothing_is_bad_input(words: str, findings: dict, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_empty_selection_is_bad_input(words: str, findings: dict, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["rehearse", *words.split()]) == 2
     assert not findings["done"] and "Traceback" not in capsys.readouterr().err
 
@@ -133,7 +135,7 @@ def test_a_choice_of_nothing_is_bad_input(words: str, findings: dict, capsys: py
         ([{"assertions": "fail"}], 1, 1),
     ],
 )
-def test_only_what_time_explains_is_repeated(attempts, performed: int, status: int, findings, tmp_path, capsys) -> None:
+def test_only_timing_failures_are_retried(attempts, performed: int, status: int, findings, tmp_path, capsys) -> None:
     findings["freeze, active"] += attempts
     assert main(TWO) == status
     assert findings["done"].count("freeze, active") == performed and findings["done"].count("reset") == len(attempts)
@@ -160,14 +162,14 @@ def test_a_lab_remembers_its_site(site: Path, capsys: pytest.CaptureFixture[str]
         ("def test_it(", "SyntaxError"),
     ],
 )
-def test_a_mistake_in_a_suite_is_one_line_with_its_file(site: Path, test: str, said: str, capsys) -> None:
+def test_a_mistake_in_a_suite_gives_a_one_line_error_with_its_file(site: Path, test: str, said: str, capsys) -> None:
     (site / "rehearsals" / "test_mine.py").write_text(f"from lab import rehearses\n{test}\n")
     assert main(["--site", str(site), "rehearse", "--list"]) == 2
     (line,) = capsys.readouterr().err.splitlines()
     assert said in line and "test_mine.py" in line
 
 
-def test_a_rehearsal_that_is_skipped_leaves_the_day_without_a_pass(site: Path, findings: dict, capsys) -> None:
+def test_a_skipped_rehearsal_prevents_a_suite_pass(site: Path, findings: dict, capsys) -> None:
     test = "import pytest\n@pytest.mark.skip\n@pytest.mark.rehearses\ndef test_it(hospital): ...\n"
     (site / "rehearsals" / "test_mine.py").write_text(test)
     assert main(["--site", str(site), "rehearse", "-k", "mine or 5.1-standby"]) == 2

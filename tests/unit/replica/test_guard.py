@@ -54,8 +54,8 @@ def play(folder: Path, task: dict, hosts: str = "dbserver-a") -> str:
     return str(path)
 
 
-def assert_refused(said: list[str], folder: Path) -> None:
-    for text in said:
+def assert_refused(printed: list[str], folder: Path) -> None:
+    for text in printed:
         assert text.count(REFUSED) == 1 and text.endswith("status 1\n"), text
         assert not re.search("^(ok|changed):|continue with", text, re.MULTILINE), text
     assert not (folder / "contacted").exists()
@@ -68,13 +68,13 @@ def test_every_role_brings_the_guard(role: str) -> None:
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.name)
 def test_every_playbook_loads_a_role_and_with_it_the_guard(path: Path) -> None:
-    assert any(one.get("roles") for one in yaml.safe_load(path.read_text())), "add the role replica_only"
+    assert any(entry.get("roles") for entry in yaml.safe_load(path.read_text())), "add the role replica_only"
 
 
-def test_no_way_of_calling_gets_past_it(run: Run, tmp_path: Path) -> None:
+def test_no_invocation_bypasses_the_guard(run: Run, tmp_path: Path) -> None:
     included = {"include_role": {"name": "his_service", "tasks_from": "preflight"}, "ignore_errors": True}
     stranger = play(tmp_path, included)
-    said = run(
+    printed = run(
         f"{ONE_NODE} --check --limit appserver-1",
         f"{ONE_NODE} --skip-tags always --tags H",
         f"{ONE_NODE} --skip-tags always --start-at-task 'Send the reset request'",
@@ -84,7 +84,7 @@ def test_no_way_of_calling_gets_past_it(run: Run, tmp_path: Path) -> None:
         f"{stranger} -e 'lab_name=ours ansible_host=ours-a'",
         play(tmp_path, included, "localhost"),
     )
-    assert_refused(said, tmp_path)
+    assert_refused(printed, tmp_path)
 
 
 def test_a_sites_playbook_without_roles_is_guarded_as_the_lab_runs_it(run: Run, tmp_path: Path) -> None:
@@ -109,7 +109,9 @@ def test_a_role_without_the_guard_would_be_noticed(run: Run, tmp_path: Path) -> 
 @pytest.mark.parametrize("options", ["", "--check", "--skip-tags always"])
 def test_every_role_and_playbook_is_refused(run: Run, tmp_path: Path, options: str) -> None:
     (tmp_path / "images.ini").write_text("[database]\ndbserver-a\n")
-    books = [path for path in PLAYBOOKS if any(one["hosts"] != "localhost" for one in yaml.safe_load(path.read_text()))]
+    books = [
+        path for path in PLAYBOOKS if any(entry["hosts"] != "localhost" for entry in yaml.safe_load(path.read_text()))
+    ]
     books += [play(tmp_path, {"include_role": {"name": role}}) for role in ROLES]
     given = f"-i images.ini -e 'failed_server=dbserver-a restore_on=dbserver-a' {options}"
     assert_refused(run(*(f"{book} {given}" for book in books)), tmp_path)
@@ -153,7 +155,7 @@ def test_only_filters_that_compute_are_loaded(tmp_path: Path, monkeypatch) -> No
     assert results == ["runner_on_ok", "runner_on_failed"]
 
 
-def test_what_the_replica_never_evaluates_is_not_refused(tmp_path: Path) -> None:
+def test_unevaluated_expressions_are_not_refused(tmp_path: Path) -> None:
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars/production.yml").write_text("key: \"{{ lookup('pipe', 'vault read') }}\"")
     (tmp_path / "old.j2").write_text("{# {{ lookup('pipe', 'date') }} #}")

@@ -10,7 +10,7 @@ def record(key: str, phase: Phase, time: float = 0.0) -> Record:
     return Record(time, phase, "window-1", "register", key, 1, "appserver-1", {"name": "王芳"}, None, None)
 
 
-def test_what_is_written_is_read_back(tmp_path: Path) -> None:
+def test_history_round_trips(tmp_path: Path) -> None:
     path = tmp_path / "history.jsonl"
     writer = HistoryWriter(path)
     written = [record("a", Phase.INVOKE), record("a", Phase.OK, 0.5)]
@@ -27,10 +27,10 @@ def test_a_half_written_last_line_is_left_out(tmp_path: Path) -> None:
     writer.close()
     with path.open("a") as file:
         file.write('{"time": 1.0, "pha')
-    assert [one.key for one in read_history(path)] == ["a"]
+    assert [record.key for record in read_history(path)] == ["a"]
 
 
-def test_a_damaged_line_in_the_middle_is_named(tmp_path: Path) -> None:
+def test_a_damaged_line_in_the_middle_is_reported(tmp_path: Path) -> None:
     path = tmp_path / "history.jsonl"
     path.write_text("not json\n{}\n")
     with pytest.raises(CannotJudge, match="history.jsonl:1"):
@@ -44,7 +44,7 @@ def test_a_run_without_history_cannot_be_judged(tmp_path: Path) -> None:
 
 def test_an_operation_acknowledged_twice_counts_once_and_info_not_at_all() -> None:
     history = [record("a", Phase.INFO), record("a", Phase.OK), record("a", Phase.OK), record("b", Phase.INFO)]
-    assert [one.key for one in acknowledged(history)] == ["a"]
+    assert [record.key for record in acknowledged(history)] == ["a"]
 
 
 def test_a_growing_ledger_is_read_on_from_its_last_whole_line(tmp_path: Path) -> None:

@@ -44,14 +44,14 @@ def test_a_change_names_its_files_from_its_own_folder(tmp_path: Path) -> None:
         ("{sql: change.yml, back: {variables: {}}}", "'variables'"),
     ],
 )
-def test_bad_input_is_named_with_what_is_allowed(tmp_path: Path, text: str, message: str) -> None:
+def test_bad_input_is_reported_with_what_is_allowed(tmp_path: Path, text: str, message: str) -> None:
     with pytest.raises(BadInput) as refused:
         read_change(written(tmp_path, text))
     line = refused.value.line()
     assert message in line and str(tmp_path) in line and "\n" not in line
 
 
-def test_the_next_release_of_ones_own_application_is_a_change_of_its_servers(tmp_path: Path) -> None:
+def test_the_next_release_of_the_sites_application_is_a_change_of_its_servers(tmp_path: Path) -> None:
     for release, folder in (("1", tmp_path / "clinic" / "application"), ("2", tmp_path / "next")):
         folder.mkdir(parents=True)
         (folder / "server.py").write_text(release)
@@ -60,7 +60,9 @@ def test_the_next_release_of_ones_own_application_is_a_change_of_its_servers(tmp
         file.write("application: {start: python3 server.py, health: /health}\n")
     site = read_site(tmp_path / "clinic")
     change = read_change(written(tmp_path, "release: next"), site)
-    used, wanted = (one["appservers"]["app_server_own"] for one in (site.settings(STORED).variables, change.variables))
+    used, wanted = (
+        variables["appservers"]["app_server_own"] for variables in (site.settings(STORED).variables, change.variables)
+    )
     assert change.release is None and wanted["start"] == used["start"] and wanted["version"] != used["version"]
     with pytest.raises(BadInput, match="no application of its own"):
         read_change(tmp_path / "change.yml", replace(site, application={}))
@@ -71,7 +73,7 @@ def test_every_key_is_documented() -> None:
     assert not [key for key in ChangeFile.model_fields if f"`{key}`" not in guide]
 
 
-def test_a_change_of_the_cluster_is_rehearsed_with_its_takeovers(tmp_path: Path) -> None:
+def test_a_change_of_the_cluster_is_rehearsed_with_its_failovers(tmp_path: Path) -> None:
     change = read_change(written(tmp_path, "variables: {dbservers: {db_cluster_fencing: false}}"))
     assert [(s.procedure, s.trigger) for s in scenarios_for(change)] == [
         ("3.1-one-node", "power-loss"),
@@ -84,15 +86,19 @@ def test_a_change_of_the_cluster_is_rehearsed_with_its_takeovers(tmp_path: Path)
         scenarios_for(change, trigger="kill-ce00")
 
 
-def test_all_of_the_plan_is_what_the_change_can_touch_and_one_rehearsal_of_every_other_procedure() -> None:
+def test_whole_plan_selects_affected_rehearsals_and_one_per_other_procedure() -> None:
     touched = scenarios_for(Change(variables={"dbservers": {}}))
-    names = {script.procedure for script in touched} | {one.procedure for one in of_the_other_procedures(touched)}
-    assert names == {name for name, one in read_catalogue().procedures.items() if one.steps} and len(names) > 5
-    assert "3.1-one-node" not in [one.procedure for one in of_the_other_procedures(touched)]
+    names = {script.procedure for script in touched} | {
+        scenario.procedure for scenario in of_the_other_procedures(touched)
+    }
+    assert (
+        names == {name for name, procedure in read_catalogue().procedures.items() if procedure.steps} and len(names) > 5
+    )
+    assert "3.1-one-node" not in [scenario.procedure for scenario in of_the_other_procedures(touched)]
     assert main(["verify", "change.yml", "--all", "--trigger", "freeze"]) == 2
 
 
-def test_a_setting_brings_the_rehearsal_that_depends_on_it_or_is_named() -> None:
+def test_a_setting_brings_the_rehearsal_that_depends_on_it_or_is_reported() -> None:
     change = Change(variables={"dbservers": {"db_cluster_timing_overrides": {"reach_interval": 9, "dc_deadtime": 5}}})
     assert scenarios_for(change)[0].trigger == "cut-lan"
     assert ["dc_deadtime" in line for line in unrehearsed_settings(change)] == [True]

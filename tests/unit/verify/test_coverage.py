@@ -27,7 +27,7 @@ def test_use_is_followed_through_views_triggers_and_programs() -> None:
     assert unused(dict.fromkeys(schema, NEW), schema, APPLICATION) == list(IDLE)
 
 
-def test_what_the_days_business_changes_on_both_sides_is_not_blamed() -> None:
+def test_workload_changes_on_both_sides_are_not_blamed() -> None:
     patients, prices = Thing("ROWS", "PATIENTS"), Thing("ROWS", "PRICES")
     earlier = {patients: "1", prices: "1"}
     later = [{patients: "2", prices: "1"}, {patients: "3", prices: "2"}]

@@ -26,7 +26,7 @@ from lab.verify.timeouts import raised, too_long
         ("", "except TimeoutError: return 408", []),
     ],
 )
-def test_what_a_release_adds_or_raises(old: str, new: str, seconds: list[float]) -> None:
+def test_timeouts_added_or_raised_by_a_release_are_detected(old: str, new: str, seconds: list[float]) -> None:
     assert [value for value, _ in raised({"a": old}, {"a": new})] == seconds
 
 
@@ -40,7 +40,7 @@ def test_variables_and_releases_get_the_same_objection(tmp_path: Path) -> None:
     ]
 
 
-def test_a_jar_is_looked_into(tmp_path: Path) -> None:
+def test_timeouts_inside_a_jar_are_detected(tmp_path: Path) -> None:
     with zipfile.ZipFile(tmp_path / "his-2.jar", "w") as jar:
         jar.writestr("application.properties", "timeout=90")
     assert read_sources({"his-2.jar": tmp_path / "his-2.jar"}) == {"application.properties": "timeout=90"}

@@ -7,7 +7,7 @@ USUAL, LONGER = (6.0, 6.1, 6.2, 6.3, 6.4), (7.2, 7.4, 7.3, 7.6, 7.7)
 SAME, SLOWER = (compare(zip(USUAL, other, strict=True)) for other in (USUAL[::-1], LONGER))
 
 
-def test_a_sound_method_finds_the_slower_takeover_and_nothing_else() -> None:
+def test_a_reliable_method_detects_only_the_slower_failover() -> None:
     assert Trust((SAME, SAME), SLOWER).sound
     assert lines(Trust((SAME, SAME), SLOWER)) == [
         "2 comparisons of equal builds: 0 false alarms (2 same)",
@@ -15,7 +15,7 @@ def test_a_sound_method_finds_the_slower_takeover_and_nothing_else() -> None:
     ]
 
 
-def test_a_false_alarm_an_oversight_or_indecision_is_unsound() -> None:
+def test_false_alarms_misses_or_indecision_are_unreliable() -> None:
     assert not any(
         Trust((alike,), slower).sound for alike, slower in ((SLOWER, SLOWER), (SAME, SAME), (compare([]), SLOWER))
     )

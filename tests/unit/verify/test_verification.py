@@ -48,8 +48,8 @@ def compared(folder: Path, before: list[float], after: list[float]) -> Report:
         return SimpleNamespace(rehearse=lambda _: next(runs))
 
     programme = ComparisonPlan([POWER, FREEZE], 10)
-    found = list(programme.perform(side(before), side(after), print))
-    return Report(Change("加一列 <b>"), make_settings("verified"), programme, folder, compared=found)
+    results = list(programme.perform(side(before), side(after), print))
+    return Report(Change("加一列 <b>"), make_settings("verified"), programme, folder, compared=results)
 
 
 @pytest.mark.parametrize(
@@ -76,16 +76,16 @@ def compared(folder: Path, before: list[float], after: list[float]) -> Report:
 def test_the_first_line_has_the_true_reason(tmp_path: Path, before, after, first: str, pairs: list[int]) -> None:
     report = compared(tmp_path, before, after)
     assert next(lines(report)).startswith(first)
-    assert [len(one.pairs) for one in report.compared] == pairs
+    assert [len(comparison.pairs) for comparison in report.compared] == pairs
 
 
-def test_a_slow_side_and_the_busy_machine_are_named(tmp_path: Path) -> None:
+def test_a_slow_side_and_the_busy_machine_are_reported(tmp_path: Path) -> None:
     report = compared(tmp_path, [10.2, 9, 10.1, 9, 10.3], [9.8, 9.1])
     assert "the replica without the change did not pass 3 of 5 runs on a busy machine" in report.remarks[0]
 
 
 @pytest.mark.parametrize(("takeover", "share"), [(Takeover.REQUIRED, 0.4), (Takeover.FORBIDDEN, 1)])
-def test_only_a_takeover_has_fewer_patients(takeover: Takeover, share: float) -> None:
+def test_only_a_failover_has_fewer_patients(takeover: Takeover, share: float) -> None:
     scenario = replace(POWER, limits=replace(POWER.limits, takeover=takeover))
     assert sides.for_a_pair(scenario, 1).pace.visits_per_second == share * POWER.pace.visits_per_second
 
@@ -126,7 +126,7 @@ def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd
         ("skipped", {}, ""),
     ],
 )
-def test_a_task_is_refused_in_the_servers_own_words(event: str, result: dict, said: str) -> None:
+def test_a_failed_task_shows_the_servers_error(event: str, result: dict, said: str) -> None:
     assert refusal({"event": f"runner_on_{event}", "event_data": {"res": result}}) == said
 
 
@@ -136,7 +136,7 @@ def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
     assert seen == [min(usual + NICENESS, 19)] and os.nice(0) == usual
 
 
-def test_no_side_passes_a_cue_alone_or_waits_for_one_that_has_failed() -> None:
+def test_sides_synchronize_at_cues_unless_one_has_failed() -> None:
     seen = []
 
     def side(scenario: Scenario) -> None:

@@ -41,7 +41,9 @@ class Day:
     def sell(self, number: str, *drugs: int, **more: Any) -> dict[str, Any]:
         """Charge two of each drug on the PC."""
         by_drug = {item.drug_id: item.id for item in self.parts.data().items}
-        pharmacist = next(one.staff_no for one in self.parts.data().employees if one.duty == "PHARMACIST")
+        pharmacist = next(
+            employee.staff_no for employee in self.parts.data().employees if employee.duty == "PHARMACIST"
+        )
         lines = more.pop("lines", tuple((by_drug[drug], 2) for drug in drugs))
         paper: dict[str, Any] = {
             "prescription_no": number,
@@ -57,7 +59,7 @@ class Day:
     def take_back(self, kept: dict[str, Any], kind: str = "void") -> None:
         """Void or refund one of the PC's invoices."""
         self.shift()
-        witness = next(one for one in self.parts.data().employees if one.id != self.cashier.employee_id)
+        witness = next(employee for employee in self.parts.data().employees if employee.id != self.cashier.employee_id)
         self.parts.reversals.reverse(self.cashier, kind, kept["invoice_no"], "wrong patient", witness.staff_no)
 
     def entered(self, number: str, *drugs: int) -> int:

@@ -35,7 +35,7 @@ def test_a_pc_charges_what_the_main_system_charges(tmp_path: Path, monkeypatch: 
     parts.approval.approve("main", parts.base, world.code(made.version), "Zhao")
     parts.shifts.open(cashier, parts.data(), roll.next_no, Decimal(0))
     by_drug = {item.drug_id: item.id for item in data.items}
-    pharmacist = next(one.staff_no for one in data.employees if one.duty == "PHARMACIST")
+    pharmacist = next(employee.staff_no for employee in data.employees if employee.duty == "PHARMACIST")
     lines = tuple((by_drug[drug], 7) for drug in (1, 2, 3))
     record = parts.sales.charge(
         cashier, sale(1, roll.next_no, lines, pharmacist=pharmacist, tendered=Decimal(10**6), **insured)

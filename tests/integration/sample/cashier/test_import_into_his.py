@@ -14,7 +14,7 @@ from tests.integration.connection_loss import Dying
 from tests.integration.sample.cashier.day import BeginDay, Day
 
 
-def test_charges_arrive_once_whatever_how_often_they_are_imported(day: Day) -> None:
+def test_repeated_import_adds_charges_once(day: Day) -> None:
     written = [day.entered("C1", 1, 2), day.entered("C2", 3)]
     kept = [day.sell("C1", 1, 2), day.sell("C2", 3)]
     first, again = day.imported(), day.imported()
@@ -23,10 +23,10 @@ def test_charges_arrive_once_whatever_how_often_they_are_imported(day: Day) -> N
     source = kept[0]["source"]
     rows = day.asked(f"SELECT invoice_no, patient_share FROM invoices WHERE source = '{source}' ORDER BY invoice_no")
     assert [(int(n), Decimal(str(m))) for n, m in rows] == [
-        (one["invoice_no"], Decimal(one["patient_share"])) for one in kept
+        (record["invoice_no"], Decimal(record["patient_share"])) for record in kept
     ]
     assert day.asked(f"SELECT SUM(amount) FROM charges WHERE source = '{source}'")[0][0] == sum(
-        float(one["total"]) for one in kept
+        float(record["total"]) for record in kept
     )
     states = day.asked(f"SELECT status FROM prescriptions WHERE id IN ({written[0]}, {written[1]})")
     assert states == [("CHARGED",), ("CHARGED",)]
@@ -35,7 +35,7 @@ def test_charges_arrive_once_whatever_how_often_they_are_imported(day: Day) -> N
     assert used == [(kept[1]["invoice_no"] + 1,)]
 
 
-def test_what_has_arrived_needs_its_price_list_no_more(day: Day) -> None:
+def test_imported_charges_no_longer_need_their_price_list(day: Day) -> None:
     """A PC's file holds everything since it was set up, and price lists are not kept for ever."""
     day.entered("C0", 1)
     day.sell("C0", 1)
@@ -49,7 +49,7 @@ def test_what_has_arrived_needs_its_price_list_no_more(day: Day) -> None:
     assert (again.new, again.already, again.clean) == (0, 1, True)
 
 
-def test_a_later_file_brings_only_what_is_new(day: Day) -> None:
+def test_a_later_file_imports_only_new_records(day: Day) -> None:
     day.entered("C3", 1)
     day.sell("C3", 1)
     assert day.imported().new == 1
@@ -70,7 +70,7 @@ def test_an_older_file_after_a_newer_one_changes_nothing(day: Day) -> None:
     assert (late.new, late.already, late.conflicts) == (0, 1, ())
 
 
-def test_an_import_killed_half_way_is_finished_by_the_next(day: Day) -> None:
+def test_an_import_killed_half_way_is_finished_by_the_next_run(day: Day) -> None:
     for number in ("F1", "F2", "F3"):
         day.entered(number, 1)
         day.sell(number, 1)
@@ -81,7 +81,7 @@ def test_an_import_killed_half_way_is_finished_by_the_next(day: Day) -> None:
     assert (rest.new, rest.already, rest.conflicts) == (2, 1, ()) and rest.clean
 
 
-def test_what_does_not_fit_is_listed_and_the_rest_arrives(day: Day) -> None:
+def test_conflicts_are_listed_and_the_rest_is_imported(day: Day) -> None:
     day.entered("C5", 1)
     day.entered("C6", 2)
     charged = day.entered("C7", 1)
@@ -92,7 +92,7 @@ def test_what_does_not_fit_is_listed_and_the_rest_arrives(day: Day) -> None:
     assert done.new == 1 and not done.clean
     endings = ["other drugs or quantities than were charged", "is charged already", "is not in the main system"]
     assert len(done.conflicts) == 3
-    assert all(ending in one.why for ending, one in zip(endings, done.conflicts, strict=True)), done.conflicts
+    assert all(ending in conflict.why for ending, conflict in zip(endings, done.conflicts, strict=True)), done.conflicts
 
 
 def test_a_number_that_the_main_system_gave_meanwhile_is_a_conflict(day: Day) -> None:
@@ -110,7 +110,7 @@ def test_an_examination_needs_no_prescription_but_a_card(day: Day) -> None:
     day.sell("S1", lines=((service, 1),), prescription_kind="request", card_no=card)
     day.sell("S2", lines=((service, 1),), prescription_kind="request", card_no="no such card")
     done = day.imported()
-    assert done.new == 1 and ["no patient with card" in one.why for one in done.conflicts] == [True]
+    assert done.new == 1 and ["no patient with card" in conflict.why for conflict in done.conflicts] == [True]
 
 
 def test_a_refund_on_the_pc_takes_the_imported_charge_back(day: Day) -> None:
@@ -144,14 +144,14 @@ def test_a_charge_that_the_main_system_refunded_is_not_taken_back_once_more(day:
     assert "was taken back there" in conflict.why
 
 
-def test_two_pcs_on_one_roll_are_told_apart_by_the_import(day: Day, begin_day: BeginDay) -> None:
+def test_two_pcs_on_one_roll_are_distinguished_by_the_import(day: Day, begin_day: BeginDay) -> None:
     """One cashier, one roll, two PCs without a network: the second file's number is a conflict, its money is not lost
     sight of."""
     first_no = day.shift().next_no
     other = begin_day(first_no)
-    for one, number in ((day, "H1"), (other, "H2")):
-        one.entered(number, 1)
-        assert one.sell(number, 1)["invoice_no"] == first_no
+    for pc_day, number in ((day, "H1"), (other, "H2")):
+        pc_day.entered(number, 1)
+        assert pc_day.sell(number, 1)["invoice_no"] == first_no
     assert day.imported().clean
     late = other.imported()
     (conflict,) = late.conflicts
@@ -170,6 +170,6 @@ def test_takings_that_differ_are_not_clean(day: Day) -> None:
     day.entered("D3", 1)
     day.sell("D3", 1)
     collected = day.collected()
-    shifts = [{**one, "cash": "0.01"} if one["record"] == "shift" else one for one in collected.records]
+    shifts = [{**record, "cash": "0.01"} if record["record"] == "shift" else record for record in collected.records]
     done = day.imported(replace(collected, records=shifts))
     assert not done.conflicts and not done.clean

@@ -95,7 +95,7 @@ def test_charge_void_charge_again_is_no_conflict(day: Day) -> None:
     agree(day, prescription, 1)
 
 
-def test_what_was_imported_can_be_taken_back_and_charged_again(day: Day) -> None:
+def test_an_imported_charge_can_be_reversed_and_charged_again(day: Day) -> None:
     """The import keeps the PC's order: the prescription is free again before the next charge comes."""
     prescription = day.entered("V4", 1)
     kept = day.sell("V4", 1)
@@ -107,7 +107,7 @@ def test_what_was_imported_can_be_taken_back_and_charged_again(day: Day) -> None
     agree(day, prescription, 1)
 
 
-def test_drugs_that_were_handed_out_come_back_before_their_money_does(day: Day) -> None:
+def test_dispensed_drugs_must_be_returned_before_a_refund(day: Day) -> None:
     prescription = day.entered("V3", 1)
     kept = day.sell("V3", 1)
     assert day.imported().clean

@@ -30,7 +30,7 @@ def program(world: World) -> Iterator[CashierProgram]:
         yield running
 
 
-def test_from_start_to_first_charge_and_on(program: CashierProgram, world: World) -> None:
+def test_cashier_workflow_works_over_http(program: CashierProgram, world: World) -> None:
     """One walk through a cashier's day (tests/integration/sample/cashier/browser.py has the times, with ten times as
     many items)."""
     page = program.page

@@ -38,7 +38,7 @@ def test_a_killed_program_comes_back_with_its_sales(world: World) -> None:
         assert again == {**made, "replayed": True}
 
 
-def test_the_look_after_a_kill_finds_a_lost_sale(world: World) -> None:
+def test_the_check_after_a_kill_detects_a_lost_sale(world: World) -> None:
     desk = world.ready(5001)
     desk.parts().sales.charge(LI, sale(1, 5001))
     desk.close()

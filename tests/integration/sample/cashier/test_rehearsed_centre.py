@@ -27,7 +27,7 @@ def test_from_the_nights_export_to_a_clean_import(
         office.set_up_pcs(1, data, PeoplesLedger(history, lambda: 0.0))
         office.approve()
         (pc,) = office.pcs
-        pc.pharmacist = next(one.staff_no for one in data.employees if one.duty == "PHARMACIST")
+        pc.pharmacist = next(employee.staff_no for employee in data.employees if employee.duty == "PHARMACIST")
         pc.open_shift()
         with hospital.connect() as connection:
             (patient,) = patients_of(connection, 1, 0)

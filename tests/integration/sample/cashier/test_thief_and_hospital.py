@@ -18,7 +18,7 @@ def thief_at(day: Day) -> Thief:
     return Thief(day.world.directory, "main")
 
 
-def test_a_sale_for_a_cent_does_not_arrive(day: Day) -> None:
+def test_an_underpriced_sale_is_not_imported(day: Day) -> None:
     day.entered("T1", 1)
     invoice = day.sell("T1", 1)["invoice_no"]
     forged = read_collected(thief_at(day).file(cheap), day.world.public)
@@ -48,11 +48,13 @@ def test_a_sale_deleted_before_its_report_was_printed_leaves_a_form_without_a_sa
     day.collected()
 
     def without(records: Records) -> Records:
-        return [one for one in records if one["op_key"] != gone["op_key"]]
+        return [record for record in records if record["op_key"] != gone["op_key"]]
 
     forged = read_collected(thief_at(day).file(without), day.world.public)
     done = day.imported(forged)
-    assert f"invoice {gone['invoice_no']}: no sale has it; ask for the form" in [one.why for one in done.conflicts]
+    assert f"invoice {gone['invoice_no']}: no sale has it; ask for the form" in [
+        conflict.why for conflict in done.conflicts
+    ]
     settled = day.imported(forged, Papers(spoiled=(gone["invoice_no"],)))
     assert "no sale has it" not in str(settled.conflicts)
 
@@ -79,7 +81,7 @@ def test_cash_that_was_booked_on_the_patients_insurance_does_not_fit_the_printed
         """SELECT p.card_no, t.code, i.insurance_no FROM insured_persons i JOIN patients p ON p.id = i.patient_id
         JOIN insurance_types t ON t.id = i.insurance_type_id WHERE i.valid_to IS NULL OR i.valid_to > SYSDATE"""
     )[0]
-    lines = ((next(one.id for one in day.parts.data().items if not one.drug_id and one.insurance_class == "A"), 1),)
+    lines = ((next(item.id for item in day.parts.data().items if not item.drug_id and item.insurance_class == "A"), 1),)
     paid = day.sell("T9", lines=lines, prescription_kind="request", card_no=card)
     cost = day.parts.sales.price(lines, kind)
     booked = {**paid, **cost.sums(), "lines": cost.as_records(), "insurance_type": kind, "insurance_no": number}
@@ -94,5 +96,5 @@ def test_a_price_list_that_was_approved_for_another_day_does_not_count(day: Day)
     older = replace(today, version=today.version - 1)
     sale = {**day.sell("T10", 1), "base_version": older.version}
     forged = read_collected(thief_at(day).file(lambda _: [sale]), day.world.public)
-    why = Inspection(forged, {one.version: one for one in (older, today)}).refusal(sale)
+    why = Inspection(forged, {price_list.version: price_list for price_list in (older, today)}).refusal(sale)
     assert why.endswith(f"by price list {older.version} while {today.version} was approved")

@@ -25,7 +25,7 @@ def valid(document: Schema, schema: Schema) -> st.SearchStrategy[Any]:
     if "$ref" in schema:
         return valid(document, document["components"]["schemas"][schema["$ref"].rsplit("/", 1)[1]])
     if "anyOf" in schema:
-        return st.one_of(*(valid(document, one) for one in schema["anyOf"]))
+        return st.one_of(*(valid(document, subschema) for subschema in schema["anyOf"]))
     if "enum" in schema:
         return st.sampled_from(schema["enum"])
     return KINDS[schema.get("type", "null")](document, schema)
@@ -57,7 +57,7 @@ def _list(document: Schema, schema: Schema) -> st.SearchStrategy[list[Any]]:
 
 def _object(document: Schema, schema: Schema) -> st.SearchStrategy[Schema]:
     required = set(schema.get("required", ()))
-    made = {name: valid(document, one) for name, one in schema["properties"].items()}
+    made = {name: valid(document, subschema) for name, subschema in schema["properties"].items()}
     return st.fixed_dictionaries(
         {name: made[name] for name in made if name in required},
         optional={name: made[name] for name in made if name not in required},

@@ -45,7 +45,7 @@ def triaged(hospital: Hospital, registration: int, nurse: int, **options: Any) -
 
 def item(hospital: Hospital, category: str) -> dict[str, Any]:
     items = hospital.programs[0].get("/api/examination-items").json()
-    return next(one for one in items if one["category"] == category)
+    return next(item for item in items if item["category"] == category)
 
 
 def asked(hospital: Hospital, category: str = "LAB") -> dict[str, Any]:
@@ -84,7 +84,7 @@ def test_an_examination_goes_from_request_to_the_patients_record(
     assert (record["examinations"][0]["findings"], record["examinations"][0]["status"]) == ("未见异常", "REPORTED")
 
 
-def test_the_same_key_is_done_once_at_every_step(hospital: Hospital, staff: dict[str, int]) -> None:
+def test_every_step_is_idempotent_by_key(hospital: Hospital, staff: dict[str, int]) -> None:
     visit, exam = hospital.registered()["id"], asked(hospital)["id"]
     steps: tuple[Callable[[str, int], Any], ...] = (
         lambda key, program: triaged(hospital, visit, staff["NURSE"], key=key, program=program),
@@ -97,7 +97,7 @@ def test_the_same_key_is_done_once_at_every_step(hospital: Hospital, staff: dict
         assert {**second.json(), "replayed": False} == first.json()
 
 
-def test_no_step_is_done_twice_or_before_its_turn(hospital: Hospital, staff: dict[str, int]) -> None:
+def test_repeated_or_out_of_order_steps_are_refused(hospital: Hospital, staff: dict[str, int]) -> None:
     exam = asked(hospital)["id"]
     assert code(report(hospital, exam, staff["LAB"])) == (409, "not_accepted")
     accept(hospital, exam, staff["LAB"])
@@ -122,9 +122,7 @@ def test_a_seen_visit_is_not_triaged_and_a_cancelled_one_not_examined(
     assert code(hospital.post("/api/examinations", body)) == (409, "registration_cancelled")
 
 
-def test_another_departments_technician_and_what_does_not_exist_are_refused(
-    hospital: Hospital, staff: dict[str, int]
-) -> None:
+def test_wrong_technician_and_unknown_ids_are_refused(hospital: Hospital, staff: dict[str, int]) -> None:
     exam, visit = asked(hospital)["id"], hospital.registered()["id"]
     assert code(accept(hospital, exam, staff["IMAGING"])) == (409, "other_department")
     assert code(accept(hospital, exam, staff["NURSE"])) == (404, "not_found")

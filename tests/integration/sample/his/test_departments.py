@@ -113,7 +113,9 @@ def test_the_application_and_the_reference_model_agree(
     hospital: Hospital, before: Snapshot, history: list[Record]
 ) -> None:
     assert judged(hospital, before, history) == ""
-    assert judged(hospital, before, [one for one in history if one.phase is Phase.INVOKE]) == "", "all in doubt"
+    assert judged(hospital, before, [record for record in history if record.phase is Phase.INVOKE]) == "", (
+        "all in doubt"
+    )
     assert judged(hospital, before, [], purpose="drill") == "", "all entered by a trainee"
     assert "made by no operation" in judged(hospital, before, [])
 
@@ -130,7 +132,7 @@ def test_the_final_reads_do_not_grow_with_earlier_business(
 ) -> None:
     with hospital.connect() as session:
         now = read_snapshot(session)
-    assert {row["op_key"] for row in final_rows(now, before)["operations"]} == {one.key for one in history}
+    assert {row["op_key"] for row in final_rows(now, before)["operations"]} == {record.key for record in history}
     assert {name for name, rows in final_rows(now, now).items() if rows} == {"invoices", "refunds"}
 
 
@@ -145,14 +147,12 @@ def test_a_merged_day_and_the_reference_model_agree(tmp_path: Path) -> None:
         main.registered()
         before = read_snapshot(ours)
         open_emergency(theirs, "Zhao")
-        history = [replace(one, server="emergency-server") for one in served(copy, Outpatients)]
+        history = [replace(record, server="emergency-server") for record in served(copy, Outpatients)]
         merge(theirs, ours, "day")
         assert judged(main, before, history) == ""
 
 
-def test_damage_to_what_the_desks_never_touched_is_named(
-    hospital: Hospital, before: Snapshot, history: list[Record]
-) -> None:
+def test_damage_to_untouched_rows_is_reported(hospital: Hospital, before: Snapshot, history: list[Record]) -> None:
     damages = {
         "UPDATE patients SET name = 'Li' WHERE id = 199": "name Li instead of",
         "UPDATE drugs SET strength = '1 kg' WHERE id = 3": "drug 3: strength 1 kg",
@@ -164,12 +164,12 @@ def test_damage_to_what_the_desks_never_touched_is_named(
         for statement in damages:
             session.cursor().execute(statement)
         session.commit()
-    said = judged(hospital, before, history)
-    assert [text for text in damages.values() if text not in said] == []
+    judgement = judged(hospital, before, history)
+    assert [text for text in damages.values() if text not in judgement] == []
     assert judged(hospital, before, history, purpose="change").endswith(": gone"), "a change may alter master data"
 
 
-def test_an_examination_is_charged_once_and_given_back_until_it_begins(hospital: Hospital) -> None:
+def test_an_examination_is_charged_once_and_refundable_until_it_begins(hospital: Hospital) -> None:
     cashier = hospital.desks["cashiers"][0]
     items = hospital.programs[0].get("/api/examination-items").json()
 
@@ -188,7 +188,11 @@ def test_an_examination_is_charged_once_and_given_back_until_it_begins(hospital:
     assert answer("/api/charges", examination_id=999_999, cashier_id=cashier) == (404, "not_found")
     assert answer("/api/charges", cashier_id=cashier)[0] == 422
     assert answer("/api/charges", examination_id=1, prescription_id=1, cashier_id=cashier)[0] == 422
-    own = [one["id"] for one in hospital.desks["technicians"] if one["department_id"] == first["department_id"]]
+    own = [
+        technician["id"]
+        for technician in hospital.desks["technicians"]
+        if technician["department_id"] == first["department_id"]
+    ]
     work = {"examination_id": first["id"], "technician_id": own[0]}
     assert answer("/api/examination-acceptances", **work) == (201, "")
     assert answer("/api/refunds", invoice_no=paid["invoice_no"], cashier_id=cashier) == (409, "examined")

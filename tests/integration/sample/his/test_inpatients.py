@@ -93,7 +93,7 @@ def test_a_stay_goes_from_admission_to_settlement(hospital: Hospital, ids: dict[
     assert admit(hospital, ids, patient).status_code == 201
 
 
-def test_an_insured_patients_part_is_taken_off(hospital: Hospital, ids: dict[str, int]) -> None:
+def test_the_insurance_share_is_deducted(hospital: Hospital, ids: dict[str, int]) -> None:
     with hospital.connect() as session, session.cursor() as cursor:
         cursor.execute(
             """SELECT MIN(i.patient_id) FROM insured_persons i
@@ -111,7 +111,7 @@ def test_an_insured_patients_part_is_taken_off(hospital: Hospital, ids: dict[str
     assert Decimal(end["due"]) == Decimal(end["total"]) - Decimal(end["insurance_share"])
 
 
-def test_the_same_key_is_done_once_at_every_step(hospital: Hospital, ids: dict[str, int], patient: int) -> None:
+def test_every_step_is_idempotent_by_key(hospital: Hospital, ids: dict[str, int], patient: int) -> None:
     first = admit(hospital, ids, patient, key="stay-once")
     assert {**admit(hospital, ids, patient, key="stay-once", program=1).json(), "replayed": False} == first.json()
     stay = first.json()["id"]
@@ -151,7 +151,7 @@ def test_a_stay_is_not_settled_before_its_orders_are_charged(
     assert settle(hospital, ids, stay).status_code == 201
 
 
-def test_nothing_happens_to_a_stay_that_is_over(hospital: Hospital, ids: dict[str, int], patient: int) -> None:
+def test_a_closed_stay_refuses_operations(hospital: Hospital, ids: dict[str, int], patient: int) -> None:
     stay = admit(hospital, ids, patient).json()["id"]
     settle(hospital, ids, stay)
     for answer in (
@@ -163,9 +163,7 @@ def test_nothing_happens_to_a_stay_that_is_over(hospital: Hospital, ids: dict[st
         assert code(answer) == (409, "stay_over")
 
 
-def test_what_does_not_exist_and_the_wrong_person_are_refused(
-    hospital: Hospital, ids: dict[str, int], patient: int
-) -> None:
+def test_unknown_ids_and_wrong_staff_are_refused(hospital: Hospital, ids: dict[str, int], patient: int) -> None:
     assert code(admit(hospital, {**ids, "ward": ids["clinic"]}, patient)) == (404, "not_found")
     assert code(admit(hospital, {**ids, "clerk": ids["nurse"]}, patient)) == (404, "not_found")
     assert code(admit(hospital, ids, 999_999_999)) == (404, "not_found")
@@ -180,6 +178,6 @@ def test_what_does_not_exist_and_the_wrong_person_are_refused(
 
 
 @pytest.mark.parametrize("amount", ["0", "-5", "1.001", "NaN", "Infinity", "1e9", "x"])
-def test_money_that_is_none_gets_one_clear_message(hospital: Hospital, ids: dict[str, int], amount: str) -> None:
+def test_an_invalid_amount_gets_a_clear_message(hospital: Hospital, ids: dict[str, int], amount: str) -> None:
     refused = deposit(hospital, ids, 1, amount)
     assert code(refused) == (422, "bad_request") and "amount" in refused.json()["error"]["message"]

@@ -63,9 +63,9 @@ def existing(hospital: Hospital) -> dict[str, list[int]]:
     return {
         **ids,
         "registration_id": [hospital.registered()["id"] for _ in range(4)],
-        "prescription_id": [*(one["prescription_id"] for one in paid), hospital.prescribed(7)["id"]],
-        "invoice_no": [one["invoice_no"] for one in paid],
-        "admission_id": [one.json()["id"] for one in stays],
+        "prescription_id": [*(charge["prescription_id"] for charge in paid), hospital.prescribed(7)["id"]],
+        "invoice_no": [charge["invoice_no"] for charge in paid],
+        "admission_id": [stay.json()["id"] for stay in stays],
         "examination_id": list(range(1, 9)),
     }
 
@@ -98,7 +98,7 @@ def judge(response: Any, *sent: object) -> None:
 @pytest.mark.parametrize("path", POSTS)
 @BOUNDED
 @given(data=st.data())
-def test_an_operation_answers_whatever_is_sent(
+def test_operations_handle_arbitrary_bodies(
     hospital: Hospital, existing: dict[str, list[int]], reached: set[tuple[str, int]], path: str, data: st.DataObject
 ) -> None:
     schema = DOCUMENT["paths"][path]["post"]["requestBody"]["content"]["application/json"]["schema"]
@@ -114,7 +114,7 @@ def test_an_operation_answers_whatever_is_sent(
 
 
 @pytest.mark.thorough
-def test_most_operations_were_also_done(reached: set[tuple[str, int]]) -> None:
+def test_most_fuzzed_operations_succeed_at_least_once(reached: set[tuple[str, int]]) -> None:
     if {path for path, _ in reached} != set(POSTS):
         pytest.skip("only some of the operations ran")
     assert len({path for path, status in reached if status == 201}) >= 7, reached
@@ -124,15 +124,15 @@ def test_most_operations_were_also_done(reached: set[tuple[str, int]]) -> None:
 @pytest.mark.parametrize("path", READS)
 @BOUNDED
 @given(data=st.data())
-def test_a_read_answers_whatever_is_asked(hospital: Hospital, path: str, data: st.DataObject) -> None:
+def test_reads_handle_arbitrary_parameters(hospital: Hospital, path: str, data: st.DataObject) -> None:
     parameters = DOCUMENT["paths"][path]["get"].get("parameters", [])
     query = {}
-    for one in parameters:
-        value = data.draw(st.one_of(valid(DOCUMENT, one["schema"]), WRONG.map(str)))
-        if one["in"] == "path":
-            path = path.replace(f"{{{one['name']}}}", quote(str(value), safe="") or "0")
+    for parameter in parameters:
+        value = data.draw(st.one_of(valid(DOCUMENT, parameter["schema"]), WRONG.map(str)))
+        if parameter["in"] == "path":
+            path = path.replace(f"{{{parameter['name']}}}", quote(str(value), safe="") or "0")
         else:
-            query[one["name"]] = value
+            query[parameter["name"]] = value
     response = hospital.programs[0].get(path, params=query)
     if response.status_code == 404 and "error" not in response.json():
         return  # A path that is no route: what stood in it was a slash or a dot.
@@ -141,7 +141,7 @@ def test_a_read_answers_whatever_is_asked(hospital: Hospital, path: str, data: s
 
 @pytest.mark.thorough
 @pytest.mark.parametrize("raw", [b"", b"{", b"\xff\xfe", b"[]", b'"x"', b"null", b"{" * 5_000, b'{"a":1e999}'])
-def test_what_is_no_json_gets_one_clear_message(hospital: Hospital, raw: bytes) -> None:
+def test_invalid_json_gets_a_clear_message(hospital: Hospital, raw: bytes) -> None:
     headers = {"Idempotency-Key": "raw", "Content-Type": "application/json"}
     response = hospital.programs[0].post("/api/charges", content=raw, headers=headers)
     assert response.status_code == 422
@@ -162,5 +162,5 @@ def test_every_department_is_in_the_document() -> None:
         (404, "x", {"error": {"message": "two\nlines"}}),
     ],
 )
-def test_the_judge_says_no(status: int, text: str, answer: Any) -> None:
+def test_response_check_rejects_bad_responses(status: int, text: str, answer: Any) -> None:
     assert fault_of(status, text, answer)

@@ -72,7 +72,7 @@ def test_nothing_is_charged_or_dispensed_twice_or_before_its_turn(hospital: Hosp
 
 
 @pytest.mark.parametrize("drug", [999_999])
-def test_what_does_not_exist_is_refused(hospital: Hospital, drug: int) -> None:
+def test_unknown_ids_are_refused(hospital: Hospital, drug: int) -> None:
     body = {"registration_id": hospital.registered()["id"], "lines": [{"drug_id": drug, "quantity": 1}]}
     assert code(hospital.post("/api/prescriptions", body)) == (404, "not_found")
     assert code(hospital.charge(999_999)) == (404, "not_found")
@@ -95,7 +95,7 @@ def test_invoice_numbers_have_no_gaps_even_with_refusals_between(hospital: Hospi
     assert numbers == list(range(numbers[0], numbers[0] + 3))
 
 
-def test_a_used_up_roll_gives_way_to_the_next_and_the_last_to_a_refusal(
+def test_invoice_rolls_advance_and_the_last_one_ends_in_a_refusal(
     hospital: Hospital, session: oracledb.Connection
 ) -> None:
     cashier = hospital.desks["cashiers"][2]
@@ -152,7 +152,7 @@ def test_every_list_is_served(hospital: Hospital, path: str) -> None:
 
 
 def test_a_second_run_of_schema_and_data_changes_nothing(session: oracledb.Connection) -> None:
-    assert apply_versions(session, [one for one in read_versions() if one.number < 80]) == ([], [])
+    assert apply_versions(session, [version for version in read_versions() if version.number < 80]) == ([], [])
     assert seed(session, "tiny", 1) == {}
 
 
@@ -169,7 +169,7 @@ def test_stored_code_that_the_engine_lacks_is_left_out_and_a_table_is_not(sessio
         apply_versions(session, [Version(71, "071_table", odd)])
 
 
-def test_a_statement_that_fails_is_named(session: oracledb.Connection) -> None:
+def test_a_statement_that_fails_is_reported(session: oracledb.Connection) -> None:
     with pytest.raises(SchemaProblem, match="901_bad: CREATE VIEW"):
         apply_versions(session, [Version(901, "901_bad", "CREATE VIEW v_bad AS SELECT id FROM missing_table;")])
 

@@ -64,11 +64,11 @@ def busy_processor(seconds: float) -> Iterator[None]:
 
 def healths(client: TestClient, count: int) -> list[int]:
     with ThreadPoolExecutor(count) as pool:
-        return [one.status_code for one in pool.map(lambda _: client.get("/health"), range(count))]
+        return [response.status_code for response in pool.map(lambda _: client.get("/health"), range(count))]
 
 
 @pytest.mark.thorough
-def test_time_outs_on_a_slow_database_do_not_become_an_outage(
+def test_timeouts_on_a_slow_database_do_not_become_an_outage(
     program: TestClient, valve: Valve, caplog: pytest.LogCaptureFixture
 ) -> None:
     with busy_processor(4), caplog.at_level(logging.INFO, "his.connections"):
@@ -79,9 +79,7 @@ def test_time_outs_on_a_slow_database_do_not_become_an_outage(
     assert caplog.text.count("database lost") <= 1
 
 
-def test_a_frozen_database_costs_a_request_its_own_time_and_no_storm_of_logons(
-    program: TestClient, valve: Valve
-) -> None:
+def test_a_frozen_database_causes_timeouts_but_no_logon_storm(program: TestClient, valve: Valve) -> None:
     healths(program, 8)
     valve.freeze()
     for _ in range(2):
@@ -92,7 +90,7 @@ def test_a_frozen_database_costs_a_request_its_own_time_and_no_storm_of_logons(
     assert valve.accepted - before <= 10 * (time.monotonic() - began)
 
 
-def test_commits_follow_the_takeover(program: TestClient, valve: Valve) -> None:
+def test_commits_resume_after_failover(program: TestClient, valve: Valve) -> None:
     healths(program, 8)
     valve.freeze()
     assert set(healths(program, 8)) <= {503}
@@ -120,7 +118,7 @@ def test_a_stall_in_mid_transaction_leaves_no_lock_behind(
         under_way = [pool.submit(register, number) for number in range(8)]
         time.sleep(0.06)
         valve.freeze()
-        assert {one.result() for one in under_way} & {503, 504}
+        assert {future.result() for future in under_way} & {503, 504}
         time.sleep(4.0)
         valve.thaw()
     wait_until(lambda: not locked(hospital, int(body["schedule_id"])), LONG, "the locks to be gone")

@@ -44,7 +44,7 @@ def on_the_shelf(hospital: Hospital, pharmacy: int, drug: int) -> int:
     return int(value(hospital, "SELECT on_hand FROM stock WHERE pharmacy_id = :1 AND drug_id = :2", pharmacy, drug))
 
 
-def test_drugs_come_back_to_the_shelf_and_then_the_money_to_the_patient(hospital: Hospital) -> None:
+def test_drugs_are_returned_and_then_refunded(hospital: Hospital) -> None:
     paid = charged(hospital, 3, 4)
     given = hospital.dispense(paid["prescription_id"]).json()
     before = on_the_shelf(hospital, given["pharmacy_id"], 3)
@@ -59,7 +59,7 @@ def test_drugs_come_back_to_the_shelf_and_then_the_money_to_the_patient(hospital
     assert value(hospital, "SELECT status FROM invoices WHERE invoice_no = :1", paid["invoice_no"]) == "REFUNDED"
 
 
-def test_the_stock_is_its_opening_and_all_movements(hospital: Hospital) -> None:
+def test_stock_equals_opening_balance_plus_movements(hospital: Hospital) -> None:
     paid = charged(hospital, 5)
     hospital.dispense(paid["prescription_id"])
     bring_back(hospital, paid["prescription_id"])
@@ -76,7 +76,7 @@ def test_a_refunded_prescription_is_never_handed_out(hospital: Hospital) -> None
     assert hospital.charge(paid["prescription_id"]).status_code == 409
 
 
-def test_the_same_key_gives_back_once(hospital: Hospital) -> None:
+def test_refunds_are_idempotent_by_key(hospital: Hospital) -> None:
     paid = charged(hospital)
     hospital.dispense(paid["prescription_id"])
     steps = (
@@ -89,7 +89,7 @@ def test_the_same_key_gives_back_once(hospital: Hospital) -> None:
         assert {**second.json(), "replayed": False} == first.json()
 
 
-def test_nothing_goes_back_twice_or_before_its_turn(hospital: Hospital) -> None:
+def test_repeated_or_out_of_order_refunds_are_refused(hospital: Hospital) -> None:
     paid = charged(hospital)
     assert code(bring_back(hospital, paid["prescription_id"])) == (409, "not_dispensed")
     hospital.dispense(paid["prescription_id"])
@@ -99,7 +99,7 @@ def test_nothing_goes_back_twice_or_before_its_turn(hospital: Hospital) -> None:
     assert code(refund(hospital, paid["invoice_no"])) == (409, "already_refunded")
 
 
-def test_what_does_not_exist_and_the_wrong_person_are_refused(hospital: Hospital) -> None:
+def test_unknown_ids_and_wrong_staff_are_refused(hospital: Hospital) -> None:
     paid = charged(hospital)
     hospital.dispense(paid["prescription_id"])
     registrar = hospital.desks["registrars"][0]

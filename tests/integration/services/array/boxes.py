@@ -250,8 +250,8 @@ class Server:
 async def server(array: Array, name: str = "a", **reserve: Any) -> AsyncIterator[Server]:
     """A server that has reserved the LUN."""
     await array.ask("reserve", initiator=name, **reserve)
-    async with connected(array, name) as one:
-        yield one
+    async with connected(array, name) as db_server:
+        yield db_server
 
 
 @asynccontextmanager

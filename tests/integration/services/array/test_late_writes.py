@@ -45,7 +45,7 @@ def send(link: Link, *parts: bytes) -> None:
     link.transport.write(b"".join(parts))
 
 
-def test_the_rest_of_a_write_comes_after_the_server_has_changed_its_path(array: Array) -> None:
+def test_a_partial_write_is_harmless_after_a_path_switch(array: Array) -> None:
     async def story() -> None:
         await array.ask("reserve", initiator="a")
         before = await logged_in(array)
@@ -63,7 +63,7 @@ def test_the_rest_of_a_write_comes_after_the_server_has_changed_its_path(array: 
 
 
 @pytest.mark.parametrize("goes", ["the server changes its path", "another server takes the LUN"])
-def test_a_write_under_way_is_over_before_anything_else_may_happen(array: Array, goes: str) -> None:
+def test_an_in_flight_write_finishes_before_later_requests(array: Array, goes: str) -> None:
     async def story() -> None:
         await array.ask("reserve", initiator="a")
         before = await logged_in(array)
@@ -91,7 +91,7 @@ def test_a_write_under_way_is_over_before_anything_else_may_happen(array: Array,
 
 
 @pytest.mark.parametrize("way", ["half of it", "a slow disk"])
-def test_a_disk_does_nothing_that_was_sent_before_its_controller_logged_in_anew(array: Array, way: str) -> None:
+def test_a_disk_drops_requests_from_before_a_new_login(array: Array, way: str) -> None:
     async def story() -> None:
         array.stop()
         array.start("disk-1")
@@ -127,7 +127,7 @@ async def connected(address: tuple[str, int]) -> Link:
             await asyncio.sleep(0.05)
 
 
-def test_what_has_not_arrived_when_a_link_is_closed_never_arrives() -> None:
+def test_closing_a_link_discards_pending_data() -> None:
     async def story() -> None:
         streams = asyncio.get_running_loop().create_future()  # a writer that is not kept closes the connection
         server = await asyncio.start_server(lambda *both: streams.set_result(both), LOCALHOST, 0, limit=1024)

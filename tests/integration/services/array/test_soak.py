@@ -15,33 +15,33 @@ ANY = random.SystemRandom().randrange(1_000_000)
 LONG = pytest.param(ANY, 50, id="any", marks=[pytest.mark.thorough, pytest.mark.timeout(3600)])
 
 
-async def controller_off(array: Array, name: str, one: Server) -> None:
-    async with Traffic(one):
+async def controller_off(array: Array, name: str, db_server: Server) -> None:
+    async with Traffic(db_server):
         array.kill(name)
         await asyncio.sleep(1)
         array.start(name)
 
 
-async def controller_frozen(array: Array, name: str, one: Server) -> None:
-    async with Traffic(one):
+async def controller_frozen(array: Array, name: str, db_server: Server) -> None:
+    async with Traffic(db_server):
         array.freeze(name)
         await asyncio.sleep(1.5)
         array.thaw(name)
         await asyncio.sleep(0.5)
 
 
-async def disk_replaced(array: Array, name: str, one: Server) -> None:
-    async with Traffic(one):
+async def disk_replaced(array: Array, name: str, db_server: Server) -> None:
+    async with Traffic(db_server):
         array.kill(name)
     for old in (array.folder / name).iterdir():
         old.unlink()
     array.start(name)
-    async with Traffic(one):
+    async with Traffic(db_server):
         await array.ask("replace", slot=int(name[-1]) - 1)
 
 
-async def power_cycle(array: Array, _: str, one: Server) -> None:
-    async with Traffic(one):
+async def power_cycle(array: Array, _: str, db_server: Server) -> None:
+    async with Traffic(db_server):
         for name in ("controller-1", "controller-2", "disk-1", "disk-2"):
             array.kill(name)
         array.start()
@@ -54,7 +54,7 @@ def test_random_faults_one_after_the_other_lose_nothing(tmp_path: Path, seed: in
     print(f"seed: {seed}")
 
     async def story() -> None:
-        async with server(array) as one:
+        async with server(array) as db_server:
             for _ in range(faults):
                 fault, kind = chance.choice(
                     [
@@ -66,9 +66,9 @@ def test_random_faults_one_after_the_other_lose_nothing(tmp_path: Path, seed: in
                 )
                 name = f"{kind}-{chance.choice((1, 2))}"
                 print(fault.__name__, name)
-                await fault(array, name, one)
+                await fault(array, name, db_server)
                 await array.healthy()
-                assert await one.lost() == [], f"{fault.__name__} {name}"
+                assert await db_server.lost() == [], f"{fault.__name__} {name}"
             assert (await array.ask("scrub"))["corrected"] == 0
 
     array.start()

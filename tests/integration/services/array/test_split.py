@@ -34,12 +34,12 @@ def test_each_controller_sees_one_disk_only(tmp_path: Path, owners: int) -> None
         array.wire("controller-1", disks=[array.at("disk-1"), far_2.address], peers=[peer_2.address, *outside[0]])
         array.wire("controller-2", disks=[far_1.address, array.at("disk-2")], peers=[peer_1.address, *outside[1]])
         array.start()
-        async with server(array) as one:
+        async with server(array) as db_server:
             await array.healthy()
-            assert await one.write(0, b"before".ljust(BLOCK))
+            assert await db_server.write(0, b"before".ljust(BLOCK))
             for cable in (far_1, far_2, peer_1, peer_2):
                 cable.pull()
-            assert await one.write(BLOCK, b"after".ljust(BLOCK))
+            assert await db_server.write(BLOCK, b"after".ljust(BLOCK))
             most = 0
             until = time.monotonic() + 4 * array.timing["peer"] + 4  # any takeover is over by then
             while time.monotonic() < until:
@@ -48,7 +48,7 @@ def test_each_controller_sees_one_disk_only(tmp_path: Path, owners: int) -> None
                 await asyncio.sleep(array.timing["ping"])
             assert most == owners
             if owners == 1:
-                assert await one.lost() == []
+                assert await db_server.lost() == []
 
     try:
         asyncio.run(story())
@@ -70,14 +70,14 @@ def test_the_other_controller_takes_over_from_one_that_no_disk_answers(tmp_path:
                 await wire.lay()
             array.wire(name, disks=[wire.address for wire in wires])
         array.start()
-        async with server(array) as one:
+        async with server(array) as db_server:
             owner = (await array.healthy())["controller"]
-            assert await one.write(0, b"before".ljust(BLOCK))
+            assert await db_server.write(0, b"before".ljust(BLOCK))
             for wire in cables[owner]:
                 wire.pull()
-            assert await one.write(BLOCK, b"after".ljust(BLOCK))
+            assert await db_server.write(BLOCK, b"after".ljust(BLOCK))
             assert (await array.owner())["controller"] != owner
-            assert await one.lost() == []
+            assert await db_server.lost() == []
 
     try:
         asyncio.run(story())

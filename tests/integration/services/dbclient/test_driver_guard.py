@@ -43,7 +43,7 @@ async def lose_connection(dsn: str, turns: int, *, timed_out: bool) -> None:
 
 
 @pytest.mark.parametrize("moment", ["begun", "timed out"])
-def test_the_process_survives(server: ServerThread, moment: str) -> None:
+def test_connection_loss_does_not_crash_the_process(server: ServerThread, moment: str) -> None:
     command = [sys.executable, "-m", __name__, server.dsn, moment]
     done = subprocess.run(command, cwd=PROJECT, capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stderr

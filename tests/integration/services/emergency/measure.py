@@ -79,11 +79,11 @@ def differences(emergency: Hospital, main: Hospital) -> list[str]:
         for table in business_tables(ours):
             names = ", ".join(name for name in columns(ours, table) if name not in SAME)
             question = f"SELECT {names} FROM {table} WHERE source = '{MARK}' ORDER BY op_key, 1"
-            with theirs.cursor() as one, ours.cursor() as other:
-                for cursor in (one, other):
+            with theirs.cursor() as their_cursor, ours.cursor() as other:
+                for cursor in (their_cursor, other):
                     cursor.arraysize = cursor.prefetchrows = 5_000
                     cursor.execute(question)
-                while pair := (one.fetchmany(), other.fetchmany()):
+                while pair := (their_cursor.fetchmany(), other.fetchmany()):
                     if pair[0] != pair[1]:
                         differences.append(table)
                     if pair[0] != pair[1] or not pair[0]:

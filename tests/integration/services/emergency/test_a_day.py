@@ -105,7 +105,7 @@ def test_an_opening_killed_half_way_raises_nothing_twice(emergency: Hospital, mo
     assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, RAISE_BY)
 
 
-def test_the_day_is_carried_over_once_and_marked(emergency: Hospital, main: Hospital) -> None:
+def test_emergency_rows_are_merged_once_and_marked(emergency: Hospital, main: Hospital) -> None:
     body = {"schedule_id": emergency.desks["schedules"][0]["id"], "registrar_id": emergency.desks["registrars"][0]}
     new = emergency.post("/api/registrations", {**body, "patient": {"name": "王新", "sex": "M"}}).json()
     lines = [{"drug_id": 1, "quantity": 3}]
@@ -132,7 +132,7 @@ def test_the_day_is_carried_over_once_and_marked(emergency: Hospital, main: Hosp
 
 
 @pytest.mark.thorough
-def test_a_batch_is_taken_out_again_and_may_come_back(emergency: Hospital, main: Hospital) -> None:
+def test_a_batch_can_be_undone_and_merged_again(emergency: Hospital, main: Hospital) -> None:
     tables = ("registrations", "prescriptions", "prescription_lines", "invoices", "charges", "dispensings", "patients")
     counts = [f"SELECT COUNT(*) FROM {table} WHERE source = 'EMERGENCY'" for table in tables[:2]]
     questions = [*counts, *(f"SELECT COUNT(*) FROM {table}" for table in tables), "SELECT SUM(on_hand) FROM stock"]
@@ -152,7 +152,7 @@ def test_a_batch_is_taken_out_again_and_may_come_back(emergency: Hospital, main:
 
 
 @pytest.mark.thorough
-def test_what_the_main_system_has_built_on_stays(emergency: Hospital, main: Hospital) -> None:
+def test_undo_keeps_rows_that_the_main_system_depends_on(emergency: Hospital, main: Hospital) -> None:
     script = emergency.prescribed(9)
     invoice = emergency.charge(script["id"], cashier=2).json()
     assert merged(emergency, main, "U1").new == 3
@@ -165,7 +165,7 @@ def test_what_the_main_system_has_built_on_stays(emergency: Hospital, main: Hosp
     assert merged(emergency, main, "U2").new == 0
 
 
-def test_a_merge_killed_half_way_is_finished_by_the_next(emergency: Hospital, main: Hospital) -> None:
+def test_a_merge_killed_half_way_is_finished_by_the_next_run(emergency: Hospital, main: Hospital) -> None:
     before = merged(emergency, main, "K0").already
     for drug in (7, 8):
         emergency.prescribed(drug)
@@ -177,7 +177,7 @@ def test_a_merge_killed_half_way_is_finished_by_the_next(emergency: Hospital, ma
 
 @pytest.mark.thorough
 @pytest.mark.parametrize("seed", range(10))
-def test_killed_anywhere_the_result_is_the_same(emergency: Hospital, main: Hospital, seed: int) -> None:
+def test_merge_killed_at_any_point_gives_the_same_result(emergency: Hospital, main: Hospital, seed: int) -> None:
     chance = Random(seed)
     for _ in range(6):
         emergency.charge(emergency.prescribed(9)["id"], cashier=2)
@@ -207,7 +207,7 @@ def test_one_conflict_leaves_the_rest_of_its_group(emergency: Hospital, main: Ho
         )
         connection.commit()
     done = merged(emergency, main, "G1")
-    assert (done.new, [one.op_key for one in done.conflicts]) == (2, [keys[1]])
+    assert (done.new, [conflict.op_key for conflict in done.conflicts]) == (2, [keys[1]])
     assert "an operation of MAIN" in done.conflicts[0].why
     with main.connect() as connection, connection.cursor() as cursor:
         cursor.execute("DELETE FROM operations WHERE op_key = :1", [keys[1]])
@@ -216,7 +216,7 @@ def test_one_conflict_leaves_the_rest_of_its_group(emergency: Hospital, main: Ho
 
 
 @pytest.mark.thorough
-def test_a_patient_with_two_cards_is_named(emergency: Hospital, main: Hospital) -> None:
+def test_a_patient_with_two_cards_is_reported(emergency: Hospital, main: Hospital) -> None:
     body = {"schedule_id": emergency.desks["schedules"][0]["id"], "registrar_id": emergency.desks["registrars"][0]}
     with main.connect() as connection, connection.cursor() as cursor:
         cursor.execute("SELECT id, card_no, name FROM patients WHERE source = 'MAIN' ORDER BY id")
@@ -229,7 +229,7 @@ def test_a_patient_with_two_cards_is_named(emergency: Hospital, main: Hospital) 
         connection.commit()
     done = merged(emergency, main, "P1")
     assert (done.patients, done.new) == (1, 1), "the day arrives all the same"
-    assert [(one.op_key, card_no in one.why) for one in done.conflicts] == [(made["card_no"], True)]
+    assert [(conflict.op_key, card_no in conflict.why) for conflict in done.conflicts] == [(made["card_no"], True)]
     with emergency.connect() as connection, connection.cursor() as cursor:
         cursor.execute("UPDATE patients SET id_number = NULL WHERE id = :1", [made["patient_id"]])
         connection.commit()
@@ -244,7 +244,7 @@ def test_a_number_that_the_main_system_gave_meanwhile_is_listed(emergency: Hospi
     while asked(main, f"SELECT COUNT(*) FROM invoices WHERE invoice_no = {taken['invoice_no']}") == [(0,)]:
         main.charge(main.prescribed(1)["id"], cashier=0)
     done = merged(emergency, main, "B3")
-    assert (done.new, [one.op_key for one in done.conflicts]) == (2, [taken["op_key"]])
+    assert (done.new, [conflict.op_key for conflict in done.conflicts]) == (2, [taken["op_key"]])
     assert str(taken["invoice_no"]) in done.conflicts[0].why
     assert merged(emergency, main, "B4").new == 0
 
@@ -257,8 +257,8 @@ def test_drugs_that_are_not_in_stock_are_a_conflict(emergency: Hospital, main: H
     with main.connect() as connection, connection.cursor() as cursor:
         cursor.execute("UPDATE stock SET on_hand = 0 WHERE drug_id = 5")
         connection.commit()
-    conflicts = [one for one in merged(emergency, main, "B5").conflicts if "drug 5" in one.why]
-    assert ["not in stock" in one.why for one in conflicts] == [True]
+    conflicts = [conflict for conflict in merged(emergency, main, "B5").conflicts if "drug 5" in conflict.why]
+    assert ["not in stock" in conflict.why for conflict in conflicts] == [True]
 
 
 def test_a_cashier_sets_the_number_from_the_paper_in_hand(emergency: Hospital) -> None:
@@ -276,7 +276,7 @@ def test_a_cashier_sets_the_number_from_the_paper_in_hand(emergency: Hospital) -
 
 
 @pytest.mark.thorough
-def test_the_commands_do_it_and_say_what_is_missing(emergency: Hospital, main: Hospital, tmp_path: Path) -> None:
+def test_commands_run_and_report_missing_input(emergency: Hospital, main: Hospital, tmp_path: Path) -> None:
     with suppress(BadInput):  # another test opened it
         opened(emergency)
     made = settings_in(tmp_path, dsn=emergency.settings.dsn)
@@ -324,7 +324,7 @@ def test_the_commands_do_it_and_say_what_is_missing(emergency: Hospital, main: H
 
 
 @pytest.mark.thorough
-def test_the_main_system_goes_on_behind_the_day(emergency: Hospital, main: Hospital) -> None:
+def test_main_sequences_continue_beyond_the_merged_ids(emergency: Hospital, main: Hospital) -> None:
     """Its next ids, and those of the next day on the emergency system, 100,000 further on, are free."""
     merged(emergency, main, "S1")
     highest = asked(main, "SELECT MAX(id) FROM registrations")[0][0]

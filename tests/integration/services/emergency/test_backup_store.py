@@ -36,7 +36,7 @@ def test_a_backup_is_kept_whole_and_a_later_one_takes_its_place(settings: Emerge
         assert kept.parent == settings.dumps and kept.stat().st_mode & 0o077 == 0
 
 
-def test_what_does_not_arrive_whole_is_not_kept(settings: EmergencySettings) -> None:
+def test_an_incomplete_backup_is_discarded(settings: EmergencySettings) -> None:
     with pytest.raises(StepFailed, match="truncated"):
         keep_backup(settings, Dump("night.dmp", SIZE + 1))
     with pytest.raises(StepFailed, match="cannot be read"):

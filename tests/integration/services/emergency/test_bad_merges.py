@@ -89,7 +89,7 @@ def refunded(hospital: Hospital, invoice_no: int) -> Any:
 
 
 @pytest.mark.thorough
-def test_a_split_business_is_put_together_and_what_both_did_is_named(main: Hospital, copy: Hospital) -> None:
+def test_split_brain_data_is_merged_and_duplicates_are_reported(main: Hospital, copy: Hospital) -> None:
     """Opened although the main system was up: both register, charge and hand out, and invoice numbers are unset."""
     emergency = opened(copy)
     for hospital in (main, emergency):
@@ -101,20 +101,20 @@ def test_a_split_business_is_put_together_and_what_both_did_is_named(main: Hospi
     doubtful = invoice_of(emergency)["op_key"]  # the number of the main system's first charge
     fine = [invoice_of(emergency, cashier=1)["op_key"], handed_out(emergency, PLENTIFUL, cashier=1)]
     before, done = own_rows(main), merged(emergency, main, "S1")
-    assert {one.op_key for one in done.conflicts} == {cards[1], scarce, doubtful}
-    why = {one.op_key: one.why for one in done.conflicts}
+    assert {conflict.op_key for conflict in done.conflicts} == {cards[1], scarce, doubtful}
+    why = {conflict.op_key: conflict.why for conflict in done.conflicts}
     assert cards[0] in why[cards[1]] and "not in stock" in why[scarce] and "invoices" in why[doubtful]
-    assert (both[1]["op_key"], True) in [(one.op_key, f"{both[0]['id']} too" in one.why) for one in done.noted]
+    assert (both[1]["op_key"], True) in [(note.op_key, f"{both[0]['id']} too" in note.why) for note in done.noted]
     assert own_rows(main) == before
     assert keys(main, "EMERGENCY") | {scarce, doubtful} == keys(emergency, "EMERGENCY") and len(fine) == 2
     changed(main, f"UPDATE stock SET on_hand = on_hand + 2, opening = opening + 2 WHERE drug_id = {SCARCE}")
     again = merged(emergency, main, "S2")
-    assert again.new == 1 and {one.op_key for one in again.conflicts} == {cards[1], doubtful}
+    assert again.new == 1 and {conflict.op_key for conflict in again.conflicts} == {cards[1], doubtful}
     assert own_rows(main) == before
 
 
 @pytest.mark.thorough
-def test_sequences_that_were_not_raised_are_named(
+def test_sequences_that_were_not_raised_are_reported(
     main: Hospital, copy: Hospital, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(activation, "RAISE_BY", 0)
@@ -122,13 +122,13 @@ def test_sequences_that_were_not_raised_are_named(
     for _ in range(2):
         registered(emergency, patient_id=main.desks["patients"][1])
     before, done = own_rows(main), merged(emergency, main, "N1")
-    assert [one.op_key for one in done.conflicts if "sequences raised" in one.why] == ["REGISTRATIONS"]
+    assert [conflict.op_key for conflict in done.conflicts if "sequences raised" in conflict.why] == ["REGISTRATIONS"]
     lost = keys(emergency, "EMERGENCY") - keys(main, "EMERGENCY")
-    assert lost and lost <= {one.op_key for one in done.conflicts} and own_rows(main) == before
+    assert lost and lost <= {conflict.op_key for conflict in done.conflicts} and own_rows(main) == before
 
 
 @pytest.mark.thorough
-def test_days_in_the_wrong_order_arrive_whole(
+def test_days_merged_out_of_order_are_complete(
     main: Hospital, copy: Hospital, tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The second day's copy was made after the first day, so its ids and paper numbers are beyond it."""
@@ -146,7 +146,7 @@ def test_days_in_the_wrong_order_arrive_whole(
         assert (later.new, later.conflicts, earlier.new, earlier.conflicts) == (4, (), 4, ())
         assert keys(main, "EMERGENCY") == keys(first, "EMERGENCY") | keys(second, "EMERGENCY")
         assert own_rows(main) == before
-        beyond = [asked(one, "SELECT MAX(id) FROM registrations")[0][0] for one in (first, second)]
+        beyond = [asked(merge_result, "SELECT MAX(id) FROM registrations")[0][0] for merge_result in (first, second)]
         assert main.prescribed(1)["registration_id"] > max(beyond), "no sequence goes back"
         roll = f"SELECT MAX(next_no) FROM invoice_rolls WHERE cashier_id = {main.desks['cashiers'][1]}"
         assert asked(main, roll) == asked(second, roll), "nor does a roll"
@@ -166,12 +166,12 @@ def test_an_invoice_is_refunded_once_whichever_side_it_is_of(main: Hospital, cop
     for hospital in (main, emergency):
         assert refunded(hospital, shared["invoice_no"]).status_code == 201
     done = merged(emergency, main, "R2")
-    assert [one.why.split(":")[0] for one in done.conflicts] == ["refunds"] and done.new == 0
+    assert [conflict.why.split(":")[0] for conflict in done.conflicts] == ["refunds"] and done.new == 0
     assert asked(main, "SELECT COUNT(*), MIN(source) FROM refunds") == [(1, "MAIN")]
     taken = invoice_of(emergency, cashier=2)
     assert invoice_of(main, cashier=2)["invoice_no"] == taken["invoice_no"]
     refund = refunded(emergency, taken["invoice_no"]).json()
-    why = {one.op_key: one.why for one in merged(emergency, main, "R3").conflicts}
+    why = {conflict.op_key: conflict.why for conflict in merged(emergency, main, "R3").conflicts}
     assert "has already" in why[taken["op_key"]] and "refers to" in why[refund["op_key"]], (
         "listed with what it rests on"
     )

@@ -30,7 +30,7 @@ def run(command: Path, *words: str) -> subprocess.CompletedProcess[bytes]:
     return subprocess.run(["bash", str(command), *words], capture_output=True, timeout=60)
 
 
-def test_what_is_sent_is_the_dump_and_its_size_and_checksum_come_last(command: Path) -> None:
+def test_dump_is_followed_by_its_size_and_checksum(command: Path) -> None:
     done = run(command, "fetch", "night.dmp")
     sent = (command.parent / "night.dmp").read_bytes()
     assert done.returncode == 0 and done.stdout == sent
@@ -43,17 +43,17 @@ def test_a_dump_that_is_not_there_is_refused_by_name(command: Path) -> None:
 
 
 @pytest.mark.parametrize("words", [["fetch", "../night.dmp"], ["fetch", "/etc/passwd"], ["id"], []])
-def test_nothing_else_is_done(command: Path, words: list[str]) -> None:
+def test_other_commands_are_refused(command: Path, words: list[str]) -> None:
     done = run(command, *words)
     assert done.returncode == 2 and done.stdout == b"" and done.stderr.startswith(b"lab-dump-source: ")
 
 
-def test_a_caller_that_goes_away_is_no_success(command: Path) -> None:
+def test_a_disconnected_caller_causes_failure(command: Path) -> None:
     broken = f"set -o pipefail; bash {command} fetch night.dmp | head -c 10 >/dev/null"
     assert subprocess.run(["bash", "-c", broken], capture_output=True, timeout=60).returncode != 0
 
 
-def test_room_for_the_dump_is_there_or_not(command: Path) -> None:
+def test_free_space_for_the_dump_is_checked(command: Path) -> None:
     assert run(command, "room", "new.dmp", "1000").returncode == 0
     full = run(command, "room", "new.dmp", str(1 << 59))
     assert full.returncode == 1 and b"MiB free" in full.stderr

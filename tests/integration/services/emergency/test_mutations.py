@@ -64,8 +64,8 @@ class Day:
         final |= {"emergency": (again,), main_untouched.BEFORE: tuple(self.before)}
         evidence = Evidence({}, Limits(), self.history, final=final)
         findings = [run_checker(name, check, evidence) for name, check in CHECKS.items()]
-        assert all(one.verdict is not Outcome.UNKNOWN for one in findings), findings
-        return {one.checker for one in findings if one.verdict is Outcome.FAIL}
+        assert all(finding.verdict is not Outcome.UNKNOWN for finding in findings), findings
+        return {finding.checker for finding in findings if finding.verdict is Outcome.FAIL}
 
     def take_out(self) -> None:
         with self.main.connect() as connection:
@@ -97,12 +97,12 @@ def day(opened_day: Day) -> Iterator[Day]:
 
 
 @pytest.mark.thorough
-def test_nothing_broken_is_green(day: Day) -> None:
+def test_an_intact_merge_passes(day: Day) -> None:
     assert day.red() == set()
 
 
 @pytest.mark.thorough
-def test_a_merge_that_leaves_an_operation_out_is_red(day: Day, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_merge_that_leaves_an_operation_out_fails(day: Day, monkeypatch: pytest.MonkeyPatch) -> None:
     real = merge._keys
     monkeypatch.setattr(merge, "_keys", lambda emergency: real(emergency)[:-1])
     assert day.red() == {"emergency-marks", "lost-operations"}
@@ -115,7 +115,7 @@ def test_a_merge_that_leaves_an_operation_out_is_red(day: Day, monkeypatch: pyte
         *(pytest.param(t, marks=pytest.mark.thorough) for t in ("INVOICES", "DISPENSING_LINES", "STOCK_MOVEMENTS")),
     ],
 )
-def test_a_merge_without_the_mark_is_red(day: Day, monkeypatch: pytest.MonkeyPatch, unmarked_table: str) -> None:
+def test_a_merge_without_the_mark_fails(day: Day, monkeypatch: pytest.MonkeyPatch, unmarked_table: str) -> None:
     real = merge._insert
 
     def unmarked(cursor: Any, table: str, rows: Any, **more: Any) -> None:
@@ -126,7 +126,7 @@ def test_a_merge_without_the_mark_is_red(day: Day, monkeypatch: pytest.MonkeyPat
 
 
 @pytest.mark.thorough
-def test_a_merge_that_brings_a_row_twice_is_red(day: Day, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_merge_that_brings_a_row_twice_fails(day: Day, monkeypatch: pytest.MonkeyPatch) -> None:
     real = merge._insert
 
     def doubling(cursor: Any, table: str, rows: Any, **more: Any) -> None:
@@ -144,7 +144,7 @@ def test_a_merge_that_brings_a_row_twice_is_red(day: Day, monkeypatch: pytest.Mo
 
 
 @pytest.mark.thorough
-def test_a_merge_that_writes_on_the_main_systems_rows_is_red(day: Day, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_merge_that_writes_on_the_main_systems_rows_fails(day: Day, monkeypatch: pytest.MonkeyPatch) -> None:
     real = merge._move_sequences
 
     def careless(emergency: Any, main: Any) -> None:
@@ -160,7 +160,7 @@ def test_a_merge_that_writes_on_the_main_systems_rows_is_red(day: Day, monkeypat
 
 
 @pytest.mark.thorough
-def test_an_opening_that_skips_a_sequence_is_red(
+def test_an_opening_that_skips_a_sequence_fails(
     pair: tuple[Hospital, Hospital], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     _, emergency = pair

@@ -142,7 +142,7 @@ def test_a_good_night_switches_to_the_new_copy_and_keeps_the_old_one(settings: E
     assert list(settings.dumps.iterdir()) == [] and copies.concerns(settings, utc_now()) == []
 
 
-def test_a_warning_is_told_and_kept_with_the_copy(
+def test_a_warning_is_reported_and_kept_with_the_copy(
     settings: EmergencySettings, world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(world, "export", lambda name, _: Dump(name, 1_000, warning="ORA-39127"))
@@ -151,11 +151,9 @@ def test_a_warning_is_told_and_kept_with_the_copy(
     assert "warning: ORA-39127" in told and copy.warning == "ORA-39127" and read_copies(settings.state).current == copy
 
 
-def test_nights_after_each_other_never_write_over_a_copy_that_is_kept(
-    settings: EmergencySettings, world: World
-) -> None:
+def test_successive_nights_never_overwrite_a_retained_copy(settings: EmergencySettings, world: World) -> None:
     for _ in range(5):
-        kept = {one.schema for one in read_copies(settings.state).all}
+        kept = {copy.schema for copy in read_copies(settings.state).all}
         run(settings)
         assert world.dropped[-1] not in kept
     assert len(read_copies(settings.state).all) == settings.generations
@@ -189,7 +187,7 @@ def test_a_night_that_fails_leaves_yesterdays_copy_and_an_alarm(
         (replace(MAIN, rows={"INSURED_PERSONS": 0}), "0 of 120 rows of INSURED_PERSONS"),
     ],
 )
-def test_a_job_that_reports_success_and_brings_something_else_is_found_by_its_contents(
+def test_a_successful_job_with_wrong_contents_is_detected(
     settings: EmergencySettings, world: World, copy: Facts, words: str
 ) -> None:
     world.copy = copy
@@ -198,7 +196,7 @@ def test_a_job_that_reports_success_and_brings_something_else_is_found_by_its_co
     assert read_copies(settings.state).current == YESTERDAY
 
 
-def test_base_data_alone_need_no_business(settings: EmergencySettings) -> None:
+def test_a_copy_with_only_base_data_is_accepted(settings: EmergencySettings) -> None:
     empty = replace(MAIN, operations=0, newest="")
     assert differences(MAIN, empty, "base-data") == [] and differences(MAIN, empty, "whole")
 
@@ -268,13 +266,13 @@ def test_a_copy_that_failed_its_verification_is_opened_by_its_name_alone(
     assert run(settings).schema == "COPY2" and read_copies(settings.state).rejected is None
 
 
-def test_a_copy_that_was_only_imported_is_used_by_nobody_unasked(settings: EmergencySettings) -> None:
+def test_an_unverified_copy_is_not_used_by_default(settings: EmergencySettings) -> None:
     write_copies(settings.state, Copies(rejected=YESTERDAY))
     with pytest.raises(BadInput, match=r"no verified copy"):
         declare(settings)
 
 
-def test_two_nights_at_once_are_one_too_many(settings: EmergencySettings, world: World) -> None:
+def test_a_concurrent_nightly_copy_is_refused(settings: EmergencySettings, world: World) -> None:
     with (settings.state / "nightly.lock").open("w") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         with pytest.raises(LabBusy):
@@ -292,7 +290,7 @@ def test_while_the_emergency_system_is_in_use_its_database_is_left_alone(
     assert world.dropped == []
 
 
-def test_a_stale_copy_and_none_at_all_are_concerns(settings: EmergencySettings) -> None:
+def test_a_stale_or_missing_copy_is_a_problem(settings: EmergencySettings) -> None:
     old = replace(YESTERDAY, moment=(utc_now() - timedelta(hours=31)).isoformat())
     assert "31.0 hours old" in Copies(old).concerns(settings, utc_now())[0]
     assert Copies().concerns(settings, utc_now()) == ["there is no verified copy"]
@@ -341,7 +339,7 @@ def test_a_dump_arrives_whole_and_unchanged_or_not_at_all(
     assert target.exists() == (not words) and not list(tmp_path.glob("*.part"))
 
 
-def test_a_program_that_fails_is_named_by_its_oracle_error() -> None:
+def test_a_program_that_fails_is_reported_by_its_oracle_error() -> None:
     with pytest.raises(StepFailed, match="ORA-31640"):
         commands.run(["sh", "-c", "echo Import; echo 'ORA-31640: no file'; echo bye; exit 1"], 5, "The import failed")
     with pytest.raises(StepFailed, match="did not finish in time"):
@@ -350,7 +348,7 @@ def test_a_program_that_fails_is_named_by_its_oracle_error() -> None:
         commands.run(["no-such-program"], 5, "The import failed")
 
 
-def test_settings_that_cannot_be_used_are_one_line(tmp_path: Path) -> None:
+def test_settings_that_cannot_be_used_give_a_one_line_error(tmp_path: Path) -> None:
     path = tmp_path / "emergency.json"
     with pytest.raises(BadInput, match="settings cannot be read"):
         read_settings(path)
@@ -360,12 +358,12 @@ def test_settings_that_cannot_be_used_are_one_line(tmp_path: Path) -> None:
         read_settings(path)
 
 
-def test_a_hospital_of_ones_own_has_a_ledger_of_its_own(tmp_path: Path) -> None:
+def test_a_custom_site_has_its_own_ledger_table(tmp_path: Path) -> None:
     path, own = tmp_path / "emergency.json", tmp_path / "own.json"
     own.write_text(json.dumps({"ledger": "lab_operations", "operations": {"hire": [["DELETE FROM t", []]]}}))
     values = json.loads(json.dumps(asdict(settings_in(tmp_path)), default=str))
-    for said, ledger in (("", "operations"), (str(own), "lab_operations")):
-        path.write_text(json.dumps({**values, "own": said}))
+    for setting, ledger in (("", "operations"), (str(own), "lab_operations")):
+        path.write_text(json.dumps({**values, "own": setting}))
         assert read_settings(path).ledger == ledger
 
 
@@ -373,9 +371,7 @@ def declare(settings: EmergencySettings, **options: Any) -> declaration.Opening:
     return declaration.declare(settings, "Zhao", **options)
 
 
-def test_a_main_system_that_takes_the_call_and_says_nothing_is_down(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_an_unresponsive_main_system_counts_as_down(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     waited = []
 
     def run(work: Coroutine[Any, Any, None]) -> None:
@@ -414,7 +410,7 @@ def test_a_declaration_needs_a_name_a_good_copy_and_a_main_system_that_is_down(
     assert declare(settings) == opening
 
 
-def test_a_day_that_was_closed_goes_on_where_the_main_system_fails_again(
+def test_a_closed_day_reopens_if_the_main_system_fails_again(
     settings: EmergencySettings, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(declaration, "_main_is_reachable", lambda _: False)
@@ -432,7 +428,7 @@ def test_a_day_that_was_closed_goes_on_where_the_main_system_fails_again(
         declaration.reopen(settings)
 
 
-def test_a_copy_serves_again_but_none_that_is_older_than_the_last_that_served(
+def test_a_copy_can_be_reused_but_an_older_one_cannot(
     settings: EmergencySettings, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(declaration, "_main_is_reachable", lambda _: False)

@@ -59,7 +59,7 @@ def test_takings_before_during_and_after_are_kept_apart_and_sum_up(main: Hospita
         done = takings(theirs, ours, declared)
     own = {name: float(yuan) for name, yuan in done.cashiers[str(cashier)].items()}
     assert done.differences == ()
-    assert own["before"] == pytest.approx(sum(float(one["patient_share"]) for one in before))
+    assert own["before"] == pytest.approx(sum(float(entry["patient_share"]) for entry in before))
     assert own["during"] == pytest.approx(float(during[1]["patient_share"])), "less what was given back"
     assert own["after"] == pytest.approx(float(after["patient_share"]))
     assert own["total"] == pytest.approx(own["before"] + own["during"] + own["after"])
@@ -99,14 +99,14 @@ def test_the_pharmacys_list_is_signed_when_nothing_is_left_to_settle(main: Hospi
 
 
 @pytest.mark.parametrize("text", ["", "\n", "1,2", "1,2,x", "1,2,3,4"])
-def test_a_list_that_is_none_is_one_line(text: str) -> None:
+def test_an_invalid_list_gives_a_one_line_error(text: str) -> None:
     with pytest.raises(BadInput):
         read_lines(text)
     assert read_lines("8, 1, 2\n\n9,1,1\n") == [KeptDrug(8, 1, 2), KeptDrug(9, 1, 1)]
 
 
 @pytest.mark.thorough
-def test_a_day_that_goes_on_after_a_merge_brings_how_far_things_have_come(main: Hospital, emergency: Hospital) -> None:
+def test_a_reopened_day_merges_its_status_changes(main: Hospital, emergency: Hospital) -> None:
     """Closed, merged in part, and opened again: what was written then is charged and handed out now."""
     script, place = emergency.prescribed(7), registered(emergency, patient_id=emergency.desks["patients"][2])
     merged(emergency, main, "G1")

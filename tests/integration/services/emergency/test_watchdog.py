@@ -56,7 +56,7 @@ def test_while_the_emergency_system_is_in_use_no_night_is_missed(settings: Emerg
     assert watch(settings, utc_now()) == "" and read_copies(settings.state).alarm is None
 
 
-def test_what_this_night_said_as_it_failed_stays(settings: EmergencySettings, tmp_path: Path) -> None:
+def test_the_alarm_of_a_failed_night_is_kept(settings: EmergencySettings, tmp_path: Path) -> None:
     alarm = replace(ALARM, at=(utc_now() - timedelta(hours=5.9)).isoformat())
     write_copies(settings.state, Copies(YESTERDAY, alarm=alarm))
     assert watch(settings, utc_now()) and read_copies(settings.state).alarm == alarm
@@ -72,7 +72,7 @@ def test_a_night_that_never_began_after_one_that_failed_is_told_too(settings: Em
 
 
 @pytest.mark.parametrize("command", [("false",), ("no-such-program",)])
-def test_a_notice_that_cannot_be_sent_says_so_and_stays(settings: EmergencySettings, command: tuple[str, ...]) -> None:
+def test_an_undeliverable_notice_is_reported_and_kept(settings: EmergencySettings, command: tuple[str, ...]) -> None:
     give_notice(replace(settings, notice=command), ALARM)
     assert "The dump did not arrive" in read_notice(settings.state)
     assert f"NOT SENT by {command[0]}" in read_notice(settings.state)

@@ -61,7 +61,7 @@ def test_a_clinical_form_has_what_its_reader_needs(department: str, wanted: str)
     assert [word for word in wanted.split() if word not in sheet] == []
 
 
-def test_a_pack_tells_its_numbers_and_another_file_none() -> None:
+def test_form_numbers_are_read_from_packs_only() -> None:
     pack = numbers_in(pack_pdf(CATALOGUE, "doctor", Language.EN, hours=2, first=999_990, forms=FORMS))
     assert pack == {form.prefix: numbers(form, "doctor", 2, 999_990, forms=FORMS) for form in FORMS["doctor"]}
     assert numbers_in(b"%PDF-1.4") == numbers_in(pack_pdf(CATALOGUE, "nurse", Language.EN, hours=1, forms=FORMS)) == {}
@@ -80,10 +80,10 @@ def test_a_long_card_goes_on_on_the_next_page(monkeypatch: pytest.MonkeyPatch) -
 
 def test_no_number_is_given_twice_in_the_hospital() -> None:
     given = [
-        one
+        number
         for department, forms in FORMS.items()
         for form in forms
-        for one in numbers(form, department, 3, forms=FORMS)
+        for number in numbers(form, department, 3, forms=FORMS)
     ]
     assert len(given) == len(set(given))
     assert not set(numbers(SLIP, "registration", 2, forms=FORMS)) & set(
@@ -97,7 +97,7 @@ def test_impossible_packs_are_refused(hours: int, first: int) -> None:
         numbers(SLIP, "registration", hours, first, forms=FORMS)
 
 
-def test_the_command_writes_files_or_says_no(tmp_path: Path) -> None:
+def test_the_command_writes_files_or_refuses(tmp_path: Path) -> None:
     done = CliRunner().invoke(cli, ["paper", "nurse", "pharmacy", "--hours", "1", "--out", str(tmp_path)])
     assert done.exit_code == 0 and sorted(path.name for path in tmp_path.iterdir()) == ["nurse.pdf", "pharmacy.pdf"]
     assert isinstance(CliRunner().invoke(cli, ["paper", "barber", "--out", str(tmp_path)]).exception, BadInput)

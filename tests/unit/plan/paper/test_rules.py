@@ -86,17 +86,17 @@ def test_a_good_day_breaks_no_rule() -> None:
         ("4.2.2-2", {"cards": (replace(GOOD.cards[0], brought_at=1), GOOD.cards[1])}),
         ("4.2.3-1", {"notices": GOOD.notices[1:]}),
         ("4.2.3-1", {"notices": (GOOD.notices[0], *GOOD.notices[2:])}),
-        ("4.2.4-2", {"notices": tuple(one for one in GOOD.notices if one.who != "doctor")}),
-        ("4.2.5-1", {"notices": tuple(one for one in GOOD.notices if one.who != "nurse")}),
+        ("4.2.4-2", {"notices": tuple(notice for notice in GOOD.notices if notice.who != "doctor")}),
+        ("4.2.5-1", {"notices": tuple(notice for notice in GOOD.notices if notice.who != "nurse")}),
         ("3.3.1 ", {"slips": (), "visits": (), "examinations": ()}),
     ],
 )
-def test_a_broken_rule_is_named(clause: str, change: dict[str, tuple[object, ...]]) -> None:
+def test_a_broken_rule_is_reported(clause: str, change: dict[str, tuple[object, ...]]) -> None:
     problems = broken_rules(replace(GOOD, **change))  # type: ignore[arg-type]
     assert any(problem.startswith(clause) for problem in problems), problems
 
 
-def test_every_rule_can_say_no() -> None:
+def test_every_rule_can_fail() -> None:
     bad = PaperDay(
         10, 100, (Slip("G", "", 1),), (replace(VISIT, invoice=None, script=replace(BEFORE, written_at=11)),),
         (replace(EXAM, invoice=None),), (RecordNumber("B", 1, None),), (PaperSettlement(50),),

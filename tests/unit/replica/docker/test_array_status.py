@@ -20,11 +20,11 @@ WHOLE = ArrayStatus(
 )
 
 
-def test_a_whole_array_has_nothing_to_say() -> None:
+def test_a_healthy_array_has_no_problems() -> None:
     assert WHOLE.concerns == []
 
 
-def test_everything_that_lacks_is_named() -> None:
+def test_every_missing_part_is_reported() -> None:
     silent = {"array-controller-1": "silent", "array-controller-2": "owner"}
     failed = replace(CURRENT, slot=1, state="failed", why="the connection is lost")
     cut = {"dbserver-a": {**PATHS, "array-controller-1 over fabric1": "failed"}}
@@ -45,7 +45,7 @@ def test_a_rebuild_shows_how_far_it_is_and_how_long_it_takes() -> None:
     assert "array: disk 2 is rebuilding" in shown
 
 
-def test_nobody_is_asked_where_no_controller_runs() -> None:
+def test_no_query_is_sent_without_a_running_controller() -> None:
     """Without the lab's networks the addresses would lead elsewhere."""
     status = array_status(read_topology(LabSettings("t")), running=())
     assert (status.health, set(status.controllers.values())) == ("failed", {"silent"})

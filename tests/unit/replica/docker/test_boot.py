@@ -11,7 +11,7 @@ from lab.replica.docker.execution import Completed
 from lab.replica.images.engines.registry import engine
 
 
-def test_a_server_may_boot_for_as_long_as_its_database_is_made(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_boot_timeout_covers_database_creation(monkeypatch: pytest.MonkeyPatch) -> None:
     """Oracle's first start takes more than a minute."""
     patience: list[float] = []
 

@@ -59,7 +59,7 @@ def restarts(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
     return after
 
 
-def test_a_network_that_the_engine_will_not_let_go_is_named_and_the_others_go() -> None:
+def test_a_stuck_network_is_reported_and_the_others_are_removed() -> None:
     held, gone, free = Network("x-lan", 403), Network("x-wan", 404), Network("x-man")
     with pytest.raises(MachineNotReady, match="wrongly reports") as caught:
         remove_lab(engine(held, gone, free), LabSettings("x"))
@@ -71,13 +71,13 @@ def test_a_network_that_the_engine_will_not_let_go_is_named_and_the_others_go() 
     assert free.removed
 
 
-def test_an_endpoint_of_nobody_is_thrown_out() -> None:
+def test_an_orphaned_endpoint_is_disconnected() -> None:
     held = Network("x-lan", 403, stale="x-disk-1")
     remove_lab(engine(held), LabSettings("x"))
     assert held.removed
 
 
-def test_an_engine_of_the_labs_own_is_restarted_to_count_again(restarts: list[Any]) -> None:
+def test_a_lab_owned_engine_is_restarted_to_fix_its_endpoint_count(restarts: list[Any]) -> None:
     recounted = Network("x-lan")
     restarts.append(engine(recounted))
     assert remove_lab(engine(Network("x-lan", 403)), LabSettings("x"))["networks"] == 1
@@ -91,12 +91,12 @@ def test_an_engine_that_others_use_is_not_restarted(restarts: list[Any]) -> None
     assert restarts
 
 
-def test_a_network_that_outlasts_the_restart_is_named(restarts: list[Any]) -> None:
+def test_a_network_that_outlasts_the_restart_is_reported(restarts: list[Any]) -> None:
     restarts.append(engine(Network("x-lan", 403)))
     with pytest.raises(MachineNotReady, match="wrongly reports"):
         remove_lab(engine(Network("x-lan", 403)), LabSettings("x"))
 
 
-def test_any_other_refusal_is_the_engines_own() -> None:
+def test_other_engine_errors_propagate() -> None:
     with pytest.raises(APIError):
         remove_lab(engine(Network("x-lan", 500)), LabSettings("x"))

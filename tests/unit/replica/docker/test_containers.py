@@ -23,10 +23,10 @@ def test_no_container_is_privileged_or_has_a_cgroup_namespace_of_its_own() -> No
     assert SYSTEMD["cgroupns"] == "host"
 
 
-def test_no_server_has_the_engines_socket_and_who_has_it_has_no_network(monkeypatch) -> None:
+def test_only_containers_without_a_network_have_the_docker_socket(monkeypatch) -> None:
     monkeypatch.setattr(servers, "socket_path", lambda: "/run/docker.sock")
     proxy = RACK.engine_proxy()
-    holders = {one.name for one in (*RACK.specs(), proxy) if any("docker.sock" in bind for bind in one.binds)}
+    holders = {spec.name for spec in (*RACK.specs(), proxy) if any("docker.sock" in bind for bind in spec.binds)}
     assert (holders, proxy.networks) == ({proxy.name}, (("none", ""),))
 
 
@@ -39,7 +39,7 @@ def test_each_bmc_reaches_its_own_server_alone(monkeypatch) -> None:
     assert not reached
 
 
-def test_each_disk_has_platters_of_its_own_and_the_pair_reaches_them_by_the_array_only() -> None:
+def test_each_disk_has_its_own_volume_reached_only_through_the_array() -> None:
     platters = {spec.hostname: spec.binds for spec in RACK.specs() if spec.hostname.startswith("array-disk")}
     assert len({binds for binds in platters.values()}) == len(platters) == 2
     pair = [spec for spec in RACK.specs() if spec.hostname.startswith("dbserver")]
@@ -74,7 +74,7 @@ def test_disks_are_switched_on_before_the_controllers_that_look_for_them() -> No
 @pytest.mark.parametrize(
     ("version", "most"), [("20.10.24+dfsg1", 1), ("27.5.1", 1), ("28.0.4", 1), ("28.1.0-rc.1", 8), ("29.0.0", 8)]
 )
-def test_containers_leave_their_networks_side_by_side_where_the_engine_counts_right(version: str, most: int) -> None:
+def test_containers_disconnect_in_parallel_if_the_engine_supports_it(version: str, most: int) -> None:
     lock, now, seen = Lock(), [], []
 
     class Going:
@@ -104,7 +104,7 @@ def answer(monkeypatch: pytest.MonkeyPatch, status: int, stderr: bytes = b"") ->
     monkeypatch.setattr("lab.replica.docker.execution.subprocess.run", run)
 
 
-def test_a_failed_command_is_one_line_with_its_last_words(monkeypatch) -> None:
+def test_a_failed_command_reports_the_end_of_its_output(monkeypatch) -> None:
     answer(monkeypatch, 3, b"first\nlast words\n")
     with pytest.raises(StepFailed, match="exited with status 3 on c .last words"):
         execution.run_in_container("c", ["false"])

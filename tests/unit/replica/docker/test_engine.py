@@ -42,7 +42,7 @@ def test_root_does_not_start_an_engine_when_docker_host_names_one(nowhere, monke
         engine.connect()
 
 
-def test_a_dead_socket_is_told_apart_from_a_forbidden_one() -> None:
+def test_a_dead_socket_is_distinguished_from_a_forbidden_one() -> None:
     assert engine._short(Exception("('Connection aborted.', PermissionError(13, 'Permission denied'))")).startswith(
         "permission denied"
     )
@@ -83,7 +83,7 @@ def test_a_remote_engine_is_refused_without_contacting_it(selection: str, tmp_pa
         ({"Name": "behind-a-forwarded-socket"}, "Engine", "another machine"),
     ],
 )
-def test_an_unsupported_engine_is_named(info: dict, component: str, named: str) -> None:
+def test_an_unsupported_engine_is_reported(info: dict, component: str, named: str) -> None:
     here = {"Name": os.uname().nodename, "KernelVersion": os.uname().release}
     assert re.search(named, engine.unsupported_kind(here | info, {"Components": [{"Name": component}]}))
 
@@ -104,10 +104,10 @@ def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[subprocess.
 
 
 def test_an_engine_that_the_lab_started_is_ended_and_started_again(own: subprocess.Popen[bytes]) -> None:
-    said: list[str] = []
-    assert engine.restart_own(said.append) == "a new one"
+    messages: list[str] = []
+    assert engine.restart_own(messages.append) == "a new one"
     assert own.wait() == -signal.SIGTERM
-    assert said == ["restarting the Docker engine", "started"]
+    assert messages == ["restarting the Docker engine", "started"]
 
 
 @pytest.mark.parametrize("written", ["", f"{os.getpid()}\n", "4194305\n"], ids=["none", "another", "nobody"])
@@ -123,7 +123,7 @@ def test_without_a_record_no_engine_is_the_labs_own(own: subprocess.Popen[bytes]
     assert own.poll() is None
 
 
-def test_containers_get_the_processors_first_where_the_kernel_can(tmp_path: Path, monkeypatch) -> None:
+def test_containers_get_cpu_priority_if_the_kernel_supports_it(tmp_path: Path, monkeypatch) -> None:
     weight = tmp_path / "cpu" / "docker" / "cpu.shares"
     weight.parent.parent.mkdir()
     monkeypatch.setattr(engine, "CPU_WEIGHTS", {tmp_path / "missing" / "docker" / "cpu.weight": 1, weight: 10})

@@ -49,7 +49,7 @@ def test_a_second_command_is_refused_in_one_line_naming_the_holder(settings, hol
     assert "\n" not in caught.value.line()
 
 
-def test_others_see_who_is_at_work(settings, holder) -> None:
+def test_the_lock_holder_is_visible_to_others(settings, holder) -> None:
     assert others_at_work(settings) == [] and others_at_work(LabSettings("other")) == ["t"]
     holder.send_signal(signal.SIGKILL)
     holder.wait()
@@ -70,7 +70,7 @@ def test_an_ended_command_frees_the_lock_even_after_an_error(settings) -> None:
         pass
 
 
-def test_the_holder_may_take_it_again_and_another_thread_may_not(settings) -> None:
+def test_the_lock_is_reentrant_only_in_its_own_thread(settings) -> None:
     def take() -> None:
         with lab_lock(settings):
             pass
@@ -87,26 +87,26 @@ def test_two_labs_do_not_hinder_each_other(settings, holder) -> None:
         pass
 
 
-def test_who_waits_for_anothers_build_says_so_and_goes_on_after_it(settings) -> None:
-    said: Queue[str] = Queue()
+def test_waiting_for_another_build_is_announced_and_then_ends(settings) -> None:
+    messages: Queue[str] = Queue()
 
     def build() -> str:
-        with build_lock(said.put):
+        with build_lock(messages.put):
             return "built"
 
     with ThreadPoolExecutor(1) as pool:
-        with build_lock(said.put):
+        with build_lock(messages.put):
             waiting = pool.submit(build)
-            assert "another lab" in said.get(timeout=60)
+            assert "another lab" in messages.get(timeout=60)
             assert not waiting.done()
         assert waiting.result(timeout=60) == "built"
-    assert said.empty()
+    assert messages.empty()
 
 
-def test_what_a_killed_holder_left_at_work_is_ended_and_a_neighbours_is_not(
+def test_only_the_killed_holders_processes_are_terminated(
     settings: LabSettings,
 ) -> None:
-    marks = [work_of(one.state).split("=", 1) for one in (settings, LabSettings("t2"))]
+    marks = [work_of(lab_settings.state).split("=", 1) for lab_settings in (settings, LabSettings("t2"))]
     started = [subprocess.Popen(["sleep", "60"], env={**os.environ, name: value}) for name, value in marks]
     try:
         with lab_lock(settings):

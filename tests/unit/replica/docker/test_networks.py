@@ -23,7 +23,7 @@ def test_a_subnet_that_overlaps_is_refused_naming_the_owner() -> None:
         check_subnet(SETTINGS, [Used(IPv4Network("10.213.4.0/24"), "a tunnel")])
 
 
-def test_a_subnet_beside_it_is_no_hindrance() -> None:
+def test_an_adjacent_subnet_is_accepted() -> None:
     check_subnet(SETTINGS, [Used(IPv4Network("10.213.16.0/20"), "another lab")])
 
 

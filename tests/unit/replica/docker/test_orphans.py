@@ -38,7 +38,7 @@ class Shelf:
         return list(self.things)
 
     def remove(self, tag: str) -> None:
-        self.things = [one for one in self.things if tag not in one.tags]
+        self.things = [thing for thing in self.things if tag not in thing.tags]
 
 
 class Engine:
@@ -68,7 +68,7 @@ def removed(engine: Engine) -> int:
     return remove_orphans(engine, LabSettings())  # type: ignore[arg-type]
 
 
-def test_a_stopped_lab_whose_checkout_is_gone_goes_and_so_do_its_images(engine: Engine) -> None:
+def test_a_stopped_lab_without_checkout_is_removed_with_its_images(engine: Engine) -> None:
     engine.fill("/nowhere/at/all")
     assert removed(engine) == 4
     assert engine.counts() == [0, 0, 0, 0]
@@ -86,6 +86,6 @@ def test_a_lab_that_runs_stays_even_without_its_checkout(engine: Engine) -> None
     assert engine.counts() == [1, 1, 1, 0]
 
 
-def test_what_is_not_ours_stays(engine: Engine) -> None:
+def test_foreign_resources_are_kept(engine: Engine) -> None:
     engine.fill("")
     assert removed(engine) == 0

@@ -28,7 +28,7 @@ def test_a_good_machine_passes() -> None:
         ({"lacking": ("/dev/fuse",)}, "disk array needs.*/dev/fuse"),
     ],
 )
-def test_a_short_machine_is_refused_in_one_line_with_what_to_do(change: dict, words: str) -> None:
+def test_insufficient_resources_are_refused_with_advice(change: dict, words: str) -> None:
     with pytest.raises(MachineNotReady, match=words) as caught:
         check(replace(GOOD, **change), LabSettings(), servers=8)
     assert "\n" not in caught.value.line()
@@ -64,5 +64,5 @@ def test_a_lab_of_the_same_name_from_another_checkout_is_refused() -> None:
         check_no_namesake(client_with("/elsewhere"), LabSettings())
 
 
-def test_our_own_lab_is_no_stranger() -> None:
+def test_a_lab_from_this_checkout_is_accepted() -> None:
     check_no_namesake(client_with(str(PROJECT)), LabSettings())

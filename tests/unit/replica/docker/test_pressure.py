@@ -11,7 +11,7 @@ from lab.replica.docker.pressure import CpuPressure
 TEXT = "some avg10=1.00 avg60=2.00 avg300=3.00 total={}\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=7\n"
 
 
-def test_it_is_the_share_of_the_time_since_it_was_made(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pressure_is_a_share_of_elapsed_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     source, clock = tmp_path / "cpu", iter([100.0, 110.0])
     monkeypatch.setattr("lab.replica.docker.pressure.time.monotonic", lambda: next(clock))
     source.write_text(TEXT.format(5_000_000))
@@ -21,7 +21,7 @@ def test_it_is_the_share_of_the_time_since_it_was_made(tmp_path: Path, monkeypat
 
 
 @pytest.mark.parametrize("text", [None, "", "nothing known\n"])
-def test_a_kernel_that_does_not_say_is_no_error(tmp_path: Path, text: str | None) -> None:
+def test_missing_kernel_pressure_data_is_not_an_error(tmp_path: Path, text: str | None) -> None:
     source = tmp_path / "cpu"
     if text is not None:
         source.write_text(text)

@@ -22,6 +22,6 @@ def test_images_that_another_lab_may_be_about_to_use_stay(
     monkeypatch.setattr(cleanup, "remove_images", lambda _, lab: lab)
     lab = Lab(LabSettings("first"))
     lab.__dict__["client"] = None
-    said: list[str] = []
-    assert lab.down(purge=True, progress=said.append) == {"images": whose}
-    assert any("second" in line for line in said) == bool(others)
+    messages: list[str] = []
+    assert lab.down(purge=True, progress=messages.append) == {"images": whose}
+    assert any("second" in line for line in messages) == bool(others)

@@ -29,27 +29,27 @@ def test_the_status_has_every_servers_address_and_the_desks_pages(capsys: pytest
     topology = read_topology(LabSettings())
     hosts = tuple(HostStatus(name, "running") for name in topology.hosts)
     _print(LabStatus("hospital", "standin", WHOLE, hosts, "dbserver-a", (), ()), None, topology)
-    said = capsys.readouterr().out
-    assert re.search(r"appserver-2 .* inpatient ", said) and not re.search(r"emergency-server .* outpatient ", said)
+    output = capsys.readouterr().out
+    assert re.search(r"appserver-2 .* inpatient ", output) and not re.search(r"emergency-server .* outpatient ", output)
     for address in ("10.213.1.11 ", "10.213.5.211 ", "http://10.213.1.101/ (appserver-1)", "10.213.1.10:1521/XEPDB1"):
-        assert address in said
+        assert address in output
 
 
-def test_a_problem_stands_in_one_piece_beside_its_server(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_problem_is_shown_unwrapped_beside_its_server(capsys: pytest.CaptureFixture[str]) -> None:
     topology = read_topology(LabSettings())
     hosts = tuple(HostStatus(name, "created" if name == "appserver-3" else "running") for name in topology.hosts)
     hosts = tuple(replace(host, cold=host.name == "appserver-3") for host in hosts)
     cluster = (Code.NODE_OFFLINE("dbserver-b", host="dbserver-b"),)
     _print(LabStatus("hospital", "standin", WHOLE, hosts, "dbserver-a", (), (), cluster), None, topology)
-    said = capsys.readouterr().out
-    assert re.search(r"dbserver-b .* is not online", said) and re.search(r"appserver-3 .* cold spare", said)
+    output = capsys.readouterr().out
+    assert re.search(r"dbserver-b .* is not online", output) and re.search(r"appserver-3 .* cold spare", output)
 
 
 def test_a_cable_that_is_missing_altogether_is_seen(monkeypatch: pytest.MonkeyPatch) -> None:
     topology = read_topology(LabSettings())
     there = [Cable(address, "veth1", name != "lan") for name, address in topology.host("dbserver-a").addresses.items()]
-    left = [cable for cable in there if cable.address != topology.host("dbserver-a").addresses["interconnect"]]
+    remaining = [cable for cable in there if cable.address != topology.host("dbserver-a").addresses["interconnect"]]
     monkeypatch.setattr("lab.replica.faults.cables.first_process", lambda *_: 7)
-    monkeypatch.setattr("lab.replica.faults.cables.cables", lambda *_: left)
+    monkeypatch.setattr("lab.replica.faults.cables.cables", lambda *_: remaining)
     lab = cast(Replica, SimpleNamespace(topology=topology))
     assert sorted(unplugged(lab, "dbserver-a")) == ["interconnect", "lan"]

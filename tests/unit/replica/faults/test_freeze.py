@@ -39,20 +39,20 @@ def test_a_server_that_is_busy_at_that_moment_is_frozen_a_moment_later() -> None
     assert server.tries == 3
 
 
-def test_one_that_never_freezes_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_server_that_never_freezes_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(freeze, "FREEZE_SECONDS", 0.2)
     with pytest.raises(TimedOut, match="dbserver-a to freeze"):
         freeze.FAULT.inject(lab_with(Server(BUSY)), "dbserver-a")
 
 
-def test_any_other_refusal_is_told_at_once() -> None:
+def test_any_other_refusal_is_reported_at_once() -> None:
     server = Server("Container 8e0b is not running")
     with pytest.raises(StepFailed, match="not running"):
         freeze.FAULT.inject(lab_with(server), "dbserver-a")
     assert server.tries == 1
 
 
-def test_a_frozen_one_stays_frozen() -> None:
+def test_a_frozen_server_stays_frozen() -> None:
     server = Server("Container 8e0b is already paused")
     freeze.FAULT.inject(lab_with(server), "dbserver-a")
     assert server.tries == 1

@@ -84,7 +84,7 @@ def test_one_file_is_a_fault_that_is_injected_proved_and_healed_twice(pair: Pair
         ({"inject": "tuoch flag; true"}, "cannot be injected on dbserver-a.*tuoch"),
     ],
 )
-def test_one_that_does_not_strike_is_an_error_and_stays_on_record(pair: Pair, changes: dict, error: str) -> None:
+def test_an_ineffective_fault_is_an_error_and_stays_recorded(pair: Pair, changes: dict, error: str) -> None:
     pair.write(**changes)
     with pytest.raises(StepFailed, match=error):
         registry.inject(pair, NAME, A)
@@ -98,26 +98,26 @@ def test_a_signal_that_reaches_no_process_is_an_error(pair: Pair, monkeypatch: p
         registry.inject(pair, name, "appserver-1")
 
 
-def test_a_process_that_goes_on_is_no_proof(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_process_that_keeps_running_fails_fault_verification(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(processes, "signal_all", lambda *_: None)
     monkeypatch.setattr(processes, "SHOWS_SECONDS", 0)
     assert processes.kill([os.getpid()], "pytest") == processes.stop([os.getpid()], "pytest") == ""
 
 
-def test_a_server_that_is_fenced_before_the_first_look_says_so(pair: Pair, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_fencing_before_the_first_check_is_reported(pair: Pair, monkeypatch: pytest.MonkeyPatch) -> None:
     pair.write(shows="false")
     monkeypatch.setattr(registry, "has_ended", lambda _: True)
     assert registry.inject(pair, NAME, A) == registry.FENCED
 
 
-def test_one_that_outlasts_its_healing_is_found_again(pair: Pair) -> None:
+def test_a_fault_that_survives_healing_is_detected_again(pair: Pair) -> None:
     pair.write(heal="true")
     registry.inject(pair, NAME, A)
     registry.heal(pair, NAME, A)
     assert pair.found() == [A]
 
 
-def test_one_whose_server_was_off_is_found_when_that_is_back(pair: Pair) -> None:
+def test_a_fault_is_detected_when_its_server_is_back_on(pair: Pair) -> None:
     pair.write()
     registry.inject(pair, NAME, A)
     pair.running = {B}
@@ -126,7 +126,7 @@ def test_one_whose_server_was_off_is_found_when_that_is_back(pair: Pair) -> None
     assert pair.found() == [A]
 
 
-def test_one_of_the_cluster_is_healed_by_the_node_that_is_left(pair: Pair) -> None:
+def test_a_cluster_fault_is_healed_from_the_surviving_node(pair: Pair) -> None:
     pair.write(inject="touch ../flag", heal="rm ../flag", shows="test -e ../flag", cluster=True)
     assert registry.inject(pair, NAME, A) == "`test -e ../flag` succeeds"
     pair.running = {B}
@@ -147,7 +147,7 @@ def test_one_of_the_cluster_is_healed_by_the_node_that_is_left(pair: Pair) -> No
         ({"show": "true"}, "2: TypeError.*'show'"),
     ],
 )
-def test_a_mistake_is_named_with_its_file(pair: Pair, changes: dict, error: str) -> None:
+def test_a_mistake_is_reported_with_its_file(pair: Pair, changes: dict, error: str) -> None:
     pair.write(**changes)
     with pytest.raises(BadInput, match=f"^faults/flag.py:.*{error}") as raised:
         read_faults(pair.folder)
@@ -160,7 +160,7 @@ def test_a_file_without_a_fault_is_a_mistake(pair: Pair) -> None:
         read_faults(pair.folder)
 
 
-def test_lab_faults_shows_what_it_says_of_itself(pair: Pair) -> None:
+def test_lab_faults_shows_the_faults_description(pair: Pair) -> None:
     pair.write(mended_by="engineer", clauses=("3.2.1-A",))
 
     def shown(*words: str) -> str:

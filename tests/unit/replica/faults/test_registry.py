@@ -45,14 +45,14 @@ def test_a_server_of_another_class_is_refused_with_those_that_fit(lab: Replica) 
     assert registry.recorded(lab) == []
 
 
-def test_what_a_person_has_repaired_is_not_there_any_more(lab: Replica) -> None:
+def test_a_manually_repaired_fault_is_no_longer_active(lab: Replica) -> None:
     registry._write(lab, {("power-loss", "dbserver-a"), ("power-loss", "appserver-1")})
     assert registry.left(lab) == ["power-loss on appserver-1"], "the other one has been switched on"
 
 
 def test_every_fault_that_the_plan_rehearses_fits_its_servers(lab: Replica) -> None:
     classes = {"array-disk": "disk", "array-mirror": "disk", "active": "dbserver", "passive": "dbserver"}
-    for one in (one for one in rehearsals() if "fault" in one.parameters):
+    for one in (scenario for scenario in rehearsals() if "fault" in scenario.parameters):
         fits, target = registry.fault_named(one.parameters["fault"]).fits, one.target
         known = classes.get(target) or (target in lab.topology.hosts and lab.topology.host(target).server_class)
         assert not fits or not known or known in fits, one.name

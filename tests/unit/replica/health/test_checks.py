@@ -98,7 +98,7 @@ def test_a_unit_problem_has_its_code(changed: dict[str, str], expected: str) -> 
     assert codes(system.units, {system.UNITS: f"{unit}\nUptime=1000.0\nStopped=7 412\n"}) == expected
 
 
-def test_a_missing_right_is_named_and_is_no_pass() -> None:
+def test_a_missing_right_is_reported_and_is_no_pass() -> None:
     (problem,) = run(cluster.rings, {"id -u": "1000"})
     assert problem.matches("no-right:sudo corosync-cfgtool -s") and problem.severity is Severity.NOT_CHECKED
 

@@ -31,25 +31,25 @@ def ready(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Captur
     return run
 
 
-def test_what_is_not_described_is_not_called_ready(ready) -> None:
-    status, said = ready("--json")
-    answer = json.loads(said)
-    assert status == 0 and answer["procedures"]["3.2.1-emergency-server"]["state"] == "ready", said
+def test_undescribed_parts_are_not_reported_ready(ready) -> None:
+    status, output = ready("--json")
+    answer = json.loads(output)
+    assert status == 0 and answer["procedures"]["3.2.1-emergency-server"]["state"] == "ready", output
     assert answer["procedures"]["3.1-one-node"]["state"] == "not checked"
     assert ("not-described", "nightly_copy") in [(item["code"], item["subject"]) for item in answer["not_checked"]]
 
 
 def test_a_missing_program_blocks_only_the_procedure_that_calls_it(ready) -> None:
-    status, said = ready("--metrics", commands=COMMANDS | {"lab-emergency merge": "cat charges && /no/merge"})
-    assert status == 1 and [line for line in said.splitlines() if line.startswith("lab_ready{")] == [
+    status, output = ready("--metrics", commands=COMMANDS | {"lab-emergency merge": "cat charges && /no/merge"})
+    assert status == 1 and [line for line in output.splitlines() if line.startswith("lab_ready{")] == [
         'lab_ready{procedure="3.2.1-nightly-copy"} 1.0',
         'lab_ready{procedure="3.2.1-emergency-server"} 0.0',
     ]
 
 
 def test_the_reason_comes_first_in_the_readers_language(ready) -> None:
-    status, said = ready("--lang", "zh", nightly_copy={"files": "/no/*.dmp"})
-    assert status == 1 and said.startswith("无法执行：emergency-server：夜间拷贝不存在或无法读取：/no/*.dmp\n")
+    status, output = ready("--lang", "zh", nightly_copy={"files": "/no/*.dmp"})
+    assert status == 1 and output.startswith("无法执行：emergency-server：夜间拷贝不存在或无法读取：/no/*.dmp\n")
 
 
 def test_a_server_that_does_not_answer_is_one_problem(ready, tmp_path: Path) -> None:

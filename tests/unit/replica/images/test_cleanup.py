@@ -7,7 +7,7 @@ from lab.replica.images.cleanup import CachedImage, superseded
 NEW, OLD, OLDER, OLDEST = (f"2026-11-{day:02}T00:00:00Z" for day in (9, 8, 7, 6))
 
 
-def test_a_labs_own_old_images_go_and_another_labs_stay() -> None:
+def test_only_this_labs_old_images_are_removed() -> None:
     images = [
         CachedImage("lab-x-a:1", OLD, "x"),
         CachedImage("lab-x-a:2", NEW, "x"),
@@ -16,16 +16,16 @@ def test_a_labs_own_old_images_go_and_another_labs_stay() -> None:
     assert superseded(images, "x", {"lab-x-a:2"}) == ["lab-x-a:1"]
 
 
-def test_of_the_shared_ones_the_newest_superseded_is_kept() -> None:
+def test_the_newest_superseded_shared_image_is_kept() -> None:
     images = [CachedImage(f"lab-db:{n}", when, "") for n, when in enumerate((OLDEST, OLDER, OLD, NEW))]
     assert superseded(images, "x", {"lab-db:3"}) == ["lab-db:0", "lab-db:1"]
 
 
-def test_what_is_kept_stays_however_old() -> None:
+def test_protected_images_are_kept_at_any_age() -> None:
     images = [CachedImage("lab-db:1", OLDEST, ""), CachedImage("lab-db:2", OLD, ""), CachedImage("lab-db:3", NEW, "")]
     assert superseded(images, "x", {"lab-db:1"}) == ["lab-db:2"]
 
 
-def test_repositories_do_not_count_for_each_other() -> None:
+def test_repositories_are_pruned_independently() -> None:
     images = [CachedImage("lab-db:1", OLD, ""), CachedImage("lab-bmc:1", OLDEST, "")]
     assert superseded(images, "x", set()) == []

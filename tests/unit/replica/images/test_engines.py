@@ -39,10 +39,10 @@ def test_an_unknown_engine_is_refused_in_one_line():
 
 @pytest.mark.parametrize("name", ENGINES)
 def test_an_engine_has_verbs_a_user_and_a_process_pattern(name):
-    one = engine(name)
-    assert {"start", "stop", "probe"} <= set(one.verbs)
-    assert one.user == "oracle"
-    assert one.process_pattern.startswith("^")
+    db_engine = engine(name)
+    assert {"start", "stop", "probe"} <= set(db_engine.verbs)
+    assert db_engine.user == "oracle"
+    assert db_engine.process_pattern.startswith("^")
 
 
 @pytest.mark.parametrize("name", ORACLE)
@@ -56,17 +56,17 @@ def test_programs_run_with_what_the_image_declares():
     declared = {"Env": ["PATH=/bin:/opt/oracle", "NOTE=it's here"], "Entrypoint": ["start.sh"], "Cmd": None}
     script = oracle.image_environment(engine("oracle-free"), declared)
     show = 'printf "%s|" "${DECLARED[@]}" "${ENTRYPOINT[@]}" "${NEW_DATABASE[@]}" "$LAB_SERVICE"'
-    said = subprocess.run(["bash", "-c", f"{script}{show}"], capture_output=True, text=True, check=True).stdout
-    assert said == "PATH=/bin:/opt/oracle|NOTE=it's here|start.sh|ORACLE_DATABASE=XEPDB1|XEPDB1|"
+    output = subprocess.run(["bash", "-c", f"{script}{show}"], capture_output=True, text=True, check=True).stdout
+    assert output == "PATH=/bin:/opt/oracle|NOTE=it's here|start.sh|ORACLE_DATABASE=XEPDB1|XEPDB1|"
 
 
 @pytest.mark.parametrize("name", ORACLE)
 def test_without_a_registry_the_build_ends_in_one_line(name, monkeypatch):
     monkeypatch.setattr(oracle, "_pull", lambda reference: "no route to the registry")
-    said = []
+    report_lines = []
     with pytest.raises(MachineNotReady) as caught:
-        engine(name).image(NoImages(), "base", said.append)
-    assert said == [f"pulling {reference}" for reference in engine(name).references] and len(said) == 2
+        engine(name).image(NoImages(), "base", report_lines.append)
+    assert report_lines == [f"pulling {reference}" for reference in engine(name).references] and len(report_lines) == 2
     line = caught.value.line()
     assert "\n" not in line and "--engine standin" in line and line.count("no route") == 2
 
@@ -77,7 +77,7 @@ def test_the_second_registry_is_asked_where_the_first_one_has_nothing(monkeypatc
     assert oracle._obtained(engine("oracle-xe"), NoImages(), lambda _: None) == second
 
 
-def test_an_image_for_another_processor_is_not_pulled_and_the_one_that_fits_is_named(monkeypatch):
+def test_an_image_for_another_processor_is_not_pulled_and_the_one_that_fits_is_reported(monkeypatch):
     monkeypatch.setattr("lab.replica.images.engines.oracle.platform.machine", lambda: "aarch64")
     monkeypatch.setattr(oracle, "_pull", lambda reference: "")
     assert oracle._obtained(engine("oracle-free"), NoImages(), lambda _: None)
@@ -87,7 +87,7 @@ def test_an_image_for_another_processor_is_not_pulled_and_the_one_that_fits_is_n
     assert oracle._obtained(engine("oracle-xe"), NoImages(), lambda _: None) == "registry.example/oracle:21"
 
 
-def test_an_image_of_ones_own_is_the_only_one_that_is_asked_for(monkeypatch):
+def test_a_custom_image_is_the_only_one_requested(monkeypatch):
     monkeypatch.setenv("LAB_ORACLE_IMAGE", "registry.example/oracle:21")
     monkeypatch.setattr(oracle, "_asked", lambda reference: "not found")
     assert oracle.obtainable(engine("oracle-xe"), NoImages()) == "registry.example/oracle:21: not found"
@@ -111,4 +111,4 @@ def test_dumps_are_encrypted_or_the_user_is_warned(name):
     assert inventory["vars"]["lab_encrypts_dumps"] == (name not in ORACLE) == (not engine(name).can.warnings)
     variables = [item for group in inventory["children"].values() for item in group["vars"].items()]
     assert {value for key, value in variables if key.endswith("_encryption_password")} == {"{{ lab_dump_password }}"}
-    assert not any(re.search("[a-z]", local(one, Language.ZH)) for one in engine(name).can.warnings)
+    assert not any(re.search("[a-z]", local(warning, Language.ZH)) for warning in engine(name).can.warnings)

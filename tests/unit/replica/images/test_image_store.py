@@ -22,16 +22,18 @@ def test_servers_that_differ_in_name_alone_have_one_image() -> None:
     assert len({images["dbserver-a"], images["dbserver-b"], images["appserver-1"], images["appserver-2"]}) == 4
 
 
-def test_another_secret_or_another_shared_image_makes_every_image_anew() -> None:
+def test_another_secret_or_another_shared_image_makes_every_image_again() -> None:
     assert not set(tags().values()) & {*tags(secret="b").values(), *tags(image="2").values()}
 
 
 def test_an_applications_packages_change_only_the_image_without_a_database() -> None:
     client: Any = SimpleNamespace(images=SimpleNamespace(get=lambda _: SimpleNamespace(id="1")))
     java = LabSettings("t", variables={"appservers": {"app_server_own": {"packages": ["default-jre-headless"]}}})
-    one, other = (ImageStore(client, client, topology, {}, print) for topology in (TOPOLOGY, read_topology(java)))
-    assert one._shared_tag(PLAIN, "base") != other._shared_tag(PLAIN, "base")
-    assert one._shared_tag(DATABASE, "base") == other._shared_tag(DATABASE, "base")
+    first_store, other = (
+        ImageStore(client, client, topology, {}, print) for topology in (TOPOLOGY, read_topology(java))
+    )
+    assert first_store._shared_tag(PLAIN, "base") != other._shared_tag(PLAIN, "base")
+    assert first_store._shared_tag(DATABASE, "base") == other._shared_tag(DATABASE, "base")
 
 
 def test_servers_with_an_engine_are_made_from_another_image_than_the_others() -> None:

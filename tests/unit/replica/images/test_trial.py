@@ -27,22 +27,22 @@ from lab.replica.provision import Lab
         ({1, 2, 3}, 3, "a sequence gives 3 again"),
     ],
 )
-def test_what_was_acknowledged_is_there_after_a_crash(there: set[int], following: int, problem: str) -> None:
-    said = after_a_crash([1, 2, 3], there, following)
-    assert problem in "".join(said) and bool(problem) == bool(said)
+def test_acknowledged_rows_must_survive_a_crash(there: set[int], following: int, problem: str) -> None:
+    result = after_a_crash([1, 2, 3], there, following)
+    assert problem in "".join(result) and bool(problem) == bool(result)
 
 
-def test_a_database_that_takes_no_row_is_not_sound() -> None:
+def test_a_database_that_rejects_inserts_fails() -> None:
     assert after_a_crash([], set(), 1)
 
 
-def test_an_import_of_nothing_is_no_copy() -> None:
+def test_an_empty_import_fails() -> None:
     assert after_an_import({"checksums_equal": True, "different": []}) == []
     assert "nothing was compared" in after_an_import({"checksums_equal": False, "different": []})[0]
     assert "T: 2 rows" in after_an_import({"checksums_equal": False, "different": ["T: 2 rows exported"]})[0]
 
 
-def test_time_outs_are_longer_only_where_this_machine_needs_it() -> None:
+def test_timeouts_are_longer_only_where_this_machine_needs_it() -> None:
     golden = cast(Any, SimpleNamespace(topology=SimpleNamespace(settings=SimpleNamespace(engine="oracle-xe"))))
     quick = {"create": 50.0, "recover": 20.0, "stop": 5.0, "probe": 0.2}
     assert Trial(golden, "server", quick).timeouts() == {}

@@ -55,7 +55,9 @@ def wired(path: Path) -> list[str]:
     """The lines of a file that name something of the sample."""
     place = path.relative_to(LAB)
     return [
-        f"lab/{place}:{line} names {', '.join(sorted(found))}" for line, text in texts(path) if (found := named(text))
+        f"lab/{place}:{line} names {', '.join(sorted(matches))}"
+        for line, text in texts(path)
+        if (matches := named(text))
     ]
 
 
@@ -68,7 +70,7 @@ def files() -> Iterator[Path]:
             yield path
 
 
-def test_nothing_outside_the_samples_places_names_its_tables_desks_or_addresses() -> None:
+def test_only_the_sample_names_its_tables_desks_or_addresses() -> None:
     assert [line for path in files() for line in wired(path)] == []
 
 
@@ -88,7 +90,7 @@ def test_no_string_names_a_department_of_the_sample() -> None:
 
 
 @pytest.mark.parametrize("text", ["lab.sample.site:SAMPLE", "lab/other/sample/books.py", "sample", ".sample"])
-def test_a_hidden_import_is_noticed(text: str) -> None:
+def test_a_hidden_import_is_detected(text: str) -> None:
     assert MODULE.search(text)
 
 
@@ -104,5 +106,5 @@ def test_a_hidden_import_is_noticed(text: str) -> None:
         "DROP TABLE HIS.DRUGS",
     ],
 )
-def test_what_names_the_sample_is_noticed(text: str) -> None:
+def test_a_reference_to_the_sample_is_detected(text: str) -> None:
     assert named(text)

@@ -164,13 +164,13 @@ WRONG = {
 }
 
 
-def test_the_example_and_what_is_made_from_it_are_sound(folder: Path) -> None:
+def test_the_example_and_sites_made_from_it_are_valid(folder: Path) -> None:
     assert problems(EXAMPLE) == problems(folder) == []
     assert [operation.name for operation in read_site(folder).operations] == ["hire", "transfer"]
 
 
 @pytest.mark.parametrize("case", WRONG)
-def test_what_is_wrong_is_said_in_one_line_that_names_the_file(case: str, folder: Path) -> None:
+def test_an_error_is_one_line_that_names_the_file(case: str, folder: Path) -> None:
     change, words = WRONG[case]
     change(folder)
     (line,) = problems(folder)
@@ -179,7 +179,7 @@ def test_what_is_wrong_is_said_in_one_line_that_names_the_file(case: str, folder
         read_site(folder)
 
 
-def test_everything_that_is_wrong_is_said_at_once(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_all_errors_are_reported_together(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     for path in (folder / "operations").iterdir():
         path.unlink()
     said("site.yml", "token", "tokens")(folder)
@@ -207,7 +207,7 @@ def test_an_application_runs_on_the_application_servers(folder: Path, monkeypatc
     assert site.settings(LabSettings("clinic")).variables["appservers"]["app_server_own"]["version"] != own["version"]
 
 
-def test_a_request_has_its_values_as_its_place_needs_them() -> None:
+def test_request_values_are_encoded_for_their_position() -> None:
     request = read_request(
         'PUT /people/{{who}} HTTP/1.1\nX-Key: {{lab_key}}\n\n{"name": "{{who}}", "age": {{ Age }}}\n'
     )
@@ -218,13 +218,13 @@ def test_a_request_has_its_values_as_its_place_needs_them() -> None:
     assert json.loads(made.content) == {"name": 'Ann "A/b"', "age": None}
 
 
-def test_only_what_looks_like_a_bind_is_one() -> None:
+def test_only_bind_syntax_is_treated_as_a_bind() -> None:
     text = """SELECT TO_CHAR(at, 'HH24:MI'), "a:b" -- :no
     /* :neither */ FROM t WHERE a = :One AND b = :one AND c = :two_2"""
     assert binds_of(text) == ("one", "two_2")
 
 
-def test_nothing_that_a_person_made_is_changed(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_user_files_are_not_overwritten(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (folder / "site.yml").unlink()
     written(HIRE, "mine")(folder)
     assert main(["site", "new", str(folder), "--yes"]) == 2
@@ -272,7 +272,7 @@ def test_a_drill_about_the_samples_application_is_not_offered(chosen: Path, caps
     assert "Unknown drill 'eight-digits'. Use one of nobody-noticed" in capsys.readouterr().err
 
 
-def test_git_does_not_want_the_runs(folder: Path) -> None:
+def test_git_ignores_the_runs(folder: Path) -> None:
     subprocess.run(["git", "init", "-q", str(folder)], check=True)
     assert subprocess.run(["git", "-C", str(folder), "check-ignore", "-q", "runs/x"]).returncode == 0
 
@@ -284,7 +284,7 @@ def test_verify_compares_the_labs_commits_with_the_sample_only(
     assert "commits of the lab itself. Leave out --site" in capsys.readouterr().err
 
 
-def test_verify_compares_two_replicas_with_ones_own_clients(chosen: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_verify_compares_two_replicas_with_the_sites_clients(chosen: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[tuple[ComparisonPlan, LabSettings]] = []
 
     def asked_for(change: Change, programme: ComparisonPlan, settings: LabSettings, *_: object, **__: object) -> None:
@@ -297,7 +297,7 @@ def test_verify_compares_two_replicas_with_ones_own_clients(chosen: Path, monkey
     ((programme, settings),) = asked
     assert programme.scenarios and programme.once
     scenarios = [*programme.scenarios, *programme.once]
-    assert settings.site == str(chosen) and all(one.limits.servers == ("database",) for one in scenarios)
+    assert settings.site == str(chosen) and all(scenario.limits.servers == ("database",) for scenario in scenarios)
     assert settings.variables["dbservers"].keys() >= {"logical_backup_schema", "db_cluster_timing"}
 
 
@@ -332,13 +332,13 @@ def test_a_data_pump_file_that_anybody_could_read_is_encrypted_first(
     dump = tmp_path / "real.dmp"
     dump.write_text("STANDIN-DUMP")
     dump.chmod(0o600)
-    with pytest.raises(BadInput, match=r"not known to be encrypted. .*openssl enc") as said:
+    with pytest.raises(BadInput, match=r"not known to be encrypted. .*openssl enc") as raised:
         look_at(dump, "standin")
     with pytest.raises(BadInput, match="openssl has not encrypted it"):
         look_at(dump.rename(tmp_path / "real.dmp.enc"), "standin")
     monkeypatch.setenv("LAB_DUMP_PASSWORD", "word")
     (tmp_path / "real.dmp").write_text("STANDIN-DUMP")
-    command = said.value.todo.removeprefix("Encrypt it: ").partition(". ")[0]
+    command = raised.value.todo.removeprefix("Encrypt it: ").partition(". ")[0]
     subprocess.run(command.split(), cwd=tmp_path, check=True)
     look_at(tmp_path / "real.dmp.enc", "standin")
     with _opened(tmp_path / "real.dmp.enc") as (file, size):

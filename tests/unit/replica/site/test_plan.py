@@ -38,20 +38,20 @@ def test_the_examples_plan_is_performed_and_checked_whole() -> None:
     assert list(plan_problems(EXAMPLE)) == []
 
 
-def test_a_step_that_is_struck_out_is_neither_owed_nor_played() -> None:
+def test_a_removed_step_is_neither_required_nor_run() -> None:
     before, after = (plan.procedures["3.1-one-node"] for plan in (SAMPLE, PLAN))
-    owed = [one.clauses for one in rehearsals(EXAMPLE) if "3.1-one-A" in one.clauses]
+    owed = [scenario.clauses for scenario in rehearsals(EXAMPLE) if "3.1-one-A" in scenario.clauses]
     assert owed and all("3.1-one-F" in steps and "3.1-one-G" not in steps for steps in owed)
     assert tags_without_struck(before) == ()
     assert tags_without_struck(after) == ("always", "A", "B", "C", "D", "E", "F", "H")
 
 
-def test_a_procedure_that_is_struck_out_is_not_rehearsed() -> None:
-    assert "3.1.2-appservers" in {one.procedure for one in rehearsals()}
-    assert "3.1.2-appservers" not in {one.procedure for one in rehearsals(EXAMPLE)}
+def test_a_removed_procedure_is_not_rehearsed() -> None:
+    assert "3.1.2-appservers" in {scenario.procedure for scenario in rehearsals()}
+    assert "3.1.2-appservers" not in {scenario.procedure for scenario in rehearsals(EXAMPLE)}
 
 
-def test_a_clause_in_other_words_stays_in_its_place_and_is_done_as_before(site: Path) -> None:
+def test_a_reworded_clause_keeps_its_position_and_behaviour(site: Path) -> None:
     (site / "plan" / "clauses" / "ours.yml").write_text(
         "section: '3.1'\nprocedure: 3.1-one-node\nlevel: 3\nclauses:\n"
         "  - {id: 3.1-one-E, kind: step, who: vendor-engineer, zh: 报修。}\n"
@@ -62,7 +62,7 @@ def test_a_clause_in_other_words_stays_in_its_place_and_is_done_as_before(site: 
     assert clause.text.en == "报修。" and clause.person == SAMPLE.clause("3.1-one-E").person
 
 
-def test_the_runbook_gives_the_reason_and_the_command_of_ones_own_playbook() -> None:
+def test_the_runbook_gives_the_reason_and_the_command_of_the_sites_playbook() -> None:
     def book(name: str) -> str:
         return Runbook(PLAN, PLAN.procedure(name), Language.EN, Options(None).new_settings(), on="replica").text()
 
@@ -72,7 +72,7 @@ def test_the_runbook_gives_the_reason_and_the_command_of_ones_own_playbook() -> 
     )
 
 
-def test_a_drill_of_ones_own_is_offered_and_checked(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_custom_drill_is_offered_and_checked(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LAB_SITE", str(EXAMPLE))
     drill = drill_named("quiet-lamp", drills_of(read_site(EXAMPLE)))
     assert (drill.procedure, drill.title.zh) == ("5.1-standby", "A lamp has gone out")
@@ -82,7 +82,7 @@ def test_a_drill_of_ones_own_is_offered_and_checked(site: Path, monkeypatch: pyt
     assert problem.startswith("drills/quiet-lamp.yml: unknown key 'trouble_'")
 
 
-def test_whoever_writes_on_paper_is_somebody_of_the_plan(site: Path) -> None:
+def test_paper_roles_must_exist_in_the_plan(site: Path) -> None:
     path = site / "operations" / "hire.sql"
     path.write_text(path.read_text().replace("paper: registration", "paper: registrar"))
     (problem,) = plan_problems(site)
@@ -103,7 +103,7 @@ def test_whoever_writes_on_paper_is_somebody_of_the_plan(site: Path) -> None:
         ),
     ],
 )
-def test_what_is_wrong_is_one_line_with_its_file(site: Path, file: str, old: str, new: str, said: str) -> None:
+def test_an_error_is_one_line_that_names_the_file(site: Path, file: str, old: str, new: str, said: str) -> None:
     path = site / "plan" / file
     text = path.read_text(encoding="utf-8")
     assert old in text

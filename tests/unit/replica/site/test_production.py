@@ -23,7 +23,7 @@ def edited(folder: Path, changes: dict[str, str]) -> Path:
     return folder
 
 
-def test_the_roles_get_the_time_outs_and_nothing_else() -> None:
+def test_the_roles_get_the_timeouts_and_nothing_else() -> None:
     times = {"db_cluster_timing_overrides": {"token": 2000}, "db_engine_probe_timeout": 4}
     assert production_variables(EXAMPLE) == {"dbservers": {"db_cluster_timing": "production", **times}}
 
@@ -52,8 +52,8 @@ def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_pat
     (tmp_path / ".bash_profile").write_text('expdp() { printf "%s\\n" "$@"; }')
     typed = real_servers(EXAMPLE)["dbserver-a"].does(Hand((), """expdp userid='"/ as sysdba"' full=y""", user="oracle"))
     ssh = 'ssh() { echo "$1"; shift; sh -c "$*"; }'
-    said = subprocess.check_output(["bash", "-c", f"export HOME={tmp_path}; {ssh}; {typed}"], text=True).splitlines()
-    assert [said[0], *said[-2:]] == ["oracle@192.0.2.11", 'userid="/ as sysdba"', "full=y"]
+    output = subprocess.check_output(["bash", "-c", f"export HOME={tmp_path}; {ssh}; {typed}"], text=True).splitlines()
+    assert [output[0], *output[-2:]] == ["oracle@192.0.2.11", 'userid="/ as sysdba"', "full=y"]
 
 
 @pytest.mark.parametrize(
@@ -69,6 +69,6 @@ def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_pat
         ("test-commit", "test-commit 'x", "No closing quotation"),
     ],
 )
-def test_a_mistake_is_named(tmp_path: Path, old: str, new: str, said: str) -> None:
+def test_a_mistake_is_reported(tmp_path: Path, old: str, new: str, said: str) -> None:
     with pytest.raises(BadInput, match=f"{said}.*{tmp_path}"):
         read_production(edited(tmp_path, {old: new}))

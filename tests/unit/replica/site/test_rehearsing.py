@@ -29,28 +29,30 @@ def test_a_rehearsal_has_the_sites_clients_limits_and_checks() -> None:
     assert SITE.checks == SITE.folder / "checks"
 
 
-def test_the_sample_is_the_site_where_none_is_named() -> None:
+def test_the_default_site_is_the_sample() -> None:
     assert read_site(None) is SAMPLE and SAMPLE.limits_for(Limits()) == Limits()
 
 
-def test_where_people_bring_the_service_back_the_plan_says_how_long_it_may_take() -> None:
+def test_manual_recovery_uses_the_plans_time_limit() -> None:
     assert SITE.limits_for(read_catalogue().procedure("3.1-both-nodes").limits).rto_s == 300
 
 
-def test_what_needs_the_samples_application_or_tables_is_left_out() -> None:
-    triggers = {one.trigger for one in rehearsals(EXAMPLE)}
+def test_sample_specific_rehearsals_are_omitted() -> None:
+    triggers = {scenario.trigger for scenario in rehearsals(EXAMPLE)}
     assert "failed copies" in triggers and not triggers & {"mishaps", "full escalation", "error-ce00"}
     assert SITE.can_have("dump-damaged") and not SITE.can_have("schema-changed")
 
 
 def test_without_an_operation_for_it_there_is_no_day_on_paper() -> None:
-    without = replace(SITE, operations=tuple(replace(one, paper="") for one in SITE.operations))
+    without = replace(SITE, operations=tuple(replace(operation, paper="") for operation in SITE.operations))
     assert SITE.features - without.features == {"paper"}
 
 
-def test_the_default_suite_is_what_remains_of_it() -> None:
-    performed = {clause for one in rehearsals(EXAMPLE) if one.daily for clause in one.clauses}
-    assert performed == {one.id for one in read_catalogue(own=EXAMPLE / "plan").clauses.values() if not one.struck}
+def test_the_default_suite_has_the_remaining_rehearsals() -> None:
+    performed = {clause for scenario in rehearsals(EXAMPLE) if scenario.daily for clause in scenario.clauses}
+    assert performed == {
+        clause.id for clause in read_catalogue(own=EXAMPLE / "plan").clauses.values() if not clause.struck
+    }
 
 
 def test_a_drill_is_practised_with_the_sites_clients() -> None:

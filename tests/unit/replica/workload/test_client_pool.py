@@ -9,7 +9,7 @@ from lab.replica.workload.client_pool import Hall
 from lab.replica.workload.config import Pace
 
 
-def test_a_new_beginning_sends_those_who_wait_home() -> None:
+def test_a_restart_clears_the_queues() -> None:
     hall = Hall("appserver-1", "run", Mock(), Pace(), [], waiting={line: asyncio.Queue() for line in ("doctor", "pay")})
     for number, line in enumerate([*hall.waiting.values()] * 2):
         line.put_nowait({"number": number})

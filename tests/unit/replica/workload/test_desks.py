@@ -51,7 +51,7 @@ def test_patients_walk_through_every_department(tmp_path: Path, area: Area) -> N
     assert {record.key for record in answers} == set(his.rows)
 
 
-def test_what_is_expected_moves_with_the_desks(tmp_path: Path) -> None:
+def test_expected_load_follows_redirected_clients(tmp_path: Path) -> None:
     with fake_his() as his, _desks(tmp_path, his) as desks:
         desks.tell(Notice("appserver-1", "appserver-3", his.url))
         assert desks.expected(["appserver-1"]) == set()
@@ -63,7 +63,7 @@ def test_every_operation_has_an_area_a_path_and_a_table() -> None:
     assert set(PATHS) == set(OWN_TABLE) == OUTPATIENT | set(EVERYBODY[Area.INPATIENT])
 
 
-def test_every_request_sent_has_its_outcome_when_the_desks_have_closed(tmp_path: Path) -> None:
+def test_every_request_has_an_outcome_after_clients_stop(tmp_path: Path) -> None:
     with fake_his() as his, _desks(tmp_path, his) as desks:
         wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 5, LONG, "five registrations")
     records = read_history(tmp_path / "history.jsonl")
@@ -71,7 +71,7 @@ def test_every_request_sent_has_its_outcome_when_the_desks_have_closed(tmp_path:
     assert sent == {(r.key, r.attempt) for r in records if r.phase is not Phase.INVOKE}
 
 
-def test_desks_that_rested_go_on_in_the_next_ledger(tmp_path: Path) -> None:
+def test_paused_clients_resume_in_the_next_ledger(tmp_path: Path) -> None:
     crowded = replace(QUICK, visits_per_second=200)  # so that there is always a line
     with fake_his() as his, _desks(tmp_path, his, crowded) as desks:
         wait_until(lambda: desks.acknowledged()["appserver-1", "charge"] >= 3, 60, "three charges")
@@ -86,7 +86,7 @@ def test_desks_that_rested_go_on_in_the_next_ledger(tmp_path: Path) -> None:
     assert {record.key[:2] for record in later} == {"t1", "t2"}, "who was in line is served first"
 
 
-def test_desks_that_go_on_with_a_new_seed_send_the_same_patients_whatever_came_before(tmp_path: Path) -> None:
+def test_reseeded_clients_send_the_same_patients_regardless_of_history(tmp_path: Path) -> None:
     def sent_after(served: int) -> set[str]:
         (folder := tmp_path / str(served)).mkdir()
         with fake_his() as his, _desks(folder, his) as desks:
@@ -94,7 +94,9 @@ def test_desks_that_go_on_with_a_new_seed_send_the_same_patients_whatever_came_b
             desks.rest()
             desks.go_on(Page(str(folder / "next.jsonl"), time.monotonic(), "t2", seed=2))
             wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 12, LONG, "twelve more")
-        return {str(one.request) for one in _records(desks, lambda r: r.operation == "register" and bool(r.request))}
+        return {
+            str(record.request) for record in _records(desks, lambda r: r.operation == "register" and bool(r.request))
+        }
 
     named = {request for request in sent_after(1) & sent_after(20) if "name" in request}
     assert len(named) >= 2, "only a patient who was at a window already may differ"
@@ -110,7 +112,7 @@ def test_a_503_is_certainly_not_done_and_sent_again_with_the_same_key(tmp_path: 
     assert (failed[0].error or "").startswith("503") and again[0].attempt > 1
 
 
-def test_silence_is_unknown_and_the_retry_learns_that_it_was_done(tmp_path: Path) -> None:
+def test_no_response_is_unknown_until_the_retry_confirms_it(tmp_path: Path) -> None:
     with fake_his() as his, _desks(tmp_path, his, IMPATIENT) as desks:
         his.mode = "silent"
         unknown = wait_until(lambda: _records(desks, lambda r: r.phase is Phase.INFO), LONG, "a time-out")
@@ -140,7 +142,7 @@ def test_a_server_that_is_gone_gives_certain_failures(tmp_path: Path) -> None:
     assert outcome[0].phase is Phase.FAIL
 
 
-def test_desks_whose_program_a_signal_has_ended_say_which(tmp_path: Path) -> None:
+def test_clients_killed_by_a_signal_report_the_signal(tmp_path: Path) -> None:
     with fake_his() as his:
         url_of_nothing = his.url
     orders = Orders({"appserver-1": url_of_nothing}, time.monotonic(), str(tmp_path / "h.jsonl"))
@@ -152,12 +154,12 @@ def test_desks_whose_program_a_signal_has_ended_say_which(tmp_path: Path) -> Non
             desks.acknowledged()
 
 
-def test_orders_survive_the_way_to_the_other_process() -> None:
+def test_workload_config_survives_serialization() -> None:
     orders = Orders({"appserver-1": "http://127.0.0.1:1"}, 12.5, "/tmp/h", "r", 7, QUICK)
     assert read_orders(orders.as_json()) == orders
 
 
-def test_a_pace_of_nothing_is_refused() -> None:
+def test_a_zero_pace_is_refused() -> None:
     with pytest.raises(BadInput, match="visits_per_second"):
         Pace(visits_per_second=0)
 

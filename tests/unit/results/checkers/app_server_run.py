@@ -44,8 +44,8 @@ def late_desks(run: Evidence) -> Evidence:
 
 def deserted_desk(run: Evidence) -> Evidence:
     """One desk gets no more patients."""
-    left = "appserver-1 desk-charge"
-    return replace(run, history=tuple(r for r in run.history if r.desk != left or r.time < NOTICE_AT))
+    idle_client = "appserver-1 desk-charge"
+    return replace(run, history=tuple(r for r in run.history if r.desk != idle_client or r.time < NOTICE_AT))
 
 
 def last_patient(run: Evidence) -> Evidence:
@@ -65,8 +65,8 @@ def moved_back(run: Evidence) -> Evidence:
 
 def moved_back_unseen(run: Evidence) -> Evidence:
     """One desk had no patients meanwhile."""
-    left = "appserver-1 desk-charge"
-    meanwhile = [r for r in run.history if r.desk != left or not NOTICE_AT < r.time < NOTICE_AT + 10.2]
+    idle_client = "appserver-1 desk-charge"
+    meanwhile = [r for r in run.history if r.desk != idle_client or not NOTICE_AT < r.time < NOTICE_AT + 10.2]
     return moved_back(replace(run, history=tuple(meanwhile)))
 
 

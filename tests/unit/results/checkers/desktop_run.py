@@ -73,14 +73,14 @@ def sound_desktop_run() -> Evidence:
     """The sound run with a decision, two charges on a PC, and a day's paper."""
     run = sound_run()
     records = [
-        Record(CHARGED_AT, phase, "PC001 cashier", "charge", one["op_key"], 1, "PC001", response=response)
-        for one in CHARGES
-        for phase, response in ((Phase.INVOKE, None), (Phase.OK, dict(one)))
+        Record(CHARGED_AT, phase, "PC001 cashier", "charge", charge["op_key"], 1, "PC001", response=response)
+        for charge in CHARGES
+        for phase, response in ((Phase.INVOKE, None), (Phase.OK, dict(charge)))
     ]
     decision = Mark(FAULT_AT + 8, "decision", "use the desktop system", detail={"who": "Zhao", "silent_s": 5.5})
     final = {
         **(run.final or {}),
-        "invoices": tuple({k: v for k, v in one.items() if k != "lines"} for one in CHARGES),
+        "invoices": tuple({k: v for k, v in charge.items() if k != "lines"} for charge in CHARGES),
         "desktop": (PC, *CHARGES, SHIFT),
         "paper": (asdict(DAY),),
     }

@@ -48,7 +48,7 @@ def phase(change: str, name: str, **values: Any) -> Spoil:
             detail = {**mark.detail, **{key: value for key, value in values.items() if key != "until"}}
             return replace(mark, until=until, detail=detail)
 
-        return replace(run, timeline=tuple(mark for one in run.timeline if (mark := changed(one))))
+        return replace(run, timeline=tuple(mark for entry in run.timeline if (mark := changed(entry))))
 
     return spoil
 

@@ -45,13 +45,13 @@ def marks(key: str = "entry", pace: float = 1.0) -> list[Mark]:
         *(mark(56, kind, name, "1 to 3") for kind in ("confirmed", "served") for name in SETTING["departments"]),
         *(mark(57, kind, "cashier", form="H03000001", key=key) for kind in ("entering", "entered")),
     ]
-    return [replace(one, time=one.time * pace) for one in told]
+    return [replace(notice, time=notice.time * pace) for notice in told]
 
 
 def phase_marks(told: list[Mark]) -> list[Mark]:
     afternoon, detail = Afternoon(told, SETTING), {"who": "王院长", "evidence": "修不好"}
     spans = ((change, span) for change in CHANGES for span in afternoon.phases(change))
-    return [Mark(one.begin, "phase", one.name, "", one.end, {"change": change, **detail}) for change, one in spans]
+    return [Mark(span.begin, "phase", span.name, "", span.end, {"change": change, **detail}) for change, span in spans]
 
 
 @cache
@@ -62,12 +62,12 @@ def sound_exercise() -> Evidence:
         run,
         run={**run.run, "purpose": "exercise", "exercise": SETTING},
         limits=replace(run.limits, rto_s=60.0, level_changes=CHANGES),
-        timeline=tuple(sorted((*run.timeline, *told, *phase_marks(told)), key=lambda one: one.time)),
+        timeline=tuple(sorted((*run.timeline, *told, *phase_marks(told)), key=lambda entry: entry.time)),
     )
 
 
 def without(kind: str) -> Spoil:
-    return lambda run: replace(run, timeline=tuple(one for one in run.timeline if one.kind != kind))
+    return lambda run: replace(run, timeline=tuple(entry for entry in run.timeline if entry.kind != kind))
 
 
 def also(kind: str, department: str, key: str) -> Spoil:

@@ -24,12 +24,12 @@ def sound_own_run() -> Evidence:
     """Nothing is lost, and no check has anything to say."""
     run = sound_run()
     history = tuple(
-        replace(one, operation=OPERATIONS[one.operation], server=DATABASE, response=one.response and {})
-        for one in run.history
-        if one.operation in OPERATIONS and one.server == "appserver-1"
+        replace(record, operation=OPERATIONS[record.operation], server=DATABASE, response=record.response and {})
+        for record in run.history
+        if record.operation in OPERATIONS and record.server == "appserver-1"
     )
     limits = replace(run.limits, servers=(DATABASE,), operations=tuple(OPERATIONS.values()))
-    operations = tuple({"op_key": one.key, "kind": one.operation} for one in acknowledged(history))
+    operations = tuple({"op_key": record.key, "kind": record.operation} for record in acknowledged(history))
     questions = ({"check": "half-done.sql", "rows": 0, "first": ""},)
     known = {**run.run, "site": "clinic", "limits": limits.as_dict()}
     final = {"operations": operations, "questions": questions}

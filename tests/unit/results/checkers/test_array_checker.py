@@ -24,7 +24,7 @@ def test_a_second_part_that_failed_during_the_rebuild_passes() -> None:
 @pytest.mark.parametrize(
     ("checker", "expected", "why", "spoil"), ARRAY_CASES, ids=[f"{c[0]}: {c[2]}" for c in ARRAY_CASES]
 )
-def test_the_checker_says(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
+def test_a_modified_run_gets_the_expected_finding(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(sound_array_run()))
     assert finding.verdict is expected, finding.summary
     if expected is Outcome.FAIL:

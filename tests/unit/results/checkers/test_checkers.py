@@ -261,7 +261,7 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
 
 
 @pytest.mark.parametrize(("checker", "expected", "why", "spoil"), CASES, ids=[f"{c[0]}: {c[2]}" for c in CASES])
-def test_the_checker_says(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
+def test_a_modified_run_gets_the_expected_finding(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(sound_run()))
     assert finding.verdict is expected, finding.summary
     if expected is FAIL:
@@ -269,8 +269,8 @@ def test_the_checker_says(checker: str, expected: Outcome, why: str, spoil: Spoi
 
 
 @pytest.mark.parametrize("checker", CHECKERS)
-def test_every_checker_has_a_test_in_which_it_says_no_and_unknown(checker: str) -> None:
-    said = {
+def test_every_checker_has_a_fail_and_an_unknown_case(checker: str) -> None:
+    outcomes = {
         outcome
         for name, outcome, _, _ in [
             *CASES,
@@ -288,7 +288,9 @@ def test_every_checker_has_a_test_in_which_it_says_no_and_unknown(checker: str) 
         ]
         if name == checker
     }
-    assert said >= ({UNKNOWN} if checker == "faults-proved" else {FAIL, UNKNOWN})  # a missed strike fails no hospital
+    assert outcomes >= (
+        {UNKNOWN} if checker == "faults-proved" else {FAIL, UNKNOWN}
+    )  # a missed strike fails no hospital
 
 
 def test_an_operation_of_unknown_outcome_is_neither_lost_nor_kept() -> None:

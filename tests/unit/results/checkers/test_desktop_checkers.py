@@ -10,7 +10,7 @@ from tests.unit.results.checkers.desktop_run import DESKTOP_CASES, Spoil, sound_
 
 
 @pytest.mark.parametrize("checker", ["declared", "desktop-charging", "paper-rules"])
-def test_a_sound_day_passes(checker: str) -> None:
+def test_a_valid_day_passes(checker: str) -> None:
     finding = run_checker(checker, CHECKERS[checker], sound_desktop_run())
     assert finding.verdict is Outcome.PASS, finding.details
 
@@ -18,7 +18,7 @@ def test_a_sound_day_passes(checker: str) -> None:
 @pytest.mark.parametrize(
     ("checker", "expected", "why", "spoil"), DESKTOP_CASES, ids=[f"{c[0]}: {c[2]}" for c in DESKTOP_CASES]
 )
-def test_the_checker_says(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
+def test_a_modified_run_gets_the_expected_finding(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(sound_desktop_run()))
     assert finding.verdict is expected, finding.summary
     if expected is Outcome.FAIL:

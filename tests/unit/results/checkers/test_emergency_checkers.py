@@ -31,31 +31,33 @@ CASES = EMERGENCY_CASES + NIGHT_CASES + TAKINGS_CASES
     "checker",
     ["emergency-opened", "emergency-day", "emergency-marks", "nightly-copy", "mishaps", "main-untouched", "takings"],
 )
-def test_a_sound_day_passes(checker: str) -> None:
+def test_a_valid_day_passes(checker: str) -> None:
     finding = run_checker(checker, CHECKERS[checker], sound_emergency_run())
     assert finding.verdict is Outcome.PASS, finding.details
 
 
-@pytest.mark.parametrize(("checker", "expected", "why", "spoil"), CASES, ids=[f"{one[0]}: {one[2]}" for one in CASES])
-def test_the_checker_says(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
+@pytest.mark.parametrize(
+    ("checker", "expected", "why", "spoil"), CASES, ids=[f"{case[0]}: {case[2]}" for case in CASES]
+)
+def test_a_modified_run_gets_the_expected_finding(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(sound_emergency_run()))
     assert finding.verdict is expected, finding.summary
     if expected is Outcome.FAIL:
         assert finding.details, "a failure names what it rests on"
 
 
-def test_a_copy_that_stayed_a_missed_night_that_was_told_and_a_change_that_came_are_in_order() -> None:
+def test_a_kept_copy_a_reported_missed_night_and_a_copied_change_pass() -> None:
     missed = Mark(8.0, "missed-night", "stale", detail={"concerns": ["the copy is 72.0 hours old"]})
     run = also(look(4.0), look(5.0), missed, CHANGE, look(9.0, "COPY2", columns=183))(sound_emergency_run())
     assert run_checker("nightly-copy", CHECKERS["nightly-copy"], run).verdict is Outcome.PASS
 
 
-def test_a_disturbed_night_that_left_the_copy_and_an_alarm_is_in_order() -> None:
+def test_a_failed_night_that_keeps_the_copy_and_alarms_passes() -> None:
     run = nights(night(), bad_night(5.0))(sound_emergency_run())
     assert run_checker("nightly-copy", CHECKERS["nightly-copy"], run).verdict is Outcome.PASS
 
 
-def test_what_an_earlier_day_left_is_no_foreign_mark() -> None:
+def test_marks_from_an_earlier_day_are_accepted() -> None:
     run = earlier_mark(sound_emergency_run())
     assert run_checker("emergency-marks", CHECKERS["emergency-marks"], run).verdict is Outcome.PASS
 

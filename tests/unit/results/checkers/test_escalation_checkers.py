@@ -10,7 +10,7 @@ from tests.unit.results.checkers.escalation_run import ESCALATION_CASES, Spoil, 
 
 
 @pytest.mark.parametrize("checker", ["level-changes", "steps-in-order"])
-def test_a_sound_escalation_passes(checker: str) -> None:
+def test_a_valid_escalation_passes(checker: str) -> None:
     finding = run_checker(checker, CHECKERS[checker], sound_escalation())
     assert finding.verdict is Outcome.PASS, finding.details
 
@@ -18,7 +18,7 @@ def test_a_sound_escalation_passes(checker: str) -> None:
 @pytest.mark.parametrize(
     ("checker", "expected", "why", "spoil"), ESCALATION_CASES, ids=[f"{c[0]}: {c[2]}" for c in ESCALATION_CASES]
 )
-def test_the_checker_says(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
+def test_a_modified_run_gets_the_expected_finding(checker: str, expected: Outcome, why: str, spoil: Spoil) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(sound_escalation()))
     assert finding.verdict is expected, finding.summary
     if expected is Outcome.FAIL:

@@ -17,7 +17,7 @@ from tests.unit.results.checkers.app_server_run import told_run, unserved_for_to
 from tests.unit.results.checkers.sound_run import BACK_AT, LIMITS, failed, sound_run
 
 
-def test_a_sound_run_passes_every_checker() -> None:
+def test_a_valid_run_passes_every_checker() -> None:
     verdict = judge(sound_run())
     assert [(f.checker, f.summary) for f in verdict.findings if f.red] == []
     assert verdict.verdict is Outcome.PASS
@@ -127,15 +127,17 @@ def test_an_overloaded_machine_excuses_a_request_that_timed_out_narrowly_but_no_
     pressure: float, given_up: float, served: float, expected: Outcome
 ) -> None:
     run = changed_mark(sound_run(), sound_run().marks("workload")[0], cpu_pressure=pressure)
-    answer = next(one for one in run.history if one.phase is Phase.OK and one.time > BACK_AT + 1)
-    first = [replace(one, key=answer.key, attempt=0) for one in failed(1, answer.time - served, "", lasting=given_up)]
-    sound = [one for one in run.history if "-down-" not in one.key]
-    run = replace(run, history=tuple(sorted([*sound, *first], key=lambda one: one.time)))
+    answer = next(record for record in run.history if record.phase is Phase.OK and record.time > BACK_AT + 1)
+    first = [
+        replace(record, key=answer.key, attempt=0) for record in failed(1, answer.time - served, "", lasting=given_up)
+    ]
+    sound = [record for record in run.history if "-down-" not in record.key]
+    run = replace(run, history=tuple(sorted([*sound, *first], key=lambda entry: entry.time)))
     assert judge(run, replace(run.limits, failed_attempts=0), ["no-failures"]).verdict is expected
 
 
 @pytest.mark.parametrize(("pressure", "expected"), [(0.9, Outcome.UNKNOWN), (0.2, Outcome.FAIL)])
-def test_an_overloaded_machine_excuses_a_desk_that_was_moved_back_within_twice_its_time(
+def test_an_overloaded_machine_excuses_a_client_that_was_moved_back_within_twice_its_time(
     pressure: float, expected: Outcome
 ) -> None:
     run = unserved_for_too_long(told_run())
@@ -143,6 +145,6 @@ def test_an_overloaded_machine_excuses_a_desk_that_was_moved_back_within_twice_i
     assert judge(run, checkers=["desks-moved"]).verdict is expected
 
 
-def test_limits_that_differ_from_the_plans_are_named() -> None:
+def test_limits_that_differ_from_the_plans_are_reported() -> None:
     run = replace(sound_run(), run={**sound_run().run, "plan_limits": LIMITS.as_dict()})
     assert judge(run, replace(LIMITS, rto_s=1000.0)).caveats[0].endswith("the plan's: rto_s 1000.0 (plan: 10.0)")

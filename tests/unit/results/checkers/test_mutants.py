@@ -72,7 +72,7 @@ def test_every_breakage_is_found(results: list[Result]) -> None:
     assert [(result.mutant.name, result.run, result.red) for result in results if not result.killed] == []
 
 
-def test_no_checker_could_be_spared(results: list[Result]) -> None:
+def test_every_checker_is_needed_for_some_mutant(results: list[Result]) -> None:
     assert sorted(CHECKERS.keys() - only_killers(results)) == []
 
 

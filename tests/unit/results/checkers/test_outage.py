@@ -130,7 +130,7 @@ def test_single_answers_between_hangs_are_not_service() -> None:
     assert finding.figures["outage_s"] == about(36)
 
 
-def test_one_desk_that_hangs_beside_working_ones_fails_the_run() -> None:
+def test_one_client_that_hangs_beside_working_ones_fails_the_run() -> None:
     sent, answered = requests(OUT, 10.5, 11)
     assert check(run([*served(OUT), *served(WARDS), sent, replace(answered, time=30)])).verdict is Outcome.FAIL
 

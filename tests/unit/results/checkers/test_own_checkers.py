@@ -12,7 +12,7 @@ from lab.results.verdict import Outcome
 from tests.unit.results.checkers.own_run import OWN_CASES, Spoil, sound_own_run
 
 
-def test_a_sound_run_passes_with_its_figures() -> None:
+def test_a_valid_run_passes_with_its_figures() -> None:
     verdict = judge(sound_own_run())
     assert [(f.checker, f.summary) for f in verdict.findings if f.red] == []
     assert verdict.figures["lost"] == 0 and 4.0 < verdict.figures["outage_s"] < 5.5
@@ -21,18 +21,21 @@ def test_a_sound_run_passes_with_its_figures() -> None:
 @pytest.mark.parametrize(
     ("checker", "expected", "why", "spoil", "named"), OWN_CASES, ids=[f"{c[0]}: {c[2]}" for c in OWN_CASES]
 )
-def test_the_checker_says(checker: str, expected: Outcome, why: str, spoil: Spoil, named: str) -> None:
+def test_a_modified_run_gets_the_expected_finding(
+    checker: str, expected: Outcome, why: str, spoil: Spoil, named: str
+) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(sound_own_run()))
     assert finding.verdict is expected, finding.summary
     if expected is Outcome.FAIL:
         assert finding.details[0].startswith(named)
 
 
-def test_what_was_refused_and_is_there_all_the_same_is_told() -> None:
+def test_a_refused_operation_found_in_the_database_is_reported() -> None:
     run = sound_own_run()
     key = run.history[-1].key
     history = tuple(
-        replace(one, phase=Phase.FAIL) if one.key == key and one.phase is Phase.OK else one for one in run.history
+        replace(record, phase=Phase.FAIL) if record.key == key and record.phase is Phase.OK else record
+        for record in run.history
     )
     finding = run_checker("refused-stayed-out", CHECKERS["refused-stayed-out"], replace(run, history=history))
     assert finding.verdict is Outcome.FAIL and key in finding.details[0]

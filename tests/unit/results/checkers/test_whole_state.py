@@ -53,13 +53,19 @@ def earlier_business_gone(run: Evidence) -> Evidence:
 
 def handed_out_unpaid(run: Evidence) -> Evidence:
     key = told_data(run, "dispensings")["op_key"].replace("dispense", "charge")
-    return with_records(run, (replace(one, time=one.time + 4) if one.key == key else one for one in run.history))
+    return with_records(
+        run, (replace(record, time=record.time + 4) if record.key == key else record for record in run.history)
+    )
 
 
 def few_come_through(run: Evidence) -> Evidence:
     """Every tenth patient reaches a desk."""
     return with_records(
-        run, (replace(one, key=one.key.replace(f"-{one.operation}", f"0-{one.operation}")) for one in run.history)
+        run,
+        (
+            replace(record, key=record.key.replace(f"-{record.operation}", f"0-{record.operation}"))
+            for record in run.history
+        ),
     )
 
 
@@ -74,7 +80,7 @@ def old_spare(run: Evidence) -> Evidence:
     return replace(run, timeline=(*run.timeline, move))
 
 
-def answers(change: Callable[[Record], Record], which: Callable[[Record], bool] = lambda one: True) -> Spoil:
+def answers(change: Callable[[Record], Record], which: Callable[[Record], bool] = lambda record: True) -> Spoil:
     """These answers after the fault are others."""
 
     def spoil(run: Evidence) -> Evidence:
@@ -117,12 +123,12 @@ STATE_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("right-data", FAIL, "final reads", lambda run: replace(run, final=recorded("desktop").final)),
     ("right-data", UNKNOWN, "no record", no_state),
     ("patients-served", FAIL, "patients came through", few_come_through),
-    ("patients-served", FAIL, "refused with 403", answers(forbidden, lambda one: one.operation == "register")),
+    ("patients-served", FAIL, "refused with 403", answers(forbidden, lambda record: record.operation == "register")),
     ("patients-served", UNKNOWN, "empty", lambda run: replace(run, history=())),
     ("speed-restored", FAIL, "answers after", answers(later)),
-    ("speed-restored", FAIL, "answers register after", answers(later, lambda one: one.operation == "register")),
-    ("speed-restored", FAIL, "of the last 30 answers", answers(later, lambda one: "CE00" in str(one.response))),
-    ("speed-restored", FAIL, "not answer dispense", answers(timed_out, lambda one: one.operation == "dispense")),
+    ("speed-restored", FAIL, "answers register after", answers(later, lambda record: record.operation == "register")),
+    ("speed-restored", FAIL, "of the last 30 answers", answers(later, lambda record: "CE00" in str(record.response))),
+    ("speed-restored", FAIL, "not answer dispense", answers(timed_out, lambda record: record.operation == "dispense")),
     ("speed-restored", UNKNOWN, "no fault", lambda run: replace(run, timeline=())),
     ("as-before", FAIL, "is gone", fact("dbserver-a", "/etc/array/", "deleted")),
     ("as-before", FAIL, "array: path by", fact("array", "path", None)),
@@ -148,7 +154,7 @@ STATE_CASES: list[tuple[str, Outcome, str, Spoil]] = [
 
 @pytest.mark.parametrize("name", ["takeover", "desktop"])
 def test_a_recorded_run_passes(name: str) -> None:
-    assert [one for one in judge(recorded(name)).findings if one.red] == []
+    assert [finding for finding in judge(recorded(name)).findings if finding.red] == []
 
 
 @pytest.mark.parametrize(("checker", "says", "why", "spoil"), STATE_CASES, ids=[f"{c[0]}: {c[2]}" for c in STATE_CASES])
@@ -157,7 +163,7 @@ def test_the_checker_says_why(checker: str, says: Outcome, why: str, spoil: Spoi
     assert finding.verdict is says and why in " ".join((finding.summary, *finding.details)), finding
 
 
-def test_a_desk_that_gave_up_during_the_outage_is_not_unanswered_at_the_end() -> None:
+def test_a_client_that_gave_up_during_the_outage_is_not_unanswered_at_the_end() -> None:
     run = recorded()
     asked = Record(run.faults[0].time + 0.1, Phase.INVOKE, "a desk", "rare", "key", 1, "appserver-1")
     tries = [replace(asked, attempt=n, time=asked.time + n / 10) for n in (1, 2, 3)]
@@ -165,24 +171,26 @@ def test_a_desk_that_gave_up_during_the_outage_is_not_unanswered_at_the_end() ->
     assert CHECKERS["speed-restored"](in_vain).verdict is Outcome.PASS
 
 
-def test_the_patient_who_is_wronged_is_named() -> None:
+def test_the_affected_patient_record_is_reported() -> None:
     run = recorded()
     visit = told_data(run, "registrations")
     name = next(row["name"] for row in data(run, "patients") if row["id"] == visit["patient_id"])
-    (said,) = CHECKERS["right-data"](changed_data(run, "registrations", visit, patient_id=0)).details
-    assert said == f"registration {visit['id']} of {name}: patient_id 0 instead of {visit['patient_id']}"
+    (detail,) = CHECKERS["right-data"](changed_data(run, "registrations", visit, patient_id=0)).details
+    assert detail == f"registration {visit['id']} of {name}: patient_id 0 instead of {visit['patient_id']}"
 
 
 def test_a_paper_form_is_charged_once() -> None:
     run = recorded("desktop")
-    first, second, *_ = (one for one in run.history if one.request.get("prescription_kind") == "request")
+    first, second, *_ = (record for record in run.history if record.request.get("prescription_kind") == "request")
     again = replace(second, request={**second.request, "prescription_no": first.request["prescription_no"]})
-    finding = CHECKERS["right-data"](with_records(run, (again if one is second else one for one in run.history)))
+    finding = CHECKERS["right-data"](
+        with_records(run, (again if record is second else record for record in run.history))
+    )
     assert finding.details[0].endswith(f"{first.key} had already done it")
 
 
 @pytest.mark.parametrize("name", FILES)
-def test_a_file_of_another_run_is_named(name: str, tmp_path: Path) -> None:
+def test_a_file_of_another_run_is_reported(name: str, tmp_path: Path) -> None:
     shutil.copy(unpack("desktop", tmp_path / "other") / name, unpack("takeover", tmp_path))
     assert CHECKERS["own-evidence"](load_evidence(tmp_path)).details[0] == f"{name} was changed after the run"
 

@@ -59,6 +59,6 @@ def test_engines_are_not_mixed() -> None:
         _times()
 
 
-def test_what_is_rehearsed_within_others_has_no_times_of_its_own() -> None:
+def test_nested_procedures_have_no_times_of_their_own() -> None:
     with pytest.raises(BadInput, match="no rehearsal of its own"):
         measured_times(CATALOGUE, CATALOGUE.procedure("4.2-departments"), [])

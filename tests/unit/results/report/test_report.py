@@ -32,7 +32,7 @@ def stored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> store.RunFolder:
     return write(sound_run())
 
 
-def test_what_is_stored_is_judged_as_what_was_seen(stored: store.RunFolder) -> None:
+def test_a_stored_run_gets_the_same_verdict(stored: store.RunFolder) -> None:
     seen, read = judge(sound_run()), judge(load_evidence(stored.path))
     assert asdict(read) == asdict(seen)
 
@@ -71,7 +71,7 @@ def test_report_builds_the_page_again(stored: store.RunFolder) -> None:
     assert Path(json.loads(result.output)["report"]).read_text().startswith("<!doctype html>")
 
 
-def test_an_unknown_run_is_one_line(stored: store.RunFolder, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_unknown_run_gives_a_one_line_error(stored: store.RunFolder, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "nowhere"]) == 2
     assert capsys.readouterr().err.startswith("lab: No stored run 'nowhere'")
 
@@ -106,7 +106,7 @@ def test_a_hostile_name_is_escaped_everywhere() -> None:
     assert "&lt;script&gt;" in page
 
 
-def test_a_page_is_made_of_a_run_that_left_next_to_nothing() -> None:
+def test_a_nearly_empty_run_still_gets_a_report() -> None:
     run = Evidence({"procedure": "gone", "engine": "none"}, sound_run().limits)
     page = render(run, judge(run))
     assert "Why it did not pass" in page
@@ -116,7 +116,7 @@ def test_the_table_says_what_was_not_measured() -> None:
     assert row(judge(sound_run(), checkers=["invoice-numbers"]))[3:5] == ("-", "-")
 
 
-def test_what_a_busy_machine_can_be_the_cause_of_says_how_busy_it_was() -> None:
+def test_load_sensitive_failures_show_the_machine_load() -> None:
     run = sound_run()
     busy = tuple(
         replace(mark, detail={**mark.detail, "cpu_pressure": 0.67}) if mark.kind == "workload" else mark
@@ -131,7 +131,7 @@ def test_what_a_busy_machine_can_be_the_cause_of_says_how_busy_it_was() -> None:
     assert "this machine was short of processors: some program waited for one 67% of the time" in shown(slow)
 
 
-def test_a_machine_that_does_not_say_how_busy_it_was_is_passed_over() -> None:
+def test_unknown_machine_load_is_omitted() -> None:
     failed = judge(replace(sound_run(), final={**(sound_run().final or {}), "registrations": ()}))
     assert "waited for a processor" not in shown(failed) + render(sound_run(), failed)
 

@@ -69,7 +69,7 @@ def part(runs: Path, number: int, trigger: str, red: str = "", hour: int = 4, **
     return place
 
 
-def test_the_parts_of_several_machines_are_one_table_in_the_days_order(runs: Path) -> None:
+def test_shards_merge_into_one_table_in_suite_order(runs: Path) -> None:
     parts = [part(runs, 1, "freeze"), part(runs, 2, "kill-database")]
     for _ in range(2):  # the second time, there is nothing to copy
         assert main(["report", "--merge", *parts]) == 0
@@ -79,13 +79,13 @@ def test_the_parts_of_several_machines_are_one_table_in_the_days_order(runs: Pat
 
 
 @pytest.mark.parametrize("other", [None, {"state": "running"}, {"engine": "oracle-xe"}, {"git": {"commit": "older"}}])
-def test_what_is_missing_killed_or_of_another_build_is_not_rehearsed(runs: Path, other: dict | None, capsys) -> None:
+def test_missing_killed_or_other_build_runs_count_as_not_rehearsed(runs: Path, other: dict | None, capsys) -> None:
     parts = [part(runs, 1, "freeze"), *([part(runs, 2, "kill-database", **other)] if other else [])]
     assert main(["report", "--merge", *parts]) == 2
     assert f"not rehearsed: {WANTED[0]}" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(("red", "status"), [("outage", 0), ("lost-operations", 1), ("one-node-open", 1)])
-def test_a_later_pass_makes_up_only_for_what_time_explains(runs: Path, red: str, status: int) -> None:
+def test_a_later_pass_replaces_only_timing_failures(runs: Path, red: str, status: int) -> None:
     parts = [part(runs, 1, "freeze", red), part(runs, 2, "kill-database"), part(runs, 3, "freeze", hour=5)]
     assert main(["report", "--merge", *parts]) == status

@@ -8,7 +8,7 @@ from lab.sample.cashier.shifts import open_shift
 from tests.unit.sample.cashier.world import CENTRE, LI, PASSWORD, World
 
 
-def test_an_account_that_was_taken_away_opens_nothing(world: World) -> None:
+def test_a_removed_account_cannot_log_on(world: World) -> None:
     desk = world.desk()
     desk.log_on("centre", PASSWORD)
     desk.remove_user(CENTRE, "li")
@@ -20,7 +20,7 @@ def test_an_account_that_was_taken_away_opens_nothing(world: World) -> None:
     assert desk.log_on("li", "another horse") == LI
 
 
-def test_only_the_centre_takes_accounts_away_and_never_its_own_or_one_at_work(world: World) -> None:
+def test_only_the_centre_removes_accounts_and_never_its_own_or_an_active_one(world: World) -> None:
     desk = world.ready()
     for by, name, code in (
         (LI, "centre", "not_allowed"),

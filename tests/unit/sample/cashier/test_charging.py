@@ -81,7 +81,7 @@ def test_a_used_up_roll_asks_for_a_new_one(world: World) -> None:
 
 def test_search_finds_by_pinyin_code_and_name(world: World) -> None:
     items = world.ready().parts().items
-    assert [one.id for one in items.search("AMXL1")][0] == 1
+    assert [item.id for item in items.search("AMXL1")][0] == 1
     assert items.search("c000007")[0].id == 7
     assert items.search("莫西林9")[0].id == 9
     assert items.search("zzz") == [] and items.search(" ") == []

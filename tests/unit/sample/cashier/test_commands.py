@@ -15,7 +15,7 @@ def run(*words: object, typed: str = "") -> Result:
     return CliRunner().invoke(cli, [str(word) for word in words], input=typed)
 
 
-def test_from_the_centres_key_to_the_collected_file(tmp_path: Path) -> None:
+def test_commands_work_from_key_creation_to_collection(tmp_path: Path) -> None:
     assert run("centre-key", tmp_path / "centre.key").exit_code == 0
     assert (tmp_path / "centre.key").stat().st_mode & 0o077 == 0
     (tmp_path / "secret").write_text(SECRET + "\n")
@@ -63,7 +63,7 @@ def test_a_pull_under_an_open_batch_leaves_the_batch_its_prices(world: World) ->
         desk.parts().data()
 
 
-def test_audit_says_no_to_a_trail_that_was_cut(world: World) -> None:
+def test_audit_rejects_a_truncated_trail(world: World) -> None:
     desk = world.ready()
     desk.parts().audit.keep_head()
     store = desk.parts().store

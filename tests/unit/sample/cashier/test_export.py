@@ -39,12 +39,12 @@ class Rows:
         return self._rows[self._now]
 
 
-def test_what_is_exported_is_what_a_pc_reads(tmp_path: Path) -> None:
+def test_a_pc_reads_the_export(tmp_path: Path) -> None:
     key = Ed25519PrivateKey.generate()
     made = export(Rows(ROWS), key, tmp_path / "base.data", lambda: datetime(2026, 11, 23, 1, tzinfo=UTC))
     assert made.items == 2 and made.version == 1795395600
     data = read_base_data((tmp_path / "base.data").read_bytes(), key.public_key())
-    assert [(one.pinyin, one.price, one.drug_id) for one in data.items] == [
+    assert [(item.pinyin, item.price, item.drug_id) for item in data.items] == [
         ("xcg", Decimal("20"), 0),
         ("amxljn", Decimal("12.5"), 77),
     ]

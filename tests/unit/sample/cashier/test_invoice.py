@@ -27,7 +27,7 @@ def record(world: World) -> dict[str, object]:
     return world.ready().parts().sales.charge(LI, sale(1, 1005, lines, **who))
 
 
-def test_everything_stands_on_one_page(record: dict[str, object]) -> None:
+def test_an_invoice_fits_on_one_page(record: dict[str, object]) -> None:
     text = words(invoice_pdf(record, "PC007", "11", reprint=False))
     for part in (
         "1005",
@@ -50,7 +50,7 @@ def test_a_reprint_says_so(record: dict[str, object]) -> None:
     assert "REPRINT" in words(invoice_pdf(record, "PC007", "11", reprint=True))
 
 
-def test_no_two_lines_lie_on_each_other(record: dict[str, object]) -> None:
+def test_lines_do_not_overlap(record: dict[str, object]) -> None:
     page = pypdfium2.PdfDocument(invoice_pdf(record, "PC007", "11", reprint=False))[0].get_textpage()
     boxes = [page.get_charbox(match.start()) for match in re.finditer(r"C0000\d\d", page.get_text_range())]
     bottoms = sorted((box[1] for box in boxes), reverse=True)
@@ -75,5 +75,5 @@ def test_a_shift_report_bears_the_proof_and_the_next_form(world: World) -> None:
     assert [name.rsplit("-", 1)[0] for name in world.printer.pages] == ["shift-1"]
 
 
-def test_a_font_that_is_no_font_is_passed_over() -> None:
+def test_an_invalid_font_is_skipped() -> None:
     assert typeface.__wrapped__(__file__, ()) == "STSong-Light"

@@ -161,7 +161,7 @@ def test_a_collected_file_is_whole_and_signed_by_its_pc(world: World) -> None:
         read_collected(content, world.public.replace("PC007", "PC008"))
 
 
-def test_number_ranges_never_meet() -> None:
+def test_number_ranges_never_overlap() -> None:
     first, second = PcIdentity(1, ""), PcIdentity(2, "")
     assert first.row_id(99_999_999) < second.row_id(1) and PcIdentity(999, "").row_id(99_999_999) < 10**12
     assert first.row_id(1) > FIRST_ID

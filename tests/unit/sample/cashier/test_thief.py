@@ -35,25 +35,27 @@ def refusals(world: World, content: bytes, *prices: BaseData) -> list[str]:
     """What the information centre refuses of a file."""
     collected = read_collected(content, world.public)
     inspection = Inspection(collected, {data.version: data for data in prices or (world.data,)})
-    refusals = [inspection.refusal(one) for one in collected.records if one["record"] != "shift"]
+    refusals = [inspection.refusal(record) for record in collected.records if record["record"] != "shift"]
     return [*filter(None, refusals), *trail_problems(collected)]
 
 
 def cheap(records: Records) -> Records:
     """Nearly nothing for the first sale."""
-    lines = [{**one, "unit_price": "0.01", "amount": "0.01", "insurance_share": "0.00"} for one in records[0]["lines"]]
+    lines = [
+        {**line, "unit_price": "0.01", "amount": "0.01", "insurance_share": "0.00"} for line in records[0]["lines"]
+    ]
     money = {"total": "0.01", "insurance_share": "0.00", "patient_share": "0.01"}
     return [{**records[0], **money, "lines": lines}, *records[1:]]
 
 
-def test_an_honest_file_is_believed(world: World) -> None:
+def test_an_untampered_file_is_accepted(world: World) -> None:
     proof = sold(world)
     content = Thief(world.directory).file(lambda records: records)
     assert refusals(world, content) == []
     assert list(unproved(read_collected(content, world.public), [proof.upper()])) == []
 
 
-def test_a_sale_for_a_cent_is_priced_again(world: World) -> None:
+def test_an_underpriced_sale_is_detected_by_repricing(world: World) -> None:
     sold(world)
     (why,) = refusals(world, Thief(world.directory).file(cheap))
     assert why == "0.01 of 0.01 yuan were charged, price list 1 makes it 8.20 of 8.20"
@@ -87,7 +89,7 @@ def test_an_old_price_list_is_none_of_those_approved(world: World) -> None:
         ({"lines": []}, "1 to 20 lines"),
     ],
 )
-def test_what_the_pc_cannot_have_charged_is_refused(world: World, change: dict[str, Any], why: str) -> None:
+def test_impossible_charges_are_refused(world: World, change: dict[str, Any], why: str) -> None:
     sold(world)
     content = Thief(world.directory).file(lambda records: [{**records[0], **change}, records[1]])
     assert why in refusals(world, content)[0]
@@ -100,10 +102,10 @@ def test_a_refund_of_somebody_elses_invoice_is_refused(world: World) -> None:
     foreign = {**own, **money, "of": "a key of the main system", "invoice_no": 77, "cashier_id": 11}
     for change, why in (({}, "never charged on it"), ({"source": "MAIN"}, "cannot speak for MAIN")):
         content = Thief(world.directory).file(adding(**{**foreign, **change}))
-        assert [why in one for one in refusals(world, content)] == [True]
+        assert [why in refusal for refusal in refusals(world, content)] == [True]
 
 
-def test_more_given_back_than_taken_is_refused(world: World) -> None:
+def test_a_refund_above_the_charge_is_refused(world: World) -> None:
     sold(world)
 
     def refund(records: Records) -> Records:
@@ -125,7 +127,7 @@ def test_a_pc_cannot_sign_for_another(world: World) -> None:
 
 
 @pytest.mark.parametrize("head", [{"pc_no": 8}, {"source": "MAIN"}, {"pc_no": "7"}, {"audit_problems": [7]}])
-def test_a_head_that_speaks_for_another_is_refused(world: World, head: dict[str, Any]) -> None:
+def test_a_header_naming_another_pc_is_refused(world: World, head: dict[str, Any]) -> None:
     sold(world)
     with pytest.raises(BadSignature, match="cannot be right"):
         read_collected(Thief(world.directory).file(lambda records: records, **head), world.public)
@@ -150,7 +152,7 @@ def test_a_sale_deleted_with_its_trail_is_not_what_was_printed(world: World) -> 
     assert first == f"the shift report {proof} is not this file's: sales were changed or deleted since it was printed"
 
 
-def test_a_sale_deleted_without_its_trail_is_named(world: World) -> None:
+def test_a_sale_deleted_without_its_trail_is_reported(world: World) -> None:
     sold(world)
     thief = Thief(world.directory)
     thief.store.execute("DROP TRIGGER sale_kept_too")
@@ -163,7 +165,7 @@ def test_a_sale_deleted_without_its_trail_is_named(world: World) -> None:
     assert refusals(world, content) == ["invoice 1006: the audit trail has its charge, the file has not"]
 
 
-def test_what_no_report_proves_is_listed(world: World) -> None:
+def test_records_without_a_shift_report_are_listed(world: World) -> None:
     proof = sold(world)
     content = Thief(world.directory).file(lambda records: records)
     assert "was not compared" in next(unproved(read_collected(content, world.public), []))

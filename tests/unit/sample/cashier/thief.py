@@ -35,8 +35,8 @@ class Thief:
         honest = unseal(collect(self.store, self.identity, Audit(self.store), "li"), KIND, self.key.public_key())
         rows = {kind: [row for row in honest.rows if row["record"] == kind] for kind in ("shift", "audit")}
         business = change([row for row in honest.rows if row["record"] in BUSINESS])
-        cash = sum((Decimal(one["patient_share"]) for one in business), Decimal(0))
-        shifts = [{**one, "cash": f"{cash if place == 0 else 0:.2f}"} for place, one in enumerate(rows["shift"])]
+        cash = sum((Decimal(record["patient_share"]) for record in business), Decimal(0))
+        shifts = [{**shift, "cash": f"{cash if place == 0 else 0:.2f}"} for place, shift in enumerate(rows["shift"])]
         trail = _retold([Entry(**{k: v for k, v in row.items() if k != "record"}) for row in rows["audit"]], business)
         details = [{"record": "audit", **asdict(entry)} for entry in trail]
         changed = {**honest.head, "audit_entries": len(trail), "audit_head": trail[-1].hash, **head}
@@ -51,16 +51,20 @@ def adding(**record: Any) -> Callable[[Records], Records]:
 
 def _retold(trail: list[Entry], business: Records) -> list[Entry]:
     """A trail that never heard of what is not in the file."""
-    left = {one["op_key"]: one for one in business}
-    kept = [one for one in trail if one.action not in BUSINESS or left.pop(one.details["op_key"], {})]
-    kept += [replace(trail[-1], action=one["record"]) for one in left.values()]
+    remaining = {record["op_key"]: record for record in business}
+    kept = [entry for entry in trail if entry.action not in BUSINESS or remaining.pop(entry.details["op_key"], {})]
+    kept += [replace(trail[-1], action=record["record"]) for record in remaining.values()]
     records = iter(business)
     details = list[Entry]()
     for seq, entry in enumerate(kept, 1):
         if entry.action in BUSINESS:
-            one = next(records)
-            if entry.details.get("record") != record_digest(one):
-                detail = {"record": record_digest(one), "op_key": one["op_key"], "invoice_no": one["invoice_no"]}
+            record = next(records)
+            if entry.details.get("record") != record_digest(record):
+                detail = {
+                    "record": record_digest(record),
+                    "op_key": record["op_key"],
+                    "invoice_no": record["invoice_no"],
+                }
                 entry = replace(entry, detail=json.dumps(detail))
         entry = replace(entry, seq=seq)
         details.append(replace(entry, hash=entry.hashed(details[-1].hash if details else "")))

@@ -44,7 +44,7 @@ def program(tmp_path: Path) -> Program:
     return Program(tmp_path / "ends")
 
 
-def test_errors_in_a_row_end_it_once(program: Program) -> None:
+def test_consecutive_errors_stop_the_program_once(program: Program) -> None:
     assert program.vitality.fit
     program.fail(7)
     assert not program.vitality.fit and program.ends == 1
@@ -52,34 +52,34 @@ def test_errors_in_a_row_end_it_once(program: Program) -> None:
     assert not program.vitality.fit, "it has decided"
 
 
-def test_two_desks_that_try_again_and_again_are_enough(program: Program) -> None:
+def test_two_clients_with_repeated_errors_stop_the_program(program: Program) -> None:
     for operation in ("a", "a", "a", "a", "b"):
         assert program.vitality.fit
         program.vitality.note(500, operation)
     assert not program.vitality.fit and program.ends == 1
 
 
-def test_one_request_that_always_fails_ends_nothing(program: Program) -> None:
+def test_one_failing_request_does_not_stop_the_program(program: Program) -> None:
     for _ in range(20):
         program.vitality.note(500, "poison")
     assert program.vitality.fit and not program.ends
 
 
 @pytest.mark.parametrize("between", [201, 200, 409, 422])
-def test_a_success_or_a_refusal_between_them_is_a_sign_of_life(program: Program, between: int) -> None:
+def test_a_success_or_refusal_resets_the_error_streak(program: Program, between: int) -> None:
     program.fail(2)
     program.vitality.note(between, "good")
     program.fail(2)
     assert program.vitality.fit and not program.ends
 
 
-def test_a_database_that_is_away_is_no_error_of_its_own(program: Program) -> None:
+def test_a_database_outage_is_not_a_program_error(program: Program) -> None:
     for number in range(20):
         program.vitality.note(503 if number % 2 else 504, str(number))
     assert program.vitality.fit and not program.ends
 
 
-def test_it_rests_longer_each_time_and_a_success_forgets_all(program: Program) -> None:
+def test_backoff_grows_and_success_resets_it(program: Program) -> None:
     rests = []
     for _ in range(6):
         program.fail()
@@ -93,7 +93,7 @@ def test_it_rests_longer_each_time_and_a_success_forgets_all(program: Program) -
     assert program.begin().fit
 
 
-def test_it_is_only_as_slow_as_the_quickest_of_its_latest_answers(program: Program) -> None:
+def test_slowness_is_the_fastest_recent_response(program: Program) -> None:
     vitality, seen = program.vitality, []
     for status, seconds in ((201, 0.01), (201, 0.9), (504, 2.0), (409, 0.5), (201, 0.6), (201, 0.7), (201, 0.8)):
         vitality.note(status, "any", seconds)
@@ -104,7 +104,7 @@ def test_it_is_only_as_slow_as_the_quickest_of_its_latest_answers(program: Progr
 
 
 @pytest.mark.parametrize("text", ["", "many", "-4"])
-def test_a_memory_that_cannot_be_read_is_none(tmp_path: Path, text: str) -> None:
+def test_an_unreadable_state_file_is_ignored(tmp_path: Path, text: str) -> None:
     (tmp_path / "ends").write_text(text)
     assert Vitality(3, tmp_path / "ends").fit and Vitality(3, tmp_path / "missing" / "ends").fit
 

@@ -41,15 +41,15 @@ class Server:
 
         class Console(socketserver.StreamRequestHandler):
             def handle(self) -> None:
-                said = self.rfile.readline().decode().strip()
-                if said == "show stat":
+                command = self.rfile.readline().decode().strip()
+                if command == "show stat":
                     self.wfile.write(STATISTICS.encode())
                 else:
-                    server.commands.append(said)
+                    server.commands.append(command)
 
         self.console = socketserver.ThreadingUnixStreamServer(str(home / "console"), Console)
-        for one in (self.console, self.program):
-            threading.Thread(target=one.serve_forever, daemon=True).start()
+        for listener in (self.console, self.program):
+            threading.Thread(target=listener.serve_forever, daemon=True).start()
 
     def _program(self) -> type[BaseHTTPRequestHandler]:
         answers = self.answers
@@ -65,9 +65,9 @@ class Server:
         return Program
 
     def close(self) -> None:
-        for one in (self.console, self.program):
-            one.shutdown()
-            one.server_close()
+        for listener in (self.console, self.program):
+            listener.shutdown()
+            listener.server_close()
 
     def run(self, *words: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([self.command, *words], capture_output=True, text=True, timeout=60)
@@ -80,7 +80,7 @@ def server(tmp_path: Path) -> Iterator[Server]:
     made.close()
 
 
-def test_a_program_is_taken_out_and_back(server: Server) -> None:
+def test_a_program_is_disabled_and_enabled(server: Server) -> None:
     assert server.run("out", "73").returncode == 0 and server.commands == [OUT]
     assert server.run("in", "73").returncode == 0 and server.commands == [OUT, IN]
 
@@ -95,18 +95,18 @@ def test_a_program_that_is_not_fit_is_not_sent_work(server: Server) -> None:
     assert waiting.wait(60) == 0 and server.commands == [IN]
 
 
-def test_it_waits_longer_than_a_program_rests_and_less_than_its_unit_allows() -> None:
+def test_the_wait_is_longer_than_backoff_and_shorter_than_the_unit_timeout() -> None:
     (patience,) = re.findall(r"^TIMEOUT_S = ([\d.]+)", COMMAND.read_text(), re.MULTILINE)
     (allowed,) = re.findall(r"^TimeoutStartSec=(\d+)$", UNIT.read_text(), re.MULTILINE)
     assert LONGEST_REST < float(patience) < float(allowed)
 
 
-def test_after_a_time_the_checks_are_to_decide(server: Server) -> None:
+def test_health_checks_take_over_after_the_timeout(server: Server) -> None:
     server.answers["/health"] = 500
     assert server.run("in", "73", "1").returncode == 0 and server.commands == [IN]
 
 
-def test_nobody_waits_for_a_program_that_has_ended(server: Server) -> None:
+def test_an_exited_program_is_not_awaited(server: Server) -> None:
     server.answers["/alive"] = 503
     program = subprocess.Popen(["sleep", "30"])
     waiting = subprocess.Popen([server.command, "in", "73", str(program.pid)])
@@ -126,13 +126,13 @@ def test_nobody_waits_for_a_program_that_has_ended(server: Server) -> None:
         ("/api/desks", 404, "/api/desks is answered with 404"),
     ],
 )
-def test_whether_a_program_is_fit_for_work(server: Server, path: str, status: int, why: str) -> None:
+def test_readiness_follows_the_programs_responses(server: Server, path: str, status: int, why: str) -> None:
     server.answers[path] = status
     result = server.run("well", "73")
     assert (result.stdout, result.returncode) == (why, 1 if why else 0)
 
 
-def test_another_application_is_asked_only_where_it_says_how_it_is(server: Server) -> None:
+def test_a_custom_application_is_probed_only_at_its_health_path(server: Server) -> None:
     server.own.write_text("/up")
     server.answers |= {"/up": 503, "/alive": 404}
     assert server.run("well", "73").returncode == 0
@@ -145,7 +145,7 @@ def test_a_program_that_does_not_run_is_not_fit(server: Server) -> None:
     assert result.returncode == 1 and result.stdout.startswith("/alive: ") and "refused" in result.stdout
 
 
-def test_what_the_http_server_thinks_of_a_program(server: Server) -> None:
+def test_the_http_servers_view_of_a_program_is_reported(server: Server) -> None:
     assert [server.run("state", number).stdout for number in ("73", "74", "75")] == ["UP\n", "DRAIN\n", "\n"]
 
 
@@ -158,7 +158,7 @@ def test_without_an_http_server_nothing_is_lost(server: Server) -> None:
 
 
 @pytest.mark.parametrize("words", [(), ("out",), ("out", "ce01"), ("away", "01")])
-def test_what_it_does_not_know_is_refused_with_the_usage(server: Server, words: tuple[str, ...]) -> None:
+def test_unknown_arguments_print_the_usage(server: Server, words: tuple[str, ...]) -> None:
     result = server.run(*words)
     assert result.returncode == 2 and "httpserver out|in|state|well NUMBER" in result.stderr
     assert server.run("--help").returncode == 0

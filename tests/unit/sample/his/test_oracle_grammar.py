@@ -48,11 +48,11 @@ def problem(statement: str) -> str:
     return ""
 
 
-def test_each_statement_is_oracles() -> None:
+def test_each_statement_is_valid_oracle_sql() -> None:
     known = list(statements())
     assert {place: wrong for place, text in known if (wrong := problem(text))} == {} and len(known) > 150
 
 
 @pytest.mark.parametrize("text", ["SELECT :date FROM dual", "SELECT id FROM patients LIMIT 1"])
-def test_what_is_none_of_oracles_is_found(text: str) -> None:
+def test_non_oracle_sql_is_detected(text: str) -> None:
     assert problem(text).startswith("ORA-")

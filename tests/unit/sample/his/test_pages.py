@@ -59,16 +59,16 @@ def test_a_desk_is_worked_by_keyboard_in_both_languages(client: TestClient, desk
     assert page.of("html")[0]["lang"] == {"zh": "zh-CN", "en": "en"}[language]
     assert all(form.title.in_(language) in answer.text.replace("&#39;", "'") for form in desk.forms)
     inputs = page.of("input", "select")
-    assert {label["for"] for label in page.of("label")} == {one["id"] for one in inputs}
-    assert len({one["id"] for one in inputs}) == len(inputs)
-    assert [one for one in page.of("input", "select", "button") if "tabindex" in one] == []
-    keys = [one["accesskey"] for one in page.of("input", "select", "button") if "accesskey" in one]
+    assert {label["for"] for label in page.of("label")} == {field["id"] for field in inputs}
+    assert len({field["id"] for field in inputs}) == len(inputs)
+    assert [element for element in page.of("input", "select", "button") if "tabindex" in element] == []
+    keys = [element["accesskey"] for element in page.of("input", "select", "button") if "accesskey" in element]
     assert keys == [str(number) for number in range(1, len(desk.forms) + 1)]
     assert not re.search(r"\son\w+=|style=", answer.text), "the page's policy would refuse that"
 
 
 @pytest.mark.parametrize("desk", DESKS, ids=lambda desk: desk.name)
-def test_an_english_page_has_no_chinese_but_the_way_to_it(client: TestClient, desk: Desk) -> None:
+def test_an_english_page_has_no_chinese_except_the_language_link(client: TestClient, desk: Desk) -> None:
     page = client.get(f"/desks/{desk.name}", params={"lang": "en"}).text
     assert re.findall(r"[\u4e00-\u9fff]+", page) == ["中文"]
 
@@ -78,7 +78,7 @@ def test_a_form_sends_what_the_api_asks_for(document: dict[str, Any], form: Desk
     names = {field.name for field in form.fields}
     way = document["paths"][form.path]
     if form.reads:
-        assert names == {one["name"] for one in way["get"].get("parameters", [])}
+        assert names == {parameter["name"] for parameter in way["get"].get("parameters", [])}
         return
     reference = way["post"]["requestBody"]["content"]["application/json"]["schema"]["$ref"]
     body = document["components"]["schemas"][reference.rsplit("/", 1)[1]]
@@ -91,13 +91,13 @@ def test_the_browser_s_language_is_taken_where_none_is_chosen(client: TestClient
     assert "选择岗位" in client.get("/", headers={"Accept-Language": "zh-CN"}).text
 
 
-def test_what_is_no_page_is_refused_without_a_trace(client: TestClient) -> None:
+def test_an_unknown_page_is_refused_without_a_traceback(client: TestClient) -> None:
     assert client.get("/desks/<script>").status_code == 404
     assert client.get("/pages/routes.py").status_code == 422
     assert client.get("/?lang=xx").status_code == 422
 
 
-def test_a_page_lets_nothing_in_from_elsewhere(client: TestClient) -> None:
+def test_a_page_allows_no_external_content(client: TestClient) -> None:
     policy = client.get("/desks/cashier").headers["content-security-policy"]
     assert policy.startswith("default-src 'self'") and "unsafe" not in policy
     assert "innerHTML" not in client.get("/pages/desk.js").text

@@ -92,7 +92,7 @@ def server(tmp_path: Path) -> Iterator[Server]:
         program.server_close()
 
 
-def test_a_release_is_used_by_one_program_after_the_other_and_once(server: Server) -> None:
+def test_a_release_is_rolled_out_once_program_by_program(server: Server) -> None:
     assert json.loads(server.ask("use", "latest").stdout) == {"changed": True, "current": "first"}
     assert server.restarted() == list(UNITS)
     assert json.loads(server.ask("use", "first").stdout)["changed"] is False
@@ -116,7 +116,7 @@ def test_a_bad_release_never_reaches_the_second_program(
     assert server.current == "first" and server.runs(UNITS[0]) == "good"
 
 
-def test_a_database_that_is_away_is_not_the_releases_fault(server: Server) -> None:
+def test_a_database_that_is_down_is_not_the_releases_fault(server: Server) -> None:
     server.add("second", "away")
     assert server.ask("use", "second").returncode == 0 and server.current == "second"
 
@@ -128,7 +128,7 @@ def test_where_no_program_runs_the_release_is_used_at_once(server: Server) -> No
     assert server.restarted() == [] and server.current == "first"
 
 
-def test_a_release_that_is_not_here_is_named_with_those_that_are(server: Server) -> None:
+def test_an_unknown_release_error_lists_the_available_ones(server: Server) -> None:
     refused = server.ask("use", "third")
     assert refused.returncode == 2 and "'third'" in refused.stderr and "first" in refused.stderr
     assert server.restarted() == []

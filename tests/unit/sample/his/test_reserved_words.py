@@ -42,5 +42,5 @@ def test_no_table_or_column_has_a_reserved_name() -> None:
     assert not {name.upper() for name in names} & RESERVED
 
 
-def test_the_search_would_find_one() -> None:
+def test_a_planted_reserved_word_is_detected() -> None:
     assert list(binds('X = """SELECT 1 FROM t WHERE a = :rows AND b = :id"""; Y = "at 10:rows"')) == ["rows", "id"]

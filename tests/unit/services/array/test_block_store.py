@@ -32,7 +32,7 @@ def test_a_disk_keeps_what_was_written_over_a_restart(tmp_path: Path) -> None:
     assert again.identity == first.identity
 
 
-def test_a_power_loss_takes_what_was_not_flushed_and_nothing_else(tmp_path: Path) -> None:
+def test_power_loss_drops_only_unflushed_writes(tmp_path: Path) -> None:
     disk = Platters(tmp_path, SIZE)
     disk.write(0, b"flushed".ljust(2 * BLOCK))
     disk.flush()
@@ -43,7 +43,7 @@ def test_a_power_loss_takes_what_was_not_flushed_and_nothing_else(tmp_path: Path
     assert after.read(BLOCK, BLOCK).strip() == b"" and after.read(2 * BLOCK, BLOCK) == bytes(BLOCK)
 
 
-def test_rot_is_noticed_where_it_is_and_only_there(tmp_path: Path) -> None:
+def test_corruption_is_detected_in_the_affected_block_only(tmp_path: Path) -> None:
     disk = Platters(tmp_path, SIZE)
     disk.write(0, os.urandom(3 * BLOCK))
     disk.flush()
@@ -58,7 +58,7 @@ def test_rot_is_noticed_where_it_is_and_only_there(tmp_path: Path) -> None:
     assert disk.read(BLOCK, BLOCK) == bytes(BLOCK)
 
 
-def test_rot_in_a_block_never_written_is_noticed_too(tmp_path: Path) -> None:
+def test_corruption_in_an_unwritten_block_is_detected(tmp_path: Path) -> None:
     disk = Platters(tmp_path, SIZE)
     rot(tmp_path, 5)
     with pytest.raises(ArrayError, match="block 5 "):
@@ -94,7 +94,7 @@ def test_the_highest_epoch_writes_and_every_other_controller_is_fenced(tmp_path:
 
 
 @pytest.mark.parametrize(("offset", "length"), [(1, BLOCK), (0, 100), (0, 0), (SIZE, BLOCK), (SIZE - BLOCK, 2 * BLOCK)])
-def test_what_is_no_whole_block_of_the_disk_is_refused(tmp_path: Path, offset: int, length: int) -> None:
+def test_invalid_block_ranges_are_refused(tmp_path: Path, offset: int, length: int) -> None:
     disk = Platters(tmp_path, SIZE)
     with pytest.raises(ArrayError, match="not whole blocks of this disk"):
         disk.read(offset, length)

@@ -8,7 +8,7 @@ from lab.services.array.meter import MAX_LAG_PER_ROUND_S, SAMPLES, Lateness
 from lab.services.array.settings import Timing
 
 
-def test_what_is_allowed_is_not_late() -> None:
+def test_latency_within_the_limit_is_not_late() -> None:
     lateness = Lateness()
     for begin in range(SAMPLES):
         lateness.note(begin, begin + 0.9, allowed=1.0)
@@ -22,7 +22,7 @@ def test_requests_one_after_the_other_are_added_up() -> None:
     assert lateness.spent == approx(0.3)
 
 
-def test_the_third_long_request_is_the_verdict() -> None:
+def test_the_third_slow_request_marks_the_disk_slow() -> None:
     lateness = Lateness()
     for begin, worn in ((0, False), (30, False), (60, True)):
         lateness.note(begin, begin + 30, allowed=0.01)
@@ -46,7 +46,7 @@ def test_a_hiccup_that_begins_in_the_middle_of_a_round_counts_once() -> None:
     assert lateness.spent == approx(MAX_LAG_PER_ROUND_S)
 
 
-def test_the_worst_of_those_under_way_together_is_what_counts() -> None:
+def test_the_slowest_concurrent_request_counts() -> None:
     lateness = Lateness()
     lateness.note(0.0, 0.1, allowed=0.1)
     lateness.note(0.05, 0.25, allowed=0.1)
@@ -54,14 +54,14 @@ def test_the_worst_of_those_under_way_together_is_what_counts() -> None:
     assert lateness.spent == approx(0.1)
 
 
-def test_a_disk_that_is_slow_for_all_of_many_at_once_is_found_as_soon() -> None:
+def test_a_slow_disk_is_detected_as_fast_under_concurrency() -> None:
     lateness = Lateness()
     for number in range(14):  # ten a second are sent, each is answered 0.4 s later
         lateness.note(number / 10, number / 10 + 0.4, allowed=0.02)
     assert lateness.spent > Timing().worn
 
 
-def test_what_is_long_ago_is_forgotten() -> None:
+def test_old_delays_expire() -> None:
     lateness = Lateness()
     lateness.took(5.0)
     lateness.note(0.0, 5.0, allowed=0.0)

@@ -15,7 +15,7 @@ STATE = ArrayState("u", 7, 3, (MemberState("D1", State.IN_SYNC), MemberState("D2
 SIZE = 5 * REGION
 
 
-def test_a_state_survives_the_disk() -> None:
+def test_state_round_trips_through_the_disk() -> None:
     assert parse(STATE.block()) == STATE
     assert len(STATE.block()) == BLOCK
 
@@ -31,7 +31,7 @@ def test_a_torn_block_counts_for_nothing_and_the_one_before_is_whole() -> None:
 
 def test_two_generations_never_share_a_place() -> None:
     places = [replace(STATE, generation=number).place for number in range(4)]
-    assert all(one != other for one, other in zip(places, places[1:], strict=False))
+    assert all(place != other for place, other in zip(places, places[1:], strict=False))
     assert set(places) == set(COPIES)
 
 
@@ -71,7 +71,7 @@ def test_a_region_is_marked_on_the_disks_before_it_is_written() -> None:
     asyncio.run(story())
 
 
-def test_the_mark_goes_when_nobody_writes_there() -> None:
+def test_an_idle_region_is_unmarked() -> None:
     async def story() -> None:
         disks, intent = Disks(), Intent(SIZE)
         async with intent.writing(0, BLOCK, disks.put):
@@ -85,7 +85,7 @@ def test_the_mark_goes_when_nobody_writes_there() -> None:
     asyncio.run(story())
 
 
-def test_a_writer_that_comes_while_the_mark_goes_marks_anew() -> None:
+def test_a_write_during_unmarking_marks_the_region_again() -> None:
     async def story() -> None:
         disks, intent = Disks(), Intent(SIZE)
         async with intent.writing(0, BLOCK, disks.put):
@@ -102,6 +102,6 @@ def test_a_writer_that_comes_while_the_mark_goes_marks_anew() -> None:
 
 
 def test_the_next_owner_knows_the_marks_of_every_disk() -> None:
-    one, other = bytearray(BLOCK), bytearray(BLOCK)
-    one[1] = other[4] = 1
-    assert Intent(SIZE, [bytes(one), bytes(other)]).marked() == [1, 4]
+    first_block, other = bytearray(BLOCK), bytearray(BLOCK)
+    first_block[1] = other[4] = 1
+    assert Intent(SIZE, [bytes(first_block), bytes(other)]).marked() == [1, 4]

@@ -24,7 +24,7 @@ ON_THE_SERVER = {
 }
 
 
-def test_a_database_server_loads_nothing_else_and_its_modules_are_old_enough() -> None:
+def test_database_server_modules_are_self_contained_and_fit_python_3_9() -> None:
     program = "import sys, lab.services.array.__main__; print(*sys.modules)"
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True, cwd=PROJECT)
     loaded = {

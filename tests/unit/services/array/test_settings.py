@@ -36,7 +36,7 @@ def test_wrong_settings_are_refused(change: dict[str, object]) -> None:
         controller_settings({**GOOD, **change})
 
 
-def test_missing_settings_are_named() -> None:
+def test_missing_settings_are_reported() -> None:
     with pytest.raises(BadSettings, match="initiator"):
         host_settings({"paths": ["192.0.2.1"]})
     with pytest.raises(BadSettings):

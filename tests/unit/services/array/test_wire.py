@@ -85,14 +85,14 @@ def test_a_stream_is_cut_into_its_requests_however_it_arrives(piece: int) -> Non
 @pytest.mark.parametrize(
     "stream", [b"GET / HTTP/1.1\r\nHost: array\r\n\r\n", REQUEST.pack(ASK, Command.WRITE, 1, 0, MOST + 1)]
 )
-def test_a_peer_that_is_none_is_hung_up_on(stream: bytes) -> None:
+def test_an_invalid_peer_is_disconnected(stream: bytes) -> None:
     service = Echo()
     session, wire = session_of(service)
     session.data_received(stream)
     assert wire.aborted and session.closed and not service.seen
 
 
-def test_replies_find_their_questions_in_any_order_and_a_late_one_harms_nobody() -> None:
+def test_replies_match_requests_in_any_order_and_late_ones_are_harmless() -> None:
     async def story() -> None:
         link, wire = Link(), Wire()
         link.connection_made(wire)  # type: ignore[arg-type]
@@ -109,7 +109,7 @@ def test_replies_find_their_questions_in_any_order_and_a_late_one_harms_nobody()
     asyncio.run(story())
 
 
-def test_a_broken_connection_fails_what_is_under_way_and_is_told_once() -> None:
+def test_a_broken_connection_fails_pending_requests_and_is_reported_once() -> None:
     async def story() -> None:
         service = Echo()
         server = await listen(service, ("127.0.0.1", 0))
@@ -134,7 +134,7 @@ def test_a_broken_connection_fails_what_is_under_way_and_is_told_once() -> None:
     asyncio.run(story())
 
 
-def test_nobody_listening_is_one_line() -> None:
+def test_a_refused_connection_gives_a_one_line_error() -> None:
     with pytest.raises(ArrayError, match="does not answer"):
         asyncio.run(connect(("127.0.0.1", 1)))
 

@@ -11,7 +11,7 @@ import pytest
 from lab.services.bmc.engine import UnixConnection
 
 
-def test_room_in_the_engines_queue_is_waited_for(tmp_path: Path) -> None:
+def test_the_bmc_waits_when_the_engine_queue_is_full(tmp_path: Path) -> None:
     path = str(tmp_path / "engine")
     with socket.socket(socket.AF_UNIX) as engine:
         engine.bind(path)

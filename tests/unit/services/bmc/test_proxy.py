@@ -81,12 +81,12 @@ def test_a_second_request_hidden_in_the_first_never_reaches_the_engine(button: s
     assert engine.asked == ["GET /json"]
 
 
-def test_the_servers_environment_and_mounts_stay_with_the_engine() -> None:
+def test_container_environment_and_mounts_are_not_exposed() -> None:
     state = {"State": {"Running": True, "Paused": False, "Pid": 7}, "Config": {"Env": ["PASSWORD=x"]}, "Mounts": []}
     assert _without_secrets(state) == {"State": {"Running": True, "Paused": False}}
 
 
-def test_an_engine_that_does_not_answer_is_said_to_be_so(tmp_path: Path) -> None:
+def test_an_unresponsive_engine_is_reported(tmp_path: Path) -> None:
     (tmp_path / NAME).mkdir()
     with ContainerProxy(str(tmp_path / "nowhere"), tmp_path / NAME) as proxy:
         threading.Thread(target=proxy.handle_request, daemon=True).start()

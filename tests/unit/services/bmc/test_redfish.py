@@ -59,7 +59,7 @@ def test_a_bad_reset_type_is_refused(bmc: Client, engine: FakeEngine, body: obje
     assert engine.asked == []
 
 
-def test_the_button_is_pressed_by_post_alone(bmc: Client, engine: FakeEngine) -> None:
+def test_reset_requires_post(bmc: Client, engine: FakeEngine) -> None:
     assert bmc.ask("GET", RESET).status == 405
     assert bmc.ask("DELETE", SYSTEM).status == 405
     assert engine.state == "running"
@@ -135,7 +135,7 @@ def test_many_clients_at_once_are_all_answered(bmc: Client) -> None:
         assert list(pool.map(lambda _: bmc.power(), range(36))) == ["On"] * 36
 
 
-def test_presses_wait_for_each_other(bmc: Client, engine: FakeEngine) -> None:
+def test_resets_are_serialized(bmc: Client, engine: FakeEngine) -> None:
     with ThreadPoolExecutor(8) as pool:
         replies = list(pool.map(bmc.reset, ["ForceRestart", "ForceOff"] * 4))
     assert {reply.status for reply in replies} == {204}
@@ -161,7 +161,7 @@ def test_old_tls_is_refused(bmc: Client) -> None:
         old.wrap_socket(plain)
 
 
-def test_silent_clients_hold_up_nobody_and_are_dropped(serve: Callable[[float], Client], engine: FakeEngine) -> None:
+def test_idle_clients_do_not_block_others_and_are_dropped(serve: Callable[[float], Client], engine: FakeEngine) -> None:
     bmc = serve(0.3)
     with socket.create_connection(("127.0.0.1", bmc.port), 5) as silent:
         assert bmc.power() == "On"

@@ -41,7 +41,7 @@ def test_a_bmc_without_a_system_is_named_after_it(tmp_path: Path, monkeypatch: p
         ({"pasword": "x"}, "unknown setting 'pasword'"),
     ],
 )
-def test_a_wrong_setting_is_named(tmp_path: Path, changes: dict[str, Any], said: str) -> None:
+def test_a_wrong_setting_is_reported(tmp_path: Path, changes: dict[str, Any], said: str) -> None:
     with pytest.raises(SettingsError, match=said):
         read_settings(written(tmp_path, **changes))
 

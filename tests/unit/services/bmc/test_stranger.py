@@ -37,7 +37,7 @@ def switch_off(client: Client, authority: Path, folder: Path) -> subprocess.Comp
     )
 
 
-def test_a_procedure_switches_only_by_a_bmc_that_the_authority_vouches_for(
+def test_a_procedure_uses_only_a_bmc_with_a_trusted_certificate(
     serve: Callable[[float], Client], engine: FakeEngine, identity: Path, tmp_path: Path
 ) -> None:
     bmc = serve(60.0)

@@ -53,7 +53,7 @@ async def use(connections: Connections, seconds: float = 0.0, error: BaseExcepti
 
 
 @in_loop
-async def test_a_requests_own_time_out_costs_its_connection_and_no_other() -> None:
+async def test_a_request_timeout_drops_only_its_connection() -> None:
     database = FakeDatabase()
     async with opened(database) as connections:
         await asyncio.gather(*(use(connections, 0.1) for _ in range(4)))
@@ -62,11 +62,11 @@ async def test_a_requests_own_time_out_costs_its_connection_and_no_other() -> No
             await use(connections, error=TimeoutError())
         await asyncio.gather(*(use(connections, 0.02) for _ in range(3)))
         assert (database.pings, database.logons) == (1, before)
-        assert sum(one.closed for one in database.made) == 1
+        assert sum(connection.closed for connection in database.made) == 1
 
 
 @in_loop
-async def test_many_time_outs_together_are_looked_into_once() -> None:
+async def test_concurrent_timeouts_trigger_one_check() -> None:
     database = FakeDatabase()
     async with opened(database) as connections:
         await asyncio.gather(*(use(connections, 0.2) for _ in range(8)))
@@ -95,9 +95,9 @@ async def test_a_frozen_database_is_found_out_and_all_its_connections_dropped() 
         with pytest.raises(TimeoutError):
             await use(connections, error=TimeoutError())
         began = now()
-        while not all(one.closed for one in old) and now() - began < 2:
+        while not all(connection.closed for connection in old) and now() - began < 2:
             await asyncio.gather(_refused_or_stuck(connections, database), return_exceptions=True)
-        assert all(one.closed for one in old)
+        assert all(connection.closed for connection in old)
         database.answers.set()
         assert await use(connections) not in old
 
@@ -120,7 +120,7 @@ async def test_a_closed_connection_takes_the_idle_ones_with_it_at_once() -> None
 
 
 @in_loop
-async def test_an_idle_program_says_that_it_commits_after_a_takeover() -> None:
+async def test_an_idle_program_says_that_it_commits_after_a_failover() -> None:
     """Its connections died with the old node, and no request has used one since."""
     database = FakeDatabase()
     async with opened(database) as connections:
@@ -134,7 +134,7 @@ async def test_an_idle_program_says_that_it_commits_after_a_takeover() -> None:
 
 
 @in_loop
-async def test_waiting_requests_share_one_logon_at_a_time_and_what_comes_back() -> None:
+async def test_waiting_requests_share_one_logon_and_returned_connections() -> None:
     database = FakeDatabase(seconds=0.05)
     async with opened(database) as connections:
         await asyncio.gather(*(use(connections, 0.005) for _ in range(40)))
@@ -187,7 +187,7 @@ async def test_a_connection_that_arrives_as_its_request_gives_up_is_kept() -> No
 
 
 @in_loop
-async def test_a_close_is_given_the_time_in_which_the_driver_hangs_up_by_itself() -> None:
+async def test_close_waits_for_the_drivers_own_timeout() -> None:
     database = FakeDatabase()
     async with opened(database) as connections:
         kept = await use(connections)

@@ -28,7 +28,7 @@ def test_a_server_that_closed_or_refuses_is_lost(code: str) -> None:
 
 
 @pytest.mark.parametrize("failure", [error("DPY-4024"), error("ORA-00028"), TimeoutError()])
-def test_a_time_out_or_a_killed_session_costs_one_connection_only(failure: Exception) -> None:
+def test_a_timeout_or_a_killed_session_costs_one_connection_only(failure: Exception) -> None:
     assert loss_of(failure) is Loss.CONNECTION
 
 
@@ -37,7 +37,7 @@ def test_an_ordinary_error_costs_no_connection(code: str) -> None:
     assert loss_of(error(code)) is Loss.NONE
 
 
-def test_a_time_out_is_not_an_empty_line_in_the_log() -> None:
+def test_a_timeout_is_not_an_empty_line_in_the_log() -> None:
     assert described(TimeoutError()) == "TimeoutError"
 
 
@@ -50,7 +50,7 @@ def test_a_rules_refusal_is_certain(code: str, status: int) -> None:
 @pytest.mark.parametrize(
     "failure", [TimeoutError(), OSError(), error("DPY-4024"), error("ORA-00060"), error("ORA-01033")]
 )
-def test_what_may_succeed_next_time_is_not_done(failure: Exception) -> None:
+def test_a_transient_error_means_not_done(failure: Exception) -> None:
     assert isinstance(meaning_of(failure), NotDone)
 
 

@@ -22,17 +22,17 @@ def test_settings_come_from_the_environment() -> None:
         ({"HIS_CALL_TIMEOUT": "0"}, "HIS_CALL_TIMEOUT=0 must be above zero"),
     ],
 )
-def test_a_wrong_key_is_named(changes: dict[str, str], says: str) -> None:
+def test_a_wrong_key_is_reported(changes: dict[str, str], says: str) -> None:
     with pytest.raises(BadSetting, match=says):
         read_settings({**GIVEN, **changes})
 
 
-def test_an_unreadable_password_file_is_named() -> None:
+def test_an_unreadable_password_file_is_reported() -> None:
     with pytest.raises(BadSetting, match="/nowhere"):
         _ = read_settings(GIVEN).password
 
 
-def test_the_password_is_read_anew(tmp_path: Path) -> None:
+def test_the_password_is_read_again(tmp_path: Path) -> None:
     path = tmp_path / "password"
     path.write_text("first\n")
     settings = read_settings({**GIVEN, "HIS_PASSWORD_FILE": str(path)})

@@ -33,16 +33,16 @@ def values(name: str, **changed):
 
 
 def without_an_answer(records):
-    records.remove(next(one for one in records if one.phase is Phase.OK))
+    records.remove(next(record for record in records if record.phase is Phase.OK))
     return records
 
 
-squeezed = ledger(lambda records: [replace(one, time=one.time / 3) for one in records])
+squeezed = ledger(lambda records: [replace(record, time=record.time / 3) for record in records])
 # By the reason that must be given.
 FORGERIES = {
     "time stamps were changed": squeezed,
     "records were removed": ledger(without_an_answer),
-    "two runs merged": ledger(lambda records: records + [replace(one, key=f"x{one.key}") for one in records]),
+    "two runs merged": ledger(lambda records: records + [replace(record, key=f"x{record.key}") for record in records]),
     "(the final reads) is not the file": values("final.json", operations=[]),
     "the limit rto_s was changed": values("run.json", limits={"rto_s": 1000}),
     "the verdict was changed": values("verdict.json", verdict="unknown"),

@@ -65,11 +65,13 @@ def folder(original: Path, tmp_path: Path) -> Path:
     return shutil.copytree(original, tmp_path / "dossier")
 
 
-def test_a_stranger_verifies_it_and_is_told_to_compare_the_sheet(original: Path, capsys) -> None:
+def test_a_third_party_can_verify_and_is_asked_to_compare_the_sheet(original: Path, capsys) -> None:
     assert main(["evidence", "verify", str(original)]) == 0
-    said = capsys.readouterr().out
-    witnessed = re.findall(r"(?:fingerprint|records): (\S+)", said)
-    assert "NOT CONFIRMED" in said and len(witnessed) == 2 and all(one in form(original, "06") for one in witnessed)
+    output = capsys.readouterr().out
+    witnessed = re.findall(r"(?:fingerprint|records): (\S+)", output)
+    assert (
+        "NOT CONFIRMED" in output and len(witnessed) == 2 and all(entry in form(original, "06") for entry in witnessed)
+    )
     assert witnessed[0] in printed(original) and not own_fingerprint()
     assert f"所用数据库：{WORDING['engine.standin'].zh}" in form(original, "00")
 
@@ -81,7 +83,9 @@ def test_chinese_forms_have_no_english_and_no_patient(original: Path) -> None:
     assert "2026年12月25日 11:36:42" in text
     patients, everything = recorded().states["tables"]["patients"]["after"], text + records(original / "run")
     personal = {row[name] for row in patients for name in ("name", "id_number", "phone", "address") if row[name]}
-    assert personal and not [one for one in personal if one in everything or json.dumps(one)[1:-1] in everything]
+    assert personal and not [
+        value for value in personal if value in everything or json.dumps(value)[1:-1] in everything
+    ]
 
 
 @pytest.mark.thorough
@@ -91,7 +95,7 @@ def test_no_forged_run_verifies(reason: str, folder: Path, capsys) -> None:
     assert main(["evidence", "verify", str(folder)]) == 1 and reason in capsys.readouterr().out
 
 
-def test_changed_added_and_removed_papers_are_named(folder: Path) -> None:
+def test_changed_added_and_removed_papers_are_reported(folder: Path) -> None:
     (folder / "figures.csv").write_text("better")
     (folder / "praise.docx").touch()
     (folder / "evidence.pdf").unlink()
@@ -162,7 +166,7 @@ def test_a_changed_or_foreign_run_gets_no_dossier(tmp_path: Path, monkeypatch, c
 
 def test_no_value_of_a_sites_operations_is_copied(tmp_path: Path) -> None:
     story, patient = own_run.sound_own_run(), {"xm": "王芳", "lxfs": 5550123456}
-    history = [replace(one, request=patient) if one.phase == "invoke" else one for one in story.history]
+    history = [replace(record, request=patient) if record.phase == "invoke" else record for record in story.history]
     copy_run(
         ended(write(replace(story, history=history)), assertion="患者王芳 is gone"), tmp_path / "copy", signing_key()
     )
@@ -170,14 +174,14 @@ def test_no_value_of_a_sites_operations_is_copied(tmp_path: Path) -> None:
 
 
 @pytest.mark.thorough
-def test_a_loss_stays_one_in_the_copy_with_its_money(tmp_path: Path) -> None:
+def test_the_copy_preserves_a_loss_and_its_amount(tmp_path: Path) -> None:
     run = recording("desktop")
     assert copy_run(ended(run), tmp_path / "copy", signing_key())[1].verdict is Outcome.PASS
     run, final = recording(), load_evidence(recording().path).final
     run.final({**final, "invoices": final["invoices"][:-1], "charges": final["charges"][:-1]})
     folder = written(tmp_path / "dossier", ended(run))
     assert f"1 lost; money lost {final['invoices'][-1]['total']} yuan" in form(folder, "07")
-    assert not (found := verify(folder)).problems and found.verdicts[0].verdict is Outcome.FAIL
+    assert not (result := verify(folder)).problems and result.verdicts[0].verdict is Outcome.FAIL
 
 
 def test_a_day_keeps_its_failure_with_the_action_the_retest_and_the_revision(tmp_path: Path) -> None:

@@ -24,10 +24,10 @@ def rehearsed(started: str = "2030-01-01T08:00:00+00:00", **values) -> Path:
 
 
 def proof(**changed) -> Proof:
-    return next(one for one in replace(FRESH, **changed).proofs() if one.clause.id == CLAUSE)
+    return next(proof for proof in replace(FRESH, **changed).proofs() if proof.clause.id == CLAUSE)
 
 
-def test_a_proof_is_of_one_year_one_configuration_and_one_key(monkeypatch) -> None:
+def test_a_proof_is_valid_for_one_year_configuration_and_key(monkeypatch) -> None:
     assert proof().why == "never"
     run, key = rehearsed(), own_fingerprint()
     assert (proof().why, proof().until) == ("", date(2031, 1, 1))

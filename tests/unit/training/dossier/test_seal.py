@@ -28,7 +28,7 @@ def finished(story=SHORT) -> Path:
 
 
 @pytest.mark.parametrize("reason", FORGERIES)
-def test_a_forgery_is_named(reason: str) -> None:
+def test_a_forgery_is_reported(reason: str) -> None:
     run = finished()
     assert inspect(run).trusted()
     FORGERIES[reason](run)
@@ -62,7 +62,7 @@ def test_a_run_killed_while_it_is_sealed_is_unfinished_and_not_forged(monkeypatc
     assert inspect(folder.path) == Seal() and store.stored_runs()[0].state == "unfinished"
 
 
-def test_first_users_side_by_side_get_one_private_key() -> None:
+def test_concurrent_first_uses_create_one_private_key() -> None:
     with ThreadPoolExecutor(8) as pool:
         assert len(set(pool.map(lambda _: fingerprint(signing_key().public_key()), range(8)))) == 1
     assert [path.stat().st_mode & 0o777 for path in key_file().parent.iterdir()] == [0o600]
@@ -104,7 +104,7 @@ def test_of_a_wrong_row_only_the_keys_are_shown() -> None:
     assert shown.split(", ") == [*(f"{k} {v}" for k, v in keys.items()), *(f"{name} ***" for name in personal)]
 
 
-def test_messages_lose_what_identifies_a_patient() -> None:
+def test_messages_are_stripped_of_patient_identifiers() -> None:
     assert masked("证件11010119580416180X, 13800000090, ce@00.service") == "证件***, ***, ce@00.service"
     assert error_code("409 rule_broken ORA-20001: 王芳 has no bed") == "409 rule_broken ORA-20001"
 
@@ -123,7 +123,7 @@ def test_every_view_of_a_stored_run_checks_its_seal(view: str, tmp_path: Path, m
     assert not {"pass", "oracle-xe"} & set(capsys.readouterr().out.split())
 
 
-def test_a_run_that_is_made_to_look_older_than_seals_is_no_pass() -> None:
+def test_a_run_backdated_to_before_sealing_does_not_pass() -> None:
     run = finished(STORY)
     for path in run.glob("seal.json*"):
         path.unlink()
@@ -140,5 +140,5 @@ def test_a_run_that_is_made_to_look_older_than_seals_is_no_pass() -> None:
         ('ORA-01722: invalid input "王芳"', "ORA-01722"),
     ],
 )
-def test_a_database_error_loses_the_data_that_it_quotes(error: str, kept: str) -> None:
+def test_database_errors_are_stripped_of_quoted_data(error: str, kept: str) -> None:
     assert "王芳" not in masked_error(error) and kept in masked_error(error)

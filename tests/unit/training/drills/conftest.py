@@ -51,7 +51,7 @@ class FakeLab:
 
     def status(self, **_):
         hosts = [
-            HostStatus(name, self.container(name).status, cold=one.cold) for name, one in self.topology.hosts.items()
+            HostStatus(name, self.container(name).status, cold=host.cold) for name, host in self.topology.hosts.items()
         ]
         active = None if "dbserver-a" in self.off else "dbserver-a"
         serving = [name for name in AREAS if active and name not in self.off]

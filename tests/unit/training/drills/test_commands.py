@@ -33,14 +33,14 @@ Typed = Callable[..., str]
 @pytest.fixture
 def typed(fake: FakeLab, capsys: pytest.CaptureFixture[str]) -> Typed:
     def run(line: str, status: int = 0) -> str:
-        ended, said = main(line.split()), "".join(capsys.readouterr())
-        assert ended == status, said
-        return said
+        ended, output = main(line.split()), "".join(capsys.readouterr())
+        assert ended == status, output
+        return output
 
     return run
 
 
-def test_the_course_goes_on_after_what_was_passed(typed: Typed) -> None:
+def test_the_course_resumes_after_the_passed_drills(typed: Typed) -> None:
     register.enter({"who": "li", **marked(DRILLS[0])}, register.path())
     register.enter({"who": "li", **marked(DRILLS[1], "rescued")}, register.path())
     assert "Next: Nobody has noticed" in typed("drill --who li")
@@ -51,15 +51,15 @@ def test_a_running_drill_is_shown_again_in_its_language(typed: Typed, begin: Beg
     drill = begin("seat-taken", lang="zh").drill
     assert drill.hints[0].zh in typed("drill hint") and drill.hints[1].zh in typed("drill hint")
     assert "没有更多" in typed("drill hint")
-    said = typed("drill")
-    assert drill.ticket.zh in said and drill.hints[0].zh in said and "发生故障" not in said
+    output = typed("drill")
+    assert drill.ticket.zh in output and drill.hints[0].zh in output and "发生故障" not in output
 
 
-def test_lamps_say_where_and_not_why(typed: Typed, begin: Begin) -> None:
+def test_status_lights_show_the_location_but_not_the_cause(typed: Typed, begin: Begin) -> None:
     room = begin("seat-taken").room
     for line in ("status", "status --json", "drill check", "drill done --json"):
-        said = typed(line, 1)
-        assert "amber" in said and "no light at all" in said and "taken" not in said
+        output = typed(line, 1)
+        assert "amber" in output and "no light at all" in output and "taken" not in output
     assert "another program" in typed("drill look --instructor") and room.events()[-1].kind == "looked"
 
 
@@ -95,7 +95,7 @@ def test_a_session_goes_from_the_fault_to_the_steps_left_out(
     assert session.work.solved and session.work.missed == ["3.1.2-B"] and "marked" in typed("drill hint", 2)
 
 
-def test_help_that_a_drill_does_without_is_refused_with_the_reason(typed: Typed, begin: Begin) -> None:
+def test_help_disabled_in_a_drill_is_refused_with_the_reason(typed: Typed, begin: Begin) -> None:
     begin("asleep", lang="zh")
     assert "厂商工程师在另一家医院" in typed("drill call dbserver-a cable", 2)
 
@@ -116,10 +116,10 @@ def test_what_is_typed_without_a_prompt_is_in_the_timeline_once(tmp_path: Path) 
     lab = SimpleNamespace(exec=lambda *_, **__: SimpleNamespace(stdout=(tmp_path / "kept").read_text()))
     for began, count in ((1e10, 0), (1e9, 3), (1e9, 3)):
         log_typed(lab, room, began)
-        assert [one.what for one in room.events()] == ["ls '/no such'", "cd /", "exit 3"][:count]
+        assert [event.what for event in room.events()] == ["ls '/no such'", "cd /", "exit 3"][:count]
 
 
-def test_without_a_drill_there_is_nothing_to_ask(tmp_path: Path) -> None:
+def test_commands_need_a_running_drill(tmp_path: Path) -> None:
     room = Room(tmp_path)
     room.note(pid=1, drill="gone-quiet")  # a process of that number lives, and is another one
     with pytest.raises(LabNotRunning, match="lab drill start"):
@@ -155,7 +155,7 @@ def test_the_record_has_each_persons_best_attempt(typed: Typed, tmp_path: Path) 
 
 
 @pytest.mark.parametrize(("pressure", "told"), [(0.9, ["opened", "idle", "busy"]), (0.1, ["opened", "idle"])])
-def test_a_takeover_is_noted_and_an_overloaded_machine_owns_up(
+def test_failover_and_machine_overload_are_noted(
     fake: FakeLab, begin: Begin, monkeypatch: pytest.MonkeyPatch, pressure: float, told: list[str]
 ) -> None:
     session = begin("wrong-address", announced=False)

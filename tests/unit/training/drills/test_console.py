@@ -26,7 +26,7 @@ def browser(view: LabView) -> TestClient:
     return TestClient(make_app(view, TOKENS, ["127.0.0.1"]), base_url=BASE)
 
 
-def test_nobody_looks_without_the_printed_address(browser: TestClient) -> None:
+def test_access_requires_the_printed_url(browser: TestClient) -> None:
     for path in ("/", "/desk", "/?token=guess", "/reports/3.1-one-node/latest"):
         assert browser.get(path).status_code == 403
     assert browser.get("/", headers={"Host": "elsewhere.example"}).status_code == 400
@@ -38,7 +38,7 @@ def test_the_page_is_in_both_languages(browser: TestClient) -> None:
     assert "最近的演练" in chinese and 'lang="zh"' in chinese
 
 
-def test_only_the_instructor_has_the_desk(browser: TestClient) -> None:
+def test_only_the_instructor_has_the_control_page(browser: TestClient) -> None:
     order = {"action": "seat", "lab": "second"}
     browser.get("/?token=look")
     assert browser.get("/desk").status_code == 403
@@ -52,7 +52,7 @@ def test_the_token_is_checked_before_the_body_is_read(browser: TestClient) -> No
     assert answer.status_code in (401, 403)
 
 
-def test_the_instructor_strikes_heals_and_hints_during_a_drill(browser: TestClient, begin: Begin) -> None:
+def test_the_instructor_injects_heals_and_hints_during_a_drill(browser: TestClient, begin: Begin) -> None:
     def press(action: str, **form: str) -> str:
         order = {"action": action, "lab": "hospital", **form}
         return browser.post("/desk?lang=zh", json=order, headers={"X-Lab": "console"}).json()["said"]
@@ -106,7 +106,7 @@ def line(time: float, phase: str, key: str) -> str:
     )
 
 
-def test_who_waits_is_counted_as_the_ledger_grows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_waiting_patients_are_counted_as_the_ledger_grows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path))
     run = tmp_path / "3.1-one-node" / "20260101T000000Z"
     run.mkdir(parents=True)

@@ -39,7 +39,7 @@ def marked(drill: Drill, *kinds: str, outcome: Outcome = Outcome.PASS, **work: A
 
 
 @EACH
-def test_a_ticket_names_no_fault_and_all_that_counts(drill: Drill) -> None:
+def test_a_ticket_hides_the_fault_and_lists_the_criteria(drill: Drill) -> None:
     told = ticket(drill, FACTS)
     assert not [strike.fault for strike in drill.strikes if strike.fault in told]
     assert all(part in told for part in ("08:00", *drill.without.values(), *(step.clause for step in drill.steps)))
@@ -51,7 +51,7 @@ def test_a_ticket_names_no_fault_and_all_that_counts(drill: Drill) -> None:
 def test_giving_up_is_explained_too_and_in_chinese(drill: Drill) -> None:
     told = debriefing(drill, marked(drill, solved=False))
     assert re.search("不合格.*原因.*现象.*原理.*预案.*应告知科室.*参考处置：\n  .*自测", told.zh, re.DOTALL)
-    prose = re.sub("`.*?`", "", " ".join(one.zh for one in (told, ticket(drill, FACTS), *drill.hints)))
+    prose = re.sub("`.*?`", "", " ".join(text.zh for text in (told, ticket(drill, FACTS), *drill.hints)))
     assert not re.findall(r"[a-z]+ [a-z]+ [a-z]+|病人", prose) and "{" not in told
 
 
@@ -102,7 +102,7 @@ def test_a_long_standstill_does_not_pass(drill: Drill) -> None:
         (["looked", "healed"], {}, 100),
     ],
 )
-def test_what_costs_points(kinds: list[str], work: dict[str, Any], points: int) -> None:
+def test_mistakes_reduce_the_score(kinds: list[str], work: dict[str, Any], points: int) -> None:
     drill = drill_named("gone-quiet")
     assert f"Mark: {points}/100" in debriefing(drill, marked(drill, *kinds, **work))
 

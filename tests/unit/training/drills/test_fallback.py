@@ -51,12 +51,12 @@ def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[OnEme
     return OnEmergencyServer(stage, day), done  # type: ignore[arg-type]
 
 
-def test_an_open_emergency_server_that_serves_nobody_is_no_solution() -> None:
+def test_an_unused_emergency_server_does_not_solve_the_drill() -> None:
     assert told(on_emergency_server()[0].lacking()) == ["Outpatients: the desks are down"]
     assert told(on_emergency_server(served=3)[0].lacking()) == []
 
 
-def test_the_outpatients_move_there_with_their_invoice_numbers_and_nobody_else_does() -> None:
+def test_only_outpatients_move_to_the_emergency_server_with_their_invoice_numbers() -> None:
     place, done = on_emergency_server()
     assert place.tell("appserver-1", "appserver-2") is None
     with pytest.raises(BadInput, match="outpatients only"):
@@ -107,12 +107,10 @@ def test_an_old_price_list_is_no_solution_though_it_is_approved(tmp_path: Path) 
     ],
     ids=["right", "too few", "used before"],
 )
-def test_a_department_needs_enough_forms_that_nobody_has_used(
-    tmp_path: Path, hours: int, first: int, lacking: set[str]
-) -> None:
+def test_a_department_needs_enough_unused_forms(tmp_path: Path, hours: int, first: int, lacking: set[str]) -> None:
     day: Any = SimpleNamespace(centre=SimpleNamespace(directory=tmp_path), paper=SimpleNamespace(first=USED + 1))
     place = WithPaper(day)
     assert len(told(place.lacking())) == len(FORMS), "no pack at all"
     words_ = ["paper", "--hours", str(hours), "--first", str(first), "--out", str(place.folder)]
     assert CliRunner().invoke(cli, words_).exit_code == 0
-    assert {one["name"] for one in place.lacking()["missing"]} == lacking
+    assert {missing["name"] for missing in place.lacking()["missing"]} == lacking

@@ -46,7 +46,7 @@ class Room:
             scanned = self.browser.get(self.folder.address(self.seats[seat]))
             self.cookies[seat] = scanned.headers["set-cookie"].partition(";")[0]
             self.browser.cookies.clear()
-        headers = {"cookie": self.cookies[seat], **{name.replace("_", "-"): one for name, one in headers.items()}}
+        headers = {"cookie": self.cookies[seat], **{name.replace("_", "-"): value for name, value in headers.items()}}
         return self.browser.request("GET" if body is None else "POST", path, json=body, headers=headers)
 
     def page(self, seat: str) -> str:
@@ -105,8 +105,8 @@ def hall(folder: Folder, applications: dict[System, FakeHis], monkeypatch: pytes
     monkeypatch.setattr(
         "lab.training.exercises.relay.COLLEAGUES", Pace(request_timeout=60, retry_after=0.01, patience=0.01)
     )
-    for one in applications.values():
-        one.mode, one.rows = "ok", {}
+    for application in applications.values():
+        application.mode, application.rows = "ok", {}
     ledger = Ledger(str(folder.path / "history.jsonl"), time.monotonic())
     course = Course(folder.programme, folder.programme.setting(SAMPLE, trial=False), ledger.now)
     relay = Relay(ledger, RUN, lambda system, _: (system.value, applications[system].url))

@@ -47,7 +47,7 @@ def test_a_card_opens_its_desk_alone(room: Room) -> None:
 def test_a_second_scan_is_the_same_seat_and_its_cookie_is_guarded(room: Room) -> None:
     address = room.folder.address(room.seats["nurse-1"])
     first, second = (
-        room.browser.get(one).headers["set-cookie"] for one in (address, address[:-4] + address[-4:].upper())
+        room.browser.get(url).headers["set-cookie"] for url in (address, address[:-4] + address[-4:].upper())
     )
     assert first == second and all(word in first for word in ("Secure", "HttpOnly", "SameSite=lax", "Max-Age"))
     assert len(room.course.afternoon.of("joined")) == 1
@@ -56,7 +56,7 @@ def test_a_second_scan_is_the_same_seat_and_its_cookie_is_guarded(room: Room) ->
 @pytest.mark.parametrize(
     ("content", "kind"),
     [
-        *((one, "application/json") for one in (b"[1]", b"{", b'{"a": NaN}', b'{"a": "\\ud800"}', b"[" * 9000)),
+        *((body, "application/json") for body in (b"[1]", b"{", b'{"a": NaN}', b'{"a": "\\ud800"}', b"[" * 9000)),
         (b'{"note": "%s"}' % (b"x" * 20_000), "application/json"),
         (b"{}", "text/plain"),
     ],

@@ -31,10 +31,10 @@ def test_ten_answers_become_papers_and_printing_again_keeps_the_old_ones(folder:
     with zipfile.ZipFile(made.papers / "岗位卡.docx") as word:
         assert QrCode(cashier).png().read() in map(word.read, word.namelist())
     assert main(["exercise", "new", str(path)]) == 2 and main(["exercise", "print", str(path)]) == 0
-    assert sorted(one.name for one in made.papers.iterdir()) == sorted(
-        one.name for one in (path / "papers-1").iterdir()
+    assert sorted(document.name for document in made.papers.iterdir()) == sorted(
+        document.name for document in (path / "papers-1").iterdir()
     )
-    assert {one.stat().st_mode & 0o077 for one in (path, *made.papers.iterdir())} == {0}
+    assert {file.stat().st_mode & 0o077 for file in (path, *made.papers.iterdir())} == {0}
     assert Folder.read(path, SAMPLE).address(made.programme.seats[4]) == cashier
 
 
@@ -62,7 +62,9 @@ def test_a_wrong_answer_is_explained_and_asked_for_again() -> None:
         (["close"], "", "No exercise was opened"),
     ],
 )
-def test_bad_input_is_one_line(folder: Folder, monkeypatch, capsys, words: list[str], line: str, said: str) -> None:
+def test_bad_input_gives_a_one_line_error(
+    folder: Folder, monkeypatch, capsys, words: list[str], line: str, said: str
+) -> None:
     monkeypatch.chdir(folder.path)
     Path(FILE).write_text(Path(FILE).read_text() + line)
     assert main(["exercise", *words]) == 2
@@ -70,6 +72,6 @@ def test_bad_input_is_one_line(folder: Folder, monkeypatch, capsys, words: list[
     assert said in error
 
 
-def test_every_line_of_every_card_has_its_words() -> None:
+def test_every_card_line_has_a_text() -> None:
     cards = (role_cards.card(name, 1, SAMPLE.forms) for name in (*role_cards.LEADING, *SAMPLE.forms))
     assert [item for card in cards for part in card.values() for item in part if item_text(item) == item] == []

@@ -29,18 +29,18 @@ from tests.unit.training.dossier.conftest import ended, recording
 OWN = ("departments-served", "forms-entered", "level-changes")
 
 
-def test_the_peoples_share_is_from_the_fault_to_the_last_department_told() -> None:
+def test_staff_time_runs_from_the_fault_to_the_last_notification() -> None:
     afternoon = Afternoon(marks(), SETTING)
-    took = {one.name: (one.end or 0) - one.begin for one in afternoon.phases("3 to 2")}
+    took = {phase.name: (phase.end or 0) - phase.begin for phase in afternoon.phases("3 to 2")}
     assert took == {"detect": 3, "decide": 4, "declare": 5, "switch": 6, "verify": 2, "announce": 7}
-    assert [afternoon.peoples_share(one) for one in CHANGES] == [25, 5, None]
-    assert [one[2:] for one in afternoon.waits()] == [(20, False), (35, True), (5, False), (5, False)]
+    assert [afternoon.peoples_share(change) for change in CHANGES] == [25, 5, None]
+    assert [wait[2:] for wait in afternoon.waits()] == [(20, False), (35, True), (5, False), (5, False)]
 
 
 @pytest.mark.parametrize(
-    ("checker", "expected", "why", "spoil"), EXERCISE_CASES, ids=[one[2] for one in EXERCISE_CASES]
+    ("checker", "expected", "why", "spoil"), EXERCISE_CASES, ids=[case[2] for case in EXERCISE_CASES]
 )
-def test_the_checker_says(checker: str, expected: str, why: str, spoil) -> None:
+def test_a_modified_run_gets_the_expected_finding(checker: str, expected: str, why: str, spoil) -> None:
     assert [judge(run, checkers=[checker]).verdict for run in (sound_exercise(), spoil(sound_exercise()))] == [
         "pass",
         expected,
@@ -48,9 +48,9 @@ def test_the_checker_says(checker: str, expected: str, why: str, spoil) -> None:
 
 
 def test_a_slow_department_and_a_notice_that_was_never_confirmed_fail() -> None:
-    run, told = sound_exercise(), [one for one in marks() if one.time != 35]
+    run, told = sound_exercise(), [entry for entry in marks() if entry.time != 35]
     run = replace(run, timeline=(*told, *phase_marks(told)), limits=replace(run.limits, rto_s=19))
-    late, _, untold = (one.details for one in judge(run, checkers=OWN).findings)
+    late, _, untold = (finding.details for finding in judge(run, checkers=OWN).findings)
     assert (late, untold) == (("cashiers: first patient after 20 s, limit 19 s",), ("3 to 2: announce never ended",))
 
 
@@ -76,14 +76,14 @@ def _place(year: int) -> Path:
     return parent / str(year)
 
 
-def test_the_dossier_has_the_staff_their_share_and_last_years(folder: Folder) -> None:
+def test_the_dossier_has_staff_and_their_time_with_last_years(folder: Folder) -> None:
     tick = replace(mark(60, "tick", "observer", of="cashier", kept=False), clause="4.2.3-7")
     held(2024, 4)
     held(2026, 1, tick, mark(61, "feedback", "cashier", said=["通知及时", "找不到手工单"]))
     assert main(["evidence", "--lang", "zh", "--out", str(out := folder.path / "dossier")]) == 0
     rows = {
         path.name[:2]: [
-            "|".join(one.text for one in row.cells) for table in docx.Document(str(path)).tables for row in table.rows
+            "|".join(cell.text for cell in row.cells) for table in docx.Document(str(path)).tables for row in table.rows
         ]
         for path in out.glob("*.docx")
     }

@@ -21,11 +21,11 @@ from .conftest import RUN, Room
 
 
 def staff(room: Room) -> list[tuple[str, int]]:
-    return [(one.phase, one.attempt) for one in room.ledger if one.desk.startswith("staff")]
+    return [(record.phase, record.attempt) for record in room.ledger if record.desk.startswith("staff")]
 
 
 def assert_whole(room: Room) -> None:
-    rows = tuple({"op_key": key} for one in room.systems.values() for key in one.rows)
+    rows = tuple({"op_key": key} for system in room.systems.values() for key in system.rows)
     run = Evidence({"parameters": {"run": RUN[:8]}}, Limits(), tuple(room.ledger), final={"operations": rows})
     assert whole_ledger.check(run).verdict == "pass"
 
@@ -52,7 +52,7 @@ def test_attempts_at_once_and_without_an_answer_leave_a_whole_ledger(room: Room)
         sent = [pool.submit(room.serve, "nurse-1", "key") for _ in range(2)]
         wait_until(lambda: staff(room), 60, "the first attempt", interval=0.01)
         main.thaw.set()
-    assert [one.result().status_code for one in sent] == [504, 504]
+    assert [response.result().status_code for response in sent] == [504, 504]
     assert staff(room) == [("invoke", 1), ("info", 1), ("invoke", 2), ("info", 2)]
     assert_whole(room)
 
@@ -97,10 +97,10 @@ def test_a_patient_counts_as_served_again_only_after_the_switch(room: Room) -> N
     assert room.course.afternoon.of("served") == []
     assert room.declare(2) == room.do("information-centre-1", "tell") == ""
     room.serve("records-1")
-    assert [one.name for one in room.course.afternoon.of("served", "3 to 2")] == ["records-1"]
+    assert [entry.name for entry in room.course.afternoon.of("served", "3 to 2")] == ["records-1"]
 
 
-def test_forms_are_written_in_the_dark_and_the_screen_names_those_missing_or_entered_twice(room: Room) -> None:
+def test_missing_or_duplicate_paper_forms_are_shown(room: Room) -> None:
     room.go_down_to_paper()
     assert "<iframe" not in room.page("cashier-1") and room.ask("cashier-1", "/api/takings").is_error
     assert "H03000001 至 H03000080" in room.do("cashier-1", "write", number=1, said="G01000001")
@@ -125,13 +125,13 @@ def test_injects_ticks_and_feedback_reach_their_readers_as_text(room: Room) -> N
     assert "&lt;b&gt;两次" in room.page("cashier-2") and "两次" not in room.page("nurse-1")
     room.do("nurse-1", "handle", number=0, said="不归我管")
     room.do("cashier-2", "handle", number=0, said="对账后退费")
-    assert "两次" not in room.page("cashier-1") and [one.name for one in room.course.afternoon.of("handled")] == [
+    assert "两次" not in room.page("cashier-1") and [entry.name for entry in room.course.afternoon.of("handled")] == [
         "cashier-2"
     ]
     assert room.do("observer-1", "tick", about="cashier", item="serve"), "the other observer has the cashiers"
     for kept in ("yes", "no"):
         assert room.do("observer-2", "tick", about="cashier", item="serve", kept=kept) == ""
-    assert [one.detail["kept"] for one in room.course.afternoon.ticks()] == [False]
+    assert [tick.detail["kept"] for tick in room.course.afternoon.ticks()] == [False]
     assert room.page("observer-2").count('aria-pressed="true"') == 1
 
 
@@ -139,7 +139,7 @@ def test_every_page_is_in_chinese_and_each_ready_made_inject_is_accepted(room: R
     hidden = re.findall(
         r'name="about" value="(.*?)"><input type="hidden" name="said" value="(.*?)"', room.page("instructor-1")
     )
-    assert [room.do("instructor-1", "inject", about=about, said=said) for about, said in hidden] == [""] * 3
+    assert [room.do("instructor-1", "inject", about=about, said=text) for about, text in hidden] == [""] * 3
     room.go_down_to_paper()
     for seat in room.seats:
         assert not re.findall("[a-z]+ [a-z]+", re.sub(r"(?s)<code>.*?</code>|<body.*?>|<.*?>", "", room.page(seat))), (
@@ -152,7 +152,7 @@ def test_a_seat_cannot_flood_the_record(room: Room, monkeypatch: pytest.MonkeyPa
     assert [bool(room.do("nurse-1", "sign", who="李")) for _ in range(3)] == [False, False, True]
 
 
-def test_simulated_people_play_the_whole_afternoon(
+def test_simulated_participants_complete_the_exercise(
     hall: ExerciseHall, applications, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("lab.training.exercises.players.THINKING", 0.03)
@@ -174,5 +174,5 @@ def test_simulated_people_play_the_whole_afternoon(
     asyncio.run(play())
     afternoon = course.afternoon
     assert afternoon.changes == ["3 to 2", "2 to 1", "1 to 3"] and afternoon.forms().written
-    assert all(one.seconds for one in afternoon.waits()) and afternoon.forms()[1:] == ([], [])
+    assert all(wait.seconds for wait in afternoon.waits()) and afternoon.forms()[1:] == ([], [])
     assert all(span.end for change in afternoon.changes for span in afternoon.phases(change))
