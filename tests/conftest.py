@@ -35,7 +35,7 @@ def say(text: str) -> None:
 
 @pytest.fixture(scope="session")
 def replica() -> Iterator[Lab]:
-    """A running replica, healthy when it is handed over."""
+    """Provide a running replica, healthy when it is handed over."""
     known = Lab(load(NAME))
     was_up = known.status().up
     if not was_up:

@@ -35,7 +35,10 @@ for number, words in enumerate(json.loads(sys.argv[1])):
 
 
 def outputs(commands: Sequence[Sequence[str]], cwd: Path, environment: Mapping[str, str] | None = None) -> list[str]:
-    """What each ansible-playbook command prints, followed by `status N`. Ansible is loaded once for all of them."""
+    """Return what each ansible-playbook command prints, followed by `status N`.
+
+    Ansible is loaded once for all of them.
+    """
     env = {name: value for name, value in os.environ.items() if name != "ANSIBLE_CONFIG"} | dict(environment or {})
     with tempfile.TemporaryDirectory() as folder:
         command = [sys.executable, "-c", FORKED, json.dumps(commands), folder]

@@ -1,4 +1,4 @@
-"""False alarms: the desks work, the machine is busy, nothing is the matter, and the cluster must not do anything."""
+"""Benchmark of false alarms: a healthy cluster under load on a busy machine must take no action."""
 
 from __future__ import annotations
 
@@ -26,8 +26,11 @@ VISITS = Pace(visits_per_second=0.5)  # an hour of them can still be judged
 
 @dataclass(frozen=True)
 class Watch:
-    """What happened. alarms: lines of the cluster's log that speak of a failure, fencing or a start. outage_s: longest
-    time in which no patient was served. problems: of the judge. path: of the run."""
+    """The result of watching for false alarms.
+
+    alarms: lines of the cluster's log that speak of a failure, fencing or a start. outage_s: longest time in which no
+    patient was served. problems: of the judge. path: of the run.
+    """
 
     minutes: float
     busy: int
@@ -38,16 +41,16 @@ class Watch:
 
     @property
     def quiet(self) -> bool:
-        """The cluster did nothing, and nothing else happened either."""
+        """Whether the run had no alarm and no other problem."""
         return not self.alarms and not self.problems
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for --json."""
+        """Return the values for --json."""
         return asdict(self) | {"quiet": self.quiet}
 
 
 def watch(lab: Lab, minutes: float, busy: int, say: Say) -> Watch:
-    """Let the desks work so long beside so many programs that use a whole processor each."""
+    """Run the workload beside CPU-bound processes and collect the cluster's false alarms."""
     limits = lab.hospital.site.limits_for(Limits(takeover=Takeover.FORBIDDEN))
     alarms: list[str] = []
 
@@ -66,7 +69,7 @@ def watch(lab: Lab, minutes: float, busy: int, say: Say) -> Watch:
 
 
 def alarms_since(lab: Lab, since: float) -> list[str]:
-    """What the clusters' logs have of failures, fencing and starts after this moment (Unix seconds), with its host."""
+    """List failures, fencing and starts in the cluster logs since a Unix time, each with its host."""
     command = ["journalctl", "--no-pager", "-o", "short-unix", "-u", "pacemaker", "-u", "corosync"]
     return [
         f"{host.name}: {moment.text}"
@@ -77,7 +80,7 @@ def alarms_since(lab: Lab, since: float) -> list[str]:
 
 @contextmanager
 def busy_machine(loops: int, seconds: float) -> Iterator[None]:
-    """So many processes that do nothing but compute. They end after this time by themselves, whatever becomes of us."""
+    """Run CPU-bound processes, which exit after the given time even if this process dies."""
     with ExitStack() as stack:
         for _ in range(loops):
             loop = stack.enter_context(subprocess.Popen([sys.executable, "-c", LOOP, str(seconds)]))
@@ -86,7 +89,10 @@ def busy_machine(loops: int, seconds: float) -> Iterator[None]:
 
 
 def lines(watched: Watch) -> list[str]:
-    """For people."""
+    """Format the results as lines of text."""
     outage = "unknown" if watched.outage_s is None else f"{watched.outage_s:.1f} s"
-    head = f"{watched.minutes:g} min beside {watched.busy} busy programs: {len(watched.alarms)} false alarms, longest outage {outage}"
+    head = (
+        f"{watched.minutes:g} min beside {watched.busy} busy programs: "
+        f"{len(watched.alarms)} false alarms, longest outage {outage}"
+    )
     return [head, *(f"    {line}" for line in (*watched.alarms[:20], *watched.problems))]

@@ -54,8 +54,10 @@ STALLS = (
 
 
 def stalls(lab: Lab, runs: int, say: Say) -> list[Values]:
-    """Each fault so many times under commits: stalls_s, median_s, worst_s, budget_s, and how many commits were answered
-    and are lost."""
+    """Inject each fault repeatedly under commits.
+
+    Returns stalls_s, median_s, worst_s, budget_s and the number of lost commits.
+    """
     measured = []
     dsn = main_database(lab)
     with scratch_table(lab, dsn, "bench_commits", "id NUMBER PRIMARY KEY"):
@@ -81,7 +83,7 @@ def stalls(lab: Lab, runs: int, say: Say) -> list[Values]:
 
 
 def _stalled(lab: Lab, stall: Stall, commits: CommitLoop) -> float:
-    """Seconds without a commit because of the fault, which meets the array as it starts."""
+    """Inject the fault into an array in its initial state; return the seconds without a commit."""
     _home(lab)
     commits.wait_flowing()
     switch = switch_in_use(lab.topology)
@@ -103,7 +105,7 @@ def _stalled(lab: Lab, stall: Stall, commits: CommitLoop) -> float:
 
 
 def _home(lab: Lab) -> None:
-    """The array as it starts: its preferred controller owns it."""
+    """Make the preferred controller own the array."""
     preferred = lab.topology.group("controllers")[0].name
     if console_status(lab.topology).owner != preferred:
         other = console_status(lab.topology).owner
@@ -128,7 +130,7 @@ def _whole(lab: Lab) -> None:
 
 
 def rebuild(lab: Lab, say: Say) -> Values:
-    """A disk is replaced while the LUN holds so much more than usual: seconds, used_bytes, s_per_gib."""
+    """Time the rebuild of a disk with extra data on the LUN; return seconds, used_bytes and s_per_gib."""
     say(f"a rebuild with {BALLAST_MIB} MiB more than usual")
     disk = hosts_of(lab.topology, Target.DISK)[0]
     with _ballast(lab) as used:
@@ -164,8 +166,10 @@ def _ballast(lab: Lab) -> Iterator[int]:
 
 
 def power(lab: Lab, say: Say) -> Values:
-    """The array shut down and started with the database closed, as its engineer does it: stop_s, start_s until a
-    controller owns it; and the memory of its idle programs before that, memory_mib."""
+    """Time a shutdown and start of the array with the database closed.
+
+    Returns stop_s, start_s (until a controller owns it) and memory_mib (idle, before the shutdown).
+    """
     say("the array's memory, stop and start")
     figures: Values = {"memory_mib": _memory(lab)}
     pair = [host.name for host in lab.topology.group("dbservers")]
@@ -192,7 +196,7 @@ def _cluster(lab: Lab, host: str, verb: str) -> None:
 
 
 def _memory(lab: Lab) -> float:
-    """MiB of every process of the disks and controllers together; what several share is divided among them."""
+    """Return the total MiB of the disk and controller processes, counting shared pages once."""
     total = 0
     for group in ("controllers", "disks"):
         for host in lab.topology.group(group):
@@ -213,7 +217,7 @@ PARTS: dict[str, Callable[[Lab, int, Say], Any]] = {
 
 
 def measure(lab: Lab, parts: Sequence[str], runs: int, say: Say) -> Iterator[tuple[str, Any]]:
-    """Part and its figures, one after the other; all where none is named. Raises LabError."""
+    """Yield each part with its figures; all parts if none is named. Raises LabError."""
     try:
         for name, part in PARTS.items():
             if not parts or name in parts:
@@ -223,16 +227,17 @@ def measure(lab: Lab, parts: Sequence[str], runs: int, say: Say) -> Iterator[tup
 
 
 def within_budget(figures: Values) -> bool:
-    """Whether every figure that has a budget keeps it."""
+    """Return whether every figure that has a budget keeps it."""
     return all(stall["within_budget"] for stall in figures.get("stalls", []))
 
 
 def lines(figures: Values) -> list[str]:
-    """A line a figure."""
+    """Format the results as lines of text."""
     text: list[str] = []
     for stall in figures.get("stalls", []):
         text.append(
-            f"{stall['name']:18} median {stall['median_s']:.2f} s, worst {stall['worst_s']:.2f} s of {len(stall['stalls_s'])};"
+            f"{stall['name']:18} median {stall['median_s']:.2f} s, worst {stall['worst_s']:.2f} s"
+            f" of {len(stall['stalls_s'])};"
             f" budget {stall['budget_s']:g} s; {stall['lost']} of {stall['commits']} commits lost"
         )
     if rebuilt := figures.get("rebuild"):

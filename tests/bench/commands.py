@@ -61,8 +61,10 @@ command.add_command(standin_commands.datapump)
 
 @contextmanager
 def _replica(options: Options, production: bool = False) -> Iterator[tuple[Lab, Say]]:
-    """A running replica that no other command may change meanwhile; production: with the time-outs of real servers.
-    Raises BadInput for your hospital."""
+    """Lock and yield a running replica, with real servers' timeouts if `production`.
+
+    Raises BadInput for a custom site.
+    """
     if chosen_site():
         raise BadInput("This is measured with the sample hospital", todo="Leave out --site, and unset LAB_SITE")
     lab = Lab(replace(options.new_settings(), variables=production_variables(options.inventory) if production else {}))
@@ -77,9 +79,10 @@ def _replica(options: Options, production: bool = False) -> Iterator[tuple[Lab, 
 @PRODUCTION
 @lab_options("new", "json")
 def takeover(options: Options, runs: int, trigger: str | None, production: bool) -> int:
-    """Measure takeovers: the time from the fault to the first commit through an application server, phase by phase.
+    """Measure failovers: the time from the fault to the first commit through an application server, phase by phase.
 
-    Exit status: 0 all within budget, 1 one is over budget."""
+    Exit status: 0 all within budget, 1 one is over budget.
+    """
     scenarios = takeover_bench.takeover_scenarios(trigger)
     measured: list[takeover_bench.Takeovers] = []
     with _replica(options, production) as (lab, say):
@@ -203,7 +206,7 @@ def changes(options: Options, run: str | None, count: int, seed: int) -> int:
 @click.option("--seed", type=click.IntRange(0), default=1, show_default=True, help="Another seed draws other pairs.")
 @lab_options("new", "json")
 def incidents(options: Options, pairs: int, seed: int) -> int:
-    """Have two random incidents strike the database servers within seconds, again and again: about a minute a pair.
+    """Inject pairs of random incidents, seconds apart, into the database servers (about a minute a pair).
 
     Nothing may be lost, and never may two servers have the database open. Where the service does not come back by
     itself, `lab status` must say what is the matter, and the pair is made smaller: each incident alone, then both far
@@ -231,9 +234,10 @@ def incidents(options: Options, pairs: int, seed: int) -> int:
 @PRODUCTION
 @lab_options("new", "json")
 def alarms(options: Options, minutes: float, busy: int, production: bool) -> int:
-    """Let the desks work on a busy machine with nothing the matter: whatever the cluster does is a false alarm.
+    """Count the false alarms of a healthy cluster under load on a busy machine.
 
-    Exit status: 0 it did nothing, 1 it did, or a request failed."""
+    Exit status: 0 it did nothing, 1 it did, or a request failed.
+    """
     with _replica(options, production) as (lab, say):
         watched = alarms_bench.watch(lab, minutes, busy, say)
         stored = store("alarms", {"production": production, **watched.as_dict()}, lab.settings)

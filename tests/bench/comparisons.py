@@ -1,4 +1,4 @@
-"""How far `lab verify` can be trusted here: equal builds must not differ, and a slower takeover must show."""
+"""How far `lab verify` can be trusted here: equal builds must not differ, and a slower failover must show."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ UNDECIDED = 0.1  # the share of comparisons of equal builds that may need more t
 
 @dataclass(frozen=True)
 class Trust:
-    """Comparisons of takeovers. alike: of equal builds. slower: of one that is made to last SLOWER times as long."""
+    """Comparisons of failovers. alike: of equal builds. slower: of one that is made to last SLOWER times as long."""
 
     alike: tuple[Comparison, ...]
     slower: Comparison
@@ -38,7 +38,7 @@ class Trust:
 
     @property
     def sound(self) -> bool:
-        """No false alarm, few undecided, and the slower takeover was found."""
+        """No false alarm, few undecided, and the slower failover was found."""
         undecided = sum(comparison.shift is Difference.OPEN for comparison in self.alike)
         return (
             not self.false_alarms
@@ -47,7 +47,7 @@ class Trust:
         )
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for --json."""
+        """Return the values for --json."""
         return {
             "sound": self.sound,
             "alike": [comparison.as_dict() for comparison in self.alike],
@@ -56,8 +56,7 @@ class Trust:
 
 
 def measure(settings: LabSettings, takeover: Rehearsal, comparisons: int, say: Say) -> Trust:
-    """Two equal replicas, compared so many times with PAIRS new pairs; then once more with a cluster that reacts so
-    much later that the takeover lasts SLOWER times as long. Raises LabError."""
+    """Compare two equal replicas repeatedly, then once with a failover SLOWER times as long. Raises LabError."""
     with lab_lock(settings.twin("verify")), two_replicas(settings, new_folder(), say) as (before, after):
         together(before.build, after.build)
         pairs = pairs_of(before, after, takeover)
@@ -74,7 +73,7 @@ def measure(settings: LabSettings, takeover: Rehearsal, comparisons: int, say: S
 
 
 def _later(lab: Lab, seconds: float) -> Change:
-    """The cluster waits so much longer before it takes a silent node for lost."""
+    """Delay the cluster's detection of an unresponsive node."""
     command = ["corosync-cmapctl", "-g", "runtime.config.totem.consensus"]
     now = int(lab.exec(lab.topology.group("dbservers")[0].name, command).stdout.split()[-1])
     timings = {"consensus": now + round(seconds * 1000)}
@@ -82,11 +81,12 @@ def _later(lab: Lab, seconds: float) -> Change:
 
 
 def lines(trust: Trust) -> list[str]:
-    """For people."""
+    """Format the results as lines of text."""
     answers = Counter(str(comparison.shift) for comparison in trust.alike)
     summary = ", ".join(f"{count} {answer}" for answer, count in answers.most_common())
     comparison = trust.slower
     return [
         f"{len(trust.alike)} comparisons of equal builds: {trust.false_alarms} false alarms ({summary})",
-        f"{median(comparison.after):.1f} s instead of {median(comparison.before):.1f} s: {comparison.shift}, {len(comparison.after)} pairs",
+        f"{median(comparison.after):.1f} s instead of {median(comparison.before):.1f} s: "
+        f"{comparison.shift}, {len(comparison.after)} pairs",
     ]

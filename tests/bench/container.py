@@ -1,4 +1,4 @@
-"""A container of the stand-in's image that a measurement has for itself."""
+"""A private container of the stand-in for benchmarks."""
 
 from __future__ import annotations
 
@@ -38,16 +38,16 @@ class Bench:
 
     @property
     def name(self) -> str:
-        """The container's, and the volume's."""
+        """The name of both container and volume."""
         return f"{self.settings.name}-bench-{self.part}"
 
     @property
     def container(self) -> Container:
-        """It, as it is now."""
+        """The container in its current state."""
         return self.client.containers.get(self.name)
 
     def begin(self) -> float:
-        """A new container on a new volume; seconds until it says that it is ready."""
+        """Start a new container on a new volume; return the seconds until it is ready."""
         self.remove()
         labels = of_lab(self.settings, "helper")
         self.client.volumes.create(self.name, labels=labels)
@@ -64,7 +64,7 @@ class Bench:
         return self._ready(1, begin)
 
     def again(self) -> float:
-        """Stopped and started on the same volume; seconds of the start."""
+        """Restart on the same volume; return the seconds that the start took."""
         before = self.container.logs().count(READY)
         self.container.stop(timeout=30)
         begin = time.monotonic()
@@ -72,20 +72,20 @@ class Bench:
         return self._ready(before + 1, begin)
 
     def remove(self) -> None:
-        """Leave nothing of it."""
+        """Remove the container and its volume."""
         if (container := find(self.client, self.name)) is not None:
             container.remove(force=True, v=True)
         for volume in self.client.volumes.list(filters={"name": self.name}):
             volume.remove(force=True)
 
     def oracle(self) -> oracledb.Connection:
-        """Through our server. Raises oracledb.Error."""
+        """Connect with Oracle's driver through the stand-in. Raises oracledb.Error."""
         networks = self.container.attrs["NetworkSettings"]["Networks"]
         address = next(iter(networks.values()))["IPAddress"]
         return oracledb.connect(user=USER, password=WORD, dsn=f"{address}:1521/{SERVICE}")
 
     def plain(self) -> psycopg.Connection[Any]:
-        """Straight to its PostgreSQL, through the container's socket. Raises MachineNotReady."""
+        """Connect directly to PostgreSQL through the container's socket. Raises MachineNotReady."""
         place = PROC / str(self.first_process) / "root" / "run" / "standin"
         try:
             connection = psycopg.connect(f"host={place} user=postgres dbname=standin")
@@ -98,17 +98,17 @@ class Bench:
 
     @property
     def first_process(self) -> int:
-        """The machine's number of it."""
+        """The host PID of the container's first process."""
         return int(self.container.attrs["State"]["Pid"])
 
     def run(self, *words: str) -> str:
-        """What a command in it prints. Raises StepFailed."""
+        """Run a command in the container and return its output. Raises StepFailed."""
         user = self.container.attrs["Config"]["User"] or "root"
         result = run_in_container(str(self.container.name), words, timeout=3600, user=user)
         return result.stdout + result.stderr
 
     def memory_kib(self) -> int:
-        """Of all its processes, shared pages counted in part."""
+        """Return the memory of all the container's processes, counting shared pages proportionally."""
         return sum(_pss(pid) for pid in processes_in(namespace_of(self.first_process)))
 
     def _ready(self, times: int, begin: float) -> float:

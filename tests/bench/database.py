@@ -19,19 +19,19 @@ FLOWING = 20  # commits
 
 
 def main_database(lab: Lab) -> str:
-    """Where the main database answers, on whichever node."""
+    """Return the address of the main database, whichever node is active."""
     address = lab.topology.service_addresses["db_vip"]
     return f"{address}:1521/{engine(lab.settings.engine).service}"
 
 
 def connect(lab: Lab, dsn: str) -> oracledb.Connection:
-    """As the administrator, so that the hospital's own tables are left alone. Raises oracledb.Error."""
+    """Connect as the administrator, to stay out of the hospital's schema. Raises oracledb.Error."""
     return oracledb.connect(user=USER, password=lab.secrets["oracle_password"], dsn=dsn, tcp_connect_timeout=3)
 
 
 @contextmanager
 def scratch_table(lab: Lab, dsn: str, name: str, columns: str) -> Iterator[oracledb.Connection]:
-    """A table of our own, new, and gone afterwards; what a killed benchmark left goes first. Raises oracledb.Error."""
+    """Create a temporary table, first dropping any leftover of a killed benchmark. Raises oracledb.Error."""
     with connect(lab, dsn) as connection, connection.cursor() as cursor:
         _drop(cursor, name)
         cursor.execute(f"CREATE TABLE {name} ({columns})")
@@ -79,7 +79,7 @@ class CommitLoop:
                     self.acknowledged[self._number] = time.monotonic()
 
     def longest_gap(self, since: float) -> float:
-        """The longest time without an answered commit that reaches into the time after `since`, seconds."""
+        """Return the longest time without an answered commit that reaches into the time after `since`, seconds."""
         times = sorted(list(self.acknowledged.values()))
         before = max((at for at in times if at < since), default=since)
         moments = [before, *(at for at in times if at >= since), time.monotonic()]

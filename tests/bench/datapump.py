@@ -1,5 +1,7 @@
-"""Data Pump of the stand-in by itself: expdp to impdp into another database against pg_dump to pg_restore, with as many
-workers, while a client writes; and whether what arrived is one moment of the source."""
+"""Benchmark of the stand-in's expdp and impdp against pg_dump and pg_restore.
+
+Both use the same number of workers while a client writes. The copy must be a consistent snapshot.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +43,7 @@ OTHERS = ("CREATE INDEX bench_night_patient ON bench_night1 (patient_id)",)
 
 @dataclass
 class Writer:
-    """Does business while a `with` block runs. done: transactions that were committed."""
+    """A context manager that commits transactions in the background. done: transactions that were committed."""
 
     connect: Callable[[], oracledb.Connection]
     done: int = 0
@@ -68,7 +70,7 @@ class Writer:
 
 
 def measure(settings: LabSettings, gigabytes: float, rounds: int, say: Say) -> Values:
-    """On two containers of its own, which are removed again. Raises MachineNotReady, StepFailed."""
+    """Run the benchmark on two temporary containers. Raises MachineNotReady, StepFailed."""
     client = connect_engine(say)
     image = build_standin_image(client, ensure_base(client, say), say)
     with _two(client, settings, image) as (source, target):
@@ -104,7 +106,7 @@ def within_budget(figures: Values) -> bool:
 
 
 def lines(figures: Values) -> list[str]:
-    """For people."""
+    """Format the results as lines of text."""
     seconds, size = figures["seconds"], figures["bytes"] / 1e6
     rates = {
         "Data Pump": size / (seconds["expdp"] + seconds["impdp"]),
@@ -121,7 +123,7 @@ def lines(figures: Values) -> list[str]:
 
 @contextmanager
 def _two(client: docker.DockerClient, settings: LabSettings, image: str) -> Iterator[tuple[Bench, Bench]]:
-    """Two databases that see one directory for dumps."""
+    """Start two databases that share a dump directory."""
     dumps = f"{settings.name}-bench-datapump-dumps"
     client.volumes.create(dumps, labels=of_lab(settings, "helper"))
     benches = tuple(Bench(client, settings, image, f"datapump-{role}", {dumps: DUMPS}) for role in ("source", "target"))
@@ -134,7 +136,7 @@ def _two(client: docker.DockerClient, settings: LabSettings, image: str) -> Iter
 
 
 def _turn(source: Bench, target: Bench, number: int, say: Say) -> Values:
-    """One turn of each way; which one is first changes."""
+    """Time each copy method once, alternating which goes first."""
     seconds: dict[str, float] = {}
     ways = [_by_data_pump, _by_hand]
     rows = written = 0
@@ -147,7 +149,7 @@ def _turn(source: Bench, target: Bench, number: int, say: Say) -> Values:
 
 
 def _by_data_pump(source: Bench, target: Bench) -> Values:
-    """Raises StepFailed where what arrived differs from the dump, or is of no one moment."""
+    """Copy with Data Pump; raise StepFailed if the copy differs from the dump or is inconsistent."""
     _empty(target)
     names = [f"parallel={JOBS}", "dumpfile=bench.dmp", "nologfile=y"]
     with source.oracle() as connection, Writer(source.oracle) as writer:
@@ -180,7 +182,7 @@ def _by_hand(source: Bench, target: Bench) -> Values:
 
 
 def _empty(target: Bench) -> None:
-    """Neither the user nor its schema: what one way leaves, the other must not find."""
+    """Drop the user and its schema, so that each method starts empty."""
     target.run("bash", "-c", f"printf 'DROP USER {SCHEMA} CASCADE;\\nEXIT\\n' | sqlplus -s / as sysdba")
 
 

@@ -20,9 +20,12 @@ RULES = "emergency-opened"  # the checker that knows both
 
 @dataclass(frozen=True)
 class Openings:
-    """Some days on the emergency server. opening_s: seconds from the declaration to the first registration, one a day
-    (None: there was none); copy_age_s: how old the copy was at the declaration, which is the business that is lost to
-    it until the main database is back; verdicts, paths: of the runs."""
+    """The timings of several openings of the emergency server.
+
+    opening_s: seconds from the declaration to the first registration, one a day (None: there was none); copy_age_s: how
+    old the copy was at the declaration, which is the business that is lost to it until the main database is back;
+    verdicts, paths: of the runs.
+    """
 
     opening_s: tuple[float | None, ...]
     copy_age_s: tuple[float | None, ...]
@@ -31,24 +34,24 @@ class Openings:
 
     @property
     def median_s(self) -> float | None:
-        """Of the openings; None where a day had none."""
+        """The median opening time; None if a run had no opening."""
         known = [seconds for seconds in self.opening_s if seconds is not None]
         return round(median(known), 1) if known and len(known) == len(self.opening_s) else None
 
     @property
     def within_budget(self) -> bool:
-        """The median is, every day says how old its copy was, and each was judged well."""
+        """Whether the median is within budget and every run passed and recorded its copy's age."""
         dated = all(age is not None for age in self.copy_age_s)
         passed = all(verdict == "pass" for verdict in self.verdicts)
         return self.median_s is not None and self.median_s <= BUDGET_MEDIAN_S and dated and passed
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for --json."""
+        """Return the values for --json."""
         return {**vars(self), "median_s": self.median_s, "within_budget": self.within_budget}
 
 
 def measure(lab: Lab, runs: int, say: Say) -> Openings:
-    """So many days, each with the main system lost, the emergency server opened, worked on and merged."""
+    """Repeatedly rehearse losing the main system, working on the emergency server and merging."""
     scenario = rehearsal(PROCEDURE, TRIGGER, TARGET)
     openings: list[float | None] = []
     ages: list[float | None] = []
@@ -65,7 +68,7 @@ def measure(lab: Lab, runs: int, say: Say) -> Openings:
 
 
 def lines(openings: Openings) -> list[str]:
-    """For people."""
+    """Format the results as lines of text."""
     word = "within" if openings.within_budget else "over"
     return [
         f"declaration to first registration (RTO), s: {_seconds(openings.opening_s)}; "

@@ -1,4 +1,4 @@
-"""The figures of a benchmark, written for people and kept with what they were measured on."""
+"""Formatting and storage of benchmark results."""
 
 from __future__ import annotations
 
@@ -25,5 +25,5 @@ def store(kind: str, figures: Mapping[str, Any], settings: LabSettings) -> Path:
 
 
 def two_digits(value: float | None) -> str:
-    """Two digits, or a dash for what is not known."""
+    """Format with two digits, or as a dash if unknown."""
     return "-" if value is None else f"{value:.2f}"

@@ -22,7 +22,7 @@ NO_SUCH_TABLE = 942
 
 
 def fill(connection: oracledb.Connection, wanted: int) -> int:
-    """Grow our tables until they have so many bytes; those of the whole schema."""
+    """Grow the benchmark tables to the given bytes; return the size of the whole schema."""
     with connection.cursor() as cursor:
         rows = [_rows(cursor, table) for table in TABLES]
         while (size := _number(cursor, SIZE)) < wanted:
@@ -36,7 +36,7 @@ def fill(connection: oracledb.Connection, wanted: int) -> int:
 
 
 def _rows(cursor: oracledb.Cursor, table: str) -> int:
-    """How many rows the table has; it is made with its first ones where it is missing."""
+    """Count the table's rows, creating and seeding it if missing."""
     try:
         return _number(cursor, f"SELECT COUNT(*) FROM {table}")
     except oracledb.DatabaseError as error:

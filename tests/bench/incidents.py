@@ -1,5 +1,8 @@
-"""Pairs of incidents, drawn by lot: nothing may be lost, never may two servers have the database open, and the service
-comes back by itself, or `lab status` says what a person has to do."""
+"""Benchmark of random pairs of incidents.
+
+No data may be lost, and only one server may have the database open. The service must recover by itself, or `lab status`
+must say what to do.
+"""
 
 from __future__ import annotations
 
@@ -48,9 +51,11 @@ UNFENCED_MAY_LOSE = {"storage-lock"}
 
 @dataclass(frozen=True)
 class Endured:
-    """One pair. outage_s: the longest of the groups of clients; by_itself: whether it ended without anybody; needed:
-    what `lab status` said while it did not; problems: of the judge, nothing where all is well; cause: the least that
-    ends as badly."""
+    """The result of one pair of incidents.
+
+    outage_s: the longest among the client groups; by_itself: recovered without an operator; needed: what `lab status`
+    reported otherwise; problems: failed checks; cause: the smallest case that also fails.
+    """
 
     incidents: str
     outage_s: float | None
@@ -66,12 +71,12 @@ class Endured:
         return not self.problems and (self.by_itself or bool(self.needed))
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for --json."""
+        """Return the values for --json."""
         return asdict(self) | {"sound": self.sound}
 
 
 def drawn(pairs: int, seed: int) -> list[tuple[Strike, Strike]]:
-    """So many pairs of different incidents, the same for the same seed."""
+    """Choose random pairs of different incidents, determined by the seed."""
     lot = random.Random(seed)
     return [(first, second) for first, second in (lot.sample(INCIDENTS, 2) for _ in range(pairs))]
 
@@ -94,8 +99,10 @@ def endure(lab: Lab, pairs: int, seed: int, say: Say) -> Iterator[Endured]:
 
 
 def shrunk(pair: tuple[Strike, ...], endured: Endured, trial: Callable[[tuple[Strike, ...], float], Endured]) -> str:
-    """What is enough for a pair's bad end: one of the two, both at any distance, or only both within seconds; empty if
-    it ended well. trial: rehearses incidents, so many seconds apart."""
+    """Reduce a failing pair to one incident, both at any interval, or both within seconds; empty if it passed.
+
+    trial: rehearses incidents, so many seconds apart.
+    """
     if endured.sound and endured.by_itself:
         return ""
     simpler = {f"{named([incident])} alone": ((incident,), 0.0) for incident in pair} | {
@@ -141,7 +148,7 @@ def _one(lab: Lab, strikes: Sequence[Strike], delay: float, say: Say) -> Endured
 
 
 def problems(verdict: Verdict, strikes: Sequence[Strike]) -> list[str]:
-    """What must not happen whichever two incidents these were, a line each."""
+    """List the findings that no pair of incidents excuses."""
     faults = {strike.fault for strike in strikes}
     excused = MAY_HAPPEN | (UNFENCED_MAY_LOSE if any(some <= faults for some in UNFENCED) else set())
     bad = [finding for finding in verdict.findings if finding.red and finding.checker not in excused]
@@ -149,12 +156,12 @@ def problems(verdict: Verdict, strikes: Sequence[Strike]) -> list[str]:
 
 
 def named(strikes: Sequence[Strike]) -> str:
-    """For people."""
+    """Describe a pair of incidents as text."""
     return " then ".join(f"{strike.fault} on {strike.target}" for strike in strikes)
 
 
 def lines(pair_result: Endured) -> list[str]:
-    """One pair for people, with what a person was needed for below it."""
+    """Format one pair's result, followed by any manual action that it needed."""
     how = "by itself" if pair_result.by_itself else "a person was needed"
     outage = "-" if pair_result.outage_s is None else f"{pair_result.outage_s:.1f} s"
     first = f"{'' if pair_result.sound else 'BAD: '}{pair_result.incidents}: {outage}, {how}"
@@ -163,7 +170,7 @@ def lines(pair_result: Endured) -> list[str]:
 
 
 def summary(endured: Sequence[Endured]) -> str:
-    """All of them in a line."""
+    """Summarize all pairs in one line."""
     alone, bad = (
         sum(pair_result.by_itself for pair_result in endured),
         sum(not pair_result.sound for pair_result in endured),

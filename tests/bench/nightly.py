@@ -42,22 +42,24 @@ Values = dict[str, Any]
 
 @dataclass
 class Quiet:
-    """A night's story that is discarded."""
+    """A timeline that discards the nightly copy's events."""
 
     say: Say
 
     def now(self) -> float:
-        """Seconds on the monotonic clock."""
+        """Return seconds on the monotonic clock."""
         return time.monotonic()
 
     def mark(self, kind: str, time: float, *, name: str = "", until: float | None = None, **detail: Any) -> None:
-        """Not kept."""
+        """Discard the event."""
 
 
 @dataclass
 class Memory:
-    """Looks at the resident memory of the night's programs on these hosts while a `with` block runs. peak_mib: the most
-    that they had together."""
+    """A context manager that samples the resident memory of the nightly copy's programs.
+
+    peak_mib: the most that they had together.
+    """
 
     lab: Lab
     hosts: Sequence[str]
@@ -88,7 +90,7 @@ def _is_the_nights(pid: int) -> bool:
 
 
 def _own_kib(pid: int) -> int:
-    """Of a process, what it shares with others counted in part."""
+    """Return a process's memory, counting shared pages proportionally."""
     try:
         lines = (PROC / str(pid) / "smaps_rollup").read_text().splitlines()
     except OSError:
@@ -97,8 +99,10 @@ def _own_kib(pid: int) -> int:
 
 
 def measure(lab: Lab, gigabytes: Sequence[float], say: Say) -> Values:
-    """A night at each of these sizes of the main database, smallest first. The lab's data are put back afterwards.
-    Raises BadInput for a size that the array has no room for, StepFailed."""
+    """Time a nightly copy at each database size, smallest first.
+
+    The lab's data are put back afterwards. Raises BadInput for a size that the array has no room for, StepFailed.
+    """
     wanted = sorted(set(gigabytes))
     if wanted[-1] * GB * ROOM > lab.topology.lun_bytes:
         raise BadInput(
@@ -116,8 +120,11 @@ def measure(lab: Lab, gigabytes: Sequence[float], say: Say) -> Values:
 
 
 def judged(sizes: Sequence[Values]) -> Values:
-    """memory_ratio: of the largest size to the smallest; within_budget: whether every size keeps up with the tools by
-    hand, which encrypt nothing, and the memory stays flat."""
+    """Compare the figures with the budget.
+
+    memory_ratio: of the largest size to the smallest; within_budget: whether every size keeps up with the tools by
+    hand, which encrypt nothing, and the memory stays flat.
+    """
     keeps_up = all(size_figures["ratio"].get(PLAIN, LEAST_RATIO) >= LEAST_RATIO for size_figures in sizes)
     memory = round(sizes[-1]["memory_mib"] / max(sizes[0]["memory_mib"], 1.0), 2)
     flat = memory <= FLAT
@@ -136,7 +143,7 @@ def project(sizes: Sequence[Values]) -> Values:
 
 
 def lines(figures: Values) -> list[str]:
-    """For people."""
+    """Format the results as lines of text."""
     report_lines = []
     for size_figures in figures["sizes"]:
         stages = ", ".join(f"{name} {two_digits(size_figures['seconds'][name])}" for name in size_figures["seconds"])
@@ -144,7 +151,10 @@ def lines(figures: Values) -> list[str]:
             f"; by hand {kind} {rate:.1f} MB/s, ratio {two_digits(size_figures['ratio'][kind])}"
             for kind, rate in size_figures["by_hand_mb_per_s"].items()
         )
-        size = f"{size_figures['bytes'] / GB:.2f} GB (dump {size_figures['dump_bytes'] / GB:.2f} GB), median of {size_figures['rounds']}"
+        size = (
+            f"{size_figures['bytes'] / GB:.2f} GB (dump {size_figures['dump_bytes'] / GB:.2f} GB), "
+            f"median of {size_figures['rounds']}"
+        )
         report_lines.append(
             f"{size}, s: {stages}; export and import {size_figures['mb_per_s']:.1f} MB/s{against}; "
             f"memory {size_figures['memory_mib']:.0f} MiB"
@@ -170,7 +180,7 @@ def _one_size(lab: Lab, gigabytes: float, say: Say) -> Values:
 
 
 def _round(lab: Lab, gigabytes: float, say: Say) -> Values:
-    """A night, and the same by hand right after it."""
+    """Time a nightly copy, then the same copy with the engine's own tools."""
     server = EmergencyServer(lab, Quiet(say), PATIENCE)
     active = lab.active()
     if active is None:
@@ -189,7 +199,7 @@ def _round(lab: Lab, gigabytes: float, say: Say) -> Values:
 
 
 def of_rounds(size: int, rounds: Sequence[Values]) -> Values:
-    """What is said of one size, in bytes: medians of its rounds, ratios those of neighbours; the most memory."""
+    """Summarize the rounds of one size (in bytes): medians, paired ratios and peak memory."""
     seconds = {stage: round(median(round_["seconds"][stage] for round_ in rounds), 3) for stage in rounds[0]["seconds"]}
     hand, ratio = {}, {}
     for kind in rounds[0]["by_hand_s"]:

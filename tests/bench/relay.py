@@ -1,4 +1,4 @@
-"""A server that only copies bytes between one client at a time and PostgreSQL's socket: what any in between costs.
+"""A byte-copying proxy to PostgreSQL for one client at a time, to measure the minimum cost of a proxy.
 
 It is run by itself inside the measured container: arguments are the port to listen on and the socket's path. It waits
 for both sides in one poll and copies each message as it comes, in a process of its own, as the stand-in is one.
@@ -14,7 +14,7 @@ _MOST = 1 << 16
 
 
 def copy(client: socket.socket, server: socket.socket) -> None:
-    """Until one of them has no more to say."""
+    """Copy bytes until either side closes."""
     other = {client.fileno(): (client, server), server.fileno(): (server, client)}
     ready = select.poll()
     for number in other:
@@ -29,7 +29,7 @@ def copy(client: socket.socket, server: socket.socket) -> None:
 
 
 def serve(listener: socket.socket, path: str) -> None:
-    """One client after the other, for ever."""
+    """Serve one client at a time, forever."""
     while True:
         client, _ = listener.accept()
         with client, socket.socket(socket.AF_UNIX) as server:

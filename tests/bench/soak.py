@@ -37,20 +37,20 @@ OUTAGE_SECONDS = 60.0
 
 
 def drawn(faults: int, seed: int) -> list[Strike]:
-    """So many random faults; the same seed draws the same ones."""
+    """Choose random faults, determined by the seed."""
     chance = random.Random(seed)
     return [chance.choice(FAULTS) for _ in range(faults)]
 
 
 def soak(lab: Lab, faults: int, seed: int, say: Say) -> Rehearsed:
-    """Perform and judge it."""
+    """Run and judge the soak test."""
     limits = lab.hospital.site.limits_for(Limits(rto_s=OUTAGE_SECONDS))
     scenario = Scenario(PROCEDURE, f"{faults} random faults, seed {seed}", limits=limits, seed=seed, purpose=SOAK)
     return rehearse(lab, scenario, lambda hospital: one_after_the_other(hospital.stage, drawn(faults, seed)), say)
 
 
 def one_after_the_other(stage: Stage, strikes: list[Strike]) -> None:
-    """Strike each fault while the desks work, heal it, and wait until everything is well again."""
+    """Inject each fault under load, heal it, and wait until the replica is healthy."""
     record, topology = stage.record, stage.lab.topology
     for number, strike in enumerate(strikes, 1):
         record.say(f"fault {number} of {len(strikes)}")

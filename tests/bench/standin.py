@@ -38,7 +38,7 @@ KINDS: dict[str, Callable[[Any, str], float]] = {
 
 
 def measure(settings: LabSettings, rounds: int, say: Say) -> Values:
-    """All of it on a container of its own, which is removed again. Raises MachineNotReady, StepFailed."""
+    """Run all measurements on a temporary container. Raises MachineNotReady, StepFailed."""
     client = connect_engine(say)
     box = Box(client, settings, build_standin_image(client, ensure_base(client, say), say))
     try:
@@ -75,8 +75,7 @@ def _figures(box: Box, rounds: int, say: Say) -> Values:
 def _rounds(
     oracle: loads.Connect, plain: loads.Connect, relayed: loads.Connect, rounds: int, say: Say
 ) -> tuple[dict[str, list[tuple[float, float]]], list[tuple[float, float]], list[Turn]]:
-    """Per kind, the rates of both drivers right after one another; those of bursts of single rows; and in the same
-    rounds those through the relay."""
+    """Measure both drivers back to back for each kind of load, for bursts and through the relay."""
     pairs: dict[str, list[tuple[float, float]]] = {name: [] for name in LEAST}
     bursts: list[tuple[float, float]] = []
     turns: list[Turn] = []
@@ -96,7 +95,7 @@ def _rounds(
 
 
 def rate_figures(pairs: list[tuple[float, float]]) -> Values:
-    """Medians, and the median of the ratios of neighbours."""
+    """Return the median rates and the median of the paired ratios."""
     return {
         "standin": round(median(ours for ours, _ in pairs), 1),
         "plain": round(median(theirs for _, theirs in pairs), 1),
@@ -105,20 +104,20 @@ def rate_figures(pairs: list[tuple[float, float]]) -> Values:
 
 
 def start_figures(starts: list[tuple[float, float]]) -> Values:
-    """Medians of the starts on new volumes and on used ones, seconds."""
+    """Return medians of the starts on new volumes and on used ones, seconds."""
     first, again = zip(*starts, strict=True)
     return {"first_s": round(median(first), 2), "again_s": round(median(again), 2)}
 
 
 def _idle(box: Box, connect: loads.Connect) -> float:
-    """MiB of one session more, PostgreSQL's part included."""
+    """Measure the MiB per additional session, including PostgreSQL's share."""
     before = box.memory_kib()
     with loads.opened(connect, IDLE):
         return round((box.memory_kib() - before) / IDLE / 1024, 2)
 
 
 def _logons(box: Box, connect: loads.Connect) -> float:
-    """MiB that many logons leave behind."""
+    """Return MiB that many logons leave behind."""
     loads.logons(connect, CYCLES // 5)
     before = box.memory_kib()
     loads.logons(connect, CYCLES)
@@ -126,7 +125,7 @@ def _logons(box: Box, connect: loads.Connect) -> float:
 
 
 def _large(box: Box, connect: loads.Connect) -> Values:
-    """What the server's memory grows by at most while a large result is read."""
+    """Measure the server's peak memory growth while a large result is read."""
     with closing(connect()) as connection:
         loads.read_many(connection, loads.ROWS)
         before = box.forget_peak()
@@ -135,7 +134,7 @@ def _large(box: Box, connect: loads.Connect) -> Values:
 
 
 def over_budget(figures: Values) -> list[str]:
-    """The figures that are not good enough."""
+    """List the figures that miss their budget."""
     start, memory = figures["start"], figures["memory"]
     bad = [name for name, least in LEAST.items() if figures["rates"][name]["ratio"] < least]
     bad += [name for name, most in (("first_s", FIRST_START_S), ("again_s", START_S)) if start[name] > most]
@@ -143,12 +142,12 @@ def over_budget(figures: Values) -> list[str]:
 
 
 def within_budget(figures: Values) -> bool:
-    """Whether every ratio is reached, it starts in time, and its memory stays flat."""
+    """Return whether every ratio is reached, it starts in time, and its memory stays flat."""
     return not over_budget(figures)
 
 
 def lines(figures: Values) -> list[str]:
-    """For people."""
+    """Format the results as lines of text."""
     report_lines = [
         f"{name.replace('_', ' '):13} {figure['standin']:10.0f}/s, psycopg {figure['plain']:10.0f}/s, ratio "
         f"{two_digits(figure['ratio'])} (at least {LEAST[name]:g})"

@@ -25,8 +25,10 @@ class Box(Bench):
     """A container of the stand-in's image."""
 
     def open_postgres(self) -> None:
-        """Let psycopg in as people use it: over the network, with a password. The stand-in itself never does that.
-        Raises MachineNotReady, StepFailed."""
+        """Allow password logins to PostgreSQL over the network.
+
+        The stand-in itself never does that. Raises MachineNotReady, StepFailed.
+        """
         with self.plain() as connection:
             connection.rollback()
             connection.autocommit = True
@@ -38,7 +40,7 @@ class Box(Bench):
         self.again()
 
     def begin_relay(self) -> None:
-        """A server on RELAY_PORT that only copies between a client and this PostgreSQL; ends with the container."""
+        """Start the relay to PostgreSQL on RELAY_PORT; it ends with the container."""
         source = Path(relay.__file__).read_text()
         self.container.exec_run(["python3", "-c", source, str(RELAY_PORT), _SOCKET], user="oracle", detach=True)
         wait_until(self._relayed, 10, "the relay", interval=0.05)
@@ -52,36 +54,36 @@ class Box(Bench):
 
     @property
     def address(self) -> str:
-        """On the engine's network."""
+        """The container's address on the Docker network."""
         networks = self.container.attrs["NetworkSettings"]["Networks"]
         return str(next(iter(networks.values()))["IPAddress"])
 
     @property
     def server_process(self) -> int:
-        """The machine's number of the process that speaks Oracle's protocol. Raises StepFailed."""
+        """The host PID of the process that speaks Oracle's protocol. Raises StepFailed."""
         for pid in processes_in(namespace_of(self.first_process)):
             if _SERVER in _read(pid, "cmdline"):
                 return pid
         raise StepFailed("The stand-in's server does not run", where=self.name)
 
     def forget_peak(self) -> int:
-        """The server's memory now, KiB; from here on its peak counts."""
+        """Reset the server's peak memory and return its current KiB."""
         pid = self.server_process
         (PROC / str(pid) / "clear_refs").write_text(_CLEAR_PEAK)
         return _figure(pid, b"VmRSS:")
 
     def peak_kib(self) -> int:
-        """The most the server had since `forget_peak`."""
+        """Return the server's peak memory since `forget_peak`."""
         return _figure(self.server_process, b"VmHWM:")
 
 
 def oracle_at(address: str) -> oracledb.Connection:
-    """Through our server. Raises oracledb.Error."""
+    """Connect with Oracle's driver through the stand-in. Raises oracledb.Error."""
     return oracledb.connect(user=USER, password=WORD, dsn=f"{address}:1521/{SERVICE}")
 
 
 def plain_at(address: str, port: int = 5432) -> psycopg.Connection[Any]:
-    """Straight to its PostgreSQL, or through the relay. Raises psycopg.Error."""
+    """Connect to PostgreSQL, directly or through the relay. Raises psycopg.Error."""
     return psycopg.connect(host=address, port=port, user="bench", password=WORD, dbname="standin")
 
 

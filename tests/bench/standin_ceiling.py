@@ -16,8 +16,7 @@ from tests.bench import standin_loads as loads
 
 @dataclass(frozen=True)
 class Turn:
-    """Of psycopg's queries, straight and through the relay, and of Oracle's driver's: seconds of a query, or of the
-    driver's own processor time in it."""
+    """Seconds per query, elapsed or driver CPU, for psycopg (direct and relayed) and Oracle's driver."""
 
     plain: float
     relayed: float
@@ -26,7 +25,7 @@ class Turn:
 
 
 def take_turn(ours: Any, plain: Any, relayed: Any) -> Turn:
-    """One after the other; connections of Oracle's driver, and of psycopg straight and through the relay."""
+    """Time queries on Oracle's driver, and on psycopg directly and through the relay."""
     straight, plain_driver = _timed(plain, "%s")
     through, _ = _timed(relayed, "%s")
     _, oracle_driver = _timed(ours, ":")
@@ -40,9 +39,12 @@ def _timed(connection: Any, mark: str) -> tuple[float, float]:
 
 
 def ceiling_figures(turns: list[Turn], wanted: float) -> dict[str, float]:
-    """Medians. plain, relayed: queries a second; ratio: of psycopg to itself through the relay; *_driver_us: processor
-    time of a query in the driver; best: what Oracle's driver would reach of psycopg's rate through the relay; room_us:
-    what a server that does more than the relay may take for a query to be at the ratio wanted."""
+    """Return the medians of the turns.
+
+    plain, relayed: queries a second; ratio: of psycopg to itself through the relay; *_driver_us: processor time of a
+    query in the driver; best: what Oracle's driver would reach of psycopg's rate through the relay; room_us: what a
+    server that does more than the relay may take for a query to be at the ratio wanted.
+    """
     return {
         "plain": round(median(1 / turn.plain for turn in turns), 1),
         "relayed": round(median(1 / turn.relayed for turn in turns), 1),
@@ -55,12 +57,12 @@ def ceiling_figures(turns: list[Turn], wanted: float) -> dict[str, float]:
 
 
 def _least(turn: Turn) -> float:
-    """Seconds of a query of Oracle's driver through a server that takes no longer than the relay."""
+    """Return seconds of a query of Oracle's driver through a server that takes no longer than the relay."""
     return turn.relayed + max(turn.oracle_driver - turn.plain_driver, 0.0)
 
 
 def ceiling_lines(figures: dict[str, float], wanted: float) -> list[str]:
-    """For people."""
+    """Format the results as lines of text."""
     return [
         f"psycopg through a relay that only copies {figures['relayed']:.0f}/s, directly {figures['plain']:.0f}/s, "
         f"ratio {figures['ratio']:.2f}",

@@ -1,4 +1,4 @@
-"""What `lab bench standin` has both drivers do, on plain DB-API connections. mark: how a driver writes a parameter."""
+"""The workloads of `lab bench standin`, on plain DB-API connections. mark: how a driver writes a parameter."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ LOAD = "INSERT INTO bench_load (id, name, amount) VALUES ({}, {}, {})"
 
 
 def fill(connection: Any) -> None:
-    """The tables, by Oracle's driver."""
+    """Create and fill the tables through Oracle's driver."""
     with connection.cursor() as cursor:
         cursor.execute(CREATE)
         cursor.execute(CREATE_LOAD)
@@ -38,7 +38,7 @@ def fill(connection: Any) -> None:
 
 
 def single_rows(connection: Any, mark: str, queries: int = QUERIES) -> float:
-    """Queries a second, so many of them in a row."""
+    """Measure consecutive single-row queries per second."""
     statement = ONE.format(*_places(mark, 1))
     with connection.cursor() as cursor:
         begin = time.perf_counter()
@@ -50,7 +50,7 @@ def single_rows(connection: Any, mark: str, queries: int = QUERIES) -> float:
 
 
 def fetch(connection: Any, mark: str) -> float:
-    """Rows a second of one large result."""
+    """Measure rows per second when fetching one large result."""
     with connection.cursor() as cursor:
         cursor.arraysize = 1_000
         begin = time.perf_counter()
@@ -63,7 +63,7 @@ def fetch(connection: Any, mark: str) -> float:
 
 
 def array_insert(connection: Any, mark: str) -> float:
-    """Rows a second, committed."""
+    """Measure committed rows per second for array inserts."""
     statement = LOAD.format(*_places(mark, 3))
     with connection.cursor() as cursor:
         begin = time.perf_counter()
@@ -85,7 +85,7 @@ def logons(connect: Connect, times: int = LOGONS) -> float:
 
 
 def read_many(connection: Any, rows: int) -> None:
-    """A result of so many rows, thrown away piece by piece."""
+    """Fetch and discard a large result in batches."""
     with connection.cursor() as cursor:
         cursor.arraysize = 1_000
         cursor.execute(MANY.format(rows // ROWS))
@@ -102,14 +102,16 @@ def _places(mark: str, count: int) -> list[str]:
 
 @contextmanager
 def opened(connect: Connect, count: int) -> Iterator[list[Any]]:
-    """So many sessions at once."""
+    """Open the given number of concurrent sessions."""
     with ExitStack() as stack:
         yield [stack.enter_context(closing(connect())) for _ in range(count)]
 
 
 def crowd(connect: Connect, mark: str, sessions: int) -> dict[str, float]:
-    """So many sessions at once, each with a few queries. p50_ms, p99_ms: of one; per_s: of all; slowest, fastest: what
-    the session that waited longest, and shortest, needed for all of its own, seconds."""
+    """Run a few queries in each of many concurrent sessions.
+
+    Returns p50_ms and p99_ms per query, the total per_s, and the seconds of the slowest and fastest session.
+    """
     statement = ONE.format(*_places(mark, 1))
     with opened(connect, sessions) as connections, ThreadPoolExecutor(sessions) as pool:
         begin = time.perf_counter()
@@ -130,7 +132,7 @@ def _times(connection: Any, statement: str) -> list[float]:
 
 
 def summary(sessions: list[list[float]], seconds: float) -> dict[str, float]:
-    """Of the seconds of each query of each session."""
+    """Summarize the query times, in seconds, of all sessions."""
     every = [durations for times in sessions for durations in times]
     cuts = quantiles(every, n=100)
     own = sorted(sum(times) for times in sessions)

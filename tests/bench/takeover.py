@@ -1,4 +1,4 @@
-"""How long a takeover takes: fault to the first commit through an application server, and where the time goes."""
+"""How long a failover takes: fault to the first commit through an application server, and where the time goes."""
 
 from __future__ import annotations
 
@@ -58,13 +58,13 @@ class Takeovers:
         return self.worst_s is not None and self.worst_s <= BUDGET_S
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for --json."""
+        """Return the values for --json."""
         figures = {"median_s": self.median_s, "worst_s": self.worst_s, "within_budget": self.within_budget}
         return {**vars(self), **figures}
 
 
 def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
-    """The rehearsals in which the database must move, without their steps. Raises BadInput."""
+    """Return the rehearsals in which the database must move, without their steps. Raises BadInput."""
     moving = (
         scenario
         for scenario in rehearsals()
@@ -78,8 +78,10 @@ def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
 
 
 def seat_coordinator(lab: Lab, *, on_standby: bool) -> None:
-    """Move the database, if need be, so that the cluster's coordinator is the standby or is not. A takeover runs
-    differently in the two cases, and left to itself, every run would strike the coordinator. Raises TimedOut."""
+    """Move the database if needed, so that the cluster's coordinator is, or is not, the passive node.
+
+    Failover differs between the two cases, and by default every run would hit the coordinator. Raises TimedOut.
+    """
     active = wait_until(lambda: lab.active() or "", STEADY_SECONDS, "one node to have the service")
     if (lab.exec(active, ["crmadmin", "--dc_lookup", "--quiet"]).stdout.strip() != active) != on_standby:
         registry.inject(lab, "switchover", active)
@@ -88,8 +90,10 @@ def seat_coordinator(lab: Lab, *, on_standby: bool) -> None:
 
 
 def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
-    """Perform one scenario so many times. Each starts from a steady state, with the data of the one before, and strikes
-    a little later, so that the faults do not all fall at the same moment between two probes."""
+    """Run one scenario repeatedly, each time from a steady state with the previous run's data.
+
+    Each run injects a little later, so that the faults fall at different moments between two probes.
+    """
 
     def story(later: float, hospital: Hospital) -> None:
         pace(later)
@@ -114,12 +118,13 @@ def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
 
 
 def lines(takeovers: Sequence[Takeovers]) -> list[str]:
-    """For people: a line a trigger, and below it where the time went."""
+    """Format a line per trigger, followed by the times of its phases."""
     text = [f"{'trigger':18} {'runs':>4} {'median s':>9} {'worst s':>8}  budget {BUDGET_S:g} s"]
     for trigger_runs in takeovers:
         word = "within" if trigger_runs.within_budget else "over"
         text.append(
-            f"{trigger_runs.trigger:18} {len(trigger_runs.outages):4} {two_digits(trigger_runs.median_s):>9} {two_digits(trigger_runs.worst_s):>8}  {word}"
+            f"{trigger_runs.trigger:18} {len(trigger_runs.outages):4} "
+            f"{two_digits(trigger_runs.median_s):>9} {two_digits(trigger_runs.worst_s):>8}  {word}"
         )
         text += [f"    {seconds:6.2f} s  {name}" for name, seconds in trigger_runs.phases.items()]
     return text

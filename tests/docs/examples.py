@@ -1,4 +1,4 @@
-"""The examples in a document, as they stand there."""
+"""Extraction of the examples in a document."""
 
 import re
 from pathlib import Path
@@ -7,7 +7,7 @@ from lab.core.settings import PROJECT
 
 
 def blocks(document: str, language: str = r"\w*") -> list[str]:
-    """The content of its fenced blocks in this language."""
+    """Return a document's fenced code blocks in this language."""
     fenced = re.findall(r"^```(\w*)\n(.*?)^```", (PROJECT / document).read_text(), re.DOTALL | re.MULTILINE)
     return [text for kind, text in fenced if re.fullmatch(language, kind)]
 

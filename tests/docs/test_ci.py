@@ -1,4 +1,4 @@
-"""The ready workflows are what their services accept."""
+"""The supplied CI workflows are valid."""
 
 import os
 import re

@@ -20,7 +20,7 @@ DOCUMENTS = [str(path.relative_to(PROJECT)) for pattern in PATTERNS for path in 
 
 
 def parse(words: list[str]) -> None:
-    """Raises click.UsageError for a command or an option that does not exist."""
+    """Parse a command line. Raises click.UsageError for a command or an option that does not exist."""
     command: click.Command | None = cli
     while command:
         if isinstance(command, WritesByDefault) and not set(words) & set(command.commands):

@@ -28,7 +28,7 @@ _tell_the_backend()
 
 @pytest.fixture(scope="session")
 def lab(replica: Lab) -> Lab:
-    """The replica that the tests share, up and serving."""
+    """Provide the replica that the tests share, up and serving."""
     return replica
 
 

@@ -11,27 +11,27 @@ from lab.replica.provision import Lab
 
 @dataclass(frozen=True)
 class Pair:
-    """active runs the database, passive waits."""
+    """The database pair: an active node that runs the database, and a passive one."""
 
     lab: Lab
     active: str
     passive: str
 
     def on_active(self, *argv: str) -> Completed:
-        """Run a command there; a failure is the test's to judge."""
+        """Run a command on the active node without checking its status."""
         return self.lab.exec(self.active, argv, check=False)
 
     def on_passive(self, *argv: str) -> Completed:
-        """Run a command there; a failure is the test's to judge."""
+        """Run a command on the passive node without checking its status."""
         return self.lab.exec(self.passive, argv, check=False)
 
     def xml(self, *argv: str) -> ET.Element:
-        """What a command of the cluster on the active node prints."""
+        """Run a cluster command on the active node and return its XML."""
         return ET.fromstring(self.lab.exec(self.active, argv).stdout)
 
 
 def find_pair(lab: Lab) -> Pair:
-    """The pair of a lab that is up."""
+    """Return the pair of a lab that is up."""
     active = lab.active()
     assert active is not None, "no database server holds the service address"
     names = [host.name for host in lab.topology.group("dbservers")]

@@ -25,7 +25,7 @@ AT_MOST_ONE = ([], [504])  # what was sent in the moment in which a program clos
 
 @pytest.fixture
 def desk(lab: Lab) -> Iterator[httpx.Client]:
-    """A client of one application server, which has both its programs again afterwards."""
+    """Provide a client of one application server, which has both its programs again afterwards."""
     address = lab.topology.hosts[SERVER].addresses["lan"]
     try:
         with httpx.Client(base_url=f"http://{address}", timeout=6, trust_env=False) as client:
@@ -37,7 +37,7 @@ def desk(lab: Lab) -> Iterator[httpx.Client]:
 
 
 def health(client: httpx.Client) -> httpx.Response:
-    """A small commit through the HttpServer, as a desk that was never there before."""
+    """Send a test transaction through the HttpServer as a new client."""
     client.cookies.clear()
     return client.get("/health")
 
@@ -47,7 +47,7 @@ def instances(client: httpx.Client) -> set[str]:
 
 
 def outcome(client: httpx.Client) -> int:
-    """A request's status; a connection that breaks off tells the desk as little as a 504 does."""
+    """Return a request's status, treating a broken connection like a 504."""
     try:
         return health(client).status_code
     except httpx.RemoteProtocolError:
@@ -55,7 +55,7 @@ def outcome(client: httpx.Client) -> int:
 
 
 def during(lab: Lab, desk: httpx.Client, command: list[str]) -> list[int]:
-    """The statuses of requests one after the other before, while and for some time after the server runs a command."""
+    """Collect request statuses before, during and after a command on the server."""
     with ThreadPoolExecutor(1) as pool:
         running = pool.submit(lab.exec, SERVER, command)
         answers = [outcome(desk) for _ in range(60)]
@@ -69,12 +69,12 @@ def during(lab: Lab, desk: httpx.Client, command: list[str]) -> list[int]:
 
 
 def not_done(answers: list[int]) -> list[int]:
-    """What was not answered with success."""
+    """Return the unsuccessful statuses."""
     return [status for status in answers if status != 200]
 
 
 def thinks(lab: Lab, program: str) -> str:
-    """What the HttpServer thinks of a program."""
+    """Return a program's state according to the HttpServer."""
     return lab.exec(SERVER, ["/opt/his/httpserver", "state", program[-2:]]).stdout.strip()
 
 
@@ -100,7 +100,7 @@ def test_a_broken_release_is_rolled_back(lab: Lab, desk: httpx.Client) -> None:
 
 
 def found_dead(lab: Lab, program: str) -> int:
-    """How often the HttpServer's checks found a program dead."""
+    """Return how often the HttpServer's checks found a program dead."""
     log = lab.exec(SERVER, ["journalctl", "-u", "haproxy", "-o", "cat", "--no-pager"]).stdout
     return log.count(f"Server ce/ce{program[-2:]} is DOWN")
 
@@ -117,7 +117,7 @@ def test_a_killed_program_costs_at_most_the_request_it_was_doing(lab: Lab, desk:
 
 
 def test_a_program_in_backoff_gets_no_requests(lab: Lab, desk: httpx.Client) -> None:
-    """As after it ended itself because of its own errors."""
+    """Simulate the backoff of a program that exited after repeated errors."""
     served: list[set[str]] = []
     try:
         lab.exec(SERVER, ["sh", "-c", "echo 1 > /run/his-01/ends && systemctl --no-block restart ce@01"])

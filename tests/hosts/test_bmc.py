@@ -16,14 +16,14 @@ testinfra_hosts = ["lab://bmcs"]
 
 @pytest.fixture(scope="module")
 def trusted(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> ssl.SSLContext:
-    """Trusts only the lab's BMCs."""
+    """Build a TLS context that trusts only the lab's BMCs."""
     path: Path = tmp_path_factory.mktemp("tls") / "bmc.pem"
     path.write_text(lab.secrets["bmc_authority"])
     return ssl.create_default_context(cafile=str(path))
 
 
 def ask(lab: Lab, tls: ssl.SSLContext, bmc: str, path: str, password: str) -> httpx.Response:
-    """By address, which the certificate names."""
+    """Send a request to the BMC's address, which its certificate names."""
     address = lab.topology.host(bmc).addresses["management"]
     with httpx.Client(verify=tls, trust_env=False, timeout=10) as client:
         return client.get(f"https://{address}/redfish/v1{path}", auth=("admin", password))

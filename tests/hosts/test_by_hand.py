@@ -1,4 +1,4 @@
-"""What a person types at the repository's root, with the replica's inventory: procedures, the site, ways in."""
+"""Commands typed by hand with the replica's inventory: procedures, site.yml and logins."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from lab.replica.provision import Lab
 pytestmark = pytest.mark.lab
 
 
-def typed(command: str, *, said: str = "") -> subprocess.CompletedProcess[str]:
-    """A command as it is typed, in the project's environment. said: what the person types then."""
+def typed(command: str, *, stdin: str = "") -> subprocess.CompletedProcess[str]:
+    """Run a command line in the project's environment."""
     environment = {**os.environ, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "LC_ALL": "C.UTF-8"}
     words = shlex.split(command)
-    return subprocess.run(words, input=said, cwd=PROJECT, env=environment, capture_output=True, text=True, timeout=300)
+    return subprocess.run(words, input=stdin, cwd=PROJECT, env=environment, capture_output=True, text=True, timeout=300)
 
 
 def one_node(inventory: Path, failed: str, more: str = "") -> subprocess.CompletedProcess[str]:
@@ -107,9 +107,9 @@ def test_documented_login_commands_work(lab: Lab, tmp_path: Path) -> None:
         command = re.split(r"   +", line)[0].replace(".lab/hospital/inventory", str(lab.settings.inventory))
         return command.replace("-it hospital-", f"-i {lab.settings.name}-").replace("my_checks.py", str(checks))
 
-    assert typed(way("docker exec -it hospital-appserver-1 bash"), said="hostname\n").stdout == "appserver-1\n"
+    assert typed(way("docker exec -it hospital-appserver-1 bash"), stdin="hostname\n").stdout == "appserver-1\n"
     sql = way("docker exec -it hospital-dbserver-a sqlplus").replace("dbserver-a", str(lab.active()))
-    assert "42" in typed(sql, said="SELECT 6 * 7 FROM dual;\nEXIT\n").stdout
+    assert "42" in typed(sql, stdin="SELECT 6 * 7 FROM dual;\nEXIT\n").stdout
     assert typed(way("ansible dbservers")).stdout.count("load average") == 2
     own = typed(way("pytest --hosts"))
     assert "2 passed" in own.stdout, own.stdout + own.stderr

@@ -1,4 +1,4 @@
-"""The basis of every server, on every server."""
+"""The base configuration common to all servers."""
 
 import pytest
 

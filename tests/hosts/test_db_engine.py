@@ -41,7 +41,7 @@ def test_starting_it_where_it_runs_changes_nothing(pair: Pair) -> None:
 
 
 def _first_database_processes(pair: Pair) -> set[int]:
-    """Those that no other database process started; a session's may have any number, the smallest too."""
+    """List the database processes whose parent is not one; PID order does not identify them."""
     processes = set(database_processes(pair.lab, pair.active))
     return {pid for pid in processes if parent(pid) not in processes | {0}}
 

@@ -67,7 +67,7 @@ def test_releasing_busy_storage_fails_with_a_message(pair: Pair) -> None:
 
 
 def test_no_loop_device_is_left_for_anybody_else(pair: Pair) -> None:
-    """It goes with the mount, also when the server is killed."""
+    """The loop device is released with the mount, even if the server is killed."""
 
     def as_many_as_labs() -> bool:
         listed = pair.on_active("losetup", "--list", "--noheadings", "--output", "BACK-FILE,AUTOCLEAR,DIO").stdout

@@ -1,4 +1,4 @@
-"""`lab status` names what does no harm yet."""
+"""`lab status` warns of latent faults."""
 
 from __future__ import annotations
 

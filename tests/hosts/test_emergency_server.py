@@ -1,4 +1,4 @@
-"""The emergency server between its nights: a database of its own, no application, and one door to the main database."""
+"""The idle emergency server: its own database, no application, and restricted access to the main database."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pair's third vote: it is there, no outsider has a say in it, and it is missed when it is gone."""
+"""The quorum device votes, refuses outsiders, and is reported when unreachable."""
 
 from __future__ import annotations
 

@@ -54,7 +54,7 @@ def elsewhere(host) -> Iterator[Callable[[str], CommandResult]]:
 
 
 def in_the_image(host, place: str) -> str:
-    """Of a file that was written there, what the image has in its place."""
+    """Return the raw bytes that the disk image holds for a written file."""
     return host.check_output("bash -c %s", BLOCK.format(place=place, image=IMAGE))
 
 

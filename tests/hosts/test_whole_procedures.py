@@ -28,7 +28,7 @@ SWITCHING = [procedure for procedure in PROCEDURES if "server_power" in procedur
 
 
 def at_a_terminal(command: str) -> tuple[int, str, int]:
-    """Its exit status, what it printed, and how often it asked a person, who answers each time."""
+    """Run a command in a terminal, answering each prompt; return status, output and the number of prompts."""
     environment = {**os.environ, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "LC_ALL": "C.UTF-8"}
     child = pexpect.spawn(command, cwd=str(PROJECT), env=environment, encoding="utf-8", timeout=900)
     output, asked = "", 0

@@ -8,13 +8,13 @@ import oracledb
 
 
 class Dying:
-    """A connection on which the commit of this number never comes."""
+    """A connection that fails at the nth commit."""
 
     def __init__(self, connection: oracledb.Connection, at: int) -> None:
         self.connection, self.at, self.commits = connection, at, 0
 
     def commit(self) -> None:
-        """Commit, or die."""
+        """Commit, or fail if this is the chosen commit."""
         self.commits += 1
         if self.commits == self.at:
             raise RuntimeError("killed")

@@ -77,13 +77,13 @@ class Bmc(BaseHTTPRequestHandler):
 
 @dataclass(frozen=True)
 class Hospital:
-    """folder: its description."""
+    """The test servers, described in `folder`."""
 
     folder: Path
     containers: dict[str, str]
 
     def sh(self, name: str, script: str) -> str:
-        """As root on a server, or `here` in the description's folder."""
+        """Run a command as root on a server, or with `here` in the description's folder."""
         if name == "here":
             return subprocess.check_output(["sh", "-ec", script], cwd=self.folder, text=True)
         return run_in_container(self.containers[name], ["sh", "-ec", script], timeout=180).stdout

@@ -22,7 +22,7 @@ PROGRAM = "HIS_INSTANCE={} bash -c 'exec -a \"any application\" sleep 600' &"
 
 
 class Server:
-    """As much of a lab as these faults look at."""
+    """A minimal fake lab for the program faults."""
 
     topology: Any = read_topology(LabSettings("ceprog", "10.208.48.0/20"))
 

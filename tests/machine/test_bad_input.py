@@ -26,7 +26,7 @@ def client() -> docker.DockerClient:
 
 @pytest.fixture
 def state(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A state directory of the test's own, so that it meets no real lab."""
+    """Provide a state directory of the test's own, so that it meets no real lab."""
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
     return tmp_path
 
@@ -38,7 +38,7 @@ def call(*arguments: str, **environment: str) -> subprocess.CompletedProcess[str
 
 
 def refused(done: subprocess.CompletedProcess[str], *words: str) -> None:
-    """Exit status 2 and, beside lines of progress, one line on standard error that holds these words."""
+    """Assert exit status 2 and, apart from progress, one line on stderr that contains this text."""
     lines = [line for line in done.stderr.strip().splitlines() if not line.startswith("[")]
     assert done.returncode == 2, (done.returncode, done.stdout, done.stderr)
     assert len(lines) == 1 and lines[0].startswith("lab: "), lines

@@ -1,4 +1,4 @@
-"""What spoils a night, on plain containers in the servers' places: it takes hold, shows itself, and heals twice."""
+"""Nightly copy faults on plain containers: each takes effect, is detected and heals idempotently."""
 
 from __future__ import annotations
 
@@ -54,14 +54,14 @@ def servers(lab: Lab) -> Iterator[Lab]:  # noqa: F811
 
 
 def fetched(servers: Lab) -> str:
-    """The dump as the source hands it over: its bytes as one long hexadecimal number."""
+    """Return the dump as the source hands it over: its bytes as one long hexadecimal number."""
     counted = "SSH_ORIGINAL_COMMAND='fetch x' /usr/local/bin/lab-dump-source | od -An -v -tx1 | tr -d ' \\n'"
     return servers.exec(MAIN, ["bash", "-c", counted]).stdout
 
 
 @pytest.fixture
 def struck(servers: Lab, request: pytest.FixtureRequest) -> Iterator[Lab]:
-    """With a fault injected twice; healed twice afterwards, and then there is nothing left of it."""
+    """Inject a fault twice; afterwards heal it twice and assert that it has no leftovers."""
     name, host = request.param
     registry.inject(servers, name, host)
     registry.inject(servers, name, host)

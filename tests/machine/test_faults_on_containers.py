@@ -1,4 +1,4 @@
-"""Each fault on a plain container in a server's place: it takes hold, shows itself, heals, and heals twice."""
+"""Faults on plain containers: each takes effect, is detected and heals idempotently."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
 
 
 def bare_server(lab: Lab, name: str, script: str = "sleep 600 & wait") -> Container:
-    """A plain container in this server's place, with its plugs."""
+    """Start a plain container with this server's name and networks."""
     host = lab.topology.host(name)
     image = ensure_base(lab.client, lambda _: None)
     first, *others = host.addresses.items()
@@ -227,7 +227,7 @@ def test_lost_storage_is_a_pair_without_power_and_disks_without_cables(server: L
 
 @pytest.fixture
 def disk(server: Lab) -> Iterator[Lab]:
-    """A disk of the array in its place: the real program, on blocks of which each was written."""
+    """Provide a disk of the array in its place: the real program, on blocks of which each was written."""
     name = server.topology.group("disks")[0].name
     wait = "until [ -e /opt/array/ready ]; do sleep 0.1; done; cd /opt/array"
     container = bare_server(

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.machine
 
 @pytest.fixture
 def disk(tmp_path: Path) -> Iterator[Path]:
-    """A file system of one MiB."""
+    """Provide a file system of one MiB."""
     place = tmp_path / "disk"
     place.mkdir()
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1m", "lab-test", str(place)], check=True)

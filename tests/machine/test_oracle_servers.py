@@ -40,7 +40,7 @@ class Server:
     name: str
 
     def run(self, script: str, text: str = "") -> str:
-        """Its output. Fails where the script does."""
+        """Run a script that must succeed and return its output."""
         done = run_in_container(self.name, ["bash", "-c", script], stdin=text, timeout=900, check=False, user="root")
         assert done.status == 0, f"{script}: {done.stdout[-500:]}{done.stderr[-500:]}"
         return done.stdout
@@ -107,7 +107,7 @@ def test_an_acknowledged_commit_survives_the_death_of_every_process(server: Serv
 
 
 def test_an_orderly_shutdown_may_take_longer_than_the_stand_ins(server: Server) -> None:
-    """By the role's own program, with the patience that the role gives it."""
+    """Stop with the role's own program and timeout."""
     db_engine = engine("oracle-xe")
     environment = {
         "ENGINE_USER": db_engine.user,

@@ -61,14 +61,14 @@ def test_a_killed_database_recovers_and_a_stopped_one_starts_again_on_the_same_v
 
 
 def redo_begins(standin):
-    """Where the next recovery would begin."""
+    """Return where the next recovery would begin."""
     look = '. /opt/oracle/bin/standin-env.sh; LC_ALL=C "$PGBIN/pg_controldata" "$PGDATA"'
     state = standin.run("bash", "-c", look).stdout
     return re.search(r"REDO location: +(\S+)", state)[1]
 
 
 def test_recovery_does_not_repeat_earlier_redo(standin):
-    """However soon it is needed: a pair that fails again and again would take longer each time."""
+    """Otherwise each of several quick failures would take longer to recover from."""
     standin.ready()
     with standin.connect() as connection:
         connection.cursor().execute("create table much as select level n from dual connect by level <= 200000")
@@ -193,7 +193,7 @@ def check_scripts(output):
 
 
 def another_container_finds_it(image, volume, places):
-    """As the database's own user, not root: nothing is asked for, and nothing is set up twice."""
+    """Check that a second container, run as the database user, reuses the volume without any setup."""
     second = start(image, volume, places, user="54321", ORACLE_PASSWORD="ignored", APP_USER_PASSWORD="")
     try:
         second.ready()

@@ -29,7 +29,7 @@ SIZE = 64 << 20
 
 @pytest.fixture
 def client(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[docker.DockerClient]:
-    """With an image that has the array's programs, and a volume with a file in it."""
+    """Provide a Docker client, an image with the array's programs, and a volume with one file."""
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
     SETTINGS.state.mkdir()
     client = connect()
@@ -67,7 +67,7 @@ def _programs() -> bytes:
 
 
 def volumes_of(client: docker.DockerClient, lab: str | None) -> set[str]:
-    """A lab's volumes; the unowned ones, which another lab has for a moment, too, for None."""
+    """Return a lab's volumes; the unowned ones, which another lab has for a moment, too, for None."""
     return {volume.name for volume in client.volumes.list() if (volume.attrs["Labels"] or {}).get("lab.name") == lab}
 
 

@@ -17,7 +17,7 @@ EDITIONS = {"oracle-xe": {"DOUBLE_WARNS": "expdp,impdp"}, "oracle-free": FREE}
 
 
 def build_double(client: docker.DockerClient, **arguments: str) -> str:
-    """The image's tag; built unless one of the same content is there. arguments: of the Dockerfile."""
+    """Build the image with these build arguments unless it is cached, and return its tag."""
     standin = build_standin_image(client, ensure_base(client, print), print)
     content = digest(client.images.get(standin).id, tree_digest(HERE), arguments)
     tag = f"lab-oracle-double:{content}"

@@ -24,7 +24,7 @@ DAY = (
 
 
 def perform(lab: Lab, *names: str) -> list[Rehearsed]:
-    """These tests of the suites as one day, in the plan's order, on a machine that is busy with other things."""
+    """Run these rehearsals as one suite, in the plan's order, allowing for a busy machine."""
     day = Day(lab, say, lambda scenario: scenario.unhurried() if scenario.name in names else None)
     say(run_pytest(day, "--tb=short", "-pno:cacheprovider"))
     runs = {scenario.name: day.runs[scenario.test][-1] for scenario in day.planned}
@@ -33,7 +33,7 @@ def perform(lab: Lab, *names: str) -> list[Rehearsed]:
 
 @pytest.fixture(scope="session")
 def runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    """Where the day's runs are stored."""
+    """Provide the folder where the day's runs are stored."""
     with pytest.MonkeyPatch.context() as patch:
         place = tmp_path_factory.mktemp("runs")
         patch.setenv("LAB_RUNS", str(place))
@@ -42,19 +42,19 @@ def runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 @pytest.fixture(scope="session")
 def bad_day(replica: Lab, runs: Path) -> list[Rehearsed]:
-    """Every rehearsal of DAY, on the replica that all tests share."""
+    """Run every rehearsal of DAY, on the replica that all tests share."""
     return perform(replica, *DAY)
 
 
 @pytest.fixture(scope="session")
 def used() -> set[str]:
-    """Which replicas a test has had since the last reset."""
+    """Track the replicas used since the last reset."""
     return set()
 
 
 @pytest.fixture
 def lab(replica: Lab, used: set[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Lab:
-    """The replica in its steady state; whatever the test before did to it is undone by a reset."""
+    """Provide the replica in its steady state; whatever the test before did to it is undone by a reset."""
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
     if replica.settings.name in used:
         replica.reset(say)

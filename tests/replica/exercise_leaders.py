@@ -20,7 +20,7 @@ PATIENCE = 600.0  # seconds, for all desks
 
 @dataclass(frozen=True)
 class Leaders:
-    """Its methods are the afternoon's parts, in their order."""
+    """The simulated leaders of an exercise; the methods are its phases, in order."""
 
     instructor: Page
     command: Page

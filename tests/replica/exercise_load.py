@@ -18,7 +18,7 @@ PATIENTS, TYPING = 4, 10.0  # of each desk; seconds for each
 
 
 async def load(folder: Folder) -> dict[str, list[float]]:
-    """Seconds of each request. The desks poll as the page does, and begin within one patient's time."""
+    """Return seconds of each request. The desks poll as the page does, and begin within one patient's time."""
     seconds: dict[str, list[float]] = {"page": [], "operation": []}
 
     async def timed(kind: str, request) -> httpx.Response:
@@ -54,7 +54,7 @@ async def load(folder: Folder) -> dict[str, list[float]]:
 
 
 def _request(page: str, form) -> tuple[str, dict | None]:
-    """What the hospital's page would send for the values that the patient's box shows."""
+    """Return what the hospital's page would send for the values that the patient's box shows."""
     shown = dict(re.findall(r"<dt>(.*?)</dt><dd>(.*?)</dd>", html.unescape(page)))
     body, patient, line = {}, {}, {}
     for field in (field for field in form.fields if field.required):

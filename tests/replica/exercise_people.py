@@ -1,4 +1,7 @@
-"""People in browsers. They know their card's address and what their page says, in Chinese, and nothing else."""
+"""Simulated participants in browsers, who know only their card's URL and their Chinese page.
+
+They know their card's address and what their page says, in Chinese, and nothing else.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ READ = "sections => Object.fromEntries(sections.map(one => [one.id, one.innerTex
 
 
 async def scan(browser: Browser, address: str, viewport: dict[str, int] = PHONE) -> Page:
-    """A phone whose owner has accepted the certificate."""
+    """Open a card's URL as a phone that has accepted the certificate."""
     page = await browser.new_page(viewport=viewport, ignore_https_errors=True, locale="zh-CN")
     page.set_default_timeout(PATIENCE)
     await visit(page, address)
@@ -29,7 +32,7 @@ async def scan(browser: Browser, address: str, viewport: dict[str, int] = PHONE)
 
 
 async def visit(page: Page, address: str) -> None:
-    """Chromium gives a page up when this machine's networks change, as they do while any lab starts."""
+    """Load a page, retrying when Chromium aborts because a starting lab changed the networks."""
     await wait_until_async(lambda: page.goto(address), 300, "the page", interval=1)
     await wait_until_async(lambda: _loaded(page), 300, "its script", interval=1)
 
@@ -39,7 +42,7 @@ async def _loaded(page: Page) -> bool:
 
 
 async def press(page: Page, name: str, within: str = "main") -> None:
-    """A tap that did not get through is repeated."""
+    """Press a button, retrying if the tap is lost."""
     for last in (False, False, True):
         with suppress(*([] if last else [Error])):
             button = page.locator(within).get_by_role("button", name=name, exact=True).first
@@ -50,7 +53,7 @@ async def press(page: Page, name: str, within: str = "main") -> None:
 
 
 async def picture(page: Page, name: str) -> None:
-    """LAB_PICTURES names a folder for them."""
+    """Save a screenshot in the folder LAB_PICTURES, if set."""
     folder = os.environ.get("LAB_PICTURES")
     if folder and not os.path.exists(path := f"{folder}/exercise-{name}.png"):
         await page.screenshot(path=path, timeout=60_000)
@@ -65,8 +68,11 @@ async def give_feedback(page: Page) -> None:
 
 @dataclass
 class Person:
-    """One at a desk. thinking: seconds between two looks. mishap: happens once, instead of sending a form. entries:
-    what they enter of the forms that they wrote."""
+    """A simulated participant at a desk.
+
+    thinking: seconds between two looks. mishap: happens once, instead of sending a form. entries: what they enter of
+    the forms that they wrote.
+    """
 
     browser: Browser
     address: str
@@ -79,7 +85,7 @@ class Person:
     _left: list[str] | None = None
 
     async def work(self) -> None:
-        """Until the feedback is given."""
+        """Work at the desk until feedback is submitted."""
         self.page = await scan(self.browser, self.address)
         while True:
             await pace_async(self.thinking)
@@ -160,7 +166,7 @@ class Person:
 
 
 async def closes_the_window(person: Person, send: Callable[[], Awaitable[None]]) -> None:
-    """With the form filled in. The browser's history leads back without the card."""
+    """Close the window with the form filled in. The browser's history leads back without the card."""
     context, address = person.page.context, person.page.url
     cookies = await context.cookies()
     await context.close()
@@ -170,13 +176,13 @@ async def closes_the_window(person: Person, send: Callable[[], Awaitable[None]])
 
 
 async def scans_twice(person: Person, send: Callable[[], Awaitable[None]]) -> None:
-    """The first page stays open."""
+    """Scan the card again while the first page stays open."""
     await send()
     person.page = await scan(person.browser, person.address)
 
 
 async def loses_the_network(person: Person, send: Callable[[], Awaitable[None]]) -> None:
-    """Between request and answer: the operation is done, and the page does not know it."""
+    """Drop the response, so that the operation is done but the page does not know."""
     page, lost = person.page, asyncio.Event()
 
     async def swallow(route) -> None:

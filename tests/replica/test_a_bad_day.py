@@ -36,7 +36,7 @@ def test_every_rehearsal_has_its_own_run_and_report(bad_day: list[Rehearsed]) ->
 
 
 def test_no_planted_breakage_survives(bad_day: list[Rehearsed]) -> None:
-    """What is broken on purpose in these runs is found by the checker that must say so."""
+    """Each defect planted in these runs is detected by the expected checker."""
     results = judge_mutants([rehearsed.path for rehearsed in bad_day if rehearsed.verdict.verdict is Outcome.PASS])
     assert [(result.mutant.name, result.red) for result in results if result.survived] == []
     assert sum(result.killed for result in results) >= 40

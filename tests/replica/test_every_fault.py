@@ -30,7 +30,7 @@ NIGHTLY = {"3.2.1-A", "3.2.1-B", "3.2.1-C"}  # the clauses of faults that lie in
 
 
 def victim(lab: Lab, fault: Fault) -> str:
-    """The node with the database where the fault fits it, or else the first server that it fits."""
+    """Return the node with the database where the fault fits it, or else the first server that it fits."""
     hosts = fault.hosts(lab.topology)
     active = wait_until(lab.active, 60, "a node to have the database")
     if fault.name in ON_THE_STANDBY:
@@ -60,7 +60,7 @@ def test_fault_is_verified_and_heals_without_leftovers(replica: Lab, fault: Faul
 
 
 def work_for(lab: Lab, fault: Fault, host: str) -> None:
-    """Operations that the broken program must refuse, so that they leave nothing behind."""
+    """Send operations that the broken program must refuse, so that they change no data."""
     assert isinstance(fault, ProgramFault)
     url = f"http://{lab.topology.host(host).addresses[LAN]}{PATHS['charge']}"
 
@@ -89,7 +89,10 @@ def await_status(lab: Lab, wanted: Callable[[list[Problem]], object], what: str)
 
 
 def recover(lab: Lab) -> list[str]:
-    """Why the replica does not become steady. The cluster may note a failure only after the fault has been healed."""
+    """Recover the replica, or return why it does not become steady.
+
+    The cluster may note a failure only after the fault has been healed.
+    """
     for _ in range(15):
         forget_failures(lab)
         if not (reasons := wait_steady(lab, 8, hold=2, power=True)):

@@ -71,7 +71,7 @@ def addresses(folder: Folder) -> dict[str, str]:
 
 
 def findings(lab: Lab) -> tuple[Path, dict[str, tuple[str, ...]]]:
-    """The closed exercise's run, and what did not pass."""
+    """Return the closed exercise's run, and what did not pass."""
     run = close_exercise(room_of(lab.settings), say)
     return run, {
         finding.checker: (finding.summary, *finding.details) for finding in stored_verdict(run).findings if finding.red

@@ -20,7 +20,7 @@ STORY, LOSS, *_ = re.findall(r"```python\n(.*?)```", (PROJECT / "docs" / "extend
 
 
 @pytest.mark.parametrize(
-    ("ending", "said"),
+    ("ending", "expected_text"),
     [
         ("", "1 passed"),
         ("    assert successor == active\n", r"E +assert <dbserver-.> == <dbserver-.>"),
@@ -28,10 +28,12 @@ STORY, LOSS, *_ = re.findall(r"```python\n(.*?)```", (PROJECT / "docs" / "extend
     ],
     ids=["as it stands", "a wrong assertion", "a planted loss"],
 )
-def test_the_example_is_judged_and_the_replica_healed(lab: Lab, tmp_path: Path, ending: str, said: str) -> None:
+def test_the_example_is_judged_and_the_replica_healed(
+    lab: Lab, tmp_path: Path, ending: str, expected_text: str
+) -> None:
     body = textwrap.indent(textwrap.dedent(ending), "    ")
     (tmp_path / "test_cables.py").write_text(STORY.replace("within=10", "within=600") + body)
     command = [sys.executable, "-m", "pytest", "--lab", lab.settings.name]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
-    assert done.returncode == bool(ending) and re.search(said, done.stdout), done.stdout
+    assert done.returncode == bool(ending) and re.search(expected_text, done.stdout), done.stdout
     assert registry.left(lab) == [] and not check_replica(lab).errors

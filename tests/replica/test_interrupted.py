@@ -54,7 +54,7 @@ def start(lab: Lab, tmp_path: Path) -> Iterator[Start]:
 
 
 def processes_of(runs: str) -> list[str]:
-    """The command lines of all processes but ours that know this folder of runs from their environment."""
+    """Return the command lines of all processes but ours that know this folder of runs from their environment."""
     processes = []
     for path in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):
@@ -65,7 +65,7 @@ def processes_of(runs: str) -> list[str]:
 
 
 def wait_said(tmp_path: Path, process: subprocess.Popen[bytes], words: str) -> None:
-    """Until the command has printed this; a command that ended instead fails the test."""
+    """Wait until the command prints this text; fail if it exits first."""
 
     output_file = tmp_path / "said"
     wait_until(

@@ -40,7 +40,7 @@ def engine(request: pytest.FixtureRequest) -> str:
 
 @pytest.fixture(scope="module")
 def day(engine: str, runs: Path) -> Iterator[list[Rehearsed]]:
-    """Every rehearsal of DAY, one after the other."""
+    """Run every rehearsal of DAY, one after the other."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_ORACLE_IMAGE", build_double(docker.from_env(), **EDITIONS[engine]))
         lab = Lab(make_settings("on-oracle", engine=engine, size="tiny"))

@@ -29,7 +29,7 @@ application:
 
 
 def build(application: Path, scratch: Path) -> None:
-    """The jar and its libraries."""
+    """Build the jar with its libraries."""
     path, source = class_path(scratch), Path(__file__).with_name("Postings.java")
     subprocess.run(["javac", "--release", "17", "-cp", path, "-d", scratch, source], check=True)
     subprocess.run(["jar", "cf", application / "postings.jar", "-C", scratch, "Postings.class"], check=True)

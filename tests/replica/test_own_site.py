@@ -37,7 +37,7 @@ OPERATIONS = ("hire", "transfer", "posting")
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
-    """A replica with the example's schema, two operations done at the database, and one by the application."""
+    """Provide a replica with the example's schema, two operations done at the database, and one by the application."""
     folder = tmp_path_factory.mktemp("own") / "clinic"
     make_site(folder, proposals(folder))
     shutil.copytree(OWN_APPLICATION, folder, dirs_exist_ok=True)
@@ -51,12 +51,12 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
 
 @pytest.fixture(autouse=True)
 def chosen(lab: Lab, runs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """As `lab --site` does it: the plan is the site's, too."""
+    """Select the site and its plan, as `lab --site` does."""
     monkeypatch.setenv("LAB_SITE", lab.settings.site)
 
 
 def rehearsed(lab: Lab, procedure: str, trigger: str, target: str) -> Rehearsed:
-    """The plan's rehearsal, with the site's clients; everything must hold."""
+    """Run the plan's rehearsal with the site's clients and assert that it passes."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_SITE", lab.settings.site)
         (run,) = perform(lab, f"{procedure}: {trigger}, {target}")

@@ -1,4 +1,4 @@
-"""`lab verify` with your hospital: two replicas with its schema and clients, one of which gets a migration."""
+"""`lab verify` with a custom site: two replicas with its schema and clients, one of which gets a migration."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ CHANGE = "sql: there.sql\nback: {sql: back.sql}\n"
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The example; how long an outage lasts on this machine does not matter."""
+    """Provide the example; how long an outage lasts on this machine does not matter."""
     place = tmp_path_factory.mktemp("verified") / "clinic"
     make_site(place, {**proposals(place), "rto_s": "3600"})
     return place
 
 
 def verified(folder: Path, there: str, back: str, runs: Path) -> Report:
-    """One run a side."""
+    """Verify a change with one run per side."""
     (folder / "change.yml").write_text(CHANGE)
     (folder / "there.sql").write_text(there)
     (folder / "back.sql").write_text(back)
@@ -58,7 +58,7 @@ def test_a_migration_that_breaks_a_site_rule_is_refused_by_rule_name(folder: Pat
 
 
 def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, runs: Path) -> None:
-    """Of your application, on the application servers alone."""
+    """The release is of the site's application and changes only the application servers."""
     own = folder.with_name("applied")
     shutil.copytree(folder, own)
     shutil.copytree(OWN_APPLICATION, own, dirs_exist_ok=True)

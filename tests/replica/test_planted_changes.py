@@ -1,4 +1,7 @@
-"""Changes that would harm the hospital: `lab verify` refuses each, and its first line says why. One that would not."""
+"""`lab verify` refuses harmful changes with the reason in its first line, and not a harmless one.
+
+One that would not.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ NAME = "planted"
 
 
 def verified(change: Change, procedure: str, trigger: str) -> Report:
-    """One run a side."""
+    """Verify a change with one run per side."""
     settings = replace(make_settings(NAME), variables=production_variables(None))
     return verify(change, ComparisonPlan(scenarios_for(change, [procedure], trigger), 1), settings, say)
 
@@ -52,7 +55,7 @@ def test_a_harmful_change_is_refused(name: str, procedure: str, trigger: str, wh
 
 
 def test_a_new_table_and_index_are_not_refused() -> None:
-    """Whether it is slower, one run a side cannot tell."""
+    """One run per side cannot show whether it is slower."""
     report = verified(read_change(CHANGES / "new-table.yml"), "3.1-one-node", "power-loss")
     assert "TABLE RECALLS" in report.unexercised[0]
     assert report.against == [] and report.looked_at > 100

@@ -1,4 +1,4 @@
-"""The roles' public face: defaults and argument specs say the same, and every role has both."""
+"""Every role has defaults and argument specs, and they agree."""
 
 import configparser
 from pathlib import Path

@@ -25,7 +25,7 @@ Backup = Callable[..., subprocess.CompletedProcess[str]]
 
 @pytest.fixture(scope="module")
 def database(postgres_dsn: str) -> str:
-    """With one patient in the schema BACKED."""
+    """Provide a database with one patient in the schema BACKED."""
     with psycopg.connect(postgres_dsn, autocommit=True) as connection:
         create_user(connection, "BACKED", "secret")
         connection.execute("CREATE TABLE backed.patients AS SELECT 'Zhang Wei'::text AS name")
@@ -34,7 +34,7 @@ def database(postgres_dsn: str) -> str:
 
 @pytest.fixture
 def backup(database: str, tmp_path: Path) -> Backup:
-    """Applies the role to this machine, with the stand-in's programs. What the keeper is told lies in `kept`."""
+    """Apply the role locally with the stand-in's programs; calls to the remote store are recorded in `kept`."""
     for name, module in {**TOOLS, "sqlplus": "tools.sqlplus"}.items():
         program(tmp_path, name, f'exec {sys.executable} -m standin.{module} "$@"')
     program(tmp_path, "lab-emergency", f'echo "$@" >{tmp_path}/kept')

@@ -1,4 +1,4 @@
-"""Your hospital on the emergency server: a copy is opened, clients work with it, and their day is carried over."""
+"""A custom site on the emergency server: open a copy, run clients, merge their data."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ ENOUGH = 5  # operations of each kind
 
 @pytest.fixture
 def main(standin: ServerThread, tmp_path: Path) -> Iterator[SiteDatabase]:
-    """The example's schema, whose clients did some business, with a statement of its own for the opening."""
+    """Provide the example's schema, whose clients did some business, with a statement of its own for the opening."""
     folder = tmp_path / "clinic"
     make_site(folder, proposals(folder))
     (folder / "emergency").mkdir()
@@ -46,7 +46,7 @@ def main(standin: ServerThread, tmp_path: Path) -> Iterator[SiteDatabase]:
 
 @pytest.fixture
 def copy(main: SiteDatabase) -> Iterator[SiteDatabase]:
-    """The same tables under another account, as Data Pump brings them."""
+    """Provide the same tables under another account, as Data Pump brings them."""
     database = replace(main, site=replace(main.site, owner=COPY))
     database.ensure(anew=False)
     yield database
@@ -59,7 +59,7 @@ def dropped(database: SiteDatabase) -> None:
 
 
 def business(database: SiteDatabase) -> OwnBusiness:
-    """As the emergency server is told it."""
+    """Describe the site's business for the emergency server."""
     told = database.site.settings(LabSettings(name="clinic")).variables["emergency"]["emergency_server_own"]
     return OwnBusiness(**json.loads(Path(told).read_text()))
 
@@ -75,7 +75,7 @@ def merged(copy: SiteDatabase, main: SiteDatabase) -> Merged:
 
 
 def worked(main: SiteDatabase, folder: Path) -> list[Record]:
-    """What the clients were told was done there; the main database is not asked for anything."""
+    """Run clients on the copy only, and return their acknowledged operations."""
     module, own = replace(main, dsn="nowhere:1/X").clients_of_copy("emergency-server", main.dsn, COPY, main.password)
     history = folder / "history.jsonl"
     orders = Orders(epoch=time.monotonic(), history=str(history), pace=Pace(request_timeout=10), **own)

@@ -1,4 +1,4 @@
-"""Your hospital against the whole stand-in: its schema, its clients' process, and what is read at the end."""
+"""A custom site on the stand-in: its schema, client process and final reads."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ LONG = 60  # seconds
 
 @pytest.fixture
 def database(standin: ServerThread, tmp_path: Path) -> Iterator[SiteDatabase]:
-    """The example's, without a schema yet."""
+    """Provide the example site's database, without a schema yet."""
     folder = tmp_path / "clinic"
     make_site(folder, proposals(folder))
     yield SiteDatabase(read_site(folder), standin.dsn, "Secret1", "manager")
@@ -46,7 +46,7 @@ def database(standin: ServerThread, tmp_path: Path) -> Iterator[SiteDatabase]:
 
 
 def with_file(database: SiteDatabase, name: str, text: str) -> SiteDatabase:
-    """The same, with another file."""
+    """Return the database with one more site file."""
     (database.site.folder / name).write_text(text)
     return replace(database, site=read_site(database.site.folder))
 
@@ -58,7 +58,7 @@ def count(database: SiteDatabase, table: str) -> int:
 
 
 def clients_of(database: SiteDatabase, folder: Path) -> Desks:
-    """Their process, not at work yet."""
+    """Create the clients' process, still idle."""
     servers, history = {DATABASE: database.dsn}, str(folder / "history.jsonl")
     orders = Orders(servers, time.monotonic(), history, "t1", 1, Pace(request_timeout=10), own=database.orders())
     return Desks(orders, folder / "desks.log", module="lab.replica.site.clients")

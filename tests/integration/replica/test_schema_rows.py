@@ -1,4 +1,4 @@
-"""What a backup lacks of the database is named, table by table: the role logical_backup's own question to both."""
+"""The role logical_backup reports, per table, the rows missing from a backup."""
 
 from __future__ import annotations
 

@@ -64,7 +64,7 @@ def name_of(node: ast.AST) -> str:
 
 
 def literals(node: ast.AST | None, names: dict[str, ast.expr]) -> Iterator[str]:
-    """The plain strings that an expression may give."""
+    """Yield the plain strings that an expression may give."""
     match node:
         case ast.Constant(value=str(text)):
             yield text
@@ -81,7 +81,7 @@ def literals(node: ast.AST | None, names: dict[str, ast.expr]) -> Iterator[str]:
 
 
 def messages(node: ast.AST, yields: bool) -> Iterator[ast.AST | None]:
-    """What this node hands to a reader. yields: generators give messages here, as in checkers."""
+    """Yield what this node hands to a reader. yields: generators give messages here, as in checkers."""
     match node:
         case ast.Call(func=ast.Attribute(value=to, attr="append"), args=[value]) if name_of(to) in COLLECTED:
             yield value

@@ -1,4 +1,4 @@
-"""The catalogue holds the whole plan, refuses nonsense, and its coverage cannot be had for nothing."""
+"""The catalogue holds the whole plan, rejects invalid input, and counts only real coverage."""
 
 from __future__ import annotations
 

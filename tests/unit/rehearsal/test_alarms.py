@@ -1,4 +1,4 @@
-"""What `lab bench alarms` takes for a false alarm."""
+"""Detection of false alarms by `lab bench alarms`."""
 
 from __future__ import annotations
 

@@ -18,7 +18,7 @@ ONE, OTHER = "appserver-1", "appserver-2"
 
 
 def awaited(used: dict[str, int], *servers: str) -> None:
-    """used: application server -> acknowledged charges of the desks that use it."""
+    """Wait for service. used: application server -> acknowledged charges of the desks that use it."""
     counts = Counter({(server, "charge"): number for server, number in used.items()})
     desks: Any = SimpleNamespace(
         acknowledged=lambda since: counts, expected=lambda wanted: {pair for pair in counts if pair[0] in wanted}

@@ -1,4 +1,4 @@
-"""What `lab bench` makes of its runs."""
+"""Evaluation of runs by `lab bench`."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def test_each_moment_counts_once_and_from_the_fault() -> None:
 
 @pytest.fixture
 def commits(monkeypatch: pytest.MonkeyPatch) -> CommitLoop:
-    """As they are looked at in second 100."""
+    """Build a record of commits as seen at second 100."""
     monkeypatch.setattr("tests.bench.database.time", SimpleNamespace(monotonic=lambda: 100.0))
     return CommitLoop(Lab(make_settings("x")), "nowhere", "t")
 

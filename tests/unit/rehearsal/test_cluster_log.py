@@ -1,4 +1,4 @@
-"""The moments of a takeover in the cluster's own log."""
+"""The moments of a failover in the cluster's own log."""
 
 from __future__ import annotations
 

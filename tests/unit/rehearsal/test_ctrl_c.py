@@ -1,4 +1,4 @@
-"""Ctrl-C ends a procedure to which another one has led, within seconds."""
+"""Ctrl-C stops a nested procedure within seconds."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The emergency server as a rehearsal sees it: what a broken-off day leaves behind is given up."""
+"""A rehearsal discards what an aborted run left on the emergency server."""
 
 from __future__ import annotations
 

@@ -24,14 +24,14 @@ STEPS = (("Preflight", "always"), ("9.9-A stop", "A"), ("9.9-B mend", "B"), ("9.
 
 
 def procedure(tmp_path: Path, *commands: str) -> list[str]:
-    """The command for a playbook whose steps run these."""
+    """Return the command for a playbook whose steps run these."""
     plays = (PLAY.format(name=name, tag=tag, command=c) for (name, tag), c in zip(STEPS, commands, strict=True))
     (tmp_path / "9.9.yml").write_text("".join(plays))
     return [COMMAND, "-i", "localhost,", str(tmp_path / "9.9.yml"), "-e", "who=me"]
 
 
 def run(command: list[str]) -> str:
-    """What it says. A procedure that takes longer hangs."""
+    """Run the procedure and return its output; a timeout means that it hangs."""
     return subprocess.run(command, env=UNGUARDED, capture_output=True, text=True, timeout=120).stdout
 
 

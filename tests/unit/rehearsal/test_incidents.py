@@ -1,4 +1,4 @@
-"""What `lab bench incidents` makes of two incidents that strike one after the other."""
+"""Evaluation of incident pairs by `lab bench incidents`."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ NOTHING_LEFT = ["healed", "afterwards"]
 
 @pytest.fixture
 def done(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """What was done, in order."""
+    """Record the phases that ran, in order."""
     phases: list[str] = []
     monkeypatch.setattr(registry, "heal_all", lambda lab: phases.append("healed"))
     monkeypatch.setattr(registry, "switch_on", lambda lab: None)
@@ -32,7 +32,7 @@ def done(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 
 def stage(done: list[str]) -> Any:
-    """One whose phases only tell that they were there."""
+    """Provide a run context whose phases only record that they ran."""
 
     def read() -> dict[str, Any]:
         done.append("read")

@@ -34,19 +34,19 @@ ASK = """
 
 
 def playbook(path: Path, *options: str) -> subprocess.CompletedProcess[str]:
-    """ansible-playbook as a program calls it: without a terminal."""
+    """Run ansible-playbook without a terminal."""
     command = [COMMAND, "-i", "localhost,", str(path), *options]
     return subprocess.run(command, input="", capture_output=True, text=True, env=ENVIRONMENT, timeout=120)
 
 
 def commands_of(path: Path) -> list[str]:
-    """The commands in a playbook's header, as they are written there."""
+    """Return the commands in a playbook's header, as they are written there."""
     return re.findall(r"^#   (ansible-playbook .*)$", path.read_text(encoding="utf-8"), re.MULTILINE)
 
 
 @pytest.fixture(scope="module")
 def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The repository's root as it is for a user with a replica that is up."""
+    """Provide the repository's root as it is for a user with a replica that is up."""
     root = tmp_path_factory.mktemp("checkout")
     shutil.copytree(ANSIBLE, root / "ansible")
     shutil.copy(PROJECT / "ansible.cfg", root)

@@ -1,4 +1,4 @@
-"""What `lab bench standin` makes of what it measured."""
+"""Evaluation of measurements by `lab bench standin`."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ SOUND: dict[str, Any] = {
 
 
 def changed(part: str, name: str, value: Any) -> dict[str, Any]:
-    """The sound figures, one of them another."""
+    """Return the passing figures with one replaced."""
     return {**SOUND, part: {**SOUND[part], name: value}}
 
 

@@ -152,7 +152,7 @@ def test_a_lab_remembers_its_site(site: Path, capsys: pytest.CaptureFixture[str]
 
 
 @pytest.mark.parametrize(
-    ("test", "said"),
+    ("test", "expected_text"),
     [
         ("@rehearses('9.9')\ndef test_it(hospital): ...", "No clause '9.9'"),
         ("@rehearses(witin=3)\ndef test_it(hospital): ...", "Unknown option 'witin'"),
@@ -162,11 +162,13 @@ def test_a_lab_remembers_its_site(site: Path, capsys: pytest.CaptureFixture[str]
         ("def test_it(", "SyntaxError"),
     ],
 )
-def test_a_mistake_in_a_suite_gives_a_one_line_error_with_its_file(site: Path, test: str, said: str, capsys) -> None:
+def test_a_mistake_in_a_suite_gives_a_one_line_error_with_its_file(
+    site: Path, test: str, expected_text: str, capsys
+) -> None:
     (site / "rehearsals" / "test_mine.py").write_text(f"from lab import rehearses\n{test}\n")
     assert main(["--site", str(site), "rehearse", "--list"]) == 2
     (line,) = capsys.readouterr().err.splitlines()
-    assert said in line and "test_mine.py" in line
+    assert expected_text in line and "test_mine.py" in line
 
 
 def test_a_skipped_rehearsal_prevents_a_suite_pass(site: Path, findings: dict, capsys) -> None:

@@ -14,8 +14,8 @@ def test_history_round_trips(tmp_path: Path) -> None:
     path = tmp_path / "history.jsonl"
     writer = HistoryWriter(path)
     written = [record("a", Phase.INVOKE), record("a", Phase.OK, 0.5)]
-    for one in written:
-        writer.append(one)
+    for entry in written:
+        writer.append(entry)
     writer.close()
     assert read_history(path) == written
 

@@ -1,4 +1,4 @@
-"""Pairs show a small difference on a machine whose speed wanders, and noise is called noise."""
+"""Paired runs reveal a small difference despite varying machine speed, and ignore noise."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Desks that wait longer on an ordinary day are noticed, operation by operation; an outage is not held against them."""
+"""Higher latency is detected per operation, excluding the outage."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def slower_answers(before: list[Any], after: list[Any]) -> list[str]:
 
 
 def stored(folder: Path, charge_s: float, chance: random.Random) -> Any:
-    """A run with 40 registrations and charges, of which those just after the fault are very slow."""
+    """Return a run with 40 registrations and charges, of which those just after the fault are very slow."""
     folder.mkdir(parents=True)
     (folder / "run.json").write_text("{}")
     (folder / "timeline.json").write_text(json.dumps([{"time": 100.0, "kind": "fault", "name": "freeze"}]))

@@ -1,4 +1,4 @@
-"""A long time-out is noticed however the change sets it."""
+"""A long timeout is noticed however the change sets it."""
 
 import zipfile
 from pathlib import Path

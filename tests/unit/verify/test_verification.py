@@ -1,4 +1,4 @@
-"""What is blamed for a red run, what the first line says, and how the two sides keep in step."""
+"""Blame for a failed run, the report's first line, and synchronization of the two sides."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ LOST = -1  # in place of an outage: the run lost an operation
 
 
 def compared(folder: Path, before: list[float], after: list[float]) -> Report:
-    """Of two sides whose runs have these outages, again and again."""
+    """Compare two sides whose runs cycle through these outages."""
     (folder / "run.json").write_text("{}")
 
     def run(outage: float) -> Rehearsed:
@@ -117,7 +117,7 @@ def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd
 
 
 @pytest.mark.parametrize(
-    ("event", "result", "said"),
+    ("event", "result", "expected_text"),
     [
         ("ok", {"stdout": "ERROR at line 1:\nORA-02065: illegal option\n"}, "ORA-02065: illegal option"),
         ("ok", {"results": [{"stdout": "done"}, {"stdout": "SP2-0734: unknown"}]}, "SP2-0734: unknown"),
@@ -126,8 +126,8 @@ def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd
         ("skipped", {}, ""),
     ],
 )
-def test_a_failed_task_shows_the_servers_error(event: str, result: dict, said: str) -> None:
-    assert refusal({"event": f"runner_on_{event}", "event_data": {"res": result}}) == said
+def test_a_failed_task_shows_the_servers_error(event: str, result: dict, expected_text: str) -> None:
+    assert refusal({"event": f"runner_on_{event}", "event_data": {"res": result}}) == expected_text
 
 
 def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:

@@ -18,7 +18,7 @@ from tests.unit.sample.cashier.world import PASSWORD, World, base_data
 
 
 def log_on_and_open(page, world: World, url: str) -> None:  # type: ignore[no-untyped-def]
-    """Everything before the first sale."""
+    """Perform every step before the first sale."""
     page.goto(url)
     page.fill("#logon [name=user]", "li")
     page.fill("#logon [name=password]", PASSWORD)
@@ -33,7 +33,7 @@ def log_on_and_open(page, world: World, url: str) -> None:  # type: ignore[no-un
 
 
 def five_lines(page, number: int) -> float:  # type: ignore[no-untyped-def]
-    """Seconds for a five-line prescription, keys only."""
+    """Return seconds for a five-line prescription, keys only."""
     begun = time.monotonic()
     for line in range(5):
         page.keyboard.type(f"c{number * 10 + line * 2 + 2:06d}")
@@ -58,7 +58,7 @@ def five_lines(page, number: int) -> float:  # type: ignore[no-untyped-def]
 @click.option("--sales", default=20)
 @click.option("--pictures", type=click.Path(path_type=Path), help="Folder for screenshots.")
 def main(chromium: str, sales: int, pictures: Path | None) -> None:
-    """Drive it and print the figures."""
+    """Drive the browser and print the timings."""
     from playwright.sync_api import sync_playwright
 
     with tempfile.TemporaryDirectory() as directory, sync_playwright() as playwright:
@@ -85,7 +85,7 @@ def main(chromium: str, sales: int, pictures: Path | None) -> None:
 
 
 def photograph(page, folder: Path) -> None:  # type: ignore[no-untyped-def]
-    """The page in both languages, with a sale half entered."""
+    """Take screenshots in both languages, with a sale half entered."""
     for language in ("zh", "en"):
         page.keyboard.type("amxl12")
         page.wait_for_selector("#found li")

@@ -24,7 +24,7 @@ from tests.unit.sample.cashier.world import CENTRE, PASSWORD, World, sale
 
 @dataclass
 class Day:
-    """One PC in the full escalation, and the hospital it hands over to."""
+    """A cashier's PC during a full outage, and the hospital that imports its data."""
 
     hospital: Hospital
     world: World
@@ -35,7 +35,7 @@ class Day:
     copies: dict[int, str] = field(default_factory=dict)
 
     def papers(self) -> Papers:
-        """Every report and invoice that was printed until now."""
+        """Return every report and invoice that was printed until now."""
         return Papers(tuple(self.reports), invoices=dict(self.copies))
 
     def sell(self, number: str, *drugs: int, **more: Any) -> dict[str, Any]:
@@ -63,13 +63,13 @@ class Day:
         self.parts.reversals.reverse(self.cashier, kind, kept["invoice_no"], "wrong patient", witness.staff_no)
 
     def entered(self, number: str, *drugs: int) -> int:
-        """The paper prescription, entered in the main system after recovery."""
+        """Enter a paper prescription in the main system after recovery."""
         lines = [{"drug_id": drug, "quantity": 2} for drug in drugs]
         body = {"registration_id": self.hospital.registered()["id"], "lines": lines}
         return int(self.hospital.post("/api/prescriptions", body, key=paper_key(number)).json()["id"])
 
     def collected(self) -> Collected:
-        """The PC's file, after its shift was closed and the report printed."""
+        """Return the PC's file, after its shift was closed and the report printed."""
         if shift := open_shift(self.parts.store, self.cashier):
             self.parts.shifts.close(self.cashier, Decimal(0))
             self.reports.append(shift_report(self.parts.store, shift.id).trail or "")
@@ -77,14 +77,14 @@ class Day:
         return read_collected(content, self.world.public)
 
     def imported(self, collected: Collected | None = None, papers: Papers | None = None) -> Imported:
-        """Step H with the price list of the day and every report that was printed."""
+        """Import the file (step H) with the day's price list and all printed reports."""
         day = collected or self.collected()
         prices = {self.parts.data().version: self.parts.data()}
         with self.hospital.connect() as connection:
             return import_collected(connection, day, prices, papers or self.papers())
 
     def shift(self) -> Shift:
-        """The cashier's shift; another one where the last was closed."""
+        """Return the cashier's shift; another one where the last was closed."""
         if (shift := open_shift(self.parts.store, self.cashier)) is None:
             ((next_no,),) = self.parts.store.rows("SELECT next_no FROM shift ORDER BY id DESC LIMIT 1")
             shift = self.parts.shifts.open(self.cashier, self.parts.data(), next_no, Decimal(0))
@@ -100,7 +100,7 @@ BeginDay = Callable[..., Day]
 
 
 def day_of(hospital: Hospital, directory: Path, pc: int, first_no: int = 0, cashier_no: int = 0) -> Day:
-    """A PC whose cashier (the n-th of those with rolls) begins with this number, or with the next free one."""
+    """Return a PC whose cashier (the n-th of those with rolls) begins with this number, or with the next free one."""
     world = World(directory, pc_no=pc)
     with hospital.connect() as connection:
         made = export(connection.cursor(), world.key, world.source)

@@ -25,7 +25,7 @@ from tests.unit.sample.cashier.world import LI, PASSWORD, World, sale
 
 @dataclass
 class Tally:
-    """What was heard: acknowledged keys with their numbers; pages that came out."""
+    """Acknowledged keys with their invoice numbers, and printed pages."""
 
     rounds: int = 0
     acknowledged: dict[str, int] = field(default_factory=dict)
@@ -34,7 +34,7 @@ class Tally:
 
 
 def charge_for_ever(directory: Path, first: int) -> None:
-    """The child: charge and print without end, saying every acknowledged sale."""
+    """Charge and print forever in the child process, reporting each acknowledged sale."""
     desk = CashierDesk(directory, FolderPrinter(directory / "printed"))
     desk.log_on("li", PASSWORD)
     parts, number = desk.parts(), first
@@ -49,7 +49,7 @@ def charge_for_ever(directory: Path, first: int) -> None:
 
 
 def kill_rounds(world: World, rounds: int, seed: int) -> Tally:
-    """Kill so many times; what is wrong afterwards is in `problems`."""
+    """Kill the program repeatedly and collect inconsistencies in `problems`."""
     dice, tally = random.Random(seed), Tally()
     desk = world.ready(5001)
     desk.close()
@@ -90,8 +90,10 @@ def _one_round(directory: Path, first: int, seconds: float, tally: Tally) -> lis
 
 
 def look_after(world: World, tally: Tally, lines: list[str]) -> None:
-    """What the store holds after a kill, against what was heard. lines: the last round's; problems go into the
-    tally."""
+    """Compare the store after a kill with the acknowledged sales.
+
+    lines: the last round's; problems go into the tally.
+    """
     desk = world.desk()
     desk.log_on("li", PASSWORD)
     store = desk.parts().store
@@ -109,7 +111,7 @@ def look_after(world: World, tally: Tally, lines: list[str]) -> None:
 
 
 def _answer_jobs(desk: CashierDesk) -> None:
-    """A person looks at the paper of every job that was cut."""
+    """Resolve each interrupted print job as a cashier would, by checking the paper."""
     printing = desk.parts().printing
     for job in printing.jobs():
         if job.state == "sending":
@@ -117,7 +119,7 @@ def _answer_jobs(desk: CashierDesk) -> None:
 
 
 def originals(world: World) -> Counter[str]:
-    """How often each number came out of the printer as an original."""
+    """Return how often each number came out of the printer as an original."""
     return Counter(path.stem for path in (world.directory / "printed").glob("*.pdf") if "-reprint" not in path.stem)
 
 
@@ -127,7 +129,7 @@ def originals(world: World) -> Counter[str]:
 @click.option("--charge", type=click.Path(path_type=Path), help="Be the child that is killed.")
 @click.option("--first", default=0)
 def main(rounds: int, seed: int, charge: Path | None, first: int) -> None:
-    """Kill, look, count."""
+    """Run the kill rounds and print the totals."""
     if charge:
         charge_for_ever(charge, first)
     with tempfile.TemporaryDirectory() as directory:

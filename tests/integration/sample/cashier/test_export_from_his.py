@@ -45,7 +45,7 @@ def test_a_pc_charges_what_the_main_system_charges(tmp_path: Path, monkeypatch: 
 
 
 def insurance_of(connection: oracledb.Connection, patient: int) -> dict[str, str]:
-    """How this patient is insured in the main system, as a cashier enters it."""
+    """Return how this patient is insured in the main system, as a cashier enters it."""
     cursor = connection.cursor()
     cursor.execute(
         "SELECT t.code, i.insurance_no, i.unit_no FROM insured_persons i JOIN insurance_types t "

@@ -18,7 +18,7 @@ File = tuple[Day, Collected, Papers]
 
 
 def file_of(day: Day) -> File:
-    """What the PC hands over now, with the reports printed until now."""
+    """Return what the PC hands over now, with the reports printed until now."""
     return day, day.collected(), day.papers()
 
 
@@ -27,7 +27,7 @@ def stock_of(day: Day, drug: int) -> int:
 
 
 def agree(day: Day, prescription: int, drug: int) -> None:
-    """Paid for by one invoice or by none; and the pharmacy hands out what is paid, once."""
+    """Assert that at most one invoice pays the prescription, and that paid drugs are dispensed once."""
     ((status,),) = day.asked(f"SELECT status FROM prescriptions WHERE id = {prescription}")
     paid = day.asked(
         "SELECT DISTINCT i.invoice_no FROM charges c JOIN invoices i ON i.id = c.invoice_id "
@@ -41,7 +41,7 @@ def agree(day: Day, prescription: int, drug: int) -> None:
 
 
 def books(day: Day) -> None:
-    """Every invoice taken back has its refund, whole, and no other has one."""
+    """Assert that exactly the reversed invoices have a full refund."""
     odd = day.asked(
         "SELECT i.invoice_no, i.status, r.id FROM invoices i LEFT JOIN refunds r ON r.invoice_id = i.id "
         "AND r.total = i.total AND r.patient_share = i.patient_share "

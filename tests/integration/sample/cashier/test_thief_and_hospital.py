@@ -13,7 +13,7 @@ from tests.unit.sample.cashier.thief import Records, Thief, adding
 
 
 def thief_at(day: Day) -> Thief:
-    """The program is ended, and the cashier's password is known."""
+    """Stop the program and return a thief who knows the cashier's password."""
     day.parts.store.close()
     return Thief(day.world.directory, "main")
 

@@ -26,7 +26,7 @@ from standin.tests.wire.server_thread import ServerThread
 
 @dataclass(frozen=True)
 class Hospital:
-    """programs: CE00 and CE01. desks: what GET /api/desks says."""
+    """A running test hospital. programs: CE00 and CE01. desks: what GET /api/desks says."""
 
     server: ServerThread
     programs: tuple[TestClient, TestClient]
@@ -34,40 +34,40 @@ class Hospital:
     settings: HisSettings
 
     def connect(self) -> oracledb.Connection:
-        """A session as HIS."""
+        """Connect as the user HIS."""
         return oracledb.connect(user="his", password=self.settings.password, dsn=self.settings.dsn)
 
     def post(self, path: str, body: dict[str, Any], key: str | None = None, program: int = 0) -> Any:
-        """One operation; its HTTP response."""
+        """Post one operation and return the HTTP response."""
         headers = {"Idempotency-Key": key or uuid4().hex}
         return self.programs[program].post(path, json=body, headers=headers)
 
     def registered(self) -> dict[str, Any]:
-        """A registration's answer."""
+        """Register a patient and return the response."""
         schedule, registrar = self.desks["schedules"][0]["id"], self.desks["registrars"][0]
         body = {"schedule_id": schedule, "registrar_id": registrar, "patient_id": self.desks["patients"][0]}
         return dict(self.post("/api/registrations", body).json())
 
     def prescribed(self, *drugs: int, quantity: int = 2) -> dict[str, Any]:
-        """A prescription's answer."""
+        """Write a prescription and return the response."""
         lines = [{"drug_id": drug, "quantity": quantity} for drug in drugs or (1, 2)]
         body = {"registration_id": self.registered()["id"], "lines": lines}
         return dict(self.post("/api/prescriptions", body).json())
 
     def charge(self, prescription: int, cashier: int = 0, **options: Any) -> Any:
-        """The response to charging a prescription."""
+        """Return the response to charging a prescription."""
         body = {"prescription_id": prescription, "cashier_id": self.desks["cashiers"][cashier]}
         return self.post("/api/charges", body, **options)
 
     def dispense(self, prescription: int, **options: Any) -> Any:
-        """The response to dispensing a prescription."""
+        """Return the response to dispensing a prescription."""
         body = {"prescription_id": prescription, "pharmacist_id": self.desks["pharmacists"][0]}
         return self.post("/api/dispensings", body, **options)
 
 
 @contextmanager
 def hospital_of_its_own(password_file: Path) -> Iterator[Hospital]:
-    """Over a private PostgreSQL. The file with HIS's password is written here."""
+    """Start a hospital on a private PostgreSQL. The file with HIS's password is written here."""
     password_file.write_text("secret")
     with private_postgres(like=prepared(_furnish)) as postgres, ExitStack() as stack:
         server = stack.enter_context(_stand_in(postgres.dsn))
@@ -82,7 +82,7 @@ def _stand_in(dsn: str) -> ServerThread:
 
 
 def _furnish(dsn: str) -> None:
-    """The hospital's schema and data."""
+    """Load the hospital's schema and data."""
     bootstrap(dsn, "manager")
     with psycopg.connect(dsn, autocommit=True) as connection:
         create_user(connection, "HIS", "secret")

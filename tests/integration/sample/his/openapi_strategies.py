@@ -32,7 +32,7 @@ def valid(document: Schema, schema: Schema) -> st.SearchStrategy[Any]:
 
 
 def spoilt(document: Schema, schema: Schema) -> st.SearchStrategy[Any]:
-    """A body of which one thing is of another kind, missing, or not asked for."""
+    """Generate bodies with one field mistyped, missing or unexpected."""
     names = st.sampled_from([*document["components"]["schemas"][schema["$ref"].rsplit("/", 1)[1]]["properties"], "x"])
     return st.builds(lambda body, name, value: {**body, name: value}, valid(document, schema), names, WRONG)
 

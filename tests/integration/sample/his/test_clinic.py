@@ -19,7 +19,7 @@ def hospital(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
 
 @pytest.fixture(scope="module")
 def staff(hospital: Hospital) -> dict[str, int]:
-    """One nurse, and one technician of each department that examines."""
+    """Provide one nurse, and one technician of each department that examines."""
     with hospital.connect() as session, session.cursor() as cursor:
         cursor.execute("SELECT MIN(id) FROM employees WHERE duty = 'NURSE'")
         people = {"NURSE": cursor.fetchone()[0]}

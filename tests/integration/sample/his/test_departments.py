@@ -43,7 +43,7 @@ def hospital(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
 
 @pytest.fixture(scope="module")
 def before(hospital: Hospital) -> Snapshot:
-    """With some earlier business."""
+    """Provide the state before the run, including some earlier transactions."""
     hospital.dispense(hospital.charge(hospital.prescribed()["id"]).json()["prescription_id"])
     with hospital.connect() as session:
         return read_snapshot(session)
@@ -92,8 +92,10 @@ def test_every_department_is_served(hospital: Hospital, history: list[Record]) -
 
 
 def judged(hospital: Hospital, before: Snapshot, history: list[Record], forged: str = "", **run: str) -> str:
-    """What the reference model says of the database now; the run's times are Unix times. forged: the table whose
-    oldest row is changed in the final reads alone."""
+    """Return what the reference model says of the database now; the run's times are Unix times.
+
+    forged: the table whose oldest row is changed in the final reads alone.
+    """
     with hospital.connect() as session:
         ((clock,),) = session.cursor().execute("SELECT SYSDATE FROM dual")
         now = time.time()

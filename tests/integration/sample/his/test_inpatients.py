@@ -31,14 +31,14 @@ def hospital(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
 
 @pytest.fixture(scope="module")
 def ids(hospital: Hospital) -> dict[str, int]:
-    """One of each that a stay needs."""
+    """Provide one id of each kind that an inpatient stay needs."""
     with hospital.connect() as session, session.cursor() as cursor:
         return {name: cursor.execute(query).fetchone()[0] for name, query in STAFF.items()}
 
 
 @pytest.fixture
 def patient(hospital: Hospital) -> int:
-    """A patient with a new card: no stay is open."""
+    """Provide a patient with a new card: no stay is open."""
     body = {
         "schedule_id": hospital.desks["schedules"][0]["id"],
         "registrar_id": hospital.desks["registrars"][0],

@@ -53,7 +53,7 @@ def hospital(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
 
 @pytest.fixture(scope="module")
 def existing(hospital: Hospital) -> dict[str, list[int]]:
-    """Numbers that name something, so that not every body ends at "not found"."""
+    """Provide existing ids, so that not every request ends in "not found"."""
     with hospital.connect() as session, session.cursor() as cursor:
         ids = {name: [row[0] for row in cursor.execute(query)] for name, query in IDENTITIES.items()}
     paid = [hospital.charge(hospital.prescribed(7)["id"]).json() for _ in range(4)]
@@ -72,12 +72,12 @@ def existing(hospital: Hospital) -> dict[str, list[int]]:
 
 @pytest.fixture(scope="module")
 def reached() -> set[tuple[str, int]]:
-    """Which operations have ended how so far."""
+    """Collect the outcomes seen for each operation."""
     return set()
 
 
 def fault_of(status: int, text: str, answer: Any) -> str:
-    """What is wrong with an answer; empty for a good one."""
+    """Return what is wrong with an answer; empty for a good one."""
     if status >= 500:
         return f"{status}: {text[:300]}"
     if any(word in text for word in ("Traceback", 'File "', "ORA-", "SELECT ")):

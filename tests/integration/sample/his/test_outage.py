@@ -39,7 +39,7 @@ def valve(hospital: Hospital) -> Iterator[Valve]:
 
 @pytest.fixture
 def program(hospital: Hospital, valve: Valve) -> Iterator[TestClient]:
-    """One program with the times of a real server, behind the valve."""
+    """Provide one program with the times of a real server, behind the valve."""
     settings = replace(hospital.settings, dsn=f"127.0.0.1:{valve.port}/XEPDB1", request_timeout=2.0, call_timeout=1.5)
     with TestClient(make_app(settings)) as client:
         wait_until(lambda: client.get("/health").status_code == 200, LONG, "the program's first connection")

@@ -69,12 +69,12 @@ class Array:
         path.write_text(json.dumps({**values, "listen": [self.at(name)]}))
 
     def wire(self, name: str, **values: Any) -> None:
-        """Give it other addresses, before it starts."""
+        """Override a process's addresses before it starts."""
         path = self.folder / f"{name}.json"
         path.write_text(json.dumps({**json.loads(path.read_text()), **values}))
 
     def at(self, name: str) -> str:
-        """Where it listens."""
+        """Return a process's listening address."""
         return f"{LOCALHOST}:{self.ports[name]}"
 
     @property
@@ -83,7 +83,7 @@ class Array:
         return tuple((LOCALHOST, self.ports[name]) for name in ("controller-1", "controller-2"))
 
     def start(self, *names: str) -> None:
-        """Start these, or everything."""
+        """Start the named processes, or all."""
         for name in names or tuple(self.ports):
             kind = name.split("-")[0]
             command = [sys.executable, "-m", "lab.services.array", kind, str(self.folder / f"{name}.json")]
@@ -91,34 +91,34 @@ class Array:
                 self.processes[name] = subprocess.Popen(command, stdout=log, stderr=log)
 
     def kill(self, name: str) -> None:
-        """Power off."""
+        """Kill processes to simulate power loss."""
         process = self.processes.pop(name)
         process.kill()
         process.wait(60)
 
     def freeze(self, name: str) -> None:
-        """It answers nothing and holds everything."""
+        """Suspend a process, leaving its connections open."""
         self.processes[name].send_signal(signal.SIGSTOP)
 
     def thaw(self, name: str) -> None:
-        """It goes on where it was."""
+        """Resume a suspended process."""
         self.processes[name].send_signal(signal.SIGCONT)
 
     def stop(self) -> None:
-        """Everything off."""
+        """Stop all processes."""
         for name in list(self.processes):
             self.kill(name)
 
     def platters(self, name: str) -> bytes:
-        """The LUN as this disk has it."""
+        """Return the LUN as this disk has it."""
         return (self.folder / name / "platters").read_bytes()[DATA:]
 
     def log(self, name: str) -> str:
-        """What it said."""
+        """Return a process's log."""
         return (self.folder / f"{name}.log").read_text()
 
     async def said(self, name: str, words: str) -> None:
-        """Wait until it has said this."""
+        """Wait until a process has logged this text."""
 
         async def look() -> Values:
             if words not in self.log(name):
@@ -128,23 +128,23 @@ class Array:
         await until(look)
 
     async def ask(self, op: str, **values: Any) -> Values:
-        """Ask the owner, waiting for one."""
+        """Send a request to the owning controller, waiting until there is one."""
         return await until(lambda: ask_owner(self.controllers, {"op": op, **values}))
 
     async def ask_disk(self, name: str, op: str, **values: Any) -> Values:
-        """Ask one disk."""
+        """Send a request to one disk."""
         return await ask_owner(((LOCALHOST, self.ports[name]),), {"op": op, **values})
 
     async def owner(self) -> Values:
-        """The owner's status, waiting for one."""
+        """Return the owner's status, waiting for one."""
         return await until(lambda: owner_status(self.controllers))
 
     async def rebuilding(self) -> Values:
-        """The owner's status once the beginning of the second disk is rebuilt."""
+        """Return the owner's status once the beginning of the second disk is rebuilt."""
         return await self._owner_once(lambda status: bool(status["disks"][1]["rebuilt"]))
 
     async def healthy(self) -> Values:
-        """The owner's status once every disk is in sync and nothing is in doubt."""
+        """Return the owner's status once every disk is in sync and nothing is in doubt."""
         return await self._owner_once(lambda status: status["health"] == "healthy" and not status["regions_to_resync"])
 
     async def _owner_once(self, fits: Callable[[Values], bool]) -> Values:
@@ -158,7 +158,7 @@ class Array:
 
 
 class Cable:
-    """A way to one of the array's programs that can be pulled out and plugged in."""
+    """A connection to an array process that can be cut and restored."""
 
     def __init__(self, to: int) -> None:
         self.to, self.port, self.plugged = to, free_port(), True
@@ -166,15 +166,15 @@ class Cable:
 
     @property
     def address(self) -> str:
-        """The end that is to be connected to."""
+        """The address that clients connect to."""
         return f"{LOCALHOST}:{self.port}"
 
     async def lay(self) -> None:
-        """Plugged in."""
+        """Start forwarding connections."""
         self._server = await asyncio.start_server(self._join, LOCALHOST, self.port)
 
     def pull(self) -> None:
-        """What was under way is lost, and no request gets through."""
+        """Cut the connection, dropping data in flight."""
         self.plugged = False
         while self._ends:
             self._ends.pop().transport.abort()
@@ -200,7 +200,7 @@ async def _carry(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> 
 
 
 async def until(look: Callable[[], Any], seconds: float = LONG) -> Values:
-    """Look again until it does not raise ArrayError."""
+    """Retry until the call no longer raises ArrayError."""
     end = time.monotonic() + seconds
     while True:
         try:
@@ -213,14 +213,14 @@ async def until(look: Callable[[], Any], seconds: float = LONG) -> Values:
 
 @dataclass
 class Server:
-    """A database server's end. acknowledged: offset -> the last bytes that were acknowledged there."""
+    """A database server's client of the array. acknowledged: offset -> the last bytes that were acknowledged there."""
 
     multipath: Multipath
     acknowledged: dict[int, bytes] = field(default_factory=dict)
     longest: float = 0.0
 
     async def io(self, command: Command, offset: int = 0, length: int = 0, body: bytes = b"") -> bytes | None:
-        """One read, write or flush; None after an error."""
+        """Perform one read, write or flush; return None after an error."""
         answer: asyncio.Future[bytes | None] = asyncio.get_running_loop().create_future()
         begin = time.monotonic()
         self.multipath.submit(Work(command, offset, length, body, answer.set_result))
@@ -229,7 +229,7 @@ class Server:
         return done
 
     async def write(self, offset: int, body: bytes) -> bool:
-        """True: written and flushed, as a database does that commits."""
+        """Write and flush, like a commit; return whether both succeeded."""
         written = await self.io(Command.WRITE, offset, 0, body) is not None
         done = written and await self.io(Command.FLUSH) is not None
         if done:
@@ -237,18 +237,18 @@ class Server:
         return done
 
     async def read(self, offset: int, length: int = 4096) -> bytes | None:
-        """What is there."""
+        """Read from the LUN."""
         return await self.io(Command.READ, offset, length)
 
     async def lost(self) -> list[tuple[int, bytes, bytes]]:
-        """Offset, the beginning of what was acknowledged, and of what is there instead."""
+        """List lost writes: the offset, and the first bytes acknowledged and found."""
         there = [(at, body, await self.read(at, len(body)) or b"") for at, body in self.acknowledged.items()]
         return [(at, body[:16], stored[:16]) for at, body, stored in there if stored != body]
 
 
 @asynccontextmanager
 async def server(array: Array, name: str = "a", **reserve: Any) -> AsyncIterator[Server]:
-    """A server that has reserved the LUN."""
+    """Yield a server that has reserved the LUN."""
     await array.ask("reserve", initiator=name, **reserve)
     async with connected(array, name) as db_server:
         yield db_server
@@ -256,7 +256,7 @@ async def server(array: Array, name: str = "a", **reserve: Any) -> AsyncIterator
 
 @asynccontextmanager
 async def connected(array: Array, name: str) -> AsyncIterator[Server]:
-    """A server that uses the LUN, whether it is its own or not."""
+    """Yield a server that uses the LUN, whether it is its own or not."""
     nowhere = Path(os.devnull)
     multipath = Multipath(HostSettings(name, array.controllers, nowhere, nowhere, Timing(**array.timing)))
     watching = asyncio.ensure_future(multipath.run())

@@ -6,7 +6,7 @@ import socket
 
 
 def free_port() -> int:
-    """Of the loopback, chosen by the kernel."""
+    """Return a free loopback port chosen by the kernel."""
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         return int(probe.getsockname()[1])

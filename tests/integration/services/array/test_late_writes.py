@@ -1,5 +1,4 @@
-"""A write that its sender has given up and sent again must never be done later: over a cut and mended cable it would
-come back seconds later, and put an old block over a new one."""
+"""An abandoned write must never be applied late, where it would overwrite a newer block."""
 
 from __future__ import annotations
 
@@ -30,7 +29,7 @@ def array(tmp_path: Path) -> Iterator[Array]:
 
 
 async def logged_in(array: Array) -> Link:
-    """A path of server a to the owner, which may just be changing, as both controllers have only been started."""
+    """Log server a in to the owning controller, which may still change just after startup."""
     for _ in range(100):
         link = await connect((LOCALHOST, array.ports[(await array.owner())["controller"]]))
         with suppress(ArrayError):

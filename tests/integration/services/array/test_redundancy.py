@@ -23,13 +23,13 @@ EITHER_DISK = pytest.mark.parametrize("disk", ["disk-1", pytest.param("disk-2", 
 
 
 def timed(**timing: float) -> pytest.MarkDecorator:
-    """The test's array has other times."""
+    """Override the timing of the test's array."""
     return pytest.mark.parametrize("array", [timing], indirect=True, ids=["timed"])
 
 
 @pytest.fixture
 def array(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Array]:
-    """A new array, serving."""
+    """Provide a new array, serving."""
     boxes = Array(tmp_path, getattr(request, "param", {}))
     boxes.start()
     try:
@@ -39,7 +39,7 @@ def array(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Array]:
 
 
 async def write_on(db_server: Server, done: asyncio.Event, seed: int = 0) -> int:
-    """Write until told to stop, each block anew again and again; how many writes were acknowledged."""
+    """Write until told to stop, each block again again and again; how many writes were acknowledged."""
     number = 0
     while not done.is_set():
         number += 1
@@ -326,7 +326,7 @@ def test_silent_corruption_is_read_from_the_mirror_and_corrected(array: Array) -
 
 
 def spoil(path: Path, offset: int) -> None:
-    """Other bytes, without an error."""
+    """Corrupt data on a disk silently."""
     with path.open("r+b") as file:
         file.seek(offset)
         file.write(b"rot")

@@ -27,7 +27,7 @@ class NotingLoop(asyncio.SelectorEventLoop):
 
 
 async def lose_connection(dsn: str, turns: int, *, timed_out: bool) -> None:
-    """So many turns after a call has begun, or after it has run out of time."""
+    """Drop the connection a number of event loop turns after a call starts or times out."""
     connection = await oracledb.connect_async(user="his", password="secret", dsn=dsn)
     connection.call_timeout = int(CALL_TIMEOUT * 1000)
     wire, call = made[-1], asyncio.ensure_future(connection.ping())

@@ -35,7 +35,7 @@ START = 1.0  # seconds until the process merges
 
 
 def multiply(connection: oracledb.Connection, copies: int) -> int:
-    """Copy the marked visit so many times. How many rows there are then."""
+    """Duplicate the marked visit and return the resulting row count."""
     rows = 0
     with connection.cursor() as cursor:
         cursor.execute("UPDATE invoice_rolls SET last_no = last_no + :n", n=copies)
@@ -73,7 +73,7 @@ def visit(emergency: Hospital) -> None:
 
 
 def differences(emergency: Hospital, main: Hospital) -> list[str]:
-    """Tables in which the marked rows differ, but for what the main system reckons itself."""
+    """List the tables whose marked rows differ, ignoring values that the main system computes."""
     differences = []
     with emergency.connect() as theirs, main.connect() as ours:
         for table in business_tables(ours):
@@ -92,14 +92,14 @@ def differences(emergency: Hospital, main: Hospital) -> list[str]:
 
 
 def child(emergency: Hospital, main: Hospital, batch: str) -> subprocess.Popen[str]:
-    """The merge in a process of its own."""
+    """Run the merge in a child process."""
     words = [emergency.settings.dsn, main.settings.dsn, str(main.settings.password_file), batch]
     command = [sys.executable, "-m", "tests.integration.services.emergency.merge_process", *words]
     return subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=PROJECT)
 
 
 def measure(operations: int, kills: int, seed: int) -> dict[str, Any]:
-    """The figures. Raises AssertionError where the result is not what it must be."""
+    """Time the merge and return the figures. Raises AssertionError where the result is not what it must be."""
     chance = random.Random(seed)
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))

@@ -41,7 +41,7 @@ def main(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
 
 @pytest.fixture(scope="module")
 def emergency(tmp_path_factory: pytest.TempPathFactory, main: Hospital) -> Iterator[Hospital]:
-    """The same hospital as it was the night before, with a night's transactions in it."""
+    """Provide the same hospital as it was the night before, with a night's transactions in it."""
     with ExitStack() as stack:
         hospital = stack.enter_context(hospital_of_its_own(tmp_path_factory.mktemp("copy") / "password"))
         hospital.charge(hospital.prescribed(2)["id"])

@@ -20,7 +20,7 @@ SIZE = 12_288 * 256
 
 @pytest.fixture
 def settings(command: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> EmergencySettings:
-    """Of an emergency server whose `ssh` leads to the main server's command."""
+    """Provide settings whose `ssh` runs the main server's command."""
     ssh = tmp_path / "bin" / "ssh"
     ssh.parent.mkdir()
     ssh.write_text(f'#!/bin/bash\nuntil [ "$1" = oracle@db-vip ]; do shift; done\nexec bash {command} "${{@:2}}"\n')

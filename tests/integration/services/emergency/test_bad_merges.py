@@ -29,7 +29,7 @@ def main(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
 
 @pytest.fixture
 def copy(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
-    """The same hospital as it was the night before."""
+    """Provide the same hospital as it was the night before."""
     with hospital_of_its_own(tmp_path_factory.mktemp("copy") / "password") as hospital:
         yield hospital
 
@@ -62,7 +62,7 @@ def keys(hospital: Hospital, source: str) -> set[str]:
 
 
 def own_rows(main: Hospital) -> dict[str, list[tuple[Any, ...]]]:
-    """Every column of every row that the main system made itself."""
+    """Return every column of every row that the main system made itself."""
     with main.connect() as connection:
         tables = business_tables(connection)
     return {table: sorted(asked(main, f"SELECT * FROM {table} WHERE source = 'MAIN'"), key=repr) for table in tables}
@@ -74,7 +74,7 @@ def registered(hospital: Hospital, **who: Any) -> dict[str, Any]:
 
 
 def handed_out(hospital: Hospital, drug: int, cashier: int = 0) -> str:
-    """The key of the dispensing."""
+    """Dispense a prescription and return the operation's key."""
     script = hospital.prescribed(drug)
     assert hospital.charge(script["id"], cashier=cashier).status_code == 201
     return str(hospital.dispense(script["id"]).raise_for_status().json()["op_key"])

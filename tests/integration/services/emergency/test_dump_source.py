@@ -17,7 +17,7 @@ COMMAND = ANSIBLE / "roles" / "dump_source" / "files" / "lab-dump-source"
 
 @pytest.fixture
 def command(tmp_path: Path) -> Path:
-    """The command with settings of its own, and one dump of three mebibytes."""
+    """Provide the command with settings of its own, and one dump of three mebibytes."""
     (tmp_path / "night.dmp").write_bytes(bytes(range(256)) * 12_288)
     settings = tmp_path / "settings.env"
     settings.write_text(f"DIRECTORY={tmp_path}\nSCHEMA=HIS\nPARALLEL=2\nSTRAIGHT={tmp_path}/x\nPARFILE=/dev/null\n")
@@ -61,7 +61,7 @@ def test_free_space_for_the_dump_is_checked(command: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("status", "said", "good"),
+    ("status", "expdp_output", "good"),
     [
         (0, "", True),
         (5, 'ORA-39127: unexpected error from call to "SYS"."X"\t\\', True),
@@ -72,13 +72,13 @@ def test_free_space_for_the_dump_is_checked(command: Path) -> None:
     ],
 )
 def test_an_export_with_warnings_is_reported_and_counts_unless_it_lacks_rows(
-    command: Path, monkeypatch: pytest.MonkeyPatch, status: int, said: str, good: bool
+    command: Path, monkeypatch: pytest.MonkeyPatch, status: int, expdp_output: str, good: bool
 ) -> None:
     expdp = command.with_name("expdp")
-    expdp.write_text(f"#!/bin/sh\ncat >&2 <<'END'\n{said}\nEND\nexit {status}\n")
+    expdp.write_text(f"#!/bin/sh\ncat >&2 <<'END'\n{expdp_output}\nEND\nexit {status}\n")
     expdp.chmod(0o755)
     monkeypatch.setenv("PATH", str(expdp.parent), prepend=os.pathsep)
     done = run(command, "export", "night.dmp")
     assert done.returncode == (0 if good else 1)
     reported = json.loads(done.stdout)["warning"] if good else done.stderr.decode().splitlines()[-1]
-    assert bool(reported) == bool(status) and all(line[:9] in reported for line in said.splitlines())
+    assert bool(reported) == bool(status) and all(line[:9] in reported for line in expdp_output.splitlines())

@@ -1,4 +1,4 @@
-"""The opening and the merge, each broken in one place, over real databases: the checkers must say no."""
+"""The checkers detect single defects planted in the opening and the merge, on real databases."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ class Day:
             self.before = main_untouched.rows_before(final_rows(read_snapshot(connection), {}))
 
     def red(self) -> set[str]:
-        """Merge twice, judge, and take the batch out again: who says no."""
+        """Merge twice, judge, and undo the batch; return the failing checkers."""
         merged(self.emergency, self.main, "M")
         again = {"record": "merged again", **asdict(merged(self.emergency, self.main, "M"))}
         return self.judged(again)

@@ -1,4 +1,4 @@
-"""The nightly copy: what goes wrong leaves the copy of the night before, and an alarm that says what it was."""
+"""A failed nightly copy keeps the previous copy and raises an alarm with the cause."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def unchanged_copies(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 class World:
-    """Stands in for both databases. main, copy: what they say of themselves."""
+    """A fake of both databases; `main` and `copy` hold what each reports."""
 
     def __init__(self) -> None:
         self.main, self.copy = MAIN, replace(MAIN, operations=510)

@@ -1,4 +1,4 @@
-"""A night that never began is seen by who looks when its copy is due; every alarm is sent to people."""
+"""The watchdog detects a nightly copy that never started, and sends every alarm."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ ALARM = Alarm("2026-11-23T03:00:00+00:00", "copy", "The dump did not arrive")
 
 @pytest.fixture
 def settings(tmp_path: Path) -> EmergencySettings:
-    """A notice goes into the file `sent`."""
+    """Provide settings that write notices to the file `sent`."""
     made = settings_in(tmp_path, notice=("tee", str(tmp_path / "sent")))
     write_copies(made.state, Copies(YESTERDAY))
     return made

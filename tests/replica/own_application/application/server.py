@@ -22,7 +22,7 @@ class Application(BaseHTTPRequestHandler):
         self.answer(lambda cursor: post(cursor, **asked))
 
     def answer(self, work: Callable[[oracledb.Cursor], object]) -> None:
-        """503: certainly not done. 500: outcome unknown."""
+        """Handle a request. 503: certainly not done. 500: outcome unknown."""
         status = 503
         try:
             with POOL.acquire() as connection:
@@ -39,7 +39,7 @@ class Application(BaseHTTPRequestHandler):
         self.end_headers()
 
     def log_message(self, format: str, *args: object) -> None:
-        """Nothing of what went well."""
+        """Suppress the access log."""
 
 
 def post(cursor: oracledb.Cursor, employee: int, department: int, file_no: str) -> None:

@@ -1,4 +1,4 @@
-"""What the array's console says, in words."""
+"""The array's status as text."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Taking a lab away from an engine that has lost count."""
+"""Removal of a lab when Docker's endpoint count is wrong."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ from lab.replica.docker.cleanup import remove_lab
 
 
 class Network:
-    """removed: whether the engine let it go. stale: an orphaned endpoint, until it is thrown out."""
+    """A fake Docker network.
+
+    removed: whether the engine let it go. stale: an orphaned endpoint, until it is thrown out.
+    """
 
     def __init__(self, name: str, status: int = 0, stale: str = "") -> None:
         self.name, self.removed, self._status, self._stale = name, False, status, stale
@@ -38,7 +41,7 @@ class Network:
 
 
 def engine(*networks: Network, running: str = "") -> Any:
-    """running: another owner's container."""
+    """Build a fake Docker client. running: another owner's container."""
 
     def containers(filters: object = None, **_: object) -> list[str]:
         return [running] if running and not filters else []
@@ -53,7 +56,7 @@ def engine(*networks: Network, running: str = "") -> Any:
 
 @pytest.fixture(autouse=True)
 def restarts(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
-    """The engine as it is after a restart; while it is empty, the engine is not the lab's to restart."""
+    """Provide the engine as it is after a restart; while it is empty, the engine is not the lab's to restart."""
     after: list[Any] = []
     monkeypatch.setattr(cleanup, "restart_own", lambda say: after.pop() if after else None)
     return after

@@ -20,7 +20,7 @@ from lab.replica.docker.execution import run_in_container
 
 @pytest.fixture
 def nowhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """No engine answers and nothing may be installed or started."""
+    """Simulate a machine where no Docker engine responds or can be installed or started."""
     monkeypatch.setattr(engine, "_try_connect", lambda: (None, "no socket"))
     monkeypatch.setattr(subprocess, "run", lambda *a, **k: pytest.fail("something was run"))
     monkeypatch.setattr(subprocess, "Popen", lambda *a, **k: pytest.fail("something was started"))
@@ -90,7 +90,7 @@ def test_an_unsupported_engine_is_reported(info: dict, component: str, named: st
 
 @pytest.fixture
 def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[subprocess.Popen[bytes]]:
-    """A process called dockerd that the lab is said to have started."""
+    """Provide a process called dockerd that the lab is said to have started."""
     program = tmp_path / "dockerd"
     shutil.copy("/bin/sleep", program)
     process = subprocess.Popen([program, "60"])

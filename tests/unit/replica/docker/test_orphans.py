@@ -1,4 +1,4 @@
-"""What is removed of a checkout that is gone, and what stays."""
+"""Cleanup of labs whose checkout was deleted."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from lab.replica.docker.orphans import remove_orphans
 
 
 class Thing:
-    """A container, volume, network or image, as far as removing it goes."""
+    """A fake removable container, volume, network or image."""
 
     def __init__(self, shelf: Shelf, root: str, status: str = "exited") -> None:
         self.labels = {"lab.root": root}
@@ -26,7 +26,7 @@ class Thing:
 
 
 class Shelf:
-    """Docker's collection of one kind."""
+    """A fake Docker collection, such as `client.volumes`."""
 
     def __init__(self) -> None:
         self.things: list[Thing] = []
@@ -42,7 +42,7 @@ class Shelf:
 
 
 class Engine:
-    """A Docker client with four shelves."""
+    """A fake Docker client with four collections."""
 
     def __init__(self) -> None:
         self.containers, self.volumes, self.networks, self.images = Shelf(), Shelf(), Shelf(), Shelf()

@@ -1,4 +1,4 @@
-"""The machine is looked at before anything is made on it."""
+"""Preflight checks of the machine."""
 
 import ctypes
 import os

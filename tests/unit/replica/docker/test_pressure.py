@@ -1,4 +1,4 @@
-"""How short of processors the machine was."""
+"""Measurement of CPU pressure."""
 
 from __future__ import annotations
 

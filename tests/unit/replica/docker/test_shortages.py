@@ -1,4 +1,4 @@
-"""Everything that is short is told at once; `lab up` stops at the first."""
+"""All resource shortages are reported together; `lab up` stops at the first."""
 
 import pytest
 

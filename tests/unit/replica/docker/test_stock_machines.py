@@ -26,7 +26,7 @@ from lab.replica.images import apt, installer
 
 @pytest.fixture
 def mirror(tmp_path: Path) -> Iterator[SimpleNamespace]:
-    """A web server for the temporary folder; `clients` are the user agents that asked it."""
+    """Provide a web server for the temporary folder; `clients` are the user agents that asked it."""
     clients = []
 
     class Handler(SimpleHTTPRequestHandler):

@@ -1,4 +1,4 @@
-"""A new fault is one file: it is found, describes itself, and has to prove that it struck."""
+"""A custom fault is one file: it is discovered, describes itself, and must verify its effect."""
 
 from __future__ import annotations
 

@@ -29,7 +29,7 @@ PLAIN = (
 
 
 def patched(tmp_path: Path, name: str) -> subprocess.CompletedProcess[str]:
-    """A program that begins with this patch, as the fault has it begin."""
+    """Start a program with this patch, as the fault does."""
     (tmp_path / "sitecustomize.py").write_text(PLAIN + (PATCHES / f"{name}.py").read_text())
     (tmp_path / "now").touch(exist_ok=True)
     environment = {**os.environ, "PYTHONPATH": f"{tmp_path}:{PROJECT}"}
@@ -37,7 +37,7 @@ def patched(tmp_path: Path, name: str) -> subprocess.CompletedProcess[str]:
 
 
 def figures(done: subprocess.CompletedProcess[str]) -> tuple[float, int]:
-    """Seconds and MiB of three operations that were done."""
+    """Return seconds and MiB of three operations that were done."""
     assert done.stdout.startswith("['done', 'done', 'done']"), done.stderr
     seconds, mib = done.stdout.split("]")[1].split()
     return float(seconds), int(mib)

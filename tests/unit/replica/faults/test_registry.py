@@ -1,4 +1,4 @@
-"""What may be injected where, and what counts as still being there."""
+"""Which faults apply to which servers, and which count as active."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def test_a_manually_repaired_fault_is_no_longer_active(lab: Replica) -> None:
 
 def test_every_fault_that_the_plan_rehearses_fits_its_servers(lab: Replica) -> None:
     classes = {"array-disk": "disk", "array-mirror": "disk", "active": "dbserver", "passive": "dbserver"}
-    for one in (scenario for scenario in rehearsals() if "fault" in scenario.parameters):
-        fits, target = registry.fault_named(one.parameters["fault"]).fits, one.target
+    for scenario in (scenario for scenario in rehearsals() if "fault" in scenario.parameters):
+        fits, target = registry.fault_named(scenario.parameters["fault"]).fits, scenario.target
         known = classes.get(target) or (target in lab.topology.hosts and lab.topology.host(target).server_class)
-        assert not fits or not known or known in fits, one.name
+        assert not fits or not known or known in fits, scenario.name

@@ -13,7 +13,7 @@ OF_EVERY_DEBIAN = {"util-linux", "mount", "python3-minimal"}
 
 
 def asked_for() -> set[str]:
-    """Every package in a variable of a role that is installed where an image is made."""
+    """Return every package in a variable of a role that is installed where an image is made."""
     bake = ANSIBLE / "bake.yml"
     roles = {role for group in ("database", "plain") for role in roles_of(bake, group)}
     files = [path for role in roles for path in (ANSIBLE / "roles" / role).glob("*/main.yml")]
@@ -26,7 +26,7 @@ def read(path: Any) -> dict[str, Any]:
 
 
 def debian(value: Any) -> list[str]:
-    """The packages of one variable, on Debian."""
+    """Return the packages of one variable, on Debian."""
     chosen = value["Debian"] if isinstance(value, dict) else value
     if isinstance(chosen, list):
         return [name for item in chosen for name in debian(item)]

@@ -1,4 +1,4 @@
-"""Which cached images go when newer ones are there."""
+"""Pruning of superseded images."""
 
 from __future__ import annotations
 

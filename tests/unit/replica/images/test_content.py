@@ -1,4 +1,4 @@
-"""Images are made anew exactly when what is in them changes."""
+"""Images are made again exactly when what is in them changes."""
 
 import io
 import subprocess

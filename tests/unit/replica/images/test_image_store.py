@@ -1,4 +1,4 @@
-"""Which servers share an image, and when an image is made anew."""
+"""Which servers share an image, and when an image is made again."""
 
 from types import SimpleNamespace
 from typing import Any

@@ -1,4 +1,4 @@
-"""What `lab doctor` says of an engine that it has tried."""
+"""The report of `lab doctor` on a database engine."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def test_timeouts_are_longer_only_where_this_machine_needs_it() -> None:
 
 @pytest.fixture
 def broken(monkeypatch: pytest.MonkeyPatch) -> Trial:
-    """A trial on a server where every command fails."""
+    """Provide a trial on a server where every command fails."""
     failed = Completed(1, "", "LRM-00108: first\nchatter\nUDE-00010: second\nbye")
     monkeypatch.setattr("lab.replica.images.trial.run_in_container", lambda *_, **__: failed)
     return Trial(Mock(topology=Mock(settings=Mock(engine="oracle-xe"))), "server")

@@ -34,14 +34,14 @@ MODULE = re.compile(r"\blab(?:[./]\w+)*[./](?:sample|his|cashier)\b|^\.?(?:sampl
 
 
 def named(text: str) -> set[str]:
-    """Which of the sample's tables, operations and addresses a text names."""
+    """Return which of the sample's tables, operations and addresses a text names."""
     tables = {name.lower() for name in IN_SQL.findall(text)} & TABLES
     return tables | ({text.lower() if text.isupper() else text} & NAMES) | set(ADDRESS.findall(text))
 
 
 @cache
 def texts(path: Path) -> list[tuple[int, str]]:
-    """The texts of a program, docstrings left out; the lines of any other file."""
+    """Return the texts of a program, docstrings left out; the lines of any other file."""
     content = path.read_text(encoding="utf-8")
     if path.suffix != ".py":
         return list(enumerate(content.splitlines(), 1))
@@ -52,7 +52,7 @@ def texts(path: Path) -> list[tuple[int, str]]:
 
 
 def wired(path: Path) -> list[str]:
-    """The lines of a file that name something of the sample."""
+    """Return the lines of a file that name something of the sample."""
     place = path.relative_to(LAB)
     return [
         f"lab/{place}:{line} names {', '.join(sorted(matches))}"

@@ -1,4 +1,4 @@
-"""The folder of your hospital: what is wrong with it is said in one line each, with the file."""
+"""Each error in a site's folder is reported in one line, with its file."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ OWN_APPLICATION = PROJECT / "tests" / "replica" / "own_application"
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    """A site as `lab site new` makes it."""
+    """Provide a site as `lab site new` makes it."""
     place = tmp_path / "clinic"
     make_site(place, proposals(place))
     return place
@@ -38,7 +38,7 @@ def folder(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def chosen(folder: Path, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
-    """The same, named by LAB_SITE; no lab is there yet."""
+    """Select the site through LAB_SITE, before any lab exists."""
     monkeypatch.setenv("LAB_SITE", str(folder))
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
     return folder
@@ -61,7 +61,7 @@ def said(name: str, before: str, after: str) -> Callable[[Path], None]:
 
 
 def with_application(change: Callable[[Path], None] = lambda _: None) -> Callable[[Path], None]:
-    """The folder has an application, and an operation that asks it; then this is changed."""
+    """Add an application and an operation that calls it, then apply the given change."""
 
     def put(folder: Path) -> None:
         shutil.copytree(OWN_APPLICATION, folder, dirs_exist_ok=True)

@@ -1,4 +1,4 @@
-"""The plan of your hospital: the sample's, with what is changed, added and struck out."""
+"""A custom site's plan: the sample's, with clauses changed, added and removed."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ SAMPLE, PLAN = read_catalogue(), read_catalogue(own=EXAMPLE / "plan")
 
 @pytest.fixture
 def site(tmp_path: Path) -> Path:
-    """A folder with the example's plan and operations, to be changed."""
+    """Provide a folder with the example's plan and operations, to be changed."""
     for part in ("plan", "operations", "drills"):
         shutil.copytree(EXAMPLE / part, tmp_path / part)
     return tmp_path
@@ -90,7 +90,7 @@ def test_paper_roles_must_exist_in_the_plan(site: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("file", "old", "new", "said"),
+    ("file", "old", "new", "expected_text"),
     [
         ("struck.yml", "3.1-one-G", "3.1-one-Z", "plan/struck.yml: '3.1-one-Z' is neither a clause nor"),
         ("playbooks/5.1-standby.yml", "name: 5.1-standby-B", "name: B", "5.1-standby-B has no step: begin"),
@@ -103,10 +103,12 @@ def test_paper_roles_must_exist_in_the_plan(site: Path) -> None:
         ),
     ],
 )
-def test_an_error_is_one_line_that_names_the_file(site: Path, file: str, old: str, new: str, said: str) -> None:
+def test_an_error_is_one_line_that_names_the_file(
+    site: Path, file: str, old: str, new: str, expected_text: str
+) -> None:
     path = site / "plan" / file
     text = path.read_text(encoding="utf-8")
     assert old in text
     path.write_text(text.replace(old, new, 1), encoding="utf-8")
     (problem,) = plan_problems(site)
-    assert said in problem
+    assert expected_text in problem

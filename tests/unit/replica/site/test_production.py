@@ -57,7 +57,7 @@ def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_pat
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "said"),
+    ("old", "new", "expected_text"),
     [
         ("all:", "[dbservers]", "Invalid YAML"),
         ("bmc_user:", "bmc_password:", "unknown key 'bmc_password'"),
@@ -69,6 +69,6 @@ def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_pat
         ("test-commit", "test-commit 'x", "No closing quotation"),
     ],
 )
-def test_a_mistake_is_reported(tmp_path: Path, old: str, new: str, said: str) -> None:
-    with pytest.raises(BadInput, match=f"{said}.*{tmp_path}"):
+def test_a_mistake_is_reported(tmp_path: Path, old: str, new: str, expected_text: str) -> None:
+    with pytest.raises(BadInput, match=f"{expected_text}.*{tmp_path}"):
         read_production(edited(tmp_path, {old: new}))

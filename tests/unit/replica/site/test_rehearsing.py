@@ -1,4 +1,4 @@
-"""Which of the plan's rehearsals your hospital can have, and within which limits."""
+"""Which of the plan's rehearsals a custom site can have, and within which limits."""
 
 from __future__ import annotations
 

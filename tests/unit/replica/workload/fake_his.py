@@ -27,7 +27,7 @@ LISTS: dict[str, Any] = {
 
 
 class FakeHis(ThreadingHTTPServer):
-    """mode: ok; 503; silent (never answers); 409. `rows`: key -> answer of what was committed."""
+    """A fake HIS server. mode: ok; 503; silent (never answers); 409. `rows`: key -> answer of what was committed."""
 
     daemon_threads = True
 

@@ -1,4 +1,4 @@
-"""The lines in front of the desks."""
+"""The queues of the client pool."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The desks against a stand-in for the HIS: what they send, what they write down, and that they stop."""
+"""The clients against a fake HIS: their requests, their records, and stopping."""
 
 from __future__ import annotations
 

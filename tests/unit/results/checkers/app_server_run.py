@@ -1,4 +1,4 @@
-"""What spoils the sound run for the checkers of plan 3.1.2; the sound run with the notice that its desks were given."""
+"""A passing run with redirected clients, and failing variants for the checkers of plan 3.1.2."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ NOTICE_AT = 20.0
 
 @cache
 def told_run() -> Evidence:
-    """The sound run in which appserver-1's desks were told to use appserver-2 at 20 s, and do."""
+    """Build the passing run in which appserver-1's clients move to appserver-2 at 20 s."""
     run = sound_run()
     records = [
         replace(
@@ -32,31 +32,31 @@ def told_run() -> Evidence:
 
 
 def deaf_desk(run: Evidence) -> Evidence:
-    """One desk never heard of the notice."""
+    """Make one client ignore the redirection."""
     stays = "appserver-1 desk-charge"
     return replace(run, history=tuple(replace(r, server="appserver-1") if r.desk == stays else r for r in run.history))
 
 
 def late_desks(run: Evidence) -> Evidence:
-    """No desk moves for 20 s."""
+    """Delay every client's move by 20 s."""
     return replace(run, history=tuple(r for r in run.history if not NOTICE_AT < r.time < NOTICE_AT + 20))
 
 
 def deserted_desk(run: Evidence) -> Evidence:
-    """One desk gets no more patients."""
+    """Leave one client without further patients."""
     idle_client = "appserver-1 desk-charge"
     return replace(run, history=tuple(r for r in run.history if r.desk != idle_client or r.time < NOTICE_AT))
 
 
 def last_patient(run: Evidence) -> Evidence:
-    """The old server answers one desk just after the notice, and nobody else comes."""
+    """Let the old server answer a client's last request just after the redirection."""
     asked = next(r for r in run.history if r.desk == "appserver-1 desk-charge" and r.phase is Phase.INVOKE)
     last = replace(asked, time=NOTICE_AT - 0.1), replace(asked, time=NOTICE_AT + 0.1, phase=Phase.OK)
     return replace(run, history=tuple(sorted((*deserted_desk(run).history, *last), key=lambda r: r.time)))
 
 
 def moved_back(run: Evidence) -> Evidence:
-    """The desks are told to go back after ten seconds."""
+    """Redirect the clients back after ten seconds."""
     back = NOTICE_AT + 10
     notice = replace(run.timeline[-1], time=back, name="back", detail={"desks_of": "appserver-1", "to": "appserver-1"})
     home = [replace(r, server=r.desk.split()[0] if r.time > back else r.server) for r in run.history]
@@ -64,7 +64,7 @@ def moved_back(run: Evidence) -> Evidence:
 
 
 def moved_back_unseen(run: Evidence) -> Evidence:
-    """One desk had no patients meanwhile."""
+    """Redirect the clients back, with one of them idle in between."""
     idle_client = "appserver-1 desk-charge"
     meanwhile = [r for r in run.history if r.desk != idle_client or not NOTICE_AT < r.time < NOTICE_AT + 10.2]
     return moved_back(replace(run, history=tuple(meanwhile)))

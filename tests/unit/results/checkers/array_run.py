@@ -1,4 +1,4 @@
-"""A sound run in which the array was looked at and compared, and what spoils it for its checker."""
+"""A passing run with array checks and a disk comparison, and its failing variants."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ NOTICED = {**WHOLE, "concerns": ["array: disk 1 is failed"]}
 
 @cache
 def sound_array_run() -> Evidence:
-    """The sound run with a disk that failed, was replaced and rebuilt."""
+    """Return the passing run with a disk that failed, was replaced and rebuilt."""
     run = sound_run()
     looks = (
         Mark(FAULT_AT - 1, "array", "before", detail=WHOLE),
@@ -39,7 +39,7 @@ def sound_array_run() -> Evidence:
 
 
 def look(when: str, **changed: Any) -> Spoil:
-    """One mark otherwise."""
+    """Change one timeline mark."""
     return lambda run: replace(
         run,
         timeline=tuple(replace(m, detail={**m.detail, **changed}) if m.name == when else m for m in run.timeline),
@@ -47,13 +47,13 @@ def look(when: str, **changed: Any) -> Spoil:
 
 
 def second_fault(health: str) -> Spoil:
-    """Another part fails, and this is how the array was then."""
+    """Add a second failed part, with the array's state at that time."""
     mark = Mark(FAULT_AT + 4, "array", "rebuilding", detail={**NOTICED, "health": health})
     return lambda run: replace(run, timeline=(*run.timeline, mark))
 
 
 def without(name: str) -> Spoil:
-    """A mark is missing."""
+    """Remove a timeline mark."""
     return lambda run: replace(run, timeline=tuple(mark for mark in run.timeline if mark.name != name))
 
 

@@ -1,4 +1,4 @@
-"""What the main database's books say of a hand-written day's takings: times of the rows, and sums by period."""
+"""Row times and totals per period for the takings of the hand-written emergency run."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ SINCE = "2026-11-23 09:00:00.000000"
 
 
 def taken(row: Any, late: set[str]) -> dict[str, Any]:
-    """With its time, by the desks' ledger."""
+    """Add the time from the clients' ledger."""
     hour = "09:30" if row["source"] == MARK else "09:45" if row["op_key"] in late else "08:30"
     return {"cashier": 7, "patient_share": "1.00", **row, "taken_at": f"2026-11-23 {hour}:00.000000"}
 

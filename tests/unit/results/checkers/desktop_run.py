@@ -1,4 +1,4 @@
-"""A hand-written run of plan 3.3.1 that every checker of its own passes, and what spoils it in one place."""
+"""A hand-written passing run of plan 3.3.1, and variants with one defect each."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ CHARGED_AT = FAULT_AT + 20
 
 
 def charge(number: int, **other: Any) -> dict[str, Any]:
-    """A PC's record, insured by default."""
+    """Return a PC's record, insured by default."""
     return {
         "record": "charge", "pc": "PC001", "op_key": f"DESKTOP-001-{number}", "invoice_no": number, "cashier_id": 7,
         "pharmacist_id": 21, "prescription_kind": "handwritten", "patient_name": "陈", "insurance_type": "URBAN",
@@ -70,7 +70,7 @@ DAY = PaperDay(
 
 @cache
 def sound_desktop_run() -> Evidence:
-    """The sound run with a decision, two charges on a PC, and a day's paper."""
+    """Return the passing run with a decision, two charges on a PC, and a day's paper."""
     run = sound_run()
     records = [
         Record(CHARGED_AT, phase, "PC001 cashier", "charge", charge["op_key"], 1, "PC001", response=response)
@@ -90,7 +90,7 @@ def sound_desktop_run() -> Evidence:
 
 
 def used_on_paper(run: Evidence) -> Evidence:
-    """The system is mended later, and desks were served by it in the time on paper."""
+    """Repair the system later, and let it serve clients during the paper period."""
     return replace(run, timeline=tuple(m for m in run.timeline if m.kind != "heal" or m.time != DAY.began))
 
 

@@ -1,4 +1,4 @@
-"""A hand-written day on the emergency system that every checker of its own passes, and what spoils it in one place."""
+"""A hand-written passing run on the emergency system, and variants with one defect each."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ def _attempted(name: str, time: int) -> Mark:
 
 @cache
 def sound_emergency_run() -> Evidence:
-    """The sound run with a night before the fault, and one visit on the emergency system that was merged."""
+    """Return the passing run with a night before the fault, and one visit on the emergency system that was merged."""
     run = sound_run()
     own = [
         replace(record, response={**(record.response or {}), "invoice_no": NUMBER})
@@ -123,7 +123,7 @@ def sound_emergency_run() -> Evidence:
 
 
 def day(record: str, **changed: Any) -> Spoil:
-    """One record of the day otherwise."""
+    """Change one record of the emergency run."""
 
     def spoil(run: Evidence) -> Evidence:
         rows = tuple({**row, **changed} if row["record"] == record else row for row in run.rows("emergency"))
@@ -133,7 +133,7 @@ def day(record: str, **changed: Any) -> Spoil:
 
 
 def without_record(record: str) -> Spoil:
-    """A record of the day is missing."""
+    """Remove one record of the emergency run."""
 
     def spoil(run: Evidence) -> Evidence:
         rows = tuple(row for row in run.rows("emergency") if row["record"] != record)
@@ -143,7 +143,7 @@ def without_record(record: str) -> Spoil:
 
 
 def merged_row(table: str, **changed: Any) -> Spoil:
-    """The merged row of a table otherwise; with `gone`, it is missing, with `twice` it is there twice."""
+    """Change a table's merged row; `gone` removes it and `twice` duplicates it."""
 
     def spoil(run: Evidence) -> Evidence:
         rows = list(run.rows(table))
@@ -158,13 +158,13 @@ def merged_row(table: str, **changed: Any) -> Spoil:
 
 
 def foreign_mark(run: Evidence) -> Evidence:
-    """A row of the main system has the mark."""
+    """Put the emergency mark on a row of the main system."""
     first, *others = run.rows("registrations")
     return replace(run, final={**(run.final or {}), "registrations": ({**first, "source": MARK}, *others)})
 
 
 def earlier_mark(run: Evidence) -> Evidence:
-    """The same, and the mark was there before the emergency system opened: an earlier day's."""
+    """Mark a row of the main system as merged on an earlier day."""
     row = {"record": "before", "marked_before": [run.rows("registrations")[0]["op_key"]]}
     spoiled = foreign_mark(run)
     return replace(spoiled, final={**(spoiled.final or {}), "emergency": (*spoiled.rows("emergency"), row)})
@@ -176,7 +176,7 @@ def without_visit(run: Evidence) -> Evidence:
 
 
 def decision(time: float | None = DECIDED_AT, **detail: Any) -> Spoil:
-    """The declaration otherwise; at no time: it is missing."""
+    """Change the emergency declaration; without a time, remove it."""
 
     def spoil(run: Evidence) -> Evidence:
         others = [mark for mark in run.timeline if mark.kind != "decision"]
@@ -188,12 +188,12 @@ def decision(time: float | None = DECIDED_AT, **detail: Any) -> Spoil:
 
 
 def nights(*marks: Mark) -> Spoil:
-    """These nights and no others."""
+    """Replace the run's nightly copies."""
     return lambda run: replace(run, timeline=(*(m for m in run.timeline if m.kind != "night"), *marks))
 
 
 def night(time: float = 1.0, *, until: float | None = None, **changed: Any) -> Mark:
-    """A night, good unless told otherwise."""
+    """Build a nightly copy's entry, successful by default."""
     return Mark(time, "night", "one", until=time + 3 if until is None else until, detail={**GOOD, **changed})
 
 
@@ -201,17 +201,17 @@ CHANGE = Mark(6.0, "change", "schema-changed", until=6.5)
 
 
 def also(*marks: Mark) -> Spoil:
-    """These entries of the timeline too."""
+    """Add entries to the timeline."""
     return lambda run: replace(run, timeline=(*run.timeline, *marks))
 
 
 def look(time: float, name: str = "COPY1", **changed: int) -> Mark:
-    """A look at the copy in use."""
+    """Build a check of the copy in use."""
     return Mark(time, "copy", name, detail={**HELD, **changed})
 
 
 def bad_night(time: float = 1.0, **changed: Any) -> Mark:
-    """A night that failed as it should."""
+    """Build a nightly copy that failed as expected."""
     return Mark(time, "night", "disturbed", until=time + 3, detail={**BAD, **changed})
 
 
@@ -223,7 +223,7 @@ def second_charge(run: Evidence) -> Evidence:
 
 
 def attempt(name: str, *, gone: bool = False, **changed: Any) -> Spoil:
-    """The attempts of this name otherwise, or not made."""
+    """Change or remove the attempts with this name."""
 
     def spoil(run: Evidence) -> Evidence:
         others = [mark for mark in run.timeline if mark.kind != "attempt" or not mark.name.startswith(name)]

@@ -1,4 +1,4 @@
-"""A hand-written run of the whole escalation: every change of level by its phases, and what spoils it in one place."""
+"""A hand-written passing run of the full escalation, and variants with one defect each."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ NESTED = ("3.2.1-F", "3.2.1-G", "3.3.1-A", "3.3.1-B")
 
 @cache
 def sound_escalation() -> Evidence:
-    """The sound run with four changes of level, each phase a second long, and two procedures inside."""
+    """Return the passing run with four changes of level, each phase a second long, and two procedures inside."""
     marks, time = list[Mark](), FAULT_AT
     for change in CHANGES:
         for name in phases_of(change):

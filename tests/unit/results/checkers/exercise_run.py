@@ -23,7 +23,10 @@ def mark(time: float, kind: str, department: str = "", change: str = "", **detai
 
 
 def marks(key: str = "entry", pace: float = 1.0) -> list[Mark]:
-    """key: of the operation that enters the form. pace: how long a second of the story takes."""
+    """Build the exercise's timeline.
+
+    key: of the operation that enters the form. pace: how long a second of the story takes.
+    """
     told = [
         *(mark(0, "joined", name) for name in SETTING["departments"]),
         mark(1, "signed", "cashier", who="李收费"),
@@ -71,7 +74,7 @@ def without(kind: str) -> Spoil:
 
 
 def also(kind: str, department: str, key: str) -> Spoil:
-    """The form is taken up a second time."""
+    """Add a second entry of the paper form."""
     return lambda run: replace(run, timeline=(*run.timeline, mark(58, kind, department, form="H03000001", key=key)))
 
 

@@ -1,4 +1,4 @@
-"""What spoils the nights of the hand-written day on the emergency system."""
+"""Defects in the nightly copies of the hand-written emergency run."""
 
 from __future__ import annotations
 

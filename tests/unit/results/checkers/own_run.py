@@ -1,4 +1,4 @@
-"""A hand-written run of your hospital: the sound run's ledger, as two operations at the service address."""
+"""A hand-written run of a custom site: the passing run's ledger, as two operations at the service address."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ Spoil = Callable[[Evidence], Evidence]
 
 @cache
 def sound_own_run() -> Evidence:
-    """Nothing is lost, and no check has anything to say."""
+    """Build a passing run of a custom site."""
     run = sound_run()
     history = tuple(
         replace(record, operation=OPERATIONS[record.operation], server=DATABASE, response=record.response and {})
@@ -44,7 +44,7 @@ def sound_own_run() -> Evidence:
 
 
 def table(name: str, change: Callable[[tuple[Row, ...]], tuple[Row, ...]]) -> Spoil:
-    """Other rows at the end."""
+    """Replace a table's final rows."""
     return lambda run: replace(run, final={**(run.final or {}), name: change(run.rows(name))})
 
 

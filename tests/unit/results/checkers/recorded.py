@@ -15,8 +15,11 @@ from lab.results.run_data import Evidence, load_evidence
 
 
 def unpack(name: str, folder: Path) -> Path:
-    """name: `takeover` (3.1-one-node, the database killed), `desktop` (3.3.1-desktop), or `reads` (part of a failover
-    on an overloaded machine, without probes and with a reconstructed state: only for the checkers of lookups)."""
+    """Unpack a recorded run.
+
+    name: `failover` (3.1-one-node, the database killed), `desktop` (3.3.1-desktop), or `reads` (part of a failover on
+    an overloaded machine, without probes and with a reconstructed state: only for the checkers of lookups).
+    """
     with tarfile.open(Path(__file__).with_name(f"{name}.tar.xz")) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python has none
         archive.extractall(folder)
@@ -25,6 +28,6 @@ def unpack(name: str, folder: Path) -> Path:
 
 @cache
 def recorded(name: str = "takeover") -> Evidence:
-    """Its evidence."""
+    """Load the data of a recorded run."""
     with tempfile.TemporaryDirectory() as folder:
         return load_evidence(unpack(name, Path(folder)))

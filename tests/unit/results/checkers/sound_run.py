@@ -1,4 +1,4 @@
-"""Hand-written runs: a sound one that every checker passes, to be spoilt by a test in one place."""
+"""A hand-written run that passes every checker, for tests to plant one defect in."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ OWED = {"procedure": STEPS, "backup": "3.1-one-A"}
 
 
 def visit(number: int, start: float, server: str) -> list[Record]:
-    """One patient's visit, every operation acknowledged 0.05 s after it was sent, 0.1 s apart."""
+    """Return one patient's visit, every operation acknowledged 0.05 s after it was sent, 0.1 s apart."""
     visit_of = {"registration_id": number, "patient_id": number}
     answers: dict[str, dict[str, Any]] = {
         "register": {"id": number, "patient_id": number},
@@ -63,7 +63,7 @@ def back_again(number: int, start: float, server: str) -> list[Record]:
 
 
 def stay(number: int, start: float, server: str) -> list[Record]:
-    """One inpatient's stay, from admission to settlement."""
+    """Return one inpatient's stay, from admission to settlement."""
     own = {"admission_id": number}
     bill = {"total": "80.00", "insurance_share": "30.00"}
     answers: dict[str, dict[str, Any]] = {
@@ -77,13 +77,13 @@ def stay(number: int, start: float, server: str) -> list[Record]:
 
 
 def charge_answer(number: int) -> dict[str, Any]:
-    """What the cashier is told."""
+    """Build the response to a charge."""
     money = {"total": "30.10", "insurance_share": "10.05", "patient_share": "20.05"}
     return {"invoice_no": f"K{number:06}", "roll": "roll-1", "cashier_id": 7, **money}
 
 
 def failed(number: int, time: float, server: str, *, lasting: float = 0.05, phase: Phase = Phase.FAIL) -> list[Record]:
-    """One registration that found the system down."""
+    """Return one registration that found the system down."""
     invoke = Record(time, Phase.INVOKE, "desk-register", "register", f"{RUN}-down-{server}-{number}", 1, server)
     return [invoke, replace(invoke, time=time + lasting, phase=phase, error="503 no database")]
 
@@ -97,7 +97,7 @@ def history(numbers: Sequence[tuple[int, float, str]]) -> tuple[Record, ...]:
 
 
 def starts() -> list[tuple[int, float, str]]:
-    """A visit on each server every half second, but for the time between the fault and the takeover's end."""
+    """Return a visit on each server every half second, but for the time between the fault and the failover's end."""
     records = []
     for half in range(int((END - 1) * 2)):
         time = half / 2 + 0.05
@@ -107,7 +107,7 @@ def starts() -> list[tuple[int, float, str]]:
 
 
 def final(records: Sequence[Record]) -> dict[str, tuple[dict[str, Any], ...]]:
-    """The database that these acknowledgements leave behind."""
+    """Return the database that these acknowledgements leave behind."""
     tables: dict[str, list[dict[str, Any]]] = {name: [] for name in (*OWN_TABLE.values(), *LINES, "operations")}
     back = {str((r.response or {}).get("invoice_no")) for r in records if r.operation == "refund"}
     for record in records:
@@ -124,7 +124,7 @@ def final(records: Sequence[Record]) -> dict[str, tuple[dict[str, Any], ...]]:
 
 
 def _rows(record: Record) -> list[tuple[str, dict[str, Any]]]:
-    """The operation's own row, and those of its lines."""
+    """Return the operation's own row, and those of its lines."""
     answer = {name: value for name, value in (record.response or {}).items() if name != "lines"}
     if "cashier_id" in answer:
         answer["cashier"] = answer["cashier_id"]
@@ -146,7 +146,7 @@ def _lines(operation: str, answer: dict[str, Any]) -> list[tuple[str, dict[str, 
 
 
 def samples() -> tuple[Sample, ...]:
-    """A look every 0.2 s: A open, neither, then B; each look also tries the lock while a node has it open."""
+    """Build a sample every 0.2 s: A open, neither, then B; each also tries the lock while a node is open."""
     samples = []
     for fifth in range(int(END * 5)):
         time = fifth / 5
@@ -156,7 +156,7 @@ def samples() -> tuple[Sample, ...]:
 
 
 def timeline() -> tuple[Mark, ...]:
-    """A takeover, then steps A to H of three seconds each."""
+    """Build a timeline: a failover, then steps A to H of three seconds each."""
     marks = [
         Mark(0.5, "steady", detail={"when": "before", "healthy": True, "active": "dbserver-a"}),
         Mark(1.0, "workload", until=END - 1),
@@ -191,7 +191,7 @@ def timeline() -> tuple[Mark, ...]:
 
 @cache
 def sound_run() -> Evidence:
-    """The sound run: dbserver-a loses power at 10 s, dbserver-b serves from 14.5 s, nothing is lost."""
+    """Return the passing run: dbserver-a loses power at 10 s, dbserver-b serves from 14.5 s, nothing is lost."""
     good = history(starts())
     noise = random.Random(1)
     down = [
@@ -219,12 +219,12 @@ def sound_run() -> Evidence:
 
 
 def limits(**values: Any) -> Callable[[Evidence], Evidence]:
-    """The same run, judged by other limits."""
+    """Return a function that gives a run other limits."""
     return lambda run: replace(run, limits=replace(run.limits, **values))
 
 
 def owing(**steps: Any) -> Callable[[Evidence], Evidence]:
-    """The same run, which set out to perform other steps."""
+    """Return a function that gives a run other required steps."""
     return lambda run: replace(run, run={**run.run, "owed": {**run.owed._asdict(), **steps}})
 
 

@@ -12,7 +12,7 @@ from tests.unit.results.checkers.sound_run import sound_run
 
 
 def write(evidence: Evidence) -> store.RunFolder:
-    """Its folder, below LAB_RUNS; not judged yet."""
+    """Write an unjudged run under LAB_RUNS and return its folder."""
     folder = store.new_run(**{name: value for name, value in evidence.run.items() if name in KEPT})
     folder.update(started=evidence.run["started"])
     ledger = HistoryWriter(folder.history)
@@ -45,7 +45,7 @@ KEPT = (
 
 
 def rehearsed(started: str, outage: float, commit: str = "67ba61a4b0") -> store.RunFolder:
-    """A finished run of the sound story, begun at this moment, with this longest outage in seconds."""
+    """Store a finished passing run with this start time and longest outage in seconds."""
     folder = write(sound_run())
     folder.update(started=started, git={"commit": commit, "changed": False}, machine="2 processors, 24 GiB")
     verdict = judge(sound_run())

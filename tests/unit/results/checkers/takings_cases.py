@@ -1,4 +1,4 @@
-"""What spoils the takings, the pharmacy's list, or the main system's own rows, of the hand-written emergency day."""
+"""Defects in the takings, pharmacy list and main system's rows of the hand-written emergency run."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.unit.results.checkers.emergency_run import FAIL, UNKNOWN, Spoil, day,
 
 
 def reckoned(period: str, by: str) -> Spoil:
-    """One cashier's takings of a period otherwise."""
+    """Change one cashier's takings for a period."""
 
     def spoil(run: Evidence) -> Evidence:
         (takings,) = (row for row in run.rows("emergency") if row["record"] == "takings")
@@ -24,7 +24,7 @@ def reckoned(period: str, by: str) -> Spoil:
 
 
 def late_invoice(run: Evidence) -> Evidence:
-    """An invoice of before the outage has the time of one after it, in the books and in what was reckoned."""
+    """Redate an invoice from before the outage to after it, in both the rows and the totals."""
     first, *others = run.rows("invoices")
     moved = {**first, "taken_at": "2026-11-23 09:45:00.000000"}
     spoiled = replace(run, final={**(run.final or {}), "invoices": (moved, *others)})
@@ -37,7 +37,7 @@ def late_invoice(run: Evidence) -> Evidence:
 
 
 def main_row(table: str, **changed: Any) -> Spoil:
-    """The main system's first row of a table otherwise at the end; with `gone`, it is missing."""
+    """Change the first final row of a table of the main system; `gone` removes it."""
 
     def spoil(run: Evidence) -> Evidence:
         first, *others = run.rows(table)

@@ -1,4 +1,4 @@
-"""The checkers of plan 3.1.2: a sound run passes, and each case spoils it in one place."""
+"""The checkers of plan 3.1.2: a valid run passes, and each case plants one defect."""
 
 from __future__ import annotations
 

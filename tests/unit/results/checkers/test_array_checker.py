@@ -1,4 +1,4 @@
-"""The checkers of the disk array: a sound run passes, and each case spoils it in one place."""
+"""The checkers of the disk array: a valid run passes, and each case plants one defect."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every checker says yes (test_judge's sound run), no, and unknown: each case spoils the sound run in one place."""
+"""Every checker can fail and be unknown: each case plants one defect in the run that passes in test_judge."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The checkers of plan 3.3.1: a sound day passes, and each case spoils it in one place."""
+"""The checkers of plan 3.3.1: a valid day passes, and each case plants one defect."""
 
 from __future__ import annotations
 

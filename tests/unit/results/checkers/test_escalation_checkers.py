@@ -1,4 +1,4 @@
-"""The checkers of the whole escalation: a sound one passes, and each case spoils it in one place."""
+"""The checkers of the whole escalation: a valid one passes, and each case plants one defect."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The judge: the worst finding wins, nothing checked is nothing shown."""
+"""The judge: the worst finding wins, and an unchecked run does not pass."""
 
 from __future__ import annotations
 

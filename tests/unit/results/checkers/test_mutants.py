@@ -1,4 +1,4 @@
-"""Every planted breakage is found in hand-written runs, and no checker could be spared."""
+"""Every mutant is detected in hand-written runs, and every checker is needed."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from tests.unit.results.checkers.stored_run import write
 
 
 def of(procedure: str, run: Evidence, *checkers: str) -> Evidence:
-    """The story as a run of this procedure that these checkers judge."""
+    """Return the run as one of this procedure, judged by these checkers."""
     return replace(run, run={**run.run, "procedure": procedure, "limits": run.limits.as_dict(), "checkers": checkers})
 
 

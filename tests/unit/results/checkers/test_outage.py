@@ -23,7 +23,7 @@ about = partial(pytest.approx, abs=0.15)
 def requests(
     home: str, start: float, end: float, *, server: str = "", ok: bool = True, probe: bool = False
 ) -> list[Record]:
-    """A business request every second, or the probe's requests; each takes 10 ms."""
+    """Return a business request every second, or the probe's requests; each takes 10 ms."""
     operation = PROBE if probe else "admit" if home == WARDS else "register"
     records = []
     for time in range(round(start * 100), round(end * 100), 8 if probe else 100 if ok else 20):

@@ -1,4 +1,4 @@
-"""The verdict on your hospital: a sound run passes, and each case spoils it in one place."""
+"""The verdict on a custom site: a valid run passes, and each case plants one defect."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Wrong states and forgeries in recorded runs: each is red, and for the right reason."""
+"""Wrong states and forgeries in recorded runs each fail for the right reason."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ def old_spare(run: Evidence) -> Evidence:
 
 
 def answers(change: Callable[[Record], Record], which: Callable[[Record], bool] = lambda record: True) -> Spoil:
-    """These answers after the fault are others."""
+    """Change the matching responses after the fault."""
 
     def spoil(run: Evidence) -> Evidence:
         fault = run.faults[0].time

@@ -7,7 +7,7 @@ from tests.unit.sample.cashier.world import World
 
 @pytest.fixture(autouse=True)
 def quick_passwords(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Stretching a password takes 0.1 s on purpose; not here."""
+    """Skip password stretching, which normally takes 0.1 s."""
     monkeypatch.setattr("lab.sample.cashier.keyring.COST", 2**10)
 
 

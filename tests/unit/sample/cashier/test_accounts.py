@@ -1,4 +1,4 @@
-"""Who may use a PC, and that this can end."""
+"""Accounts on a cashier's PC, and their removal."""
 
 import pytest
 

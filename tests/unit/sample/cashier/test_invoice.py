@@ -1,4 +1,4 @@
-"""The printed page: what stands on it, and how a reprint is told from an original."""
+"""The content of a printed invoice, and the marking of reprints."""
 
 import re
 from decimal import Decimal

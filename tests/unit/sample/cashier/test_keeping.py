@@ -1,4 +1,4 @@
-"""Nothing is lost, nothing is read by strangers, nothing is changed unseen."""
+"""The cashier's store is durable, encrypted and tamper-evident."""
 
 import json
 from decimal import Decimal

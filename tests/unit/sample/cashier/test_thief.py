@@ -19,7 +19,7 @@ from tests.unit.sample.cashier.world import LI, World, base_data, sale
 
 
 def sold(world: World, sales: int = 2) -> str:
-    """Some sales, the shift closed, the program ended; the proof on the printed report."""
+    """Make some sales, close the shift and stop the program; return the printed report's proof."""
     desk = world.ready()
     parts = desk.parts()
     for number in range(sales):
@@ -32,7 +32,7 @@ def sold(world: World, sales: int = 2) -> str:
 
 
 def refusals(world: World, content: bytes, *prices: BaseData) -> list[str]:
-    """What the information centre refuses of a file."""
+    """Return what the information centre refuses of a file."""
     collected = read_collected(content, world.public)
     inspection = Inspection(collected, {data.version: data for data in prices or (world.data,)})
     refusals = [inspection.refusal(record) for record in collected.records if record["record"] != "shift"]
@@ -40,7 +40,7 @@ def refusals(world: World, content: bytes, *prices: BaseData) -> list[str]:
 
 
 def cheap(records: Records) -> Records:
-    """Nearly nothing for the first sale."""
+    """Reduce the first sale's price to almost zero."""
     lines = [
         {**line, "unit_price": "0.01", "amount": "0.01", "insurance_share": "0.00"} for line in records[0]["lines"]
     ]
@@ -144,7 +144,7 @@ def test_a_record_of_another_shape_is_refused_in_one_line(world: World, change: 
 
 
 def test_a_sale_deleted_with_its_trail_is_not_what_was_printed(world: World) -> None:
-    """File, shift report and trail are perfect. The paper is not."""
+    """File, shift report and audit trail are consistent; only the printed report differs. The paper is not."""
     proof = sold(world)
     content = Thief(world.directory).file(lambda records: records[:1])
     assert refusals(world, content) == []

@@ -45,12 +45,12 @@ class Thief:
 
 
 def adding(**record: Any) -> Callable[[Records], Records]:
-    """One more record."""
+    """Add one forged record."""
     return lambda records: [*records, record]
 
 
 def _retold(trail: list[Entry], business: Records) -> list[Entry]:
-    """A trail that never heard of what is not in the file."""
+    """Rebuild the audit trail without the records that the file lacks."""
     remaining = {record["op_key"]: record for record in business}
     kept = [entry for entry in trail if entry.action not in BUSINESS or remaining.pop(entry.details["op_key"], {})]
     kept += [replace(trail[-1], action=record["record"]) for record in remaining.values()]

@@ -74,7 +74,7 @@ class ListPrinter:
 
 @dataclass
 class Clock:
-    """A clock that tests can turn."""
+    """A clock that tests can set."""
 
     ahead: timedelta = timedelta(0)
 
@@ -97,19 +97,19 @@ class World:
         desk.close()
 
     def publish(self, data: BaseData) -> None:
-        """The nightly export."""
+        """Publish the nightly export."""
         self.source.write_bytes(write_base_data(data, self.key))
 
     def desk(self) -> CashierDesk:
-        """The program, just started."""
+        """Start the cashier's program."""
         return CashierDesk(self.directory, self.printer, self.clock)
 
     def code(self, version: int = 1, pc: str = "PC007") -> str:
-        """What the information centre reads out by telephone."""
+        """Return the approval code that the information centre gives by telephone."""
         return approval_code(pc_secret(SECRET, pc), version, self.clock().astimezone().date())
 
     def ready(self, invoice_no: int = 1005) -> CashierDesk:
-        """The program, with Li logged on, step A done and a shift open."""
+        """Return the program, with Li logged on, step A done and a shift open."""
         desk = self.desk()
         desk.log_on("li", PASSWORD)
         parts = desk.parts()
@@ -119,6 +119,6 @@ class World:
 
 
 def sale(number: int, invoice_no: int, lines: tuple[tuple[int, int], ...] = ((2, 3),), **other: object) -> Sale:
-    """A plain sale of two tenths of a yuan times three."""
+    """Return a plain sale of two tenths of a yuan times three."""
     plain = {"prescription_kind": "handwritten", "tendered": Decimal(100), "pharmacist": "P21", "patient_name": "陈"}
     return Sale(f"key-{number:08d}", invoice_no, lines, **{**plain, **other})  # type: ignore[arg-type]

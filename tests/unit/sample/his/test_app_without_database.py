@@ -1,4 +1,4 @@
-"""An application program whose database is away: alive, quick to say no, and clear about bad requests."""
+"""Without its database, the application stays alive, fails fast and still rejects bad requests clearly."""
 
 import asyncio
 from collections.abc import Iterator

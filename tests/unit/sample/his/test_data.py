@@ -1,4 +1,4 @@
-"""The hospital's data: the same from the same seed, and sound."""
+"""The hospital's generated data is valid and determined by the seed."""
 
 from decimal import Decimal
 

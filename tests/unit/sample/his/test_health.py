@@ -1,4 +1,4 @@
-"""A program that only fails ends itself and rests; the database's troubles and people's mistakes are not its own."""
+"""A program that keeps failing exits and backs off; database outages and user errors do not count."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class Clock:
 
 
 class Program:
-    """One process after the other over the same memory."""
+    """Successive processes of a program that share saved state."""
 
     def __init__(self, memory: Path) -> None:
         self.memory, self.clock, self.ends = memory, Clock(), 0

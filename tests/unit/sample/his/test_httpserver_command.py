@@ -1,4 +1,4 @@
-"""The command by which the units of the programs take them out of the HttpServer's service and back."""
+"""The command that systemd units use to disable and enable programs in the HttpServer."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ FILLED_IN = {r"WHERE \{\w+\}": "WHERE id = 1", r"\{\w+\}": "id"}  # what a progr
 
 
 def statements() -> Iterator[tuple[str, str]]:
-    """Where each one stands, and its text."""
+    """Find each SQL statement, with its location."""
     for path in (path for pattern in PROGRAMS for path in sorted((PROJECT / "lab").glob(pattern))):
         tree = ast.parse(path.read_text(encoding="utf-8"))
         pieces = {id(piece) for node in ast.walk(tree) if isinstance(node, ast.JoinedStr) for piece in node.values}
@@ -39,7 +39,7 @@ def statements() -> Iterator[tuple[str, str]]:
 
 
 def problem(statement: str) -> str:
-    """What speaks against it; nothing if it is good."""
+    """Return the statement's syntax problem, if any."""
     try:
         parse_statement(statement)
         translate(statement)

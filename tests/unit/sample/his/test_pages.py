@@ -41,7 +41,7 @@ class Elements(HTMLParser):
 
 @pytest.fixture(scope="module")
 def client(tmp_path_factory: pytest.TempPathFactory) -> TestClient:
-    """Not started: the pages need no database."""
+    """Provide a client of the unstarted application: the pages need no database."""
     password = tmp_path_factory.mktemp("his") / "password"
     password.write_text("secret")
     return TestClient(make_app(HisSettings("127.0.0.1:9/XEPDB1", "his", password)))

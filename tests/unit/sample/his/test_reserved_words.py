@@ -16,7 +16,7 @@ TABLE = re.compile(r"CREATE TABLE (\w+) \((.*?)\n\);", re.DOTALL)
 
 
 def binds(text: str) -> Iterator[str]:
-    """Of the texts that are SQL, by their looks."""
+    """Find the bind variables in strings that look like SQL."""
     for literal in re.findall(r'"""(.*?)"""|"([^"\n]*)"', text, re.DOTALL):
         sql = "".join(literal)
         if STATEMENT.search(sql):

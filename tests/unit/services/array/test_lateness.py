@@ -1,4 +1,4 @@
-"""When a disk is slow, and when its machine is."""
+"""Distinguishing a slow disk from a slow machine."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A mirror that mends itself, over disks that answer at once."""
+"""Resynchronization of the mirror, on fake disks without latency."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from lab.services.array.wire import ArrayError, Code, Command
 
 @dataclass
 class Disk:
-    """In place of a link. broken: it takes none of the LUN's data."""
+    """A fake link to a disk. broken: it takes none of the LUN's data."""
 
     broken: bool
 

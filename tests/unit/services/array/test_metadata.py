@@ -41,7 +41,7 @@ def test_a_state_too_large_for_its_block_is_refused() -> None:
 
 
 class Disks:
-    """Takes blocks of the map."""
+    """Fake disks that store the blocks of the region map."""
 
     def __init__(self) -> None:
         self.written: list[tuple[int, bytes]] = []

@@ -1,4 +1,4 @@
-"""Frames in pieces and in heaps, and peers that are no array."""
+"""The wire protocol with split and batched frames, and with invalid peers."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class Echo:
 
 
 class Wire:
-    """A transport that remembers."""
+    """A transport that records what is written."""
 
     def __init__(self) -> None:
         self.sent = b""

@@ -1,4 +1,4 @@
-"""A BMC over TLS on loopback, in front of a Docker engine that is none."""
+"""A BMC over TLS on loopback, in front of a fake Docker engine."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ SYSTEM, PASSWORD = "dbserver-a", "right"
 
 @dataclass(frozen=True)
 class Reply:
-    """What came back."""
+    """An HTTP response of the BMC."""
 
     status: int
     headers: http.client.HTTPMessage
@@ -48,7 +48,7 @@ class Client:
     trusted: Path
 
     def ask(self, method: str, path: str, body: object = None, password: str | None = PASSWORD, **more: str) -> Reply:
-        """more: further headers, with underscores for hyphens."""
+        """Send a request to the BMC. more: further headers, with underscores for hyphens."""
         tls = ssl.create_default_context(cafile=str(self.trusted))
         connection = _ByName(self.port, tls)
         headers = {"Authorization": basic("admin", password)} if password is not None else {}
@@ -81,13 +81,13 @@ class _ByName(http.client.HTTPSConnection):
 
 
 def basic(user: str, password: str) -> str:
-    """The Authorization header of this account."""
+    """Return the Authorization header of this account."""
     return "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
 
 
 @pytest.fixture(scope="session")
 def identity(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder with key.pem, certificate.pem and authority.pem, made as a lab's are."""
+    """Provide a folder with key.pem, certificate.pem and authority.pem, made as a lab's are."""
     folder = tmp_path_factory.mktemp("bmc")
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_STATE", str(folder))
@@ -100,14 +100,14 @@ def identity(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture
 def engine(tmp_path: Path) -> Iterator[FakeEngine]:
-    """The engine behind the BMC; its container runs."""
+    """Provide the engine behind the BMC; its container runs."""
     with fake_engine(tmp_path / "docker.sock", "h-dbserver-a") as socket:
         yield socket
 
 
 @pytest.fixture
 def serve(tmp_path: Path, identity: Path) -> Iterator[Callable[[float], Client]]:
-    """Starts the BMC with a given time-out for silent clients."""
+    """Starts the BMC with a given timeout for silent clients."""
     running: list[tuple[RedfishServer, threading.Thread]] = []
 
     def start(request_timeout: float) -> Client:
@@ -129,5 +129,5 @@ def serve(tmp_path: Path, identity: Path) -> Iterator[Callable[[float], Client]]
 
 @pytest.fixture
 def bmc(serve: Callable[[float], Client], engine: FakeEngine) -> Client:
-    """A client of the BMC."""
+    """Provide a client of the BMC."""
     return serve(60.0)

@@ -13,8 +13,11 @@ from typing import Any
 
 
 class FakeEngine(socketserver.ThreadingUnixStreamServer):
-    """state: `running`, `paused` or `exited`. asked: the calls, as `POST /kill?signal=KILL`. refuse: path -> (status,
-    body) given instead. kills_nothing: kill is accepted and the container lives on."""
+    """A fake Docker engine with one container.
+
+    state: `running`, `paused` or `exited`. asked: the calls, as `POST /kill?signal=KILL`. refuse: path -> (status,
+    body) given instead. kills_nothing: kill is accepted and the container lives on.
+    """
 
     daemon_threads = True
 
@@ -27,7 +30,7 @@ class FakeEngine(socketserver.ThreadingUnixStreamServer):
         super().__init__(str(path), _Handler)
 
     def change(self, state: str) -> None:
-        """The container's new state; wakes any thread that waits for its end."""
+        """Set the container's state and wake threads that wait for its exit."""
         with self.ended:
             self.state = state
             self.ended.notify_all()
@@ -83,7 +86,7 @@ class _Handler(BaseHTTPRequestHandler):
 
 @contextmanager
 def fake_engine(path: Path, container: str, state: str = "running") -> Iterator[FakeEngine]:
-    """One that listens until the block ends."""
+    """Run a fake Docker engine for the duration of the block."""
     with FakeEngine(path, container, state) as engine:
         thread = threading.Thread(target=engine.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True)
         thread.start()

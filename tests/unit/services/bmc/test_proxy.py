@@ -20,7 +20,7 @@ OWN = f"{API}/containers/{NAME}"
 
 @pytest.fixture
 def button(tmp_path: Path, engine: FakeEngine) -> Iterator[str]:
-    """The socket that the BMC has."""
+    """Provide the proxy socket that the BMC uses."""
     folder = tmp_path / NAME
     folder.mkdir()
     (folder / SOCKET).touch()  # as a killed proxy leaves it
@@ -33,7 +33,7 @@ def button(tmp_path: Path, engine: FakeEngine) -> Iterator[str]:
 
 
 def ask(path: str, method: str, call: str, body: bytes = b"") -> tuple[int, bytes]:
-    """What the engine's proxy answers."""
+    """Send a request to the engine's proxy and return the response."""
     connection = UnixConnection(path, 30)
     connection.request(method, call, body, {"Content-Type": "application/json"})
     response = connection.getresponse()

@@ -32,7 +32,7 @@ def test_a_bmc_without_a_system_is_named_after_it(tmp_path: Path, monkeypatch: p
 
 
 @pytest.mark.parametrize(
-    "changes, said",
+    "changes, expected_text",
     [
         ({"key": ""}, "key is empty"),
         ({"container": "a/../b"}, "plain names"),
@@ -41,8 +41,8 @@ def test_a_bmc_without_a_system_is_named_after_it(tmp_path: Path, monkeypatch: p
         ({"pasword": "x"}, "unknown setting 'pasword'"),
     ],
 )
-def test_a_wrong_setting_is_reported(tmp_path: Path, changes: dict[str, Any], said: str) -> None:
-    with pytest.raises(SettingsError, match=said):
+def test_a_wrong_setting_is_reported(tmp_path: Path, changes: dict[str, Any], expected_text: str) -> None:
+    with pytest.raises(SettingsError, match=expected_text):
         read_settings(written(tmp_path, **changes))
 
 
@@ -54,12 +54,12 @@ def test_a_damaged_file_is_refused(tmp_path: Path, text: str) -> None:
         read_settings(path)
 
 
-@pytest.mark.parametrize("mode, text, said", [(0o644, "x\n", "others may read"), (0o600, "\n", "is empty")])
-def test_a_password_that_others_may_read_is_refused(tmp_path: Path, mode: int, text: str, said: str) -> None:
+@pytest.mark.parametrize("mode, text, expected_text", [(0o644, "x\n", "others may read"), (0o600, "\n", "is empty")])
+def test_a_password_that_others_may_read_is_refused(tmp_path: Path, mode: int, text: str, expected_text: str) -> None:
     path = tmp_path / "password"
     path.write_text(text)
     path.chmod(mode)
-    with pytest.raises(SettingsError, match=said):
+    with pytest.raises(SettingsError, match=expected_text):
         read_password(path)
 
 

@@ -20,7 +20,7 @@ ROLE = {"ansible.builtin.import_role": {"name": "server_power"}}
 
 
 def switch_off(client: Client, authority: Path, folder: Path) -> subprocess.CompletedProcess[str]:
-    """As a procedure does it."""
+    """Power a server off as a procedure does."""
     request = {"address": f"127.0.0.1:{client.port}", "system": SYSTEM, "password": PASSWORD, "state": "Off"}
     variables = {f"server_power_{name}": value for name, value in request.items()}
     play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "vars": variables, "tasks": [ROLE]}

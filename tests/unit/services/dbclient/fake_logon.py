@@ -9,8 +9,11 @@ from lab.services.dbclient.logon import LogonAttempts
 
 
 class FakeConnection:
-    """ping and rollback hang while the database does. closing_takes: seconds. dead: its database has moved away, which
-    shows when it is used."""
+    """A fake database connection.
+
+    ping and rollback hang while the database does. closing_takes: seconds. dead: its database has moved away, which
+    shows when it is used.
+    """
 
     def __init__(self, database: FakeDatabase) -> None:
         self._database, self.closed, self.closing_takes = database, False, 0.0
@@ -24,7 +27,7 @@ class FakeConnection:
         await self._database.answer()
 
     def cursor(self) -> FakeConnection:
-        """The same object: it can do both."""
+        """Return this object, which also acts as a cursor."""
         return self
 
     def __enter__(self) -> FakeConnection:
@@ -53,7 +56,7 @@ class FakeConnection:
 
 
 class FakeDatabase(LogonAttempts):
-    """seconds: how long a logon takes. Counts logons, those at once, and pings."""
+    """A fake database. seconds: how long a logon takes. Counts logons, those at once, and pings."""
 
     def __init__(self, seconds: float = 0.01) -> None:
         self.seconds, self.refuses = seconds, False

@@ -10,7 +10,7 @@ from typing import Any
 
 
 class _Jumping(selectors.SelectSelector):
-    """Passes the time that it is told to wait."""
+    """A selector that advances the clock instead of waiting."""
 
     now = 0.0
 
@@ -29,6 +29,6 @@ class JumpingLoop(asyncio.SelectorEventLoop):
 
 
 def run(work: Coroutine[Any, Any, None]) -> None:
-    """As asyncio.run, on such a loop."""
+    """Run a coroutine like asyncio.run, on a loop with a simulated clock."""
     with asyncio.Runner(loop_factory=JumpingLoop) as runner:
         runner.run(work)

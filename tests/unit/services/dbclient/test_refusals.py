@@ -1,4 +1,4 @@
-"""What database errors mean to the desk."""
+"""Mapping of database errors to client outcomes."""
 
 import pytest
 

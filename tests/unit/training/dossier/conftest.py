@@ -27,7 +27,7 @@ def move_to(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def recording(name: str = "takeover") -> RunFolder:
-    """A recorded run just before its end."""
+    """Return a recorded run just before its end."""
     path = unpack(name, runs_root() / name / "recorded")
     records = read_ledger(path / "history.jsonl")
     (path / "history.jsonl").unlink()
@@ -39,7 +39,7 @@ def recording(name: str = "takeover") -> RunFolder:
 
 
 def ended(folder: RunFolder, plan=None, **values) -> Path:
-    """Judged and sealed as a run of today's plan and configuration, unless the values say otherwise."""
+    """Judge and seal a run, by default with the current plan and configuration."""
     folder.update(**{"plan_hash": read_catalogue().hash, "configuration": configuration(make_settings()), **values})
     folder.write("plan.json", read_catalogue().wording() | (plan or {}))
     folder.finish(judge(load_evidence(folder.path)))

@@ -52,7 +52,7 @@ def sealed_again(folder: Path, run: Path) -> None:
 
 @pytest.fixture(scope="module")
 def original(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The Chinese dossier of a recorded takeover, made on another machine than the tests'."""
+    """Provide the Chinese dossier of a recorded failover, made on another machine than the tests'."""
     machine = tmp_path_factory.mktemp("hospital")
     with pytest.MonkeyPatch.context() as monkeypatch:
         move_to(machine, monkeypatch)

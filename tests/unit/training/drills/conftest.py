@@ -37,7 +37,7 @@ def _no_servers_to_check(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 class FakeLab:
-    """Its own stage as well. The database is on dbserver-a, and never moves."""
+    """A fake lab that is also its own run context. The database is on dbserver-a, and never moves."""
 
     sampler = SimpleNamespace(active="dbserver-a")
 
@@ -72,7 +72,7 @@ class FakeLab:
         self.struck.remove((fault, host))
 
     def exec(self, *_, **__):
-        """Nothing happens."""
+        """Ignore the command."""
 
     await_service = exec
 
@@ -110,7 +110,7 @@ def begin(fake: FakeLab, monkeypatch: pytest.MonkeyPatch):
 
 
 def ledger_of(down: Collection[str]) -> Path:
-    """A running drill's folder, in which the desks of these servers have had no answer for 40 seconds."""
+    """Return a running drill's folder, in which the desks of these servers have had no answer for 40 seconds."""
     run = runs_root() / "drills" / "3.1-one-node" / "20260101T000000Z"
     run.mkdir(parents=True, exist_ok=True)
     (run / "run.json").write_text(

@@ -1,4 +1,4 @@
-"""Every drill's file is whole, and the mark follows from what was done."""
+"""Every drill's file is valid, and the score follows from the trainee's actions."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ FACTS = {"began": 0, "zone": "+0800", "announced": True, "names": dict.fromkeys(
 
 
 def marked(drill: Drill, *kinds: str, outcome: Outcome = Outcome.PASS, **work: Any) -> dict[str, Any]:
-    """A line of the register. kinds: of the events."""
+    """Build a register entry from events of the given kinds."""
     findings = (Finding("lost-operations", outcome, "3 operations are missing"),)
     done = Rehearsed(Path(), Verdict(drill.procedure, "", "", "standin", outcome, findings, {"lost": 0}, {}), Path())
     events = [Event(1, kind, "") for kind in kinds]
@@ -69,7 +69,7 @@ def test_every_procedure_has_a_drill_that_asks_for_its_steps() -> None:
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "said"),
+    ("old", "new", "expected_text"),
     [
         ("{clause: 3.1-one-A", "{clause: 3.1-both-A", "Unknown step"),
         ("struck power-supply", "struck", "mainboard"),
@@ -78,9 +78,9 @@ def test_every_procedure_has_a_drill_that_asks_for_its_steps() -> None:
         ("par: 6", "par: 0", "par"),
     ],
 )
-def test_a_wrong_file_is_refused(tmp_path: Path, old: str, new: str, said: str) -> None:
+def test_a_wrong_file_is_refused(tmp_path: Path, old: str, new: str, expected_text: str) -> None:
     (tmp_path / "own.yml").write_text((SCENARIOS / "gone-quiet.yml").read_text().replace(old, new))
-    with pytest.raises(BadInput, match=said):
+    with pytest.raises(BadInput, match=expected_text):
         list(drills_in(tmp_path, read_catalogue()))
 
 

@@ -26,7 +26,7 @@ USED = 4711
 
 
 def told(missing: dict[str, Any]) -> list[str]:
-    """What `lab drill check` says."""
+    """Return what `lab drill check` says."""
     return words.concerns({"desks": [], "lamps": [], "missing": [], "solved": not any(missing.values()), **missing})
 
 

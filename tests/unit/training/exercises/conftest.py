@@ -30,7 +30,7 @@ RUN = "0a1b2c3d-4e5f"
 
 @dataclass
 class Room:
-    """browser: has no cookie of its own; each request brings that of its seat."""
+    """An exercise under test. browser: has no cookie of its own; each request brings that of its seat."""
 
     folder: Folder
     hall: ExerciseHall
@@ -53,7 +53,7 @@ class Room:
         return self.ask(seat, f"/as/{self.seats[seat].role}").raise_for_status().text
 
     def do(self, seat: str, what: str, **values: object) -> str:
-        """Why it was refused; empty if it was done."""
+        """Perform an action; return the reason for a refusal, or an empty string."""
         answer = self.ask(seat, f"/as/{self.seats[seat].role}", {"what": what, **values})
         return "" if answer.status_code == 204 else answer.json()["error"]["message"]
 

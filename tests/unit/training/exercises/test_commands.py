@@ -51,7 +51,7 @@ def test_a_wrong_answer_is_explained_and_asked_for_again() -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "line", "said"),
+    ("words", "line", "expected_text"),
     [
         (["open", "."], "address: example.org", "is not the IPv4 address"),
         (["open", "."], "address: 192.0.2.1", "cannot be served at https://192.0.2.1:8443"),
@@ -63,13 +63,13 @@ def test_a_wrong_answer_is_explained_and_asked_for_again() -> None:
     ],
 )
 def test_bad_input_gives_a_one_line_error(
-    folder: Folder, monkeypatch, capsys, words: list[str], line: str, said: str
+    folder: Folder, monkeypatch, capsys, words: list[str], line: str, expected_text: str
 ) -> None:
     monkeypatch.chdir(folder.path)
     Path(FILE).write_text(Path(FILE).read_text() + line)
     assert main(["exercise", *words]) == 2
     (error,) = capsys.readouterr().err.splitlines()
-    assert said in error
+    assert expected_text in error
 
 
 def test_every_card_line_has_a_text() -> None:
