@@ -33,7 +33,7 @@ Row = dict[str, Any]
 
 @dataclass
 class Centre:
-    """directory: everything of the desktop system in this lab; made empty by `prepare`. rows: what the judge reads."""
+    """The simulated information centre. `directory` holds its files and all PCs; `rows` are for the checkers."""
 
     lab: Lab
     directory: Path
@@ -49,18 +49,18 @@ class Centre:
 
     @property
     def base_file(self) -> Path:
-        """Where the PCs fetch their base data; in the full escalation, a stick that is carried from PC to PC."""
+        """The file from which the PCs fetch base data; during an outage it represents a USB stick."""
         return self.directory / "base.data"
 
     def prepare(self) -> None:
-        """An empty directory, a signing key, and the secret from which the codes of step A are made."""
+        """Empty the directory, and create the signing key and the secret for approval codes."""
         shutil.rmtree(self.directory, ignore_errors=True)
         self.directory.mkdir(parents=True, mode=0o700)
         (self.directory / "secret").write_text(f"{self._approval}\n")
         write_new_key(self.directory / "centre.key")
 
     def export(self) -> BaseData:
-        """The nightly export out of the main database. Raises StepFailed."""
+        """Run the nightly export of base data from the main database. Raises StepFailed."""
         key = private_key(read_key_text(self.directory / "centre.key"))
         former = self.exported[-1] if self.exported else 0
         wait_until(
@@ -77,8 +77,7 @@ class Centre:
         return read_base_data(self.base_file.read_bytes(), key.public_key())
 
     def set_up_pcs(self, count: int, data: BaseData, ledger: PeoplesLedger) -> None:
-        """One PC for each of the first cashiers, set up and logged on. Their numbers are new: the PCs of a former
-        rehearsal have left rows in the main database."""
+        """Set up and log on `count` PCs, with numbers that no earlier rehearsal has left in the main database."""
         key = public_text(private_key(read_key_text(self.directory / "centre.key")).public_key())
         cashiers = sorted({roll.cashier_id for roll in data.rolls})[:count]
         if len(cashiers) < count:
@@ -95,14 +94,13 @@ class Centre:
             pc.set_up(pc_secret(self._approval, pc.name))
 
     def _last_pc(self) -> int:
-        """The highest number of a PC whose charges are in the main database; 0 where there are none."""
+        """Return the highest number of a PC whose charges are in the main database; 0 where there are none."""
         with connect(self.lab) as connection, connection.cursor() as cursor:
             ((newest,),) = cursor.execute("SELECT MAX(id) FROM invoices")
         return max(0, (int(newest or 0) - FIRST_ID) // IDS_PER_PC)
 
     def approve(self) -> str:
-        """Step A: compare the version on every screen with the newest, and read out the codes. A PC that is behind gets
-        the newest file by hand first."""
+        """Approve the newest base data on every PC, updating outdated PCs first (step A)."""
         late = []
         for pc in self.pcs:
             if pc.versions["on the screen"] != self.newest:
@@ -115,16 +113,16 @@ class Centre:
         ).format(self.newest, len(self.pcs), ", ".join(late) or Text("none", "无"))
 
     def collect_and_import(self) -> str:
-        """Step H. Raises StepFailed where something is left to settle by hand."""
-        done = [self._import(pc) for pc in self.pcs]
-        open_ends = [labelled(one.pc, conflict.why) for one in done for conflict in one.conflicts]
-        if not all(one.clean for one in done):
+        """Collect and import every PC's charges (step H). Raises StepFailed if there are conflicts."""
+        results = [self._import(pc) for pc in self.pcs]
+        conflicts = [labelled(result.pc, conflict.why) for result in results for conflict in result.conflicts]
+        if not all(result.clean for result in results):
             raise StepFailed(
                 Text("The import left something to settle by hand", "导入后仍有需要人工处理的项目"),
-                where=SEMICOLON.join(open_ends) or Text("takings differ", "收款不一致"),
+                where=SEMICOLON.join(conflicts) or Text("takings differ", "收款不一致"),
             )
         return Text("{} charges of {} PCs were imported", "已导入 {1} 台单机的 {0} 笔收费").format(
-            sum(one.new for one in done), len(done)
+            sum(result.new for result in results), len(results)
         )
 
     def _import(self, pc: CashierPc) -> Imported:
@@ -134,23 +132,27 @@ class Centre:
             collected = read_collected(path.read_bytes(), pc.public, str(path))
             prices, papers = {pc.data.version: pc.data}, Papers(tuple(pc.reports), invoices=pc.copies)
             with connect(self.lab) as connection:
-                done = import_collected(connection, collected, prices, papers)
+                result = import_collected(connection, collected, prices, papers)
                 again = import_collected(connection, collected, prices, papers)
         except (BadInput, oracledb.Error) as error:
             raise StepFailed(
                 Text("{} could not be imported", "{} 无法导入").format(pc.name), where=str(error)
             ) from None
         about_pc = {"pc": pc.name, "versions": dict(pc.versions), "exported": list(self.exported)}
-        twice = {"new": done.new, "new_when_imported_again": again.new, "conflicts": [c.why for c in done.conflicts]}
+        twice = {
+            "new": result.new,
+            "new_when_imported_again": again.new,
+            "conflicts": [c.why for c in result.conflicts],
+        }
         audit = {"audit_problems": collected.head["audit_problems"]}
         self.rows += [
             {"record": "pc", **about_pc, **twice, **audit},
-            *({**one, "pc": pc.name} for one in collected.records),
+            *({**record, "pc": pc.name} for record in collected.records),
         ]
-        return done
+        return result
 
     def close(self, pcs: Sequence[CashierPc] | None = None) -> None:
-        """Switch the PCs off and leave nothing of them; their records are in the run."""
+        """Stop the PCs and delete their files; the run keeps their records."""
         for pc in self.pcs if pcs is None else pcs:
             pc.switch_off()
         shutil.rmtree(self.directory, ignore_errors=True)

@@ -1,4 +1,4 @@
-"""The sample hospital on a replica, as the lab asks for any (`lab.replica.site.hospital.HospitalDatabase`)."""
+"""The sample's implementation of `lab.replica.site.hospital.HospitalDatabase`."""
 
 from __future__ import annotations
 
@@ -22,8 +22,13 @@ from lab.services.emergency.tables import business_tables
 
 @dataclass(frozen=True)
 class SampleDatabase:
-    """dsn: the service address. password: of its schema's owner. addresses, areas: application server -> its base URL,
-    and whose desks it serves."""
+    """The sample hospital's database and clients on a replica.
+
+    Attributes:
+        password: The schema owner's.
+        addresses: Application server -> its base URL.
+        areas: Application server -> the area that it serves.
+    """
 
     site: Site
     dsn: str
@@ -37,19 +42,19 @@ class SampleDatabase:
         return "HIS", self.password
 
     def prepare(self, say: Say, *, anew: bool) -> None:
-        """Nothing: its data are those that the disk array was filled with."""
+        """Do nothing: the disk array already holds the sample's data."""
 
     def try_out(self, say: Say) -> None:
-        """Nothing: its application has tests of its own."""
+        """Do nothing: the sample's application has its own tests."""
 
     def clients(self, desks_of: Sequence[str] | None) -> tuple[str, dict[str, Any]]:
-        """The departments' desks at these application servers, None for all."""
+        """Return the workload's module and settings for these application servers (None: all)."""
         chosen = self.addresses if desks_of is None else desks_of
         areas = {name: Area(self.areas[name]) for name in chosen}
         return "lab.replica.workload", {"servers": {name: self.addresses[name] for name in chosen}, "areas": areas}
 
     def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, dict[str, Any]]:
-        """The outpatients' desks at the emergency server, whose programs know the schema."""
+        """Return the workload's module and settings for the emergency server."""
         return "lab.replica.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
 
     def writes(self, connection: oracledb.Connection) -> Writes:
@@ -65,19 +70,19 @@ class SampleDatabase:
         return {name: set(table.columns) - RECOMPUTED for name, table in copy.items() if "source" in table.columns}
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
-        """Every table and column."""
+        """Read every table and column."""
         return read_snapshot(connection)
 
     def changes(self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
-        """The rows that the reference model needs."""
+        """Return the rows that the reference model needs."""
         return changes(before, after, requests)
 
     def final_rows(self, before: Snapshot, after: Snapshot) -> Mapping[str, Sequence[Row]]:
-        """The business that was done in between, and the cashiers' money."""
+        """Return the rows written between two snapshots, and all invoices and refunds."""
         return final_rows(after, since=before)
 
 
 def sample_database(lab: Replica, site: Site, dsn: str, addresses: Mapping[str, str]) -> SampleDatabase:
-    """See `lab.replica.site.hospital.site_database`."""
+    """Create the sample's database object for `lab.replica.site.hospital.site_database`."""
     areas = {host.name: host.vars["serves"] for host in lab.topology.group("appservers")}
     return SampleDatabase(site, dsn, str(read_secrets(lab.settings.secrets)["his_password"]), addresses, areas)

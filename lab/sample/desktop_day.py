@@ -1,5 +1,4 @@
-"""Plan 3.3.1: the whole system is out of the desks' reach, and the hospital goes on with the cashiers' PCs and paper
-until it is back and everything has been entered."""
+"""Plan 3.3.1: no server is reachable, so the hospital uses the cashiers' PCs and paper, and enters the data later."""
 
 from __future__ import annotations
 
@@ -30,8 +29,7 @@ FORM_NUMBERS = 900_000
 
 @dataclass
 class DesktopDay(OfflineDay):
-    """A day on the cashiers' PCs and on paper: what is prepared in good times, and who does what. passed_over: patients
-    of either kind, the insured and the others, who have business elsewhere."""
+    """Simulated work with cashiers' PCs and paper. `passed_over` is the `skip` of `patients_of`."""
 
     passed_over: int = 0
     centre: Centre = field(init=False)
@@ -40,8 +38,7 @@ class DesktopDay(OfflineDay):
     _after: Contents = field(init=False)
 
     def prepare(self) -> None:
-        """While the main system is up: base data on the PCs, one of them a night behind; a patient holds a prescription
-        that is not paid. Raises StepFailed."""
+        """Set up the PCs, one with outdated base data, and an unpaid prescription. Raises StepFailed."""
         stage = self.stage
         stage.record.say(
             Text("the night before: base data for the cashiers' PCs", "前一天夜间：为收费单机准备基础数据")
@@ -72,7 +69,7 @@ class DesktopDay(OfflineDay):
         self.paper.before()
 
     def steps(self) -> Steps:
-        """What people do for each clause."""
+        """Return the staff's action for each plan clause."""
         centre, paper = self.centre, self.paper
         return {
             **super().steps(),
@@ -100,5 +97,5 @@ class DesktopDay(OfflineDay):
         return answer
 
     def _read(self) -> Rows:
-        """What the PCs and the paper held."""
+        """Return the records of the PCs and paper forms, for the checkers."""
         return {"desktop": self.centre.rows, "paper": [asdict(self.paper.day())]}

@@ -23,14 +23,14 @@ from lab.sample.emergency_day import OutpatientsDay
 from lab.sample.forms import FORMS
 from lab.training.drills.fallback import ON_PAPER, Elsewhere
 
-ANSWER_SECONDS = 15.0  # for which the desks try it
-PRICES = "prices"  # what a cashier is told who has to load the newest price list
+ANSWER_SECONDS = 15.0  # how long the clients wait for the emergency server
+PRICES = "prices"  # the instruction to a cashier to load the newest price list
 HOURS = 6  # for which the paper must last
 
 
 @contextmanager
 def departments(procedure: str, stage: Stage) -> Iterator[Elsewhere]:
-    """What a drill of this procedure needs, made ready while the main system is up. Raises LabError."""
+    """Prepare the fallback system for a drill of this procedure, before the outage. Raises LabError."""
     if procedure == emergency.PROCEDURE:
         with OutpatientsDay(stage) as day:
             try:
@@ -51,32 +51,36 @@ class OnEmergencyServer:
     day: OutpatientsDay
 
     def lacking(self) -> dict[str, Any]:
+        """Report whether the outpatient clients still lack service."""
         desks = self.day.desks
         served = desks is not None and desks.acknowledged(self.stage.record.now() - QUIET)
         return {"desks": [] if served else ["outpatient"]}
 
     def tell(self, whom: str, what: str) -> Any:
+        """Redirect the outpatient clients to the emergency server; return None if `what` is another server."""
         server = self.day.server
         if what != server.name:
             return None
         if whom != Target.OUTPATIENT:
             raise BadInput(
                 Text(
-                    "The desks of {} serve inpatients: {} is for outpatients only", "{} 的窗口属于住院，{} 只供门诊使用"
+                    "The clients of {} serve inpatients: {} is for outpatients only",
+                    "{} 的窗口属于住院，{} 只供门诊使用",
                 ).format(whom, server.name)
             )
         wait_until(
             server.answers,
             ANSWER_SECONDS,
-            Text("the desks to get an answer at {}", "窗口从 {} 得到应答").format(server.url),
+            Text("the clients to get a response from {}", "窗口从 {} 得到应答").format(server.url),
         )
         if self.day.desks is None:
             steps = self.day.steps()
             for clause in ("3.2.1-K", "3.2.1-L", "3.2.1-M"):
                 self.stage.record.say(steps[clause]())
-        return Text("the desks of {} now use {}", "{} 的窗口已改连 {}").format(whom, what)
+        return Text("the clients of {} now use {}", "{} 的窗口已改连 {}").format(whom, what)
 
     def finish(self) -> None:
+        """Run the rest of the procedure, including the merge into the main database."""
         steps = self.day.steps()
         for clause in ("3.2.1-N", "3.2.1-O"):
             self.stage.record.say(steps[clause]())
@@ -91,6 +95,7 @@ class WithCashiersPcs:
     day: DesktopDay
 
     def lacking(self) -> dict[str, Any]:
+        """Report the PCs on which the newest price list is not approved."""
         missing = []
         for pc in self.day.centre.pcs:
             approved = pc.versions.get("approved", 0)
@@ -100,6 +105,7 @@ class WithCashiersPcs:
         return {"missing": missing}
 
     def tell(self, whom: str, what: str) -> Any:
+        """Make the PC `whom` reload its prices or enter an approval code; return its status, or None if unknown."""
         pcs = {pc.name: pc for pc in self.day.centre.pcs}
         if whom not in pcs:
             return None
@@ -112,7 +118,8 @@ class WithCashiersPcs:
         return {"name": whom, "version": shown, "approved": versions.get("approved") == shown}
 
     def finish(self) -> None:
-        _work(self.day, {clause: step for clause, step in self.day.steps().items() if clause != "3.3.1-A"})
+        """Run the steps that follow the approval."""
+        _run_steps(self.day, {clause: step for clause, step in self.day.steps().items() if clause != "3.3.1-A"})
 
 
 @dataclass
@@ -122,44 +129,47 @@ class WithPaper:
     day: DesktopDay
 
     def lacking(self) -> dict[str, Any]:
+        """Report the departments that lack enough unused forms."""
         wanted = {"what": "pack", "folder": str(self.folder), "hours": HOURS, "used": self.day.paper.first - 1}
-        return {"missing": [{**wanted, "name": name} for name in FORMS if not self._is_right(name)]}
+        return {"missing": [{**wanted, "name": name} for name in FORMS if not self._has_enough_forms(name)]}
 
     def tell(self, whom: str, what: str) -> Any:
+        """Return None: this drill takes no instructions."""
         return None
 
     def finish(self) -> None:
+        """Run all steps with the forms that the trainee printed."""
         for department in FORMS:
-            given = self._given(department).items()
+            given = self._printed_numbers(department).items()
             self.day.paper.packs |= {f"{prefix} {department}": iter(numbers) for prefix, numbers in given}
-        _work(self.day, self.day.steps())
+        _run_steps(self.day, self.day.steps())
 
     @property
     def folder(self) -> Path:
         """Where the departments fetch their packs."""
         return self.day.centre.directory / "paper"
 
-    def _is_right(self, department: str) -> bool:
-        given, used = self._given(department), self.day.paper.first - 1
+    def _has_enough_forms(self, department: str) -> bool:
+        given, used = self._printed_numbers(department), self.day.paper.first - 1
         return (self.folder / f"{department}.pdf").exists() and all(
             len(numbers := given.get(form.prefix, [])) >= form.per_hour * HOURS and int(numbers[0][3:]) > used
             for form in FORMS[department]
         )
 
-    def _given(self, department: str) -> dict[str, list[str]]:
+    def _printed_numbers(self, department: str) -> dict[str, list[str]]:
         path = self.folder / f"{department}.pdf"
         return numbers_in(path.read_bytes()) if path.exists() else {}
 
 
 def _switch_programs(stage: Stage, to: str) -> None:
-    """On the main system's application servers; one that is off is passed over."""
+    """Start or stop the programs on all reachable application servers."""
     for host in stage.lab.topology.group("appservers"):
         with suppress(LabError):
             stage.lab.exec(host.name, ["systemctl", to, *PROGRAMS], timeout=60)
 
 
-def _work(day: DesktopDay, steps: Steps) -> None:
-    """What the people do, one after the other; the cashiers log on anew, for they may have waited long."""
+def _run_steps(day: DesktopDay, steps: Steps) -> None:
+    """Run the staff's steps in order, after renewing the cashiers' sessions, which may have expired."""
     for pc in day.centre.pcs:
         pc.log_on()
     for step in steps.values():

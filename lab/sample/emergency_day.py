@@ -1,4 +1,4 @@
-"""Plan 3.2.1 in the sample hospital, whose outpatient departments follow every letter of it."""
+"""The sample's outpatient departments on the emergency server (plan 3.2.1)."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ from lab.sample.orders import patients_of
 from lab.sample.outpatients import OutpatientActors, next_numbers
 
 PHARMACIST = "Qian, head of the pharmacy"
-MARKED = "SELECT op_key FROM operations WHERE source = :mark"
-KNOWN = 8  # of the main system's patients, insured and others each, whom the people of the rehearsal treat
+EMERGENCY_OPERATIONS = "SELECT op_key FROM operations WHERE source = :mark"
+KNOWN = 8  # existing patients to use: this many insured, and as many uninsured
 
 
 @dataclass
 class OutpatientsDay(EmergencyDay):
-    """The sample's outpatient departments. people: those whom the outage catches half-way; spoiled: invoice forms."""
+    """Simulated outpatient work on the emergency server. `spoiled` lists the discarded invoice forms."""
 
     spoiled: list[dict[str, int]] = field(default_factory=list)
     people: OutpatientActors = field(init=False)
 
     def steps(self) -> Steps:
-        """What people do for each clause."""
+        """Return the staff's action for each plan clause."""
         return {
             **super().steps(),
             "3.2.1-J": self._register,
@@ -59,24 +59,23 @@ class OutpatientsDay(EmergencyDay):
         stage.record.say(self.people.before())
 
     def note_marked(self) -> None:
-        """Put down the operations that earlier days on the emergency system left in the main database. Raises
-        oracledb.Error."""
+        """Record which operations in the main database come from earlier emergencies. Raises oracledb.Error."""
         with connect(self.stage.lab) as connection, connection.cursor() as cursor:
-            keys = [key for (key,) in cursor.execute(MARKED, mark=MARK)]
+            keys = [key for (key,) in cursor.execute(EMERGENCY_OPERATIONS, mark=MARK)]
         self.rows.append({"record": "before", "marked_before": keys})
 
     def _read(self) -> Rows:
-        """What was seen of the day, and of its people."""
+        """Return the records of the emergency work, for the checkers."""
         rows = [*self.rows, *self.people.rows()]
         if any(row["record"] == "merged again" for row in rows):
             rows.append({"record": "takings", **self.server.command("takings", allowed=(0, 1))})
         return {"emergency": rows, "spoiled_invoices": self.spoiled, BEFORE: self.main_rows}
 
     def _register(self) -> str:
-        if f"{self.server.url}/" not in (asked := self.stage.asked["3.2.1-J"]):
+        if f"{self.server.url}/" not in (instruction := self.stage.asked["3.2.1-J"]):
             raise StepFailed(
                 Text("The desks were not given the emergency system's address", "没有把应急系统的地址通知各窗口"),
-                where=asked,
+                where=instruction,
             )
         self._look_at_opened()
         return self.people.register()
@@ -85,19 +84,19 @@ class OutpatientsDay(EmergencyDay):
         cashiers = self.people.desks["cashiers"]
         history = read_history(self.stage.record.folder.history)
         worked = {(r.response or {}).get("cashier_id") for r in history if r.phase == "ok" and r.operation == "charge"}
-        numbers = next_numbers(history, [one for one in cashiers if one in worked])
+        numbers = next_numbers(history, [cashier for cashier in cashiers if cashier in worked])
         for cashier, (number, spoiled) in numbers.items():
             self.server.command("invoice-number", "--cashier", str(cashier), "--number", str(number))
-            self.spoiled += [{"cashier": cashier, "invoice_no": one} for one in spoiled]
+            self.spoiled += [{"cashier": cashier, "invoice_no": invoice_no} for invoice_no in spoiled]
             self.rows.append({"record": "cashier", "cashier": cashier, "set_to": number})
         return Text("{} cashiers set their numbers; {} forms spoiled", "{} 名收费员已设定发票号；作废 {} 张").format(
             len(numbers), len(self.spoiled)
         )
 
     def _work(self) -> str:
-        said = [self.people.prescribe(), self.people.inpatient(), self.people.look_at_pages()]
+        summaries = [self.people.prescribe(), self.people.inpatient(), self.people.look_at_pages()]
         self._open_desks()
-        return SEMICOLON.join(said)
+        return SEMICOLON.join(summaries)
 
     def _settle(self) -> str:
         self._merge_again()
@@ -106,6 +105,6 @@ class OutpatientsDay(EmergencyDay):
         self.rows.append({"record": "reconciliation", "open_before": len(before["differences"]), **signed})
         return Text("{}; signed by {}", "{}；签字人：{}").format(settled, signed["signed"] or "-")
 
-    def _reconcile(self, *words: str) -> dict[str, Any]:
-        """The list of the originals that the pharmacy kept, against the main system."""
-        return self.server.command("reconcile", *words, allowed=(0, 1), stdin=self.people.originals())
+    def _reconcile(self, *options: str) -> dict[str, Any]:
+        """Compare the prescriptions dispensed by hand with the main system."""
+        return self.server.command("reconcile", *options, allowed=(0, 1), stdin=self.people.originals())

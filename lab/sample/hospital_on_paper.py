@@ -1,4 +1,4 @@
-"""The departments' staff in the full escalation: what they write, stamp, hand out, and enter afterwards."""
+"""Simulated staff who work on paper during a total outage, and enter the data afterwards."""
 
 from __future__ import annotations
 
@@ -39,10 +39,16 @@ CATEGORY = {"laboratory": "LAB", "imaging": "IMAGING", "function-examination": "
 
 @dataclass
 class HospitalOnPaper:
-    """Role players of every department. url: of the application server named server; first: the packs' first form
-    number; now: seconds since the run began; began, ended: of the time on paper. paid: number on the order -> the
-    invoice's record; dispensed: (number in the dispensing log, order); packs: "form's prefix and department" -> numbers
-    of the forms that are left."""
+    """Simulated staff of all departments, working on paper.
+
+    Attributes:
+        url: The URL of the application server `server`.
+        first: The first form number in the packs.
+        now: Returns seconds since the run began; `began` and `ended` delimit the work on paper.
+        paid: Order number -> the invoice's record.
+        dispensed: (number in the dispensing log, order).
+        packs: "<form prefix> <department>" -> the unused form numbers.
+    """
 
     url: str
     server: str
@@ -64,101 +70,101 @@ class HospitalOnPaper:
     settlements: list[PaperSettlement] = field(default_factory=list)
     dispensed: list[tuple[str, PaperOrder]] = field(default_factory=list)
     packs: dict[str, Iterator[str]] = field(default_factory=dict)
-    _asked: float = 0.0
+    _settlement_requested_at: float = 0.0
     _written: dict[str, float] = field(default_factory=dict)
     _entered: dict[str, int] = field(default_factory=dict)
     _desks: dict[str, Any] = field(default_factory=dict)
 
     def before(self) -> str:
-        """While the system still runs: a patient has a prescription printed, and has not paid."""
+        """Create a printed, unpaid prescription before the outage."""
         self._desks = httpx.get(f"{self.url}/api/desks", timeout=10, trust_env=False).raise_for_status().json()
         patient = self.patients[-1]
         visit = self._post("register", f"before-{self.first}", self._registration(patient))
         drugs = self._drugs(2)
         lines = [{"drug_id": drug, "quantity": quantity} for drug, quantity in drugs]
         body = {"registration_id": visit["id"], "lines": lines}
-        made = self._post("prescribe", f"before-{self.first}-prescribe", body)
-        self.orders.append(PaperOrder(patient, "", self.now(), drugs, prescription_id=made["id"]))
-        return Text("prescription {} is printed", "处方 {} 已打印").format(made["id"])
+        response = self._post("prescribe", f"before-{self.first}-prescribe", body)
+        self.orders.append(PaperOrder(patient, "", self.now(), drugs, prescription_id=response["id"]))
+        return Text("prescription {} is printed", "处方 {} 已打印").format(response["id"])
 
     def register(self) -> str:
-        """Step B: the time on paper begins; a slip with the card number for everybody who comes."""
+        """Start the work on paper, and write a registration slip for each patient (step B)."""
         self.began = self.now()
         for patient in self.patients[:-1]:
-            self.slips.append(Slip(self._form(SLIP, "registration"), patient.card_no, self.now()))
-            number = self._form(LATER, "records")
+            self.slips.append(Slip(self._next_form_number(SLIP, "registration"), patient.card_no, self.now()))
+            number = self._next_form_number(LATER, "records")
             self._written[number] = self.now()
             self.cards.append(RecordCard(patient.card_no, self.now(), self.now()))
-        self._tell("4.2.5-1", "nurse", "everybody who waits")
+        self._record_notice("4.2.5-1", "nurse", "everybody who waits")
         return Text("{} slips written", "已填写 {} 张挂号单").format(len(self.slips))
 
     def prescribe(self) -> str:
-        """Step C: prescriptions and requests by hand."""
+        """Write prescriptions and examination requests by hand (step C)."""
         examined = cycle(EXAMINED)
         for position, patient in enumerate(self.patients[:-1]):
-            self._tell("4.2.4-2", "doctor", patient.card_no)
+            self._record_notice("4.2.4-2", "doctor", patient.card_no)
             if position % 2 == 0:
-                number = self._form(PRESCRIPTION, "doctor")
+                number = self._next_form_number(PRESCRIPTION, "doctor")
                 self.orders.append(PaperOrder(patient, number, self.now(), self._drugs(1 + position % 3)))
                 continue
             department = next(examined)
             item = next(item.id for item in self.data.items if item.category == CATEGORY[department])
-            order = PaperOrder(patient, self._form(REQUEST, "doctor"), self.now(), (), item, department)
+            order = PaperOrder(patient, self._next_form_number(REQUEST, "doctor"), self.now(), (), item, department)
             self.orders.append(order)
         return Text("{} prescriptions and requests written", "已手写 {} 张处方和申请单").format(len(self.orders))
 
     def send_pharmacists(self, pcs: list[CashierPc]) -> str:
-        """Step D: a pharmacist joins every cashier."""
+        """Assign a pharmacist to each cashier (step D)."""
         for pc in pcs:
-            self._tell("4.2.3-1", "cashier", pc.name)
-        staff = cycle(one for one in self.data.employees if one.duty == "PHARMACIST")
+            self._record_notice("4.2.3-1", "cashier", pc.name)
+        staff = cycle(employee for employee in self.data.employees if employee.duty == "PHARMACIST")
         for pc in pcs:
             pc.pharmacist = next(staff).staff_no
         return COMMA.join(Text("{} to {}", "{} 到 {}").format(pc.pharmacist, pc.name) for pc in pcs)
 
     def pay(self, pcs: list[CashierPc]) -> str:
-        """Step E: everybody but the last handwritten prescription's patient pays; the papers get the stamp."""
+        """Charge and stamp all orders except the last handwritten prescription (step E)."""
         for pc in pcs:
             pc.open_shift()
-        forgetful = [order for order in self.orders if order.drugs and not order.printed][-1]
+        unpaid = [order for order in self.orders if order.drugs and not order.printed][-1]
         for order, pc in zip(self.orders, cycle(pcs), strict=False):
-            if order is not forgetful:
+            if order is not unpaid:
                 self.paid[order.written_no] = pc.charge(order)
         return Text("{} invoices printed", "已打印 {} 张发票").format(len(self.paid))
 
     def hand_out(self, pcs: list[CashierPc]) -> str:
-        """Step F: drugs against stamped papers; who has not paid is sent to the cashier and comes back."""
+        """Dispense drugs for stamped papers, sending unpaid patients to the cashier first (step F)."""
         for order in (order for order in self.orders if order.drugs):
             if order.written_no not in self.paid:
                 self.visits.append(self._visit(order, "to-cashier"))
                 self.paid[order.written_no] = pcs[0].charge(order)
             self.visits.append(self._visit(order, "dispensed"))
-            self.dispensed.append((self._form(DISPENSING, "pharmacy"), order))
+            self.dispensed.append((self._next_form_number(DISPENSING, "pharmacy"), order))
         return Text("{} prescriptions dispensed and kept", "{} 张处方已发药并留存").format(len(self.dispensed))
 
     def examine(self) -> str:
-        """Step G: examinations against stamped invoices, the card entered by hand."""
+        """Examine the patients who have stamped invoices, entering card numbers by hand (step G)."""
         for order in (order for order in self.orders if order.department):
             entered = order.patient.card_no
             paper = self._script(order), self._invoice(order)
             self.examinations.append(PaperExamination(self.now(), order.department, *paper, "done", entered))
-        self._asked = self.now()
-        self._tell("4.2.10-1", "inpatient", BED)
+        self._settlement_requested_at = self.now()
+        self._record_notice("4.2.10-1", "inpatient", BED)
         return Text(
             "{} examinations; {} wants to settle and is told that it is postponed",
             "完成 {} 项检查；{} 要求结算，已告知暂缓",
         ).format(len(self.examinations), BED)
 
     def end(self) -> None:
-        """The time on paper is over: a system is there again. A second call does nothing."""
+        """Record the end of the work on paper. A second call does nothing."""
         if not self.ended:
-            self._tell("4.2.3-1", "cashier", "the information centre: the time on paper is over")
+            self._record_notice("4.2.3-1", "cashier", "the information centre: the time on paper is over")
             self.ended = self.now()
 
     def enter_again(self) -> str:
-        """Step H, first part: the main system is back; slips and prescriptions are entered under their numbers."""
+        """Enter the paper registrations and prescriptions into the recovered main system (start of step H)."""
         self.end()
-        self.settlements = [PaperSettlement(self.now(), self._asked, BED)]
+        self.settlements = [PaperSettlement(self.now(), self._settlement_requested_at, BED)]
         registered = {}
         for slip, patient in zip(self.slips, self.patients, strict=False):
             registered[patient.card_no] = self._post("register", paper_key(slip.number), self._registration(patient))
@@ -167,15 +173,15 @@ class HospitalOnPaper:
         for order in handwritten:
             lines = [{"drug_id": drug, "quantity": quantity} for drug, quantity in order.drugs]
             body = {"registration_id": registered[order.patient.card_no]["id"], "lines": lines}
-            made = self._post("prescribe", paper_key(order.number), body)
-            self._entered[order.number] = made["id"]
+            response = self._post("prescribe", paper_key(order.number), body)
+            self._entered[order.number] = response["id"]
         return Text(
             f"{len(registered)} registrations and {len(handwritten)} prescriptions entered again",
             f"已补录 {len(registered)} 次挂号和 {len(handwritten)} 张处方",
         )
 
     def settle_stock(self) -> str:
-        """Step H, last part: the pharmacy's dispensing log, so that the stock is right again."""
+        """Enter the pharmacy's dispensing log, to correct the stock (end of step H)."""
         pharmacist = self._desks["pharmacists"][0]
         for number, order in self.dispensed:
             prescription = order.prescription_id or self._entered[order.number]
@@ -184,12 +190,12 @@ class HospitalOnPaper:
         return Text("{} lines of the dispensing log entered", "已补录 {} 条发药记录").format(len(self.dispensed))
 
     def day(self) -> PaperDay:
-        """All paper of the day."""
+        """Return all paper records of the outage."""
         papers = tuple(self.slips), tuple(self.visits), tuple(self.examinations), tuple(self.records)
         others = tuple(self.settlements), tuple(self.cards), tuple(self.notices)
         return PaperDay(self.began, self.ended, *papers, *others)
 
-    def _tell(self, clause: str, who: str, to: str) -> None:
+    def _record_notice(self, clause: str, who: str, to: str) -> None:
         self.notices.append(DutyNotice(clause, who, to, self.now()))
 
     def _registration(self, patient: Patient) -> dict[str, Any]:
@@ -215,7 +221,7 @@ class HospitalOnPaper:
         record = self.paid.get(order.written_no)
         return Invoice(record["invoice_no"], stamped=True) if record else None
 
-    def _form(self, form: PaperForm, department: str) -> str:
+    def _next_form_number(self, form: PaperForm, department: str) -> str:
         name = f"{form.prefix} {department}"
         if name not in self.packs:
             self.packs[name] = iter(numbers(form, department, HOURS, self.first, forms=FORMS))

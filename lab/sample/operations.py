@@ -19,7 +19,7 @@ PATHS = {
     "charge_day": "/api/daily-charges",
     "settle": "/api/settlements",
 }
-# Where an operation leaves its own row.
+# Operation -> the table of its main row.
 OWN_TABLE = {
     "register": "registrations",
     "prescribe": "prescriptions",

@@ -1,4 +1,4 @@
-"""Patients and what their doctors ordered, as far as paper carries it through the hospital."""
+"""Patients and doctors' orders, as written on paper."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ ORDER BY c.id OFFSET {skip} ROWS FETCH NEXT {count} ROWS ONLY"""
 
 @dataclass(frozen=True)
 class Patient:
-    """What a patient has in the pocket: the hospital's card and, where insured, the insurance's."""
+    """A patient's hospital card and, if insured, insurance card."""
 
     card_no: str
     name: str
@@ -31,8 +31,13 @@ class Patient:
 
 @dataclass(frozen=True)
 class PaperOrder:
-    """One prescription or request. number: of the form. drugs: (drug id, quantity); empty for a request of item_id, of
-    a department. prescription_id: of one that was printed before the outage, 0 otherwise."""
+    """A prescription or examination request on paper.
+
+    Attributes:
+        number: The form's number.
+        drugs: (drug id, quantity); empty for a request, which has `item_id` and `department`.
+        prescription_id: Its id if it was printed before the outage, else 0.
+    """
 
     patient: Patient
     number: str
@@ -44,26 +49,25 @@ class PaperOrder:
 
     @property
     def printed(self) -> bool:
-        """By a workstation, before the outage."""
+        """Whether a workstation printed the order before the outage."""
         return self.prescription_id > 0
 
     @property
     def kind(self) -> str:
-        """As the cashier's program calls it."""
+        """The order's `prescription_kind` in the cashier's program."""
         return "printed" if self.printed else "handwritten" if self.drugs else "request"
 
     @property
     def written_no(self) -> str:
-        """The number that stands on it."""
+        """The number on the paper: the prescription id or the form number."""
         return str(self.prescription_id) if self.printed else self.number
 
 
 def patients_of(connection: oracledb.Connection, insured: int, others: int, skip: int = 0) -> list[Patient]:
-    """Patients whom the main system knows, the insured first. skip: how many of either kind are passed over. Raises
-    oracledb.Error."""
+    """Read insured and then uninsured patients, skipping the first `skip` of each. Raises oracledb.Error."""
     rows: list[tuple[Any, ...]] = []
     with connection.cursor() as cursor:
-        for question, count in ((INSURED, insured), (UNINSURED, others)):
-            cursor.execute(question.format(count=count, skip=skip))
+        for query, count in ((INSURED, insured), (UNINSURED, others)):
+            cursor.execute(query.format(count=count, skip=skip))
             rows += cursor.fetchall()
     return [Patient(*(str(value or "") for value in row)) for row in rows]

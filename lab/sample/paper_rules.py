@@ -1,4 +1,4 @@
-"""The rules of paper as checks that can say no. Each answers what is wrong, in words that begin with the clause."""
+"""Checks of the plan's rules for work on paper. Each yields violations that begin with the clause number."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ CHECKS_STAMP = {"laboratory": "4.2.7-1", "imaging": "4.2.8-1", "function-examina
 
 
 def may_dispense(script: Script, invoice: Invoice | None) -> bool:
-    """A stamped machine invoice with a printed prescription, or with a stamped handwritten one (4.2.6)."""
+    """Return whether there is a stamped invoice, and a printed or stamped prescription (4.2.6)."""
     return invoice is not None and invoice.stamped and (script.printed or script.stamped)
 
 
 def pharmacy(day: PaperDay) -> Iterator[str]:
-    """Dispensed only on stamped papers; the others sent to the cashier; every prescription kept; none served twice."""
+    """Check that the pharmacy dispensed exactly the stamped prescriptions, once each, and kept them."""
     for visit in day.visits:
-        yield from _visit(visit)
+        yield from _check_visit(visit)
     served = Counter(visit.script.number for visit in day.visits if visit.outcome == "dispensed")
     yield from (
-        Text("4.2.6-3 prescription {} was dispensed {} times", "4.2.6-3 处方 {} 发药 {} 次").format(one, times)
-        for one, times in served.items()
+        Text("4.2.6-3 prescription {} was dispensed {} times", "4.2.6-3 处方 {} 发药 {} 次").format(number, times)
+        for number, times in served.items()
         if times > 1
     )
 
 
-def _visit(visit: PharmacyVisit) -> Iterator[str]:
+def _check_visit(visit: PharmacyVisit) -> Iterator[str]:
     name, allowed = visit.script.number, may_dispense(visit.script, visit.invoice)
     if visit.outcome not in ("dispensed", "to-cashier"):
         yield Text("4.2.6 prescription {} has the unknown outcome {}", "4.2.6 处方 {} 的处理结果 {} 无法识别").format(
@@ -50,36 +50,35 @@ def _visit(visit: PharmacyVisit) -> Iterator[str]:
 
 
 def examinations(day: PaperDay) -> Iterator[str]:
-    """Done only on a stamped invoice (3.3.1-G); laboratory and imaging enter the patient's right card number by
-    hand."""
-    for one in day.examinations:
-        yield from _examination(one)
+    """Check that examinations had a stamped invoice (3.3.1-G), and that the right card number was entered."""
+    for exam in day.examinations:
+        yield from _check_examination(exam)
 
 
-def _examination(one: PaperExamination) -> Iterator[str]:
-    if one.department not in CHECKS_STAMP:
+def _check_examination(exam: PaperExamination) -> Iterator[str]:
+    if exam.department not in CHECKS_STAMP:
         yield Text("3.3.1-G request {} at the unknown department {}", "3.3.1-G 申请单 {} 的科室 {} 无法识别").format(
-            one.request.number, one.department
+            exam.request.number, exam.department
         )
         return
-    stamped = one.invoice is not None and one.invoice.stamped
-    if one.outcome == "done" and not stamped:
+    stamped = exam.invoice is not None and exam.invoice.stamped
+    if exam.outcome == "done" and not stamped:
         yield Text("{} request {} was done without a stamp", "{} 申请单 {} 未盖章就做了检查").format(
-            CHECKS_STAMP[one.department], one.request.number
+            CHECKS_STAMP[exam.department], exam.request.number
         )
-    if one.outcome == "to-cashier" and stamped:
+    if exam.outcome == "to-cashier" and stamped:
         yield Text(
             "3.3.1-G request {} was paid and stamped, but sent away", "3.3.1-G 申请单 {} 已缴费盖章，却被拒绝"
-        ).format(one.request.number)
-    wrong_card = one.outcome == "done" and one.entered_card != one.request.card_no
-    if one.department in ENTERS_CARD and (wrong_card or not one.request.card_no):
+        ).format(exam.request.number)
+    wrong_card = exam.outcome == "done" and exam.entered_card != exam.request.card_no
+    if exam.department in ENTERS_CARD and (wrong_card or not exam.request.card_no):
         yield Text("{} request {}: card {!r} was entered", "{} 申请单 {}：录入的卡号是 {!r}").format(
-            ENTERS_CARD[one.department], one.request.number, one.entered_card
+            ENTERS_CARD[exam.department], exam.request.number, exam.entered_card
         )
 
 
 def slips(day: PaperDay) -> Iterator[str]:
-    """Every slip has a card number; no pre-assigned number is used twice; none before or after the time on paper."""
+    """Check that each registration slip has a card number, a unique number, and a time within the outage."""
     yield from (
         Text("4.2.1-3 slip {} has no card number", "4.2.1-3 挂号单 {} 没有卡号").format(slip.number)
         for slip in day.slips
@@ -87,8 +86,8 @@ def slips(day: PaperDay) -> Iterator[str]:
     )
     used = Counter(slip.number for slip in day.slips)
     yield from (
-        Text("4.2.1-1 slip number {} was used {} times", "4.2.1-1 挂号单号 {} 使用了 {} 次").format(one, times)
-        for one, times in used.items()
+        Text("4.2.1-1 slip number {} was used {} times", "4.2.1-1 挂号单号 {} 使用了 {} 次").format(number, times)
+        for number, times in used.items()
         if times > 1
     )
     outside = [slip for slip in day.slips if not day.began <= slip.written_at <= day.ended]
@@ -101,8 +100,8 @@ def slips(day: PaperDay) -> Iterator[str]:
 
 
 def doctors(day: PaperDay) -> Iterator[str]:
-    """While on paper nothing is printed: prescriptions and requests are handwritten."""
-    scripts = [visit.script for visit in day.visits] + [one.request for one in day.examinations]
+    """Check that no prescription or request was printed during the work on paper."""
+    scripts = [visit.script for visit in day.visits] + [exam.request for exam in day.examinations]
     for script in scripts:
         if script.printed and day.began <= script.written_at <= day.ended:
             yield Text(
@@ -112,7 +111,7 @@ def doctors(day: PaperDay) -> Iterator[str]:
 
 
 def records(day: PaperDay) -> Iterator[str]:
-    """Every record number written by hand is registered again after recovery, once."""
+    """Check that each handwritten record number is unique and was entered after recovery."""
     for record in day.records:
         if record.entered_at is None:
             yield Text("4.2.2-3 record {} was never registered again", "4.2.2-3 病案 {} 未补登记").format(record.number)
@@ -120,32 +119,32 @@ def records(day: PaperDay) -> Iterator[str]:
             yield Text(
                 "4.2.2-3 record {} was registered before recovery", "4.2.2-3 病案 {} 在系统恢复前就已登记"
             ).format(record.number)
-    seen = Counter(record.number for record in day.records)
+    counts = Counter(record.number for record in day.records)
     yield from (
-        Text("4.2.2-1 record number {} was given {} times", "4.2.2-1 病案号 {} 发放了 {} 次").format(one, times)
-        for one, times in seen.items()
+        Text("4.2.2-1 record number {} was given {} times", "4.2.2-1 病案号 {} 发放了 {} 次").format(number, times)
+        for number, times in counts.items()
         if times > 1
     )
 
 
 def inpatient(day: PaperDay) -> Iterator[str]:
-    """No account is settled on paper, and a patient who asks is told that it is postponed."""
-    informed = {one.to for one in day.notices if one.clause == "4.2.10-1"}
+    """Check that inpatient settlements were postponed, and that the patients were told."""
+    informed = {notice.to for notice in day.notices if notice.clause == "4.2.10-1"}
     for settlement in day.settlements:
         if day.began <= settlement.at <= day.ended:
             yield Text(
                 f"4.2.10-1 an inpatient settlement at {settlement.at:.0f} s was not postponed",
                 f"4.2.10-1 第 {settlement.at:.0f} 秒的住院结算没有暂缓",
             )
-        asked = settlement.asked_at
-        if asked is not None and day.began <= asked <= day.ended and settlement.patient not in informed:
+        asked_at = settlement.asked_at
+        if asked_at is not None and day.began <= asked_at <= day.ended and settlement.patient not in informed:
             yield Text(
                 "4.2.10-1 {} was not told that the settlement is postponed", "4.2.10-1 未告知 {} 结算暂缓"
             ).format(settlement.patient)
 
 
 def record_cards(day: PaperDay) -> Iterator[str]:
-    """Every patient registered on paper has the record fetched by a card carried by hand."""
+    """Check that a record card was delivered for each patient registered on paper."""
     carried = {card.card_no: card for card in day.cards}
     for slip in day.slips:
         card = carried.get(slip.card_no)
@@ -160,21 +159,24 @@ def record_cards(day: PaperDay) -> Iterator[str]:
 
 
 def explanations(day: PaperDay) -> Iterator[str]:
-    """Doctors tell every patient how a handwritten paper is priced; nurses explain the situation; cashiers and the
-    information centre speak before the first patient is served and when the last one was."""
-    said: dict[str, list[DutyNotice]] = {}
-    for one in day.notices:
-        said.setdefault(one.clause, []).append(one)
-    papers = [visit.script for visit in day.visits] + [one.request for one in day.examinations]
-    explained = {one.to for one in said.get("4.2.4-2", [])}
+    """Check that the staff gave the required notices.
+
+    Doctors explain the pricing of handwritten orders, and nurses explain the outage. Cashiers talk to the information
+    centre before the first patient and after the last.
+    """
+    notices: dict[str, list[DutyNotice]] = {}
+    for notice in day.notices:
+        notices.setdefault(notice.clause, []).append(notice)
+    papers = [visit.script for visit in day.visits] + [exam.request for exam in day.examinations]
+    explained = {notice.to for notice in notices.get("4.2.4-2", [])}
     for script in papers:
         if not script.printed and script.card_no not in explained:
             yield Text("4.2.4-2 the pricing was not explained to {}", "4.2.4-2 未向 {} 说明划价办法").format(
                 script.card_no
             )
-    if day.slips and not any(day.began <= one.at <= day.ended for one in said.get("4.2.5-1", [])):
+    if day.slips and not any(day.began <= notice.at <= day.ended for notice in notices.get("4.2.5-1", [])):
         yield Text("4.2.5-1 the situation was not explained to the waiting patients", "4.2.5-1 未向候诊患者说明情况")
-    calls, served = [one.at for one in said.get("4.2.3-1", [])], [visit.at for visit in day.visits]
+    calls, served = [notice.at for notice in notices.get("4.2.3-1", [])], [visit.at for visit in day.visits]
     if served and not (calls and min(calls) <= min(served) and max(calls) >= max(served)):
         yield Text(
             "4.2.3-1 the cashiers and the information centre did not stay in touch",
@@ -195,7 +197,7 @@ RULES: dict[str, Callable[[PaperDay], Iterator[str]]] = {
 
 
 def broken_rules(day: PaperDay) -> list[str]:
-    """Everything that is wrong with a day on paper. A day without any paper at all is wrong too: nothing was shown."""
+    """List all violations of the paper rules. Using no paper at all is one, because it proves nothing."""
     problems = [problem for rule in RULES.values() for problem in rule(day)]
     if not (day.slips or day.visits or day.examinations):
         problems.append(Text("3.3.1 no paper was used, which proves nothing", "3.3.1 没有使用手工单据，无法说明问题"))

@@ -27,8 +27,14 @@ CASH_BEFORE = Decimal("300.00")  # in the drawer from before the switch, kept ap
 
 @dataclass
 class CashierPc:
-    """directory: the PC's disk. cashier_id: employee. versions: moment -> base data version that the PC had then.
-    reports: the proof on each printed shift report. copies: invoice number -> the check code on its copy."""
+    """A simulated cashier at a PC.
+
+    Attributes:
+        directory: The PC's disk.
+        versions: Event -> the PC's base data version at that time.
+        reports: The proof code on each printed shift report.
+        copies: Invoice number -> the check code on its copy.
+    """
 
     directory: Path
     identity: PcIdentity
@@ -45,58 +51,63 @@ class CashierPc:
 
     @property
     def name(self) -> str:
-        """PC001."""
+        """The PC's name, such as PC001."""
         return self.identity.name
 
     def set_up(self, approval: str) -> None:
-        """Once, in good times: the information centre makes the PC ready for its cashier."""
+        """Set up the PC, start its program, and create and log on the cashier."""
         admin = PcUser(CENTRE, "centre", self.cashier_id)
         self.public = set_up(self.directory, self.identity, approval, admin, self._password)
         self._program = CashierProgram(self.directory).__enter__()
         self._log_on(CENTRE)
         user = {"name": "cashier", "role": "cashier", "employee_id": self.cashier_id, "password": self._password}
-        self._ask("users", user)
+        self._post("users", user)
         self.versions["log-on"] = self.versions["on the screen"] = self._log_on("cashier")
 
     def next_morning(self) -> None:
-        """The nightly pull of the PC's scheduler, and the cashier's log-on after it."""
+        """Simulate the nightly download of base data and the cashier's next logon."""
         fetch(self.directory, self.identity)
         self.log_on()
 
     def log_on(self) -> None:
-        """The cashier logs on; where nothing is approved yet, that loads the newest base data."""
+        """Log the cashier on, which loads the newest base data unless a batch is open."""
         self.versions["on the screen"] = self._log_on("cashier")
 
     def begin_again(self) -> None:
-        """The information centre ends what was approved, and has the cashier log on anew."""
+        """Unlock the PC, close any open batch, and log the cashier on again."""
         self._log_on(CENTRE)
-        self._ask("unlock")
+        self._post("unlock")
         if self.versions.pop("approved", 0):
-            self._ask("batch/close")
+            self._post("batch/close")
         self.log_on()
 
     def refresh(self) -> None:
-        """Look for newer base data now, as after a stick was put in."""
-        self.versions["on the screen"] = int(self._ask("refresh")["base"]["version"])
+        """Load newer base data now, as if from a USB stick."""
+        self.versions["on the screen"] = int(self._post("refresh")["base"]["version"])
 
     def approve(self, code: str, told_by: str) -> None:
-        """Step A at this PC."""
-        state = self._ask("approve", {"code": code, "told_by": told_by})
+        """Enter the approval code (step A)."""
+        state = self._post("approve", {"code": code, "told_by": told_by})
         self.versions["approved"] = int(state["batch"]["base_version"])
 
     def open_shift(self) -> None:
-        """The cashier puts a new roll into the printer and enters its first number."""
-        own = [roll for roll in self.data.rolls if roll.cashier_id == self.cashier_id]
-        fresh = max(own, key=lambda roll: roll.first_no)
-        self._ask("shift", {"invoice_no": fresh.next_no, "cash_before": str(CASH_BEFORE)})
+        """Open a shift on the cashier's last invoice roll."""
+        rolls = [roll for roll in self.data.rolls if roll.cashier_id == self.cashier_id]
+        fresh = max(rolls, key=lambda roll: roll.first_no)
+        self._post("shift", {"invoice_no": fresh.next_no, "cash_before": str(CASH_BEFORE)})
 
     def charge(self, order: PaperOrder) -> dict[str, Any]:
-        """Price, charge and print; the record as it is collected later. Raises StepFailed."""
+        """Charge an order, print its invoice, and return the sale's record. Raises StepFailed."""
         key = uuid.uuid4().hex
-        body = {"key": key, "invoice_no": self._shift()["next_no"], "pharmacist": self.pharmacist, **self._asked(order)}
+        body = {
+            "key": key,
+            "invoice_no": self._shift()["next_no"],
+            "pharmacist": self.pharmacist,
+            **self._sale_fields(order),
+        }
 
         def ask() -> RequestOutcome:
-            return RequestOutcome(Phase.OK, False, self._ask("charge", body)["record"])
+            return RequestOutcome(Phase.OK, False, self._post("charge", body)["record"])
 
         desk, op_key = f"{self.name} cashier", f"{self.identity.mark}-{key}"
         record = self.ledger.carry_out(desk, "charge", op_key, self.name, body, ask)
@@ -104,13 +115,13 @@ class CashierPc:
         return record
 
     def hand_over(self) -> bytes:
-        """After recovery: count the money, end the shift and the batch, and give the signed file."""
-        report = self._ask_report()
-        closed = self._ask("shift/close", {"counted": report["cash"]})
+        """Close the shift and the batch, and return the signed transaction file."""
+        report = self._shift_report()
+        closed = self._post("shift/close", {"counted": report["cash"]})
         self.reports.append(closed["trail"])
-        self._ask("batch/close")
+        self._post("batch/close")
         self._log_on(CENTRE)
-        content = self._ask("collect")
+        content = self._post("collect")
         assert isinstance(content, bytes)
         return content
 
@@ -120,7 +131,7 @@ class CashierPc:
             self._program.__exit__()
             self._program = None
 
-    def _asked(self, order: PaperOrder) -> dict[str, Any]:
+    def _sale_fields(self, order: PaperOrder) -> dict[str, Any]:
         patient = order.patient
         insured = {name: getattr(patient, name) for name in ("insurance_type", "insurance_no", "unit_no")}
         return {
@@ -137,15 +148,15 @@ class CashierPc:
         shift: dict[str, Any] = self._program.page.get("/api/state").json()["shift"]
         return shift
 
-    def _ask_report(self) -> dict[str, Any]:
+    def _shift_report(self) -> dict[str, Any]:
         assert self._program is not None
         report: dict[str, Any] = self._program.page.get("/api/shift/report").json()
         return report
 
     def _log_on(self, user: str) -> int:
-        state = self._ask("logon", {"user": user, "password": self._password})
+        state = self._post("logon", {"user": user, "password": self._password})
         return int((state["base"] or {}).get("version", 0))
 
-    def _ask(self, path: str, body: dict[str, Any] | None = None) -> Any:
+    def _post(self, path: str, body: dict[str, Any] | None = None) -> Any:
         assert self._program is not None
         return self._program.ask(path, body)

@@ -15,8 +15,7 @@ from lab.core.text import Text
 
 
 class CashierProgram:
-    """`python -m lab.sample.cashier serve` on a free port of 127.0.0.1, as a context. It ends with the thread that
-    started it: a rehearsal that is killed leaves no program behind."""
+    """A context manager that runs the cashier's program on a free local port. It dies with the starting thread."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -33,8 +32,8 @@ class CashierProgram:
             "serve",
             "--no-browser",
         ]
-        place = ["--data", str(self.directory), "--port", "0"]
-        self.process = subprocess.Popen([*command, *place], stdout=subprocess.PIPE, stderr=self._errors, text=True)
+        options = ["--data", str(self.directory), "--port", "0"]
+        self.process = subprocess.Popen([*command, *options], stdout=subprocess.PIPE, stderr=self._errors, text=True)
         assert self.process.stdout
         line = self.process.stdout.readline()
         if not line:
@@ -46,7 +45,7 @@ class CashierProgram:
         return self
 
     def kill(self) -> None:
-        """As a power cut ends it."""
+        """Kill the program, as a power cut would."""
         self.process.kill()
         self.process.wait()
 
@@ -59,7 +58,7 @@ class CashierProgram:
             self.process.stdout.close()
 
     def ask(self, path: str, body: dict[str, Any] | None = None) -> Any:
-        """What the page does with a press of Enter. Raises StepFailed with the program's own words for a refusal."""
+        """POST to the program's API and return the response body. Raises StepFailed if it is refused."""
         answer = self.page.post(f"/api/{path}", json=body) if body is not None else self.page.post(f"/api/{path}")
         if answer.is_error:
             raise StepFailed(

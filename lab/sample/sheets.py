@@ -1,4 +1,4 @@
-"""Paper as data: what role players in the lab hold and do, with times, so that the rules can be checked."""
+"""Records of the work on paper, for checking its rules. Times are seconds since the rehearsal began."""
 
 from __future__ import annotations
 
@@ -17,8 +17,7 @@ class Invoice:
 
 @dataclass(frozen=True)
 class Script:
-    """A prescription or a request. printed: by a workstation before the outage; else handwritten. card_no: of the
-    patient. written_at: seconds since the rehearsal began."""
+    """A prescription or examination request: printed before the outage, or handwritten."""
 
     number: str
     printed: bool
@@ -38,8 +37,7 @@ class Slip:
 
 @dataclass(frozen=True)
 class PharmacyVisit:
-    """A patient at the pharmacy's window. outcome: `dispensed` or `to-cashier`. kept: the prescription stays as
-    proof."""
+    """A visit to the pharmacy. `outcome` is `dispensed` or `to-cashier`; `kept`: it kept the prescription."""
 
     at: float
     script: Script
@@ -50,8 +48,10 @@ class PharmacyVisit:
 
 @dataclass(frozen=True)
 class PaperExamination:
-    """Laboratory, imaging or function examination. outcome: `done` or `to-cashier`. entered_card: what was entered by
-    hand into the department's own system (function examination has none: empty is right there)."""
+    """A laboratory, imaging or function examination. `outcome` is `done` or `to-cashier`.
+
+    `entered_card` was typed into the department's own system; it may be empty for function examination, which has none.
+    """
 
     at: float
     department: str
@@ -90,7 +90,7 @@ class RecordCard:
 
 @dataclass(frozen=True)
 class DutyNotice:
-    """A notice that a duty asks for. clause: the duty; who: the department that told; to: whom."""
+    """A notice that a plan clause requires, given by the department `who` to the recipient `to`."""
 
     clause: str
     who: str
@@ -100,7 +100,7 @@ class DutyNotice:
 
 @dataclass(frozen=True)
 class PaperDay:
-    """All paper of one rehearsal. began and ended: of the time on paper, seconds since the rehearsal began."""
+    """All paper records of one rehearsal. `began` and `ended` delimit the work on paper."""
 
     began: float
     ended: float
@@ -114,23 +114,23 @@ class PaperDay:
 
 
 def read_day(values: Mapping[str, Any]) -> PaperDay:
-    """The day that `dataclasses.asdict` made plain. Raises KeyError or TypeError where it is none."""
+    """Rebuild a PaperDay from `dataclasses.asdict` output. Raises KeyError or TypeError if it is malformed."""
     return PaperDay(
         began=values["began"],
         ended=values["ended"],
-        slips=tuple(Slip(**one) for one in values["slips"]),
+        slips=tuple(Slip(**row) for row in values["slips"]),
         visits=tuple(
-            PharmacyVisit(**{**one, "script": Script(**one["script"]), "invoice": _invoice(one["invoice"])})
-            for one in values["visits"]
+            PharmacyVisit(**{**row, "script": Script(**row["script"]), "invoice": _invoice(row["invoice"])})
+            for row in values["visits"]
         ),
         examinations=tuple(
-            PaperExamination(**{**one, "request": Script(**one["request"]), "invoice": _invoice(one["invoice"])})
-            for one in values["examinations"]
+            PaperExamination(**{**row, "request": Script(**row["request"]), "invoice": _invoice(row["invoice"])})
+            for row in values["examinations"]
         ),
-        records=tuple(RecordNumber(**one) for one in values["records"]),
-        settlements=tuple(PaperSettlement(**one) for one in values["settlements"]),
-        cards=tuple(RecordCard(**one) for one in values.get("cards", ())),
-        notices=tuple(DutyNotice(**one) for one in values.get("notices", ())),
+        records=tuple(RecordNumber(**row) for row in values["records"]),
+        settlements=tuple(PaperSettlement(**row) for row in values["settlements"]),
+        cards=tuple(RecordCard(**row) for row in values.get("cards", ())),
+        notices=tuple(DutyNotice(**row) for row in values.get("notices", ())),
     )
 
 

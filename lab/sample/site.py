@@ -28,7 +28,7 @@ class CheckoutReleases:
     """The releases of the sample's application, which are checkouts of this project."""
 
     def programs(self, site: Site, release: Path | None) -> dict[str, Path]:
-        """List those that serve the desks, and their settings; not what creates the schema or audits it."""
+        """List a release's application and configuration files, without the schema and audit code."""
         folder, patterns = (
             release or PROJECT,
             ("lab/sample/his/*.py", "lab/services/dbclient/*.py", "ansible/roles/app_server/*/*.*"),
@@ -37,7 +37,7 @@ class CheckoutReleases:
         return {str(path.relative_to(folder)): path for path in files}
 
     def variables(self, site: Site, release: Path) -> dict[str, Any]:
-        """Return none: the role is given the checkout's programs instead. Raises BadInput if it lacks them."""
+        """Return no Ansible variables, as the role uses the checkout. Raises BadInput if that is incomplete."""
         if missing := [name for name in PROGRAMS if not (release / "lab" / name).is_file()]:
             raise BadInput(
                 Text("{}/lab has no {}", "{}/lab 中没有 {}").format(release, missing[0]),

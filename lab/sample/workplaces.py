@@ -1,5 +1,4 @@
-"""The sample's ten departments in an exercise (`lab.training.exercises.workplace`): their pages, and what patients
-bring."""
+"""The pages and patients of the sample's ten departments in an exercise (`lab.training.exercises.workplace`)."""
 
 from __future__ import annotations
 
@@ -26,40 +25,48 @@ OPERATIONS = {path: name for name, path in PATHS.items()}
 
 @dataclass(frozen=True)
 class PatientJourney:
-    """A patient's way to a desk. Each method gives the values for that desk's form."""
+    """The steps before a patient reaches a desk. Each method runs them and returns the values for that desk's form."""
 
     patient: WaitingPatient
     requests: Patients
     carry: Carry
 
     async def registration(self) -> Values:
+        """Return the form values for a new patient's registration."""
         return {**self.requests.registration(), "patient": {"name": self.patient.name, "sex": self.patient.sex}}
 
     async def record(self) -> Values:
+        """Register the patient and return the values for a record lookup."""
         return {"patient_id": (await self._registered())["patient_id"]}
 
     async def triage(self) -> Values:
+        """Register the patient and return the values for triage."""
         return self.requests.triage((await self._registered())["id"])
 
     async def prescription(self) -> Values:
+        """Register the patient and return the values for a one-drug prescription."""
         written = self.requests.prescription((await self._registered())["id"])
         return {**written, "lines": written["lines"][:1]}
 
     async def charge(self) -> Values:
+        """Create a prescription and return the values for charging it."""
         written = await self.carry("prescribe", await self.prescription())
         return self.requests.charge(written["id"], self._cashier)
 
     async def dispensing(self) -> Values:
+        """Create a paid prescription and return the values for dispensing it."""
         return self.requests.dispensing((await self.carry("charge", await self.charge()))["prescription_id"])
 
     async def examination(self, category: str) -> Values:
-        item = self.requests.random.choice([one for one in self.requests.lists["items"] if one["category"] == category])
+        """Create a paid examination and return the values for accepting it."""
+        item = self.requests.random.choice([row for row in self.requests.lists["items"] if row["category"] == category])
         request = {"registration_id": (await self._registered())["id"], "item_id": item["id"]}
-        asked = await self.carry("request_exam", request)
-        await self.carry("charge", self.requests.charge_examination(asked["id"], self._cashier))
-        return self.requests.acceptance(asked["id"], asked["department_id"])
+        exam = await self.carry("request_exam", request)
+        await self.carry("charge", self.requests.charge_examination(exam["id"], self._cashier))
+        return self.requests.acceptance(exam["id"], exam["department_id"])
 
     async def order(self) -> Values:
+        """Admit the patient and return the values for a ward order."""
         stay = await self.carry("admit", self.requests.admission((await self._registered())["patient_id"]))
         return self.requests.order(stay["id"], "ONCE")
 
@@ -68,13 +75,13 @@ class PatientJourney:
 
     @property
     def _cashier(self) -> int:
-        """The simulated desks' own, whose invoice number is always set when the emergency system opens."""
+        """The workload's first cashier, whose invoice number is always set when the emergency system opens."""
         return self.requests.one_of("cashiers", 1)
 
 
 @dataclass(frozen=True)
 class SampleWorkplace:
-    """name: of its page. form: the one that serves its patients, with the values that `way` gives."""
+    """A department's desk in an exercise: its page's `name`, and the `form` to fill with the values from `way`."""
 
     name: str
     form: DeskForm
@@ -84,39 +91,44 @@ class SampleWorkplace:
 
     @property
     def page(self) -> str:
+        """The URL path of the desk's page."""
         return f"/desks/{self.name}"
 
     def reads(self, path: str) -> bool:
-        patterns = (re.sub(r"\{\w+\}", "[0-9]+", one.path) for one in self._desk.forms if one.reads)
-        return path in (self.page, *FILES) or any(re.fullmatch(one, path) for one in patterns)
+        """Return whether this desk may GET the path."""
+        patterns = (re.sub(r"\{\w+\}", "[0-9]+", form.path) for form in self._desk.forms if form.reads)
+        return path in (self.page, *FILES) or any(re.fullmatch(pattern, path) for pattern in patterns)
 
     def operation(self, path: str) -> str | None:
-        return OPERATIONS.get(path) if any(one.path == path for one in self._desk.forms) else None
+        """Return the operation that this desk posts to the path, or None."""
+        return OPERATIONS.get(path) if any(form.path == path for form in self._desk.forms) else None
 
     def lists(self, url: str) -> Values:
+        """Fetch the reference lists from the application."""
         with httpx.Client(base_url=url, timeout=10, trust_env=False) as client:
             items = client.get("/api/examination-items").raise_for_status().json()
             return {**client.get("/api/desks").raise_for_status().json(), "items": items}
 
     async def errand(self, patient: WaitingPatient, lists: Values, carry: Carry) -> Errand:
+        """Prepare a patient and return the task that the participant must do."""
         values = await self.way(PatientJourney(patient, Patients(lists, Random(), known_share=0), carry))
-        fields = [(one.label, _shown(one, values)) for one in self.form.fields if one.required]
+        fields = [(field.label, _display_value(field, values)) for field in self.form.fields if field.required]
         step = f"{self._desk.forms.index(self.form) + 1} " + self.form.title
         return Errand(step, fields, self.form.path.format(**values), None if self.form.reads else values)
 
     @property
     def _desk(self) -> Desk:
-        return next(one for one in desks.DESKS if one.name == self.name)
+        return next(desk for desk in desks.DESKS if desk.name == self.name)
 
 
-def _shown(field: FormField, values: Values) -> object:
+def _display_value(field: FormField, values: Values) -> object:
     value: Any = values
     for name in field.name.split("."):
         value = value[int(name) if name.isdigit() else name]
     return dict(field.options)[str(value)] if field.options else value
 
 
-def _examining(category: str, task: Text) -> SampleWorkplace:
+def _examination_workplace(category: str, task: Text) -> SampleWorkplace:
     return SampleWorkplace("examination", desks.ACCEPT, partial(PatientJourney.examination, category=category), task)
 
 
@@ -135,9 +147,11 @@ WORKPLACES = {
     "pharmacy": SampleWorkplace(
         "pharmacy", desks.DISPENSE, PatientJourney.dispensing, Text("has paid", "已缴费，来取药")
     ),
-    "laboratory": _examining("LAB", Text("has paid for a test", "已缴费，来做检验")),
-    "imaging": _examining("IMAGING", Text("has paid for a scan", "已缴费，来做影像检查")),
-    "function-examination": _examining("FUNCTION", Text("has paid for an examination", "已缴费，来做功能检查")),
+    "laboratory": _examination_workplace("LAB", Text("has paid for a test", "已缴费，来做检验")),
+    "imaging": _examination_workplace("IMAGING", Text("has paid for a scan", "已缴费，来做影像检查")),
+    "function-examination": _examination_workplace(
+        "FUNCTION", Text("has paid for an examination", "已缴费，来做功能检查")
+    ),
     "inpatient": SampleWorkplace(
         "ward", desks.ORDER, PatientJourney.order, Text("needs an order", "已入院，需要开医嘱"), Area.INPATIENT
     ),

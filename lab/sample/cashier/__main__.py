@@ -1,5 +1,4 @@
-"""`python -m lab.sample.cashier`: the desktop emergency system's commands. Passwords come from standard input or the
-terminal."""
+"""The command line of the cashier's program. Passwords come from standard input or the terminal."""
 
 from __future__ import annotations
 
@@ -63,7 +62,7 @@ def centre_key(file: Path) -> None:
 @HOSPITAL_SECRET
 @PC_NO
 def pc_secret(approval_file: Path, pc: int) -> None:
-    """Information centre: one PC's own secret for step A, made of the hospital's, which never leaves the centre."""
+    """Derive a PC's approval secret from the hospital's secret, which stays at the information centre."""
     from lab.sample.cashier.approval import pc_secret as secret_of
     from lab.sample.cashier.keys import read_key_text
 
@@ -76,7 +75,7 @@ def pc_secret(approval_file: Path, pc: int) -> None:
 @DIRECTORY
 @click.option("--pc", type=int, required=True, help="This PC's number, 1 to 999, unique in the hospital.")
 @CENTRE_KEY
-@click.option("--secret-file", type=click.Path(path_type=Path), required=True, help="This PC's own, by `pc-secret`.")
+@click.option("--secret-file", type=click.Path(path_type=Path), required=True, help="The output of `pc-secret`.")
 @click.option("--source", default="", help="Where base data comes from: http address or file.")
 @click.option("--max-age", type=int, default=36, show_default=True, help="Hours after which base data is old.")
 @click.option("--printer", default="", help="Print queue; empty: a folder.")
@@ -87,7 +86,7 @@ def setup(
     data: Path, pc: int, centre_key: Path, secret_file: Path, source: str, max_age: int, printer: str, font: str,
     admin: str, employee: int,
 ) -> None:  # fmt: skip
-    """Make this PC ready. Reads the first user's password from standard input; prints the PC's name and public key."""
+    """Set up this PC and print its name and public key. Reads the first user's password from standard input."""
     from lab.sample.cashier.identity import PcIdentity
     from lab.sample.cashier.installation import set_up
     from lab.sample.cashier.keys import read_key_text
@@ -114,7 +113,7 @@ def serve(data: Path, port: int, browser: bool) -> None:
 @cli.command(epilog="Example: python -m lab.sample.cashier pull")
 @DIRECTORY
 def pull(data: Path) -> None:
-    """Get the newest base data (every night, by the PC's scheduler). Exit status 1 where it could not be had."""
+    """Download the newest base data (nightly, on the PC). Exit status 1 if that fails."""
     from lab.sample.cashier.download import fetch
     from lab.sample.cashier.identity import read_identity
 
@@ -133,7 +132,7 @@ def pull(data: Path) -> None:
 @click.option("--key", type=click.Path(path_type=Path), required=True, help="The centre's signing key.")
 @click.option("--out", type=click.Path(path_type=Path), required=True, help="The file that the PCs fetch.")
 def export(dsn: str, user: str, key: Path, out: Path) -> None:
-    """Server, every night: write the signed base data out of the main database."""
+    """Export the signed base data from the main database (nightly, on the server)."""
     from lab.sample.cashier.export import export as exported
     from lab.sample.cashier.keys import private_key, read_key_text
 
@@ -154,7 +153,7 @@ def export(dsn: str, user: str, key: Path, out: Path) -> None:
     "--prices", type=click.Path(path_type=Path, exists=True), multiple=True, required=True,
     help="The base data that was approved in step A.",
 )  # fmt: skip
-@click.option("--report", multiple=True, help="The proof that stands on a printed shift report; once for each report.")
+@click.option("--report", multiple=True, help="The proof code on a printed shift report; once for each report.")
 @click.option("--spoiled", type=int, multiple=True, help="An invoice form that was handed in spoiled.")
 @click.option(
     "--invoice",
@@ -169,9 +168,10 @@ def import_(
     file: Path, keys: Path, centre_key: Path, prices: tuple[Path, ...], report: tuple[str, ...],
     spoiled: tuple[int, ...], invoice: tuple[tuple[int, str], ...], dsn: str, user: str,
 ) -> None:  # fmt: skip
-    """Server, after recovery (step H): put a collected file's charges into the main database. Safe to run again.
+    """Import a PC's charges into the main database after recovery (step H). Safe to run again.
 
-    Prints what was done as JSON. Exit status 1: something is left to settle by hand."""
+    Prints the result as JSON. Exit status 1: there are conflicts to resolve by hand.
+    """
     from lab.sample.cashier.basedata import read_base_data
     from lab.sample.cashier.collection import read_collected
     from lab.sample.cashier.importer import Papers, import_collected
@@ -182,9 +182,9 @@ def import_(
     collected = read_collected(file.read_bytes(), read_key_text(keys), str(file))
     with _main_database(user, dsn) as connection:
         by_version = {data.version: data for data in approved}
-        done = import_collected(connection, collected, by_version, Papers(report, spoiled, dict(invoice)))
-    click.echo(json.dumps({**asdict(done), "clean": done.clean}, ensure_ascii=False, default=str))
-    sys.exit(0 if done.clean else 1)
+        result = import_collected(connection, collected, by_version, Papers(report, spoiled, dict(invoice)))
+    click.echo(json.dumps({**asdict(result), "clean": result.clean}, ensure_ascii=False, default=str))
+    sys.exit(0 if result.clean else 1)
 
 
 @cli.command(epilog="Example: python -m lab.sample.cashier code --approval-file secret --pc 7 --version 20261123")
@@ -193,7 +193,7 @@ def import_(
 @click.option("--version", type=int, required=True, help="The version that the cashier reads from the screen.")
 @click.option("--day", default="", help="YYYY-MM-DD; empty: today.")
 def code(approval_file: Path, pc: int, version: int, day: str) -> None:
-    """Information centre: the code that approves a version on a PC (step A), to read out by telephone."""
+    """Print the code that approves a base data version on a PC (step A), to read out by telephone."""
     from lab.sample.cashier.approval import approval_code
     from lab.sample.cashier.approval import pc_secret as secret_of
     from lab.sample.cashier.keys import read_key_text
@@ -207,7 +207,7 @@ def code(approval_file: Path, pc: int, version: int, day: str) -> None:
 @click.option("--user", required=True, help="A user of the information centre.")
 @click.option("--out", type=click.Path(path_type=Path), required=True, help="The file to write (a USB stick's).")
 def collect(data: Path, user: str, out: Path) -> None:
-    """Write this PC's signed file for the import. The program must not run meanwhile (or collect on its page)."""
+    """Write this PC's signed transaction file for the import. Stop the program first, or use its page."""
     from lab.sample.cashier.collection import collect as collected
     from lab.sample.cashier.desk import CashierDesk
     from lab.sample.cashier.users import need
@@ -224,7 +224,7 @@ def collect(data: Path, user: str, out: Path) -> None:
 @DIRECTORY
 @click.option("--user", required=True, help="Any user.")
 def audit(data: Path, user: str) -> None:
-    """Check the audit trail. Exit status 1 where it was tampered with."""
+    """Check the audit trail. Exit status 1 if it was tampered with."""
     from lab.sample.cashier.desk import CashierDesk
 
     desk = CashierDesk(data)
@@ -255,7 +255,7 @@ def _main_database(user: str, dsn: str) -> Iterator[oracledb.Connection]:
         with oracledb.connect(user=user, password=os.environ.get("HIS_PASSWORD", ""), dsn=dsn) as connection:
             yield connection
     except oracledb.Error as error:
-        raise BadInput("The main database does not do it", where=f"{dsn}: {error}") from None
+        raise BadInput("The main database reported an error", where=f"{dsn}: {error}") from None
 
 
 def _password() -> str:
@@ -266,7 +266,7 @@ def _password() -> str:
 
 
 def main() -> int:
-    """Exit status: 0 done, 1 the answer is no, 2 refused or bad usage."""
+    """Run the command line. Exit status: 0 success, 1 a check failed, 2 an error or bad usage."""
     try:
         cli.main(standalone_mode=False)
     except LabError as error:

@@ -1,4 +1,4 @@
-"""The page's requests. Every answer is JSON; a refusal is 409 with its words in both languages."""
+"""The JSON API of the cashier's page. A refusal is HTTP 409 with a message in both languages."""
 
 from __future__ import annotations
 
@@ -41,19 +41,21 @@ def _parts(request: Request) -> Parts:
     return _desk(request).parts()
 
 
-Who = Annotated[PcUser, Depends(_user)]
-Open = Annotated[Parts, Depends(_parts)]
+CurrentUser = Annotated[PcUser, Depends(_user)]
+OpenParts = Annotated[Parts, Depends(_parts)]
 
 
 @router.post("/logon")
 def log_on(request: Request, response: Response, body: request_bodies.LogOn) -> dict[str, Any]:
+    """Log a user on and set the session cookie."""
     user = _desk(request).log_on(body.user, body.password)
     response.set_cookie(COOKIE, _sessions(request).begin(user), httponly=True, samesite="strict")
     return situation(_desk(request).parts(), user)
 
 
 @router.post("/logoff")
-def log_off(request: Request, user: Who) -> dict[str, bool]:
+def log_off(request: Request, user: CurrentUser) -> dict[str, bool]:
+    """Log the user off, and lock the store if no session remains."""
     _desk(request).log_off(user.name)
     if not _sessions(request).end(request.cookies.get(COOKIE)):
         _desk(request).close()
@@ -61,50 +63,58 @@ def log_off(request: Request, user: Who) -> dict[str, bool]:
 
 
 @router.get("/state")
-def state(parts: Open, user: Who) -> dict[str, Any]:
+def state(parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
+    """Return the status shown at the top of the page."""
     return situation(parts, user)
 
 
 @router.post("/refresh")
-def refresh(request: Request, parts: Open, user: Who) -> dict[str, Any]:
+def refresh(request: Request, parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
+    """Download the newest base data, unless a batch is open."""
     _desk(request).refresh()
     return situation(parts, user)
 
 
 @router.post("/approve")
-def approve(parts: Open, user: Who, body: request_bodies.Approve) -> dict[str, Any]:
+def approve(parts: OpenParts, user: CurrentUser, body: request_bodies.Approve) -> dict[str, Any]:
+    """Check the approval code and open a batch."""
     parts.approval.approve(user.name, parts.base, body.code, body.told_by, body.reason)
     return situation(parts, user)
 
 
 @router.post("/unlock")
-def unlock(parts: Open, user: Who) -> dict[str, Any]:
+def unlock(parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
+    """Reset the count of wrong approval codes."""
     need(user, "centre")
     parts.approval.unlock(user.name)
     return situation(parts, user)
 
 
 @router.post("/batch/close")
-def close_batch(parts: Open, user: Who) -> dict[str, Any]:
+def close_batch(parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
+    """Close the batch, which ends emergency charging."""
     parts.approval.close(user.name)
     return situation(parts, user)
 
 
 @router.post("/shift")
-def open_shift(parts: Open, user: Who, body: request_bodies.OpenShift) -> dict[str, Any]:
+def open_shift(parts: OpenParts, user: CurrentUser, body: request_bodies.OpenShift) -> dict[str, Any]:
+    """Open a shift for the cashier."""
     need(user, "cashier")
     parts.shifts.open(user, parts.data(), body.invoice_no, body.cash_before)
     return situation(parts, user)
 
 
 @router.post("/shift/number")
-def set_number(parts: Open, user: Who, body: request_bodies.NewNumber) -> dict[str, Any]:
+def set_number(parts: OpenParts, user: CurrentUser, body: request_bodies.NewNumber) -> dict[str, Any]:
+    """Change the shift's next invoice number."""
     parts.shifts.set_number(user, parts.data(), body.invoice_no, body.reason)
     return situation(parts, user)
 
 
 @router.post("/shift/close")
-def close_shift(parts: Open, user: Who, body: request_bodies.CloseShift) -> dict[str, Any]:
+def close_shift(parts: OpenParts, user: CurrentUser, body: request_bodies.CloseShift) -> dict[str, Any]:
+    """Close the shift, and print and return its report."""
     shift = need_shift(parts.store, user)
     parts.shifts.close(user, body.counted)
     problem = parts.print_report(user.name, shift.id)
@@ -112,27 +122,32 @@ def close_shift(parts: Open, user: Who, body: request_bodies.CloseShift) -> dict
 
 
 @router.post("/shifts/{shift}/print")
-def print_report(parts: Open, user: Who, shift: int) -> dict[str, str]:
+def print_report(parts: OpenParts, user: CurrentUser, shift: int) -> dict[str, str]:
+    """Print a closed shift's report again."""
     return {"problem": parts.print_report(user.name, shift)}
 
 
 @router.get("/shift/report")
-def report(parts: Open, user: Who) -> dict[str, Any]:
+def report(parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
+    """Return the report of the user's open shift."""
     return asdict(shift_report(parts.store, need_shift(parts.store, user).id))
 
 
 @router.get("/search")
-def search(parts: Open, q: str) -> list[dict[str, Any]]:
+def search(parts: OpenParts, q: str) -> list[dict[str, Any]]:
+    """Search the price list by pinyin initials, code or name."""
     return [{**asdict(item), "price": f"{item.price:.2f}"} for item in parts.items.search(q)]
 
 
 @router.post("/price")
-def price(parts: Open, body: request_bodies.ToPrice) -> dict[str, Any]:
-    return _priced(parts.sales.price(tuple(body.lines), body.insurance_type))
+def price(parts: OpenParts, body: request_bodies.ToPrice) -> dict[str, Any]:
+    """Price a sale without charging it."""
+    return _price_as_json(parts.sales.price(tuple(body.lines), body.insurance_type))
 
 
 @router.post("/charge")
-def charge(parts: Open, user: Who, body: request_bodies.ToCharge) -> dict[str, Any]:
+def charge(parts: OpenParts, user: CurrentUser, body: request_bodies.ToCharge) -> dict[str, Any]:
+    """Charge a sale and print its invoice."""
     need(user, "cashier")
     record = parts.sales.charge(user, Sale(**{**body.model_dump(), "lines": tuple(body.lines)}))
     job = parts.printing.send_sale(record["op_key"])
@@ -140,53 +155,60 @@ def charge(parts: Open, user: Who, body: request_bodies.ToCharge) -> dict[str, A
 
 
 @router.post("/invoices/{invoice_no}/reverse")
-def reverse(parts: Open, user: Who, invoice_no: int, body: request_bodies.Reverse) -> dict[str, Any]:
+def reverse(parts: OpenParts, user: CurrentUser, invoice_no: int, body: request_bodies.Reverse) -> dict[str, Any]:
+    """Void or refund an invoice."""
     return parts.reversals.reverse(user, body.kind, invoice_no, body.reason, body.witness)
 
 
 @router.post("/invoices/{invoice_no}/reprint")
-def reprint(parts: Open, user: Who, invoice_no: int, body: request_bodies.Reason) -> dict[str, Any]:
+def reprint(parts: OpenParts, user: CurrentUser, invoice_no: int, body: request_bodies.Reason) -> dict[str, Any]:
+    """Print an invoice again, marked as a reprint."""
     job = parts.printing.reprint(user.name, invoice_no, body.reason)
     return {"job": asdict(job) if job else None, "state": situation(parts, user)}
 
 
 @router.post("/jobs/{identity}/send")
-def send(parts: Open, user: Who, identity: int) -> dict[str, Any]:
+def send(parts: OpenParts, user: CurrentUser, identity: int) -> dict[str, Any]:
+    """Send a waiting or failed job to the printer."""
     parts.printing.send(identity)
     return situation(parts, user)
 
 
 @router.post("/jobs/{identity}/answer")
-def answer(parts: Open, user: Who, identity: int, body: request_bodies.CameOut) -> dict[str, Any]:
+def answer(parts: OpenParts, user: CurrentUser, identity: int, body: request_bodies.CameOut) -> dict[str, Any]:
+    """Record whether an interrupted print job was printed."""
     parts.printing.answer(user.name, identity, body.came_out)
     return situation(parts, user)
 
 
 @router.post("/users")
-def add_user(request: Request, user: Who, body: request_bodies.NewUser) -> dict[str, bool]:
+def add_user(request: Request, user: CurrentUser, body: request_bodies.NewUser) -> dict[str, bool]:
+    """Add a user, or set a new password."""
     _desk(request).add_user(user, PcUser(body.name, body.role, body.employee_id), body.password)
     return {"done": True}
 
 
 @router.post("/users/{name}/remove")
-def remove_user(request: Request, user: Who, name: str) -> dict[str, bool]:
+def remove_user(request: Request, user: CurrentUser, name: str) -> dict[str, bool]:
+    """Remove a user and end their sessions."""
     _desk(request).remove_user(user, name)
     _sessions(request).forget(name)
     return {"done": True}
 
 
 @router.post("/collect")
-def collect_(parts: Open, user: Who) -> Response:
+def collect_(parts: OpenParts, user: CurrentUser) -> Response:
+    """Return the PC's signed transaction file as a download."""
     need(user, "centre")
     content = collect(parts.store, parts.identity, parts.audit, user.name)
     name = f"{parts.identity.name}.transactions"
-    return Response(content, media_type="application/octet-stream", headers=_download(name))
+    return Response(content, media_type="application/octet-stream", headers=_download_headers(name))
 
 
-def _download(name: str) -> dict[str, str]:
+def _download_headers(name: str) -> dict[str, str]:
     return {"Content-Disposition": f'attachment; filename="{name}"'}
 
 
-def _priced(price: Price) -> dict[str, Any]:
-    lines = [{"amount": f"{one.amount:.2f}", "insurance_share": f"{one.insurance_share:.2f}"} for one in price.lines]
+def _price_as_json(price: Price) -> dict[str, Any]:
+    lines = [{"amount": f"{line.amount:.2f}", "insurance_share": f"{line.insurance_share:.2f}"} for line in price.lines]
     return {"lines": lines, **price.sums()}

@@ -1,4 +1,4 @@
-"""The program as a web page of this PC alone."""
+"""The cashier's web application, reachable only from the PC itself."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from lab.sample.cashier.sessions import Sessions
 from lab.sample.cashier.words import SCRIPT
 
 PAGE = Path(__file__).with_name("page")
-POLICY = "default-src 'self'; frame-ancestors 'none'"
+CONTENT_SECURITY_POLICY = "default-src 'self'; frame-ancestors 'none'"
 
 
 def make_app(desk: CashierDesk) -> FastAPI:
-    """The application. Only names of this machine are answered, so no other site can be turned into this one."""
+    """Create the application. It accepts only local host names, to prevent DNS rebinding."""
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
@@ -41,23 +41,25 @@ def make_app(desk: CashierDesk) -> FastAPI:
     app.add_api_route("/words.js", lambda: Response(SCRIPT, media_type="text/javascript"), include_in_schema=False)
     app.mount("/page", StaticFiles(directory=PAGE))
     app.add_middleware(TrustedHostMiddleware, allowed_hosts=["127.0.0.1", "localhost"])
-    _guard(app)
-    _name_endings(app)
+    _add_origin_check(app)
+    _add_error_handlers(app)
     return app
 
 
-def _guard(app: FastAPI) -> None:
+def _add_origin_check(app: FastAPI) -> None:
     @app.middleware("http")
     async def guard(request: Request, call_next: Callable[[Request], Awaitable[Response]]) -> Response:
         origin = request.headers.get("origin")
         if origin and origin.split("://", 1)[-1] != request.headers.get("host"):
-            return JSONResponse({"error": {"code": "origin", **Text("Foreign page", "来源不符").as_dict()}}, 403)
+            return JSONResponse(
+                {"error": {"code": "origin", **Text("Request from another origin", "来源不符").as_dict()}}, 403
+            )
         response = await call_next(request)
-        response.headers.update({"Content-Security-Policy": POLICY, "Cache-Control": "no-store"})
+        response.headers.update({"Content-Security-Policy": CONTENT_SECURITY_POLICY, "Cache-Control": "no-store"})
         return response
 
 
-def _name_endings(app: FastAPI) -> None:
+def _add_error_handlers(app: FastAPI) -> None:
     @app.exception_handler(Refusal)
     async def refused(_: Request, error: Refusal) -> JSONResponse:
         status = 401 if error.code in ("locked", "wrong_password") else 409

@@ -19,12 +19,12 @@ from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.localstore import LocalStore
 from lab.sample.cashier.refusal import Refusal
 
-TRIES = 5  # wrong codes in a row before someone of the information centre must come
+TRIES = 5  # consecutive wrong codes after which the information centre must unlock the PC
 
 
 @dataclass(frozen=True)
 class Batch:
-    """One time of desktop charging on one PC."""
+    """A period of emergency charging on one PC, from approval to closing."""
 
     id: str
     base_version: int
@@ -33,21 +33,21 @@ class Batch:
 
 
 def pc_secret(hospital: str, pc: str) -> str:
-    """The secret of one PC, made of the hospital's, which no PC ever sees. Raises BadInput for a short one."""
+    """Derive a PC's secret from the hospital's secret. Raises BadInput if that is too short."""
     if len(hospital) < 16:
         raise BadInput("The hospital's secret for step A is too short", todo="Use at least 16 characters")
     return f"{pc}-{hmac.new(hospital.encode(), pc.encode(), hashlib.sha256).hexdigest()}"
 
 
 def approval_code(secret: str, version: int, day: date) -> str:
-    """The eight digits that approve this version on this day (local date) on the PC that has this secret."""
+    """Compute the eight-digit approval code for a PC's secret, a base data version and a local date."""
     text = f"{version}|{day.isoformat()}".encode()
     number = int.from_bytes(hmac.new(secret.encode(), text, hashlib.sha256).digest()[:8], "big")
     return f"{number % 100_000_000:08d}"
 
 
 def open_batch(store: LocalStore) -> Batch | None:
-    """The batch that is open, or None: then nothing may be charged."""
+    """Return the open batch, or None if charging is not approved."""
     row = store.row("SELECT id, base_version, approved_by, opened_at FROM batch WHERE closed_at IS NULL")
     return Batch(*row) if row else None
 
@@ -59,16 +59,17 @@ class Approval:
         self._store, self._identity, self._audit, self._clock = store, identity, audit, clock
 
     def approve(self, who: str, data: BaseData | None, code: str, told_by: str, reason: str = "") -> Batch:
-        """Begin a batch. told_by: who of the information centre gave the code. Raises Refusal without data, with a
-        wrong clock, a wrong code, or old data and no reason."""
+        """Check the approval code and open a batch. `told_by` is the person who gave the code.
+
+        Raises:
+            Refusal: There is no base data, the clock or code is wrong, or the data is old and no reason is given.
+        """
         if data is None:
             raise Refusal("no_base_data", Text("There is no base data on this PC", "本机没有基础数据，请换用其他电脑"))
         if open_batch(self._store):
             raise Refusal("already_open", Text("Charging is already approved", "已经批准启用"))
         if not told_by.strip():
-            raise Refusal(
-                "no_name", Text("Say who of the information centre gave the code", "请填写信息中心批准人姓名")
-            )
+            raise Refusal("no_name", Text("Enter the name of the person who gave the code", "请填写信息中心批准人姓名"))
         self._check_clock(data)
         self._check_age(data, reason)
         self._check_code(who, data, code)
@@ -78,7 +79,7 @@ class Approval:
         """End the batch. Raises Refusal while a shift is open."""
         batch = open_batch(self._store)
         if batch is None:
-            raise Refusal("not_open", Text("Nothing is open", "当前未启用"))
+            raise Refusal("not_open", Text("No batch is open", "当前未启用"))
         if self._store.row("SELECT id FROM shift WHERE closed_at IS NULL"):
             raise Refusal("shift_open", Text("A shift is still open: close it first", "还有未结的班次，请先结账"))
         with self._store.transaction():
@@ -96,8 +97,8 @@ class Approval:
         return Batch(name, data.version, told_by, now.isoformat())
 
     def _check_clock(self, data: BaseData) -> None:
-        known = max(filter(None, [data.made_at, self._audit.last_at()]))
-        if self._clock() < known - timedelta(minutes=5):
+        latest = max(filter(None, [data.made_at, self._audit.last_at()]))
+        if self._clock() < latest - timedelta(minutes=5):
             raise Refusal(
                 "wrong_clock",
                 Text(
@@ -107,13 +108,13 @@ class Approval:
             )
 
     def _check_age(self, data: BaseData, reason: str) -> None:
-        hours = data.age(self._clock()) / timedelta(hours=1)
-        if hours > self._identity.max_age_hours and not reason.strip():
+        age_hours = data.age(self._clock()) / timedelta(hours=1)
+        if age_hours > self._identity.max_age_hours and not reason.strip():
             raise Refusal(
                 "old_data",
                 Text(
-                    f"The base data is {hours:.0f} hours old: write down why it may be used all the same",
-                    f"基础数据已有{hours:.0f}小时未更新，如仍要使用须填写理由",
+                    f"The base data is {age_hours:.0f} hours old: enter a reason to use it anyway",
+                    f"基础数据已有{age_hours:.0f}小时未更新，如仍要使用须填写理由",
                 ),
             )
 
@@ -123,31 +124,31 @@ class Approval:
             raise Refusal(
                 "locked",
                 Text(
-                    "Too many wrong codes: someone of the information centre must log on here",
+                    "Too many wrong codes: information centre staff must unlock this PC",
                     "批准码错误次数过多，请信息中心人员到本机登录解锁",
                 ),
             )
         day = self._clock().astimezone().date()
-        wanted = approval_code(self._store.secret("approval"), data.version, day)
-        right = hmac.compare_digest(wanted, code.strip())
+        expected = approval_code(self._store.secret("approval"), data.version, day)
+        correct = hmac.compare_digest(expected, code.strip())
         with self._store.transaction():
-            count = "0" if right else "counter.value + 1"
+            count = "0" if correct else "counter.value + 1"
             sql = f"INSERT INTO counter VALUES ('wrong-codes', ?) ON CONFLICT (name) DO UPDATE SET value = {count}"
-            self._store.execute(sql, 0 if right else 1)
-            if not right:
+            self._store.execute(sql, 0 if correct else 1)
+            if not correct:
                 self._audit.write(who, "wrong-code", version=data.version)
-        if not right:
-            which = self._identity.name, data.version, day.isoformat()
+        if not correct:
+            details = self._identity.name, data.version, day.isoformat()
             raise Refusal(
                 "wrong_code",
                 Text(
                     "The code is wrong: read out to the information centre: {}, version {}, {}",
                     "批准码不对，请与信息中心核对：{}，价表版本 {}，日期 {}",
-                ).format(*which),
+                ).format(*details),
             )
 
     def unlock(self, who: str) -> None:
-        """Someone of the information centre has come: codes may be tried again."""
+        """Reset the count of wrong approval codes."""
         with self._store.transaction():
             self._store.execute("UPDATE counter SET value = 0 WHERE name = 'wrong-codes'")
             self._audit.write(who, "unlock")

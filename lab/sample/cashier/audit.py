@@ -1,8 +1,7 @@
-"""The audit trail: every action, each entry hashed together with the one before it.
+"""The audit trail: a hash chain of all actions on the PC.
 
-Who has a password and a shell can write all of it anew. So the trail proves nothing by itself: where it stood is
-printed on every shift's report (`paper_code`), and what is on paper must be found in the file
-(`lab.sample.cashier.trail`).
+A user with a password and a shell can rewrite the whole chain. So each printed shift report carries the latest hash
+(`paper_code`), which the import compares with the file (`lab.sample.cashier.trail`).
 """
 
 from __future__ import annotations
@@ -23,13 +22,13 @@ ENTRIES = "SELECT seq, at, who, action, detail, hash FROM audit ORDER BY seq"
 
 
 def utc_now() -> datetime:
-    """The PC's clock."""
+    """Return the PC's current time in UTC."""
     return datetime.now(UTC)
 
 
 @dataclass(frozen=True)
 class Entry:
-    """One action. detail: JSON. hash: over the hash of the entry before and everything here."""
+    """An audit trail entry. `detail` is JSON; `hash` covers all fields and the previous entry's hash."""
 
     seq: int
     at: str
@@ -39,12 +38,12 @@ class Entry:
     hash: str = ""
 
     def hashed(self, previous: str) -> str:
-        """What `hash` must be after an entry with the hash `previous`."""
+        """Compute this entry's hash from the previous entry's hash."""
         return _sha256([previous, *astuple(self)[:-1]])
 
     @property
     def details(self) -> dict[str, Any]:
-        """The detail, read. record: digest of the charge, void or refund that the entry tells of."""
+        """The parsed `detail`. Its key `record` holds the digest of a charge, void or refund."""
         return dict(json.loads(self.detail))
 
 
@@ -56,7 +55,7 @@ class Audit:
         self._head_file = store.path.with_suffix(".audit-head")
 
     def write(self, who: str, action: str, **detail: Any) -> None:
-        """Add an entry; inside a transaction it stands or falls with what it tells of."""
+        """Append an audit entry, as part of the current transaction if there is one."""
         seq, previous = self.head()
         text = json.dumps(detail, ensure_ascii=False, sort_keys=True, default=str)
         entry = Entry(seq + 1, self._clock().isoformat(), who, action, text)
@@ -64,36 +63,36 @@ class Audit:
         self._store.execute("INSERT INTO audit VALUES (?, ?, ?, ?, ?, ?)", *values)
 
     def entries(self) -> list[Entry]:
-        """The whole trail."""
+        """Return all audit entries, oldest first."""
         return [Entry(*row) for row in self._store.rows(ENTRIES)]
 
     def head(self) -> tuple[int, str]:
-        """Number and hash of the last entry."""
+        """Return the number and hash of the last entry."""
         row = self._store.row("SELECT seq, hash FROM audit ORDER BY seq DESC LIMIT 1")
         return (int(row[0]), str(row[1])) if row else (0, "")
 
     def last_at(self) -> datetime | None:
-        """When the last entry was made: a clock that is before it is wrong."""
+        """Return the time of the last entry, or None if there is none."""
         row = self._store.row("SELECT at FROM audit ORDER BY seq DESC LIMIT 1")
         return datetime.fromisoformat(row[0]) if row else None
 
     def keep_head(self) -> None:
-        """Note the head outside the store (at log-on and log-off): an older copy of the store is told from it."""
+        """Save the last entry's number and hash outside the store, to detect a restored older copy."""
         self._head_file.write_text(json.dumps(self.head()))
 
     def problems(self) -> list[str]:
-        """What is wrong with the trail; empty when it is whole."""
+        """List the signs of tampering in the audit trail."""
         entries = self.entries()
         problems = chain_problems(entries)
         if self._head_file.exists():
             seq, head = _read_head(self._head_file)
             if seq and (seq > len(entries) or entries[seq - 1].hash != head):
-                problems.append(f"the trail once had entry {seq} with another ending: it was cut or replaced")
+                problems.append(f"the trail once had entry {seq} with another hash: it was cut or replaced")
         return problems
 
 
 def chain_problems(entries: Sequence[Entry]) -> list[str]:
-    """The first entry that does not follow from those before it."""
+    """Report the first missing or changed entry of the hash chain, if any."""
     previous = ""
     for number, entry in enumerate(entries, 1):
         if entry.seq != number:
@@ -105,12 +104,12 @@ def chain_problems(entries: Sequence[Entry]) -> list[str]:
 
 
 def paper_code(seq: int, digest: str) -> str:
-    """Where the trail stands, as it is printed and typed: the entry's number and 20 digits of its hash."""
+    """Format an entry's number and the first 20 digits of its hash for the printed shift report."""
     return "-".join([str(seq), *(digest[place : place + 5] for place in range(0, 20, 5))])
 
 
 def record_digest(record: Mapping[str, Any]) -> str:
-    """By which an entry names the record that it tells of, to the last field."""
+    """Return the SHA-256 of a record, by which audit entries refer to it."""
     return _sha256(record)
 
 
@@ -128,6 +127,6 @@ def _read_head(path: Path) -> tuple[int, str]:
 
 
 def invoice_code(record: Mapping[str, Any]) -> str:
-    """What is printed on a sale's invoice: it fits no record but this one, as it was then."""
+    """Compute the check code printed on an invoice, from the digest of the sale's record."""
     digest = record_digest({name: value for name, value in record.items() if name != "replayed"})
     return "-".join(digest[place : place + 5] for place in range(0, 15, 5))

@@ -1,4 +1,4 @@
-"""Base data: what a PC must know before the servers are gone. Made every night, signed by the information centre."""
+"""Base data: the prices, staff, invoice rolls and insurance rates that a PC needs to work offline."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class PriceItem:
 
 @dataclass(frozen=True, slots=True)
 class Employee:
-    """Who may charge or price. duty: CASHIER, PHARMACIST, DOCTOR …"""
+    """An employee who may charge or price. `duty` is CASHIER, PHARMACIST and so on."""
 
     id: int
     staff_no: str
@@ -65,7 +65,7 @@ class InsuranceRate:
 
 @dataclass(frozen=True)
 class BaseData:
-    """All of it. version: grows with every export; made_at: UTC."""
+    """One signed nightly export of the base data. `version` grows with each export; `made_at` is UTC."""
 
     version: int
     made_at: datetime
@@ -75,24 +75,24 @@ class BaseData:
     rates: tuple[InsuranceRate, ...]
 
     def age(self, now: datetime) -> timedelta:
-        """How old it is."""
+        """Return the time since the export."""
         return now - self.made_at
 
 
 def write_base_data(data: BaseData, key: Ed25519PrivateKey) -> bytes:
-    """The signed file."""
+    """Serialise and sign the base data."""
     head = {"version": data.version, "made_at": data.made_at.isoformat()}
     return seal(KIND, head, _rows(data), key)
 
 
 def read_base_data(content: bytes, key: Ed25519PublicKey, where: str = "") -> BaseData:
-    """What a signed file says. Raises BadSignature for one that is damaged, foreign or lacks a part."""
+    """Verify and parse a base data file. Raises BadSignature if it is damaged, incomplete or wrongly signed."""
     signed = unseal(content, KIND, key, where)
     parts: dict[str, list[Any]] = {name: [] for name in ("item", "employee", "roll", "rate")}
     try:
         for row in signed.rows:
             table = row.pop("table")
-            parts[table].append(MAKERS[table](row))
+            parts[table].append(ROW_PARSERS[table](row))
         made_at = datetime.fromisoformat(signed.head["made_at"])
         version = int(signed.head["version"])
     except (KeyError, TypeError, ValueError, InvalidOperation) as error:
@@ -123,7 +123,7 @@ def _rate(row: dict[str, Any]) -> InsuranceRate:
     return InsuranceRate(**{**row, "rate": Decimal(row["rate"])})
 
 
-MAKERS: dict[str, Callable[[dict[str, Any]], Any]] = {
+ROW_PARSERS: dict[str, Callable[[dict[str, Any]], Any]] = {
     "item": _item,
     "employee": lambda row: Employee(**row),
     "roll": lambda row: Roll(**row),

@@ -1,7 +1,6 @@
-"""What the information centre collects from a PC after recovery: every batch's records and the audit trail in one file
-that the PC signs.
+"""The signed transaction file that is collected from a PC after recovery: its records and audit trail.
 
-docs/contracts.md has the records. Collecting twice gives the same records: the import tells them by op_key.
+docs/contracts.md describes the records. Collecting twice is safe: the import recognises them by op_key.
 """
 
 from __future__ import annotations
@@ -25,8 +24,12 @@ KIND = "desktop-transactions-2"  # the first had no audit trail
 
 @dataclass(frozen=True)
 class Collected:
-    """A collected file, signed by the PC that it says it is of. head: pc, pc_no, source, made_at, batches,
-    audit_entries, audit_head, audit_problems. records: charges, voids, refunds, shifts."""
+    """The verified contents of a PC's transaction file.
+
+    Attributes:
+        head: pc, pc_no, source, made_at, batches, audit_entries, audit_head, audit_problems.
+        records: Charges, voids, refunds and shifts.
+    """
 
     head: dict[str, Any]
     records: list[dict[str, Any]]
@@ -35,12 +38,12 @@ class Collected:
 
     @property
     def pc(self) -> PcIdentity:
-        """Whose it is."""
+        """The PC that wrote the file."""
         return PcIdentity(self.head["pc_no"], "")
 
 
 def collect(store: LocalStore, identity: PcIdentity, audit: Audit, who: str) -> bytes:
-    """The signed file with everything that this PC charged. Raises BadInput where the PC has no key."""
+    """Return the signed file with everything that this PC charged. Raises BadInput if the PC has no key."""
     problems = audit.problems()
     with store.transaction():
         audit.write(who, "collect", problems=problems)
@@ -56,25 +59,28 @@ def collect(store: LocalStore, identity: PcIdentity, audit: Audit, who: str) -> 
 
 
 def read_collected(content: bytes, keys: str, where: str = "") -> Collected:
-    """Check and read a PC's file. keys: the PCs' public keys, a line each, as `setup` printed them. Raises BadInput for
-    a PC that is not among them, BadSignature for a file that was changed, that another PC signed, or that cannot be
-    right."""
-    signed = unseal(content, KIND, key_of_pc(keys, _claimed(content, where)), where)
+    """Verify and parse a PC's transaction file. `keys` has one line per PC, as `setup` printed it.
+
+    Raises:
+        BadInput: The PC is not in `keys`.
+        BadSignature: The file was changed, was signed by another PC, or is inconsistent.
+    """
+    signed = unseal(content, KIND, key_of_pc(keys, _claimed_pc(content, where)), where)
     try:
-        own = PcIdentity(signed.head["pc_no"], "")
-        if (own.name, own.mark) != (signed.head["pc"], signed.head["source"]):
-            raise ValueError(f"{signed.head['pc']} speaks for {own.name}, {signed.head['source']}")
+        identity = PcIdentity(signed.head["pc_no"], "")
+        if (identity.name, identity.mark) != (signed.head["pc"], signed.head["source"]):
+            raise ValueError(f"{signed.head['pc']} speaks for {identity.name}, {signed.head['source']}")
         if not all(isinstance(problem, str) for problem in signed.head["audit_problems"]):
             raise ValueError("its own problems cannot be read")
         records, trail = read_records(signed.rows)
         _check_sums(records)
     except (KeyError, TypeError, ValueError, ArithmeticError) as error:
-        raise BadSignature(f"A PC's file cannot be right: {error}", where=where, todo="Collect it again") from None
+        raise BadSignature(f"A PC's file is invalid: {error}", where=where, todo="Collect it again") from None
     return Collected(signed.head, records, trail, signed.digest)
 
 
-def _claimed(content: bytes, where: str) -> str:
-    """The PC that a file says it is of; its signature has to bear it out."""
+def _claimed_pc(content: bytes, where: str) -> str:
+    """Return the PC name in a file's header, before the signature is verified."""
     try:
         head = json.loads(content.split(b"\n", 1)[0])
         kind, pc = head["kind"], str(head["pc"])
@@ -82,7 +88,7 @@ def _claimed(content: bytes, where: str) -> str:
         kind, pc = "", ""
     if kind != KIND:
         todo = "Import a file of an earlier version with that version"
-        raise BadSignature("This is no file that this version collected from a PC", where=where, todo=todo)
+        raise BadSignature("This is not a transaction file of this version", where=where, todo=todo)
     return pc
 
 

@@ -1,5 +1,4 @@
-"""One PC's program behind its pages: log-on opens the store and gets the newest base data; then everything is at
-hand."""
+"""The core of the cashier's program. A logon opens the store and loads the newest base data."""
 
 from __future__ import annotations
 
@@ -25,7 +24,7 @@ from lab.sample.cashier.users import PcUser, find_user, need, put_user, take_awa
 
 
 class Parts:
-    """What works on an open store."""
+    """The services that need an unlocked store: audit, approval, shifts, sales and printing."""
 
     def __init__(
         self, directory: Path, identity: PcIdentity, key: bytes, printer: Printer | None, clock: Clock
@@ -47,7 +46,7 @@ class Parts:
         self.base, self.problem = base, problem
 
     def data(self) -> BaseData:
-        """The base data. Raises Refusal where there is none."""
+        """Return the base data. Raises Refusal if there is none."""
         if self.base is None:
             raise Refusal(
                 "no_base_data", Text(f"There is no base data. {self.problem}", f"本机没有基础数据。{self.problem}")
@@ -56,7 +55,7 @@ class Parts:
 
     @property
     def sales(self) -> Sales:
-        """Charging with today's prices."""
+        """The charging service for the current base data."""
         return Sales(self.store, self.identity, self.audit, self.data(), self.items, self.clock)
 
     @property
@@ -65,7 +64,7 @@ class Parts:
         return Reversals(self.store, self.identity, self.audit, self.data(), self.clock)
 
     def print_report(self, who: str, shift: int) -> str:
-        """Print a closed shift's report; what went wrong, empty when it was printed. Raises Refusal for an open one."""
+        """Print a shift's report and return the printer's error, or "". Raises Refusal if the shift is open."""
         from lab.sample.cashier.reportpage import report_pdf
 
         report = shift_report(self.store, shift)
@@ -77,7 +76,7 @@ class Parts:
         return self.printing.send_report(name, report_pdf(report, self.identity.name, self.identity.font))
 
     def page(self, record: dict[str, Any], reprint: bool) -> bytes:
-        """An invoice's page."""
+        """Render an invoice as a PDF."""
         from lab.sample.cashier.invoice import invoice_pdf  # reportlab is slow to load: see `warm`
 
         cashier = str(record["cashier_id"])
@@ -85,7 +84,7 @@ class Parts:
 
 
 class CashierDesk:
-    """The program. Locked until a user logs on."""
+    """The cashier's program on one PC, locked until a user logs on."""
 
     def __init__(self, directory: Path, printer: Printer | None = None, clock: Clock = utc_now) -> None:
         self.directory, self.identity = directory, read_identity(directory)
@@ -109,7 +108,7 @@ class CashierDesk:
         return user
 
     def check_audit(self, name: str, password: str) -> list[str]:
-        """What is wrong with the audit trail, looked at before this log-on adds to it."""
+        """List the signs of tampering in the audit trail, without adding a logon entry."""
         store = LocalStore(self.directory / "store.db", self.keyring.key(name, password))
         try:
             return Audit(store, self._clock).problems()
@@ -117,7 +116,7 @@ class CashierDesk:
             store.close()
 
     def warm(self) -> None:
-        """Load what the first page would otherwise wait for."""
+        """Preload the PDF library and font, so that the first invoice prints quickly."""
         from lab.sample.cashier.invoice import warm_up
 
         warm_up(self.identity.font)
@@ -134,7 +133,7 @@ class CashierDesk:
             parts.use(*fetch(self.directory, self.identity))
 
     def log_off(self, name: str) -> None:
-        """Note that a user has gone."""
+        """Record a user's logoff in the audit trail."""
         parts = self.parts()
         with parts.store.transaction():
             parts.audit.write(name, "log-off")
@@ -150,8 +149,7 @@ class CashierDesk:
             self.keyring.add(new.name, password, self._key)
 
     def remove_user(self, by: PcUser, name: str) -> None:
-        """Take an account away. Only the information centre may, and not its own. Raises Refusal for an unknown one,
-        and while its shift is open."""
+        """Remove another user's account; needs the role `centre`. Raises Refusal as `take_away` does."""
         need(by, "centre")
         parts = self.parts()
         with parts.store.transaction():
@@ -160,13 +158,13 @@ class CashierDesk:
             self.keyring.remove(name)
 
     def parts(self) -> Parts:
-        """Everything, once a user has logged on. Raises Refusal before."""
+        """Return the services of the unlocked store. Raises Refusal before the first logon."""
         if self._parts is None:
             raise Refusal("locked", Text("Log on first", "请先登录"))
         return self._parts
 
     def close(self) -> None:
-        """Lock: forget the key and free the store."""
+        """Close the store and discard its key."""
         parts, self._parts, self._key = self._parts, None, b""
         if parts:
             parts.store.close()

@@ -1,4 +1,4 @@
-"""Getting the newest base data: every night, and at every log-on; what is there stays when nothing better comes."""
+"""Download of the base data, nightly and at each logon. If it fails, the local copy stays."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from lab.sample.cashier.versions import forget, keep, version_path
 
 log = logging.getLogger(__name__)
 FILE = "base.data"
-MOST_FORMER = 10  # former files kept: an open batch goes on with its own
-PATIENCE = 1.5  # seconds for a server that does not answer: a log-on must not wait for a lost network
+MOST_FORMER = 10  # old versions to keep: an open batch continues with its approved version
+PATIENCE = 1.5  # seconds; a logon must not hang while the network is down
 
 
 def kept_data(directory: Path, identity: PcIdentity) -> BaseData | None:
-    """The base data on this PC, checked; None where there is none. Raises BadSignature for a damaged file."""
+    """Return the verified local base data, or None. Raises BadSignature for a damaged file."""
     path = directory / FILE
     if not path.exists():
         return None
@@ -26,7 +26,7 @@ def kept_data(directory: Path, identity: PcIdentity) -> BaseData | None:
 
 
 def data_of_batch(directory: Path, identity: PcIdentity, version: int) -> tuple[BaseData | None, str]:
-    """The base data that an open batch was approved with, though a newer one may have come since; and what is wrong."""
+    """Load a given version of the base data from disk. Returns (data, "") or (None, error message)."""
     for path in (directory / FILE, version_path(directory / FILE, version)):
         try:
             data = read_base_data(path.read_bytes(), public_key(identity.centre_key), str(path))
@@ -39,24 +39,24 @@ def data_of_batch(directory: Path, identity: PcIdentity, version: int) -> tuple[
 
 
 def fetch(directory: Path, identity: PcIdentity) -> tuple[BaseData | None, str]:
-    """The newest base data that can be had, and what went wrong on the way (empty: nothing)."""
+    """Update the base data from its source. Returns the newest available data and an error message, or ""."""
     problem = ""
     try:
-        kept = kept_data(directory, identity)
+        local = kept_data(directory, identity)
     except LabError as error:
-        kept, problem = None, error.line()
+        local, problem = None, error.line()
     if not identity.source:
-        return kept, problem
+        return local, problem
     try:
         content = _read(identity.source)
         new = read_base_data(content, public_key(identity.centre_key), identity.source)
     except LabError as error:
         log.warning("%s", error.line())
-        return kept, " ".join(filter(None, [problem, error.line()]))
-    if kept and new.version <= kept.version:
-        return kept, problem
-    if kept:
-        keep(version_path(directory / FILE, kept.version), (directory / FILE).read_bytes())
+        return local, " ".join(filter(None, [problem, error.line()]))
+    if local and new.version <= local.version:
+        return local, problem
+    if local:
+        keep(version_path(directory / FILE, local.version), (directory / FILE).read_bytes())
         forget(directory / FILE, MOST_FORMER)
     keep(directory / FILE, content)
     return new, ""
@@ -68,15 +68,15 @@ def _read(source: str) -> bytes:
             return _download(source)
         return Path(source).read_bytes()
     except OSError as error:
-        raise BadInput("No newer base data can be had", where=f"{source}: {error}") from None
+        raise BadInput("The base data cannot be downloaded", where=f"{source}: {error}") from None
 
 
 def _download(source: str) -> bytes:
-    import httpx  # slow to load, and most log-ons on the day have no network
+    import httpx  # slow to import
 
     try:
         answer = httpx.get(source, timeout=httpx.Timeout(20, connect=PATIENCE), trust_env=False)
         answer.raise_for_status()
     except httpx.HTTPError as error:
-        raise BadInput("No newer base data can be had", where=f"{source}: {error}") from None
+        raise BadInput("The base data cannot be downloaded", where=f"{source}: {error}") from None
     return answer.content

@@ -1,4 +1,4 @@
-"""The server's side, every night: the signed base data out of the main database (plan 3.3.1, before)."""
+"""The nightly export of signed base data from the main database (preparation for plan 3.3.1)."""
 
 from __future__ import annotations
 
@@ -42,12 +42,12 @@ class ExportCursor(Protocol):
         """Run a query."""
 
     def fetchall(self) -> Sequence[Sequence[Any]]:
-        """Its rows."""
+        """Return all rows of the last query."""
 
 
 @dataclass(frozen=True)
 class Exported:
-    """What was written. version: seconds since 1970 when it was made, so it always grows."""
+    """The row counts of an export, and its version: the Unix time in seconds."""
 
     version: int
     items: int
@@ -56,8 +56,7 @@ class Exported:
 
 
 def read_main(cursor: ExportCursor, clock: Clock = utc_now) -> BaseData:
-    """The base data as it is in the main database now. Raises BadInput where a part is empty: an empty price list must
-    never replace a good one."""
+    """Read the base data from the main database. Raises BadInput if a table is empty, to protect the last export."""
     now = clock().astimezone(UTC).replace(microsecond=0)
     items = tuple(_item(row) for row in _rows(cursor, ITEMS, "price list"))
     employees = tuple(Employee(int(row[0]), *row[1:]) for row in _rows(cursor, EMPLOYEES, "employees"))
@@ -69,7 +68,7 @@ def read_main(cursor: ExportCursor, clock: Clock = utc_now) -> BaseData:
 
 
 def export(cursor: ExportCursor, key: Ed25519PrivateKey, path: Path, clock: Clock = utc_now) -> Exported:
-    """Write the signed file, whole or not at all; and once more under its version, by which the import prices again."""
+    """Write the signed base data atomically, plus a versioned copy with which the import verifies prices."""
     data = read_main(cursor, clock)
     content = write_base_data(data, key)
     keep(version_path(path, data.version), content)
@@ -99,8 +98,7 @@ def _roll(row: Sequence[Any]) -> Roll:
 
 
 def first_letters(name: str) -> str:
-    """The first letter of each syllable of a Chinese name (services have no such column), letters and digits as they
-    are."""
+    """Return the pinyin initials of a Chinese name in lower case, keeping letters and digits."""
     from pypinyin import Style, lazy_pinyin
 
     letters = "".join(lazy_pinyin(name, style=Style.FIRST_LETTER))

@@ -15,10 +15,16 @@ MOST_PCS = 999
 
 @dataclass(frozen=True)
 class PcIdentity:
-    """pc_no: 1 to 999, given by the information centre, unique. centre_key: its public key. source: where base data
-    comes from (http address or file; empty: only by hand). max_age_hours: older base data needs a reason at step A.
-    printer: a queue of the operating system; empty: invoices are put into the folder `printed`. font: a TrueType font
-    with Chinese for invoices; empty: looked for, else the reader's own."""
+    """A PC's number and settings.
+
+    Attributes:
+        pc_no: 1 to 999, unique in the hospital.
+        centre_key: The information centre's public key.
+        source: The URL or file of the base data; empty if it is copied by hand.
+        max_age_hours: Approving older base data needs a reason.
+        printer: A print queue; empty to write invoices to the folder `printed`.
+        font: A Chinese TrueType font for invoices; empty to search for one, or else use the PDF reader's.
+    """
 
     pc_no: int
     centre_key: str
@@ -33,23 +39,23 @@ class PcIdentity:
 
     @property
     def name(self) -> str:
-        """PC007."""
+        """The PC's name, such as PC007."""
         return f"PC{self.pc_no:03d}"
 
     @property
     def mark(self) -> str:
-        """SOURCE of every row that this PC makes."""
+        """The value of the SOURCE column in this PC's rows."""
         return f"DESKTOP-{self.pc_no:03d}"
 
     def row_id(self, number: int) -> int:
-        """The id of this PC's n-th row: no other PC and no sequence can give it. Raises BadInput at the range's end."""
+        """Return the hospital-wide unique id of this PC's n-th row. Raises BadInput if its range is used up."""
         if not 0 < number < IDS_PER_PC:
             raise BadInput(f"{self.name} has used all its numbers", todo="Set the PC up again with a new number")
         return FIRST_ID + self.pc_no * IDS_PER_PC + number
 
 
 def read_identity(directory: Path) -> PcIdentity:
-    """The PC's identity. Raises BadInput where it was not set up."""
+    """Read `pc.json`. Raises BadInput if the PC is not set up."""
     path = directory / "pc.json"
     try:
         return PcIdentity(**json.loads(path.read_text()))
@@ -61,5 +67,5 @@ def read_identity(directory: Path) -> PcIdentity:
 
 
 def write_identity(directory: Path, identity: PcIdentity) -> None:
-    """Keep it."""
+    """Write the PC's settings to `pc.json`."""
     (directory / "pc.json").write_text(json.dumps(asdict(identity), indent=1) + "\n")

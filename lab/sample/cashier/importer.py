@@ -1,10 +1,7 @@
-"""Step H: a PC's collected charges into the main database, exactly once, each in its own transaction, in the order in
-which the PC made them.
+"""Import of a PC's charges into the main database (step H): in order, exactly once, one transaction each.
 
-A charge belongs to a prescription that is in the main system: a printed one by its id, a handwritten one by the number
-on the paper, under which it was entered again after recovery (`paper_key`). What the PC cannot have done, what does not
-fit, and what no paper proves is listed as a conflict. Importing again, or the same charge from two files, changes
-nothing.
+A charge refers to a printed prescription by its id, or to a handwritten one by its form number (`paper_key`). Records
+that are invalid, contradict the main database or lack proof on paper are listed as conflicts.
 """
 
 from __future__ import annotations
@@ -27,9 +24,9 @@ from lab.sample.cashier.shiftreport import ranges
 from lab.sample.cashier.trail import trail_problems, unproved
 
 PROGRAM = "IMPORT"  # the INSTANCE of its rows in OPERATIONS
-SAMPLE = 3  # invoices whose copies are asked for, of a batch's insured patients and of its others
+SAMPLE = 3  # invoice copies to spot-check per batch, for insured and for uninsured patients each
 IMPORTED_AT = "SELECT op_key, created_at FROM operations WHERE source = :source"
-THERE = "SELECT op_key, request_hash FROM operations WHERE source = :source"
+IMPORTED_DIGESTS = "SELECT op_key, request_hash FROM operations WHERE source = :source"
 OPERATION = """
 INSERT INTO operations (op_key, kind, request_hash, answer, instance, source)
 VALUES (:op_key, :kind, :hash, :answer, :instance, :source)"""
@@ -44,8 +41,13 @@ GROUP BY cashier_id"""
 
 @dataclass(frozen=True)
 class Papers:
-    """What the information centre has in hand of one PC. reports: the proof on each printed shift report. spoiled:
-    numbers of invoice forms that were handed in without a sale. invoices: number -> the check code on its copy."""
+    """The paper evidence that was handed in for one PC.
+
+    Attributes:
+        reports: The proof code on each printed shift report.
+        spoiled: The numbers of invoice forms without a sale.
+        invoices: Invoice number -> the check code on its copy.
+    """
 
     reports: tuple[str, ...] = ()
     spoiled: tuple[int, ...] = ()
@@ -54,7 +56,7 @@ class Papers:
 
 @dataclass(frozen=True)
 class UnsettledRecord:
-    """What must be settled by hand, and why. op_key: of the record that was left alone; empty: nothing was."""
+    """An import conflict to resolve by hand. `op_key` names the skipped record, if there is one."""
 
     op_key: str
     why: str
@@ -71,7 +73,7 @@ class PcTakings:
 
 @dataclass(frozen=True)
 class Imported:
-    """What one run of the import did. new: records put in now; already: those that were there."""
+    """The result of an import. `new` counts the records added, `already` those imported earlier."""
 
     pc: str
     digest: str
@@ -82,85 +84,92 @@ class Imported:
 
     @property
     def clean(self) -> bool:
-        """Nothing to settle by hand, and every cashier's money is all there."""
-        return not self.conflicts and all(one.reported == one.stored for one in self.takings)
+        """Whether there are no conflicts and each cashier's takings match the shift reports."""
+        return not self.conflicts and all(takings.reported == takings.stored for takings in self.takings)
 
 
 def import_collected(
     connection: oracledb.Connection, collected: Collected, prices: Mapping[int, BaseData], papers: Papers
 ) -> Imported:
-    """Import a file (`lab.sample.cashier.collection.read_collected`). prices: the versions of the base data that were
-    approved for this PC. A killed import is simply run again. Raises oracledb.Error where the database fails; what was
-    committed before stays."""
+    """Import a PC's transaction file; safe to repeat. `prices` has its approved base data by version.
+
+    Raises:
+        oracledb.Error: The database failed. Earlier commits stay.
+    """
     with connection.cursor() as cursor:
-        cursor.execute(THERE, source=collected.pc.mark)
-        there = dict(cursor.fetchall())
-    believed, conflicts = _believed(collected, prices, there, papers)
-    fresh = [one for one in believed if one["op_key"] not in there]
-    unfit = _post(connection, fresh)
-    known = {*papers.spoiled, *(one["invoice_no"] for one in collected.records if one["record"] in BUSINESS)}
-    doubts = [*trail_problems(collected), *unproved(collected, papers.reports)]
-    doubts += _missing(connection, believed, prices, known)
-    doubts += _sample(connection, collected, believed, papers)
-    conflicts += [*unfit, *(UnsettledRecord("", doubt) for doubt in doubts)]
-    counts = len(fresh) - len(unfit), len(believed) - len(fresh)
+        cursor.execute(IMPORTED_DIGESTS, source=collected.pc.mark)
+        digests = dict(cursor.fetchall())
+    valid, conflicts = _validate(collected, prices, digests, papers)
+    fresh = [record for record in valid if record["op_key"] not in digests]
+    rejected = _post(connection, fresh)
+    accounted_for = {
+        *papers.spoiled,
+        *(record["invoice_no"] for record in collected.records if record["record"] in BUSINESS),
+    }
+    problems = [*trail_problems(collected), *unproved(collected, papers.reports)]
+    problems += _invoice_gaps(connection, valid, prices, accounted_for)
+    problems += _pending_spot_checks(connection, collected, valid, papers)
+    conflicts += [*rejected, *(UnsettledRecord("", problem) for problem in problems)]
+    counts = len(fresh) - len(rejected), len(valid) - len(fresh)
     return Imported(collected.pc.name, collected.digest, *counts, tuple(conflicts), _takings(connection, collected))
 
 
-def _believed(
-    collected: Collected, prices: Mapping[int, BaseData], there: Mapping[str, str], papers: Papers
+def _validate(
+    collected: Collected, prices: Mapping[int, BaseData], digests: Mapping[str, str], papers: Papers
 ) -> tuple[list[Record], list[UnsettledRecord]]:
-    """What the PC can have done, in its own order; and the rest. there: key -> digest of what was imported."""
+    """Split the records into valid ones, by id, and conflicts. `digests` has the imported records by op_key."""
     inspection = Inspection(collected, prices)
-    believed, refused = list[Record](), list[UnsettledRecord]()
-    business = (one for one in collected.records if one["record"] in BUSINESS)
-    for record in sorted(business, key=lambda one: int(one["id"])):
-        why = inspection.refusal(record, there.get(record["op_key"])) or _not_as_printed(record, papers)
+    valid, refused = list[Record](), list[UnsettledRecord]()
+    business = (row for row in collected.records if row["record"] in BUSINESS)
+    for record in sorted(business, key=lambda row: int(row["id"])):
+        why = inspection.refusal(record, digests.get(record["op_key"])) or _check_code_mismatch(record, papers)
         if why:
             refused.append(_unsettled(record, why))
         else:
-            believed.append(record)
-    return believed, refused
+            valid.append(record)
+    return valid, refused
 
 
-def _not_as_printed(record: Record, papers: Papers) -> str:
+def _check_code_mismatch(record: Record, papers: Papers) -> str:
     code = papers.invoices.get(record["invoice_no"]) if record["record"] == "charge" else None
     fits = code is None or "".join(code.split()).lower() == invoice_code(record)
     return "" if fits else "the check code on its copy does not fit: it was mistyped, or the sale was changed since"
 
 
-def _sample(
-    connection: oracledb.Connection, collected: Collected, believed: Sequence[Record], papers: Papers
+def _pending_spot_checks(
+    connection: oracledb.Connection, collected: Collected, valid: Sequence[Record], papers: Papers
 ) -> Iterator[str]:
-    """The copies that are still to be compared. They are drawn by the microsecond at which each sale was imported,
-    which a cashier cannot foresee and a second import does not change."""
+    """Yield a request for each invoice copy that must still be spot-checked.
+
+    The sample depends on each sale's import timestamp: cashiers cannot predict it, and a second import keeps it.
+    """
     with connection.cursor() as cursor:
         imported = dict(cursor.execute(IMPORTED_AT, source=collected.pc.mark).fetchall())
-    lots = defaultdict(list)
-    for one in believed:
-        if one["record"] == "charge" and one["op_key"] in imported:
-            lot = record_digest({one["op_key"]: str(imported[one["op_key"]])})
-            lots[str(one.get("batch")), bool(one["insurance_type"])].append((lot, one["invoice_no"]))
-    drawn = {number for own in lots.values() for _, number in sorted(own)[:SAMPLE]}
-    for number in sorted(drawn - papers.invoices.keys()):
+    groups = defaultdict(list)
+    for record in valid:
+        if record["record"] == "charge" and record["op_key"] in imported:
+            rank = record_digest({record["op_key"]: str(imported[record["op_key"]])})
+            groups[str(record.get("batch")), bool(record["insurance_type"])].append((rank, record["invoice_no"]))
+    sampled = {number for group in groups.values() for _, number in sorted(group)[:SAMPLE]}
+    for number in sorted(sampled - papers.invoices.keys()):
         yield f"invoice {number}: read the check code from its copy, and import again with --invoice {number} CODE"
 
 
 def _post(connection: oracledb.Connection, records: Sequence[Record]) -> list[UnsettledRecord]:
-    """Each in a transaction of its own. What does not fit."""
-    void = {one["of"] for one in records if one["record"] != "charge"}
-    unfit = []
+    """Insert each record in its own transaction, and return the conflicts."""
+    void = {reversal["of"] for reversal in records if reversal["record"] != "charge"}
+    conflicts = []
     for record in records:
         try:
             _post_one(connection, record, record["op_key"] in void)
             connection.commit()
         except (ImportConflict, oracledb.IntegrityError) as conflict:
             connection.rollback()
-            unfit.append(_unsettled(record, str(conflict).splitlines()[0]))
+            conflicts.append(_unsettled(record, str(conflict).splitlines()[0]))
         except oracledb.Error:
             connection.rollback()
             raise
-    return unfit
+    return conflicts
 
 
 def _unsettled(record: Record, why: str) -> UnsettledRecord:
@@ -181,20 +190,20 @@ def _post_one(connection: oracledb.Connection, record: Record, void: bool) -> No
         cursor.execute(OPERATION, {**operation, "kind": kind, "answer": json.dumps(answer)})
 
 
-def _missing(
-    connection: oracledb.Connection, believed: Sequence[Record], prices: Mapping[int, BaseData], known: set[int]
+def _invoice_gaps(
+    connection: oracledb.Connection, valid: Sequence[Record], prices: Mapping[int, BaseData], accounted_for: set[int]
 ) -> Iterator[str]:
-    """Invoice forms before the last one that the PC used, with neither a sale nor a spoiled form."""
+    """Report gaps in the invoice numbers that neither a sale nor a spoiled form explains."""
     first = {roll.id: roll.next_no for _, data in sorted(prices.items(), reverse=True) for roll in data.rolls}
     last: dict[int, int] = defaultdict(int)
-    for record in believed:
+    for record in valid:
         if record["record"] == "charge" and record["roll_id"] in first:
             last[record["roll_id"]] = max(last[record["roll_id"]], record["invoice_no"])
     with connection.cursor() as cursor:
         for roll, last_no in last.items():
             cursor.execute(NUMBERS, roll=roll, first_no=first[roll], last_no=last_no)
-            there = known.union(int(number) for (number,) in cursor)
-            for begin, end in ranges([one for one in range(first[roll], last_no) if one not in there]):
+            used = accounted_for.union(int(number) for (number,) in cursor)
+            for begin, end in ranges([form_no for form_no in range(first[roll], last_no) if form_no not in used]):
                 yield f"invoice {begin if begin == end else f'{begin} to {end}'}: no sale has it; ask for the form"
 
 
@@ -207,4 +216,4 @@ def _takings(connection: oracledb.Connection, collected: Collected) -> tuple[PcT
         cursor.execute(TAKINGS, source=collected.head["source"])
         stored = {int(cashier): Decimal(str(cash)) for cashier, cash in cursor}
     cashiers = sorted(reported.keys() | stored.keys())
-    return tuple(PcTakings(one, reported[one], stored.get(one, Decimal(0))) for one in cashiers)
+    return tuple(PcTakings(cashier, reported[cashier], stored.get(cashier, Decimal(0))) for cashier in cashiers)

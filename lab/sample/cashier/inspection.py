@@ -1,7 +1,7 @@
-"""What a PC cannot have done: its file says so, and the information centre does not believe it.
+"""Validation of the records in a PC's transaction file.
 
-The key that signs a file lies on the PC, behind any user's password. So the signature says only which PC a file is of;
-everything else is reckoned again here, from the price list that the centre approved.
+Any user of the PC can reach its signing key, so the signature proves only the file's origin. Everything else is
+recomputed from the approved price list.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ MONEY = ("total", "insurance_share", "patient_share")
 
 
 class Inspection:
-    """Looks at the records of one file. prices: the versions of the base data that were approved for its PC."""
+    """A validator for one file's records. `prices` has the PC's approved base data by version."""
 
     def __init__(self, collected: Collected, prices: Mapping[int, BaseData]) -> None:
         self._pc, self._prices = collected.pc, prices
@@ -37,33 +37,39 @@ class Inspection:
             approved = entry.details.get("version") if entry.action == "approve" else approved
             if entry.action in BUSINESS:
                 self._recorded[entry.details["record"]] = approved
-        self._pricing = cache(lambda version: Pricing(prices[version], {one.id: one for one in prices[version].items}))
+        self._pricing = cache(
+            lambda version: Pricing(prices[version], {item.id: item for item in prices[version].items})
+        )
 
     def refusal(self, record: Record, imported: str | None = None) -> str:
-        """Why the PC cannot have made this record; empty where it can. imported: the digest of the record that was
-        imported under its key, which was priced then."""
+        """Return why a record is invalid, or "" if it is valid.
+
+        `imported` is the digest of the record already imported under its key, if any; its price is not checked again.
+        """
         if imported is not None:
             return (
-                self._own(record) if imported == record_digest(record) else "another record was imported under its key"
+                self._check_origin(record)
+                if imported == record_digest(record)
+                else "another record was imported under its key"
             )
         checks = (
-            [self._own, self._price, self._form, self._pharmacist]
+            [self._check_origin, self._check_price, self._check_invoice_number, self._check_pharmacist]
             if record["record"] == "charge"
-            else [self._own, self._back]
+            else [self._check_origin, self._check_reversal]
         )
         return next(filter(None, (check(record) for check in checks)), "")
 
-    def _own(self, record: Record) -> str:
+    def _check_origin(self, record: Record) -> str:
         first, key = self._pc.row_id(1), record["op_key"]
         if record["source"] != self._pc.mark or not key.startswith(f"{self._pc.mark}-"):
-            return f"{self._pc.name} cannot speak for {record['source']} ({key})"
+            return f"{self._pc.name} cannot write records of {record['source']} ({key})"
         if not first <= record["id"] < first + IDS_PER_PC - 1:
             return f"{self._pc.name} cannot have given it the id {record['id']}"
         if self._used[record["id"]] > 1 or self._used[key] > 1:
             return "its id or its key is in the file twice"
         return "" if record_digest(record) in self._recorded else "the audit trail does not have it, or has another one"
 
-    def _price(self, charge: Record) -> str:
+    def _check_price(self, charge: Record) -> str:
         version = charge["base_version"]
         if version not in self._prices:
             return f"it was charged by price list {version}, which is none of those approved"
@@ -79,20 +85,22 @@ class Inspection:
         charged = f"{charge['patient_share']} of {charge['total']} yuan"
         return f"{charged} were charged, price list {version} makes it {cost.patient_share} of {cost.total}"
 
-    def _form(self, charge: Record) -> str:
-        """The printed form with its number."""
+    def _check_invoice_number(self, charge: Record) -> str:
+        """Report an invoice number that was not available on the cashier's roll."""
         rolls, number = self._prices[charge["base_version"]].rolls, charge["invoice_no"]
-        roll = next((one for one in rolls if one.id == charge["roll_id"]), None)
+        roll = next((roll for roll in rolls if roll.id == charge["roll_id"]), None)
         if roll and roll.cashier_id == charge["cashier_id"] and roll.next_no <= number <= roll.last_no:
             return ""
         return f"no roll of cashier {charge['cashier_id']} had this number left"
 
-    def _pharmacist(self, charge: Record) -> str:
-        staff = {one.id for one in self._prices[charge["base_version"]].employees if one.duty == "PHARMACIST"}
+    def _check_pharmacist(self, charge: Record) -> str:
+        staff = {
+            employee.id for employee in self._prices[charge["base_version"]].employees if employee.duty == "PHARMACIST"
+        }
         alone = charge["pharmacist_id"] not in staff - {charge["cashier_id"]}
         return "drugs were priced without the pharmacy" if alone and any(x["drug_id"] for x in charge["lines"]) else ""
 
-    def _back(self, reversal: Record) -> str:
+    def _check_reversal(self, reversal: Record) -> str:
         charge = self._charges.get(reversal["of"])
         if charge is None or charge["invoice_no"] != reversal["invoice_no"] or charge["id"] > reversal["id"]:
             return f"it takes {reversal['of']} back, which {self._pc.name} never charged on it"

@@ -1,4 +1,4 @@
-"""Making a PC ready: its number, its keys, its first user. Done once, by the information centre, in good times."""
+"""The one-time setup of a PC: its number, keys and first user."""
 
 from __future__ import annotations
 
@@ -17,9 +17,11 @@ from lab.sample.cashier.users import PcUser, put_user
 
 
 def set_up(directory: Path, identity: PcIdentity, approval: str, admin: PcUser, password: str) -> str:
-    """Make the store in an empty directory. approval: this PC's own secret for step A (`approval.pc_secret`). Answers
-    the PC's name and public key, which the information centre keeps for the import. Raises BadInput where the PC is set
-    up already, and for a secret that is not its own."""
+    """Create the PC's store, and return its name and public key, which the import needs.
+
+    Raises:
+        BadInput: The PC is already set up, or `approval` is not this PC's secret (`approval.pc_secret`).
+    """
     directory.mkdir(mode=0o700, parents=True, exist_ok=True)
     if (directory / "pc.json").exists() or (directory / "store.db").exists():
         raise BadInput("This PC is set up already", where=str(directory), todo="Use another directory")

@@ -26,21 +26,21 @@ def warm_up(font: str = "") -> None:
 
 
 def invoice_pdf(record: Mapping[str, Any], pc: str, cashier: str, reprint: bool, font: str = "") -> bytes:
-    """The page for one sale's record. reprint: marked as such, large."""
+    """Render a sale's invoice as a PDF, with a large watermark if it is a reprint."""
     stream = io.BytesIO()
     face = typeface(font)
     canvas = Canvas(stream, pagesize=(WIDTH, HEIGHT), invariant=True)
     canvas.setTitle(f"{record['invoice_no']}")
-    _head(canvas, face, record)
-    _lines(canvas, face, record)
-    _foot(canvas, face, record, pc, cashier)
+    _draw_header(canvas, face, record)
+    _draw_lines(canvas, face, record)
+    _draw_footer(canvas, face, record, pc, cashier)
     if reprint:
-        _mark(canvas, face)
+        _draw_reprint_mark(canvas, face)
     canvas.save()
     return stream.getvalue()
 
 
-def _head(canvas: Canvas, face: str, record: Mapping[str, Any]) -> None:
+def _draw_header(canvas: Canvas, face: str, record: Mapping[str, Any]) -> None:
     canvas.setFont(face, 15)
     canvas.drawString(LEFT, 114 * mm, "门诊收费票据 Outpatient invoice")
     canvas.setFont(face, 10)
@@ -51,17 +51,17 @@ def _head(canvas: Canvas, face: str, record: Mapping[str, Any]) -> None:
     canvas.drawRightString(RIGHT, 106.5 * mm, f"No. {record['invoice_no']}")
     canvas.setFont(face, 9)
     at = datetime.fromisoformat(record["at"]).astimezone()
-    left = [
+    lines = [
         f"姓名 Name: {record['patient_name'] or '—'}    卡号 Card: {record['card_no'] or '—'}",
         f"处方 Prescription: {record['prescription_kind']} {record['prescription_no']}    时间 Time: {at:%F %H:%M}",
     ]
     if record["insurance_type"]:
-        left[0] += f"    医保 Insurance: {record['insurance_no']}    单位 Unit: {record['unit_no']}"
-    for number, text in enumerate(left):
+        lines[0] += f"    医保 Insurance: {record['insurance_no']}    单位 Unit: {record['unit_no']}"
+    for number, text in enumerate(lines):
         canvas.drawString(LEFT, (100 - 4.5 * number) * mm, text)
 
 
-def _lines(canvas: Canvas, face: str, record: Mapping[str, Any]) -> None:
+def _draw_lines(canvas: Canvas, face: str, record: Mapping[str, Any]) -> None:
     canvas.setFont(face, 8)
     for x, title in COLUMNS:
         canvas.drawString(x * mm, FIRST_LINE + 3.6 * mm, title)
@@ -69,18 +69,18 @@ def _lines(canvas: Canvas, face: str, record: Mapping[str, Any]) -> None:
     for line in record["lines"]:
         y = FIRST_LINE - LINE * (line["line_no"] - 1)
         canvas.drawString(12 * mm, y, line["code"])
-        canvas.drawString(42 * mm, y, _cut(canvas, line["name"], face, 72 * mm))
+        canvas.drawString(42 * mm, y, _truncate(canvas, line["name"], face, 72 * mm))
         for x, text in ((130, str(line["quantity"])), (152, line["unit_price"]), (178, line["amount"])):
             canvas.drawRightString(x * mm, y, text)
 
 
-def _cut(canvas: Canvas, text: str, face: str, width: float) -> str:
+def _truncate(canvas: Canvas, text: str, face: str, width: float) -> str:
     while text and canvas.stringWidth(text, face, 8) > width:
         text = text[:-1]
     return text
 
 
-def _foot(canvas: Canvas, face: str, record: Mapping[str, Any], pc: str, cashier: str) -> None:
+def _draw_footer(canvas: Canvas, face: str, record: Mapping[str, Any], pc: str, cashier: str) -> None:
     canvas.line(LEFT, 20 * mm, RIGHT, 20 * mm)
     canvas.setFont(face, 11)
     canvas.drawString(LEFT, 14.5 * mm, f"合计 Total ¥{record['total']}")
@@ -94,7 +94,7 @@ def _foot(canvas: Canvas, face: str, record: Mapping[str, Any], pc: str, cashier
     canvas.drawRightString(RIGHT, 5.5 * mm, "收费章 Stamp: ____________")
 
 
-def _mark(canvas: Canvas, face: str) -> None:
+def _draw_reprint_mark(canvas: Canvas, face: str) -> None:
     canvas.saveState()
     canvas.setFillGray(0.45)
     canvas.translate(WIDTH / 2, 60 * mm)

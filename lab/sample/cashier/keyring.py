@@ -34,7 +34,7 @@ class Keyring:
             raise BadInput("The key ring cannot be read", where=f"{path}: {error}", todo="Restore it") from None
 
     def users(self) -> list[str]:
-        """The names of all who can open the store."""
+        """Return the names of all who can open the store."""
         return sorted(self._slots)
 
     def add(self, name: str, password: str, key: bytes) -> None:
@@ -44,21 +44,26 @@ class Keyring:
                 "short_password", Text(f"A password has at least {SHORTEST} characters", f"密码至少{SHORTEST}位")
             )
         salt, nonce = os.urandom(16), os.urandom(12)
-        wrapped = AESGCM(_stretched(password, salt, COST)).encrypt(nonce, key, name.encode())
-        self._slots[name] = {"n": COST, "salt": _text(salt), "nonce": _text(nonce), "key": _text(wrapped)}
+        wrapped = AESGCM(_derive_key(password, salt, COST)).encrypt(nonce, key, name.encode())
+        self._slots[name] = {
+            "n": COST,
+            "salt": _to_base64(salt),
+            "nonce": _to_base64(nonce),
+            "key": _to_base64(wrapped),
+        }
         self._write()
 
     def remove(self, name: str) -> None:
-        """Take a user's slot away."""
+        """Delete a user's copy of the store key."""
         self._slots.pop(name, None)
         self._write()
 
     def key(self, name: str, password: str) -> bytes:
-        """The store's key. Raises Refusal for an unknown user or a wrong password, without saying which."""
+        """Return the store's key. Raises Refusal for an unknown user or a wrong password, without saying which."""
         slot = self._slots.get(name) or DECOY
-        cipher = AESGCM(_stretched(password, _bytes(slot["salt"]), slot["n"]))
+        cipher = AESGCM(_derive_key(password, _from_base64(slot["salt"]), slot["n"]))
         try:
-            return cipher.decrypt(_bytes(slot["nonce"]), _bytes(slot["key"]), name.encode())
+            return cipher.decrypt(_from_base64(slot["nonce"]), _from_base64(slot["key"]), name.encode())
         except InvalidTag:
             raise Refusal("wrong_password", Text("User name or password is wrong", "用户名或密码错误")) from None
 
@@ -71,16 +76,21 @@ class Keyring:
         os.replace(new, self.path)
 
 
-def _stretched(password: str, salt: bytes, cost: int) -> bytes:
+def _derive_key(password: str, salt: bytes, cost: int) -> bytes:
     return Scrypt(salt=salt, length=32, n=cost, r=8, p=1).derive(password.encode())
 
 
-def _text(raw: bytes) -> str:
+def _to_base64(raw: bytes) -> str:
     return base64.b64encode(raw).decode()
 
 
-def _bytes(text: str) -> bytes:
+def _from_base64(text: str) -> bytes:
     return base64.b64decode(text)
 
 
-DECOY: dict[str, Any] = {"n": COST, "salt": _text(bytes(16)), "nonce": _text(bytes(12)), "key": _text(bytes(48))}
+DECOY: dict[str, Any] = {
+    "n": COST,
+    "salt": _to_base64(bytes(16)),
+    "nonce": _to_base64(bytes(12)),
+    "key": _to_base64(bytes(48)),
+}

@@ -13,36 +13,36 @@ from lab.core.errors import BadInput
 
 
 def public_text(key: Ed25519PublicKey) -> str:
-    """A public key as text."""
+    """Return a public key as text."""
     return base64.b64encode(key.public_bytes_raw()).decode()
 
 
 def private_text(key: Ed25519PrivateKey) -> str:
-    """A private key as text. Keep it secret."""
+    """Return a private key as text. Keep it secret."""
     return base64.b64encode(key.private_bytes_raw()).decode()
 
 
 def public_key(text: str, where: str = "") -> Ed25519PublicKey:
-    """A public key from its text. Raises BadInput."""
-    return Ed25519PublicKey.from_public_bytes(_raw(text, where))
+    """Return a public key from its text. Raises BadInput."""
+    return Ed25519PublicKey.from_public_bytes(_decode_key(text, where))
 
 
 def private_key(text: str, where: str = "") -> Ed25519PrivateKey:
-    """A private key from its text. Raises BadInput."""
-    return Ed25519PrivateKey.from_private_bytes(_raw(text, where))
+    """Return a private key from its text. Raises BadInput."""
+    return Ed25519PrivateKey.from_private_bytes(_decode_key(text, where))
 
 
 def key_of_pc(keys: str, pc: str) -> Ed25519PublicKey:
-    """A PC's public key out of lines as `setup` prints them, one a PC. Raises BadInput."""
-    own = [key for name, _, key in (line.partition(" ") for line in keys.splitlines()) if name == pc]
-    if len(own) != 1:
+    """Find a PC's public key among the lines that `setup` printed. Raises BadInput."""
+    matches = [key for name, _, key in (line.partition(" ") for line in keys.splitlines()) if name == pc]
+    if len(matches) != 1:
         todo = f"Put in the one line that `setup` printed on the PC: {pc} and its key"
-        raise BadInput(f"Among the PCs' public keys are {len(own)} of {pc}", todo=todo)
-    return public_key(own[0], pc)
+        raise BadInput(f"Expected one public key of {pc}, found {len(matches)}", todo=todo)
+    return public_key(matches[0], pc)
 
 
 def write_new_key(path: Path) -> Ed25519PrivateKey:
-    """Make a key: `path` holds the private part, `path`.pub the public one. Raises BadInput where it is there."""
+    """Generate a key pair into `path` and `path`.pub. Raises BadInput if `path` exists."""
     key = Ed25519PrivateKey.generate()
     write_secret(path, private_text(key) + "\n")
     path.with_name(path.name + ".pub").write_text(public_text(key.public_key()) + "\n")
@@ -50,7 +50,7 @@ def write_new_key(path: Path) -> Ed25519PrivateKey:
 
 
 def write_secret(path: Path, text: str) -> None:
-    """A new file that only its owner reads. Raises BadInput where one is there."""
+    """Create a file that only its owner can read. Raises BadInput if it exists."""
     try:
         handle = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     except OSError as error:
@@ -60,14 +60,14 @@ def write_secret(path: Path, text: str) -> None:
 
 
 def read_key_text(path: Path) -> str:
-    """The text of a key file. Raises BadInput."""
+    """Return the text of a key file. Raises BadInput."""
     try:
         return path.read_text().strip()
     except OSError as error:
         raise BadInput("A key file cannot be read", where=f"{path}: {error.strerror}") from None
 
 
-def _raw(text: str, where: str) -> bytes:
+def _decode_key(text: str, where: str) -> bytes:
     try:
         raw = base64.b64decode(text.strip(), validate=True)
     except (ValueError, binascii.Error):

@@ -22,7 +22,7 @@ class LocalStore:
     """One connection, shared by the program's threads one transaction at a time."""
 
     def __init__(self, path: Path, key: bytes) -> None:
-        """Open it. Raises BadInput for a wrong key or a damaged file, LabBusy where another process has it."""
+        """Open the store. Raises BadInput for a wrong key or damaged file, LabBusy if another process has it open."""
         self.path = path
         self._lock = threading.RLock()
         self._connection = sqlcipher.connect(str(path), isolation_level=None, check_same_thread=False, timeout=1)
@@ -52,46 +52,46 @@ class LocalStore:
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
-        """All or nothing, and on the disk when it ends. Raises Refusal (nothing was done) where the disk is full."""
+        """Run the block as one durable transaction. Rolls back and raises Refusal if the disk is full."""
         with self._lock:
             self._connection.execute("BEGIN IMMEDIATE")
             try:
                 yield
                 self._connection.execute("COMMIT")
             except sqlcipher.OperationalError as error:
-                self._undo()
-                raise _disk(error) from error
+                self._rollback()
+                raise _translate_disk_error(error) from error
             except BaseException:
-                self._undo()
+                self._rollback()
                 raise
 
-    def _undo(self) -> None:
+    def _rollback(self) -> None:
         if self._connection.in_transaction:
             self._connection.execute("ROLLBACK")
 
     def execute(self, sql: str, *values: Any) -> int:
-        """Run one statement; the number of rows it touched."""
+        """Run one statement and return the number of affected rows."""
         with self._lock:
             return int(self._connection.execute(sql, values).rowcount)
 
     def rows(self, sql: str, *values: Any) -> Sequence[tuple[Any, ...]]:
-        """All rows of a query."""
+        """Return all rows of a query."""
         with self._lock:
             return list(self._connection.execute(sql, values).fetchall())
 
     def row(self, sql: str, *values: Any) -> tuple[Any, ...] | None:
-        """The first row of a query, or None."""
+        """Return the first row of a query, or None."""
         return next(iter(self.rows(sql, *values)), None)
 
     def next(self, counter: str) -> int:
-        """The next number of a counter; call it inside a transaction."""
+        """Return the next number of a counter; call it inside a transaction."""
         self.execute("UPDATE counter SET value = value + 1 WHERE name = ?", counter)
         row = self.row("SELECT value FROM counter WHERE name = ?", counter)
         assert row
         return int(row[0])
 
     def secret(self, name: str) -> str:
-        """A secret of this PC. Raises BadInput where the PC was never set up."""
+        """Return a secret of this PC. Raises BadInput if the PC was never set up."""
         row = self.row("SELECT value FROM secret WHERE name = ?", name)
         if not row:
             raise BadInput(
@@ -100,12 +100,12 @@ class LocalStore:
         return str(row[0])
 
     def close(self) -> None:
-        """Give the store free for the next process."""
+        """Close the connection and release the file lock."""
         with self._lock:
             self._connection.close()
 
 
-def _disk(error: Exception) -> Exception:
+def _translate_disk_error(error: Exception) -> Exception:
     if "full" in str(error) or "I/O" in str(error):
         return Refusal(
             "disk_full",

@@ -32,11 +32,11 @@ class Price:
     patient_share: Decimal
 
     def sums(self) -> dict[str, str]:
-        """The money of a sale's record."""
+        """Return the total and both shares as strings with two decimals."""
         return {name: f"{getattr(self, name):.2f}" for name in ("total", "insurance_share", "patient_share")}
 
     def as_records(self) -> list[dict[str, Any]]:
-        """The lines of a sale's record."""
+        """Return the invoice lines as they are stored in a sale's record."""
         return [
             {
                 "line_no": number, "item_id": line.item.id, "drug_id": line.item.drug_id or None,

@@ -1,4 +1,4 @@
-"""One record of a PC in the main database: a charge, or the whole of what takes it back."""
+"""Insertion of a PC's charges, voids and refunds into the main database."""
 
 from __future__ import annotations
 
@@ -35,15 +35,17 @@ SELECT i.patient_id FROM insured_persons i JOIN insurance_types t ON t.id = i.in
 WHERE i.patient_id = :patient AND t.code = :type AND i.insurance_no = :insurance_no
   AND (i.valid_to IS NULL OR i.valid_to >= TO_DATE(:day, 'YYYY-MM-DD'))"""
 OWN_INVOICE = "SELECT id, status FROM invoices WHERE op_key = :charge AND source = :source FOR UPDATE"
-PAID_WITH_IT = "SELECT DISTINCT prescription_id FROM charges WHERE invoice_id = :id AND prescription_id IS NOT NULL"
+INVOICE_PRESCRIPTIONS = (
+    "SELECT DISTINCT prescription_id FROM charges WHERE invoice_id = :id AND prescription_id IS NOT NULL"
+)
 STATUS = "SELECT status FROM prescriptions WHERE id = :id FOR UPDATE"
 RETURNED = "SELECT id FROM drug_returns WHERE prescription_id = :id"
-NOT_PAID = "UPDATE prescriptions SET status = :status WHERE id = :id"
-LET_GO = "UPDATE charges SET prescription_id = NULL, prescription_line_id = NULL WHERE prescription_id = :id"
+SET_STATUS = "UPDATE prescriptions SET status = :status WHERE id = :id"
+UNLINK_CHARGES = "UPDATE charges SET prescription_id = NULL, prescription_line_id = NULL WHERE prescription_id = :id"
 REFUND = """
 INSERT INTO refunds (id, op_key, source, invoice_id, cashier_id, total, insurance_share, patient_share)
 VALUES (:id, :op_key, :source, :invoice_id, :cashier_id, :total, :insurance_share, :patient_share)"""
-TAKEN_BACK = "UPDATE invoices SET status = 'REFUNDED' WHERE id = :id"
+MARK_REFUNDED = "UPDATE invoices SET status = 'REFUNDED' WHERE id = :id"
 MONEY = ("total", "insurance_share", "patient_share")
 
 
@@ -52,22 +54,24 @@ class ImportConflict(Exception):
 
 
 def paper_key(number: str) -> str:
-    """The idempotency key under which a form with this number is entered again after recovery."""
+    """Return the idempotency key under which a form with this number is entered again after recovery."""
     return f"PAPER-{number}"
 
 
 def post_charge(cursor: oracledb.Cursor, record: Record, void: bool) -> dict[str, Any]:
-    """The invoice and its lines. void: it is taken back in the same file, and so it pays for no prescription: another
-    invoice may have paid for that since."""
+    """Insert an invoice and its lines.
+
+    `void` means that the same file reverses it. It is then linked to no prescription, which may have been paid again.
+    """
     _check_number(cursor, record)
     drugs = [line for line in record["lines"] if line["drug_id"]]
     paid_for = drugs if not void else []
     prescription, patient = _prescription(cursor, record) if paid_for else (None, _patient(cursor, record))
     _check_insurance(cursor, record, patient)
-    parents = _parents(cursor, prescription, drugs) if prescription else []
+    parents = _prescription_lines(cursor, prescription, drugs) if prescription else []
     money = {name: Decimal(record[name]) for name in ("total", "insurance_share", "patient_share")}
-    own = {name: record[name] for name in ("id", "op_key", "source", "invoice_no", "roll_id", "cashier_id")}
-    cursor.execute(INVOICE, {**own, **money, "patient_id": patient})
+    fields = {name: record[name] for name in ("id", "op_key", "source", "invoice_no", "roll_id", "cashier_id")}
+    cursor.execute(INVOICE, {**fields, **money, "patient_id": patient})
     cursor.executemany(CHARGE, [_line(record, line, prescription, parents) for line in record["lines"]])
     if prescription:
         cursor.execute(CHARGED, id=prescription)
@@ -86,7 +90,7 @@ def _check_number(cursor: oracledb.Cursor, record: Record) -> None:
         raise ImportConflict(f"invoice {number} is already in the main system, for {used[0]}")
 
 
-def _written(cursor: oracledb.Cursor, record: Record) -> tuple[Any, ...] | None:
+def _find_prescription(cursor: oracledb.Cursor, record: Record) -> tuple[Any, ...] | None:
     number = record["prescription_no"]
     if record["prescription_kind"] == "printed" and number.isdecimal() and len(number) <= 12:
         cursor.execute(BY_ID, name=int(number))
@@ -97,8 +101,8 @@ def _written(cursor: oracledb.Cursor, record: Record) -> tuple[Any, ...] | None:
 
 
 def _prescription(cursor: oracledb.Cursor, record: Record) -> tuple[int, int]:
-    """(prescription, patient) that a charge pays for."""
-    number, written = record["prescription_no"], _written(cursor, record)
+    """Return the (prescription id, patient id) that a charge pays for."""
+    number, written = record["prescription_no"], _find_prescription(cursor, record)
     if written is None:
         raise ImportConflict(f"prescription {number!r} is not in the main system: enter it first")
     identity, patient, status, card = written
@@ -110,17 +114,17 @@ def _prescription(cursor: oracledb.Cursor, record: Record) -> tuple[int, int]:
 
 
 def _patient(cursor: oracledb.Cursor, record: Record) -> int:
-    """Whose invoice it is where it pays for no prescription."""
+    """Find the patient id for an invoice that pays for no prescription."""
     cursor.execute(PATIENT, card_no=record["card_no"])
     if row := cursor.fetchone():
         return int(row[0])
-    if row := _written(cursor, record):
+    if row := _find_prescription(cursor, record):
         return int(row[1])
     raise ImportConflict(f"there is no patient with card {record['card_no']!r}")
 
 
 def _check_insurance(cursor: oracledb.Cursor, record: Record, patient: int) -> None:
-    """Who books the insurance's part has to say whose."""
+    """Raise ImportConflict if the patient lacks the insurance that was charged."""
     if record["insurance_type"]:
         insurance = {"type": record["insurance_type"], "insurance_no": record["insurance_no"], "day": record["at"][:10]}
         cursor.execute(INSURED, {**insurance, "patient": patient})
@@ -130,8 +134,8 @@ def _check_insurance(cursor: oracledb.Cursor, record: Record, patient: int) -> N
             )
 
 
-def _parents(cursor: oracledb.Cursor, prescription: int, lines: list[Record]) -> list[tuple[int, int]]:
-    """(drug, id) of each prescription line, checked against what was charged."""
+def _prescription_lines(cursor: oracledb.Cursor, prescription: int, lines: list[Record]) -> list[tuple[int, int]]:
+    """Return (drug id, line id) for each prescription line, after comparing them with the charge."""
     cursor.execute(LINES, id=prescription)
     rows = cursor.fetchall()
     written = Counter((int(drug), int(quantity)) for drug, quantity, _ in rows)
@@ -154,30 +158,30 @@ def _line(record: Record, line: Record, prescription: int | None, parents: list[
 
 
 def post_reversal(cursor: oracledb.Cursor, record: Record) -> dict[str, Any]:
-    """The money goes back, and what was paid with it is as if it never was."""
+    """Refund an invoice and mark its prescriptions as unpaid."""
     cursor.execute(OWN_INVOICE, charge=record["of"], source=record["source"])
     row = cursor.fetchone()
     if row is None or row[1] != "PAID":
         raise ImportConflict(f"its charge {record['of']} is not in the main system, or was taken back there")
     invoice = int(row[0])
-    cursor.execute(PAID_WITH_IT, id=invoice)
+    cursor.execute(INVOICE_PRESCRIPTIONS, id=invoice)
     for (prescription,) in cursor.fetchall():
         _unpay(cursor, int(prescription))
-    own = {name: record[name] for name in ("id", "op_key", "source", "cashier_id")}
-    cursor.execute(REFUND, {**own, **{name: -Decimal(record[name]) for name in MONEY}, "invoice_id": invoice})
-    cursor.execute(TAKEN_BACK, id=invoice)
+    fields = {name: record[name] for name in ("id", "op_key", "source", "cashier_id")}
+    cursor.execute(REFUND, {**fields, **{name: -Decimal(record[name]) for name in MONEY}, "invoice_id": invoice})
+    cursor.execute(MARK_REFUNDED, id=invoice)
     return {"id": record["id"], "of": record["of"], "total": record["total"]}
 
 
 def _unpay(cursor: oracledb.Cursor, prescription: int) -> None:
-    """It may be charged again, and is not handed out before. One that was handed out and brought back is over."""
+    """Make a prescription chargeable again, or cancel it if its drugs were dispensed and returned."""
     cursor.execute(STATUS, id=prescription)
     (status,) = cursor.fetchone()
     if status == "CHARGED":
-        cursor.execute(LET_GO, id=prescription)
-        cursor.execute(NOT_PAID, id=prescription, status="WRITTEN")
+        cursor.execute(UNLINK_CHARGES, id=prescription)
+        cursor.execute(SET_STATUS, id=prescription, status="WRITTEN")
         return
     cursor.execute(RETURNED, id=prescription)
     if cursor.fetchone() is None:
         raise ImportConflict(f"prescription {prescription} is handed out: take the drugs back, then import again")
-    cursor.execute(NOT_PAID, id=prescription, status="CANCELLED")
+    cursor.execute(SET_STATUS, id=prescription, status="CANCELLED")

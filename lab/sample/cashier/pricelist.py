@@ -17,26 +17,26 @@ class PriceList:
         self._keys = sorted(keys)
 
     def search(self, text: str, limit: int = 9) -> list[PriceItem]:
-        """The best `limit` items: exact keys first, then by key. Nothing for empty text."""
-        wanted = text.strip().lower()
-        if not wanted:
+        """Return the best `limit` items: exact keys first, then by key. Nothing for empty text."""
+        query = text.strip().lower()
+        if not query:
             return []
-        items = self._by_key(wanted, limit) if wanted.isascii() else self._by_name(wanted, limit)
-        return items or self._by_name(wanted, limit)
+        items = self._by_key(query, limit) if query.isascii() else self._by_name(query, limit)
+        return items or self._by_name(query, limit)
 
-    def _by_key(self, wanted: str, limit: int) -> list[PriceItem]:
+    def _by_key(self, query: str, limit: int) -> list[PriceItem]:
         items: dict[int, PriceItem] = {}
-        for position in range(bisect_left(self._keys, (wanted, 0)), len(self._keys)):
+        for position in range(bisect_left(self._keys, (query, 0)), len(self._keys)):
             key, identity = self._keys[position]
-            if not key.startswith(wanted) or len(items) == limit:
+            if not key.startswith(query) or len(items) == limit:
                 break
             items[identity] = self.items[identity]
         return list(items.values())
 
-    def _by_name(self, wanted: str, limit: int) -> list[PriceItem]:
+    def _by_name(self, query: str, limit: int) -> list[PriceItem]:
         items: list[PriceItem] = []
         for item in self.items.values():
-            if wanted in item.name.lower():
+            if query in item.name.lower():
                 items.append(item)
                 if len(items) == limit:
                     break

@@ -14,14 +14,13 @@ MOST_LINES, MOST_OF_ONE = 20, 9_999
 
 
 class Pricing:
-    """data: the price list and what the insurances pay. items: its items by id."""
+    """A price calculator for one version of the base data. `items` has its price list by id."""
 
     def __init__(self, data: BaseData, items: Mapping[int, PriceItem]) -> None:
         self._data, self._items = data, items
 
     def price(self, lines: Sequence[tuple[int, int]], insurance_type: str) -> Price:
-        """What these lines (item id, quantity) cost. Raises Refusal for an unknown item or insurance, and for a
-        quantity out of range."""
+        """Price lines of (item id, quantity). Raises Refusal for an unknown item or insurance, or a bad quantity."""
         if not 1 <= len(lines) <= MOST_LINES:
             raise Refusal(
                 "lines", Text(f"A prescription has 1 to {MOST_LINES} lines", f"处方明细须为1至{MOST_LINES}行")
@@ -39,7 +38,7 @@ class Pricing:
         return item
 
     def _rates(self, insurance_type: str) -> dict[str, Decimal]:
-        rates = {one.insurance_class: one.rate for one in self._data.rates if one.type_code == insurance_type}
+        rates = {rule.insurance_class: rule.rate for rule in self._data.rates if rule.type_code == insurance_type}
         if insurance_type and not rates:
             raise Refusal("unknown_insurance", Text(f"There is no insurance {insurance_type}", "没有该医保类型"))
         return rates

@@ -21,14 +21,14 @@ from lab.sample.cashier.refusal import Refusal
 
 
 class PrinterFailed(Exception):
-    """The printer took nothing: the job may be sent again."""
+    """The printer did not accept the job, so it is safe to send it again."""
 
 
 class Printer(Protocol):
     """Something that prints a PDF."""
 
     def send(self, name: str, pdf: bytes) -> None:
-        """Print. Raises PrinterFailed where certainly nothing came out."""
+        """Print a PDF. Raises PrinterFailed only if it is certain that nothing was printed."""
 
 
 class FolderPrinter:
@@ -38,7 +38,7 @@ class FolderPrinter:
         self._folder = folder
 
     def send(self, name: str, pdf: bytes) -> None:
-        """Write a new file, whole or not at all."""
+        """Write the PDF atomically to a new file."""
         try:
             self._folder.mkdir(mode=0o700, exist_ok=True)
             part = self._folder / f".{name}.part"
@@ -58,17 +58,18 @@ class QueuePrinter:
     def send(self, name: str, pdf: bytes) -> None:
         """Hand the page to the queue, which keeps it until the printer has it."""
         try:
-            done = subprocess.run(["lp", "-d", self._queue, "-t", name], input=pdf, capture_output=True, timeout=20)
+            result = subprocess.run(["lp", "-d", self._queue, "-t", name], input=pdf, capture_output=True, timeout=20)
         except FileNotFoundError:
             raise PrinterFailed("this PC has no `lp`") from None
-        if done.returncode:
-            raise PrinterFailed(done.stderr.decode(errors="replace").strip() or "lp failed")
+        if result.returncode:
+            raise PrinterFailed(result.stderr.decode(errors="replace").strip() or "lp failed")
 
 
 class Maker(Protocol):
-    """Makes an invoice's page."""
+    """A function that renders an invoice as a PDF."""
 
-    def __call__(self, record: dict[str, Any], reprint: bool) -> bytes: ...
+    def __call__(self, record: dict[str, Any], reprint: bool) -> bytes:
+        """Render the invoice of a sale's record."""
 
 
 @dataclass(frozen=True)
@@ -83,19 +84,19 @@ class Job:
 
 
 class Printing:
-    """Sends jobs, one at a time."""
+    """The queue of print jobs, which are sent one at a time."""
 
     def __init__(self, store: LocalStore, audit: Audit, printer: Printer, make: Maker) -> None:
         self._store, self._audit, self._printer, self._make = store, audit, printer, make
         self._sending = threading.Lock()
 
     def jobs(self) -> list[Job]:
-        """Every job that is not printed, oldest first."""
+        """Return every job that is not printed, oldest first."""
         sql = "SELECT id, sale, reprint, state, problem FROM print_job WHERE state <> 'printed' ORDER BY id"
         return [Job(row[0], row[1], bool(row[2]), row[3], row[4]) for row in self._store.rows(sql)]
 
     def send_sale(self, key: str) -> Job | None:
-        """Send the original of a sale if it still waits; the job if it did not print."""
+        """Print a sale's original invoice if it is pending. Returns the job if printing failed."""
         sql = "SELECT id FROM print_job WHERE sale = ? AND reprint = 0 AND state IN ('waiting', 'failed')"
         row = self._store.row(sql, key)
         return self.send(row[0]) if row else None
@@ -114,7 +115,7 @@ class Printing:
         return next((job for job in self.jobs() if job.id == identity), None)
 
     def send_report(self, name: str, pdf: bytes) -> str:
-        """Print a shift's report, as often as requested; what went wrong, empty when it was printed."""
+        """Print a shift report and return the printer's error, or ""."""
         with self._sending:
             try:
                 self._printer.send(name, pdf)
@@ -123,7 +124,7 @@ class Printing:
         return ""
 
     def answer(self, who: str, identity: int, came_out: bool) -> None:
-        """A person has looked whether a job in `sending` came out. If not, a reprint (marked) is made instead of it."""
+        """Record whether an interrupted job was printed. If it was not, queue a marked reprint."""
         with self._sending, self._store.transaction():
             sql = "UPDATE print_job SET state = 'printed' WHERE id = ? AND state = 'sending' RETURNING sale"
             row = self._store.row(sql, identity)
@@ -166,7 +167,7 @@ class Printing:
             row = self._store.row(sql + "RETURNING sale, reprint", identity)
             if not row:
                 raise Refusal(
-                    "not_waiting", Text("This job does not wait: look whether it came out", "请先核对该发票是否已打出")
+                    "not_waiting", Text("This job is not waiting: check if it was printed", "请先核对该发票是否已打出")
                 )
             sale = self._store.row("SELECT record FROM sale WHERE op_key = ?", row[0])
             assert sale

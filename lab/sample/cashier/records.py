@@ -19,15 +19,15 @@ STRICT = ConfigDict(strict=True)
 
 
 class Money(TypedDict):
-    """Yuan, of which the insurance pays a part."""
+    """A total in yuan, split between insurance and patient."""
 
     total: Yuan
     insurance_share: Yuan
     patient_share: Yuan
 
 
-class Own(Money):
-    """What every record of money has."""
+class TransactionRecord(Money):
+    """The fields that charges, voids and refunds share."""
 
     __pydantic_config__ = STRICT  # type: ignore[misc]
     op_key: Key
@@ -38,14 +38,14 @@ class Own(Money):
 
 
 class InvoiceLine(TypedDict):
-    """One line of an invoice; its money is reckoned again."""
+    """An invoice line. The import recomputes its amounts."""
 
     item_id: Id
     drug_id: Id | None
     quantity: int
 
 
-class ChargeRecord(Own):
+class ChargeRecord(TransactionRecord):
     """A sale."""
 
     record: Literal["charge"]
@@ -61,8 +61,8 @@ class ChargeRecord(Own):
     lines: list[InvoiceLine]
 
 
-class Reversal(Own):
-    """A whole sale taken back. of: its op_key."""
+class Reversal(TransactionRecord):
+    """A void or refund of a whole sale. `of` is that sale's op_key."""
 
     record: Literal["void", "refund"]
     of: Key
@@ -85,7 +85,7 @@ RECORDS: TypeAdapter[Any] = TypeAdapter(
 
 
 def read_records(rows: Iterable[dict[str, Any]]) -> tuple[list[dict[str, Any]], list[Entry]]:
-    """Records and audit trail. Raises KeyError or ValueError for the first one of another shape."""
+    """Validate rows and split them into records and audit entries. Raises KeyError or ValueError."""
     parts: dict[bool, list[dict[str, Any]]] = {True: [], False: []}
     for row in rows:
         parts[row["record"] == "audit"].append(row)

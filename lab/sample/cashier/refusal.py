@@ -7,12 +7,12 @@ from lab.core.text import Text
 
 
 class Refusal(LabError):
-    """A rule forbids it; nothing was changed. Read the words, put it right and try again."""
+    """A request broke a business rule; nothing was changed. Correct it and try again."""
 
     def __init__(self, code: str, text: Text) -> None:
         self.code, self.text = code, text
         super().__init__(text)
 
     def as_dict(self) -> dict[str, str]:
-        """For the page."""
+        """Return the code and the message in both languages, for the JSON response."""
         return {"code": self.code, **self.text.as_dict()}

@@ -18,7 +18,7 @@ LEFT, MIDDLE, WIDTH = 12 * mm, 70 * mm, 68 * mm
 
 
 def report_pdf(report: ShiftReport, pc: str, font: str = "") -> bytes:
-    """The page."""
+    """Render a shift report as a PDF."""
     stream, face = io.BytesIO(), typeface(font)
     canvas = Canvas(stream, pagesize=A5, invariant=True)
     canvas.setFont(face, 14)

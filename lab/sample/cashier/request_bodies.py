@@ -1,4 +1,4 @@
-"""What the page may send: checked before anything is done."""
+"""The request bodies of the cashier's API."""
 
 from __future__ import annotations
 
@@ -9,89 +9,89 @@ from pydantic import BaseModel, ConfigDict, Field
 
 Yuan = Annotated[Decimal, Field(ge=0, le=10_000_000, decimal_places=2)]
 Number = Annotated[int, Field(ge=1, le=999_999_999_999)]
-Word = Annotated[str, Field(max_length=60)]
-Words = Annotated[str, Field(max_length=200)]
+ShortText = Annotated[str, Field(max_length=60)]
+LongText = Annotated[str, Field(max_length=200)]
 
 
 class CashierRequest(BaseModel):
-    """Unknown fields are refused."""
+    """The base class of request bodies, which rejects unknown fields."""
 
     model_config = ConfigDict(extra="forbid", str_strip_whitespace=True)
 
 
 class LogOn(CashierRequest):
-    """Name and password."""
+    """A logon request."""
 
-    user: Word
+    user: ShortText
     password: Annotated[str, Field(max_length=200)]
 
 
 class Approve(CashierRequest):
-    """Step A."""
+    """A request to approve charging with the information centre's code (step A)."""
 
-    code: Word
-    told_by: Word
-    reason: Words = ""
+    code: ShortText
+    told_by: ShortText
+    reason: LongText = ""
 
 
 class OpenShift(CashierRequest):
-    """The number on the paper, and the cash in the drawer."""
+    """A request to open a shift, with the first invoice number and the cash in the drawer."""
 
     invoice_no: Number
     cash_before: Yuan
 
 
 class NewNumber(CashierRequest):
-    """Another roll, or spoiled paper."""
+    """A request to change the next invoice number, for a new roll or spoiled paper."""
 
     invoice_no: Number
-    reason: Words
+    reason: LongText
 
 
 class CloseShift(CashierRequest):
-    """The cash that was counted."""
+    """A request to close a shift, with the counted cash."""
 
     counted: Yuan
 
 
 class ToPrice(CashierRequest):
-    """Lines of (item id, quantity)."""
+    """A request to price lines of (item id, quantity)."""
 
     lines: list[tuple[int, int]] = Field(max_length=20)
-    insurance_type: Word = ""
+    insurance_type: ShortText = ""
 
 
 class ToCharge(ToPrice):
-    """See lab.sample.cashier.sales.Sale."""
+    """A request to charge a sale; see `lab.sample.cashier.sales.Sale` for the fields."""
 
-    key: Word
+    key: ShortText
     invoice_no: Number
-    prescription_kind: Word
+    prescription_kind: ShortText
     tendered: Yuan
-    pharmacist: Word = ""
-    prescription_no: Word = ""
-    card_no: Word = ""
-    patient_name: Word = ""
-    insurance_no: Word = ""
-    unit_no: Word = ""
+    pharmacist: ShortText = ""
+    prescription_no: ShortText = ""
+    card_no: ShortText = ""
+    patient_name: ShortText = ""
+    insurance_no: ShortText = ""
+    unit_no: ShortText = ""
 
 
 class Reverse(CashierRequest):
-    """Void or refund."""
+    """A request to void or refund an invoice."""
 
-    kind: Word
-    reason: Words
-    witness: Word
+    kind: ShortText
+    reason: LongText
+    witness: ShortText
 
 
 class Reason(CashierRequest):
-    """Why."""
+    """The reason for a reprint."""
 
-    reason: Words
+    reason: LongText
 
 
 class CameOut(CashierRequest):
-    """Whether the paper came out."""
+    """The user's answer to whether an interrupted job was printed."""
 
     came_out: bool
 
@@ -100,6 +100,6 @@ class NewUser(CashierRequest):
     """A user of this PC."""
 
     name: Annotated[str, Field(min_length=1, max_length=30)]
-    role: Word
+    role: ShortText
     employee_id: Number
     password: Annotated[str, Field(max_length=200)]

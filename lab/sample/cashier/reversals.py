@@ -1,5 +1,4 @@
-"""Taking an invoice back: void (a mistake, in the same shift) or refund (later); always whole, with reason and
-witness."""
+"""Reversal of a whole invoice, with a reason and a witness: a void in the same shift, or a refund later."""
 
 from __future__ import annotations
 
@@ -25,11 +24,15 @@ class Reversals:
         self, store: LocalStore, identity: PcIdentity, audit: Audit, data: BaseData, clock: Clock = utc_now
     ) -> None:
         self._store, self._identity, self._audit, self._clock = store, identity, audit, clock
-        self._staff = {one.staff_no: one for one in data.employees}
+        self._staff = {employee.staff_no: employee for employee in data.employees}
 
     def reverse(self, user: PcUser, kind: str, invoice_no: int, reason: str, witness: str) -> dict[str, Any]:
-        """Give the money back. witness: staff number of a second person. Raises Refusal for an unknown invoice, one
-        taken back already, a missing reason or witness, a void outside the shift of its sale."""
+        """Void or refund an invoice. `witness` is the staff number of a second person.
+
+        Raises:
+            Refusal: The invoice is unknown or already reversed, the reason or witness is missing, or a void is for
+                another shift's sale.
+        """
         with self._store.transaction():
             shift = need_shift(self._store, user)
             sale = self._sale(invoice_no)
@@ -48,8 +51,8 @@ class Reversals:
             values = (record["op_key"], record["id"], shift.batch, shift.id, sale["op_key"])
             sql = "INSERT INTO reversal (op_key, id, batch, shift, sale, record) VALUES (?, ?, ?, ?, ?, ?)"
             self._store.execute(sql, *values, json.dumps(record, ensure_ascii=False))
-            seen = {name: record[name] for name in ("op_key", "invoice_no", "total", "reason", "witness_id")}
-            self._audit.write(user.name, kind, **seen, record=record_digest(record))
+            details = {name: record[name] for name in ("op_key", "invoice_no", "total", "reason", "witness_id")}
+            self._audit.write(user.name, kind, **details, record=record_digest(record))
         return record
 
     def _sale(self, invoice_no: int) -> dict[str, Any]:
@@ -57,13 +60,13 @@ class Reversals:
         if not row:
             raise Refusal("unknown_invoice", Text(f"Invoice {invoice_no} was not made on this PC", "本机没有该发票"))
         if self._store.row("SELECT 1 FROM reversal WHERE sale = ?", row[2]):
-            raise Refusal("taken_back", Text(f"Invoice {invoice_no} was taken back already", "该发票已作废或退费"))
+            raise Refusal("taken_back", Text(f"Invoice {invoice_no} is already reversed", "该发票已作废或退费"))
         return {**json.loads(row[0]), "shift": row[1]}
 
     def _check(self, user: PcUser, kind: str, reason: str, witness: str) -> None:
         if kind not in KINDS:
             raise Refusal("kind", Text(f"Use one of {', '.join(KINDS)}", "操作类型不对"))
         if not reason.strip():
-            raise Refusal("no_reason", Text("Write down why", "请填写原因"))
+            raise Refusal("no_reason", Text("Enter a reason", "请填写原因"))
         if witness not in self._staff or self._staff[witness].id == user.employee_id:
             raise Refusal("no_witness", Text("Enter the staff number of a second person", "请录入复核人（非本人）工号"))

@@ -27,9 +27,16 @@ PRESCRIPTIONS = ("printed", "handwritten", "request")
 
 @dataclass(frozen=True)
 class Sale:
-    """What a cashier enters. key: made by the page once for each sale, so that a second press of Enter charges nothing.
-    lines: (item id, quantity). invoice_no: what stands on the paper in the printer. pharmacist: staff number of the
-    person who guided the pricing. insurance_type: code, empty for a patient who is not insured. tendered: yuan."""
+    """A sale as the cashier enters it.
+
+    Attributes:
+        key: An idempotency key from the page, so that pressing Enter twice charges once.
+        invoice_no: The number on the form in the printer.
+        lines: (item id, quantity).
+        tendered: The cash received, in yuan.
+        pharmacist: The staff number of the person who guided the pricing.
+        insurance_type: The insurance's code; empty for an uninsured patient.
+    """
 
     key: str
     invoice_no: int
@@ -59,23 +66,28 @@ class Sales:
     ) -> None:
         self._store, self._identity, self._audit, self._clock = store, identity, audit, clock
         self._data, self._pricing = data, Pricing(data, items.items)
-        self._pharmacists = {one.staff_no: one for one in data.employees if one.duty == "PHARMACIST"}
+        self._pharmacists = {
+            employee.staff_no: employee for employee in data.employees if employee.duty == "PHARMACIST"
+        }
 
     def price(self, lines: tuple[tuple[int, int], ...], insurance_type: str) -> Price:
-        """What these lines cost. Raises Refusal as `Pricing.price` does."""
+        """Price lines of (item id, quantity). Raises Refusal as `Pricing.price` does."""
         return self._pricing.price(lines, insurance_type)
 
     def charge(self, user: PcUser, sale: Sale) -> dict[str, Any]:
-        """Charge. The answer is the record as it is collected later; when it is returned it is on the disk. The same
-        key again gives the same answer. Raises Refusal: nothing was charged, no number was used."""
+        """Commit a sale and return its record. Repeating a key returns the same record.
+
+        Raises:
+            Refusal: Nothing was charged, and no invoice number was used.
+        """
         key = self._op_key(sale.key)
         with self._store.transaction():
-            kept = self._store.row("SELECT record FROM sale WHERE op_key = ?", key)
-            if kept:
-                return {**json.loads(kept[0]), "replayed": True}
+            stored = self._store.row("SELECT record FROM sale WHERE op_key = ?", key)
+            if stored:
+                return {**json.loads(stored[0]), "replayed": True}
             shift = self._shift(user, sale)
             record = self._record(user, sale, key, shift, self._priced(user, sale))
-            self._keep(user, record, shift)
+            self._save(user, record, shift)
         return record
 
     def _priced(self, user: PcUser, sale: Sale) -> Price:
@@ -83,10 +95,10 @@ class Sales:
         self._check_patient(sale)
         self._check_pharmacist(user, sale, price)
         if sale.prescription_kind not in PRESCRIPTIONS:
-            raise Refusal("prescription", Text("Say what the patient brought", "请选择处方类型"))
+            raise Refusal("prescription", Text("Choose the prescription type", "请选择处方类型"))
         if sale.tendered < price.patient_share:
             raise Refusal(
-                "too_little", Text(f"{price.patient_share} is to pay", f"应收{price.patient_share}元，实收不足")
+                "too_little", Text(f"{price.patient_share} yuan is due", f"应收{price.patient_share}元，实收不足")
             )
         return price
 
@@ -114,17 +126,18 @@ class Sales:
             name: getattr(sale, name) for name in ("prescription_kind", "prescription_no", "card_no", "patient_name")
         }
         insured = {name: getattr(sale, name) for name in ("insurance_type", "insurance_no", "unit_no")}
-        who = self._pharmacists.get(sale.pharmacist)
+        pharmacist = self._pharmacists.get(sale.pharmacist)
         return {
             "record": "charge", "op_key": key, "batch": shift.batch, "source": self._identity.mark,
             "at": self._clock().isoformat(), "id": self._identity.row_id(self._store.next("id")),
             "invoice_no": sale.invoice_no, "roll_id": shift.roll, "cashier_id": user.employee_id,
-            "pharmacist_id": who.id if who else None, **paper, **insured, "base_version": self._data.version,
+            "pharmacist_id": pharmacist.id if pharmacist else None, **paper, **insured,
+            "base_version": self._data.version,
             **cost.sums(), "tendered": f"{sale.tendered:.2f}",
             "change": f"{sale.tendered - cost.patient_share:.2f}", "lines": cost.as_records(),
         }  # fmt: skip
 
-    def _keep(self, user: PcUser, record: Mapping[str, Any], shift: Shift) -> None:
+    def _save(self, user: PcUser, record: Mapping[str, Any], shift: Shift) -> None:
         text = json.dumps(record, ensure_ascii=False)
         values = (record["op_key"], record["id"], shift.batch, shift.id, record["invoice_no"], text)
         sql = "INSERT INTO sale (op_key, id, batch, shift, invoice_no, record) VALUES (?, ?, ?, ?, ?, ?)"
@@ -132,8 +145,8 @@ class Sales:
         self._store.execute("UPDATE shift SET next_no = next_no + 1 WHERE id = ?", shift.id)
         job = "INSERT INTO print_job (sale, reprint, state) VALUES (?, 0, 'waiting')"
         self._store.execute(job, record["op_key"])
-        seen = {name: record[name] for name in ("op_key", "invoice_no", "total")}
-        self._audit.write(user.name, "charge", **seen, record=record_digest(record))
+        details = {name: record[name] for name in ("op_key", "invoice_no", "total")}
+        self._audit.write(user.name, "charge", **details, record=record_digest(record))
 
     def _op_key(self, key: str) -> str:
         if not re.fullmatch(r"[0-9a-zA-Z-]{8,40}", key):
@@ -165,4 +178,4 @@ class Sales:
                 ),
             )
         if pharmacist.id == user.employee_id:
-            raise Refusal("same_person", Text("The pharmacist is a second person", "划价人员不能是收费员本人"))
+            raise Refusal("same_person", Text("The pharmacist must not be the cashier", "划价人员不能是收费员本人"))

@@ -15,7 +15,7 @@ from lab.sample.cashier.desk import CashierDesk
 
 
 def serve_page(data: Path, port: int, opened: Callable[[str], None]) -> None:
-    """Serve until told to stop. opened: called with the page's address when it can be reached."""
+    """Serve the page until stopped. `opened` is called with the URL once the port is listening."""
     desk = CashierDesk(data)
     listener = socket.socket(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP)  # asyncio then sets TCP_NODELAY
     try:

@@ -19,25 +19,25 @@ class Sessions:
         self._users: dict[str, tuple[PcUser, float]] = {}
 
     def begin(self, user: PcUser) -> str:
-        """A new token."""
+        """Start a session and return its token."""
         token = secrets.token_urlsafe(24)
         self._users[token] = (user, time.monotonic())
         return token
 
     def user(self, token: str | None) -> PcUser:
-        """Whose token it is. Raises Refusal for none, a foreign or an old one."""
-        user, seen = self._users.get(token or "", (None, 0.0))
-        if user is None or token is None or time.monotonic() - seen > IDLE:
+        """Return a session's user. Raises Refusal if the token is missing, unknown or expired."""
+        user, used_at = self._users.get(token or "", (None, 0.0))
+        if user is None or token is None or time.monotonic() - used_at > IDLE:
             self._users.pop(token or "", None)
             raise Refusal("locked", Text("Log on first", "请先登录"))
         self._users[token] = (user, time.monotonic())
         return user
 
     def forget(self, name: str) -> None:
-        """Log a user off everywhere: the account is gone."""
-        self._users = {token: (user, seen) for token, (user, seen) in self._users.items() if user.name != name}
+        """End all sessions of a user."""
+        self._users = {token: (user, used_at) for token, (user, used_at) in self._users.items() if user.name != name}
 
     def end(self, token: str | None) -> int:
-        """Log off; how many are still logged on."""
+        """End a session and return how many remain."""
         self._users.pop(token or "", None)
         return len(self._users)

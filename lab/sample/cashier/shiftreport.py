@@ -17,10 +17,17 @@ CLOSED = "SELECT seq, hash FROM audit WHERE action = 'close-shift' AND json_extr
 
 @dataclass(frozen=True)
 class ShiftReport:
-    """Money in yuan. cash_before: in the drawer from before the switch, kept apart. cash: taken less given back, in
-    this shift. counted: as the cashier counted it (None: not closed). difference: counted - cash. ranges: invoice
-    numbers. next_no: of the paper that is now in the printer. trail: where the audit trail stood when the shift was
-    closed (`lab.sample.cashier.audit.paper_code`): what is printed here must be found in the collected file."""
+    """The totals of one shift, in yuan.
+
+    Attributes:
+        cash_before: In the drawer before the switch to this system; kept separate.
+        cash: Cash taken minus cash given back.
+        counted: The cashier's count; None while the shift is open.
+        difference: counted - cash.
+        ranges: The invoice numbers used, as (first, last).
+        next_no: The number of the form now in the printer.
+        trail: The audit trail's `paper_code` at closing, which the import compares with the file.
+    """
 
     shift: int
     batch: str
@@ -45,23 +52,26 @@ class ShiftReport:
 
 
 def shift_report(store: LocalStore, shift: int) -> ShiftReport:
-    """The report of one shift. Raises Refusal for an unknown one."""
+    """Return the report of one shift. Raises Refusal for an unknown one."""
     sql = "SELECT batch, user, cashier_id, opened_at, closed_at, cash_before, counted, next_no FROM shift WHERE id = ?"
     head = store.row(sql, shift)
     if not head:
         raise Refusal("no_shift", Text(f"There is no shift {shift}", "没有该班次"))
     sales = [json.loads(row[0]) for row in store.rows("SELECT record FROM sale WHERE shift = ? ORDER BY id", shift)]
-    back = [json.loads(row[0]) for row in store.rows("SELECT record FROM reversal WHERE shift = ? ORDER BY id", shift)]
+    reversals = [
+        json.loads(row[0]) for row in store.rows("SELECT record FROM reversal WHERE shift = ? ORDER BY id", shift)
+    ]
     taken = _sum(sale["patient_share"] for sale in sales)
-    given_back = -_sum(one["patient_share"] for one in back)
+    given_back = -_sum(reversal["patient_share"] for reversal in reversals)
     counted = Decimal(head[6]) if head[6] is not None else None
     return ShiftReport(
         shift=shift, batch=head[0], user=head[1], cashier_id=head[2], opened_at=head[3], closed_at=head[4],
         cash_before=Decimal(head[5]), charges=len(sales), charged=_sum(sale["total"] for sale in sales),
-        insurance=_sum(sale["insurance_share"] for sale in sales), cash_taken=taken, reversals=len(back),
+        insurance=_sum(sale["insurance_share"] for sale in sales), cash_taken=taken, reversals=len(reversals),
         cash_given_back=given_back, cash=taken - given_back, counted=counted,
         difference=None if counted is None else counted - (taken - given_back),
-        ranges=ranges([sale["invoice_no"] for sale in sales]), taken_back=tuple(one["invoice_no"] for one in back),
+        ranges=ranges([sale["invoice_no"] for sale in sales]),
+        taken_back=tuple(reversal["invoice_no"] for reversal in reversals),
         next_no=head[7], trail=_trail(store, shift),
     )  # fmt: skip
 
@@ -72,7 +82,7 @@ def _trail(store: LocalStore, shift: int) -> str | None:
 
 
 def ranges(numbers: list[int]) -> tuple[tuple[int, int], ...]:
-    """Numbers as runs without a gap."""
+    """Group consecutive numbers into (first, last) ranges."""
     spans: list[tuple[int, int]] = []
     for number in sorted(numbers):
         if spans and number == spans[-1][1] + 1:

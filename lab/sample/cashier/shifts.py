@@ -35,13 +35,13 @@ class Shift:
 
 
 def open_shift(store: LocalStore, user: PcUser) -> Shift | None:
-    """The user's open shift, or None."""
+    """Return the user's open shift, or None."""
     row = store.row(f"SELECT {COLUMNS} FROM shift WHERE user = ? AND closed_at IS NULL", user.name)
     return Shift(*row) if row else None
 
 
 def need_shift(store: LocalStore, user: PcUser) -> Shift:
-    """The user's open shift. Raises Refusal where there is none."""
+    """Return the user's open shift. Raises Refusal if there is none."""
     shift = open_shift(store, user)
     if shift is None:
         raise Refusal("no_shift", Text("Begin a shift with the invoice number in hand", "请先开班并录入手中发票号"))
@@ -55,8 +55,11 @@ class Shifts:
         self._store, self._audit, self._clock = store, audit, clock
 
     def open(self, user: PcUser, data: BaseData, invoice_no: int, cash_before: Decimal) -> Shift:
-        """Begin. cash_before: yuan in the drawer, taken before the switch. Raises Refusal before step A, for a user
-        with an open shift, and for a number that is not the next of one of the user's rolls or later."""
+        """Open a shift. `cash_before` is the yuan in the drawer from before the switch to this system.
+
+        Raises:
+            Refusal: Charging is not approved, the user has an open shift, or the number is used or not on their rolls.
+        """
         batch = open_batch(self._store)
         if batch is None:
             raise Refusal(
@@ -83,7 +86,7 @@ class Shifts:
         return need_shift(self._store, user)
 
     def set_number(self, user: PcUser, data: BaseData, invoice_no: int, reason: str) -> Shift:
-        """Go on with another number (spoiled paper, a new roll). Raises Refusal as `open` does."""
+        """Change the next invoice number (spoiled paper, a new roll). Raises Refusal as `open` does."""
         shift = need_shift(self._store, user)
         roll = self._roll(user, data, invoice_no)
         if not reason.strip():
@@ -103,8 +106,8 @@ class Shifts:
             self._audit.write(user.name, "close-shift", shift=shift.id, counted=counted)
 
     def _roll(self, user: PcUser, data: BaseData, invoice_no: int) -> Roll:
-        own = [roll for roll in data.rolls if roll.cashier_id == user.employee_id]
-        roll = next((roll for roll in own if roll.first_no <= invoice_no <= roll.last_no), None)
+        rolls = [roll for roll in data.rolls if roll.cashier_id == user.employee_id]
+        roll = next((roll for roll in rolls if roll.first_no <= invoice_no <= roll.last_no), None)
         if roll is None:
             raise Refusal(
                 "not_your_roll",

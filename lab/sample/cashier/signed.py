@@ -37,16 +37,16 @@ class Signed:
 
 
 def seal(kind: str, head: Mapping[str, Any], rows: Iterable[Mapping[str, Any]], key: Ed25519PrivateKey) -> bytes:
-    """A signed file of these rows."""
+    """Serialise, compress and sign rows."""
     lines = [json.dumps(row, ensure_ascii=False, separators=(",", ":")) for row in rows]
     body = gzip.compress("\n".join(lines).encode(), mtime=0)
-    own = {"format": FORMAT, "kind": kind, "rows": len(lines), "sha256": hashlib.sha256(body).hexdigest()}
-    first = json.dumps({**head, **own}, ensure_ascii=False).encode()
+    metadata = {"format": FORMAT, "kind": kind, "rows": len(lines), "sha256": hashlib.sha256(body).hexdigest()}
+    first = json.dumps({**head, **metadata}, ensure_ascii=False).encode()
     return b"\n".join([first, base64.b64encode(key.sign(first)), body])
 
 
 def unseal(data: bytes, kind: str, key: Ed25519PublicKey, where: str = "") -> Signed:
-    """Check and unpack. Raises BadSignature for a file that was changed, cut short, or signed by someone else."""
+    """Verify and parse a signed file. Raises BadSignature if it was changed, truncated or signed with another key."""
     try:
         first, signature, body = data.split(b"\n", 2)
         key.verify(base64.b64decode(signature, validate=True), first)

@@ -13,7 +13,7 @@ from lab.sample.cashier.users import PcUser
 
 
 def situation(parts: Parts, user: PcUser) -> dict[str, Any]:
-    """User, PC, base data with version, date and age, batch, shift, and print jobs that need attention."""
+    """Return the page's status: user, PC, base data, batch, shift and unfinished print jobs."""
     batch, shift = open_batch(parts.store), open_shift(parts.store, user)
     return {
         "pc": parts.identity.name,
@@ -29,13 +29,13 @@ def situation(parts: Parts, user: PcUser) -> dict[str, Any]:
 def _base(parts: Parts) -> dict[str, Any] | None:
     if parts.base is None:
         return None
-    hours = parts.base.age(parts.clock()) / timedelta(hours=1)
+    age_hours = parts.base.age(parts.clock()) / timedelta(hours=1)
     insurances = {rate.type_code: rate.type_name for rate in parts.base.rates}
     return {
         "version": parts.base.version,
         "made_at": parts.base.made_at.isoformat(),
-        "age_hours": round(hours, 1),
-        "old": hours > parts.identity.max_age_hours,
+        "age_hours": round(age_hours, 1),
+        "old": age_hours > parts.identity.max_age_hours,
         "items": len(parts.base.items),
         "insurances": insurances,
     }

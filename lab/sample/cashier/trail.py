@@ -1,7 +1,6 @@
-"""What a collected file's audit trail says against the file, and what the printed shift reports say against the trail.
+"""Checks of a transaction file against its audit trail, and of the trail against the printed shift reports.
 
-The trail binds every record to the last cent; the reports, signed and handed in with the money, bind the trail: who has
-a shell on the PC can write file and trail anew, and the paper not.
+A user with a shell on the PC can rewrite the file and the trail, but not the signed paper.
 """
 
 from __future__ import annotations
@@ -14,17 +13,17 @@ from lab.sample.cashier.records import BUSINESS
 
 
 def trail_problems(collected: Collected) -> Iterator[str]:
-    """Breaks of the trail, and what was charged or taken back by it and is not in the file."""
+    """Report breaks in the audit trail, and audited transactions that the file lacks."""
     yield from collected.head["audit_problems"]
     yield from (f"audit trail: {problem}" for problem in chain_problems(collected.trail))
-    there = {record_digest(record) for record in collected.records}
+    digests = {record_digest(record) for record in collected.records}
     for entry in collected.trail:
-        if entry.action in BUSINESS and (details := entry.details)["record"] not in there:
+        if entry.action in BUSINESS and (details := entry.details)["record"] not in digests:
             yield f"invoice {details['invoice_no']}: the audit trail has its {entry.action}, the file has not"
 
 
 def unproved(collected: Collected, papers: Sequence[str]) -> Iterator[str]:
-    """Where file and paper differ. papers: the codes that stand on the PC's shift reports, one of each."""
+    """Report differences between the file and the printed shift reports, whose proof codes are `papers`."""
     codes = {paper_code(entry.seq, entry.hash): entry for entry in collected.trail}
     given = {"".join(paper.split()).lower() for paper in papers}
     for paper in sorted(given - codes.keys()):

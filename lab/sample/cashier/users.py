@@ -13,7 +13,7 @@ ROLES = ("cashier", "centre")
 
 @dataclass(frozen=True)
 class PcUser:
-    """employee_id: the main system's id of this employee."""
+    """A user account on the PC. `employee_id` is the id in the main system."""
 
     name: str
     role: str
@@ -21,7 +21,7 @@ class PcUser:
 
 
 def find_user(store: LocalStore, name: str) -> PcUser:
-    """A user who may log on. Raises Refusal."""
+    """Return the active user with this name. Raises Refusal if there is none."""
     row = store.row("SELECT name, role, employee_id FROM app_user WHERE name = ? AND active = 1", name)
     if not row:
         raise Refusal("wrong_password", Text("User name or password is wrong", "用户名或密码错误"))
@@ -40,7 +40,7 @@ def put_user(store: LocalStore, user: PcUser) -> None:
 
 
 def take_away(store: LocalStore, by: PcUser, name: str) -> None:
-    """End an account. Raises Refusal for the user's own, an unknown one, and one whose shift is open."""
+    """Deactivate an account. Raises Refusal if it is the caller's own, is unknown, or has an open shift."""
     if name == by.name:
         raise Refusal("own_account", Text("You cannot remove your own account", "不能删除本人账号"))
     if store.row("SELECT 1 FROM shift WHERE user = ? AND closed_at IS NULL", name):
@@ -56,6 +56,6 @@ def take_away(store: LocalStore, by: PcUser, name: str) -> None:
 
 
 def need(user: PcUser, role: str) -> None:
-    """Raise Refused where the user has another role."""
+    """Raise Refusal unless the user has this role."""
     if user.role != role:
         raise Refusal("not_allowed", Text(f"Only a user of the role {role} may do this", "当前用户无权进行此操作"))

@@ -7,12 +7,12 @@ from pathlib import Path
 
 
 def version_path(newest: Path, version: int) -> Path:
-    """Where a version lies: base-1795395600.data beside base.data."""
+    """Return a version's path, such as base-1795395600.data beside base.data."""
     return newest.with_stem(f"{newest.stem}-{version}")
 
 
 def keep(path: Path, content: bytes) -> None:
-    """Write a file whole or not at all."""
+    """Write a file atomically."""
     new = path.with_suffix(".new")
     with new.open("wb") as stream:
         stream.write(content)
@@ -22,7 +22,7 @@ def keep(path: Path, content: bytes) -> None:
 
 
 def forget(newest: Path, most: int) -> None:
-    """Remove all but the last versions."""
+    """Delete all but the `most` newest versions."""
     former = sorted(newest.parent.glob(f"{newest.stem}-*{newest.suffix}"), key=lambda path: path.stat().st_mtime)
     for path in former[:-most]:
         path.unlink()

@@ -1,4 +1,4 @@
-"""The words of the cashier's page, by the names that its HTML and scripts use."""
+"""The texts of the cashier's page, keyed by the names in its HTML and scripts."""
 
 import json
 
@@ -17,7 +17,7 @@ WORDS = {
     ),
     "version": Text("version", "价表版本"),
     "code": Text("Code", "批准码"),
-    "toldBy": Text("Told by (information centre)", "信息中心批准人"),
+    "toldBy": Text("Approved by (information centre)", "信息中心批准人"),
     "oldReason": Text("Reason, if the data is old", "价表过旧时的启用理由"),
     "approve": Text("Approve", "批准启用"),
     "openShift": Text("Begin a shift", "开班"),
@@ -61,7 +61,7 @@ WORDS = {
     "send": Text("Print", "打印"),
     "cameOut": Text("It came out", "已打出"),
     "notOut": Text("It did not", "没有打出"),
-    "takeBack": Text("Take back", "作废 / 退费"),
+    "takeBack": Text("Void or refund", "作废 / 退费"),
     "invoiceNo": Text("Invoice number", "发票号"),
     "kind": Text("Kind", "类型"),
     "void": Text("void (this shift)", "作废（本班）"),
@@ -102,7 +102,7 @@ WORDS = {
     "next_no": Text("Next form in the printer", "打印机中下一张"),
     "trail": Text("Proof (printed on the report)", "核对码（印于结账单）"),
     "printReport": Text("Print the report again", "再打结账单"),
-    "removeUser": Text("Take an account away", "注销用户"),
+    "removeUser": Text("Remove a user", "注销用户"),
     "difference": Text("Difference", "长短款"),
     "ranges": Text("Invoice numbers", "发票号段"),
     "taken_back": Text("Invoices taken back", "作废退费发票"),

@@ -32,16 +32,24 @@ OTHER_TABLES = ("QUEUE_NUMBERS",)  # record the day too, without a key of their 
 def open_emergency(
     connection: oracledb.Connection, who: str, until: OpeningStep = OpeningStep.OPEN, used: int = 0
 ) -> Opened:
-    """Make this copy of the main database the emergency system. who: in whose name, for the record. until: the step
-    after which to stop. used: how many days it has been that before, all of them merged: since then the main system
-    goes on RAISE_BY behind them, so the sequences are raised by twice as much. Raises BadInput where it is open
-    already, oracledb.Error where the database fails: then run it again."""
+    """Turn this copy of the main database into the emergency system.
+
+    Args:
+        who: The responsible person, for the record.
+        until: The step after which to stop.
+        used: How often this copy was opened and merged before. If it was, sequences are raised by twice RAISE_BY,
+            because a merge moves the main system's sequences RAISE_BY ahead.
+
+    Raises:
+        BadInput: It is already open.
+        oracledb.Error: The database failed; run it again.
+    """
     if not who.strip():
         raise BadInput("The opening has no name", todo="Say who opens the emergency system")
     with connection.cursor() as cursor:
         _refuse_a_second_opening(cursor, used)
-        opening = _begin(connection, cursor, who, 2 * RAISE_BY if used else RAISE_BY)
-        emptied = _empty(connection, cursor)
+        opening = _begin_opening(connection, cursor, who, 2 * RAISE_BY if used else RAISE_BY)
+        emptied = _empty_tables(connection, cursor)
         if until is OpeningStep.EMPTY:
             return Opened(emptied, 0)
         _raise_sequences(connection, cursor, opening)
@@ -66,8 +74,8 @@ def _refuse_a_second_opening(cursor: oracledb.Cursor, used: int) -> None:
         )
 
 
-def _begin(connection: oracledb.Connection, cursor: oracledb.Cursor, who: str, raise_by: int) -> int:
-    """The opening under way, or a new one with the numbers that its sequences are raised to: decided once."""
+def _begin_opening(connection: oracledb.Connection, cursor: oracledb.Cursor, who: str, raise_by: int) -> int:
+    """Return the id of the unfinished opening, or start one and store its sequence targets."""
     cursor.execute(UNFINISHED)
     if row := cursor.fetchone():
         return int(row[0])
@@ -79,7 +87,7 @@ def _begin(connection: oracledb.Connection, cursor: oracledb.Cursor, who: str, r
     return int(opening)
 
 
-def _empty(connection: oracledb.Connection, cursor: oracledb.Cursor) -> dict[str, int]:
+def _empty_tables(connection: oracledb.Connection, cursor: oracledb.Cursor) -> dict[str, int]:
     emptied = {}
     for table in [*reversed(business_tables(connection)), *OTHER_TABLES]:
         cursor.execute(f"DELETE FROM {table}")

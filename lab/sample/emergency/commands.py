@@ -34,60 +34,63 @@ def invoice_number(settings: EmergencySettings, cashier: int, number: int) -> No
 @click.option("--batch", required=True, help="The name under which the merge was run.")
 @click.pass_obj
 def unmerge(settings: EmergencySettings, batch: str) -> None:
-    """Take what a merge brought out of the main database; the day can be merged anew. Prints what was done as JSON.
+    """Undo a merge in the main database, so that it can be run again. Prints the result as JSON.
 
-    Exit status 1: something stays, because later records of the main system depend on it."""
+    Exit status 1: some operations stay, because later records of the main system depend on them.
+    """
     _require_the_sample(settings)
     source, opening = settings.source, declaration.read_opening(settings.state)
-    with database_errors(settings), connected(source.dsn, settings.owner, settings.main_password) as ours:
-        done = unmerged(ours, batch)
-        if done.undone and opening and opening.merged:
-            with connected(settings.dsn, opening.schema, settings.password) as theirs:
-                if has_operation(theirs, done.undone):
+    with database_errors(settings), connected(source.dsn, settings.owner, settings.main_password) as main:
+        result = unmerged(main, batch)
+        if result.undone and opening and opening.merged:
+            with connected(settings.dsn, opening.schema, settings.password) as emergency:
+                if has_operation(emergency, result.undone):
                     declaration.note_merged(settings, merged=False)
-    print_json(asdict(done))
-    sys.exit(1 if done.left else 0)
+    print_json(asdict(result))
+    sys.exit(1 if result.left else 0)
 
 
 @click.command("takings", epilog="Example: lab-emergency takings")
 @click.pass_obj
 def money(settings: EmergencySettings) -> None:
-    """Each cashier's takings of the day before, during and after the use of the emergency system, as JSON.
+    """Print each cashier's takings before, during and after the use of the emergency system, as JSON.
 
-    Exit status 1: what was taken on the emergency system is not all in the main one."""
+    Exit status 1: the main system lacks some of the emergency system's takings.
+    """
     _require_the_sample(settings)
     opening = declaration.read_opening(settings.state)
     if opening is None:
         raise BadInput("The emergency system was not used", todo="There are no takings to separate")
-    source, word = settings.source, settings.password
+    source, password = settings.source, settings.password
     with (
         database_errors(settings),
-        connected(settings.dsn, opening.schema, word) as theirs,
-        connected(source.dsn, settings.owner, settings.main_password) as ours,
+        connected(settings.dsn, opening.schema, password) as emergency,
+        connected(source.dsn, settings.owner, settings.main_password) as main,
     ):
-        done = takings(theirs, ours, opening.declared)
-    print_json(asdict(done))
-    sys.exit(1 if done.differences else 0)
+        result = takings(emergency, main, opening.declared)
+    print_json(asdict(result))
+    sys.exit(1 if result.differences else 0)
 
 
 @click.command("reconcile", epilog="Example: lab-emergency reconcile --signed-by Qian <by-hand.csv")
 @click.option("--signed-by", default="", help="Who signs the list. Nothing is signed while something differs.")
 @click.pass_obj
 def pharmacy(settings: EmergencySettings, signed_by: str) -> None:
-    """What was handed out by hand (standard input: prescription,drug,pieces) against the main system, as JSON.
+    """Compare the drugs dispensed by hand with the main system. Prints the result as JSON.
 
-    Exit status 1: something is left to settle."""
+    Reads lines of prescription,drug,pieces from standard input. Exit status 1: there are differences.
+    """
     _require_the_sample(settings)
     lines = read_lines(sys.stdin.read())
-    with database_errors(settings), connected(settings.source.dsn, settings.owner, settings.main_password) as ours:
-        done = reconcile(ours, lines, settings.state, signed_by)
-    print_json(asdict(done))
-    sys.exit(1 if done.differences else 0)
+    with database_errors(settings), connected(settings.source.dsn, settings.owner, settings.main_password) as main:
+        result = reconcile(main, lines, settings.state, signed_by)
+    print_json(asdict(result))
+    sys.exit(1 if result.differences else 0)
 
 
 def _require_the_sample(settings: EmergencySettings) -> None:
     if settings.own:
-        raise BadInput("That is about the sample hospital's cards, invoices and drugs", todo="Use your own way for it")
+        raise BadInput("This command works only for the sample hospital", todo="Use your site's own procedure")
 
 
 def _schema(settings: EmergencySettings) -> str:

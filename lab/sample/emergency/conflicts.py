@@ -1,4 +1,4 @@
-"""What a person has to settle about a day on the emergency system: what both systems did to the same thing."""
+"""Conflicts between the emergency system and the main system that a person must resolve."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from lab.sample.emergency.activation import MARK
 from lab.services.emergency.business import Unsettled
 from lab.services.emergency.tables import columns
 
-PART = 100  # patients asked about together
+PART = 100  # patients per query
 NEW_PATIENTS = """
 SELECT card_no, name, sex, born_on, id_number FROM patients
 WHERE source = :source AND created_at >= (SELECT MAX(opened_at) FROM emergency_openings)
@@ -21,24 +21,24 @@ SELECT card_no FROM patients WHERE card_no <> :card_no AND id_number = :id_numbe
 UNION
 SELECT card_no FROM patients WHERE card_no <> :card_no AND name = :name AND sex = :sex AND born_on = :born_on
 ORDER BY 1"""
-PAID_HERE = """
+PAID_IN_EMERGENCY = """
 SELECT op_key, patient_id, schedule_id, visit_on FROM registrations WHERE source = :source AND fee > 0 ORDER BY id"""
-PAID_THERE = """
+PAID_IN_MAIN = """
 SELECT id, patient_id, schedule_id, visit_on FROM registrations
 WHERE source <> '{mark}' AND fee > 0 AND status <> 'CANCELLED' AND patient_id IN ({places})"""
 RANGE = "SELECT MIN(id), MAX(id) FROM {table} WHERE source = :source"
-AMONG = "SELECT COUNT(*), MIN(id) FROM {table} WHERE source = 'MAIN' AND id BETWEEN :low AND :high"
+MAIN_IDS_IN_RANGE = "SELECT COUNT(*), MIN(id) FROM {table} WHERE source = 'MAIN' AND id BETWEEN :low AND :high"
 
 
 def two_cards(emergency: oracledb.Connection, main: oracledb.Connection) -> list[Unsettled]:
-    """People who were given a card on the emergency system although the main system knows them under another."""
+    """List the patients who got a new card on the emergency system but have another in the main system."""
     conflicts = []
-    with emergency.cursor() as theirs, main.cursor() as ours:
-        theirs.execute(NEW_PATIENTS, source=MARK)
-        names = [column[0].lower() for column in theirs.description]
-        for row in theirs:
+    with emergency.cursor() as emergency_cursor, main.cursor() as main_cursor:
+        emergency_cursor.execute(NEW_PATIENTS, source=MARK)
+        names = [column[0].lower() for column in emergency_cursor.description]
+        for row in emergency_cursor:
             person = dict(zip(names, row, strict=True))
-            others = [card_no for (card_no,) in ours.execute(SAME_PERSON, person).fetchall()]
+            others = [card_no for (card_no,) in main_cursor.execute(SAME_PERSON, person).fetchall()]
             if others:
                 why = f"{person['name']} also has the card {', '.join(others)}: the same person?"
                 conflicts.append(Unsettled(person["card_no"], why))
@@ -46,27 +46,25 @@ def two_cards(emergency: oracledb.Connection, main: oracledb.Connection) -> list
 
 
 def paid_twice(emergency: oracledb.Connection, main: oracledb.Connection) -> list[Unsettled]:
-    """Registrations of the emergency system whose patient had paid the main system for the same doctor and half-day. A
-    free one (plan 3.2.1, N) is none of them."""
+    """List the registrations paid in both systems for the same patient, doctor and half-day."""
     conflicts = []
-    with emergency.cursor() as theirs, main.cursor() as ours:
-        theirs.execute(PAID_HERE, source=MARK)
-        while rows := theirs.fetchmany(PART):
+    with emergency.cursor() as emergency_cursor, main.cursor() as main_cursor:
+        emergency_cursor.execute(PAID_IN_EMERGENCY, source=MARK)
+        while rows := emergency_cursor.fetchmany(PART):
             people = sorted({patient for _, patient, _, _ in rows})
             places = ", ".join(f":{place}" for place in range(1, len(people) + 1))
-            ours.execute(PAID_THERE.format(mark=MARK, places=places), people)
-            there = {tuple(visit): number for number, *visit in ours}
+            main_cursor.execute(PAID_IN_MAIN.format(mark=MARK, places=places), people)
+            in_main = {tuple(visit): number for number, *visit in main_cursor}
             conflicts += [
-                Unsettled(op_key, f"patient {visit[0]} has paid for the registration {there[tuple(visit)]} too")
+                Unsettled(op_key, f"patient {visit[0]} has paid for the registration {in_main[tuple(visit)]} too")
                 for op_key, *visit in rows
-                if tuple(visit) in there
+                if tuple(visit) in in_main
             ]
     return conflicts
 
 
 def overlapping(emergency: oracledb.Connection, main: oracledb.Connection, tables: Sequence[str]) -> list[Unsettled]:
-    """Tables in which the main system gave ids out of the emergency system's range: its sequences were not raised when
-    it opened, or the main system has used up the distance."""
+    """List the tables whose id ranges overlap between both systems: sequences were not raised, or not enough."""
     return [Unsettled(table, why) for table, why in _overlaps(emergency, main, tables)]
 
 
@@ -79,13 +77,13 @@ def _overlaps(
         low, high = _row(emergency, RANGE.format(table=table), source=MARK)
         if low is None:
             continue
-        count, first = _row(main, AMONG.format(table=table), low=low, high=high)
+        count, first = _row(main, MAIN_IDS_IN_RANGE.format(table=table), low=low, high=high)
         if count:
             overlap = f"{count} of the main system's ids, from {first} on, are within {low} to {high}"
             yield table, f"{overlap}, which the emergency system gave: were the sequences raised?"
 
 
-def _row(connection: oracledb.Connection, question: str, **values: Any) -> tuple[Any, ...]:
+def _row(connection: oracledb.Connection, query: str, **values: Any) -> tuple[Any, ...]:
     with connection.cursor() as cursor:
-        cursor.execute(question, **values)
+        cursor.execute(query, **values)
         return cursor.fetchone() or (None, None)

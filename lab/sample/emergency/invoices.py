@@ -14,8 +14,11 @@ USE_UP = "UPDATE invoice_rolls SET next_no = last_no + 1 WHERE cashier_id = :cas
 
 
 def set_invoice_number(connection: oracledb.Connection, cashier: int, number: int) -> int:
-    """The cashier's next invoice is this one; the roll's id. Rolls before it count as used up. Raises BadInput for a
-    number that is on none of the cashier's rolls, or that this system has passed already."""
+    """Set a cashier's next invoice number, mark earlier rolls as used up, and return the roll's id.
+
+    Raises:
+        BadInput: The number is already used, or is on none of the cashier's rolls.
+    """
     with connection.cursor() as cursor:
         cursor.execute(ROLLS, cashier=cashier, invoice_no=number)
         row = cursor.fetchone()

@@ -1,8 +1,7 @@
-"""Carrying the emergency system's day into the main database (plan 3.2.1, P): operation by operation, each once.
+"""The merge of the emergency system's operations into the main database (plan 3.2.1, P); safe to repeat.
 
-An operation is all rows of one idempotency key; it arrives whole, in the order in which it was done, and SOURCE says
-where it comes from. They go in groups, a transaction each; a group in which something does not fit goes one by one, and
-what does not fit is listed as a conflict and left alone. A killed merge: run it again.
+An operation is all rows with one idempotency key. Operations are merged in order, one group per transaction. If a group
+fails, its operations are retried singly, and those that still fail are listed as conflicts.
 """
 
 from __future__ import annotations
@@ -28,8 +27,8 @@ UNIQUE_VIOLATED, NO_PARENT = 1, 2291
 OPERATIONS = "SELECT op_key FROM operations WHERE source = :source ORDER BY created_at, op_key"
 ROWS = "SELECT {columns} FROM {table} WHERE op_key IN ({keys})"
 MERGED = "SELECT op_key FROM merged_operations WHERE op_key IN ({keys})"
-KNOWN = "SELECT op_key, source FROM operations WHERE op_key IN ({keys})"
-NOTE = "INSERT INTO merged_operations (op_key, source, batch) VALUES (:op_key, :source, :batch)"
+EXISTING_OPERATIONS = "SELECT op_key, source FROM operations WHERE op_key IN ({keys})"
+RECORD_MERGE = "INSERT INTO merged_operations (op_key, source, batch) VALUES (:op_key, :source, :batch)"
 PATIENTS = "SELECT {columns} FROM patients WHERE source = :source ORDER BY id"
 HAVE_PATIENTS = "SELECT id FROM patients WHERE id IN ({keys})"
 NEXT_IN_QUEUE = """
@@ -46,7 +45,7 @@ WHERE id = :roll_id AND cashier_id = :cashier_id AND :invoice_no BETWEEN first_n
 USED_SEQUENCES = """
 SELECT s.sequence_name, s.last_number FROM user_sequences s
 WHERE s.last_number > (SELECT MAX(e.raised_to) FROM emergency_sequences e WHERE e.sequence_name = s.sequence_name)"""
-BEHIND = "SELECT last_number FROM user_sequences WHERE sequence_name = :name AND last_number < :reached"
+LAGGING_SEQUENCE = "SELECT last_number FROM user_sequences WHERE sequence_name = :name AND last_number < :reached"
 
 
 class MergeConflict(Exception):
@@ -54,20 +53,26 @@ class MergeConflict(Exception):
 
 
 def merge(emergency: oracledb.Connection, main: oracledb.Connection, batch: str, group: int = GROUP) -> Merged:
-    """Carry over everything marked as the emergency system's. batch: the name under which it is noted. group: how many
-    operations arrive together, and are in memory at once. Raises oracledb.Error where a database fails; what was
-    committed before stays."""
+    """Merge all rows that the emergency system wrote into the main database.
+
+    Args:
+        batch: The name under which the merge is recorded.
+        group: Operations per transaction, and in memory at once.
+
+    Raises:
+        oracledb.Error: A database failed. Earlier commits stay.
+    """
     patients = _merge_patients(emergency, main, group)
-    carrier = _Carrier(main, business_tables(main), batch)
-    conflicts = [*two_cards(emergency, main), *overlapping(emergency, main, carrier.tables)]
+    merger = _Merger(main, business_tables(main), batch)
+    conflicts = [*two_cards(emergency, main), *overlapping(emergency, main, merger.tables)]
     new, already = 0, 0
-    kept = {table: columns(main, table) for table in carrier.tables}
-    for keys in _in_parts(_keys(emergency), group):
-        there = {op_key for (op_key,) in _asked(main, MERGED, keys)}
-        already += len(there)
-        left = [key for key in keys if key not in there]
-        unsettled = carrier.merge(_operations(emergency, kept, left)) if left else []
-        new += len(left) - len(unsettled)
+    columns_of = {table: columns(main, table) for table in merger.tables}
+    for keys in _chunks(_keys(emergency), group):
+        existing = {op_key for (op_key,) in _select_by_keys(main, MERGED, keys)}
+        already += len(existing)
+        pending = [key for key in keys if key not in existing]
+        unsettled = merger.merge(_operations(emergency, columns_of, pending)) if pending else []
+        new += len(pending) - len(unsettled)
         conflicts += unsettled
     if new and already:
         bring_states(emergency, main)
@@ -81,34 +86,36 @@ def _keys(emergency: oracledb.Connection) -> list[str]:
         return [op_key for (op_key,) in cursor]
 
 
-def _operations(emergency: oracledb.Connection, kept: dict[str, list[str]], keys: Sequence[str]) -> list[Operation]:
+def _operations(
+    emergency: oracledb.Connection, columns_of: dict[str, list[str]], keys: Sequence[str]
+) -> list[Operation]:
     operations: dict[str, Rows] = defaultdict(lambda: defaultdict(list))
-    for table, names in kept.items():
-        for row in _asked(emergency, ROWS.format(columns=", ".join(names), table=table, keys="{keys}"), keys):
+    for table, names in columns_of.items():
+        for row in _select_by_keys(emergency, ROWS.format(columns=", ".join(names), table=table, keys="{keys}"), keys):
             values = dict(zip(names, row, strict=True))
             operations[values["op_key"]][table].append(values)
-    return [(key, {table: operations[key][table] for table in kept if table in operations[key]}) for key in keys]
+    return [(key, {table: operations[key][table] for table in columns_of if table in operations[key]}) for key in keys]
 
 
 def _merge_patients(emergency: oracledb.Connection, main: oracledb.Connection, group: int) -> int:
-    """New cards first: everything else refers to them. Their ids and numbers are beyond the main system's own."""
+    """Copy the new patients, to whom other rows refer, and return their count."""
     names = columns(main, "PATIENTS")
     new = 0
-    with emergency.cursor() as theirs, main.cursor() as ours:
-        theirs.execute(PATIENTS.format(columns=", ".join(names)), source=MARK)
-        while rows := theirs.fetchmany(group):
+    with emergency.cursor() as emergency_cursor, main.cursor() as main_cursor:
+        emergency_cursor.execute(PATIENTS.format(columns=", ".join(names)), source=MARK)
+        while rows := emergency_cursor.fetchmany(group):
             patients = {row[names.index("id")]: dict(zip(names, row, strict=True)) for row in rows}
-            there = {identity for (identity,) in _asked(main, HAVE_PATIENTS, list(patients))}
-            missing = [values for identity, values in patients.items() if identity not in there]
+            existing = {identity for (identity,) in _select_by_keys(main, HAVE_PATIENTS, list(patients))}
+            missing = [values for identity, values in patients.items() if identity not in existing]
             if missing:
-                _insert(ours, "PATIENTS", missing)
+                _insert(main_cursor, "PATIENTS", missing)
                 main.commit()
                 new += len(missing)
     return new
 
 
 @dataclass(frozen=True)
-class _Carrier:
+class _Merger:
     """Brings operations into the main database. tables: parents before children."""
 
     main: oracledb.Connection
@@ -116,9 +123,9 @@ class _Carrier:
     batch: str
 
     def merge(self, operations: Sequence[Operation]) -> list[Unsettled]:
-        """All at once, or one by one where something does not fit. What does not."""
+        """Merge operations in one transaction, or singly if that fails. Returns the conflicts."""
         try:
-            self._carry(operations)
+            self._insert_operations(operations)
             self.main.commit()
             return []
         except MergeConflict as conflict:
@@ -127,48 +134,47 @@ class _Carrier:
                 return [Unsettled(operations[0][0], str(conflict))]
         return [unsettled for operation in operations for unsettled in self.merge([operation])]
 
-    def _carry(self, operations: Sequence[Operation]) -> None:
-        for _, source in _asked(self.main, KNOWN, [op_key for op_key, _ in operations]):
+    def _insert_operations(self, operations: Sequence[Operation]) -> None:
+        for _, source in _select_by_keys(self.main, EXISTING_OPERATIONS, [op_key for op_key, _ in operations]):
             raise MergeConflict(f"its key belongs to an operation of {source}")
         by_table: Rows = defaultdict(list)
         with self.main.cursor() as cursor:
             for _, rows in operations:
                 for table, lines in rows.items():
                     for values in lines:
-                        _fit(cursor, table, values)
+                        _recompute(cursor, table, values)
                     by_table[table] += lines
             for table in filter(by_table.get, self.tables):
                 _insert(cursor, table, by_table[table], at_once=len(operations) > 1)
             notes = [{"op_key": op_key, "source": MARK, "batch": self.batch} for op_key, _ in operations]
-            cursor.executemany(NOTE, notes)
+            cursor.executemany(RECORD_MERGE, notes)
 
 
 def _move_sequences(emergency: oracledb.Connection, main: oracledb.Connection) -> None:
-    """The main system goes on well behind the ids of the day: it would meet them after 100,000 of its own, and the next
-    day on the emergency system would begin among them."""
-    with emergency.cursor() as theirs, main.cursor() as ours:
-        for name, number in theirs.execute(USED_SEQUENCES).fetchall():
-            ours.execute(BEHIND, name=name, reached=number)
-            if ours.fetchone():
-                ours.execute(f"ALTER SEQUENCE {name} RESTART START WITH {int(number) + RAISE_BY}")
+    """Advance the main system's sequences well past the merged ids, so that later ids cannot collide."""
+    with emergency.cursor() as emergency_cursor, main.cursor() as main_cursor:
+        for name, number in emergency_cursor.execute(USED_SEQUENCES).fetchall():
+            main_cursor.execute(LAGGING_SEQUENCE, name=name, reached=number)
+            if main_cursor.fetchone():
+                main_cursor.execute(f"ALTER SEQUENCE {name} RESTART START WITH {int(number) + RAISE_BY}")
 
 
-def _fit(cursor: oracledb.Cursor, table: str, values: Values) -> None:
-    """What the main system reckons itself: places in a queue, stock, and how far a roll of invoices is."""
+def _recompute(cursor: oracledb.Cursor, table: str, values: Values) -> None:
+    """Recompute a row's queue number or stock level, or advance its invoice roll, in the main database."""
     if table == "REGISTRATIONS":
         values["queue_no"] = _queue_number(cursor, values["schedule_id"], values["visit_on"])
     elif table == "STOCK_MOVEMENTS":
         values["on_hand_after"] = _stock(cursor, values)
     elif table == "INVOICES":
         number = values["invoice_no"]
-        own = {"roll_id": values["roll_id"], "cashier_id": values["cashier_id"]}
-        cursor.execute(MOVE_ROLL, {**own, "invoice_no": number, "next_no": number + 1})
+        roll = {"roll_id": values["roll_id"], "cashier_id": values["cashier_id"]}
+        cursor.execute(MOVE_ROLL, {**roll, "invoice_no": number, "next_no": number + 1})
         if not cursor.rowcount:
             raise MergeConflict(f"invoice {number} is on no roll of cashier {values['cashier_id']}")
 
 
 def _queue_number(cursor: oracledb.Cursor, schedule: int, visit_on: Any) -> int:
-    """A new one: the old one may have gone to a patient before the outage (the queue itself goes by the slips)."""
+    """Issue a new queue number: the original may have been given to another patient before the outage."""
     where, issued = {"schedule_id": schedule, "visit_on": visit_on}, cursor.var(int)
     cursor.execute(NEXT_IN_QUEUE, {**where, "issued": issued})
     if cursor.rowcount:
@@ -183,39 +189,41 @@ def _stock(cursor: oracledb.Cursor, values: Values) -> int:
     cursor.execute(TAKE_STOCK, {**moved, "on_hand": on_hand})
     if not cursor.rowcount:
         raise MergeConflict(
-            f"drug {values['drug_id']}: {-values['quantity']} were dispensed, but so many are not in stock"
+            f"drug {values['drug_id']}: {-values['quantity']} were dispensed, but that quantity is not in stock"
         )
     return int(on_hand.getvalue()[0])
 
 
 def _insert(cursor: oracledb.Cursor, table: str, rows: Sequence[Values], at_once: bool = True) -> None:
-    """Moments are bound as such: the driver would make dates of them, and drop the fraction of the second. at_once: a
-    conflict then speaks of the table, and not of the row."""
+    """Insert rows, binding datetimes as TIMESTAMP to keep fractions of a second.
+
+    With `at_once`, a conflict identifies the table but not the failing row.
+    """
     names = list(rows[0])
-    moments = {name for values in rows for name, value in values.items() if isinstance(value, datetime)}
-    if moments:
-        cursor.setinputsizes(**dict.fromkeys(moments, oracledb.DB_TYPE_TIMESTAMP))
+    timestamps = {name for values in rows for name, value in values.items() if isinstance(value, datetime)}
+    if timestamps:
+        cursor.setinputsizes(**dict.fromkeys(timestamps, oracledb.DB_TYPE_TIMESTAMP))
     statement = f"INSERT INTO {table} ({', '.join(names)}) VALUES ({', '.join(f':{name}' for name in names)})"
     for part in [rows] if at_once else [[values] for values in rows]:
         try:
             cursor.executemany(statement, part)
         except oracledb.IntegrityError as error:
-            raise MergeConflict(_words(table, part[0], error)) from None
+            raise MergeConflict(_conflict_message(table, part[0], error)) from None
 
 
-def _asked(connection: oracledb.Connection, question: str, keys: Sequence[Any]) -> list[tuple[Any, ...]]:
-    """The rows for these keys, one bind each."""
+def _select_by_keys(connection: oracledb.Connection, query: str, keys: Sequence[Any]) -> list[tuple[Any, ...]]:
+    """Run a query with one bind variable per key, and return its rows."""
     with connection.cursor() as cursor:
         cursor.arraysize = cursor.prefetchrows = 1_000
-        cursor.execute(question.format(keys=", ".join(f":{place}" for place in range(1, len(keys) + 1))), list(keys))
+        cursor.execute(query.format(keys=", ".join(f":{place}" for place in range(1, len(keys) + 1))), list(keys))
         return list(cursor)
 
 
-def _in_parts(keys: Sequence[str], size: int) -> Iterator[Sequence[str]]:
+def _chunks(keys: Sequence[str], size: int) -> Iterator[Sequence[str]]:
     yield from (keys[begin : begin + size] for begin in range(0, len(keys), size))
 
 
-def _words(table: str, values: Values, error: oracledb.IntegrityError) -> str:
+def _conflict_message(table: str, values: Values, error: oracledb.IntegrityError) -> str:
     name = table.lower()
     code = error.args[0].code
     if code == UNIQUE_VIOLATED:

@@ -19,22 +19,27 @@ HAS_CHILDREN = 2292
 BATCH = """
 SELECT m.op_key FROM merged_operations m JOIN operations o ON o.op_key = m.op_key
 WHERE m.batch = :batch ORDER BY o.created_at DESC, m.op_key DESC"""
-GIVE_BACK = """
+RESTORE_STOCK = """
 UPDATE stock s SET s.on_hand = s.on_hand - (
   SELECT SUM(m.quantity) FROM stock_movements m
   WHERE m.op_key = :op_key AND m.pharmacy_id = s.pharmacy_id AND m.drug_id = s.drug_id)
 WHERE EXISTS (
   SELECT 1 FROM stock_movements m
   WHERE m.op_key = :op_key AND m.pharmacy_id = s.pharmacy_id AND m.drug_id = s.drug_id)"""
-FORGET = "DELETE FROM merged_operations WHERE op_key = :op_key"
+DELETE_MERGE_RECORD = "DELETE FROM merged_operations WHERE op_key = :op_key"
 NEW_CARDS = "SELECT id FROM patients WHERE source = :source ORDER BY id DESC"
-NO_CARD = "DELETE FROM patients WHERE id = :id"
+DELETE_PATIENT = "DELETE FROM patients WHERE id = :id"
 
 
 @dataclass(frozen=True)
 class Unmerged:
-    """What one run did. undone: keys of the operations taken out; patients: cards that nothing refers to any more,
-    taken out too; left: operations on which something rests."""
+    """The result of undoing a merge.
+
+    Attributes:
+        undone: The keys of the removed operations.
+        patients: How many patients were removed because nothing refers to them any more.
+        left: The operations that stay because later records depend on them.
+    """
 
     batch: str
     undone: tuple[str, ...] = ()
@@ -43,10 +48,9 @@ class Unmerged:
 
 
 def unmerge(main: oracledb.Connection, batch: str) -> Unmerged:
-    """Take out what this batch brought. May be repeated, and run again after it was killed. Raises oracledb.Error where
-    the database fails; what was committed before stays."""
+    """Remove a merged batch from the main database; safe to repeat. Raises oracledb.Error; earlier commits stay."""
     tables = [*reversed(business_tables(main))]
-    undone, left = [], []
+    undone, blocked = [], []
     with main.cursor() as cursor:
         cursor.execute(BATCH, batch=batch)
         keys = [op_key for (op_key,) in cursor.fetchall()]
@@ -58,12 +62,12 @@ def unmerge(main: oracledb.Connection, batch: str) -> Unmerged:
             main.rollback()
             if error.args[0].code != HAS_CHILDREN:
                 raise
-            left.append(Unsettled(op_key, "later records of the main system depend on it"))
-    return Unmerged(batch, tuple(undone), _remove_cards(main) if undone else 0, tuple(left))
+            blocked.append(Unsettled(op_key, "later records of the main system depend on it"))
+    return Unmerged(batch, tuple(undone), _remove_cards(main) if undone else 0, tuple(blocked))
 
 
 def has_operation(connection: oracledb.Connection, keys: Iterable[str]) -> bool:
-    """Whether one of these operations was done in this database."""
+    """Return whether one of these operations was done in this database."""
     with connection.cursor() as cursor:
         for op_key in keys:
             cursor.execute("SELECT 1 FROM operations WHERE op_key = :op_key", op_key=op_key)
@@ -74,10 +78,10 @@ def has_operation(connection: oracledb.Connection, keys: Iterable[str]) -> bool:
 
 def _undo(main: oracledb.Connection, op_key: str, tables: list[str]) -> None:
     with main.cursor() as cursor:
-        cursor.execute(GIVE_BACK, op_key=op_key)
+        cursor.execute(RESTORE_STOCK, op_key=op_key)
         for table in tables:
             cursor.execute(f"DELETE FROM {table} WHERE op_key = :op_key", op_key=op_key)
-        cursor.execute(FORGET, op_key=op_key)
+        cursor.execute(DELETE_MERGE_RECORD, op_key=op_key)
     main.commit()
 
 
@@ -87,7 +91,7 @@ def _remove_cards(main: oracledb.Connection) -> int:
         cursor.execute(NEW_CARDS, source=MARK)
         for (number,) in cursor.fetchall():
             try:
-                cursor.execute(NO_CARD, id=number)
+                cursor.execute(DELETE_PATIENT, id=number)
                 main.commit()
                 removed += 1
             except oracledb.IntegrityError as error:

@@ -1,4 +1,4 @@
-"""The pharmacy's list of what was handed out by hand, against the main system (plan 3.2.1, Q): settled, then signed."""
+"""Reconciliation of the drugs dispensed by hand with the main system (plan 3.2.1, Q)."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ WHERE d.prescription_id = :id"""
 
 @dataclass(frozen=True)
 class KeptDrug:
-    """One drug of one original that the pharmacy kept and marked."""
+    """One line of a paper prescription that was dispensed by hand."""
 
     prescription: int
     drug: int
@@ -32,8 +32,13 @@ class KeptDrug:
 
 @dataclass(frozen=True)
 class Reconciliation:
-    """drugs: id -> pieces by hand, and in the main system; differences: what is left to settle; signed, at: by whom and
-    when (ISO, UTC), empty until then."""
+    """The result of comparing manual dispensing with the main system.
+
+    Attributes:
+        drugs: Drug id -> quantities `by_hand` and `in_system`.
+        signed: The signer's name; empty until signed.
+        at: The time of signing (ISO, UTC).
+    """
 
     prescriptions: int
     drugs: dict[str, dict[str, int]]
@@ -43,25 +48,24 @@ class Reconciliation:
 
 
 def read_lines(text: str) -> list[KeptDrug]:
-    """`prescription,drug,quantity`, one a line, as the originals say. Raises BadInput for what is none."""
+    """Parse lines of `prescription,drug,quantity`. Raises BadInput for a malformed or empty list."""
     lines = []
     for number, line in enumerate(text.splitlines(), 1):
-        words = line.split(",")
+        cells = line.split(",")
         if not line.strip():
             continue
-        if len(words) != len(KeptDrug.__annotations__) or not all(word.strip().isdigit() for word in words):
+        if len(cells) != len(KeptDrug.__annotations__) or not all(cell.strip().isdigit() for cell in cells):
             raise BadInput(
                 "The list cannot be read", where=f"line {number}: {line[:60]}", todo="prescription,drug,pieces"
             )
-        lines.append(KeptDrug(*(int(word) for word in words)))
+        lines.append(KeptDrug(*(int(cell) for cell in cells)))
     if not lines:
         raise BadInput("The list is empty", todo="Write one line per drug of each original: prescription,drug,pieces")
     return lines
 
 
 def reconcile(main: oracledb.Connection, lines: Iterable[KeptDrug], state: Path, signed_by: str = "") -> Reconciliation:
-    """The list against the main system. signed_by: who answers for it; nothing is signed while something differs.
-    Raises oracledb.Error."""
+    """Compare manual dispensing with the main system; sign only if nothing differs. Raises oracledb.Error."""
     papers: dict[int, dict[int, int]] = defaultdict(lambda: defaultdict(int))
     for line in lines:
         papers[line.prescription][line.drug] += line.quantity
@@ -73,12 +77,12 @@ def reconcile(main: oracledb.Connection, lines: Iterable[KeptDrug], state: Path,
             for drug, quantity in pieces.items():
                 drugs[str(drug)][name] += quantity
         if dict(by_hand) != in_system:
-            differences.append(_words(prescription, status, bool(in_system)))
-    done = Reconciliation(len(papers), dict(drugs), tuple(differences))
+            differences.append(_describe_difference(prescription, status, bool(in_system)))
+    result = Reconciliation(len(papers), dict(drugs), tuple(differences))
     if signed_by.strip() and not differences:
-        done = Reconciliation(len(papers), dict(drugs), (), signed_by, utc_now().isoformat())
-        write_durable(state / FILE, json.dumps(asdict(done), ensure_ascii=False) + "\n")
-    return done
+        result = Reconciliation(len(papers), dict(drugs), (), signed_by, utc_now().isoformat())
+        write_durable(state / FILE, json.dumps(asdict(result), ensure_ascii=False) + "\n")
+    return result
 
 
 def _in_system(main: oracledb.Connection, prescription: int) -> tuple[str, dict[int, int]]:
@@ -92,7 +96,7 @@ def _in_system(main: oracledb.Connection, prescription: int) -> tuple[str, dict[
     return (row[0] if row else ""), dict(sums)
 
 
-def _words(prescription: int, status: str, handed_out: bool) -> str:
+def _describe_difference(prescription: int, status: str, handed_out: bool) -> str:
     if not status:
         return f"prescription {prescription} is not in the main system"
     if handed_out:

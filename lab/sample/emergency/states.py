@@ -1,7 +1,6 @@
-"""How far a thing has come, where it was carried over earlier than what was done to it since.
+"""Update of the status of rows that changed on the emergency system after they were merged.
 
-A day that was closed, merged in part and opened again (`reopen`) charges what is in the main system as written already.
-A state only ever goes on: the further one of the two sides counts.
+This happens when a partly merged system is opened again (`reopen`). A status only advances, so the later one wins.
 """
 
 from __future__ import annotations
@@ -19,41 +18,41 @@ STATES = {
     "INVOICES": ("PAID", "REFUNDED"),
     "EXAMINATIONS": ("REQUESTED", "ACCEPTED", "REPORTED", "CANCELLED"),
 }
-PART = 500  # rows asked about together
-HERE = "SELECT id, status FROM {table} WHERE source = :source ORDER BY id"
-THERE = "SELECT id, status FROM {table} WHERE source = '{mark}' AND id IN ({places})"
-GO_ON = "UPDATE {table} SET status = :status WHERE id = :id"
+PART = 500  # rows per query
+EMERGENCY_STATUSES = "SELECT id, status FROM {table} WHERE source = :source ORDER BY id"
+MAIN_STATUSES = "SELECT id, status FROM {table} WHERE source = '{mark}' AND id IN ({places})"
+SET_STATUS = "UPDATE {table} SET status = :status WHERE id = :id"
 
 
 def bring_states(emergency: oracledb.Connection, main: oracledb.Connection) -> int:
-    """Of what came from the emergency system, the further state. How many rows went on."""
+    """Advance merged rows to their status on the emergency system, and return how many changed."""
     moved = 0
     for table, states in STATES.items():
-        for rows in _parts(emergency, table):
-            behind = _behind(main, table, dict(rows), states)
+        for rows in _status_chunks(emergency, table):
+            behind = _outdated_rows(main, table, dict(rows), states)
             if behind:
                 with main.cursor() as cursor:
-                    cursor.executemany(GO_ON.format(table=table), behind)
+                    cursor.executemany(SET_STATUS.format(table=table), behind)
                 main.commit()
             moved += len(behind)
     return moved
 
 
-def _parts(emergency: oracledb.Connection, table: str) -> Iterator[Sequence[Any]]:
+def _status_chunks(emergency: oracledb.Connection, table: str) -> Iterator[Sequence[Any]]:
     with emergency.cursor() as cursor:
         cursor.arraysize = cursor.prefetchrows = PART
-        cursor.execute(HERE.format(table=table), source=MARK)
+        cursor.execute(EMERGENCY_STATUSES.format(table=table), source=MARK)
         while rows := cursor.fetchmany(PART):
             yield rows
 
 
-def _behind(
+def _outdated_rows(
     main: oracledb.Connection, table: str, states_of: dict[int, str], order: Sequence[str]
 ) -> list[dict[str, Any]]:
     places = ", ".join(f":{place}" for place in range(1, len(states_of) + 1))
     with main.cursor() as cursor:
         cursor.arraysize = cursor.prefetchrows = PART
-        cursor.execute(THERE.format(table=table, mark=MARK, places=places), list(states_of))
+        cursor.execute(MAIN_STATUSES.format(table=table, mark=MARK, places=places), list(states_of))
         return [
             {"id": number, "status": states_of[number]}
             for number, status in cursor

@@ -12,7 +12,7 @@ from lab.sample.emergency.activation import MARK
 from lab.services.emergency.copies import utc_now
 
 BEFORE, DURING, AFTER = PERIODS = ("before", "during", "after")
-QUARTER = timedelta(minutes=15)  # clocks of countries differ by so much at the least
+QUARTER = timedelta(minutes=15)  # every time zone offset is a multiple of this
 NOW = "SELECT TO_CHAR(SYSTIMESTAMP, 'YYYY-MM-DD HH24:MI:SS') FROM dual"
 TAKEN = """
 SELECT cashier_id, CASE WHEN source = :mark THEN 'during' WHEN created_at < :declared THEN 'before' ELSE 'after' END,
@@ -25,9 +25,13 @@ Sums = dict[int, dict[str, Decimal]]
 
 @dataclass(frozen=True)
 class Takings:
-    """The patients' shares, less what was given back, of one day. since: when the emergency system was declared, by the
-    main database's clock; cashiers: id -> period -> yuan, and their `total`; differences: what the emergency system
-    took, and is not in the main one, or otherwise."""
+    """One day's payments by patients, minus refunds.
+
+    Attributes:
+        since: When the emergency was declared, by the main database's clock.
+        cashiers: Cashier id -> period or `total` -> yuan.
+        differences: Mismatches between the emergency system and the main system.
+    """
 
     since: str
     cashiers: dict[str, dict[str, str]]
@@ -35,25 +39,25 @@ class Takings:
 
 
 def takings(emergency: oracledb.Connection, main: oracledb.Connection, declared: str) -> Takings:
-    """Of the day on which the emergency system was declared. declared: ISO time. Raises oracledb.Error."""
-    (_, here), (since, there) = _sums(emergency, declared), _sums(main, declared)
+    """Sum the takings of the day of the emergency. `declared` is an ISO time. Raises oracledb.Error."""
+    (_, source), (since, merged) = _sums(emergency, declared), _sums(main, declared)
     differences = [
-        f"cashier {cashier} took {_of(here, cashier)} on the emergency system, {_of(there, cashier)} of it arrived"
-        for cashier in sorted(here.keys() | there.keys())
-        if _of(here, cashier) != _of(there, cashier)
+        f"cashier {cashier} took {_of(source, cashier)} on the emergency system, {_of(merged, cashier)} of it arrived"
+        for cashier in sorted(source.keys() | merged.keys())
+        if _of(source, cashier) != _of(merged, cashier)
     ]
     cashiers = {
         str(cashier): {
             **{period: f"{by_period.get(period, Decimal(0)):.2f}" for period in PERIODS},
             "total": f"{sum(by_period.values(), Decimal(0)):.2f}",
         }
-        for cashier, by_period in sorted(there.items())
+        for cashier, by_period in sorted(merged.items())
     }
     return Takings(f"{since:%Y-%m-%d %H:%M:%S.%f}", cashiers, tuple(differences))
 
 
 def _sums(connection: oracledb.Connection, declared: str) -> tuple[datetime, Sums]:
-    """The moment by this database's clock, and what was taken."""
+    """Return the declaration time by this database's clock, and the takings by cashier and period."""
     sums: Sums = {}
     with connection.cursor() as cursor:
         moment = _local(cursor, declared)
@@ -61,13 +65,13 @@ def _sums(connection: oracledb.Connection, declared: str) -> tuple[datetime, Sum
             cursor.setinputsizes(declared=oracledb.DB_TYPE_TIMESTAMP)
             cursor.execute(TAKEN.format(table=table, sign=sign), mark=MARK, declared=moment)
             for cashier, period, share in cursor:
-                own = sums.setdefault(int(cashier), {})
-                own[period] = own.get(period, Decimal(0)) + Decimal(str(share))
+                by_period = sums.setdefault(int(cashier), {})
+                by_period[period] = by_period.get(period, Decimal(0)) + Decimal(str(share))
     return moment, sums
 
 
 def _local(cursor: oracledb.Cursor, declared: str) -> datetime:
-    """A moment as the database's clock says it, which has a time zone of its own and keeps times without one."""
+    """Convert an ISO time in UTC to the database's local time, without a time zone."""
     cursor.execute(NOW)
     (now,) = cursor.fetchone() or ("",)
     zone = QUARTER * round((datetime.fromisoformat(now) - utc_now().replace(tzinfo=None)) / QUARTER)

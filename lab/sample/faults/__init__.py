@@ -1,1 +1,1 @@
-"""Faults of what only the sample hospital has."""
+"""Faults specific to the sample hospital."""

@@ -8,7 +8,7 @@ from lab.replica.faults.processes import exists
 
 RELEASES = "/opt/his/releases"
 BROKEN = f"{RELEASES}/broken-on-purpose"
-# The command must refuse it: exit status 2, and the release of before in use.
+# The command must reject the release: exit status 2, and the previous release stays in use.
 DEPLOY = r"""
 set -e
 current=$(readlink -f /opt/his/lib)
@@ -33,17 +33,20 @@ class BadRelease(Fault):
     """Deploys a copy of the current release that does not start."""
 
     def inject(self, lab: Replica, host: str) -> str:
-        done = lab.exec(host, ["bash", "-c", DEPLOY, "deploy", BROKEN], timeout=180)
-        answer = (done.stdout + done.stderr).strip().rpartition("\n")[2]
+        """Deploy the broken release and report the server's response."""
+        result = lab.exec(host, ["bash", "-c", DEPLOY, "deploy", BROKEN], timeout=180)
+        answer = (result.stdout + result.stderr).strip().rpartition("\n")[2]
         return self.shows(lab, host) and Text("deployed, and the server answered: {}", "已部署，服务器应答：{}").format(
             answer
         )
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Restore the previous release and delete the broken one."""
         if exists(lab, host, f"{BROKEN}/.before"):
             lab.exec(host, ["bash", "-c", UNDO, "undo", BROKEN], timeout=180)
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Return evidence that the broken release exists, or ""."""
         return Text("{} exists", "{} 存在").format(BROKEN) if exists(lab, host, BROKEN) else ""
 
 

@@ -12,8 +12,8 @@ from lab.replica.faults.fault import Replica
 from lab.replica.faults.processes import exists
 
 PATCHES = Path(__file__).parent / "patches"
-PLACE = "/run/his-hotfix"  # as an administrator in a hurry would do it; nothing on a server names a fault
-# A desk stays with the program that served it last, which is then the other one. So that one is restarted too, as in
+HOTFIX_DIR = "/run/his-hotfix"  # as an administrator in a hurry would do it; nothing on a server names a fault
+# A client stays with the program that served it last, which is now the other one. So that one is restarted too, as in
 # any maintenance, before the patch takes effect.
 START = r"""
 set -e
@@ -39,8 +39,7 @@ systemctl daemon-reload
 
 @dataclass(frozen=True, kw_only=True)
 class BreakProgram(ProgramFault):
-    """Restarts the program with patched code. patch: a file of `patches/`. ends: whether the program ends after some
-    work, by itself or because it is killed."""
+    """A fault that restarts a program with a file of `patches/`. `ends`: the program later exits or is killed."""
 
     patch: str
     ends: bool
@@ -48,30 +47,34 @@ class BreakProgram(ProgramFault):
     needs_work: bool = True
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Install the patch and restart both programs."""
         text = (PATCHES / f"{self.patch}.py").read_text(encoding="utf-8")
         (other,) = set(PROGRAMS) - {self.instance}
-        words = [self.unit, self._place, text, unit_of(other)]
-        lab.exec(host, ["bash", "-c", START, "break", *words], timeout=60)
+        arguments = [self.unit, self._patch_dir, text, unit_of(other)]
+        lab.exec(host, ["bash", "-c", START, "break", *arguments], timeout=60)
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Remove the patch and restart the program."""
         if self._is_broken(lab, host):
             memory = f"/run/his-{self.instance[2:]}/ends"
-            lab.exec(host, ["bash", "-c", STOP, "mend", self.unit, self._place, memory], timeout=60)
+            lab.exec(host, ["bash", "-c", STOP, "mend", self.unit, self._patch_dir, memory], timeout=60)
 
     def shows(self, lab: Replica, host: str) -> str:
-        pids = program_processes(lab, host, self.instance) if exists(lab, host, f"{self._place}/now") else []
-        patched = any(one.startswith(f"PYTHONPATH={self._place}:") for pid in pids for one in environment(pid))
+        """Return evidence that the patched program is running, or ""."""
+        pids = program_processes(lab, host, self.instance) if exists(lab, host, f"{self._patch_dir}/now") else []
+        patched = any(entry.startswith(f"PYTHONPATH={self._patch_dir}:") for pid in pids for entry in environment(pid))
         return (
-            Text("{} runs with the patch in {}", "{} 正带着 {} 中的补丁运行").format(self.instance, self._place)
+            Text("{} runs with the patch in {}", "{} 正带着 {} 中的补丁运行").format(self.instance, self._patch_dir)
             if patched
             else ""
         )
 
     def effect(self, lab: Replica, host: str) -> str:
+        """Return evidence that the patch took effect, or "". With `ends`, that is a restart by systemd."""
         if not self.ends:
             return self.shows(lab, host)
-        done = lab.exec(host, ["systemctl", "show", "-p", "NRestarts", "--value", self.unit], timeout=10, check=False)
-        restarts = int(done.stdout.strip() or 0)
+        result = lab.exec(host, ["systemctl", "show", "-p", "NRestarts", "--value", self.unit], timeout=10, check=False)
+        restarts = int(result.stdout.strip() or 0)
         return (
             Text(
                 "the patched {} has ended, restarts by systemd: {}", "打了补丁的 {} 已退出，systemd 重启次数：{}"
@@ -81,15 +84,15 @@ class BreakProgram(ProgramFault):
         )
 
     def left(self, lab: Replica) -> list[str]:
-        """Also while the program is between two starts."""
+        """List the hosts that still have the patch, even if the program is not running."""
         return [host for host in self.hosts(lab.topology) if self._is_broken(lab, host)]
 
     @property
-    def _place(self) -> str:
-        return f"{PLACE}/{self.instance}-{zlib.crc32(self.patch.encode()) % 1000}"
+    def _patch_dir(self) -> str:
+        return f"{HOTFIX_DIR}/{self.instance}-{zlib.crc32(self.patch.encode()) % 1000}"
 
     def _is_broken(self, lab: Replica, host: str) -> bool:
-        return exists(lab, host, self._place)
+        return exists(lab, host, self._patch_dir)
 
 
 FAULTS = [

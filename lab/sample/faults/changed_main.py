@@ -1,4 +1,4 @@
-"""Changes in the sample's main database. They move with it, and are healed on the node that has it open then."""
+"""Faults inside the sample's main database. They survive a failover, and are healed on the active node."""
 
 from __future__ import annotations
 
@@ -30,54 +30,57 @@ print("REGISTRATIONS is locked", file=open("/run/report/state", "w"), flush=True
 signal.pause()
 """
 JOB = "systemd-run --quiet --collect --unit report -p EnvironmentFile=/etc/his/ce.env -p RuntimeDirectory=report"
-SEEN = 'grep -oP "^seen: \\K.*" <<<"$said"'
-DONE = "ORA-(00942|00904|00955|01430|00001|02380):"  # it is not there any more, or there already
+GREP_EVIDENCE = 'grep -oP "^seen: \\K.*" <<<"$output"'
+HARMLESS_ERRORS = "ORA-(00942|00904|00955|01430|00001|02380):"  # it is not there any more, or there already
 TABLE = "SELECT 'seen: table HIS.{0}, rows: ' || COUNT(*) AS proof FROM HIS.{0};"
 
 
 def _sql(statements: str) -> str:
-    """A script that runs them as the administrator, and leaves the answer in $said."""
+    """Build a shell script that runs SQL as SYSDBA and stores the result in $output."""
     text = quote(f"ALTER SESSION SET CONTAINER = XEPDB1;\n{statements}\nEXIT")
     return f"""
 lab-engine status >/dev/null || {{ echo "the database is not open there" >&2; exit 1; }}
-said=$(runuser -u oracle -- sqlplus -s / as sysdba <<<{text})
-if grep ORA- <<<"$said" | grep -vE '{DONE}' >&2; then exit 1; fi
+output=$(runuser -u oracle -- sqlplus -s / as sysdba <<<{text})
+if grep ORA- <<<"$output" | grep -vE '{HARMLESS_ERRORS}' >&2; then exit 1; fi
 """
 
 
-def _changed(*, inject: str, heal: str, shows: str, **about: Any) -> ShellFault:
-    """A fault made of SQL. shows: selects a line that begins with `seen: `."""
-    scripts = {"inject": _sql(inject), "heal": _sql(heal), "shows": _sql(shows) + SEEN}
+def _sql_fault(*, inject: str, heal: str, shows: str, **about: Any) -> ShellFault:
+    """Build a fault from SQL statements. `shows` must select a line that begins with `seen: `."""
+    scripts = {"inject": _sql(inject), "heal": _sql(heal), "shows": _sql(shows) + GREP_EVIDENCE}
     return ShellFault(fits=("dbserver",), sample_only=True, cluster=True, **scripts, **about)
 
 
 class PasswordExpired(Fault):
-    """Only setting the password again opens the account, so the lab's secret has to go along."""
+    """An expired application password. Healing sets it again from the lab's secrets."""
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Expire the password of HIS."""
         open_database(lab, host)
         self._run(lab, "ALTER USER his PASSWORD EXPIRE;")
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Set the password of HIS again."""
         self._run(lab, f'ALTER USER his IDENTIFIED BY "{read_secrets(lab.settings.secrets)["his_password"]}";')
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Return evidence that the password has expired, or ""."""
         expired = "EXPIRED" in self._run(lab, "SELECT account_status FROM dba_users WHERE username = 'HIS';")
         return "HIS: EXPIRED" if expired else ""
 
     def left(self, lab: Replica) -> list[str]:
-        """The steady state notices it without a logon of the administrator's in every rehearsal."""
+        """Return no hosts: the steady-state check detects this fault without a SYSDBA logon."""
         return []
 
     def _run(self, lab: Replica, statement: str) -> str:
         holders = (host for host in self.hosts(lab.topology) if database_processes(lab, host))
-        return "".join(lab.exec(host, ["bash"], stdin=f'{_sql(statement)}echo "$said"').stdout for host in holders)
+        return "".join(lab.exec(host, ["bash"], stdin=f'{_sql(statement)}echo "$output"').stdout for host in holders)
 
 
 FAULTS = (
     PasswordExpired(
         name="password-expired",
-        en="the application's password in the database has expired; open sessions go on",
+        en="the application's password in the database has expired; open sessions continue",
         zh="应用程序的数据库密码已过期，已登录的会话不受影响",
         symptom="account-closed:HIS",
         fits=("dbserver",),
@@ -94,9 +97,9 @@ FAULTS = (
         heal="! systemctl is-active --quiet report || systemctl stop report",
         shows="grep locked /run/report/state",
     ),
-    _changed(
+    _sql_fault(
         name="account-locked",
-        en="the application's account in the database was locked; open sessions go on",
+        en="the application's account in the database was locked; open sessions continue",
         zh="应用程序的数据库账户被锁定，已登录的会话不受影响",
         symptom="account-closed:HIS",
         inject="ALTER USER his ACCOUNT LOCK;",
@@ -104,9 +107,9 @@ FAULTS = (
         shows="SELECT 'seen: account HIS is ' || account_status AS proof FROM dba_users"
         " WHERE username = 'HIS' AND account_status LIKE '%LOCKED%';",
     ),
-    _changed(
+    _sql_fault(
         name="logon-revoked",
-        en="an audit has taken the right to log on from the application's account; open sessions go on",
+        en="an audit has revoked CREATE SESSION from the application's account; open sessions continue",
         zh="安全整改收回了应用程序账户的登录权限，已登录的会话不受影响",
         symptom="logon-refused:*ORA-01045*",
         inject="REVOKE CREATE SESSION FROM his;",
@@ -114,7 +117,7 @@ FAULTS = (
         shows="SELECT 'seen: HIS lacks CREATE SESSION' AS proof FROM dual WHERE NOT EXISTS"
         " (SELECT 1 FROM dba_sys_privs WHERE grantee = 'HIS' AND privilege = 'CREATE SESSION');",
     ),
-    _changed(
+    _sql_fault(
         name="password-expiring",
         en="a new policy lets the application's password expire within days",
         zh="新的口令策略使应用程序的密码将在几天后过期",
@@ -124,7 +127,7 @@ FAULTS = (
         shows="SELECT 'seen: HIS has the profile ' || profile AS proof FROM dba_users"
         " WHERE username = 'HIS' AND profile = 'AUDITED';",
     ),
-    _changed(
+    _sql_fault(
         name="text-too-long",
         en="the main database uses GBK, so that some of its texts are too long for the copy's columns",
         zh="主数据库使用 GBK，部分文本超出了拷贝中的列宽",
@@ -134,7 +137,7 @@ FAULTS = (
         heal=GBK_BACK,
         shows=TABLE.format("FROM_GBK"),
     ),
-    _changed(
+    _sql_fault(
         name="schema-changed",
         en="the main database has a new table and a new column since yesterday",
         zh="主数据库比昨天多了一张表和一列",

@@ -26,7 +26,7 @@ RETURNING id INTO :id"""
 
 
 async def admit(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Open a stay on a ward. Refuses a patient who has one, what is no ward, and who is no clerk."""
+    """Admit a patient to a ward. Refuses a patient who is already admitted, and an unknown ward or clerk."""
     body = request.body
     await check_exists(cursor, PATIENT, "patient", body["patient_id"])
     await cursor.execute(OPEN_STAY, id=body["patient_id"])
@@ -35,24 +35,24 @@ async def admit(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
         raise Refused(409, "already_admitted", f"Patient {body['patient_id']} is an inpatient: admission {stay[0]}")
     await check_exists(cursor, WARD, "ward", body["ward_id"])
     await check_exists(cursor, CLERK, "clerk", body["clerk_id"])
-    made = cursor.var(int)
-    await cursor.execute(ADMIT, {**body, "op_key": request.key, "id": made})
-    return {**body, "id": int(made.getvalue()[0]), "status": "ADMITTED"}
+    new_id = cursor.var(int)
+    await cursor.execute(ADMIT, {**body, "op_key": request.key, "id": new_id})
+    return {**body, "id": int(new_id.getvalue()[0]), "status": "ADMITTED"}
 
 
 async def order(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Write an order: every day's or one day's. Refuses a stay that is over, and who is no doctor."""
+    """Write a daily or one-time order for an inpatient. Refuses a finished stay, and an unknown doctor or item."""
     body = request.body
     await open_stay(cursor, body["admission_id"])
     await check_exists(cursor, DOCTOR, "doctor", body["doctor_id"])
     await check_exists(cursor, ITEM, "item", body["item_id"])
-    made = cursor.var(int)
-    await cursor.execute(ORDER, {**body, "op_key": request.key, "id": made})
-    return {**body, "id": int(made.getvalue()[0]), "status": "ACTIVE"}
+    new_id = cursor.var(int)
+    await cursor.execute(ORDER, {**body, "op_key": request.key, "id": new_id})
+    return {**body, "id": int(new_id.getvalue()[0]), "status": "ACTIVE"}
 
 
 async def open_stay(cursor: oracledb.AsyncCursor, admission_id: int) -> int:
-    """The patient of a stay that goes on; its row is locked, so that a settlement waits or is seen."""
+    """Lock an active admission against a concurrent settlement, and return its patient id."""
     await cursor.execute(STAY, id=admission_id)
     row = await cursor.fetchone()
     if row is None:

@@ -1,4 +1,4 @@
-"""The routes: what a desk may send, which operation it becomes, and what each ending is called in HTTP."""
+"""The HTTP routes for outpatient operations, lookups and health checks."""
 
 from __future__ import annotations
 
@@ -55,13 +55,13 @@ async def post_drug_return(http: Request, key: Key, body: bodies.DrugReturn) -> 
 
 @router.post("/api/refunds", status_code=201)
 async def post_refund(http: Request, key: Key, body: bodies.Refund) -> JSONResponse:
-    """Take an invoice back and cancel what was charged on it."""
+    """Refund an invoice and cancel what was charged on it."""
     return await run_operation(http, "refund", key, body, refund)
 
 
 @router.get("/alive")
 async def alive(http: Request) -> dict[str, str]:
-    """Whether this process lives and is fit to serve; says nothing about the database."""
+    """Report whether this process can serve requests, without checking the database."""
     vitality: Vitality = http.app.state.vitality
     if not vitality.fit:
         raise NotDone("This program has failed too often and is pausing")
@@ -70,7 +70,7 @@ async def alive(http: Request) -> dict[str, str]:
 
 @router.get("/health")
 async def health(http: Request) -> dict[str, str]:
-    """Whether this process can commit."""
+    """Check that this process can commit."""
     operations: Operations = http.app.state.operations
     await operations.check(
         http.app.state.settings.instance,
@@ -82,7 +82,7 @@ async def health(http: Request) -> dict[str, str]:
 
 @router.get("/health/logon")
 async def health_of_logons(http: Request) -> dict[str, str]:
-    """Whether this process could log on to the database anew; the connections that it has say nothing about that."""
+    """Check that this process can open a new database connection."""
     connections: Connections = http.app.state.connections
     await connections.log_on()
     return {"status": "ok", "instance": http.app.state.settings.instance}
@@ -90,56 +90,56 @@ async def health_of_logons(http: Request) -> dict[str, str]:
 
 @router.get("/health/business")
 async def health_of_business(http: Request) -> dict[str, Any]:
-    """How quickly this process has answered its latest operations; a health check takes another way through it."""
+    """Report the shortest response time of the latest business operations."""
     vitality: Vitality = http.app.state.vitality
     return {"quickest_s": vitality.quickest_s, "instance": http.app.state.settings.instance}
 
 
 @router.get("/api/desks")
 async def desks(http: Request) -> dict[str, Any]:
-    """What a desk needs to begin its day."""
+    """Return the reference lists that simulated clients need: schedules, staff, drugs and patients."""
     return await lists_of(http).desks()
 
 
 @router.get("/api/departments")
 async def departments(http: Request) -> list[dict[str, Any]]:
-    """The department dictionary."""
+    """Return the department dictionary."""
     return await lists_of(http).rows("departments")
 
 
 @router.get("/api/drugs")
 async def drugs(http: Request, find: Find = "") -> list[dict[str, Any]]:
-    """Drugs by pinyin initials or name, with price and stock."""
+    """Return drugs by pinyin initials or name, with price and stock."""
     return await lists_of(http).rows("drugs", find=find)
 
 
 @router.get("/api/patients")
 async def patients(http: Request, find: Annotated[str, Query(min_length=1, max_length=60)]) -> list[dict[str, Any]]:
-    """Patients by card number or name."""
+    """Return patients by card number or name."""
     return await lists_of(http).rows("patients", find=find)
 
 
 @router.get("/api/stock")
 async def stock(http: Request) -> list[dict[str, Any]]:
-    """What is short, and the most valuable stock."""
+    """List the drugs that are low in stock, and the most valuable stock."""
     return await lists_of(http).rows("stock")
 
 
 @router.get("/api/takings")
 async def takings(http: Request) -> list[dict[str, Any]]:
-    """Today's takings, cashier by cashier."""
+    """Return today's takings, cashier by cashier."""
     return await lists_of(http).rows("takings")
 
 
 @router.get("/api/doctors/{doctor_id}/worklist")
 async def worklist(http: Request, doctor_id: Identity) -> list[dict[str, Any]]:
-    """Who waits for a doctor today, in order."""
+    """List the patients waiting for a doctor today, in queue order."""
     return await lists_of(http).rows("worklist", doctor_id=doctor_id)
 
 
 @router.get("/api/prescriptions/{prescription_id}")
 async def prescription(http: Request, prescription_id: Identity) -> list[dict[str, Any]]:
-    """One prescription, a row a line."""
+    """Return a prescription, one row per line."""
     lines = await lists_of(http).rows("prescription", id=prescription_id)
     if not lines:
         raise not_found("prescription", prescription_id)

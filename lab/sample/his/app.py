@@ -23,7 +23,7 @@ from lab.services.dbclient.settings import HisSettings
 
 
 def make_app(settings: HisSettings) -> FastAPI:
-    """The application for these settings; it connects when it starts, and starts without a database too."""
+    """Create the application. It connects at startup, but also starts while the database is down."""
     connections = Connections(settings)
 
     @asynccontextmanager
@@ -42,7 +42,7 @@ def make_app(settings: HisSettings) -> FastAPI:
     app.include_router(clinic_router)
     app.include_router(ward_router, dependencies=[Depends(outpatients_only)])
     app.include_router(pages_router)
-    _name_endings(app)
+    _add_error_handlers(app)
     return app
 
 
@@ -50,7 +50,7 @@ def _error(status: int, code: str, message: str) -> JSONResponse:
     return JSONResponse({"error": {"code": code, "message": message}}, status_code=status)
 
 
-def _name_endings(app: FastAPI) -> None:
+def _add_error_handlers(app: FastAPI) -> None:
     @app.exception_handler(Refused)
     async def refused(_: Request, error: Refused) -> JSONResponse:
         return _error(error.status, error.code, error.message)

@@ -15,7 +15,7 @@ MONEY = ("invoices", "refunds")
 CASH = ("invoice_no", "roll_id", "cashier_id", "insurance_share", "patient_share", "created_at")
 CALLED = {"roll_id": "roll", "cashier_id": "cashier", "created_at": "taken_at"}
 WHOLE = ("departments", "insurance_rules")
-# What business rests on, each before what it rests on in turn: table, its column, and that column's name elsewhere.
+# Rows that operations depend on, dependents first: (table, column, the column's name in referring rows).
 RESTS_ON = (
     ("invoices", "invoice_no", "invoice_no"),
     *((table, "invoice_id", "invoice_id") for table in ("charges", "exam_charges")),
@@ -44,8 +44,10 @@ LISTED = (
 
 
 def final_rows(snapshot: Snapshot, since: Snapshot) -> dict[str, list[Row]]:
-    """The tables of `final.json`: the IDENTITY of every row that an operation has made or changed since an earlier
-    snapshot, and all of the cashiers' money, since invoice numbers and takings reach back further."""
+    """Build the tables of `final.json`: the IDENTITY columns of each row written after the snapshot `since`.
+
+    All invoices and refunds are included, because checks of invoice numbers and takings need the older rows too.
+    """
     final = {}
     for name, table in snapshot.items():
         if name in MONEY:
@@ -62,24 +64,28 @@ def _money(table: TableSnapshot) -> list[Row]:
 
 
 def changes(before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> dict[str, Row]:
-    """Table -> its rows `before` and `after`, with all columns: those that differ, and those on which they or the
-    requests rest. All others are equal, and only counted as `unchanged`; in the tables of MONEY, their `checksum` is of
-    the beginning, and must hold for `final_rows` at the end."""
+    """Return table -> its full rows `before` and `after`: the changed ones, and those they or the requests refer to.
+
+    Other rows are only counted, as `unchanged`. For the MONEY tables their initial `checksum` is added, which
+    `final_rows` must still match at the end.
+    """
     tables: dict[str, Row] = {}
     same: dict[str, set[Values]] = defaultdict(set)
     for name in sorted(before.keys() | after.keys()):
         old, new = before.get(name, NO_TABLE), after.get(name, NO_TABLE)
         gone, added = old.plain((old.rows - new.rows).elements()), new.plain((new.rows - old.rows).elements())
         tables[name], same[name] = {"before": gone, "after": added}, old.rows.keys() & new.rows.keys()
-    mentioned = _mentions([*requests, *(row for sides in tables.values() for rows in sides.values() for row in rows)])
-    mentioned.update(_listed(before, requests))
-    for name, column, called in (*RESTS_ON, *((name, "", "") for name in WHOLE)):
+    referenced = _references(
+        [*requests, *(row for sides in tables.values() for rows in sides.values() for row in rows)]
+    )
+    referenced.update(_listed(before, requests))
+    for name, column, alias in (*RESTS_ON, *((name, "", "") for name in WHOLE)):
         if same[name]:
             place = list(after[name].scales).index(column) if column else None
-            needed = {row for row in same[name] if place is None or (called, row[place]) in mentioned}
+            needed = {row for row in same[name] if place is None or (alias, row[place]) in referenced}
             same[name] -= needed
             rows = after[name].plain(needed)
-            mentioned |= _mentions(rows)
+            referenced |= _references(rows)
             tables[name] = {side: [*kept, *rows] for side, kept in tables[name].items()}
     for name in before.keys() & MONEY:
         tables[name]["checksum"] = checksum(_money(before[name]), but=tables[name]["before"])
@@ -87,7 +93,7 @@ def changes(before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, A
 
 
 def _listed(before: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, Any]]:
-    """Yield a mention of each earlier row that one of the lookups among the requests has to show."""
+    """Yield (column, id) for each existing row that a lookup among the requests must show."""
     for view, name, column, statuses in LISTED:
         if wanted := {request[column] for request in requests if request.get("view") == view and column in request}:
             table = before.get(name, NO_TABLE)
@@ -97,7 +103,7 @@ def _listed(before: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Iterator
 
 
 def checksum(rows: Iterable[Mapping[str, Any]], but: Iterable[Mapping[str, Any]]) -> str:
-    """Of one table of `final_rows`, in any order. but: rows to leave out, which may have further columns."""
+    """Compute an order-independent checksum of a table of `final_rows`, leaving out the rows in `but`."""
 
     def key(row: Mapping[str, Any]) -> tuple[Any, ...]:
         return row.get("id"), row.get("op_key"), row.get("line_no")
@@ -106,6 +112,6 @@ def checksum(rows: Iterable[Mapping[str, Any]], but: Iterable[Mapping[str, Any]]
     return digest(*sorted(repr(sorted(row.items())).encode() for row in rows if key(row) not in listed))
 
 
-def _mentions(rows: Iterable[Mapping[str, Any]]) -> set[tuple[str, Any]]:
+def _references(rows: Iterable[Mapping[str, Any]]) -> set[tuple[str, Any]]:
     pairs = (pair for row in rows for pair in row.items() if pair[0].endswith(("_id", "_no")))
     return {(name, value) for name, value in pairs if value and not isinstance(value, list | dict)}

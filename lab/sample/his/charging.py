@@ -1,5 +1,4 @@
-"""Charging: price a prescription or an examination, reckon the insurance's part, and print the next invoice of the
-cashier's roll."""
+"""Charging: price a prescription or examination, compute the insurance's share, and issue the next invoice."""
 
 from __future__ import annotations
 
@@ -54,8 +53,7 @@ LINE = ("prescription_line_id", "item_id", "quantity", "unit_price", "amount", "
 
 
 async def charge(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Take the money for a prescription or an examination. Refuses one that is charged already and a cashier without
-    invoices."""
+    """Charge a prescription or an examination. Refuses a second charge, and a cashier with no invoices left."""
     cashier_id, prescription_id = request.body["cashier_id"], request.body.get("prescription_id")
     if prescription_id is not None:
         charged = {"prescription_id": prescription_id}
@@ -69,10 +67,10 @@ async def charge(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     insurance = sum((line["insurance_share"] for line in lines), Decimal(0))
     money = {"total": total, "insurance_share": insurance, "patient_share": total - insurance}
     roll_id, invoice_no = await _next_invoice(cursor, cashier_id)
-    made = cursor.var(int)
+    new_id = cursor.var(int)
     head = {"invoice_no": invoice_no, "roll_id": roll_id, "cashier_id": cashier_id, "patient_id": patient_id}
-    await cursor.execute(INVOICE, {**head, **money, "op_key": request.key, "id": made})
-    identity = int(made.getvalue()[0])
+    await cursor.execute(INVOICE, {**head, **money, "op_key": request.key, "id": new_id})
+    identity = int(new_id.getvalue()[0])
     keys = {"op_key": request.key, "invoice_id": identity}
     await cursor.executemany(CHARGE, [{**line, **keys, "prescription_id": prescription_id} for line in lines])
     if prescription_id is not None:
@@ -80,8 +78,8 @@ async def charge(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     else:
         await cursor.execute(EXAMINATION_PAID, {**keys, **charged})
     answer = {"id": identity, **charged, "invoice_no": invoice_no, "roll": roll_id}
-    shown = {name: f"{value:.2f}" for name, value in money.items()}
-    return {**answer, **shown, "cashier_id": cashier_id, "lines": [_shown(line) for line in lines]}
+    amounts = {name: f"{value:.2f}" for name, value in money.items()}
+    return {**answer, **amounts, "cashier_id": cashier_id, "lines": [_line_as_json(line) for line in lines]}
 
 
 async def _chargeable(cursor: oracledb.AsyncCursor, prescription_id: int) -> int:
@@ -117,7 +115,7 @@ async def _lines(
 
 
 async def _next_invoice(cursor: oracledb.AsyncCursor, cashier_id: int) -> tuple[int, int]:
-    """(roll, number): the row's lock is held to the commit, so numbers have no gaps; a roll just used up is passed."""
+    """Take the cashier's next (roll id, invoice number). The row stays locked until commit, to avoid gaps."""
     for _ in range(2):
         await cursor.execute(ROLL, cashier_id=cashier_id)
         row = await cursor.fetchone()
@@ -130,6 +128,6 @@ async def _next_invoice(cursor: oracledb.AsyncCursor, cashier_id: int) -> tuple[
     raise Refused(409, "no_invoice_left", f"There is no invoice left on the rolls of cashier {cashier_id}")
 
 
-def _shown(line: dict[str, Any]) -> dict[str, Any]:
+def _line_as_json(line: dict[str, Any]) -> dict[str, Any]:
     money = {name: f"{line[name]:.2f}" for name in ("unit_price", "amount", "insurance_share")}
     return {"item_id": line["item_id"], "quantity": line["quantity"], **money}

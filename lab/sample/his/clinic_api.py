@@ -30,7 +30,7 @@ async def post_examination(http: Request, key: Key, body: bodies.Examination) ->
 
 @router.post("/api/examination-acceptances", status_code=201)
 async def post_acceptance(http: Request, key: Key, body: bodies.Acceptance) -> JSONResponse:
-    """Take a patient or a sample in for an examination."""
+    """Accept a patient or a specimen for an examination."""
     return await run_operation(http, "accept_exam", key, body, accept_examination)
 
 
@@ -42,19 +42,19 @@ async def post_result(http: Request, key: Key, body: bodies.ExaminationResult) -
 
 @router.get("/api/examination-items")
 async def examination_items(http: Request) -> list[dict[str, Any]]:
-    """What may be asked for, with its price."""
+    """List the available examinations with their prices."""
     return await lists_of(http).rows("examination_items")
 
 
 @router.get("/api/departments/{department_id}/examinations")
 async def department_examinations(http: Request, department_id: Identity) -> list[dict[str, Any]]:
-    """What a department has still to examine, in order."""
+    """List a department's pending examinations, oldest first."""
     return await lists_of(http).rows("examinations", department_id=department_id)
 
 
 @router.get("/api/patients/{patient_id}/record")
 async def record(http: Request, patient_id: Identity) -> dict[str, Any]:
-    """A patient's record: visits with their triage, prescriptions, examinations; the latest first."""
+    """Return a patient's record: visits with their triage, prescriptions, examinations; the latest first."""
     parts = ("person", "visits", "prescribed", "examined")
     person, visits, prescribed, examined = await lists_of(http).several(parts, patient_id=patient_id)
     if not person:

@@ -33,39 +33,39 @@ DISPENSED = "UPDATE prescriptions SET status = 'DISPENSED' WHERE id = :id"
 
 
 async def dispense(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Hand out a charged prescription. Refuses what is not paid, or handed out, or not on the shelf."""
+    """Dispense a prescription. Refuses one that is unpaid, already dispensed or out of stock."""
     prescription_id, pharmacist_id = request.body["prescription_id"], request.body["pharmacist_id"]
     await _check_paid(cursor, prescription_id)
     pharmacy_id = await _pharmacy(cursor, pharmacist_id)
     await cursor.execute(LINES, id=prescription_id)
     rows = await cursor.fetchall()
-    made = cursor.var(int)
+    new_id = cursor.var(int)
     head = {"prescription_id": prescription_id, "pharmacy_id": pharmacy_id, "pharmacist_id": pharmacist_id}
-    await cursor.execute(DISPENSE, {**head, "op_key": request.key, "id": made})
-    identity = int(made.getvalue()[0])
+    await cursor.execute(DISPENSE, {**head, "op_key": request.key, "id": new_id})
+    identity = int(new_id.getvalue()[0])
     keys = {"op_key": request.key, "dispensing_id": identity}
     lines = [
         {"line_no": number, "prescription_line_id": line_id, "drug_id": drug_id, "quantity": quantity, **keys}
         for number, (line_id, drug_id, quantity) in enumerate(rows, 1)
     ]
     await cursor.executemany(DISPENSE_LINE, lines)
-    # In the order of drugs, so that two pharmacists never wait for each other in a circle.
-    moved = [await _take(cursor, pharmacy_id, line) for line in lines]
+    # Lock in the order of drug ids, to avoid deadlocks.
+    moved = [await _deduct_stock(cursor, pharmacy_id, line) for line in lines]
     await cursor.executemany(MOVED, moved)
     await cursor.execute(DISPENSED, id=prescription_id)
-    shown = [{"drug_id": line["drug_id"], "quantity": line["quantity"]} for line in lines]
-    return {"id": identity, "prescription_id": prescription_id, "pharmacy_id": pharmacy_id, "lines": shown}
+    dispensed = [{"drug_id": line["drug_id"], "quantity": line["quantity"]} for line in lines]
+    return {"id": identity, "prescription_id": prescription_id, "pharmacy_id": pharmacy_id, "lines": dispensed}
 
 
-async def _take(cursor: oracledb.AsyncCursor, pharmacy_id: int, line: dict[str, Any]) -> dict[str, Any]:
-    """Lower the stock by one line and return the movement. Refuses what is not on the shelf."""
-    left = cursor.var(int)
+async def _deduct_stock(cursor: oracledb.AsyncCursor, pharmacy_id: int, line: dict[str, Any]) -> dict[str, Any]:
+    """Deduct one line from the stock and return the stock movement. Refuses if there is too little."""
+    on_hand = cursor.var(int)
     wanted = {"pharmacy_id": pharmacy_id, "drug_id": line["drug_id"], "quantity": line["quantity"]}
-    await cursor.execute(TAKE_STOCK, {**wanted, "on_hand": left})
+    await cursor.execute(TAKE_STOCK, {**wanted, "on_hand": on_hand})
     if not cursor.rowcount:
         raise Refused(409, "out_of_stock", f"The pharmacy does not have enough of drug {line['drug_id']}")
     place = {name: line[name] for name in ("op_key", "line_no", "drug_id")}
-    return {**place, "pharmacy_id": pharmacy_id, "moved": -line["quantity"], "on_hand": int(left.getvalue()[0])}
+    return {**place, "pharmacy_id": pharmacy_id, "moved": -line["quantity"], "on_hand": int(on_hand.getvalue()[0])}
 
 
 async def _check_paid(cursor: oracledb.AsyncCursor, prescription_id: int) -> None:

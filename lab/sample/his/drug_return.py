@@ -1,4 +1,4 @@
-"""Pharmacy return: a dispensed prescription comes back whole, to the shelf that it left."""
+"""Return of a whole dispensed prescription to the pharmacy that dispensed it."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ async def return_drugs(cursor: oracledb.AsyncCursor, request: Request) -> Answer
     prescription_id, pharmacist_id = request.body["prescription_id"], request.body["pharmacist_id"]
     dispensing_id, pharmacy_id = await _dispensing(cursor, prescription_id)
     await _check_pharmacist(cursor, pharmacist_id, pharmacy_id)
-    made = cursor.var(int)
+    new_id = cursor.var(int)
     head = {"prescription_id": prescription_id, "pharmacy_id": pharmacy_id, "pharmacist_id": pharmacist_id}
-    own = {"op_key": request.key, "reason": request.body.get("reason"), "id": made}
-    await cursor.execute(RETURN, {**head, **own})
+    binds = {"op_key": request.key, "reason": request.body.get("reason"), "id": new_id}
+    await cursor.execute(RETURN, {**head, **binds})
     await cursor.execute(LINES, id=dispensing_id)
     rows = await cursor.fetchall()
     lines = [{"drug_id": drug_id, "quantity": quantity} for drug_id, quantity in rows]
@@ -43,11 +43,11 @@ async def return_drugs(cursor: oracledb.AsyncCursor, request: Request) -> Answer
         await cursor.execute(PUT_BACK, {**place, "on_hand": on_hand})
         after = {"op_key": request.key, "line_no": number, "on_hand": int(on_hand.getvalue()[0])}
         await cursor.execute(MOVED, {**place, **after})
-    return {"id": int(made.getvalue()[0]), **head, "lines": lines}
+    return {"id": int(new_id.getvalue()[0]), **head, "lines": lines}
 
 
 async def _dispensing(cursor: oracledb.AsyncCursor, prescription_id: int) -> tuple[int, int]:
-    """(dispensing, pharmacy) of a prescription that is with the patient; its row is locked."""
+    """Lock a dispensed, unreturned prescription and return its (dispensing id, pharmacy id)."""
     await cursor.execute(PRESCRIPTION, id=prescription_id)
     row = await cursor.fetchone()
     if row is None:

@@ -1,4 +1,4 @@
-"""What is otherwise on the emergency server: outpatients only, and every page says what system this is."""
+"""The application's emergency mode: outpatients only, and a banner on every page."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from lab.services.dbclient.settings import HisSettings
 
 
 async def outpatients_only(http: Request) -> None:
-    """Refuses a ward's request while the emergency system is in use; it waits for the main system."""
+    """Refuse inpatient requests on the emergency server."""
     settings: HisSettings = http.app.state.settings
     if settings.emergency_copy:
         raise Refused(
@@ -24,7 +24,7 @@ async def outpatients_only(http: Request) -> None:
 
 @dataclass(frozen=True)
 class CopyAge:
-    """What the banner says of the data. moment: ISO time; local: that by the hospital's clock; hours: since then."""
+    """The age of the nightly copy, for the banner: its ISO time, its local time, and the hours since."""
 
     moment: str
     local: str
@@ -32,7 +32,7 @@ class CopyAge:
 
 
 def copy_age(moment: str, now: datetime) -> CopyAge | None:
-    """None where this is no emergency server. moment: ISO time of its copy."""
+    """Return the age of the copy made at ISO time `moment`; None if that is empty, as on the main system."""
     if not moment:
         return None
     made = datetime.fromisoformat(moment)

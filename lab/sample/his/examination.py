@@ -19,7 +19,7 @@ INSERT INTO examinations (id, op_key, registration_id, patient_id, doctor_id, de
 VALUES (examinations_seq.NEXTVAL, :op_key, :registration_id, :patient_id, :doctor_id, :department_id, :item_id, :price,
         :note)
 RETURNING id INTO :id"""
-SEEN = "UPDATE registrations SET status = 'SEEN' WHERE id = :id AND status = 'WAITING'"
+MARK_SEEN = "UPDATE registrations SET status = 'SEEN' WHERE id = :id AND status = 'WAITING'"
 EXAMINATION = "SELECT status, department_id FROM examinations WHERE id = :id FOR UPDATE"
 TECHNICIAN = "SELECT department_id FROM employees WHERE id = :id AND duty = 'TECHNICIAN'"
 ACCEPT = """
@@ -30,11 +30,11 @@ REPORT = """
 INSERT INTO exam_results (id, op_key, examination_id, technician_id, findings)
 VALUES (exam_results_seq.NEXTVAL, :op_key, :examination_id, :technician_id, :findings)
 RETURNING id INTO :id"""
-MOVE_ON = "UPDATE examinations SET status = :status WHERE id = :id"
+SET_STATUS = "UPDATE examinations SET status = :status WHERE id = :id"
 
 
 async def request_examination(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Ask for one examination at today's price. Refuses a cancelled registration and what is no examination."""
+    """Request an examination at today's price. Refuses a cancelled registration and an unknown item."""
     body = request.body
     await cursor.execute(REGISTRATION, id=body["registration_id"])
     registration = await cursor.fetchone()
@@ -49,20 +49,20 @@ async def request_examination(cursor: oracledb.AsyncCursor, request: Request) ->
     price, department_id = Decimal(item[0]), int(item[1])
     values = {"registration_id": body["registration_id"], "item_id": body["item_id"], "department_id": department_id}
     people = {"patient_id": registration[0], "doctor_id": body.get("doctor_id") or registration[1]}
-    made = cursor.var(int)
-    own = {"op_key": request.key, "price": price, "note": body.get("note"), "id": made}
-    await cursor.execute(REQUEST, {**values, **people, **own})
-    await cursor.execute(SEEN, id=body["registration_id"])
-    return {**values, **people, "id": int(made.getvalue()[0]), "price": f"{price:.2f}"}
+    new_id = cursor.var(int)
+    binds = {"op_key": request.key, "price": price, "note": body.get("note"), "id": new_id}
+    await cursor.execute(REQUEST, {**values, **people, **binds})
+    await cursor.execute(MARK_SEEN, id=body["registration_id"])
+    return {**values, **people, "id": int(new_id.getvalue()[0]), "price": f"{price:.2f}"}
 
 
 async def accept_examination(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Take the patient or the sample in. Refuses a technician of another department and a second acceptance."""
+    """Accept a patient or specimen. Refuses a technician of another department and a second acceptance."""
     status = await _status_for(cursor, request)
     if status != "REQUESTED":
         code = "examination_cancelled" if status == "CANCELLED" else "already_accepted"
         raise Refused(409, code, f"Examination {request.body['examination_id']} is {status.lower()}")
-    return await _step(cursor, request, ACCEPT, "ACCEPTED")
+    return await _advance_status(cursor, request, ACCEPT, "ACCEPTED")
 
 
 async def report_examination(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
@@ -72,11 +72,11 @@ async def report_examination(cursor: oracledb.AsyncCursor, request: Request) -> 
         raise Refused(409, "not_accepted", f"Examination {request.body['examination_id']} must be accepted first")
     if status != "ACCEPTED":
         raise Refused(409, "already_reported", f"Examination {request.body['examination_id']} is {status.lower()}")
-    return await _step(cursor, request, REPORT, "REPORTED")
+    return await _advance_status(cursor, request, REPORT, "REPORTED")
 
 
 async def _status_for(cursor: oracledb.AsyncCursor, request: Request) -> str:
-    """The examination's status, its row locked; the technician is of its department."""
+    """Lock an examination, check the technician's department, and return its status."""
     examination_id, technician_id = request.body["examination_id"], request.body["technician_id"]
     await cursor.execute(EXAMINATION, id=examination_id)
     examination = await cursor.fetchone()
@@ -91,9 +91,9 @@ async def _status_for(cursor: oracledb.AsyncCursor, request: Request) -> str:
     return str(examination[0])
 
 
-async def _step(cursor: oracledb.AsyncCursor, request: Request, statement: str, status: str) -> Answer:
-    made = cursor.var(int)
-    await cursor.execute(statement, {**request.body, "op_key": request.key, "id": made})
-    await cursor.execute(MOVE_ON, status=status, id=request.body["examination_id"])
+async def _advance_status(cursor: oracledb.AsyncCursor, request: Request, statement: str, status: str) -> Answer:
+    new_id = cursor.var(int)
+    await cursor.execute(statement, {**request.body, "op_key": request.key, "id": new_id})
+    await cursor.execute(SET_STATUS, status=status, id=request.body["examination_id"])
     people = {name: request.body[name] for name in ("examination_id", "technician_id")}
-    return {**people, "id": int(made.getvalue()[0]), "status": status}
+    return {**people, "id": int(new_id.getvalue()[0]), "status": status}

@@ -1,8 +1,7 @@
-"""A program that answers nothing but errors of its own takes itself out of service, and ends to begin afresh.
+"""Self-monitoring: a program that keeps failing with internal errors exits, so that it is restarted.
 
-What the database does is not its own error (503, 504), and one operation that fails however often it is tried is not
-the program's failing: it takes two. A program begun afresh after such an end rests before it says
-that it is alive, longer each time, until it has carried an operation through: the other program works undisturbed.
+Database errors (503, 504) do not count, and at least two different operations must fail. After the restart it waits
+before it reports itself alive, with exponential backoff until an operation succeeds.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ OWN_ERROR = 500
 DIFFERENT = 2  # operations
 KEY = b"idempotency-key"
 LEAST_REST, LONGEST_REST = 5.0, 60.0
-LATEST, LATELY = 5, 30.0  # so many answers, within so many seconds, tell how quick it is
+LATEST, LATELY = 5, 30.0  # the response time is taken from this many responses within this many seconds
 log = logging.getLogger("his")
 
 
@@ -32,8 +31,12 @@ def end_process() -> None:
 
 
 class Vitality:
-    """Whether this program is fit to serve. limit: errors in a row that are too many. memory: the file that tells
-    the next process how often it ended in a row; None where none is kept."""
+    """A monitor that decides whether this program is healthy enough to serve.
+
+    Args:
+        limit: The number of consecutive errors at which the program exits.
+        memory: The file that counts consecutive exits across restarts, or None.
+    """
 
     def __init__(
         self,
@@ -45,29 +48,29 @@ class Vitality:
         self._limit, self._memory, self._end, self._now = limit, memory, end, now
         self._errors, self._failed = 0, set[str]()
         self._answers: deque[tuple[float, float]] = deque(maxlen=LATEST)
-        self._ends = self._remembered()
-        rest = min(LONGEST_REST, LEAST_REST * 2 ** (self._ends - 1)) if self._ends else 0.0
-        self._rested_at = now() + rest
-        if rest:
-            log.warning("ended %d times in a row because of its own errors; rests for %g s", self._ends, rest)
+        self._exits = self._load_exit_count()
+        backoff_s = min(LONGEST_REST, LEAST_REST * 2 ** (self._exits - 1)) if self._exits else 0.0
+        self._ready_at = now() + backoff_s
+        if backoff_s:
+            log.warning("ended %d times in a row because of its own errors; rests for %g s", self._exits, backoff_s)
 
     @property
     def fit(self) -> bool:
-        """False while it rests, and once it has decided to end."""
-        return not self._ending and self._now() >= self._rested_at
+        """Whether the program may serve: False during the backoff and while it is exiting."""
+        return not self._ending and self._now() >= self._ready_at
 
     @property
     def quickest_s(self) -> float | None:
-        """What the quickest of its latest answers took; None where it has had too little to do lately."""
-        lately = [seconds for moment, seconds in self._answers if self._now() - moment <= LATELY]
-        return min(lately) if len(lately) == LATEST else None
+        """The shortest recent response time in seconds; None if there were too few requests."""
+        durations = [seconds for moment, seconds in self._answers if self._now() - moment <= LATELY]
+        return min(durations) if len(durations) == LATEST else None
 
     @property
     def _ending(self) -> bool:
         return self._errors >= self._limit and len(self._failed) >= DIFFERENT
 
     def note(self, status: int, operation: str, seconds: float = 0.0) -> None:
-        """This operation, by its idempotency key, was answered with this HTTP status, after so many seconds."""
+        """Record a response's HTTP status and duration. `operation` is the idempotency key."""
         if self._ending:
             return
         if status == OWN_ERROR:
@@ -75,47 +78,47 @@ class Vitality:
             self._failed.add(operation)
             if self._ending:
                 log.error("%d operations in a row ended in an error of this program: it ends itself", self._errors)
-                self._remember(self._ends + 1)
+                self._save_exit_count(self._exits + 1)
                 self._end()
         elif status < OWN_ERROR:
             self._answers.append((self._now(), seconds))
             self._errors = 0
             self._failed.clear()
-            if self._ends:
-                self._ends = 0
-                self._remember(0)
+            if self._exits:
+                self._exits = 0
+                self._save_exit_count(0)
 
-    def _remembered(self) -> int:
+    def _load_exit_count(self) -> int:
         with suppress(OSError, ValueError):
             return max(0, int(self._memory.read_text())) if self._memory else 0
         return 0
 
-    def _remember(self, ends: int) -> None:
+    def _save_exit_count(self, ends: int) -> None:
         if self._memory is not None:
             with suppress(OSError):
                 self._memory.write_text(str(ends))
 
 
 class Watched:
-    """The application with an eye on how its operations end."""
+    """ASGI middleware that reports each operation's status and duration to `Vitality`."""
 
     def __init__(self, app: ASGIApp, vitality: Vitality) -> None:
         self._app, self._vitality = app, vitality
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Pass on, and note the answer's status."""
+        """Forward the request and record the response's status."""
 
-        async def noting(message: Message) -> None:
+        async def record_and_send(message: Message) -> None:
             if message["type"] == "http.response.start":
                 self._vitality.note(message["status"], key, time.monotonic() - begin)
             await send(message)
 
         key, begin = _key(scope), time.monotonic()
-        await self._app(scope, receive, noting if key else send)
+        await self._app(scope, receive, record_and_send if key else send)
 
 
 def _key(scope: Scope) -> str:
-    """The idempotency key of an operation; empty for anything else."""
+    """Return a request's idempotency key, or "" if it has none."""
     if scope["type"] != "http":
         return ""
     return str(next((value.decode("latin-1") for name, value in scope["headers"] if name == KEY), ""))

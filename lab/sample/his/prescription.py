@@ -20,7 +20,7 @@ PRESCRIBE_LINE = """
 INSERT INTO prescription_lines (id, op_key, line_no, prescription_id, drug_id, quantity, unit_price, amount, directions)
 VALUES (prescription_lines_seq.NEXTVAL, :op_key, :line_no, :prescription_id, :drug_id, :quantity, :unit_price, :amount,
         :directions)"""
-SEEN = "UPDATE registrations SET status = 'SEEN' WHERE id = :id AND status = 'WAITING'"
+MARK_SEEN = "UPDATE registrations SET status = 'SEEN' WHERE id = :id AND status = 'WAITING'"
 
 
 async def prescribe(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
@@ -33,21 +33,21 @@ async def prescribe(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     patient_id, doctor_id, status = registration
     if status == "CANCELLED":
         raise Refused(409, "registration_cancelled", "The registration was cancelled")
-    lines = [await _priced(cursor, line, number) for number, line in enumerate(body["lines"], 1)]
+    lines = [await _price_line(cursor, line, number) for number, line in enumerate(body["lines"], 1)]
     total = sum((line["amount"] for line in lines), Decimal(0))
     head = {"registration_id": body["registration_id"], "patient_id": patient_id}
     head["doctor_id"] = body.get("doctor_id") or doctor_id
-    made = cursor.var(int)
-    own = {"op_key": request.key, "total": total, "note": body.get("note"), "id": made}
-    await cursor.execute(PRESCRIBE, {**head, **own})
-    identity = int(made.getvalue()[0])
+    new_id = cursor.var(int)
+    binds = {"op_key": request.key, "total": total, "note": body.get("note"), "id": new_id}
+    await cursor.execute(PRESCRIBE, {**head, **binds})
+    identity = int(new_id.getvalue()[0])
     keys = {"op_key": request.key, "prescription_id": identity}
     await cursor.executemany(PRESCRIBE_LINE, [{**line, **keys} for line in lines])
-    await cursor.execute(SEEN, id=body["registration_id"])
-    return {**head, "id": identity, "total": f"{total:.2f}", "lines": [_shown(line) for line in lines]}
+    await cursor.execute(MARK_SEEN, id=body["registration_id"])
+    return {**head, "id": identity, "total": f"{total:.2f}", "lines": [_line_as_json(line) for line in lines]}
 
 
-async def _priced(cursor: oracledb.AsyncCursor, line: dict[str, Any], number: int) -> dict[str, Any]:
+async def _price_line(cursor: oracledb.AsyncCursor, line: dict[str, Any], number: int) -> dict[str, Any]:
     await cursor.execute(PRICE, drug_id=line["drug_id"])
     row = await cursor.fetchone()
     if row is None:
@@ -64,6 +64,6 @@ async def _priced(cursor: oracledb.AsyncCursor, line: dict[str, Any], number: in
     }
 
 
-def _shown(line: dict[str, Any]) -> dict[str, Any]:
+def _line_as_json(line: dict[str, Any]) -> dict[str, Any]:
     money = {name: f"{line[name]:.2f}" for name in ("unit_price", "amount")}
     return {"drug_id": line["drug_id"], "quantity": line["quantity"], **money}

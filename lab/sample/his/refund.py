@@ -20,19 +20,18 @@ RETURNED = "SELECT id FROM drug_returns WHERE prescription_id = :id"
 EXAMINATION = """
 SELECT e.id, e.status FROM examinations e JOIN exam_charges c ON c.examination_id = e.id
 WHERE c.invoice_id = :id FOR UPDATE"""
-NOT_EXAMINED = "UPDATE examinations SET status = 'CANCELLED' WHERE id = :id"
+CANCEL_EXAMINATION = "UPDATE examinations SET status = 'CANCELLED' WHERE id = :id"
 REFUND = """
 INSERT INTO refunds (id, op_key, invoice_id, cashier_id, total, insurance_share, patient_share)
 VALUES (refunds_seq.NEXTVAL, :op_key, :invoice_id, :cashier_id, :total, :insurance_share, :patient_share)
 RETURNING id INTO :id"""
-TAKEN_BACK = "UPDATE invoices SET status = 'REFUNDED' WHERE id = :id"
+MARK_REFUNDED = "UPDATE invoices SET status = 'REFUNDED' WHERE id = :id"
 CANCELLED = "UPDATE prescriptions SET status = 'CANCELLED' WHERE id = :id"
 MONEY = ("total", "insurance_share", "patient_share")
 
 
 async def refund(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Give an invoice's money back. Refuses a second time, drugs that are still with the patient, and an examination
-    that has begun."""
+    """Refund an invoice. Refuses a second refund, unreturned drugs, and an examination that has begun."""
     invoice_no, cashier_id = request.body["invoice_no"], request.body["cashier_id"]
     await cursor.execute(INVOICE, invoice_no=invoice_no)
     invoice = await cursor.fetchone()
@@ -46,17 +45,17 @@ async def refund(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     cancelled = await _cancel_prescriptions(cursor, invoice[0])
     await _cancel_examination(cursor, invoice[0])
     money = dict(zip(MONEY, (Decimal(value) for value in invoice[2:]), strict=True))
-    made = cursor.var(int)
-    head = {"op_key": request.key, "invoice_id": invoice[0], "cashier_id": cashier_id, "id": made}
+    new_id = cursor.var(int)
+    head = {"op_key": request.key, "invoice_id": invoice[0], "cashier_id": cashier_id, "id": new_id}
     await cursor.execute(REFUND, {**head, **money})
-    await cursor.execute(TAKEN_BACK, id=invoice[0])
-    shown = {name: f"{value:.2f}" for name, value in money.items()}
-    own = {"id": int(made.getvalue()[0]), "invoice_no": invoice_no, "cashier_id": cashier_id}
-    return {**own, **shown, "prescriptions": cancelled}
+    await cursor.execute(MARK_REFUNDED, id=invoice[0])
+    amounts = {name: f"{value:.2f}" for name, value in money.items()}
+    answer = {"id": int(new_id.getvalue()[0]), "invoice_no": invoice_no, "cashier_id": cashier_id}
+    return {**answer, **amounts, "prescriptions": cancelled}
 
 
 async def _cancel_prescriptions(cursor: oracledb.AsyncCursor, invoice_id: int) -> list[int]:
-    """The invoice's prescriptions, cancelled: the pharmacy can no longer dispense them."""
+    """Cancel the invoice's prescriptions and return their ids."""
     await cursor.execute(PRESCRIPTIONS, id=invoice_id)
     identities = [int(row[0]) for row in await cursor.fetchall()]
     for prescription_id in identities:
@@ -78,4 +77,4 @@ async def _cancel_examination(cursor: oracledb.AsyncCursor, invoice_id: int) -> 
         return
     if row[1] != "REQUESTED":
         raise Refused(409, "examined", f"Examination {row[0]} is {row[1].lower()}: it stays paid")
-    await cursor.execute(NOT_EXAMINED, id=row[0])
+    await cursor.execute(CANCEL_EXAMINATION, id=row[0])

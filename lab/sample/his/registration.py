@@ -45,11 +45,16 @@ async def register(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     if queue_no > quota:
         raise Refused(409, "queue_full", "The doctor has no places left for this half-day")
     values = {"schedule_id": body["schedule_id"], "department_id": department_id, "doctor_id": doctor_id, "fee": fee}
-    own = {"op_key": request.key, "patient_id": patient_id, "registrar_id": body["registrar_id"], "queue_no": queue_no}
-    made = {"id": cursor.var(int), "visit_on": cursor.var(str)}
-    await cursor.execute(REGISTER, {**values, **own, **made})
-    shown = {"id": made["id"].getvalue()[0], "visit_on": made["visit_on"].getvalue()[0], "fee": f"{fee:.2f}"}
-    return {**values, **shown, "patient_id": patient_id, "card_no": card_no, "queue_no": queue_no}
+    binds = {
+        "op_key": request.key,
+        "patient_id": patient_id,
+        "registrar_id": body["registrar_id"],
+        "queue_no": queue_no,
+    }
+    out_binds = {"id": cursor.var(int), "visit_on": cursor.var(str)}
+    await cursor.execute(REGISTER, {**values, **binds, **out_binds})
+    answer = {"id": out_binds["id"].getvalue()[0], "visit_on": out_binds["visit_on"].getvalue()[0], "fee": f"{fee:.2f}"}
+    return {**values, **answer, "patient_id": patient_id, "card_no": card_no, "queue_no": queue_no}
 
 
 async def _patient(cursor: oracledb.AsyncCursor, body: dict[str, Any]) -> tuple[int, str]:
@@ -66,13 +71,13 @@ async def _patient(cursor: oracledb.AsyncCursor, body: dict[str, Any]) -> tuple[
 
 async def _new_patient(cursor: oracledb.AsyncCursor, patient: dict[str, Any]) -> tuple[int, str]:
     columns = ("name", "sex", "born_on", "id_number", "phone", "address")
-    made = {"id": cursor.var(int), "card_no": cursor.var(str)}
-    await cursor.execute(NEW_PATIENT, {**{name: patient.get(name) for name in columns}, **made})
-    return made["id"].getvalue()[0], made["card_no"].getvalue()[0]
+    out_binds = {"id": cursor.var(int), "card_no": cursor.var(str)}
+    await cursor.execute(NEW_PATIENT, {**{name: patient.get(name) for name in columns}, **out_binds})
+    return out_binds["id"].getvalue()[0], out_binds["card_no"].getvalue()[0]
 
 
 async def _queue_number(cursor: oracledb.AsyncCursor, schedule_id: int) -> int:
-    """The next number; the day's first registration of a schedule makes the row, and may be overtaken in that."""
+    """Issue the next queue number; retry if another session creates the day's counter first."""
     issued = cursor.var(int)
     for _ in range(2):
         await cursor.execute(NEXT_IN_QUEUE, schedule_id=schedule_id, issued=issued)

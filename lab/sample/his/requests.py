@@ -1,4 +1,4 @@
-"""What the desks may ask for: checked before anything is done."""
+"""The request bodies of the outpatient API."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ Quantity = Annotated[int, Field(ge=1, le=9_999)]
 
 
 class Body(BaseModel):
-    """Unknown fields are refused: a misspelt name must not be dropped in silence."""
+    """The base class of request bodies, which rejects unknown or misspelt fields."""
 
     model_config = ConfigDict(extra="forbid", str_strip_whitespace=True)
 
@@ -30,8 +30,10 @@ class NewPatient(Body):
 
 
 class Registration(Body):
-    """Exactly one of patient_id, card_no and patient says who comes. free: no fee, for a patient who has paid it in a
-    system that is out of reach."""
+    """A registration, with exactly one of patient_id, card_no and patient.
+
+    `free` waives the fee for a patient who has paid it in a system that is now unreachable.
+    """
 
     schedule_id: Identity
     registrar_id: Identity
@@ -49,7 +51,7 @@ class Registration(Body):
 
 
 class PrescriptionLine(Body):
-    """One drug."""
+    """One drug on a prescription."""
 
     drug_id: Identity
     quantity: Quantity
@@ -106,7 +108,7 @@ class Examination(Body):
 
 
 class Acceptance(Body):
-    """A technician takes a patient or a sample in."""
+    """A technician's acceptance of a patient or specimen for an examination."""
 
     examination_id: Identity
     technician_id: Identity
@@ -129,7 +131,7 @@ class DrugReturn(Body):
 
 
 class Refund(Body):
-    """A cashier takes an invoice back, whole."""
+    """A refund of a whole invoice."""
 
     invoice_no: Identity
     cashier_id: Identity

@@ -1,4 +1,4 @@
-"""What every route needs: its parameters' types, and the way from a request to an operation and its answer."""
+"""Parameter types and helpers that all routes share."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ PRINTABLE = re.compile(r"[\x21-\x7e]{1,64}")
 
 
 async def run_operation(http: Request, kind: str, key: str, body: Body, work: Work) -> JSONResponse:
-    """201 with the answer of an operation done now, 200 with a stored one. Raises Refused for a forbidden key."""
+    """Run an operation: 201 if it is new, 200 if its stored answer is replayed. Raises Refused for a bad key."""
     if not PRINTABLE.fullmatch(key):
         raise Refused(422, "bad_key", "Idempotency-Key must be 1 to 64 printable ASCII characters without blanks")
     operations: Operations = http.app.state.operations
@@ -31,6 +31,6 @@ async def run_operation(http: Request, kind: str, key: str, body: Body, work: Wo
 
 
 def lists_of(http: Request) -> Worklists:
-    """The application's reads."""
+    """Return the application's read-only queries."""
     lists: Worklists = http.app.state.worklists
     return lists

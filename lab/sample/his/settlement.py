@@ -45,14 +45,14 @@ LINE = ("order_id", "quantity", "unit_price", "amount", "insurance_share")
 
 
 async def deposit(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Take money in advance. Refuses a stay that is over, and who is no cashier."""
+    """Record an inpatient's deposit. Refuses a finished stay and an unknown cashier."""
     body = request.body
     await open_stay(cursor, body["admission_id"])
     await check_exists(cursor, CASHIER, "cashier", body["cashier_id"])
-    amount, made = Decimal(body["amount"]), cursor.var(int)
-    await cursor.execute(DEPOSIT, {**body, "amount": amount, "op_key": request.key, "id": made})
+    amount, new_id = Decimal(body["amount"]), cursor.var(int)
+    await cursor.execute(DEPOSIT, {**body, "amount": amount, "op_key": request.key, "id": new_id})
     (deposited,) = await _sums(cursor, DEPOSITED, body["admission_id"])
-    return {**body, "id": int(made.getvalue()[0]), "amount": f"{amount:.2f}", "deposited": f"{deposited:.2f}"}
+    return {**body, "id": int(new_id.getvalue()[0]), "amount": f"{amount:.2f}", "deposited": f"{deposited:.2f}"}
 
 
 async def charge_day(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
@@ -67,14 +67,14 @@ async def charge_day(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     keys = {"op_key": request.key, "admission_id": admission_id}
     await cursor.executemany(CHARGE, [{"line_no": number, **keys, **line} for number, line in enumerate(lines, 1)])
     await cursor.execute(END_ONCE, id=admission_id, op_key=request.key)
-    shown = [{**line, **{name: f"{line[name]:.2f}" for name in LINE[2:]}} for line in lines]
+    formatted = [{**line, **{name: f"{line[name]:.2f}" for name in LINE[2:]}} for line in lines]
     total = sum((line["amount"] for line in lines), Decimal(0))
     insurance = sum((line["insurance_share"] for line in lines), Decimal(0))
     return {
         "admission_id": admission_id,
         "total": f"{total:.2f}",
         "insurance_share": f"{insurance:.2f}",
-        "lines": shown,
+        "lines": formatted,
     }
 
 
@@ -89,13 +89,13 @@ async def settle(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     (deposited,) = await _sums(cursor, DEPOSITED, admission_id)
     due = total - insurance - deposited
     money = {"total": total, "insurance_share": insurance, "deposited": deposited, "due": due}
-    made = cursor.var(int)
+    new_id = cursor.var(int)
     head = {"admission_id": admission_id, "cashier_id": cashier_id}
-    await cursor.execute(SETTLE, {**head, **money, "op_key": request.key, "id": made})
+    await cursor.execute(SETTLE, {**head, **money, "op_key": request.key, "id": new_id})
     await cursor.execute(END_ORDERS, id=admission_id)
     await cursor.execute(DISCHARGE, id=admission_id)
-    shown = {name: f"{value:.2f}" for name, value in money.items()}
-    return {"id": int(made.getvalue()[0]), **head, **shown, "status": "DISCHARGED"}
+    formatted = {name: f"{value:.2f}" for name, value in money.items()}
+    return {"id": int(new_id.getvalue()[0]), **head, **formatted, "status": "DISCHARGED"}
 
 
 async def _uncharged(cursor: oracledb.AsyncCursor, admission_id: int, patient_id: int) -> list[dict[str, Any]]:

@@ -19,18 +19,18 @@ RETURNING id INTO :id"""
 
 
 async def triage(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Note a patient's urgency, once. Refuses a visit that is no longer waiting, and who is not a nurse."""
+    """Record a patient's urgency, once. Refuses a patient who is not waiting, and an unknown nurse."""
     body = request.body
     await _check_waiting(cursor, body["registration_id"])
     await cursor.execute(NURSE, id=body["nurse_id"])
     if await cursor.fetchone() is None:
         raise not_found("nurse", body["nurse_id"])
-    made = cursor.var(int)
+    new_id = cursor.var(int)
     temperature = Decimal(body["temperature"]) if "temperature" in body else None
     values = {name: body[name] for name in ("registration_id", "nurse_id", "urgency")}
-    own = {"op_key": request.key, "temperature": temperature, "complaint": body.get("complaint"), "id": made}
-    await cursor.execute(TRIAGE, {**values, **own})
-    return {**values, "id": int(made.getvalue()[0])}
+    binds = {"op_key": request.key, "temperature": temperature, "complaint": body.get("complaint"), "id": new_id}
+    await cursor.execute(TRIAGE, {**values, **binds})
+    return {**values, "id": int(new_id.getvalue()[0])}
 
 
 async def _check_waiting(cursor: oracledb.AsyncCursor, registration_id: int) -> None:

@@ -48,13 +48,13 @@ async def post_settlement(http: Request, key: Key, body: bodies.Settlement) -> J
 
 @router.get("/api/wards/{ward_id}/inpatients")
 async def inpatients(http: Request, ward_id: Identity) -> list[dict[str, Any]]:
-    """Who lies on a ward, in the order of admission."""
+    """List a ward's inpatients in the order of admission."""
     return await lists_of(http).rows("inpatients", ward_id=ward_id)
 
 
 @router.get("/api/admissions/{admission_id}")
 async def admission(http: Request, admission_id: Identity) -> dict[str, Any]:
-    """A stay with its orders and its money so far."""
+    """Return an admission with its orders, charges and deposits."""
     stay, orders = await lists_of(http).several(("stay", "ward_orders"), admission_id=admission_id)
     if not stay:
         raise not_found("admission", admission_id)

@@ -1,4 +1,4 @@
-"""What the wards and their cashiers may ask for."""
+"""The request bodies of the inpatient API."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the desks look up: lists and single things, read only."""
+"""The application's read-only queries."""
 
 from __future__ import annotations
 
@@ -29,8 +29,8 @@ DESKS = {
                        ORDER BY id FETCH FIRST 100 ROWS ONLY""",
     "wards": "SELECT id FROM departments WHERE kind = 'WARD' AND active = 'Y' ORDER BY id",
 }
-# For which a desk needs no more than the ids.
-PLAIN = ("patients", "at_home", "examinations", "wards")
+# Lists that are returned as ids only.
+ID_ONLY_LISTS = ("patients", "at_home", "examinations", "wards")
 DUTIES = {
     "registrars": "REGISTRAR",
     "nurses": "NURSE",
@@ -92,28 +92,28 @@ LISTS = {
 
 
 class Worklists:
-    """Reads for the desks. Raise NotDone (the database does not answer) and Failed (it refuses the query)."""
+    """The read-only queries. They raise NotDone if the database is unreachable, Failed if it rejects the query."""
 
     def __init__(self, connections: Connections, settings: HisSettings) -> None:
         self._connections = connections
         self._settings = settings
 
     async def rows(self, name: str, **binds: Any) -> Rows:
-        """The rows of one of LISTS."""
+        """Run the named query of LISTS and return its rows."""
         (rows,) = await self._read([(LISTS[name], binds)])
         return rows
 
     async def several(self, names: Sequence[str], **binds: Any) -> list[Rows]:
-        """The rows of some of LISTS that take the same binds, read on one connection."""
+        """Run several queries of LISTS with the same binds on one connection."""
         return await self._read([(LISTS[name], binds) for name in names])
 
     async def desks(self) -> dict[str, Any]:
-        """What simulated desks need: today's schedules, staff, drugs, examinations, wards, some patients."""
+        """Return what simulated clients need: today's schedules, staff, drugs, examinations, wards, some patients."""
         queries: list[tuple[str, dict[str, Any]]] = [(sql, {}) for sql in DESKS.values()] + [
             (BY_DUTY, {"duty": duty}) for duty in DUTIES.values()
         ]
         lists = dict(zip([*DESKS, *DUTIES], await self._read(queries), strict=True))
-        plain = (*PLAIN, *DUTIES)
+        plain = (*ID_ONLY_LISTS, *DUTIES)
         return {name: [row["id"] for row in rows] if name in plain else rows for name, rows in lists.items()}
 
     async def _read(self, queries: list[tuple[str, dict[str, Any]]]) -> list[Rows]:
@@ -131,10 +131,10 @@ async def _fetch(connection: oracledb.AsyncConnection, sql: str, binds: dict[str
     with connection.cursor() as cursor:
         await cursor.execute(sql, binds)
         names = [column.name.lower() for column in cursor.description or []]
-        return [dict(zip(names, map(_plain, row), strict=True)) for row in await cursor.fetchall()]
+        return [dict(zip(names, map(_json_value, row), strict=True)) for row in await cursor.fetchall()]
 
 
-def _plain(value: Any) -> Any:
+def _json_value(value: Any) -> Any:
     if isinstance(value, Decimal):
         return str(value) if value != value.to_integral_value() or value.as_tuple().exponent else int(value)
     if isinstance(value, datetime):

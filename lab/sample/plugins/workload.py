@@ -1,4 +1,4 @@
-"""The sample hospital's desks in the workload's process."""
+"""The sample hospital's simulated clients."""
 
 from lab.replica.workload.client_pool import WorkloadPlugin
 from lab.sample.workload.client_pools import hospital

@@ -1,1 +1,1 @@
-"""The sample hospital's simulated desks and patients."""
+"""The sample hospital's simulated clients and patients."""

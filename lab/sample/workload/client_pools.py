@@ -1,4 +1,4 @@
-"""Opens the sample hospital's desks at each application server."""
+"""The sample hospital's client pools."""
 
 from __future__ import annotations
 
@@ -37,11 +37,11 @@ HALLS: dict[Area, type[Hall]] = {Area.OUTPATIENT: Outpatients, Area.INPATIENT: I
 
 
 async def hospital(orders: Orders, ledger: Ledger, stack: AsyncExitStack) -> list[Hall]:
-    """The desks of every application server."""
-    return [await _hall(orders, name, ledger, stack) for name in orders.servers]
+    """Create a client pool for each application server."""
+    return [await _create_pool(orders, name, ledger, stack) for name in orders.servers]
 
 
-async def _hall(orders: Orders, name: str, ledger: Ledger, stack: AsyncExitStack) -> Hall:
+async def _create_pool(orders: Orders, name: str, ledger: Ledger, stack: AsyncExitStack) -> Hall:
     url, pace = orders.servers[name], orders.pace
     clients = [
         await stack.enter_async_context(httpx.AsyncClient(base_url=url, timeout=pace.request_timeout, trust_env=False))
@@ -49,9 +49,9 @@ async def _hall(orders: Orders, name: str, ledger: Ledger, stack: AsyncExitStack
     ]
     area = orders.area(name)
     lists = await wait_until_async(
-        lambda: _lists(clients[0], area),
+        lambda: _fetch_lists(clients[0], area),
         30,
-        Text("{} to tell its desks what they need", "{} 返回窗口所需的数据").format(name),
+        Text("{} to return the clients' reference lists", "{} 返回窗口所需的数据").format(name),
     )
     assert lists is not None
     patients = Patients(lists, Random(f"{orders.seed} {name}"), pace.known_patients)
@@ -61,7 +61,7 @@ async def _hall(orders: Orders, name: str, ledger: Ledger, stack: AsyncExitStack
     )
 
 
-async def _lists(client: httpx.AsyncClient, area: Area) -> dict[str, Any] | None:
+async def _fetch_lists(client: httpx.AsyncClient, area: Area) -> dict[str, Any] | None:
     answer = await client.get("/api/desks")
     lists: dict[str, Any] = answer.raise_for_status().json()
     missing = [name for name in LISTS[area] if not lists.get(name)]

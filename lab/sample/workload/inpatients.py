@@ -1,4 +1,4 @@
-"""An inpatient's way: admission, deposit, orders, the day's charges, settlement."""
+"""The inpatient workload: admission, deposit, orders, the day's charges, settlement."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from lab.sample.workload.patients import Patients
 
 @dataclass
 class Inpatients(Hall):
-    """The wards' desks. at_home: patients who have no stay, each admitted again only after the settlement."""
+    """The inpatient client pool. `at_home` has the ids of patients who can be admitted."""
 
     patients: Patients
 
@@ -31,10 +31,10 @@ class Inpatients(Hall):
         if not self.at_home:
             return HOME
         visit["patient"] = self.at_home.popleft()
-        done = await carry("admit", self.patients.admission(visit["patient"]))
-        if not done:
+        response = await carry("admit", self.patients.admission(visit["patient"]))
+        if not response:
             return HOME
-        visit["admission"] = done["id"]
+        visit["admission"] = response["id"]
         return "deposit"
 
     async def _deposit(self, visit: Visit, window: int, carry: Carry) -> str:
@@ -42,7 +42,7 @@ class Inpatients(Hall):
         return "ward" if await carry("deposit", body) else HOME
 
     async def _order(self, visit: Visit, window: int, carry: Carry) -> str:
-        """One order for every day, and one for today."""
+        """Write one daily order and one one-time order."""
         for place, term in enumerate(("DAILY", "ONCE"), 1):
             if not await carry("order", self.patients.order(visit["admission"], term), f"-{place}"):
                 return HOME

@@ -1,4 +1,4 @@
-"""An outpatient's way: registration, triage, doctor, laboratory, cashier, pharmacy, and sometimes back."""
+"""The outpatient workload: registration, triage, doctor, laboratory, cashier, pharmacy, and some refunds."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ RETURNED = 5  # every fifth brings the drugs back and gets the money back
 
 @dataclass
 class Outpatients(Hall):
-    """The outpatient departments' desks."""
+    """The outpatient client pool."""
 
     patients: Patients
 
@@ -21,35 +21,35 @@ class Outpatients(Hall):
         self.stations = (
             Station("registration", self._register),
             Station("triage", self._triage),
-            Station("doctor", self._see),
+            Station("doctor", self._see_doctor),
             Station("cashier", self._charge),
             Station("examination", self._examine),
             Station("pharmacy", self._dispense),
-            Station("drug return", self._take_back, 1),
+            Station("drug return", self._return_drugs, 1),
             Station("refund", self._refund, 1),
         )
 
     async def _register(self, visit: Visit, window: int, carry: Carry) -> str:
-        done = await carry("register", self.patients.registration())
-        if not done:
+        response = await carry("register", self.patients.registration())
+        if not response:
             return HOME
-        visit["registration"] = done["id"]
+        visit["registration"] = response["id"]
         return "triage"
 
     async def _triage(self, visit: Visit, window: int, carry: Carry) -> str:
         return "doctor" if await carry("triage", self.patients.triage(visit["registration"])) else HOME
 
-    async def _see(self, visit: Visit, window: int, carry: Carry) -> str:
+    async def _see_doctor(self, visit: Visit, window: int, carry: Carry) -> str:
         if visit["number"] % EXAMINED == 0 and "examination" not in visit:
-            done = await carry("request_exam", self.patients.examination(visit["registration"]))
-            if not done:
+            response = await carry("request_exam", self.patients.examination(visit["registration"]))
+            if not response:
                 return HOME
-            visit |= {"examination": done["id"], "department": done["department_id"]}
+            visit |= {"examination": response["id"], "department": response["department_id"]}
             return "cashier"
-        done = await carry("prescribe", self.patients.prescription(visit["registration"]))
-        if not done:
+        response = await carry("prescribe", self.patients.prescription(visit["registration"]))
+        if not response:
             return HOME
-        visit["prescription"] = done["id"]
+        visit["prescription"] = response["id"]
         return "cashier"
 
     async def _charge(self, visit: Visit, window: int, carry: Carry) -> str:
@@ -57,10 +57,10 @@ class Outpatients(Hall):
         if "prescription" not in visit:
             body = self.patients.charge_examination(visit["examination"], cashier)
             return "examination" if await carry("charge", body, "-examination") else HOME
-        done = await carry("charge", self.patients.charge(visit["prescription"], cashier))
-        if not done:
+        response = await carry("charge", self.patients.charge(visit["prescription"], cashier))
+        if not response:
             return HOME
-        visit["invoice_no"] = done["invoice_no"]
+        visit["invoice_no"] = response["invoice_no"]
         return "pharmacy"
 
     async def _examine(self, visit: Visit, window: int, carry: Carry) -> str:
@@ -72,10 +72,10 @@ class Outpatients(Hall):
     async def _dispense(self, visit: Visit, window: int, carry: Carry) -> str:
         body = self.patients.dispensing(visit["prescription"])
         visit["pharmacist"] = body["pharmacist_id"]
-        done = await carry("dispense", body)
-        return "drug return" if done and visit["number"] % RETURNED == 0 else HOME
+        response = await carry("dispense", body)
+        return "drug return" if response and visit["number"] % RETURNED == 0 else HOME
 
-    async def _take_back(self, visit: Visit, window: int, carry: Carry) -> str:
+    async def _return_drugs(self, visit: Visit, window: int, carry: Carry) -> str:
         body = {"prescription_id": visit["prescription"], "pharmacist_id": visit["pharmacist"]}
         return "refund" if await carry("return_drugs", body) else HOME
 

@@ -1,4 +1,4 @@
-"""The requests that desks send: seeded, so that the same seed sends the same patients."""
+"""Random request bodies for the simulated clients, reproducible from a seed."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class Patients(Arrivals):
     known_share: float
 
     def registration(self) -> dict[str, Any]:
-        """A patient comes to the registration desk, with a card or for the first time."""
+        """Build a registration request for an existing or new patient."""
         body: dict[str, Any] = {
             "schedule_id": self._arriving.choice(self.lists["schedules"])["id"],
             "registrar_id": self._arriving.choice(self.lists["registrars"]),
@@ -29,58 +29,58 @@ class Patients(Arrivals):
         return {**body, "patient": {"name": name, "sex": self._arriving.choice("MF")}}
 
     def one_of(self, staff: str, window: int) -> int:
-        """Who sits at this window, from 1."""
+        """Return the id of the employee at a service window, counted from 1."""
         people: list[int] = self.lists[staff]
         return people[(window - 1) % len(people)]
 
     def triage(self, registration_id: int) -> dict[str, Any]:
-        """A nurse looks how urgent it is."""
+        """Build a triage request with a random nurse and urgency."""
         nurse, urgency = self.random.choice(self.lists["nurses"]), self.random.randint(1, 4)
         return {"registration_id": registration_id, "nurse_id": nurse, "urgency": urgency}
 
     def examination(self, registration_id: int) -> dict[str, Any]:
-        """The doctor wants to know more."""
+        """Build a request for a random examination."""
         return {"registration_id": registration_id, "item_id": self.random.choice(self.lists["examinations"])}
 
     def acceptance(self, examination_id: int, department_id: int) -> dict[str, Any]:
-        """A technician of the department takes the patient in."""
-        own = [one["id"] for one in self.lists["technicians"] if one["department_id"] == department_id]
-        return {"examination_id": examination_id, "technician_id": self.random.choice(own)}
+        """Build a request in which a technician of the department accepts an examination."""
+        technicians = [row["id"] for row in self.lists["technicians"] if row["department_id"] == department_id]
+        return {"examination_id": examination_id, "technician_id": self.random.choice(technicians)}
 
     def result(self, accepted: dict[str, Any]) -> dict[str, Any]:
-        """The same technician writes what was found."""
+        """Build a request that reports random findings for an accepted examination."""
         return {**accepted, "findings": self.random.choice(("正常", "轻度异常", "建议复查"))}
 
     def prescription(self, registration_id: int) -> dict[str, Any]:
-        """One to three drugs."""
+        """Build a prescription request with one to three drugs."""
         drugs = self.random.sample(self.lists["drugs"], k=min(len(self.lists["drugs"]), self.random.randint(1, 3)))
         lines = [{"drug_id": drug["id"], "quantity": self.random.randint(1, 3)} for drug in drugs]
         return {"registration_id": registration_id, "lines": lines}
 
     def charge(self, prescription_id: int, cashier: int) -> dict[str, Any]:
-        """The cashier takes the money."""
+        """Build a request to charge a prescription."""
         return {"prescription_id": prescription_id, "cashier_id": cashier}
 
     def charge_examination(self, examination_id: int, cashier: int) -> dict[str, Any]:
-        """The cashier takes the money before the examination."""
+        """Build a request to charge an examination."""
         return {"examination_id": examination_id, "cashier_id": cashier}
 
     def dispensing(self, prescription_id: int) -> dict[str, Any]:
-        """The pharmacist hands the drugs out."""
+        """Build a request to dispense a prescription."""
         return {"prescription_id": prescription_id, "pharmacist_id": self.random.choice(self.lists["pharmacists"])}
 
     def admission(self, patient_id: int) -> dict[str, Any]:
-        """The admission office gives the patient a bed."""
+        """Build a request to admit a patient to a random ward."""
         ward, clerk = (self.random.choice(self.lists[name]) for name in ("wards", "registrars"))
         return {"patient_id": patient_id, "ward_id": ward, "clerk_id": clerk}
 
     def deposit(self, admission_id: int, cashier: int) -> dict[str, Any]:
-        """Money in advance, some hundreds of yuan."""
+        """Build a request to deposit 100 to 2,000 yuan."""
         amount = f"{self.random.randint(1, 20) * 100}.00"
         return {"admission_id": admission_id, "cashier_id": cashier, "amount": amount}
 
     def order(self, admission_id: int, term: str) -> dict[str, Any]:
-        """The ward's doctor orders an examination or a treatment."""
+        """Build a ward order for a random examination."""
         item, doctor = (self.random.choice(self.lists[name]) for name in ("examinations", "doctors"))
-        own = {"admission_id": admission_id, "doctor_id": doctor, "item_id": item}
-        return {**own, "quantity": self.random.randint(1, 3), "term": term}
+        body = {"admission_id": admission_id, "doctor_id": doctor, "item_id": item}
+        return {**body, "quantity": self.random.randint(1, 3), "term": term}

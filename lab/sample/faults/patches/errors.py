@@ -5,15 +5,15 @@ from typing import Any
 
 from lab.services.dbclient.operations import Operations
 
-NOW = Path(__file__).with_name("now")
-plain = Operations.run
+TRIGGER_FILE = Path(__file__).with_name("now")
+original_run = Operations.run
 
 
-async def fail(self: Operations, *asked: Any) -> Any:
-    """Instead of `Operations.run`."""
-    if NOW.exists():
+async def fail(self: Operations, *args: Any) -> Any:
+    """Wrap `Operations.run` to raise an error."""
+    if TRIGGER_FILE.exists():
         raise RuntimeError("hotfix 2217: this price group is unknown")
-    return await plain(self, *asked)
+    return await original_run(self, *args)
 
 
 Operations.run = fail  # type: ignore[assignment,method-assign]

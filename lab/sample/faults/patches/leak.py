@@ -1,21 +1,21 @@
-"""Every operation keeps memory for good, from the moment that the file `now` lies beside this one."""
+"""Every operation leaks memory, from the moment that the file `now` lies beside this one."""
 
 from pathlib import Path
 from typing import Any
 
 from lab.services.dbclient.operations import Operations
 
-NOW = Path(__file__).with_name("now")
-LEAK = 16 << 20  # bytes
-plain = Operations.run
-kept: list[bytes] = []
+TRIGGER_FILE = Path(__file__).with_name("now")
+LEAK_BYTES = 16 << 20  # bytes
+original_run = Operations.run
+leaked: list[bytes] = []
 
 
-async def leak(self: Operations, *asked: Any) -> Any:
-    """Instead of `Operations.run`."""
-    if NOW.exists():
-        kept.append(b"\1" * LEAK)
-    return await plain(self, *asked)
+async def leak(self: Operations, *args: Any) -> Any:
+    """Wrap `Operations.run` to leak memory."""
+    if TRIGGER_FILE.exists():
+        leaked.append(b"\1" * LEAK_BYTES)
+    return await original_run(self, *args)
 
 
 Operations.run = leak  # type: ignore[assignment,method-assign]

@@ -6,16 +6,16 @@ from typing import Any
 
 from lab.services.dbclient.operations import Operations
 
-NOW = Path(__file__).with_name("now")
+TRIGGER_FILE = Path(__file__).with_name("now")
 DELAY_SECONDS = 0.5
-plain = Operations.run
+original_run = Operations.run
 
 
-async def linger(self: Operations, *asked: Any) -> Any:
-    """Instead of `Operations.run`."""
-    if NOW.exists():
+async def run_slowly(self: Operations, *args: Any) -> Any:
+    """Wrap `Operations.run` to add a delay."""
+    if TRIGGER_FILE.exists():
         await asyncio.sleep(DELAY_SECONDS)
-    return await plain(self, *asked)
+    return await original_run(self, *args)
 
 
-Operations.run = linger  # type: ignore[assignment,method-assign]
+Operations.run = run_slowly  # type: ignore[assignment,method-assign]

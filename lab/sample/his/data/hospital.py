@@ -39,7 +39,7 @@ class SeedTable:
 
 
 def make_hospital(size: Size, seed: int) -> Iterator[SeedTable]:
-    """The reference tables in an order that satisfies the foreign keys."""
+    """Return the reference tables in an order that satisfies the foreign keys."""
     rng = random.Random(seed)
     employees = list(_employees(rng, size))
     yield SeedTable("departments", ("id", "code", "name", "name_en", "pinyin", "kind"), _departments())
@@ -68,8 +68,8 @@ def _departments() -> list[Row]:
     return [(number, *row[:3], initials(row[1]), row[3]) for number, row in enumerate(DEPARTMENTS, 1)]
 
 
-def _posts(size: Size) -> Iterator[tuple[int, str, int]]:
-    """(department, duty, how many) for every department."""
+def _staffing(size: Size) -> Iterator[tuple[int, str, int]]:
+    """Yield (department id, duty, number of staff) for every department."""
     for number, (code, _, _, kind) in enumerate(DEPARTMENTS, 1):
         if kind in ("CLINIC", "WARD"):
             yield number, "DOCTOR", size.doctors
@@ -83,7 +83,7 @@ def _posts(size: Size) -> Iterator[tuple[int, str, int]]:
 
 
 def _employees(rng: random.Random, size: Size) -> Iterator[Row]:
-    posts = [(number, duty) for number, duty, people in _posts(size) for _ in range(people)]
+    posts = [(number, duty) for number, duty, people in _staffing(size) for _ in range(people)]
     people = make_people(rng, len(posts), youngest=24, oldest=60)
     for (department, duty), person, number in zip(posts, people, count(1), strict=False):
         title = TITLES[number % len(TITLES)] if duty == "DOCTOR" else None
@@ -133,9 +133,9 @@ def _drugs(rng: random.Random, size: Size) -> Iterator[SeedTable]:
         for name, name_en, form, strength, unit, price, insurance_class in DRUGS:
             number = len(drugs) + 1
             code = f"D{number:05d}"
-            asked = (Decimal(price) * rng.randint(90, 110) / 100).quantize(Decimal("0.01"))
+            list_price = (Decimal(price) * rng.randint(90, 110) / 100).quantize(Decimal("0.01"))
             drugs.append((number, code, name, name_en, initials(name), form, strength, unit, maker))
-            prices.append((number, code, name, "DRUG", number, unit, asked, insurance_class))
+            prices.append((number, code, name, "DRUG", number, unit, list_price, insurance_class))
     for number, (code, name, category, unit, price, insurance_class) in enumerate(SERVICES, len(prices) + 1):
         prices.append((number, code, name, category, None, unit, Decimal(price), insurance_class))
     yield SeedTable(

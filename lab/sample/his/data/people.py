@@ -24,7 +24,7 @@ REFERENCE_DAY = date(2026, 1, 1)
 
 @dataclass(frozen=True)
 class Person:
-    """sex: M or F. id_number: 18 characters, valid check digit. pinyin: initials in capitals."""
+    """A generated person. `sex` is M or F; `id_number` has 18 characters; `pinyin` is upper-case initials."""
 
     name: str
     pinyin: str
@@ -36,7 +36,7 @@ class Person:
 
 
 def make_people(rng: random.Random, count: int, youngest: int = 0, oldest: int = 95) -> Iterator[Person]:
-    """`count` people aged `youngest` to `oldest` years on the reference day."""
+    """Generate `count` people aged `youngest` to `oldest` years on the reference day."""
     for number in range(count):
         sex = rng.choice("MF")
         born = REFERENCE_DAY - timedelta(days=rng.randint(youngest * 365, oldest * 365))
@@ -47,7 +47,7 @@ def make_people(rng: random.Random, count: int, youngest: int = 0, oldest: int =
 
 @lru_cache(maxsize=65_536)
 def initials(text: str) -> str:
-    """Pinyin initials in capitals: 阿莫西林 -> AMXL; letters and digits stay, at most 30 characters."""
+    """Return pinyin initials in capitals: 阿莫西林 -> AMXL; letters and digits stay, at most 30 characters."""
     parts = lazy_pinyin(text, style=Style.FIRST_LETTER)
     return "".join(letter for part in parts for letter in part if letter.isalnum() and letter.isascii()).upper()[:30]
 

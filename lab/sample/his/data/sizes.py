@@ -7,8 +7,14 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Size:
-    """patients: in the master patient index. doctors: for each clinic. makers: manufacturers of each drug.
-    rolls: of printed invoices for each cashier, of 5,000 numbers each. stock: opening stock of a drug at a pharmacy."""
+    """The amount of sample data to generate.
+
+    Attributes:
+        doctors: Per clinic.
+        makers: Manufacturers per drug.
+        rolls: Invoice rolls per cashier, of 5,000 numbers each.
+        stock: The opening stock of each drug at each pharmacy.
+    """
 
     patients: int
     doctors: int

@@ -8,7 +8,7 @@ from lab.sample.his.pages.form import Desk, DeskForm, FormField
 
 
 def _line(number: int) -> tuple[FormField, ...]:
-    """One drug of a prescription; the first is required."""
+    """Build the input fields for one prescription line; only the first line is required."""
     first, place = number == 0, f"{number + 1}"
     return (
         FormField(f"lines.{number}.drug_id", Text(f"Drug no. {place}", f"药品号 {place}"), required=first),

@@ -23,7 +23,7 @@ class FormField:
 
 @dataclass(frozen=True)
 class DeskForm:
-    """One step at a desk. path: where it is posted, or with `reads` read, {name} filled from its fields."""
+    """A form on a desk's page. It is sent to `path` by POST, or by GET with `reads`; fields fill {name} in it."""
 
     title: Text
     path: str

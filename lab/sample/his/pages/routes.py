@@ -25,33 +25,33 @@ HEADERS = {
     "Referrer-Policy": "no-referrer",
     "Cache-Control": "no-cache",
 }
-Chosen = Annotated[Language | None, Query(alias="lang")]
+LanguageParameter = Annotated[Language | None, Query(alias="lang")]
 
 router = APIRouter(include_in_schema=False)
 
 
 @router.get("/")
-async def home(http: Request, lang: Chosen = None) -> HTMLResponse:
-    """The list of desks."""
-    return _page(http, None, lang or _preferred(http))
+async def home(http: Request, lang: LanguageParameter = None) -> HTMLResponse:
+    """Return the list of desks."""
+    return _page(http, None, lang or _browser_language(http))
 
 
 @router.get("/desks/{name}")
-async def desk(http: Request, name: str, lang: Chosen = None) -> HTMLResponse:
-    """One desk's page. Without `lang`, in the language that the browser prefers."""
-    for one in DESKS:
-        if one.name == name:
-            return _page(http, one, lang or _preferred(http))
+async def desk(http: Request, name: str, lang: LanguageParameter = None) -> HTMLResponse:
+    """Return one desk's page. Without `lang`, in the language that the browser prefers."""
+    for candidate in DESKS:
+        if candidate.name == name:
+            return _page(http, candidate, lang or _browser_language(http))
     raise not_found("desk", name)
 
 
 @router.get("/pages/{name}")
 async def file(name: Literal["desk.js", "desk.css"]) -> FileResponse:
-    """What the pages load."""
+    """Serve the pages' script or style sheet."""
     return FileResponse(HERE / name, headers=HEADERS)
 
 
-def _preferred(http: Request) -> Language:
+def _browser_language(http: Request) -> Language:
     return Language.EN if http.headers.get("accept-language", "zh").lower().startswith("en") else Language.ZH
 
 
@@ -64,7 +64,7 @@ def _page(http: Request, desk: Desk | None, language: Language) -> HTMLResponse:
 
 
 def _texts(language: Language) -> dict[str, Any]:
-    """What the script says, in one language; English refusals are the API's own."""
+    """Return the texts for the page's script in one language. English refusals come from the API."""
     return {
         "words": {name: text.in_(language) for name, text in WORDS.items()},
         "columns": {name: text.in_(language) for name, text in COLUMNS.items()},

@@ -1,4 +1,4 @@
-"""The page's own words, the names of what an answer holds, and the refusals."""
+"""The texts of the pages: labels, column headings and error messages."""
 
 from __future__ import annotations
 

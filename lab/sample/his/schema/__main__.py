@@ -1,9 +1,8 @@
-"""`python -m lab.sample.his.schema owner|apply|seed|status`: create the owner, bring the schema up to date, fill it, or
-look.
+"""Create the schema's owner, apply the schema files, load sample data, or show the status.
 
-HIS_DSN, HIS_USER and HIS_PASSWORD_FILE (`owner`: HIS_ADMIN, HIS_ADMIN_PASSWORD_FILE too) come from the environment or
-from --env-file. Prints `changed: …` or
-`unchanged`, or with --json the figures. Exit status: 0 done, 1 `status` found something missing, 2 could not be done.
+HIS_DSN, HIS_USER and HIS_PASSWORD_FILE (for `owner` also HIS_ADMIN and HIS_ADMIN_PASSWORD_FILE) come from the
+environment or --env-file. Prints `changed: …` or `unchanged`, or details with --json. Exit status: 0 success, 1
+`status` found something missing, 2 an error.
 """
 
 from __future__ import annotations
@@ -38,7 +37,7 @@ def main(argv: list[str] | None = None) -> int:
     except (SchemaProblem, BadSetting, oracledb.Error, OSError) as error:
         print(f"his-schema: {' '.join(str(error).split())}", file=sys.stderr)
         return 2
-    print(json.dumps(result) if options.json else _line(result))
+    print(json.dumps(result) if options.json else _summary_line(result))
     return 1 if options.verb == "status" and result["missing"] else 0
 
 
@@ -87,12 +86,12 @@ def _run(connection: oracledb.Connection, options: argparse.Namespace) -> dict[s
     if options.verb == "seed":
         loaded = seed(connection, options.size, options.seed)
         return {"changed": bool(loaded), "loaded": loaded}
-    have = applied_versions(connection)
-    missing = [version.name for version in read_versions() if version.number not in have]
+    checksums = applied_versions(connection)
+    missing = [version.name for version in read_versions() if version.number not in checksums]
     return {"changed": False, "missing": missing, "seeded": not missing and is_seeded(connection)}
 
 
-def _line(result: dict[str, Any]) -> str:
+def _summary_line(result: dict[str, Any]) -> str:
     if not result["changed"]:
         missing = ", ".join(result.get("missing") or [])
         return f"unchanged{f', missing: {missing}' if missing else ''}"

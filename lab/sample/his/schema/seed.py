@@ -12,7 +12,7 @@ BATCH = 20_000
 
 
 def is_seeded(connection: oracledb.Connection) -> bool:
-    """Whether the reference data are there. They come in one transaction: all or nothing."""
+    """Return whether the reference data is loaded; it is loaded in one transaction."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT COUNT(*) FROM departments")
         (count,) = cursor.fetchone() or (0,)
@@ -20,7 +20,7 @@ def is_seeded(connection: oracledb.Connection) -> bool:
 
 
 def seed(connection: oracledb.Connection, size: str, number: int) -> dict[str, int]:
-    """Make and load the data; table -> rows. Nothing is done, and nothing returned, where data are there already."""
+    """Generate and load the reference data. Returns table -> row count, or {} if it was already loaded."""
     if size not in SIZES:
         raise SchemaProblem(f"Unknown size {size}: use one of {', '.join(SIZES)}")
     if is_seeded(connection):

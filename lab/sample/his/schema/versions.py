@@ -29,7 +29,7 @@ CREATE TABLE schema_version (
 
 
 class SchemaProblem(Exception):
-    """The schema cannot be brought up to date. The message names the file and the statement: mend it, apply again."""
+    """The schema cannot be brought up to date. The message names the file and the statement: fix it, apply again."""
 
 
 @dataclass(frozen=True)
@@ -42,12 +42,12 @@ class Version:
 
     @property
     def checksum(self) -> str:
-        """What tells a changed file from the one that was applied."""
+        """The SHA-256 of the file's text, to detect changes after it was applied."""
         return hashlib.sha256(self.text.encode()).hexdigest()
 
 
 def read_versions(directory: Path = DIRECTORY) -> list[Version]:
-    """All schema files in order. Raises SchemaProblem where two have the same number."""
+    """Return all schema files in order. Raises SchemaProblem if two have the same number."""
     versions = [Version(int(path.name[:3]), path.stem, path.read_text(encoding="utf-8")) for path in _files(directory)]
     numbers = [version.number for version in versions]
     if len(set(numbers)) != len(numbers):
@@ -60,7 +60,7 @@ def _files(directory: Path) -> Iterator[Path]:
 
 
 def applied_versions(connection: oracledb.Connection) -> dict[int, str]:
-    """Number -> checksum of what the database has; empty for a fresh schema."""
+    """Return version number -> checksum for the applied schema files."""
     with connection.cursor() as cursor:
         try:
             cursor.execute("SELECT version, checksum FROM schema_version ORDER BY version")
@@ -72,18 +72,26 @@ def applied_versions(connection: oracledb.Connection) -> dict[int, str]:
 
 
 class NotSupported(SchemaProblem):
-    """The engine has no such feature (ORA-03001). Stored code may wait for an engine that has it; a table may not."""
+    """The engine lacks a feature (ORA-03001). This is tolerated only for stored code."""
 
 
 def apply_versions(connection: oracledb.Connection, versions: list[Version]) -> tuple[list[Version], list[str]]:
-    """Apply what is missing: (applied, refused). refused: one line for each file of stored code that the engine does
-    not support; it is tried again the next time. Raises SchemaProblem, also for a file changed after it was applied."""
-    have = applied_versions(connection)
-    changed = [version.name for version in versions if have.get(version.number, version.checksum) != version.checksum]
+    """Apply the missing schema files.
+
+    Returns:
+        The applied files, and a message for each file of unsupported stored code, which is retried next time.
+
+    Raises:
+        SchemaProblem: A statement failed, or a file was changed after it was applied.
+    """
+    checksums = applied_versions(connection)
+    changed = [
+        version.name for version in versions if checksums.get(version.number, version.checksum) != version.checksum
+    ]
     if changed:
         raise SchemaProblem(f"Changed after it was applied: {', '.join(changed)}. Put the change into a new file")
-    missing = [version for version in versions if version.number not in have]
-    if missing and not have:
+    missing = [version for version in versions if version.number not in checksums]
+    if missing and not checksums:
         _create_version_table(connection)
     applied, refused = [], []
     for version in missing:
@@ -104,7 +112,7 @@ def _create_version_table(connection: oracledb.Connection) -> None:
 
 @contextmanager
 def suppress_name_in_use() -> Iterator[None]:
-    """Pass over what an interrupted run has made already: DDL commits statement by statement."""
+    """Ignore ORA-00955, since an interrupted run may have created the object already."""
     try:
         yield
     except oracledb.DatabaseError as error:

@@ -79,8 +79,8 @@ def test_an_old_price_list_is_none_of_those_approved(world: World) -> None:
 @pytest.mark.parametrize(
     ("change", "why"),
     [
-        ({"source": "MAIN"}, "PC007 cannot speak for MAIN"),
-        ({"op_key": "DESKTOP-008-key-1"}, "PC007 cannot speak for DESKTOP-007 (DESKTOP-008-key-1)"),
+        ({"source": "MAIN"}, "PC007 cannot write records of MAIN"),
+        ({"op_key": "DESKTOP-008-key-1"}, "PC007 cannot write records of DESKTOP-007 (DESKTOP-008-key-1)"),
         ({"id": 800_800_000_001}, "cannot have given it the id"),
         ({"id": 800_700_000_002}, "in the file twice"),
         ({"invoice_no": 1004}, "no roll of cashier 11 had this number left"),
@@ -100,7 +100,7 @@ def test_a_refund_of_somebody_elses_invoice_is_refused(world: World) -> None:
     money = {"total": "-99.00", "insurance_share": "-0.00", "patient_share": "-99.00"}
     own = {"record": "refund", "op_key": "DESKTOP-007-x-r", "source": "DESKTOP-007", "id": 800_700_000_003}
     foreign = {**own, **money, "of": "a key of the main system", "invoice_no": 77, "cashier_id": 11}
-    for change, why in (({}, "never charged on it"), ({"source": "MAIN"}, "cannot speak for MAIN")):
+    for change, why in (({}, "never charged on it"), ({"source": "MAIN"}, "cannot write records of MAIN")):
         content = Thief(world.directory).file(adding(**{**foreign, **change}))
         assert [why in refusal for refusal in refusals(world, content)] == [True]
 
@@ -129,7 +129,7 @@ def test_a_pc_cannot_sign_for_another(world: World) -> None:
 @pytest.mark.parametrize("head", [{"pc_no": 8}, {"source": "MAIN"}, {"pc_no": "7"}, {"audit_problems": [7]}])
 def test_a_header_naming_another_pc_is_refused(world: World, head: dict[str, Any]) -> None:
     sold(world)
-    with pytest.raises(BadSignature, match="cannot be right"):
+    with pytest.raises(BadSignature, match="file is invalid"):
         read_collected(Thief(world.directory).file(lambda records: records, **head), world.public)
 
 
@@ -138,7 +138,7 @@ def test_a_header_naming_another_pc_is_refused(world: World, head: dict[str, Any
 )
 def test_a_record_of_another_shape_is_refused_in_one_line(world: World, change: dict[str, Any]) -> None:
     sold(world)
-    with pytest.raises(BadSignature, match="cannot be right") as refused:
+    with pytest.raises(BadSignature, match="file is invalid") as refused:
         read_collected(Thief(world.directory).file(lambda records: [{**records[0], **change}]), world.public)
     assert "http" not in refused.value.line()
 
