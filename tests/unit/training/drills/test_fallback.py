@@ -68,7 +68,7 @@ def test_only_outpatients_move_to_the_emergency_server_with_their_invoice_number
 def test_the_outpatients_do_not_move_to_a_server_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("lab.sample.drills.ANSWER_SECONDS", 0.2)
     place, done = on_emergency_server(answers=False)
-    with pytest.raises(TimedOut, match="an answer at"):
+    with pytest.raises(TimedOut, match="a response from"):
         place.tell("appserver-1", "emergency-server")
     assert done == []
 
