@@ -73,8 +73,14 @@ Contents = Mapping[str, KeyedTable]
 
 @dataclass(frozen=True)
 class Writes:
-    """What clients can do to existing rows; names in lower case. updates: table -> columns. deletes: tables. known:
-    False if their statements are hidden. transaction: a column whose value marks the rows of one transaction."""
+    """The changes that clients can make to existing rows; names are in lower case.
+
+    Attributes:
+        updates: Table -> columns.
+        deletes: Tables.
+        known: False if the clients' statements are hidden.
+        transaction: A column whose value marks the rows of one transaction.
+    """
 
     updates: Mapping[str, Collection[str]] = field(default_factory=dict)
     deletes: Collection[str] = ()
@@ -90,8 +96,13 @@ class Writes:
 
 @dataclass
 class CopyComparison:
-    """The result. compared: rows, blocks or files. in_flux: rows that equal neither reading of the source, and that the
-    clients' writes explain. differences: `part`, `problem` (see the checker `copy-contents`), `count`, `columns`."""
+    """The result of comparing a copy with its source.
+
+    Attributes:
+        compared: The number of rows, blocks or files.
+        in_flux: Rows that equal neither reading of the source, but that the clients' writes explain.
+        differences: Each has `part`, `problem` (see the checker `copy-contents`), `count` and `columns`.
+    """
 
     compared: int = 0
     in_flux: int = 0

@@ -1,4 +1,4 @@
-"""The configuration that a run was made with, as digests: a run proves nothing about another one."""
+"""Digests of the configuration that a run is valid for."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from lab.replica.images.content import digest, source_files, tree_digest
 
 
 def configuration(settings: LabSettings) -> dict[str, str]:
-    """Part -> digest. A lab's name, subnet and amount of data are no part of it."""
+    """Return a digest for each part of the configuration, ignoring the lab's name, subnet and data size."""
     return {
         "engine": settings.engine,
         "settings": digest(settings.variables, settings.addresses),
@@ -19,7 +19,7 @@ def configuration(settings: LabSettings) -> dict[str, str]:
 
 
 def _site(folder: Path) -> str:
-    """A Data Pump file may be too large to be read for every run, so its size stands for it."""
+    """Hash a site's folder. Data Pump files may be large, so only their size counts."""
     files = [*folder.glob("site.yml"), *source_files(folder / "schema")]
     schema = [path.stat().st_size if ".dmp" in path.suffixes else path.read_bytes() for path in files]
     return digest(

@@ -1,0 +1,1 @@
+"""Containers, networks and volumes of the replica."""

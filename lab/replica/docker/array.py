@@ -26,7 +26,7 @@ PATHS = "/run/array/paths.json"
 
 @dataclass(frozen=True)
 class ArrayDisk:
-    """One slot. rebuilt: percentage, during a rebuild; left_s: estimated seconds until it is in sync."""
+    """A disk slot of the array. During a rebuild, `rebuilt` is the percentage done and `left_s` the time to go."""
 
     slot: int
     serial: str
@@ -38,10 +38,17 @@ class ArrayDisk:
 
 @dataclass(frozen=True)
 class ArrayStatus:
-    """The array. health: healthy, degraded, rebuilding, or failed if no controller owns it; controllers: name -> owner,
-    standby or silent; reserved_by: the server that has the LUN; paths: server that uses the LUN -> path -> state;
-    unequal: regions that are still being synchronised; corrected: bytes read from the mirror because of a wrong
-    checksum; epoch: how often a controller has taken over the disks."""
+    """The state of the disk array.
+
+    Attributes:
+        health: healthy, degraded, rebuilding, or failed if no controller owns it.
+        controllers: Name -> owner, standby or silent.
+        reserved_by: The server that has reserved the LUN.
+        paths: Server -> path -> state.
+        unequal: Regions still to be synchronised.
+        corrected: Bytes read from the mirror because of a wrong checksum.
+        epoch: How often a controller has taken over the disks.
+    """
 
     health: str
     controllers: dict[str, str]
@@ -80,13 +87,15 @@ class ArrayStatus:
         return [problem.text for problem in self.problems]
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values."""
+        """Return the status as a JSON-compatible dict."""
         return asdict(self)
 
 
 def array_status(topology: Topology, running: Collection[str] | None = None) -> ArrayStatus:
-    """The current state of the controllers and of the servers' paths. running: the servers that can answer, if known;
-    no other controller is asked, because without the lab's networks its address would lead elsewhere."""
+    """Read the state of the controllers and of the servers' storage paths.
+
+    If none of the `running` hosts is a controller, none is contacted: its address might lead outside the lab.
+    """
     status = console_status(topology, running)
     servers = [host.name for host in topology.group("dbservers") if running is None or host.name in running]
     paths = {name: paths for name in servers if (paths := _paths(topology, topology.host(name).container))}
@@ -94,13 +103,13 @@ def array_status(topology: Topology, running: Collection[str] | None = None) -> 
 
 
 def console_status(topology: Topology, running: Collection[str] | None = None) -> ArrayStatus:
-    """`array_status` without the servers' paths. It runs no command on any server, and so costs next to nothing."""
+    """Read the array's state from the controllers only, which is much faster than `array_status`."""
     names = [host.name for host in topology.group("controllers")]
     if running is not None and not set(names) & set(running):
         return ArrayStatus(FAILED, dict.fromkeys(names, "silent"))
     answers = asyncio.run(every_status(_consoles(topology)))
-    controllers = {name: str(one.get("role", "silent")) for name, one in zip(names, answers, strict=True)}
-    owner = next((one for one in answers if one.get("role") == "owner"), None)
+    controllers = {name: str(answer.get("role", "silent")) for name, answer in zip(names, answers, strict=True)}
+    owner = next((answer for answer in answers if answer.get("role") == "owner"), None)
     if owner is None:
         return ArrayStatus(FAILED, controllers)
     keys = ("slot", "serial", "state", "rebuilt", "left_s", "why")
@@ -117,41 +126,39 @@ def console_status(topology: Topology, running: Collection[str] | None = None) -
 
 
 def replace_failed(topology: Topology) -> list[int]:
-    """Take the disks in failed slots into the mirror again, whichever they are; returns the slots. Raises StepFailed
-    where there is none."""
+    """Add the disks in failed slots to the mirror again; return the slots. Raises StepFailed for an empty slot."""
     slots = [disk.slot for disk in console_status(topology).disks if disk.state == "failed"]
     for slot in slots:
-        _ask(topology, {"op": "replace", "slot": slot})
+        _send_to_array(topology, {"op": "replace", "slot": slot})
     return slots
 
 
 def scrub(topology: Topology) -> dict[str, Any]:
-    """Have all disks read and compared; returns the bytes read and corrected. Raises StepFailed."""
-    return _ask(topology, {"op": "scrub"})
+    """Read and compare all disks; return the bytes read and corrected. Raises StepFailed."""
+    return _send_to_array(topology, {"op": "scrub"})
 
 
 def set_rebuild_rate(topology: Topology, bytes_per_s: int) -> None:
-    """Limit a rebuild to so many bytes per second; 0: no limit. Valid until another controller takes over. Raises
-    StepFailed."""
-    _ask(topology, {"op": "rebuild-rate", "bytes_per_s": bytes_per_s})
+    """Limit the rebuild rate (0: no limit) until the next controller failover. Raises StepFailed."""
+    _send_to_array(topology, {"op": "rebuild-rate", "bytes_per_s": bytes_per_s})
 
 
-def ask_disk(topology: Topology, name: str, asked: dict[str, Any]) -> dict[str, Any]:
-    """What a disk itself answers. Raises StepFailed."""
-    return _asked(
-        [(topology.host(name).addresses["backplane"], PORT)], asked, Text("The disk {}", "磁盘 {}").format(name)
+def ask_disk(topology: Topology, name: str, request: dict[str, Any]) -> dict[str, Any]:
+    """Send a request directly to a disk and return its response. Raises StepFailed."""
+    return _send(
+        [(topology.host(name).addresses["backplane"], PORT)], request, Text("The disk {}", "磁盘 {}").format(name)
     )
 
 
-def _ask(topology: Topology, asked: dict[str, Any]) -> dict[str, Any]:
-    return _asked(_consoles(topology), asked, Text("The disk array", "磁盘阵列"))
+def _send_to_array(topology: Topology, request: dict[str, Any]) -> dict[str, Any]:
+    return _send(_consoles(topology), request, Text("The disk array", "磁盘阵列"))
 
 
-def _asked(addresses: list[Address], asked: dict[str, Any], whom: str) -> dict[str, Any]:
+def _send(addresses: list[Address], request: dict[str, Any], recipient: str) -> dict[str, Any]:
     try:
-        return asyncio.run(ask_owner(addresses, asked))
+        return asyncio.run(ask_owner(addresses, request))
     except ArrayError as error:
-        raise StepFailed(Text("{} cannot {}", "{} 无法执行 {}").format(whom, asked["op"]), where=str(error)) from None
+        raise StepFailed(Text("{} cannot {}", "{} 无法执行 {}").format(recipient, request["op"]), where=str(error)) from None
 
 
 def _consoles(topology: Topology) -> list[Address]:
@@ -159,7 +166,7 @@ def _consoles(topology: Topology) -> list[Address]:
 
 
 def _paths(topology: Topology, container: str) -> dict[str, str]:
-    """`controller over switch` -> state, where this server uses the LUN."""
+    """Return the state of each of a server's paths to the LUN, keyed `controller over switch`."""
     by_address = {
         address: Text("{} over {}", "{}（{}）").format(host.name, network)
         for host in topology.group("controllers")

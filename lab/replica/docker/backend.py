@@ -35,17 +35,18 @@ class LabBackend(base.BaseBackend):  # type: ignore[misc]
 
     @classmethod
     def get_hosts(cls, host: str, **options: Any) -> list[str]:
+        """Expand a group name to its hosts."""
         return cls._groups.get(host, [host])
 
     def run(self, command: str, *args: str, **options: Any) -> base.CommandResult:
         """Run a shell command. Its exit status is 124 after a time-out, and 255 if the server is off or frozen."""
         text, container = self.get_command(command, *args), self._containers.get(self.name, self.name)
         try:
-            done = run_in_container(container, SHELL, stdin=text, timeout=SECONDS, check=False, user=self.user)
+            result = run_in_container(container, SHELL, stdin=text, timeout=SECONDS, check=False, user=self.user)
         except TimedOut as error:
-            done = Completed(KILLED, STARTED, str(error))
-        status = TIMED_OUT if done.status == KILLED else done.status if done.stdout.startswith(STARTED) else NOT_STARTED
-        return self.result(status, self.encode(text), done.stdout.removeprefix(STARTED).encode(), done.stderr.encode())
+            result = Completed(KILLED, STARTED, str(error))
+        status = TIMED_OUT if result.status == KILLED else result.status if result.stdout.startswith(STARTED) else NOT_STARTED
+        return self.result(status, self.encode(text), result.stdout.removeprefix(STARTED).encode(), result.stderr.encode())
 
 
 testinfra.backend.BACKENDS["lab"] = "lab.replica.docker.backend.LabBackend"

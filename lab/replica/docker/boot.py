@@ -1,4 +1,4 @@
-"""A server's boot, as its own systemd sees it."""
+"""Waiting for systemd to finish a server's boot."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from lab.core.text import Text
 from lab.core.wait import wait_until
 from lab.replica.docker.execution import run_in_container
 
-# Asks once and is answered when the boot is over; older systemd does not know --wait.
+# Blocks until the boot is over; older systemd has no --wait.
 STATE = "{ systemctl is-system-running --wait 2>/dev/null || systemctl is-system-running; } | tail -n 1"
 BOOTED = ("running", "degraded")
 START = "systemctl start --no-block default.target"
@@ -20,8 +20,7 @@ AT_ONCE = 4
 
 
 def wait_booted(container: str, deadline: float = 60, *, then: str = "") -> None:
-    """Wait until systemd has started everything it was to start; failed units do not stop it. then: a command to run
-    afterwards. Raises TimedOut."""
+    """Wait until systemd has booted, even with failed units, and run the command `then`. Raises TimedOut."""
     script = f'state=$({STATE}); case $state in {"|".join(BOOTED)}) {then or ":"};; *) echo "$state"; exit 1;; esac'
 
     def booted() -> bool:
@@ -35,9 +34,10 @@ def wait_booted(container: str, deadline: float = 60, *, then: str = "") -> None
 
 
 def start_services(containers: Iterable[str], database_seconds: float) -> None:
-    """Wait until these containers have booted, and start the services that a boot would have started and a user has
-    since stopped; running ones are left alone. database_seconds: what a server that opens a database of its own then
-    may take for it. Raises TimedOut."""
+    """Wait for the containers to boot, and start any enabled services that are stopped.
+
+    `database_seconds` is the extra time allowed for opening a database. Raises TimedOut.
+    """
     deadline = 60 + database_seconds
     with ThreadPoolExecutor(AT_ONCE) as pool:
         list(pool.map(lambda container: wait_booted(container, deadline, then=START), containers))

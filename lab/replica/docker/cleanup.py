@@ -1,4 +1,4 @@
-"""Removes everything that a lab created, by its labels, whatever state an earlier run left."""
+"""Removal of everything that a lab created, found by its Docker labels."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ TEMPORARY = ("build", "helper")
 
 
 def containers_of(client: docker.DockerClient, settings: LabSettings, kind: str | None = None) -> list[Container]:
-    """The lab's containers, stopped ones included. kind: only these."""
+    """List the lab's containers, stopped ones included, optionally of one kind."""
     containers: list[Container] = client.containers.list(all=True, filters=belongs_to(settings), ignore_removed=True)
     return [container for container in containers if kind in (None, container.labels.get(KIND))]
 
@@ -46,14 +46,14 @@ def remove_lab(client: docker.DockerClient, settings: LabSettings, say: Say = pr
     for volume in volumes:
         volume.remove(force=True)
     networks = client.networks.list(filters=belongs_to(settings))
-    kept = _not_removed(networks)
-    if kept and not client.containers.list(ignore_removed=True):
-        fresh = restart_own(say)
-        kept = _not_removed(fresh.networks.list(filters=belongs_to(settings))) if fresh else kept
-    if kept:
+    stuck_networks = _remove_networks(networks)
+    if stuck_networks and not client.containers.list(ignore_removed=True):
+        new_client = restart_own(say)
+        stuck_networks = _remove_networks(new_client.networks.list(filters=belongs_to(settings))) if new_client else stuck_networks
+    if stuck_networks:
         raise MachineNotReady(
             Text("The Docker engine wrongly reports the lab's networks as in use", "Docker 误报环境的网络仍在使用"),
-            where=", ".join(kept),
+            where=", ".join(stuck_networks),
             todo=Text(
                 "Restart the engine (moby issue 42119), then run `lab down` again",
                 "请重启 Docker（moby 问题 42119），再运行 `lab down`",
@@ -62,22 +62,22 @@ def remove_lab(client: docker.DockerClient, settings: LabSettings, say: Say = pr
     return {"containers": len(containers), "volumes": len(volumes), "networks": len(networks)}
 
 
-def _not_removed(networks: Iterable[Network]) -> list[str]:
-    """The names of those that the engine does not release."""
+def _remove_networks(networks: Iterable[Network]) -> list[str]:
+    """Remove the networks; return the names of those that Docker does not release."""
     return [str(network.name) for network in networks if not _remove_network(network)]
 
 
 def _remove_network(network: Network) -> bool:
-    """False: the engine has an endpoint on record that belongs to no container any more, and will not forget it."""
-    if _removed(network):
+    """Disconnect and remove a network; return False if a stale endpoint prevents it."""
+    if _try_remove(network):
         return True
     network.reload()
     for endpoint in (network.attrs.get("Containers") or {}).values():
         network.disconnect(endpoint["Name"], force=True)
-    return _removed(network)
+    return _try_remove(network)
 
 
-def _removed(network: Network) -> bool:
+def _try_remove(network: Network) -> bool:
     try:
         network.remove()
     except NotFound:
@@ -90,8 +90,7 @@ def _removed(network: Network) -> bool:
 
 
 def remove_images(client: docker.DockerClient, lab: str = "") -> int:
-    """Remove the images that this checkout's labs cached, except those in use; returns how many were removed. lab: only
-    this one's own."""
+    """Remove the unused cached images of this checkout, or only of `lab`; return their number."""
     removed, progress = 0, True
     labels = [f"{CACHE}=1", f"{ROOT}={PROJECT}", *([f"{NAME}={lab}"] if lab else [])]
     while progress:

@@ -36,7 +36,7 @@ MOUNTING: dict[str, Any] = {
     "security_opt": ["apparmor=unconfined"],
 }
 LOOPS, FUSE = "/dev/loop-control:/dev/loop-control:rwm", "/dev/fuse:/dev/fuse:rwm"
-# Every other one. With MKNOD and writable cgroups, root could allow itself this machine's disks, and open them.
+# For all other servers. With MKNOD and writable cgroups, root could open this machine's disks.
 CONFINED: dict[str, Any] = {"cap_drop": ["MKNOD"], "security_opt": ["no-new-privileges"]}
 INIT = "/sbin/init"
 # Where a server with a scratch disk of its own keeps it: logs and temporary files.
@@ -50,13 +50,16 @@ GONE, OFF = 404, 409  # the engine's answers to a kill that comes too late
 
 @dataclass(frozen=True)
 class ContainerSpec:
-    """One container as it should be.
+    """The desired state of a container.
 
-    networks: (Docker network, address) in order; an empty address lets Docker choose. binds: `source:target:mode`.
-    hosts: name -> address for its /etc/hosts. cold: it is off until it is switched on. mounts: it may mount file
-    systems, by loop devices and, with fuse, by FUSE. scratch_mib: size of each file system of its own for logs and
-    temporary files; 0: it has none. environment: variables for all of its processes. enters_servers: it sees this
-    machine's processes, and may enter their namespaces.
+    Attributes:
+        networks: (Docker network, address) in order; an empty address lets Docker choose.
+        binds: `source:target:mode`.
+        hosts: Name -> address, for /etc/hosts.
+        cold: It is created but not started.
+        mounts: It may mount loop devices and, with `fuse`, FUSE file systems.
+        scratch_mib: The size of each tmpfs for logs and temporary files; 0 for none.
+        enters_servers: It sees this machine's processes and may enter their namespaces.
     """
 
     name: str
@@ -76,7 +79,7 @@ class ContainerSpec:
     enters_servers: bool = False
 
     def digest(self, image_id: str) -> str:
-        """A hash by which a container with another description is recognised."""
+        """Hash the specification, to detect outdated containers."""
         text = json.dumps([asdict(replace(self, image=image_id)), SYSTEMD, TMPFS], sort_keys=True)
         return hashlib.sha256(text.encode()).hexdigest()[:16]
 
@@ -122,7 +125,7 @@ def _endpoint(client: docker.DockerClient, address: str) -> EndpointConfig:
 
 
 def find(client: docker.DockerClient, name: str) -> Container | None:
-    """The container of this name, or None."""
+    """Return the container of this name, or None."""
     try:
         return client.containers.get(name)
     except NotFound:
@@ -130,35 +133,34 @@ def find(client: docker.DockerClient, name: str) -> Container | None:
 
 
 def ensure_all(client: docker.DockerClient, specs: Iterable[ContainerSpec]) -> list[str]:
-    """Create, replace, thaw or start these containers, in this order, until each runs as described, or is off if it is
-    a cold spare; returns the names of those that were started."""
-    chosen = list(specs)
+    """Create, replace, unpause or start containers in order; return the names started. Cold spares stay off."""
+    spec_list = list(specs)
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        there = list(pool.map(lambda spec: _as_described(client, spec), chosen))
-        remove_all(client, (one for one, well in there if one is not None and not well))
-        made = pool.map(lambda spec, known: known[0] if known[1] else make(client, spec), chosen, there)
-        containers = list(made)
+        existing = list(pool.map(lambda spec: _find_and_compare(client, spec), spec_list))
+        remove_all(client, (one for one, is_current in existing if one is not None and not is_current))
+        created = pool.map(lambda spec, lookup: lookup[0] if lookup[1] else make(client, spec), spec_list, existing)
+        containers = list(created)
     with ThreadPoolExecutor(_at_once(client)) as pool:
-        started = list(pool.map(lambda spec, container: _switched_on(container, spec.cold), chosen, containers))
-    return [spec.name for spec, changed in zip(chosen, started, strict=True) if changed]
+        started = list(pool.map(lambda spec, container: _set_power(container, spec.cold), spec_list, containers))
+    return [spec.name for spec, changed in zip(spec_list, started, strict=True) if changed]
 
 
-def _as_described(client: docker.DockerClient, spec: ContainerSpec) -> tuple[Container | None, bool]:
-    """The container of this name, and whether it is as it should be."""
+def _find_and_compare(client: docker.DockerClient, spec: ContainerSpec) -> tuple[Container | None, bool]:
+    """Return the existing container, if any, and whether it matches the specification."""
     container = find(client, spec.name)
     if container is None:
         return None, False
-    wanted = spec.digest(client.images.get(spec.image).id or "")
-    plugged = container.attrs["NetworkSettings"]["Networks"]
-    whole = all(
-        name in plugged and (plugged[name].get("IPAMConfig") or {}).get("IPv4Address", "") == address
+    spec_hash = spec.digest(client.images.get(spec.image).id or "")
+    networks = container.attrs["NetworkSettings"]["Networks"]
+    connected = all(
+        name in networks and (networks[name].get("IPAMConfig") or {}).get("IPv4Address", "") == address
         for name, address in spec.networks
     )
-    return container, container.labels.get(HASH) == wanted and whole and container.status not in ("dead", "removing")
+    return container, container.labels.get(HASH) == spec_hash and connected and container.status not in ("dead", "removing")
 
 
-def _switched_on(container: Container, cold: bool) -> bool:
-    """Start it, or switch it off if it is a cold spare. True: it was started."""
+def _set_power(container: Container, cold: bool) -> bool:
+    """Start a container, or kill it if it is a cold spare; return whether it was started."""
     if cold:
         if container.status in (RUNNING, "paused"):
             container.kill()
@@ -179,7 +181,7 @@ def remove_all(client: docker.DockerClient, containers: Iterable[Container]) -> 
 
 
 def _switch_off(container: Container) -> None:
-    """Kill it; one that is off or gone already is no error."""
+    """Kill a container, unless it is already off or removed."""
     if container.status in SWITCHED_OFF:
         return
     try:
@@ -196,7 +198,9 @@ def _remove(container: Container) -> None:
 
 
 def _at_once(client: docker.DockerClient) -> int:
-    """How many containers may join or leave their networks at the same time: one by one with engines before 28.1, which
-    otherwise miscount a network's endpoints and then never let it be removed (moby issue 42119)."""
+    """Return how many containers may start or stop in parallel.
+
+    Before 28.1, Docker miscounts endpoints that change concurrently and cannot remove the network (moby issue 42119).
+    """
     version = tuple(map(int, re.findall(r"\d+", client.version()["Version"])[:2]))
     return AT_ONCE if version >= COUNTS_RIGHT else 1

@@ -20,14 +20,14 @@ from lab.core.wait import wait_until
 from lab.replica.docker import programs
 
 LOG = Path("/var/log/dockerd-lab.log")
-# The number of the engine's process, where it was the lab that started it.
+# Exists only if the lab started the engine.
 PID_FILE = Path("/run/dockerd-lab.pid")
 DEFAULT_ENDPOINT = "unix:///var/run/docker.sock"
 APPARMOR = Path("/sys/module/apparmor/parameters/enabled")
 PROC = Path("/proc")
 STOP_SECONDS = 30.0
-# All containers together get as much of the processors as one process outside of them, if nothing is said: beside busy
-# programs a whole hospital would stand still. The kernel's usual weights are 1024 and 100, for cgroup v1 and v2.
+# By default, all containers together get the CPU share of one outside process, so busy programs would starve the
+# replica. The kernel's default weights are 1024 (cgroup v1) and 100 (v2).
 CPU_WEIGHTS = {Path("/sys/fs/cgroup/cpu/docker/cpu.shares"): 4_096, Path("/sys/fs/cgroup/docker/cpu.weight"): 400}
 USE_A_VM = Text(
     "Use Docker Engine on this Linux machine, or the virtual machine: `vagrant up`",
@@ -135,8 +135,8 @@ def _install_and_start(say: Say) -> docker.DockerClient:
 def _start(say: Say) -> None:
     say(Text("starting the Docker engine (log: {})", "正在启动 Docker（日志：{}）").format(LOG))
     if Path("/run/systemd/system").is_dir():
-        done = subprocess.run(["systemctl", "start", "docker"], capture_output=True)
-        if done.returncode == 0:
+        result = subprocess.run(["systemctl", "start", "docker"], capture_output=True)
+        if result.returncode == 0:
             return
     Path("/var/run/docker.pid").unlink(missing_ok=True)
     with LOG.open("ab") as log:
@@ -146,7 +146,7 @@ def _start(say: Say) -> None:
 
 
 def _weigh_containers() -> None:
-    """Let the containers have the processors before other programs, where this kernel can."""
+    """Raise the containers' CPU weight, if the kernel supports it."""
     for weight, value in CPU_WEIGHTS.items():
         with contextlib.suppress(OSError):
             weight.parent.mkdir(exist_ok=True)
@@ -154,15 +154,12 @@ def _weigh_containers() -> None:
 
 
 def restart_own(say: Say = print) -> docker.DockerClient | None:
-    """Restart the engine properly, if it was the lab that started it; None otherwise.
-
-    Raises TimedOut.
-    """
-    own = _own_process()
-    if own is None:
+    """Restart Docker and return a new client; None if the lab did not start it. Raises TimedOut."""
+    pid = _own_process()
+    if pid is None:
         return None
     say(Text("restarting the Docker engine", "正在重启 Docker"))
-    os.kill(own, signal.SIGTERM)
+    os.kill(pid, signal.SIGTERM)
     wait_until(
         lambda: _own_process() is None,
         STOP_SECONDS,
@@ -174,7 +171,7 @@ def restart_own(say: Say = print) -> docker.DockerClient | None:
 
 
 def _own_process() -> int | None:
-    """The engine's process, where the lab started it and it still runs."""
+    """Return the PID of dockerd, if the lab started it and it still runs."""
     try:
         pid = int(PID_FILE.read_text())
         return pid if (PROC / str(pid) / "exe").readlink().name == "dockerd" else None

@@ -52,8 +52,8 @@ def run_in_container(
     """
     socket_path()  # refuses an engine on another machine, which `docker exec` would use
     by_engine = (["docker", "exec", "-i", *(["-u", user] if user else []), container], None)
-    way, environment = (None if user else _directly(container)) or by_engine
-    command = [*way, "timeout", "-s", "KILL", f"{timeout:g}", *argv]
+    prefix, environment = (None if user else _directly(container)) or by_engine
+    command = [*prefix, "timeout", "-s", "KILL", f"{timeout:g}", *argv]
     # Files, not pipes: what the command leaves behind may hold its output open.
     with TemporaryFile() as out, TemporaryFile() as err:
         options: dict[str, Any] = {"stdout": out, "stderr": err, "env": environment, "start_new_session": True}
@@ -79,7 +79,7 @@ def run_in_container(
 
 
 def container_of(pid: int) -> str:
-    """The id of the container that the process belongs to; empty for one of the machine's own, or that has ended."""
+    """Return the id of a process's container; empty if it has none or has ended."""
     with suppress(OSError):
         inside = CONTAINER.search(Path(f"/proc/{pid}/cgroup").read_text())
         return inside.group() if inside else ""
@@ -87,43 +87,43 @@ def container_of(pid: int) -> str:
 
 
 def _directly(container: str) -> tuple[list[str], dict[str, str]] | None:
-    """The command that enters a running container without its engine, whose `exec` takes ten times as long, and the
-    environment for it. None where that cannot be: without the rights of root, for an engine elsewhere, and for a
-    container that does not run, since the engine says why."""
+    """Return the nsenter command and environment for a container; it is ten times faster than `docker exec`.
+
+    Returns None without root rights, for a remote engine, or if the container is not running.
+    """
     nsenter = shutil.which("nsenter")
     if nsenter is None or os.geteuid() != 0:
         return None
     try:
-        seen = _engine().api.inspect_container(container)
+        details = _engine().api.inspect_container(container)
     except (DockerException, OSError):
         return None
-    state, config = seen["State"], seen["Config"]
-    members = _members(state["Pid"])
-    if state["Paused"] or members is None or container_of(state["Pid"]) != seen["Id"]:
+    state, config = details["State"], details["Config"]
+    members = _cgroup_procs(state["Pid"])
+    if state["Paused"] or members is None or container_of(state["Pid"]) != details["Id"]:
         return None
-    own = dict(one.partition("=")[::2] for one in config["Env"] or ())
-    environment = {"HOME": "/root", "HOSTNAME": config["Hostname"], "PATH": PATH, **own}
-    # First it joins the container's control group, by which everybody tells whose process it is.
+    variables = dict(entry.partition("=")[::2] for entry in config["Env"] or ())
+    environment = {"HOME": "/root", "HOSTNAME": config["Hostname"], "PATH": PATH, **variables}
+    # Join the container's cgroup first: it identifies the container that a process belongs to.
     join = ["/bin/sh", "-c", '{ echo $$ >"$0"; } 2>/dev/null; exec "$@"', str(members)]
     return [*join, nsenter, "--all", "--target", str(state["Pid"])], environment
 
 
-def _members(pid: int) -> Path | None:
-    """The kernel's list of the processes in the same control group, on cgroup v1 and v2 alike; None for one that has
-    ended."""
+def _cgroup_procs(pid: int) -> Path | None:
+    """Return the `cgroup.procs` file of a process's cgroup (v1 or v2); None if the process has ended."""
     with suppress(OSError):
         for line in Path(f"/proc/{pid}/cgroup").read_text().splitlines():
             _, controllers, path = line.split(":", 2)
             if controllers in ("", "name=systemd"):
-                lists = [GROUPS / root / path.lstrip("/") / "cgroup.procs" for root in ("unified", "systemd", "")]
-                if found := next((one for one in lists if one.exists()), None):
-                    return found
+                candidates = [GROUPS / root / path.lstrip("/") / "cgroup.procs" for root in ("unified", "systemd", "")]
+                if procs_file := next((file for file in candidates if file.exists()), None):
+                    return procs_file
     return None
 
 
 @cache
 def _engine() -> docker.DockerClient:
-    """Asked for a moment only: it is silent on a container that it starts."""
+    """Return a Docker client with a short time-out: inspecting a starting container blocks."""
     return docker.DockerClient(f"unix://{socket_path()}", timeout=5, max_pool_size=32)
 
 

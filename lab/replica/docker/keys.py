@@ -1,4 +1,4 @@
-"""Making the keys among a lab's secrets."""
+"""Generation of a lab's SSH keys and TLS certificates."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ USAGES = (
 
 
 def ssh_key() -> tuple[str, str]:
-    """A key for SSH, as its two files hold it: private, public."""
+    """Generate an SSH key pair (private, public) in OpenSSH format."""
     key = ed25519.Ed25519PrivateKey.generate()
     openssh = serialization.PrivateFormat.OpenSSH
     private = key.private_bytes(serialization.Encoding.PEM, openssh, serialization.NoEncryption())
@@ -35,30 +35,30 @@ def ssh_key() -> tuple[str, str]:
 
 @dataclass
 class Authority:
-    """Vouches for a lab's servers to each other. Its key is kept nowhere: it can issue no further certificate."""
+    """A certificate authority for a lab's servers. Its private key is never stored."""
 
     _key: ec.EllipticCurvePrivateKey = field(default_factory=lambda: ec.generate_private_key(ec.SECP256R1()))
-    _name: x509.Name = field(default_factory=lambda: _named("authority of a lab"))
+    _name: x509.Name = field(default_factory=lambda: _common_name("authority of a lab"))
 
     @property
     def certificate(self) -> str:
-        """Its own, as PEM: what clients trust."""
+        """The CA certificate, as PEM."""
         usage = x509.KeyUsage(**{name: name == "key_cert_sign" for name in USAGES})
         extensions = ((x509.BasicConstraints(ca=True, path_length=0), True), (usage, True))
-        return self._signed(self._name, self._key, *extensions)
+        return self._sign(self._name, self._key, *extensions)
 
     def issue(self, name: str, address: str = "") -> tuple[str, str]:
-        """For a server of this name and IPv4 address, if it is asked for one, as PEM: private key, certificate."""
+        """Issue (private key, certificate) as PEM for a server name and an optional IPv4 address."""
         key = ec.generate_private_key(ec.SECP256R1())
-        numbers = [x509.IPAddress(ipaddress.IPv4Address(address))] if address else []
-        places = x509.SubjectAlternativeName([x509.DNSName(name), *numbers])
-        whose = x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key())
+        ip_names = [x509.IPAddress(ipaddress.IPv4Address(address))] if address else []
+        alt_names = x509.SubjectAlternativeName([x509.DNSName(name), *ip_names])
+        issuer_id = x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key())
         private = key.private_bytes(
             serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
         )
-        return private.decode(), self._signed(_named(name), key, (places, False), (whose, False))
+        return private.decode(), self._sign(_common_name(name), key, (alt_names, False), (issuer_id, False))
 
-    def _signed(
+    def _sign(
         self, subject: x509.Name, key: ec.EllipticCurvePrivateKey, *extensions: tuple[x509.ExtensionType, bool]
     ) -> str:
         now = datetime.datetime.now(datetime.UTC)
@@ -77,5 +77,5 @@ class Authority:
         return builder.sign(self._key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
 
 
-def _named(name: str) -> x509.Name:
+def _common_name(name: str) -> x509.Name:
     return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])

@@ -10,19 +10,19 @@ HOST = "lab.host"
 KIND = "lab.kind"
 CACHE = "lab.cache"
 HASH = "lab.hash"
-IDENTITY = "lab.identity"  # a volume's own: another one of the same name has another
+IDENTITY = "lab.identity"  # distinguishes volumes that had the same name
 
 
 def of_lab(settings: LabSettings, kind: str) -> dict[str, str]:
-    """Labels of a thing that belongs to one lab. kind: server, proxy, build, helper, network, volume or image."""
+    """Return the labels for a lab's Docker object. kind: server, proxy, build, helper, network, volume or image."""
     return {NAME: settings.name, ROOT: str(PROJECT), KIND: kind}
 
 
 def of_cache(kind: str, digest: str) -> dict[str, str]:
-    """Labels of an image that any lab of this checkout may start from."""
+    """Return the labels for an image that all labs of this checkout share."""
     return {ROOT: str(PROJECT), KIND: kind, CACHE: "1", HASH: digest}
 
 
 def belongs_to(settings: LabSettings) -> dict[str, str | list[str] | bool]:
-    """The Docker filter for everything of this lab."""
+    """Return the Docker filter that selects this lab's objects."""
     return {"label": [f"{NAME}={settings.name}", f"{ROOT}={PROJECT}"]}

@@ -22,8 +22,7 @@ _holders: dict[Path, int] = {}  # threads of this process
 
 @contextmanager
 def lab_lock(settings: LabSettings) -> Iterator[None]:
-    """Hold the lab for a command that changes it. Playbooks that a killed holder left running are ended first. The same
-    thread may take the lock again for a part of its work. Raises LabBusy at once, naming the holder."""
+    """Hold the lab's re-entrant lock, and kill playbooks left by a dead holder. Raises LabBusy without waiting."""
     settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
     path = settings.state / "lock"
     if _holders.get(path) == threading.get_ident():
@@ -35,11 +34,11 @@ def lab_lock(settings: LabSettings) -> Iterator[None]:
         except BlockingIOError:
             raise LabBusy(
                 Text(f"Lab {settings.name!r} is in use", f"环境 {settings.name!r} 正被另一条命令占用"),
-                where=_holder(path),
+                where=_describe_holder(path),
                 todo=Text("Wait for that command, or stop it", "请等它完成，或将其终止"),
             ) from None
         kill_processes_with_env(f"{work_of(settings.state)}\0")
-        _sign(file)
+        _write_holder(file)
         _holders[path] = threading.get_ident()
         try:
             yield
@@ -49,8 +48,8 @@ def lab_lock(settings: LabSettings) -> Iterator[None]:
 
 
 def others_at_work(settings: LabSettings) -> list[str]:
-    """The other labs of this checkout that a command works on now. Their locks are left alone."""
-    holders = {path.parent: _signature(path).get("pid") for path in state_root().glob("*/lock")}
+    """List the other labs of this checkout that a running command has locked."""
+    holders = {path.parent: _read_holder(path).get("pid") for path in state_root().glob("*/lock")}
     return sorted(
         folder.name
         for folder, pid in holders.items()
@@ -60,7 +59,7 @@ def others_at_work(settings: LabSettings) -> list[str]:
 
 @contextmanager
 def build_lock(say: Say) -> Iterator[None]:
-    """Hold the image cache that all labs of this checkout share; waits for another lab's build to end, and says so."""
+    """Lock the shared image cache, waiting for another lab's build if necessary."""
     directory = state_root() / "cache"
     directory.mkdir(parents=True, exist_ok=True)
     with (directory / "lock").open("a") as file:
@@ -72,21 +71,21 @@ def build_lock(say: Say) -> Iterator[None]:
         yield
 
 
-def _sign(file: TextIO) -> None:
+def _write_holder(file: TextIO) -> None:
     file.seek(0)
     file.truncate()
     json.dump({"pid": os.getpid(), "command": " ".join([Path(sys.argv[0]).name, *sys.argv[1:]])}, file)
     file.flush()
 
 
-def _signature(path: Path) -> dict[str, Any]:
-    """What the holder wrote; nothing where it has ended, or has not written yet."""
+def _read_holder(path: Path) -> dict[str, Any]:
+    """Read the holder's PID and command from a lock file; empty if there is none."""
     try:
         return dict(json.loads(path.read_text()))
     except (OSError, ValueError, TypeError):
         return {}
 
 
-def _holder(path: Path) -> str:
-    holder = _signature(path)
+def _describe_holder(path: Path) -> str:
+    holder = _read_holder(path)
     return Text("process {}: {}", "进程 {}：{}").format(holder["pid"], holder["command"]) if holder else str(path)

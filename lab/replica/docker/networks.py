@@ -57,7 +57,7 @@ def _create(client: docker.DockerClient, settings: LabSettings, wanted: Network)
 
 
 def check_subnet(settings: LabSettings, used: Iterable[Used]) -> None:
-    """Raises MachineNotReady when the lab's subnet overlaps one in use by anything but this lab."""
+    """Raise MachineNotReady if the lab's subnet overlaps one that is in use."""
     wanted = ipaddress.IPv4Network(settings.subnet)
     for other in used:
         if wanted.overlaps(other.subnet):
@@ -69,22 +69,22 @@ def check_subnet(settings: LabSettings, used: Iterable[Used]) -> None:
 
 
 def used_subnets(client: docker.DockerClient, settings: LabSettings) -> list[Used]:
-    """Every subnet of this machine's routes and of Docker's networks, except this lab's own."""
-    own: set[str] = set()
+    """List the subnets of this machine's routes and Docker networks, except this lab's."""
+    lab_subnets: set[str] = set()
     taken: list[Used] = []
     for network in client.networks.list():
         labels = network.attrs.get("Labels") or {}
         subnets = _subnets(network.attrs)
         if labels.get(NAME) == settings.name and labels.get(ROOT) == str(PROJECT):
-            own.update(subnets)
+            lab_subnets.update(subnets)
             continue
         taken += [
             Used(ipaddress.IPv4Network(s), Text("Docker network {}", "Docker 网络 {}").format(network.name))
             for s in subnets
             if ":" not in s
         ]
-    ours = [ipaddress.IPv4Network(subnet) for subnet in own]
-    return taken + [used for used in _routes() if not any(used.subnet.subnet_of(subnet) for subnet in ours)]
+    lab_networks = [ipaddress.IPv4Network(subnet) for subnet in lab_subnets]
+    return taken + [used for used in _routes() if not any(used.subnet.subnet_of(subnet) for subnet in lab_networks)]
 
 
 def _subnets(attrs: dict[str, object]) -> list[str]:
@@ -93,8 +93,8 @@ def _subnets(attrs: dict[str, object]) -> list[str]:
 
 
 def _routes() -> Iterator[Used]:
-    done = subprocess.run(["ip", "-j", "-4", "route", "show", "table", "all"], capture_output=True, text=True)
-    for route in json.loads(done.stdout or "[]"):
+    result = subprocess.run(["ip", "-j", "-4", "route", "show", "table", "all"], capture_output=True, text=True)
+    for route in json.loads(result.stdout or "[]"):
         if route.get("dst") in (None, "default") or route.get("type") in ("broadcast", "multicast"):
             continue
         network = ipaddress.IPv4Network(route["dst"], strict=False)

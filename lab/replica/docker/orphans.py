@@ -14,25 +14,24 @@ from lab.replica.docker.labels import CACHE, NAME, ROOT
 
 
 def remove_orphans(client: docker.DockerClient, settings: LabSettings) -> int:
-    """Remove the stopped labs of this name and the cached images whose checkout no longer exists; returns how many were
-    removed.
+    """Remove the images, and stopped labs of this name, of deleted checkouts; return the number of objects.
 
-    A lab that still runs stays: its checkout may only be invisible to this process, behind a mount or in a container.
+    A running lab stays: its checkout may only be hidden from this process, by a mount or a container.
     """
     return _remove_labs(client, settings) + _remove_images(client)
 
 
 def _remove_labs(client: docker.DockerClient, settings: LabSettings) -> int:
-    mine: dict[str, str | list[str] | bool] = {"label": f"{NAME}={settings.name}"}
-    everything = client.containers.list(all=True, filters=mine, ignore_removed=True)
-    alive = {container.labels.get(ROOT) for container in everything if container.status == RUNNING}
-    containers = [one for one in everything if _gone(one.labels) and one.labels[ROOT] not in alive]
+    name_filter: dict[str, str | list[str] | bool] = {"label": f"{NAME}={settings.name}"}
+    everything = client.containers.list(all=True, filters=name_filter, ignore_removed=True)
+    active_checkouts = {container.labels.get(ROOT) for container in everything if container.status == RUNNING}
+    containers = [resource for resource in everything if _checkout_deleted(resource.labels) and resource.labels[ROOT] not in active_checkouts]
     remove_all(client, containers)
-    others = [one for kind in (client.volumes, client.networks) for one in kind.list(filters=mine)]
-    orphans = [one for one in others if _gone(one.attrs.get("Labels") or {}) and one.attrs["Labels"][ROOT] not in alive]
-    for one in orphans:
+    others = [resource for kind in (client.volumes, client.networks) for resource in kind.list(filters=name_filter)]
+    orphans = [resource for resource in others if _checkout_deleted(resource.attrs.get("Labels") or {}) and resource.attrs["Labels"][ROOT] not in active_checkouts]
+    for resource in orphans:
         try:
-            one.remove()
+            resource.remove()
         except NotFound:
             continue
     return len(containers) + len(orphans)
@@ -41,7 +40,7 @@ def _remove_labs(client: docker.DockerClient, settings: LabSettings) -> int:
 def _remove_images(client: docker.DockerClient) -> int:
     removed = 0
     for image in client.images.list(filters={"label": f"{CACHE}=1"}):
-        for tag in image.tags if _gone(image.labels) else ():
+        for tag in image.tags if _checkout_deleted(image.labels) else ():
             try:
                 client.images.remove(tag)
                 removed += 1
@@ -50,6 +49,6 @@ def _remove_images(client: docker.DockerClient) -> int:
     return removed
 
 
-def _gone(labels: Mapping[str, str]) -> bool:
+def _checkout_deleted(labels: Mapping[str, str]) -> bool:
     root = labels.get(ROOT, "")
     return bool(root) and not Path(root).exists()

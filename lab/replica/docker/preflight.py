@@ -30,9 +30,14 @@ MEMORY_NEEDED = {"standin": 2 * GIB, "oracle-xe": 6 * GIB, "oracle-free": 6 * GI
 
 @dataclass(frozen=True)
 class Machine:
-    """The machine's resources. disk, memory: free bytes where Docker keeps its data, and available memory. inotify:
-    instances that root may still open; None if the kernel does not say. lacking: missing devices that the disk array
-    needs."""
+    """The machine's free resources.
+
+    Attributes:
+        disk: Free bytes in Docker's data directory.
+        memory: Available bytes.
+        inotify: Instances that root may still open; None if unknown.
+        lacking: Missing devices that the disk array needs.
+    """
 
     disk: int
     disk_place: str
@@ -59,8 +64,8 @@ def prepare(say: Say) -> None:
 
 def look(client: docker.DockerClient) -> Machine:
     """Measure this machine."""
-    place = str(client.info().get("DockerRootDir") or "/var/lib/docker")
-    existing = place if Path(place).exists() else "/"
+    docker_root = str(client.info().get("DockerRootDir") or "/var/lib/docker")
+    existing = docker_root if Path(docker_root).exists() else "/"
     cgroups = Path("/sys/fs/cgroup/cgroup.controllers").exists() or Path("/sys/fs/cgroup/systemd").is_dir()
     lacking = tuple(device for device in ARRAY_DEVICES if not Path(device).exists())
     free = shutil.disk_usage(existing).free
@@ -68,13 +73,13 @@ def look(client: docker.DockerClient) -> Machine:
 
 
 def check(machine: Machine, settings: LabSettings, servers: int = 0) -> None:
-    """Raises the first of the `shortages`."""
+    """Raise MachineNotReady for the first resource that the machine lacks."""
     for shortage in shortages(machine, settings, servers):
         raise shortage
 
 
 def shortages(machine: Machine, settings: LabSettings, servers: int = 0) -> Iterator[MachineNotReady]:
-    """What is short, where, how much is needed, and what to do. servers: how many are to be started."""
+    """Yield an error for each resource that is insufficient to start this number of servers."""
     disk, memory = DISK_NEEDED[settings.engine], MEMORY_NEEDED[settings.engine]
     if machine.disk < disk:
         yield MachineNotReady(
@@ -125,12 +130,12 @@ def shortages(machine: Machine, settings: LabSettings, servers: int = 0) -> Iter
 
 
 def check_no_namesake(client: docker.DockerClient, settings: LabSettings) -> None:
-    """Raises MachineNotReady where another checkout has a lab of this name on this machine."""
+    """Raise MachineNotReady if another checkout has a lab of this name."""
     same_name: dict[str, str | list[str] | bool] = {"label": f"{NAME}={settings.name}"}
     for container in client.containers.list(all=True, filters=same_name, ignore_removed=True):
         other = container.labels.get(ROOT, "")
         if other != str(PROJECT):
-            gone = (
+            hint = (
                 ""
                 if Path(other).exists()
                 else Text(
@@ -140,12 +145,12 @@ def check_no_namesake(client: docker.DockerClient, settings: LabSettings) -> Non
             raise MachineNotReady(
                 Text(f"Another lab is called {settings.name!r}", f"已有另一套环境名为 {settings.name!r}"),
                 where=other,
-                todo=Text("Choose another name with --lab{}", "请用 --lab 换一个名称{}").format(gone),
+                todo=Text("Choose another name with --lab{}", "请用 --lab 换一个名称{}").format(hint),
             )
 
 
 def inotify_left() -> int | None:
-    """Root in a container is root on this machine, so all containers share one limit."""
+    """Count root's free inotify instances, which all containers share; None if unknown."""
     try:
         limit = int(INOTIFY_LIMIT.read_text())
     except (OSError, ValueError):

@@ -1,4 +1,4 @@
-"""How short of processors the machine was, by the kernel's pressure stall information (PSI)."""
+"""CPU contention, from the kernel's pressure stall information (PSI)."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ CPU = Path("/proc/pressure/cpu")
 
 
 class CpuPressure:
-    """Counts from the moment it is made."""
+    """A measurement of CPU contention that starts when it is created."""
 
     def __init__(self, source: Path = CPU) -> None:
         self._source = source
@@ -18,15 +18,14 @@ class CpuPressure:
 
     @property
     def share(self) -> float | None:
-        """The share of the time since then in which something waited for a processor, 0 to 1; None where the kernel
-        does not say."""
+        """The fraction of the time (0 to 1) in which a task waited for a CPU; None without PSI."""
         now, seconds = self._total(), time.monotonic() - self._begin
         if now is None or self._waited is None or seconds <= 0:
             return None
         return round(min((now - self._waited) / seconds, 1.0), 2)
 
     def _total(self) -> float | None:
-        """Seconds since the machine started."""
+        """Read the total CPU stall time since boot, in seconds."""
         try:
             total = re.search(r"^some .*\btotal=(\d+)", self._source.read_text(), re.MULTILINE)
         except OSError:

@@ -34,21 +34,20 @@ NAMES = OF_BMCS | {
 
 
 def ensure_secrets(settings: LabSettings, bmcs: Mapping[str, str]) -> Secrets:
-    """The lab's secrets, generated at the first call. Also a file of Ansible variables. bmcs: server -> its BMC's
-    address. Raises BadInput."""
+    """Return the lab's secrets, generating missing ones. `bmcs` maps server to BMC address. Raises BadInput."""
     path = settings.secrets
-    kept = read_secrets(path) if path.exists() else {}
-    if kept.get("bmc_addresses") != dict(bmcs):
-        kept = {name: value for name, value in kept.items() if name in NAMES - OF_BMCS}
-    if kept.keys() >= NAMES:
-        return kept
-    made = {**_generate(bmcs), **kept}  # a lab that an earlier version made lacks what is new
-    _write(path, made)
-    return made
+    stored = read_secrets(path) if path.exists() else {}
+    if stored.get("bmc_addresses") != dict(bmcs):
+        stored = {name: value for name, value in stored.items() if name in NAMES - OF_BMCS}
+    if stored.keys() >= NAMES:
+        return stored
+    values = {**_generate(bmcs), **stored}  # a lab that an earlier version made lacks what is new
+    _write(path, values)
+    return values
 
 
 def read_secrets(path: Path) -> Secrets:
-    """The stored secrets. Raises BadInput where the file is missing or damaged."""
+    """Read the secrets, a file of Ansible variables. Raises BadInput if it is missing or damaged."""
     try:
         loaded = yaml.safe_load(path.read_text())
         return {str(key): value for key, value in loaded.items()}
@@ -60,21 +59,21 @@ def read_secrets(path: Path) -> Secrets:
         ) from None
 
 
-def _write(path: Path, made: Secrets) -> None:
+def _write(path: Path, values: Secrets) -> None:
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-    fresh = path.with_suffix(".new")
-    fresh.unlink(missing_ok=True)
-    descriptor = os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+    temporary = path.with_suffix(".new")
+    temporary.unlink(missing_ok=True)
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     with os.fdopen(descriptor, "w") as file:
         file.write("# Generated for this lab alone; `lab down` removes it.\n")
-        yaml.safe_dump(made, file)
-    fresh.rename(path)
+        yaml.safe_dump(values, file)
+    temporary.rename(path)
 
 
 def _generate(bmcs: Mapping[str, str]) -> Secrets:
     from lab.replica.docker.keys import Authority, ssh_key  # once in a lab's life, and slow to import
 
-    authority, pair = Authority(), Authority()
+    authority, quorum_authority = Authority(), Authority()
     issued = {server: authority.issue(f"bmc-{server}", address) for server, address in bmcs.items()}
     client, client_public = ssh_key()
     host, host_public = ssh_key()
@@ -95,7 +94,7 @@ def _generate(bmcs: Mapping[str, str]) -> Secrets:
         "corosync_authkey": base64.b64encode(secrets.token_bytes(128)).decode(),
         # Corosync asks for these names.
         "quorum_keys": {
-            end: "".join((*pair.issue(name), pair.certificate))
+            end: "".join((*quorum_authority.issue(name), quorum_authority.certificate))
             for end, name in {"server": "Qnetd Server", "node": _cluster_name()}.items()
         },
     }
@@ -107,5 +106,5 @@ def _cluster_name() -> str:
 
 
 def _password() -> str:
-    """24 characters that need no quoting anywhere, starting with a letter (Oracle asks for that)."""
+    """Generate a 24-character password that needs no quoting and starts with a letter, as Oracle requires."""
     return "L" + secrets.token_hex(12)[:23]

@@ -22,9 +22,14 @@ ENGINE, PROXIED = "/run/docker.sock", "/srv/proxied"  # in the container of the 
 
 @dataclass(frozen=True)
 class Needs:
-    """What a class of server needs of its container beyond the common flags. engine: it has a database engine; storage:
-    where its own volume is mounted, unless its files lie in an image on it; mounts: it mounts file systems itself;
-    fuse: also by FUSE; scratch_mib: size of each file system for logs and temporary files, where it has its own."""
+    """The container requirements of a server class.
+
+    Attributes:
+        engine: It has a database engine.
+        storage: Its volume's mount point, unless its files are in an image on that volume.
+        mounts: It mounts file systems; with `fuse`, also FUSE.
+        scratch_mib: The size of each tmpfs for logs and temporary files.
+    """
 
     capabilities: tuple[str, ...] = ()
     engine: bool = False
@@ -46,14 +51,14 @@ NEEDS = {
 
 @dataclass(frozen=True)
 class Rack:
-    """Turns the topology and the images into container descriptions."""
+    """A factory of container specifications for a topology and its images."""
 
     client: docker.DockerClient
     topology: Topology
     images: dict[str, str] = field(default_factory=dict)
 
     def spec(self, host: Host) -> ContainerSpec:
-        """The container of one host."""
+        """Return a host's container specification."""
         needs = NEEDS.get(host.server_class, Needs())
         settings = self.topology.settings
         return ContainerSpec(
@@ -72,13 +77,13 @@ class Rack:
         )
 
     def specs(self) -> list[ContainerSpec]:
-        """The containers of all hosts, in the order in which they are switched on."""
+        """Return the container specifications of all hosts, in start order."""
         places = {name: place for place, name in enumerate(FIRST_ON)}
         hosts = sorted(self.topology.hosts.values(), key=lambda host: places.get(host.server_class, len(FIRST_ON)))
         return [self.spec(host) for host in hosts]
 
     def engine_proxy(self) -> ContainerSpec:
-        """What stands between the BMCs and the Docker engine. It alone has the engine's socket, and no network."""
+        """Specify the proxy between the BMCs and Docker. Only it has Docker's socket; it has no network."""
         settings = self.topology.settings
         bmcs = self.topology.group("bmcs")
         places = {volume_of(bmc): self.topology.host(bmc.vars["powers"]).container for bmc in bmcs}
@@ -98,22 +103,22 @@ class Rack:
         )
 
     def names(self) -> dict[str, str]:
-        """Every name in the lab -> its address (the first network's), service addresses included."""
-        own = {
+        """Map every host and service name to its first address, for /etc/hosts."""
+        host_addresses = {
             host.name: next(iter(host.addresses.values())) for host in self.topology.hosts.values() if host.addresses
         }
         service = {name.replace("_", "-"): address for name, address in self.topology.service_addresses.items()}
-        return {**own, **service}
+        return {**host_addresses, **service}
 
     def _binds(self, host: Host, needs: Needs) -> tuple[str, ...]:
         return (f"{volume_of(host)}:{host.sealed_in or needs.storage}:rw",) if needs.storage else ()
 
 
 def volumes_of_class(topology: Topology, server_class: str) -> list[str]:
-    """The names of these servers' own volumes, in inventory order."""
+    """List the volume names of a server class, in inventory order."""
     return [volume_of(host) for host in topology.hosts.values() if host.server_class == server_class]
 
 
 def volume_of(host: Host) -> str:
-    """The name of a server's own volume."""
+    """Return the name of a server's volume."""
     return f"{host.container}-data"

@@ -104,30 +104,30 @@ def status(
     client: docker.DockerClient, topology: Topology, expected: tuple[str, ...], *, ask_servers: bool
 ) -> LabStatus:
     """Read the state of all hosts; see `Lab.status`. expected: the application servers that should commit."""
-    hosts = tuple(_outside(client, host) for host in topology.hosts.values())
+    hosts = tuple(_host_status(client, host) for host in topology.hosts.values())
     running = {host.name for host in hosts if host.state == RUNNING}
     with ThreadPoolExecutor() as pool:
         serving = tuple(
             compress(expected, pool.map(lambda name: name in running and commits(topology, name), expected))
         )
     array = (array_status if ask_servers else console_status)(topology, running)
-    settings, active = topology.settings, _holder(topology, running) if ask_servers else None
+    settings, active = topology.settings, _vip_holder(topology, running) if ask_servers else None
     return LabStatus(settings.name, settings.engine, array, hosts, active, serving, expected)
 
 
 def active_node(client: docker.DockerClient, topology: Topology) -> str | None:
-    """The database server that holds the service address now."""
-    pair = [_outside(client, host) for host in topology.group("dbservers")]
-    return _holder(topology, {host.name for host in pair if host.state == RUNNING})
+    """Return the database server that holds the service address."""
+    pair = [_host_status(client, host) for host in topology.group("dbservers")]
+    return _vip_holder(topology, {host.name for host in pair if host.state == RUNNING})
 
 
 def commits(topology: Topology, appserver: str) -> bool:
-    """Whether a commit through this application server and the service address succeeds now."""
+    """Tell whether a test transaction through this application server succeeds."""
     return http_get(topology, appserver, "/health")[0] == HTTPStatus.OK
 
 
 def http_get(topology: Topology, appserver: str, path: str, **headers: str) -> tuple[int, bytes]:
-    """HTTP status and text; 0 where there was no answer."""
+    """Send a GET to an application server; return the status (0 without a response) and the body."""
     with closing(HTTPConnection(topology.host(appserver).addresses["lan"], timeout=CONNECT_SECONDS)) as connection:
         try:
             connection.connect()
@@ -139,12 +139,12 @@ def http_get(topology: Topology, appserver: str, path: str, **headers: str) -> t
             return 0, b""
 
 
-def _outside(client: docker.DockerClient, host: Host) -> HostStatus:
+def _host_status(client: docker.DockerClient, host: Host) -> HostStatus:
     container = find(client, host.container)
     return HostStatus(host.name, container.status if container else "missing", cold=host.cold)
 
 
-def _holder(topology: Topology, running: Collection[str]) -> str | None:
+def _vip_holder(topology: Topology, running: Collection[str]) -> str | None:
     pair = (host for host in topology.group("dbservers") if host.name in running)
     return next((host.name for host in pair if _holds_vip(topology, host)), None)
 

@@ -1,4 +1,4 @@
-"""The servers' own volumes, and those among them that are the array's disks, filled from the golden image."""
+"""The servers' Docker volumes, including the array's disks, which are filled from the golden image."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def ensure_volume(client: docker.DockerClient, settings: LabSettings, name: str)
 
 
 def ensure_disks(client: docker.DockerClient, settings: LabSettings, names: Sequence[str], golden: str) -> None:
-    """Make these volumes the array's disks with the golden image's LUN, unless they are. No server uses them."""
+    """Create the array's disk volumes and fill them from the golden image if needed. They must not be in use."""
     for name in names:
         ensure_volume(client, settings, name)
     if filled_from(client, settings, names) != golden:
@@ -38,23 +38,22 @@ def ensure_disks(client: docker.DockerClient, settings: LabSettings, names: Sequ
 
 
 def filled_from(client: docker.DockerClient, settings: LabSettings, names: Sequence[str]) -> str | None:
-    """The golden image that these volumes were filled from, whatever has been written since; None if they were not, or
-    if filling them was interrupted."""
+    """Return the golden image that the volumes were filled from; None if they were never completely filled."""
     record = _read(_record(settings))
     try:
-        known = isinstance(record, dict) and record.get("volumes") == _identities(client, names)
+        matches = isinstance(record, dict) and record.get("volumes") == _identities(client, names)
     except NotFound:
         return None
-    return str(record["golden"]) if known and isinstance(record, dict) else None
+    return str(record["golden"]) if matches and isinstance(record, dict) else None
 
 
 def forget_fill(settings: LabSettings) -> None:
-    """Have the disks filled anew before they are used again."""
+    """Mark the disks to be refilled before their next use."""
     _record(settings).unlink(missing_ok=True)
 
 
 def _identities(client: docker.DockerClient, names: Sequence[str]) -> dict[str, str]:
-    """Not CreatedAt: engines before 23 change it whenever a file is written. Raises NotFound."""
+    """Return each volume's identity label; before Docker 23, CreatedAt changes on every write. Raises NotFound."""
     return {name: (client.volumes.get(name).attrs.get("Labels") or {}).get(IDENTITY, "") for name in names}
 
 
@@ -65,12 +64,12 @@ def _record(settings: LabSettings) -> Path:
 def fill(client: docker.DockerClient, settings: LabSettings, names: Sequence[str], golden: str) -> None:
     """Make the volumes the disks of one mirror with the golden image's LUN."""
     forget_fill(settings)
-    places = {name: f"/disk-{number}" for number, name in enumerate(names, 1)}
+    mount_points = {name: f"/disk-{number}" for number, name in enumerate(names, 1)}
     script = (
         f"tar -xSf {GOLDEN_PATH}/lun.tar -C /tmp; "
-        f"PYTHONPATH=/opt/array python3 -m lab.services.array format /tmp/lun {' '.join(places.values())}"
+        f"PYTHONPATH=/opt/array python3 -m lab.services.array format /tmp/lun {' '.join(mount_points.values())}"
     )
-    with _helper(client, settings, golden, [f"{name}:{place}:rw" for name, place in places.items()], script):
+    with _helper(client, settings, golden, [f"{name}:{place}:rw" for name, place in mount_points.items()], script):
         pass
     _record(settings).write_text(json.dumps({"volumes": _identities(client, names), "golden": golden}))
 
@@ -84,7 +83,7 @@ def pack(
     labels: dict[str, str],
     size: int,
 ) -> None:
-    """Keep a volume's content as a golden image: the file system of a LUN of `size` bytes, without its holes."""
+    """Save a volume's content as a golden image: a sparse file system for a LUN of `size` bytes."""
     script = (
         f"mkdir -p {GOLDEN_PATH}; cd {GOLDEN_PATH}; "
         f"mke2fs -q -F -t ext4 -b 4096 -E root_owner={OWNER} -d /to lun {size // 4096}; tar -cSf lun.tar lun; rm lun"
@@ -98,17 +97,17 @@ def pack(
 def _helper(
     client: docker.DockerClient, settings: LabSettings, image: str, binds: list[str], script: str
 ) -> Iterator[Container]:
-    """A container in which the script has run; it is removed together with the volumes that its image declares."""
+    """Run a script in a temporary container, yield it, then remove it with its anonymous volumes."""
     labels, name = of_lab(settings, "helper"), f"{settings.name}-helper-copy"
-    words = ["sh", "-ec", script]
-    helper = client.containers.create(image, words, name=name, labels=labels, volumes=binds, network_mode="none")
+    command = ["sh", "-ec", script]
+    helper = client.containers.create(image, command, name=name, labels=labels, volumes=binds, network_mode="none")
     try:
         helper.start()
         if status := helper.wait()["StatusCode"]:
-            said = helper.logs(tail=1).decode(errors="replace").strip()
+            last_line = helper.logs(tail=1).decode(errors="replace").strip()
             raise StepFailed(
                 Text("The database's files could not be copied", "数据库文件复制失败"),
-                where=said or Text("exit status {}", "退出码 {}").format(status),
+                where=last_line or Text("exit status {}", "退出码 {}").format(status),
             )
         yield helper
     finally:

@@ -9,7 +9,7 @@ from shlex import quote
 
 from lab.replica.faults.shell import ShellFault
 
-# Takes the address on the LAN's interface, and says so once to everybody, as a machine does that starts.
+# Adds the address to the LAN interface, and sends a gratuitous ARP.
 TAKE = """
 import socket, struct, subprocess, sys
 address, own = sys.argv[1:]

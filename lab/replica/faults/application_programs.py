@@ -42,22 +42,27 @@ class KillProgram(ProgramFault):
     """SIGKILL to the program, which systemd then restarts."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Kill the program's processes."""
         return processes.kill(program_processes(lab, host, self.instance), self.instance)
 
     def heal(self, lab: Replica, host: str) -> None:
-        _forget_crash(lab, host, self.unit)
+        """Reset the unit's failed state."""
+        _reset_failed(lab, host, self.unit)
 
 
 class HangProgram(ProgramFault):
     """SIGSTOP to the program: connections are accepted and never answered."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Suspend the program's processes."""
         return processes.stop(program_processes(lab, host, self.instance), self.instance)
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Resume the program's processes."""
         processes.signal_all(program_processes(lab, host, self.instance), signal.SIGCONT)
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report the suspended processes."""
         return processes.stopped(program_processes(lab, host, self.instance), self.instance)
 
 
@@ -65,48 +70,52 @@ class KillHttpServer(Fault):
     """SIGKILL to the HttpServer, which systemd then restarts."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Kill HAProxy's processes."""
         pids = [pid for pid in _processes(lab, host) if command_line(pid).startswith("/usr/sbin/haproxy ")]
         return processes.kill(pids, Text("the HttpServer", "HttpServer 服务"))
 
     def heal(self, lab: Replica, host: str) -> None:
-        _forget_crash(lab, host, HTTP_SERVER)
+        """Reset the unit's failed state."""
+        _reset_failed(lab, host, HTTP_SERVER)
 
 
 class DeadHttpServer(KillHttpServer):
-    """The same with its unit masked, so that systemd cannot restart it."""
+    """A crash of the HttpServer with its unit masked, so that systemd cannot restart it."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Mask HAProxy's unit and kill its processes."""
         lab.exec(host, ["systemctl", "mask", "--runtime", HTTP_SERVER], timeout=30)
         gone, masked = super().inject(lab, host), self.shows(lab, host)
         return f"{gone}, {masked}" if gone and masked else ""
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Unmask and start HAProxy's unit."""
         if self.shows(lab, host):
             lab.exec(host, ["systemctl", "unmask", "--runtime", HTTP_SERVER], timeout=30)
             lab.exec(host, ["systemctl", "start", HTTP_SERVER], timeout=30)
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report whether HAProxy's unit is masked."""
         return Text("{} is masked", "{} 已被屏蔽").format(HTTP_SERVER) if exists(lab, host, MASK) else ""
 
 
 def unit_of(program: str) -> str:
-    """`ce@00.service` for CE00."""
+    """Return a program's systemd unit, such as `ce@00.service` for CE00."""
     return f"ce@{program[2:]}.service"
 
 
-def _forget_crash(lab: Replica, host: str, unit: str) -> None:
+def _reset_failed(lab: Replica, host: str, unit: str) -> None:
     if is_running(lab, host):
         lab.exec(host, ["systemctl", "reset-failed", unit], check=False)
 
 
 def program_processes(lab: Replica, host: str, instance: str) -> list[int]:
-    """The process ids, as the machine sees them, of an instance on a server; none where it is off or runs none. They
-    are known by their unit's environment, which a site's own application has too."""
+    """List the host PIDs of an application instance, identified by HIS_INSTANCE in their environment."""
     return [pid for pid in _processes(lab, host) if f"HIS_INSTANCE={instance}" in environment(pid)]
 
 
 def environment(pid: int) -> list[str]:
-    """NAME=value of each variable that the process began with; none for one that has ended."""
+    """Return a process's initial environment as NAME=value; empty if it has ended."""
     with suppress(OSError):
         return (PROC / str(pid) / "environ").read_text(errors="replace").split("\0")
     return []

@@ -18,7 +18,7 @@ DEVICES = Path("/sys/class/net")
 
 @dataclass(frozen=True)
 class Cable:
-    """One cable. device: the machine's end of it; plugged: whether that end is up."""
+    """A server's network cable (veth pair). `device` is the machine's end, and `plugged` whether that is up."""
 
     address: str
     device: str
@@ -26,22 +26,22 @@ class Cable:
 
 
 def cables(lab: Replica, host: str, networks: tuple[str, ...] = ()) -> list[Cable]:
-    """A server's cables to these networks (to all, if none is named); none if the server is off."""
+    """List a server's cables to these networks (default: all); empty if it is off."""
     addresses = lab.topology.host(host).addresses
     wanted = {addresses[name] for name in (networks or tuple(addresses)) if name in addresses}
-    plugs = _plugs(lab, host)
+    interfaces = _plugs(lab, host)
     ends = {link["ifindex"]: link for link in _ip("-j", "link", "show")}
     matching = []
-    for link in plugs:
-        own = {item.get("local") for item in link.get("addr_info", [])} & wanted
+    for link in interfaces:
+        link_addresses = {item.get("local") for item in link.get("addr_info", [])} & wanted
         end = ends.get(link.get("link_index"))
-        if own and end is not None and end["ifname"].startswith("veth"):  # never the machine's own network
-            matching.append(Cable(own.pop(), end["ifname"], "UP" in end["flags"]))
+        if link_addresses and end is not None and end["ifname"].startswith("veth"):  # never the machine's own network
+            matching.append(Cable(link_addresses.pop(), end["ifname"], "UP" in end["flags"]))
     return matching
 
 
 def unplugged(lab: Replica, host: str) -> list[str]:
-    """The networks to which a running server should have a plugged cable, but has none."""
+    """List the networks from which a running server is disconnected."""
     if not first_process(lab, host):
         return []
     plugged = {cable.address for cable in cables(lab, host) if cable.plugged}
@@ -49,7 +49,7 @@ def unplugged(lab: Replica, host: str) -> list[str]:
 
 
 def any_pulled() -> bool:
-    """Whether any cable on this machine is out: one quick question in place of several for each server."""
+    """Tell whether any veth device on this machine is down; faster than checking each server."""
     return any("UP" not in link["flags"] for link in _ip("-j", "link", "show") if link["ifname"].startswith("veth"))
 
 
@@ -59,12 +59,12 @@ def pull(cable: Cable) -> None:
 
 
 def plug(cable: Cable) -> None:
-    """Plug it in again."""
+    """Plug the cable in."""
     _set(cable, "up")
 
 
 def _plugs(lab: Replica, host: str) -> list[dict[str, Any]]:
-    """The server's own ends, as ip(8) lists them; none where it is off, or is fenced while we look."""
+    """List a server's interfaces with ip(8); empty if it is off or being fenced."""
     pid = first_process(lab, host)
     try:
         return _ip("-j", "-4", "addr", "show", inside=pid) if pid else []
@@ -75,7 +75,7 @@ def _plugs(lab: Replica, host: str) -> list[dict[str, Any]]:
 
 
 def _set(cable: Cable, position: str) -> None:
-    """If the server has been powered off since, the cable is gone, and there is nothing to do."""
+    """Set a cable's link up or down, unless its server has been powered off."""
     try:
         _ip("link", "set", cable.device, position)
     except MachineNotReady:
@@ -83,14 +83,14 @@ def _set(cable: Cable, position: str) -> None:
             raise
 
 
-def _ip(*words: str, inside: int = 0) -> list[dict[str, Any]]:
-    command = [*(["nsenter", "-t", str(inside), "-n"] if inside else []), "ip", *words]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=10)
-    if done.returncode:
+def _ip(*arguments: str, inside: int = 0) -> list[dict[str, Any]]:
+    command = [*(["nsenter", "-t", str(inside), "-n"] if inside else []), "ip", *arguments]
+    result = subprocess.run(command, capture_output=True, text=True, timeout=10)
+    if result.returncode:
         raise MachineNotReady(
             Text("The servers' cables cannot be reached", "无法访问服务器的网络接口"),
-            where=done.stderr.strip(),
+            where=result.stderr.strip(),
             todo=Text("Run the lab as root", "请以 root 身份运行"),
         )
-    answer: list[dict[str, Any]] = json.loads(done.stdout or "[]")
+    answer: list[dict[str, Any]] = json.loads(result.stdout or "[]")
     return answer

@@ -30,8 +30,7 @@ class FaultsPlugin(Plugin):
 
 
 def read_faults(site: Path | str | None = None) -> Mapping[str, Fault]:
-    """Every fault by name, in alphabetical order. site: a site's folder, whose `faults/*.py` are added; by default that
-    of `lab --site`. Raises BadInput, which names the wrong file."""
+    """Load all faults, sorted by name, including those of `site` (default: `lab --site`). Raises BadInput."""
     return _read(Path(site) if site else chosen_site())
 
 
@@ -41,22 +40,22 @@ def chinese_titles() -> dict[str, str]:
 
 
 def fault_title(name: str) -> str:
-    """A fault in the reader's words, as a `Text`; any other name stays as it is."""
+    """Return a fault's translatable title, or the name itself if it is unknown."""
     fault = read_faults().get(name)
     return Text(fault.en, fault.zh) if fault else name
 
 
 @cache
 def _read(site: Path | None) -> Mapping[str, Fault]:
-    files = _of_a_package(lab.replica.faults) | _of_a_package(load_plugin(FaultsPlugin).package)
-    files |= {path: _of_a_site(path) for path in (_files(site / "faults") if site else ())}
-    found: dict[str, Fault] = {}
+    files = _package_faults(lab.replica.faults) | _package_faults(load_plugin(FaultsPlugin).package)
+    files |= {path: _site_faults(path) for path in (_files(site / "faults") if site else ())}
+    by_name: dict[str, Fault] = {}
     for path, faults in files.items():
         for fault in faults:
-            if mistake := _mistake(fault, found):
+            if mistake := _validation_error(fault, by_name):
                 raise BadInput(f"{path.parent.name}/{path.name}: {mistake}")
-            found[fault.name] = fault
-    return dict(sorted(found.items()))
+            by_name[fault.name] = fault
+    return dict(sorted(by_name.items()))
 
 
 def _files(folder: Path) -> list[Path]:
@@ -67,19 +66,19 @@ def _declared(module: ModuleType) -> list[Fault]:
     return [module.FAULT] if hasattr(module, "FAULT") else list(getattr(module, "FAULTS", ()))
 
 
-def _of_a_package(package: ModuleType) -> dict[Path, list[Fault]]:
+def _package_faults(package: ModuleType) -> dict[Path, list[Fault]]:
     files = _files(Path(package.__path__[0]))
     return {path: _declared(import_module(f"{package.__name__}.{path.stem}")) for path in files}
 
 
-def _of_a_site(path: Path) -> list[Fault]:
+def _site_faults(path: Path) -> list[Fault]:
     module = ModuleType(f"site_fault_{path.stem}")
     module.__file__, sys.modules[module.__name__] = str(path), module  # dataclasses look their module up
     try:
         exec(compile(path.read_bytes(), path, "exec"), vars(module))
         faults = _declared(module)
     except Exception as error:
-        lines = [f":{one.lineno}" for one in traceback.extract_tb(error.__traceback__) if one.filename == str(path)]
+        lines = [f":{frame.lineno}" for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)]
         raise BadInput(f"faults/{path.name}{''.join(lines[-1:])}: {type(error).__name__}: {error}") from None
     if not faults:
         raise BadInput(
@@ -89,14 +88,14 @@ def _of_a_site(path: Path) -> list[Fault]:
     return faults
 
 
-def _mistake(fault: object, known: Mapping[str, Fault]) -> str:
+def _validation_error(fault: object, existing: Mapping[str, Fault]) -> str:
     if not isinstance(fault, Fault):
         return Text(
             f"{fault!r} is not a fault. Write `FAULT = ShellFault(...)`",
             f"{fault!r} 不是故障。请写 `FAULT = ShellFault(...)`",
         )
     rules = {
-        Text("the name is taken. Choose another one", "名称已被占用，请换一个"): fault.name not in known,
+        Text("the name is taken. Choose another one", "名称已被占用，请换一个"): fault.name not in existing,
         Text("use only a-z, 0-9 and '-' in the name", "名称只能用小写字母、数字和“-”"): re.fullmatch(
             r"[a-z][a-z0-9-]*", str(fault.name)
         ),
@@ -106,4 +105,4 @@ def _mistake(fault: object, known: Mapping[str, Fault]) -> str:
         in set(Mender),
         Text("`clauses` must be a tuple", "`clauses` 应为元组"): not isinstance(fault.clauses, str),
     }
-    return next((labelled(fault.name, rule) for rule, kept in rules.items() if not kept), "")
+    return next((labelled(fault.name, rule) for rule, satisfied in rules.items() if not satisfied), "")

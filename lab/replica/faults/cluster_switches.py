@@ -1,4 +1,4 @@
-"""A switch of the cluster was set for some work, and never set back."""
+"""Faults in which a Pacemaker setting was changed for maintenance and never restored."""
 
 from __future__ import annotations
 
@@ -7,38 +7,38 @@ from typing import Any
 from lab.replica.faults.shell import ShellFault
 
 
-def _switch(**about: Any) -> ShellFault:
-    return ShellFault(fits=("dbserver",), cluster=True, **about)
+def _cluster_fault(**fields: Any) -> ShellFault:
+    return ShellFault(fits=("dbserver",), cluster=True, **fields)
 
 
-def _attribute(where: str, value: str, usual: str = "", **about: Any) -> ShellFault:
-    """A property of the cluster or of a node. usual: its value in the configuration, if it has one there."""
+def _attribute(where: str, value: str, usual: str = "", **fields: Any) -> ShellFault:
+    """Make a fault that sets a cluster or node attribute. `usual` is its configured value, if any."""
     tool = f"crm_attribute {where}"
     back = f"--update {usual}" if usual else "--delete"
-    return _switch(
-        inject=f"{tool} --update {value}", heal=f"{tool} {back}", shows=f"{tool} --query | grep value={value}", **about
+    return _cluster_fault(
+        inject=f"{tool} --update {value}", heal=f"{tool} {back}", shows=f"{tool} --query | grep value={value}", **fields
     )
 
 
-def _meta(resource: str, attribute: str, value: str, **about: Any) -> ShellFault:
-    """A meta-attribute of a resource."""
+def _meta(resource: str, attribute: str, value: str, **fields: Any) -> ShellFault:
+    """Make a fault that sets a resource's meta-attribute."""
     tool = f"crm_resource --resource {resource} --meta"
-    return _switch(
+    return _cluster_fault(
         inject=f"{tool} --set-parameter {attribute} --parameter-value {value}",
         heal=f"{tool} --delete-parameter {attribute}",
         shows=f"{tool} --get-parameter {attribute} | grep -x {value}",
-        **about,
+        **fields,
     )
 
 
-def _constraint(constraint: str, score: str, **about: Any) -> ShellFault:
-    """What `crm_resource --ban` or `--move` leaves behind. constraint: its id."""
+def _constraint(constraint: str, score: str, **fields: Any) -> ShellFault:
+    """Make a fault that adds a location constraint with this id, as `crm_resource --ban` or `--move` does."""
     xml = f"<rsc_location id='{constraint}' rsc='g-db' role='Started' node='$node' score='{score}'/>"
-    return _switch(
+    return _cluster_fault(
         inject=f'cibadmin --create --scope constraints --xml-text "{xml}"',
         heal="crm_resource --resource g-db --clear --node $node",
         shows=f'cibadmin --query --scope constraints | grep "{constraint}.*$node"',
-        **about,
+        **fields,
     )
 
 
@@ -146,7 +146,7 @@ FAULTS = (
         zh="数据库被切换到这台服务器后，位置约束没有清除",
         symptom="resource-pinned:g-db",
     ),
-    _switch(
+    _cluster_fault(
         name="monitor-off",
         en="the cluster's check of the database was switched off",
         zh="集群对数据库的检查被关闭",

@@ -29,10 +29,10 @@ for block in random.SystemRandom().sample(written, min({BLOCKS}, len(written))):
 
 
 class CorruptDisk(Fault):
-    """Corrupts random blocks among those that have been written, without the disk noticing. There is nothing to undo:
-    the array reads from the mirror and corrects what it finds."""
+    """Silent corruption of random used blocks. It needs no healing: the array corrects them from the mirror."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Overwrite random blocks, and report how many changed."""
         changed = lab.exec(host, ["python3", "-c", ROT], timeout=60).stdout.split()
         return (
             Text(
@@ -43,10 +43,11 @@ class CorruptDisk(Fault):
         )
 
     def shows(self, lab: Replica, host: str) -> str:
-        """Only a scrub could tell, so it counts as present for as long as it is on record."""
+        """Report the fault as present while it is recorded; only a scrub could detect it."""
         return Text("not known to be corrected", "尚未确认已纠正")
 
     def left(self, lab: Replica) -> list[str]:
+        """Return no servers: the corruption is invisible without a scrub."""
         return []
 
 

@@ -18,18 +18,22 @@ class CutNetworks(Fault):
     mended_by: Mender = Mender.ENGINEER
 
     def can_strike(self, host: Host) -> bool:
+        """Tell whether the host is on all the networks to be cut."""
         return super().can_strike(host) and set(self.networks) <= set(host.addresses)
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Unplug the cables."""
         for cable in cables(lab, host, self.networks):
             pull(cable)
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Plug the cables in."""
         for cable in cables(lab, host, self.networks):
             if not cable.plugged:
                 plug(cable)
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report the networks if all their cables are unplugged."""
         wanted = self.networks or tuple(lab.topology.host(host).addresses)
         return (
             Text("cable out: {}", "网线已拔出：{}").format(", ".join(wanted))
@@ -38,7 +42,7 @@ class CutNetworks(Fault):
         )
 
     def left(self, lab: Replica) -> list[str]:
-        """A server's pulled cables are one fault: the one that pulls just these, or else the one that pulls all."""
+        """List the servers with exactly these cables unplugged; other combinations count as `cut-all-networks`."""
         pulled = {host: _pulled(lab, host) for host in self.hosts(lab.topology)} if any_pulled() else {}
         named = {fault.networks for fault in (self, *FAULTS)}
         return [host for host, out in pulled.items() if out and self.networks == (out if out in named else ())]

@@ -1,4 +1,4 @@
-"""The database instance crashes or hangs, while the operating system is well."""
+"""Faults in which the database instance crashes or hangs on a healthy server."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ class KillDatabase(Fault):
     """SIGKILL to every process of the instance. The cluster starts it again where it wants it."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Kill the database's processes."""
         return kill(open_database(lab, host), Text("the database", "数据库"))
 
 
@@ -20,12 +21,15 @@ class HangDatabase(Fault):
     """SIGSTOP to every process of the instance: connections are accepted and never answered."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Suspend the database's processes."""
         return stop(open_database(lab, host), Text("the database", "数据库"))
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Resume the database's processes."""
         signal_all(database_processes(lab, host), signal.SIGCONT)
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report the suspended processes."""
         return stopped(database_processes(lab, host), Text("the database", "数据库"))
 
 

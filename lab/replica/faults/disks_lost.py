@@ -23,16 +23,14 @@ PUT_BACK = f"cd {PLATTERS}; [ ! -d lost ] || {{ mv -f lost/* .; rmdir lost; }}"
 
 
 class DisksLost(Fault):
-    """One disk of the array loses everything; if this happens to all disks, the data are lost. Only a safety copy of
-    the lab, which no server can read, brings them back: `heal` restores it, unless a new array has replaced the old one
-    for good (`bury`)."""
+    """The loss of all data on a disk. The lab keeps a hidden copy for `heal`, until `bury` deletes it."""
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Move the disk's files aside and restart it blank."""
         lab.exec(host, ["sh", "-ec", LOSE], timeout=60)
 
     def heal(self, lab: Replica, host: str) -> None:
-        """Restores the whole array, whichever disk is named, because two disks of different times are no mirror.
-        Switches its parts on for this."""
+        """Power on the array and restore all its disks, so that the mirror is consistent."""
         disks = [disk.name for disk in lab.topology.group("disks")]
         controllers = [controller.name for controller in lab.topology.group("controllers")]
         for name in (*disks, *controllers):
@@ -53,31 +51,31 @@ class DisksLost(Fault):
             lab.exec(name, ["systemctl", "start", UNIT], timeout=60)
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report whether the disk's data were moved aside."""
         lost = is_running(lab, host) and exists(lab, host, f"{ASIDE}/platters")
         return Text("the disk's data have been moved out of its reach", "磁盘的数据已被移走") if lost else ""
 
     def left(self, lab: Replica) -> list[str]:
-        """Also a disk whose loss was interrupted half-way."""
+        """List the disks with a hidden copy, even from an interrupted injection."""
         return [disk for disk in self.hosts(lab.topology) if is_running(lab, disk) and exists(lab, disk, ASIDE)]
 
 
 def forget_array(lab: Replica) -> None:
-    """Makes the controllers forget the array: they accept what the disks say, or set up a new array on blank disks.
-    This stops their programs."""
+    """Stop the controllers and erase their NVRAM, so that they adopt the disks or initialise blank ones."""
     for controller in lab.topology.group("controllers"):
-        words = f"systemctl stop {UNIT}; rm -f {CONTROLLER_STATE}/nvram.json"
-        lab.exec(controller.name, ["sh", "-ec", words], timeout=60)
+        script = f"systemctl stop {UNIT}; rm -f {CONTROLLER_STATE}/nvram.json"
+        lab.exec(controller.name, ["sh", "-ec", script], timeout=60)
 
 
 def set_up_anew(lab: Replica) -> None:
-    """What the vendor does with new, blank disks: set up a new array."""
+    """Initialise a new array on blank disks, as the vendor would."""
     forget_array(lab)
     for controller in lab.topology.group("controllers"):
         lab.exec(controller.name, ["systemctl", "start", UNIT], timeout=60)
 
 
 def bury(lab: Replica) -> None:
-    """The data have been restored on the new array: delete the safety copy."""
+    """Delete the hidden copy of the lost disks, after a restore to the new array."""
     for disk in lab.topology.group("disks"):
         lab.exec(disk.name, ["rm", "-rf", ASIDE], timeout=60)
 

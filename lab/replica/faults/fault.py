@@ -21,23 +21,28 @@ class Replica(Protocol):
     """The running replica, as far as faults need it (`lab.replica.provision.Lab` is one)."""
 
     @property
-    def settings(self) -> LabSettings: ...
+    def settings(self) -> LabSettings: 
+        """The lab's settings."""
 
     @property
-    def topology(self) -> Topology: ...
+    def topology(self) -> Topology: 
+        """The hosts, networks and addresses."""
 
     @property
-    def client(self) -> docker.DockerClient: ...
+    def client(self) -> docker.DockerClient: 
+        """The Docker client."""
 
-    def container(self, host: str) -> Container: ...
+    def container(self, host: str) -> Container: 
+        """Return a host's container."""
 
     def exec(
         self, host: str, argv: Sequence[str], *, timeout: float = ..., check: bool = ..., stdin: str = ...
-    ) -> Completed: ...
+    ) -> Completed: 
+        """Run a command on a host."""
 
 
 class Mender(StrEnum):
-    """Who mends a fault. In a drill, the trainee is the administrator, and calls the engineer for hardware."""
+    """Who repairs a fault. In a drill, the trainee is the administrator, and calls the engineer for hardware."""
 
     ADMINISTRATOR = "administrator"
     ENGINEER = "engineer"
@@ -46,13 +51,15 @@ class Mender(StrEnum):
 
 @dataclass(frozen=True, kw_only=True)
 class Fault(ABC):
-    """One thing that can go wrong with one server. `ShellFault` makes one from shell commands.
+    """A failure that can be injected into a server. `ShellFault` makes one from shell commands.
 
-    name: as people type it. en, zh: one line on what happens, in English and Chinese. fits: the classes of server that
-    can have it (`server_class` in the inventory); empty for all. clauses: those of the plan that it triggers or
-    disturbs; empty if the plan does not foresee it. sample_only: it needs the sample hospital's programs or tables.
-    needs_work: it takes effect only after the desks have done some work; see `effect`. symptom: the problem that
-    `lab status` reports for it (see `Problem.matches`), after some work or a nightly copy if it needs one.
+    Attributes:
+        en: A one-line description; `zh` is the Chinese one.
+        fits: The `server_class` values that it applies to; empty for all.
+        clauses: The plan clauses that it triggers or disturbs.
+        sample_only: It needs the sample hospital's programs or tables.
+        needs_work: It takes effect only under a workload; see `effect`.
+        symptom: The problem that `lab status` reports once it takes effect; see `Problem.matches`.
     """
 
     name: str
@@ -73,29 +80,34 @@ class Fault(ABC):
 
     @abstractmethod
     def inject(self, lab: Replica, host: str) -> str | None:
-        """Cause the fault. Returns None to be proved by `shows`. A fault that may be over a moment later, such as a
-        crash, returns what it observed itself instead: empty if it did not strike. Raises BadInput, without changing
-        anything, if the server cannot have it now."""
+        """Cause the fault.
+
+        Returns:
+            None if `shows` confirms it. A short-lived fault, such as a crash, returns its own proof: empty on failure.
+
+        Raises:
+            BadInput: The fault does not apply to the server now. Nothing was changed.
+        """
 
     def heal(self, lab: Replica, host: str) -> None:  # noqa: B027 - some faults leave nothing behind
         """Remove the cause; may be repeated. It does not switch the server on, which is a step of the plan."""
 
     def shows(self, lab: Replica, host: str) -> str:
-        """What can be observed of the fault now, in a line; empty if nothing. The server may be off or frozen."""
+        """Return one line of proof that the fault is present, or "". The server may be off or frozen."""
         return ""
 
     def effect(self, lab: Replica, host: str) -> str:
-        """With `needs_work`: what the fault has done since the desks began to work; empty if nothing yet."""
+        """Describe the effect of a `needs_work` fault since the workload started; empty if none yet."""
         return self.shows(lab, host)
 
     def left(self, lab: Replica) -> list[str]:
-        """The servers on which the fault is found even without a record of it. Asked twice in every rehearsal."""
+        """List the servers where the fault is present, recorded or not. Called twice per rehearsal."""
         return [host for host in self.hosts(lab.topology) if self.shows(lab, host)]
 
     def can_strike(self, host: Host) -> bool:
-        """Whether such a server can have the fault at all."""
+        """Tell whether the fault applies to this host's class."""
         return not self.fits or host.server_class in self.fits
 
     def hosts(self, topology: Topology) -> list[str]:
-        """The servers that can have the fault, cold spares included."""
+        """List the servers that the fault applies to, cold spares included."""
         return [host.name for host in topology.hosts.values() if self.can_strike(host)]

@@ -1,4 +1,4 @@
-"""The cable is in, and still some packets do not arrive: firewalls, and sick ports on the hospital's network."""
+"""Faults that drop packets while the link is up: firewalls and faulty switch ports."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ PORT = "type filter hook ingress device $device priority 0;"  # before anything 
 DEVICE = "device=$(ip -o addr show to $address | cut -d' ' -f2)"
 
 
-def _dropping(table: str, *chains: str, fits: str = "dbserver", **about: Any) -> ShellFault:
-    """An nftables table whose chains drop what they match."""
+def _drop_fault(table: str, *chains: str, fits: str = "dbserver", **fields: Any) -> ShellFault:
+    """Make a fault from an nftables table whose chains drop matching packets."""
     rules = " ".join(f"chain c{number} {{ {chain} drop; }};" for number, chain in enumerate(chains))
     return ShellFault(
         inject=f'{DEVICE}; nft "table {table} {{ {rules} }}"',
         heal=f'nft "add table {table}; delete table {table}"',
         shows=f"nft list table {table} | grep drop",
         fits=(fits,),
-        **about,
+        **fields,
     )
 
 
 FAULTS = (
-    _dropping(
+    _drop_fault(
         "inet baseline",
         f"{INPUT} tcp dport 1521",
         f"{OUTPUT} tcp dport 1521",
@@ -34,7 +34,7 @@ FAULTS = (
         zh="服务器上的防火墙双向封闭了数据库端口",
         symptom="port-blocked",
     ),
-    _dropping(
+    _drop_fault(
         "inet allowlist",
         f"{INPUT} tcp dport 1521 ip saddr {{ $pair }}",
         name="port-restricted",
@@ -42,7 +42,7 @@ FAULTS = (
         zh="防火墙只对客户端开放数据库端口，不对另一台数据库服务器开放",
         symptom="node-gets-no-answer",
     ),
-    _dropping(
+    _drop_fault(
         "inet tracking",
         f"{INPUT} ip daddr {{ $address, $service_address }} tcp flags & (syn | ack) == syn",
         name="connections-full",
@@ -51,7 +51,7 @@ FAULTS = (
         symptom="port-blocked",
     ),
     *(
-        _dropping(
+        _drop_fault(
             f"netdev loss{share}",
             f"{PORT} numgen random mod 100 < {share}",
             name=f"packet-loss-{share}",
@@ -62,7 +62,7 @@ FAULTS = (
         )
         for share in (20, 40)
     ),
-    _dropping(
+    _drop_fault(
         "netdev segment",
         PORT,
         name="wrong-vlan",
@@ -71,7 +71,7 @@ FAULTS = (
         symptom="lan-unreachable",
         mended_by=Mender.ENGINEER,
     ),
-    _dropping(
+    _drop_fault(
         "netdev frames",
         f"{PORT} meta length > 1400",
         name="big-packets-lost",
@@ -81,7 +81,7 @@ FAULTS = (
         mended_by=Mender.ENGINEER,
     ),
     *(
-        _dropping(
+        _drop_fault(
             f"inet ring{ring}",
             f"{INPUT} udp dport {5405 + ring}",
             name=f"ring{ring}-blocked",
@@ -91,7 +91,7 @@ FAULTS = (
         )
         for ring in (0, 1)
     ),
-    _dropping(
+    _drop_fault(
         "inet vote",
         f"{INPUT} tcp dport 5403",
         fits="emergency",
@@ -100,7 +100,7 @@ FAULTS = (
         zh="仲裁服务器上的防火墙阻止了两个节点的连接",
         symptom="quorum-device-lost",
     ),
-    _dropping(
+    _drop_fault(
         "inet management",
         f"{OUTPUT} tcp dport 443",
         name="bmc-blocked",
@@ -108,7 +108,7 @@ FAULTS = (
         zh="服务器上的防火墙使其无法访问对方的 BMC",
         symptom="cannot-fence",
     ),
-    _dropping(
+    _drop_fault(
         "inet web",
         f"{INPUT} tcp dport 80",
         fits="appserver",
@@ -117,7 +117,7 @@ FAULTS = (
         zh="应用服务器上的防火墙阻止了各窗口的访问",
         symptom="commit-fails",
     ),
-    _dropping(
+    _drop_fault(
         "inet egress",
         f"{OUTPUT} tcp dport 1521",
         fits="appserver",
@@ -126,7 +126,7 @@ FAULTS = (
         zh="防火墙使应用服务器无法访问数据库",
         symptom="commit-fails",
     ),
-    _dropping(
+    _drop_fault(
         "inet zoning",
         f"{INPUT} tcp dport 4420",
         fits="controller",

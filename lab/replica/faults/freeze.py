@@ -18,6 +18,7 @@ class Freeze(Fault):
     """The kernel's freezer stops every process of the server."""
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Pause the server's container."""
         container = lab.container(host)
         refused = wait_until(
             lambda: _pause(container), FREEZE_SECONDS, Text(f"{host} to freeze", f"{host} 冻结"), interval=0.05
@@ -29,6 +30,7 @@ class Freeze(Fault):
             )
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Unpause the server's container."""
         container = lab.container(host)
         if container.status != "paused":
             return
@@ -39,13 +41,14 @@ class Freeze(Fault):
                 raise
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report whether the container is paused."""
         return (
             Text("power on, every process frozen", "电源开启，所有进程已冻结") if status(lab, host) == "paused" else ""
         )
 
 
 def _pause(container: Container) -> bool | APIError:
-    """False if a process was inside the kernel at that moment: the engine gives up after a few milliseconds."""
+    """Pause a container; return True, Docker's error, or False to retry because a process was in the kernel."""
     try:
         container.pause()
     except APIError as error:

@@ -1,4 +1,4 @@
-"""Something was changed for maintenance and never changed back: no harm, until the day it matters."""
+"""Faults left behind by maintenance: stopped services, a blocked port, a full disk."""
 
 from __future__ import annotations
 

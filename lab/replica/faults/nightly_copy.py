@@ -31,7 +31,7 @@ case "${{SSH_ORIGINAL_COMMAND:-$*}}" in
   fetch\\ *) {spoil} ;;
   *) exec $real "$@" ;;
 esac"""
-# When the connection for the copy stands and nothing has come through it.
+# Cuts the links after SSH has connected, before any data are sent.
 CUT = r"""
 for word; do [ "$word" != fetch ] || fetch=1; done
 [ -n "${fetch:-}" ] || exec $real "$@"
@@ -66,38 +66,41 @@ class FullDumps(Fault):
     """Mounts a file system of a few mebibytes where the dump is stored."""
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Mount a small tmpfs over the dump directory."""
         if not self.shows(lab, host):
-            self._inside(lab, host, "mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", self._place(lab, host))
+            self._run_in_namespace(lab, host, "mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", self._dump_directory(lab, host))
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Unmount the tmpfs."""
         if self.shows(lab, host):
-            self._inside(lab, host, "umount", self._place(lab, host))
+            self._run_in_namespace(lab, host, "umount", self._dump_directory(lab, host))
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report the mount on the dump directory."""
         with suppress(OSError):
-            place = self._place(lab, host)
+            place = self._dump_directory(lab, host)
             for line in (PROC / str(first_process(lab, host)) / "mounts").read_text().splitlines():
                 if line.split()[1] == place:
                     return Text("mounted: {}", "已挂载：{}").format(line)
         return ""
 
-    def _place(self, lab: Replica, host: str) -> str:
+    def _dump_directory(self, lab: Replica, host: str) -> str:
         settings = PROC / str(first_process(lab, host)) / "root" / EMERGENCY_SETTINGS.lstrip("/")
         return str(json.loads(settings.read_text())["dumps"])
 
-    def _inside(self, lab: Replica, host: str, *words: str) -> None:
-        command = ["nsenter", "-t", str(first_process(lab, host)), "-m", *words]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=10)
-        if done.returncode:
+    def _run_in_namespace(self, lab: Replica, host: str, *arguments: str) -> None:
+        command = ["nsenter", "-t", str(first_process(lab, host)), "-m", *arguments]
+        result = subprocess.run(command, capture_output=True, text=True, timeout=10)
+        if result.returncode:
             raise MachineNotReady(
                 Text("The servers' disks cannot be reached", "无法访问服务器的磁盘"),
-                where=done.stderr.strip(),
+                where=result.stderr.strip(),
                 todo=Text("Run the lab as root", "请以 root 身份运行"),
             )
 
 
-def _at_source(spoil: str, **about: Any) -> ShellFault:
-    """The main database's server sends its dump through this command."""
+def _source_fault(spoil: str, **fields: Any) -> ShellFault:
+    """Make a fault that sends the dump through the shell command `spoil` on the database server."""
     script = FETCHED.format(source=SOURCE, spoil=spoil)
     return ShellFault(
         fits=("dbserver",),
@@ -105,19 +108,19 @@ def _at_source(spoil: str, **about: Any) -> ShellFault:
         inject=f"{PRELUDE}[ -e {SOURCE}.before ] || cp -a {SOURCE} {SOURCE}.before; program {SOURCE} '{script}'",
         heal=f"{PRELUDE}put_back {SOURCE}",
         shows=f"grep -HoF '{spoil}' {SOURCE}",
-        **about,
+        **fields,
     )
 
 
-def _in_place_of(program: str, script: str, *, also: str = "", undo: str = "", **about: Any) -> ShellFault:
-    """A script takes the place of a program on the emergency server, and knows the original as $real."""
+def _wrapper_fault(program: str, script: str, *, also: str = "", undo: str = "", **fields: Any) -> ShellFault:
+    """Make a fault that replaces a program on the emergency server with a script; $real is the original."""
     shadow, real = f"{SHADOWS}/{program}", f"real=$(type -aP {program} | grep -v ^{SHADOWS}/ | head -n 1)"
     return ShellFault(
         fits=("emergency",),
         inject=f"{PRELUDE}program {shadow} '{real}\n{script}'\n{also}",
         heal=f"{PRELUDE}rm -f {shadow}\n{undo}",
         shows=f'[ "$(PATH={PATH} type -P {program})" = {shadow} ] && echo {program} is now the script {shadow}',
-        **about,
+        **fields,
     )
 
 
@@ -135,21 +138,21 @@ FAULTS = (
         "rm -f $DIRECTORY.mode",
         shows=f". {SOURCE_SETTINGS}; stat -c '%A %n' $DIRECTORY | grep ^d---",
     ),
-    _at_source(
+    _source_fault(
         '$real "$@" | head -c -1024',
         name="dump-truncated",
         en="the dump is cut off a kilobyte before its end",
         zh="导出文件缺少最后 1 KB",
         symptom="nightly-copy:copy",
     ),
-    _at_source(
+    _source_fault(
         '{ head -c 20000; head -c 1 | tr "\\000-\\377" "\\001-\\377\\000"; cat; } < <($real "$@")',
         name="dump-damaged",
         en="one byte in the middle of the dump is changed",
         zh="导出文件中间有一个字节被改动",
         symptom="nightly-copy:copy",
     ),
-    _in_place_of(
+    _wrapper_fault(
         "ssh",
         CUT,
         undo=LINKS_UP,
@@ -160,7 +163,7 @@ FAULTS = (
         mended_by=Mender.ENGINEER,
         clauses=TRANSFER,
     ),
-    _in_place_of(
+    _wrapper_fault(
         "impdp",
         '/usr/local/sbin/lab-engine kill; exec $real "$@"',
         undo="systemctl restart emergency-database.service",
@@ -170,7 +173,7 @@ FAULTS = (
         symptom="nightly-copy:import",
         clauses=IMPORT,
     ),
-    _in_place_of(
+    _wrapper_fault(
         "impdp",
         "exec sleep 3600",
         also=f"cp -an {EMERGENCY_SETTINGS} {EMERGENCY_SETTINGS}.before\n"

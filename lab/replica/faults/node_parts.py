@@ -1,4 +1,4 @@
-"""A part of a database server that the cluster rests on goes away, while the database itself is well."""
+"""Faults in which a node loses Corosync, multipath or the service address."""
 
 from __future__ import annotations
 
@@ -17,8 +17,9 @@ class KillPart(Fault):
     fits: tuple[str, ...] = ("dbserver",)
 
     def inject(self, lab: Replica, host: str) -> str:
-        own = processes_in(namespace_of(first_process(lab, host)))
-        return kill([pid for pid in own if self.command in command_line(pid)], self.command)
+        """Kill the matching processes."""
+        pids = processes_in(namespace_of(first_process(lab, host)))
+        return kill([pid for pid in pids if self.command in command_line(pid)], self.command)
 
 
 FAULTS = (

@@ -15,6 +15,7 @@ class CutsPower(Fault):
     """A fault that calls `cut_power`."""
 
     def begin(self, lab: Replica, host: str) -> None:
+        """Block all the server's packets."""
         silence(first_process(lab, host))
 
     def heal(self, lab: Replica, host: str) -> None:
@@ -23,32 +24,33 @@ class CutsPower(Fault):
 
 
 class PowerLoss(CutsPower):
-    """When it is healed the power is back, but an operator has to press the button."""
+    """A power cut. After healing, the server stays off until an operator switches it on."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Cut the server's power."""
         return cut_power(lab, host)
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report whether the server is off."""
         return "" if first_process(lab, host) else Text("power off", "已断电")
 
     def left(self, lab: Replica) -> list[str]:
-        """A server that is off is not broken: switching it on is the plan's step, and the steady state's to judge."""
+        """Return no servers: the steady-state check reports those that are off."""
         return []
 
 
 def cut_power(lab: Replica, host: str) -> str:
-    """Silence the server, then kill its processes. Returns the proof, which holds even if it is switched on again at
-    once: its first process has ended. Empty if it has not."""
+    """Block a server's packets and kill it; return proof that its init process has ended, or ""."""
     container = lab.container(host)
-    first = int(container.attrs["State"]["Pid"])
-    silence(first)
+    init_pid = int(container.attrs["State"]["Pid"])
+    silence(init_pid)
     try:
         container.kill()
     except APIError as error:
         if error.status_code != OFF:
             raise
         return Text("power off already", "此前已断电")
-    return Text("power off", "已断电") if soon(lambda: has_ended(first)) else ""
+    return Text("power off", "已断电") if soon(lambda: has_ended(init_pid)) else ""
 
 
 FAULT = PowerLoss(

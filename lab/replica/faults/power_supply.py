@@ -17,32 +17,36 @@ class BmcDead(Fault):
     """The BMC's container is killed; the server goes on."""
 
     def can_strike(self, host: Host) -> bool:
+        """Tell whether the host has a BMC."""
         return "bmc" in host.vars
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Cut the BMC's power."""
         off = cut_power(lab, _bmc(lab, host))
         return off and f"BMC's {off}"
 
     def heal(self, lab: Replica, host: str) -> None:
-        """Where there is power, a BMC starts by itself."""
+        """Start the BMC, as happens when its power returns."""
         for name in (host, _bmc(lab, host)):
             unsilence(first_process(lab, name))
         lab.container(_bmc(lab, host)).start()
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report whether the BMC is off."""
         return Text("BMC's power off", "BMC 已断电") if is_off(lab, _bmc(lab, host)) else ""
 
 
 class PowerSupply(BmcDead):
-    """The server falls silent, and both containers are killed."""
+    """A failed power supply, which turns off both the server and its BMC."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Cut the power of the server and its BMC."""
         silence(first_process(lab, host))
         bmc, server = super().inject(lab, host), cut_power(lab, host)
         return f"{server}, {bmc}" if bmc and server else ""
 
     def left(self, lab: Replica) -> list[str]:
-        """It is found as a dead BMC; a server that is off is not broken."""
+        """Return no servers: `bmc-dead` already detects this fault."""
         return []
 
 

@@ -23,65 +23,65 @@ from lab.replica.faults.fault import Replica
 
 PROC = Path("/proc")
 SHOWS_SECONDS = 20.0  # until an injected fault must show; it usually does at the first look
-_seen: ContextVar[dict[str, Container | None]] = ContextVar("seen")
+_container_cache: ContextVar[dict[str, Container | None]] = ContextVar("seen")
 
 
 @cache
 def database_pattern(engine: str) -> re.Pattern[str]:
-    """The pattern of an open database's processes, from the engine's own variables."""
+    """Return the pattern that matches the processes of this engine's open database."""
     path = ANSIBLE / "roles" / "db_engine" / "vars" / f"{engine}.yml"
     return re.compile(yaml.safe_load(path.read_text(encoding="utf-8"))["db_engine_process_pattern"])
 
 
 @contextmanager
 def one_look() -> Iterator[None]:
-    """Meanwhile this thread asks the engine only once about each server, instead of once for every fault."""
-    token = _seen.set({})
+    """Cache container states in this thread for the duration of the block."""
+    token = _container_cache.set({})
     try:
         yield
     finally:
-        _seen.reset(token)
+        _container_cache.reset(token)
 
 
 def _container(lab: Replica, host: str) -> Container | None:
-    seen, name = _seen.get({}), lab.topology.host(host).container
-    if name not in seen:
-        seen[name] = find(lab.client, name)
-    return seen[name]
+    containers, name = _container_cache.get({}), lab.topology.host(host).container
+    if name not in containers:
+        containers[name] = find(lab.client, name)
+    return containers[name]
 
 
 def first_process(lab: Replica, host: str) -> int:
-    """The process id, as the machine sees it, of a server's first process; 0 if the server does not run."""
+    """Return the host PID of a server's init process; 0 if it is off."""
     container = _container(lab, host)
     return int(container.attrs["State"]["Pid"]) if container is not None else 0
 
 
 def status(lab: Replica, host: str) -> str:
-    """The state of a host's container, in Docker's word; empty for one that was never built."""
+    """Return the Docker status of a host's container; empty if it does not exist."""
     container = _container(lab, host)
     return str(container.status) if container is not None else ""
 
 
 def is_off(lab: Replica, host: str) -> bool:
-    """Whether a host is there and off; one that was never built is not."""
+    """Tell whether a host's container exists and is off."""
     return status(lab, host) in SWITCHED_OFF
 
 
 def is_running(lab: Replica, host: str) -> bool:
-    """Whether a host can run a command: it is on, and not frozen."""
+    """Tell whether a host is on and not frozen."""
     return status(lab, host) == RUNNING
 
 
 def database_processes(lab: Replica, host: str) -> list[int]:
-    """The process ids, as the machine sees them, of a server's database processes; none if it is off."""
+    """List the host PIDs of a server's database processes."""
     namespace = namespace_of(first_process(lab, host))
     pattern = database_pattern(lab.settings.engine)
     return [pid for pid in processes_in(namespace) if pattern.search(command_line(pid))] if namespace else []
 
 
 def open_database(lab: Replica, host: str) -> list[int]:
-    """The same for the server that has the database open. Raises BadInput if that is another one."""
-    databases = {one.name: database_processes(lab, one.name) for one in lab.topology.group("dbservers")}
+    """List the PIDs of the open database. Raises BadInput if it is not open on this host."""
+    databases = {node.name: database_processes(lab, node.name) for node in lab.topology.group("dbservers")}
     if not databases.get(host):
         others = [name for name, processes in databases.items() if processes]
         raise BadInput(
@@ -94,7 +94,7 @@ def open_database(lab: Replica, host: str) -> list[int]:
 
 
 def namespace_of(pid: int) -> int:
-    """The id of the process's PID namespace; 0 if there is no such process."""
+    """Return the id of a process's PID namespace; 0 if there is no such process."""
     if pid <= 0:
         return 0
     try:
@@ -104,41 +104,41 @@ def namespace_of(pid: int) -> int:
 
 
 def processes_in(namespace: int) -> Iterator[int]:
-    """Every process of the machine in this namespace."""
+    """Yield the host PID of every process in a PID namespace."""
     for entry in os.scandir(PROC):
         if entry.name.isdigit() and namespace_of(int(entry.name)) == namespace:
             yield int(entry.name)
 
 
 def exists(lab: Replica, host: str, path: str) -> bool:
-    """Whether a running server has this file, as the machine sees it."""
-    first = first_process(lab, host)
-    return first > 0 and (PROC / str(first) / "root" / path.lstrip("/")).exists()
+    """Tell whether a file exists on a running server."""
+    init_pid = first_process(lab, host)
+    return init_pid > 0 and (PROC / str(init_pid) / "root" / path.lstrip("/")).exists()
 
 
 def command_line(pid: int) -> str:
-    """The command line, its words separated by blanks; empty for a process that has ended."""
+    """Return a process's command line; empty if it has ended."""
     with suppress(OSError):
         return (PROC / str(pid) / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace").strip()
     return ""
 
 
 def state(pid: int) -> str:
-    """One letter as in proc(5): R, S, T for stopped, ...; empty for a process that has ended."""
+    """Return a process's state letter as in proc(5); empty if it has ended."""
     with suppress(OSError, IndexError):
         return _stat(pid)[0]
     return ""
 
 
 def work_done(pid: int) -> int:
-    """Nanoseconds that the process has run; 0 for one that has ended."""
+    """Return a process's CPU time in nanoseconds; 0 if it has ended."""
     with suppress(OSError, IndexError, ValueError):
         return int((PROC / str(pid) / "schedstat").read_text().split()[0])
     return 0
 
 
 def parent(pid: int) -> int:
-    """The id of its parent process; 0 for a process that has ended."""
+    """Return a process's parent PID; 0 if it has ended."""
     with suppress(OSError, IndexError):
         return int(_stat(pid)[1])
     return 0
@@ -156,41 +156,40 @@ def signal_all(pids: list[int], number: int) -> None:
 
 
 def has_ended(pid: int) -> bool:
-    """Whether the process is gone, or only waits for its parent to notice."""
+    """Tell whether a process has exited or is a zombie."""
     return state(pid) in ("", "Z", "X")
 
 
 def soon(condition: Callable[[], bool]) -> bool:
-    """Whether the condition comes true within the time in which a fault must show."""
+    """Wait up to SHOWS_SECONDS for a condition; return whether it became true."""
     with suppress(TimedOut):
         return wait_until(condition, SHOWS_SECONDS, Text("the fault to show", "故障生效"), interval=0.01)
     return False
 
 
-def kill(pids: list[int], whose: str) -> str:
-    """SIGKILL to each. Returns the proof that these very processes have ended, whatever has replaced them since; empty
-    if there were none, or one survives."""
+def kill(pids: list[int], program: str) -> str:
+    """Send SIGKILL to the processes; return proof that they ended, or "" if there were none or one survives."""
     signal_all(pids, signal.SIGKILL)
     gone = pids and soon(lambda: all(map(has_ended, pids)))
     return (
-        Text("processes of {} gone: {} of {}", "{}的进程已终止：{}/{}").format(whose, len(pids), len(pids))
+        Text("processes of {} gone: {} of {}", "{}的进程已终止：{}/{}").format(program, len(pids), len(pids))
         if gone
         else ""
     )
 
 
-def stop(pids: list[int], whose: str) -> str:
-    """SIGSTOP to each; returns what `stopped` sees then. One that waits for the disk stops when that has answered."""
+def stop(pids: list[int], program: str) -> str:
+    """Send SIGSTOP to the processes and return the proof. One that waits for the disk stops later."""
     signal_all(pids, signal.SIGSTOP)
-    arrived = pids and soon(lambda: "T" in (states := set(map(state, pids))) and not states & {"R", "S"})
-    return stopped(pids, whose) if arrived else ""
+    suspended = pids and soon(lambda: "T" in (states := set(map(state, pids))) and not states & {"R", "S"})
+    return stopped(pids, program) if suspended else ""
 
 
-def stopped(pids: list[int], whose: str) -> str:
-    """How many of these processes are stopped, in words; empty if none is."""
+def stopped(pids: list[int], program: str) -> str:
+    """Describe how many of the processes are suspended; empty if none is."""
     count = sum(state(pid) == "T" for pid in pids)
     return (
-        Text("processes of {} stopped: {} of {}", "{}的进程已暂停：{}/{}").format(whose, count, len(pids))
+        Text("processes of {} stopped: {} of {}", "{}的进程已暂停：{}/{}").format(program, count, len(pids))
         if count
         else ""
     )

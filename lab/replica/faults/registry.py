@@ -24,11 +24,11 @@ FENCED = Text(
 
 
 def fault_named(name: str, site: Path | str | None = None) -> Fault:
-    """The fault of this name; site: as for `read_faults`. Raises BadInput, which lists the known ones."""
-    known = read_faults(site)
-    if name not in known:
-        raise BadInput(Text(f"Unknown fault {name!r}", f"没有故障 {name!r}"), todo=one_of(known))
-    return known[name]
+    """Return the built-in or site fault of this name. Raises BadInput."""
+    faults = read_faults(site)
+    if name not in faults:
+        raise BadInput(Text(f"Unknown fault {name!r}", f"没有故障 {name!r}"), todo=one_of(faults))
+    return faults[name]
 
 
 def begin(lab: Replica, name: str, hosts: Sequence[str]) -> None:
@@ -41,11 +41,15 @@ def begin(lab: Replica, name: str, hosts: Sequence[str]) -> None:
 
 
 def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> str:
-    """Inject a fault and return its proof: what was observed on the server, in a line.
+    """Inject a fault and return one line of proof, observed on the server.
 
-    The fault is recorded first, so that it will be healed even if this process dies or the proof fails. desks_open: if
-    the fault needs some work, wait for its effect too. Raises BadInput for a server that cannot have this fault, and
-    StepFailed if the fault did not strike."""
+    The fault is recorded first, so that it is healed even if this process dies. With `desks_open`, also wait for the
+    effect of a fault that needs a workload.
+
+    Raises:
+        BadInput: The fault does not apply to this server.
+        StepFailed: It did not take effect.
+    """
     fault, before = fault_named(name, lab.settings.site), recorded(lab)
     if not fault.can_strike(lab.topology.host(host)):
         raise BadInput(
@@ -53,12 +57,12 @@ def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> s
         )
     _write(lab, {*before, (name, host)})
     try:
-        proof = _strike(lab, fault, host)
+        proof = _inject_and_confirm(lab, fault, host)
     except BadInput:
         _write(lab, set(before))
         raise
     if proof and desks_open and fault.needs_work:
-        proof = _observed(lambda: fault.effect(lab, host), WORK_SECONDS)
+        proof = _wait_for_proof(lambda: fault.effect(lab, host), WORK_SECONDS)
     if not proof:
         raise StepFailed(
             Text("{} did not strike {}", "{} 没有在 {} 上生效").format(name, host),
@@ -67,22 +71,22 @@ def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> s
     return " ".join(proof.split())
 
 
-def _strike(lab: Replica, fault: Fault, host: str) -> str:
-    """On a busy machine, the cluster may answer a fault by fencing the server before the lab has looked at it."""
-    first = first_process(lab, host)
+def _inject_and_confirm(lab: Replica, fault: Fault, host: str) -> str:
+    """Inject a fault and wait for proof. Fencing counts as proof: on a busy machine it may come first."""
+    init_pid = first_process(lab, host)
     proof = fault.inject(lab, host)
     if proof is not None:
         return proof
-    if not first:
+    if not init_pid:
         return fault.shows(lab, host)
-    return _observed(lambda: FENCED if has_ended(first) else fault.shows(lab, host), SHOWS_SECONDS)
+    return _wait_for_proof(lambda: FENCED if has_ended(init_pid) else fault.shows(lab, host), SHOWS_SECONDS)
 
 
-def _observed(look: Callable[[], str], seconds: float) -> str:
+def _wait_for_proof(check: Callable[[], str], seconds: float) -> str:
     try:
-        return wait_until(look, seconds, Text("the fault to show", "故障生效"))
+        return wait_until(check, seconds, Text("the fault to show", "故障生效"))
     except TimedOut:
-        return look()  # if the look itself fails, its error says more than the time-out
+        return check()  # an error from the check says more than the time-out
 
 
 def heal(lab: Replica, name: str, host: str) -> None:
@@ -94,8 +98,10 @@ def heal(lab: Replica, name: str, host: str) -> None:
 
 
 def heal_all(lab: Replica, *, look: bool = True) -> list[str]:
-    """Heal every recorded fault and, with `look`, every fault that is visible on the machine; returns a line `fault on
-    host` for each. If one cannot be healed, the others are healed all the same, and its error is raised at the end."""
+    """Heal all recorded faults and, with `look`, all detected ones; return `fault on host` for each.
+
+    If some cannot be healed, the first error is raised at the end.
+    """
     healed, errors = list[str](), []
     for name, host in sorted({*recorded(lab), *(_visible(lab) if look else ())}):
         try:
@@ -109,9 +115,9 @@ def heal_all(lab: Replica, *, look: bool = True) -> list[str]:
 
 
 def left(lab: Replica) -> list[str]:
-    """The faults that are present now, as `fault on host`. They are looked for, and not taken from the record."""
-    known = [(name, host) for name, host in recorded(lab) if fault_named(name, lab.settings.site).shows(lab, host)]
-    return sorted({Text("{} on {}", "{1} 上的 {0}").format(name, host) for name, host in {*known, *_visible(lab)}})
+    """List the faults that can be observed now, as `fault on host`."""
+    faults = [(name, host) for name, host in recorded(lab) if fault_named(name, lab.settings.site).shows(lab, host)]
+    return sorted({Text("{} on {}", "{1} 上的 {0}").format(name, host) for name, host in {*faults, *_visible(lab)}})
 
 
 def switch_on(lab: Replica) -> list[str]:
@@ -123,13 +129,13 @@ def switch_on(lab: Replica) -> list[str]:
 
 
 def recorded(lab: Replica) -> list[tuple[str, str]]:
-    """The faults on record: (fault, host)."""
+    """List the recorded faults as (fault, host)."""
     try:
-        entries = json.loads(_record(lab).read_text(encoding="utf-8"))
+        entries = json.loads(_record_path(lab).read_text(encoding="utf-8"))
     except (FileNotFoundError, ValueError):
         return []
-    known = read_faults(lab.settings.site)
-    return [(name, host) for name, host in entries if name in known and host in lab.topology.hosts]
+    faults = read_faults(lab.settings.site)
+    return [(name, host) for name, host in entries if name in faults and host in lab.topology.hosts]
 
 
 def _visible(lab: Replica) -> list[tuple[str, str]]:
@@ -138,10 +144,10 @@ def _visible(lab: Replica) -> list[tuple[str, str]]:
 
 
 def _write(lab: Replica, entries: set[tuple[str, str]]) -> None:
-    path = _record(lab)
+    path = _record_path(lab)
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     write_whole(path, json.dumps(sorted(entries)) + "\n")
 
 
-def _record(lab: Replica) -> Path:
+def _record_path(lab: Replica) -> Path:
     return lab.settings.state / "faults.json"

@@ -10,9 +10,10 @@ STOP_SECONDS = 10
 
 
 class Restart(Fault):
-    """Shut down in order, then started at once."""
+    """A clean shutdown followed by an immediate start."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Restart the server's container."""
         first = first_process(lab, host)
         if not first:
             return ""

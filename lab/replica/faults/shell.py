@@ -17,22 +17,26 @@ SECONDS = 60.0  # for one script
 
 
 class ShellFault(Fault):
-    """The scripts run on the server as root, in `bash -eu`, with $node (the struck server's name), $address (its
-    address on the hospital's network), $service_address (the database's) and $pair (both nodes', with a comma).
+    """A fault made of three scripts, which run on the server as root in `bash -eu`.
 
-    inject: causes the fault. heal: removes it, and must also succeed if it is gone already. shows: succeeds only while
-    the fault is present; its output is the proof. cluster: the fault belongs to the database pair, and either node can
-    see and heal it. about: the fields of `Fault`.
+    They can use $node (the server's name), $address (its LAN address), $service_address (the database's) and $pair
+    (both nodes' addresses, with a comma). A marker file stays on the server until the fault is gone, so that an
+    unhealed fault is found without running scripts on every server.
 
-    A marker file stays on the server until the fault no longer shows. So a fault is found again if it outlasts `heal`,
-    or if its server was off then, and no script has to run on the other servers.
+    Args:
+        inject: Causes the fault.
+        heal: Removes it; must also succeed if it is already gone.
+        shows: Succeeds only while the fault is present; its output is the proof.
+        cluster: Either database node can see and heal the fault.
+        **fields: The fields of `Fault`.
     """
 
-    def __init__(self, *, inject: str, heal: str, shows: str, cluster: bool = False, **about: Any) -> None:
-        super().__init__(**about)
+    def __init__(self, *, inject: str, heal: str, shows: str, cluster: bool = False, **fields: Any) -> None:
+        super().__init__(**fields)
         self._inject, self._heal, self._shows, self._cluster = inject, heal, shows, cluster
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Create the marker file and run the `inject` script."""
         if self._is_marked(lab, host) and self.shows(lab, host):
             return
         for server in self._running(lab, host):
@@ -40,7 +44,7 @@ class ShellFault(Fault):
         self._run(lab, host, host, self._inject, failure=Text("cannot be injected", "无法注入"))
 
     def heal(self, lab: Replica, host: str) -> None:
-        """On every node: two that have just found each other again may each have a configuration of their own."""
+        """Run the `heal` script; for a cluster fault on both nodes, whose configurations may differ."""
         if not self._is_marked(lab, host) and not self.shows(lab, host):
             return
         servers, errors = self._running(lab, host), []
@@ -56,13 +60,15 @@ class ShellFault(Fault):
                 lab.exec(server, ["rm", "-f", self._mark(host)], check=False)  # it may have been fenced since
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Return the output of the `shows` script if it succeeds."""
         for server in self._running(lab, host):
-            done = self._run(lab, server, host, self._shows)
-            if not done.status:
-                return done.stdout.strip() or Text("`{}` succeeds", "`{}` 执行成功").format(self._shows)
+            result = self._run(lab, server, host, self._shows)
+            if not result.status:
+                return result.stdout.strip() or Text("`{}` succeeds", "`{}` 执行成功").format(self._shows)
         return ""
 
     def left(self, lab: Replica) -> list[str]:
+        """List the marked servers where the fault is still present."""
         return [host for host in self.hosts(lab.topology) if self._is_marked(lab, host) and self.shows(lab, host)]
 
     def _servers(self, lab: Replica, host: str) -> list[str]:
@@ -75,18 +81,18 @@ class ShellFault(Fault):
         return any(exists(lab, server, self._mark(host)) for server in self._servers(lab, host))
 
     def _mark(self, host: str) -> str:
-        """Its name does not give the fault away to a trainee."""
+        """Return the marker file's path, hashed to hide the fault from a trainee."""
         return f"{MARKS}/.{zlib.crc32(f'{self.name} {host}'.encode()):08x}"
 
     def _run(self, lab: Replica, server: str, host: str, script: str, failure: str = "") -> Completed:
-        """The script goes by standard input, or a `pgrep -f` in it would find its own text."""
+        """Run a script from standard input, so that `pgrep -f` does not match the script itself."""
         address, service = lab.topology.host(host).addresses.get(LAN, ""), lab.topology.service_addresses["db_vip"]
         pair = ",".join(one.addresses[LAN] for one in lab.topology.group("dbservers"))
         text = f"node={host} address={address} pair={pair} service_address={service}; {script}"
-        done = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=SECONDS, check=False)
-        if failure and done.status:
-            said = done.stderr.strip() or done.stdout.strip() or Text("exit status {}", "退出码 {}").format(done.status)
+        result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=SECONDS, check=False)
+        if failure and result.status:
+            output = result.stderr.strip() or result.stdout.strip() or Text("exit status {}", "退出码 {}").format(result.status)
             raise StepFailed(
-                Text("{} {} on {}", "{0} 在 {2} 上{1}").format(self.name, failure, server), where=said.splitlines()[-1]
+                Text("{} {} on {}", "{0} 在 {2} 上{1}").format(self.name, failure, server), where=output.splitlines()[-1]
             )
-        return done
+        return result

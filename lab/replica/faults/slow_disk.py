@@ -14,18 +14,20 @@ SECONDS = 0.4
 
 
 class SlowDisk(Fault):
-    """The disk answers each read, write and flush this much later."""
+    """A disk that delays each read, write and flush."""
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Set the disk's delay."""
         ask_disk(lab.topology, host, {"op": "delay", "seconds": SECONDS})
 
     def heal(self, lab: Replica, host: str) -> None:
-        """If the disk is off or does not answer, there is nothing to do: it will start without the delay."""
+        """Remove the delay. A disk that is off or unreachable will restart without it."""
         if first_process(lab, host):
             with suppress(StepFailed):
                 ask_disk(lab.topology, host, {"op": "delay", "seconds": 0})
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report the disk's delay."""
         with suppress(StepFailed):
             if first_process(lab, host) and (delay := ask_disk(lab.topology, host, {"op": "status"})["delay"]):
                 return Text("the disk reports a delay of {} s", "磁盘报告延迟 {} 秒").format(delay)

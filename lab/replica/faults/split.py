@@ -18,14 +18,17 @@ class Split(Fault):
     lost: Callable[[Topology, str], list[str]]
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Add the blackhole routes."""
         for address in self.lost(lab.topology, host):
             lab.exec(host, ["ip", "route", "replace", "blackhole", address])
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Delete the blackhole routes."""
         for address in self._dropped(lab, host):
             lab.exec(host, ["ip", "route", "delete", "blackhole", address], check=False)  # it may be fenced now
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report the addresses that have a blackhole route."""
         dropped = self._dropped(lab, host)
         return Text("packets to {} are dropped", "发往 {} 的数据包被丢弃").format(", ".join(dropped)) if dropped else ""
 
@@ -37,13 +40,13 @@ class Split(Fault):
 
 
 def _other_node(topology: Topology, host: str) -> list[str]:
-    """On both rings. The BMCs stay within reach: this is the split brain that fencing is there for."""
-    (other,) = (one for one in topology.group("dbservers") if one.name != host)
+    """List the other node's addresses on both rings. The BMCs stay reachable for fencing."""
+    (other,) = (node for node in topology.group("dbservers") if node.name != host)
     return [other.addresses[ring] for ring in ("interconnect", "management")]
 
 
 def _other_half(topology: Topology, host: str) -> list[str]:
-    """The other controller and its disk. The controllers still hear of each other by the storage switches."""
+    """List the backplane addresses of the other controller and its disk. The storage switches stay reachable."""
     halves = zip(topology.group("controllers"), topology.group("disks"), strict=True)
     return [part.addresses["backplane"] for half in halves if half[0].name != host for part in half]
 

@@ -9,10 +9,10 @@ from lab.replica.faults.power_loss import CutsPower, cut_power
 
 
 class StorageLost(CutsPower):
-    """The controllers lose all disks, and no longer present a LUN. The data stay intact. The server that had the
-    database open loses power."""
+    """The loss of the array's LUN, with its data intact, and of the active node's power."""
 
     def inject(self, lab: Replica, host: str) -> str:
+        """Cut the server's power and unplug all disks."""
         off = cut_power(lab, host)
         for cable in _disk_cables(lab):
             pull(cable)
@@ -20,12 +20,14 @@ class StorageLost(CutsPower):
         return f"{off}, {out}" if off and out else ""
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Plug the disks in."""
         super().heal(lab, host)
         for cable in _disk_cables(lab):
             if not cable.plugged:
                 plug(cable)
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report whether all disks are unplugged."""
         disk_cables = _disk_cables(lab) if any_pulled() else []
         lost = bool(disk_cables) and not any(cable.plugged for cable in disk_cables)
         return Text("every disk's cable out", "所有磁盘的线缆均已拔出") if lost else ""

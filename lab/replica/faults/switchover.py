@@ -16,14 +16,17 @@ class Switchover(Fault):
     """Bans the database's resource group from this node until healed."""
 
     def inject(self, lab: Replica, host: str) -> None:
+        """Ban the resource group from the node."""
         lab.exec(host, ["crm_resource", "--ban", "-r", GROUP, "-N", host], timeout=20)
 
     def heal(self, lab: Replica, host: str) -> None:
+        """Clear the ban through any running node."""
         for node in lab.topology.group("dbservers"):
             if _try(lab, node.name, ["crm_resource", "--clear", "-r", GROUP, "-N", host]) is not None:
                 return
 
     def shows(self, lab: Replica, host: str) -> str:
+        """Report whether the node is banned."""
         return (
             Text("the cluster bans {} from {}", "集群禁止 {} 在 {} 上运行").format(GROUP, host)
             if host in self.left(lab)
@@ -31,6 +34,7 @@ class Switchover(Fault):
         )
 
     def left(self, lab: Replica) -> list[str]:
+        """List the banned nodes."""
         for node in lab.topology.group("dbservers"):
             text = _try(lab, node.name, ["cibadmin", "--query", "--scope", "constraints"])
             if text is not None:

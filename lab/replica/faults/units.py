@@ -1,4 +1,4 @@
-"""A program beside the main ones is stopped, hangs, crashes, or will not come back after the next reboot."""
+"""Faults in which a systemd unit is stopped, disabled or hung."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class Unit:
     fits: tuple[str, ...]
 
     def stopped(self) -> ShellFault:
-        """It was stopped in good order, so nothing counts as failed."""
+        """Make the fault in which the unit is stopped cleanly."""
         return ShellFault(
             name=f"{self.name}-stopped",
             en=f"{self.en} was stopped, and not started again",
@@ -31,7 +31,7 @@ class Unit:
         )
 
     def disabled(self) -> ShellFault:
-        """It runs on until the next reboot."""
+        """Make the fault in which the unit runs but will not start at boot."""
         return ShellFault(
             name=f"{self.name}-disabled",
             en=f"{self.en} runs, but would not start at boot",
@@ -44,7 +44,7 @@ class Unit:
         )
 
     def hung(self) -> ShellFault:
-        """Its sockets stay open, and systemd takes it for well."""
+        """Make the fault in which the unit hangs with open sockets, and systemd reports it as active."""
         return ShellFault(
             name=f"{self.name}-hangs",
             en=f"{self.en} hangs",

@@ -1,8 +1,6 @@
-"""`python -m lab.replica.guard ARGUMENTS` is ansible-playbook with the guard on from its start, whatever its
-configuration.
+"""A wrapper of ansible-playbook that always enables the guard.
 
-`python -m lab.replica.guard --review PLAYBOOK` runs nothing; it prints the first objection and exits with 1 if there is
-one.
+With `--review PLAYBOOK` it runs nothing, but prints the first violation, if any, and exits with 1.
 """
 
 import sys

@@ -63,7 +63,7 @@ def _check_task(executor: Any, variables: Any, templar: Any) -> None:
 
 
 def _confine_own_role(task: Any, variables: Mapping[str, Any], lab: str) -> None:
-    """The caller of a role sets its variables, and must not turn it against another address or program."""
+    """Refuse variables that point one of the lab's roles at an outside address or another program."""
     task.environment, task.module_defaults = [], []
     if _value(task, variables, "ansible_python_interpreter") != sys.executable or any(
         map(variables.get, LOCAL_DETOURS)
@@ -76,7 +76,7 @@ def _confine_own_role(task: Any, variables: Mapping[str, Any], lab: str) -> None
 
 
 def _require_container(name: str, task: Any, variables: Mapping[str, Any]) -> None:
-    """Ask the Docker engine; the host itself is never contacted."""
+    """Refuse a host that Docker does not list as a container of this lab, without contacting it."""
     connection = _value(task, variables, "ansible_connection", task.connection)
     direct = connection in ("docker", "community.docker.docker") and not any(map(variables.get, DETOURS))
     if not (

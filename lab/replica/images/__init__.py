@@ -1,0 +1,1 @@
+"""Docker images of the replica, rebuilt when their content changes."""
