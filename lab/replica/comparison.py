@@ -118,7 +118,8 @@ class CopyComparison:
 def read_contents(connection: oracledb.Connection, like: Contents | None = None) -> Contents:
     """Read the connected user's tables at one moment, with all columns, and its definitions.
 
-    like: an earlier reading to compare with, whose keys are used. Raises oracledb.Error."""
+    like: an earlier reading to compare with, whose keys are used. Raises oracledb.Error.
+    """
     connection.rollback()
     with connection.cursor() as cursor:
         cursor.arraysize = cursor.prefetchrows = 2_000

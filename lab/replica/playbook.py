@@ -29,7 +29,8 @@ class HasSettings(Protocol):
     """What a playbook needs of a lab."""
 
     @property
-    def settings(self) -> LabSettings: ...
+    def settings(self) -> LabSettings:
+        """The lab's settings."""
 
 
 @dataclass(frozen=True)
@@ -202,7 +203,7 @@ def _own_configuration() -> dict[str, str]:
 
 
 def strategy_environment() -> dict[str, str]:
-    """Mitogen's strategy, some four times as fast; Ansible's own where LAB_MITOGEN=0 asks for it."""
+    """Return the variables that select Mitogen, about four times as fast, unless LAB_MITOGEN=0."""
     if os.environ.get("LAB_MITOGEN") == "0":
         return {}
     import ansible_mitogen

@@ -46,7 +46,7 @@ from lab.replica.site.loader import read_site
 
 
 def silent(_: str) -> None:
-    """A progress callback that says nothing."""
+    """Discard a progress message."""
 
 
 @dataclass(frozen=True)
@@ -77,7 +77,7 @@ class Lab:
 
     @cached_property
     def hospital(self) -> HospitalDatabase:
-        """Whose replica this is. Raises BadInput where something is wrong with your hospital's folder."""
+        """The site's database and clients. Raises BadInput for an invalid site folder."""
         return hospital_of(self)
 
     @property
@@ -86,8 +86,10 @@ class Lab:
         return read_secrets(self.settings.secrets)
 
     def up(self, progress: Say = silent, *, new_data: bool = False) -> UpReport:
-        """Build what is missing, start what is down, and wait until the replica serves. Existing data are kept; with
-        `new_data`, data of another build are replaced by this build's. Raises LabError."""
+        """Build what is missing, start what is down, and wait until the replica serves.
+
+        Existing data are kept, unless `new_data` is set and they come from another build. Raises LabError.
+        """
         self._seconds, self._say = {}, progress
         with lab_lock(self.settings), engine_errors():
             with self._phase("prepare"):
@@ -121,16 +123,16 @@ class Lab:
             )
 
     def _look_at_the_machine(self, progress: Say, missing: int) -> None:
-        """Check that so many more servers can run on this machine. Raises MachineNotReady."""
+        """Check that this machine can run the missing servers. Raises MachineNotReady."""
         progress(Text("checking this machine", "正在检查本机"))
-        if gone := remove_orphans(self.client, self.settings):
-            progress(Text("removed {} leftovers of deleted checkouts", "已清理残留 {} 项").format(gone))
+        if orphan_count := remove_orphans(self.client, self.settings):
+            progress(Text("removed {} leftovers of deleted checkouts", "已清理残留 {} 项").format(orphan_count))
         preflight.check_no_namesake(self.client, self.settings)
         check_subnet(self.settings, used_subnets(self.client, self.settings))
         preflight.check(preflight.look(self.client), self.settings, missing)
 
     def images(self, progress: Say = silent) -> ImageStore:
-        """The images of this lab, whose secrets and inventory are written for them."""
+        """Write the lab's secrets and inventory, and return its image store."""
         bmcs = self.topology.group("bmcs")
         secrets = ensure_secrets(self.settings, {bmc.vars["powers"]: bmc.addresses["management"] for bmc in bmcs})
         self.settings.bmc_authority.write_text(secrets["bmc_authority"])
@@ -146,7 +148,7 @@ class Lab:
 
     @property
     def _record(self) -> Path:
-        """The images that the running lab was started from, so that `reset` needs no source."""
+        """The file that lists the running lab's images, so that `reset` needs no build."""
         return self.settings.state / "images.json"
 
     def _recorded(self) -> tuple[dict[str, str], str]:
@@ -162,22 +164,22 @@ class Lab:
     def _storage(self, golden: str, progress: Say, new_data: bool = True) -> None:
         """Fill the shared storage with the hospital's data; a pair that runs on other data is stopped first."""
         disks = volumes_of_class(self.topology, "disk")
-        there = filled_from(self.client, self.settings, disks)
-        if there is None or (new_data and there != golden):
+        current_image = filled_from(self.client, self.settings, disks)
+        if current_image is None or (new_data and current_image != golden):
             progress(
                 Text("filling the disk array with the hospital's initial data", "正在向磁盘阵列写入医院的初始数据")
             )
             remove_all(self.client, self._servers_on_the_array())
             ensure_disks(self.client, self.settings, disks, golden)
-        elif there != golden:
+        elif current_image != golden:
             progress(
                 Text(
                     "keeping the hospital's data, which an earlier build made; `lab reset` replaces them",
                     "沿用以前生成的医院数据；`lab reset` 可重新生成",
                 )
             )
-        for own in (*volumes_of_class(self.topology, "emergency"), *volumes_of_class(self.topology, "bmc")):
-            ensure_volume(self.client, self.settings, own)
+        for volume in (*volumes_of_class(self.topology, "emergency"), *volumes_of_class(self.topology, "bmc")):
+            ensure_volume(self.client, self.settings, volume)
 
     def _start(self, images: Mapping[str, str]) -> list[str]:
         """Switch everything on; returns the servers that were off. images: host -> image."""
@@ -192,7 +194,7 @@ class Lab:
         return [c for c in servers if c.name in names]
 
     def await_boot(self, *hosts: str) -> None:
-        """Until these servers have booted, with every service that a boot starts. Raises TimedOut."""
+        """Wait for the servers to boot, and start their enabled services. Raises TimedOut."""
         containers = (self.topology.host(host).container for host in hosts)
         start_services(containers, engine(self.settings.engine).seconds["start"])
 
@@ -243,8 +245,7 @@ class Lab:
         return UpReport(started, self._seconds)
 
     def status(self, *, ask_servers: bool = True) -> LabStatus:
-        """Read the servers' power, the disk array, and which application servers commit; `lab.replica.health` checks
-        the rest.
+        """Read the servers' power, the disk array, and which application servers commit.
 
         Without `ask_servers`, no command runs on any server: the active node and the storage paths stay unknown.
         """
@@ -252,23 +253,22 @@ class Lab:
             return status(self.client, self.topology, self._should_serve(), ask_servers=ask_servers)
 
     def active(self) -> str | None:
-        """The database server that holds the service address now."""
+        """Return the database server that holds the service address."""
         with engine_errors():
             return active_node(self.client, self.topology)
 
     def emergency_status(self) -> EmergencyStatus | None:
-        """The state of the emergency server; None where it does not answer."""
+        """Read the emergency server's state; None if it does not respond."""
         return emergency_status(self.topology)
 
     def apply(self, playbook: Path, variables: Mapping[str, str] | None = None, **options: Any) -> PlaybookResult:
-        """Run a playbook of ansible/ against the running lab, with every role's payload at hand, and these variables
-        above all others. Cold spares are left out unless `limit` names them."""
+        """Run a playbook with all role payloads and these extra variables. Skips cold spares unless in `limit`."""
         cold = [f"!{host.name}" for host in self.topology.hosts.values() if host.cold]
         options.setdefault("limit", ":".join(["all", "localhost", *cold]))
         return run_playbook(self, playbook, payload_variables(sorted(PACKAGES)) | dict(variables or {}), **options)
 
     def reconfigure(self, variables: Variables) -> None:
-        """Other variables of the servers' roles; they hold from the next playbook on."""
+        """Replace the roles' variables, effective from the next playbook."""
         self.settings = replace(self.settings, variables=variables)
         self.__dict__.pop("topology", None)
         lab_settings.save(self.settings)
@@ -294,7 +294,7 @@ class Lab:
         return removed
 
     def container(self, host: str) -> Container:
-        """The container of a host, whatever its state. Raises BadInput for an unknown host, LabNotRunning."""
+        """Return a host's container in any state. Raises BadInput, LabNotRunning."""
         with engine_errors():
             container = find(self.client, self.topology.host(host).container)
         if container is None:
@@ -330,7 +330,7 @@ class Lab:
 
 @contextmanager
 def engine_errors() -> Iterator[None]:
-    """Turns the Docker engine's own errors into one line."""
+    """Convert Docker's exceptions in the block to MachineNotReady."""
     try:
         yield
     except DockerException as error:

@@ -19,13 +19,13 @@ SIMPLE = {f"DB_TYPE_{kind}" for kind in KINDS}  # values of all other types are 
 
 @dataclass(frozen=True)
 class TableSnapshot:
-    """scales: lower-case column -> its decimal places. rows: the values of these columns -> how often they occur."""
+    """A table's rows with their counts. `scales` maps each lower-case column to its decimal places."""
 
     scales: dict[str, int]
     rows: Counter[Values]
 
     def plain(self, rows: Iterable[Values], only: Iterable[str] | None = None) -> list[dict[str, Any]]:
-        """These rows for a JSON file: decimal fractions and moments as text. only: these columns, where it has them."""
+        """Convert rows for JSON, with decimals and timestamps as text. `only` selects columns."""
         wanted = set(only or self.scales)
         columns = [(place, name, scale) for place, (name, scale) in enumerate(self.scales.items()) if name in wanted]
         return [{name: _plain(row[place], scale) for place, name, scale in columns} for row in rows]
@@ -36,8 +36,10 @@ NO_TABLE = TableSnapshot({}, Counter())
 
 
 def read_snapshot(connection: oracledb.Connection, wanted: Callable[[str, str], bool] = lambda *_: True) -> Snapshot:
-    """The connected user's tables by their names in lower case, from one read-only transaction; an open one is rolled
-    back. wanted: whether to read a table's column; a table without any is only counted. Raises oracledb.Error."""
+    """Read the user's tables, by lower-case name, in one read-only transaction; an open one is rolled back.
+
+    `wanted(table, column)` selects the columns; a table without any is only counted. Raises oracledb.Error.
+    """
     connection.rollback()
     with connection.cursor() as cursor:
         cursor.arraysize = cursor.prefetchrows = 2_000
@@ -59,7 +61,8 @@ def read_rows(
 ) -> Iterator[Values]:
     """Read these columns of all rows; LOBs, objects and other types that are not SIMPLE come as digests.
 
-    decimals: read numbers with all their digits, not as floats. Raises oracledb.Error."""
+    decimals: read numbers with all their digits, not as floats. Raises oracledb.Error.
+    """
     query = f'SELECT {", ".join(map(_expression, columns))} FROM "{table}"'
     cursor.execute(query, fetch_lobs=False, fetch_decimals=decimals)
     simple = [column.type_code.name in SIMPLE and not column.is_json for column in columns]

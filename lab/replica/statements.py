@@ -22,37 +22,40 @@ ERRORS = "SELECT type, name, line, text FROM user_errors WHERE attribute = 'ERRO
 
 
 def run_script(connection: oracledb.Connection, script: Path) -> None:
-    """Statement by statement, and commit; what went before a refused one stays. Raises StepFailed, which begins with
-    the database's own error."""
+    """Run an SQL file and commit. Raises StepFailed at the first error, without undoing earlier statements."""
     for statement in split_statements(script.read_text(encoding="utf-8")):
         try:
             with connection.cursor() as cursor:
                 cursor.execute(statement)
         except oracledb.DatabaseError as error:
-            said = " ".join(line for line in str(error).splitlines()[:2] if not line.startswith("Help:"))
-            raise StepFailed(said, where=excerpt(script, statement)) from None
+            message = " ".join(line for line in str(error).splitlines()[:2] if not line.startswith("Help:"))
+            raise StepFailed(message, where=excerpt(script, statement)) from None
     connection.commit()
 
 
 def excerpt(script: Path, statement: str) -> str:
-    """`add.sql: ALTER TABLE patients …`."""
+    """Return the file name and the start of a statement, for error messages."""
     return f"{script.name}: {' '.join(statement.split())[:60]}"
 
 
 def uncompiled(connection: oracledb.Connection, scripts: Iterable[Path]) -> dict[str, str]:
-    """Name -> first error and file, for the programs of these scripts that do not compile; Oracle creates them with a
-    mere warning. Each is compiled once more first, since it may use later objects. Raises oracledb.Error."""
+    """Return name -> first error and file, for the scripts' stored programs that do not compile.
+
+    Oracle only warns about them. Each is recompiled first, as it may use later objects. Raises oracledb.Error.
+    """
     with connection.cursor() as cursor:
-        wrong = {(kind, name) for kind, name, *_ in cursor.execute(ERRORS).fetchall()}
-        files = {program: script for script in scripts if wrong for program in _programs(script) if program in wrong}
+        invalid = {(kind, name) for kind, name, *_ in cursor.execute(ERRORS).fetchall()}
+        files = {
+            program: script for script in scripts if invalid for program in _programs(script) if program in invalid
+        }
         for kind, name in files:
-            word, _, body = kind.partition(" ")
+            object_type, _, body = kind.partition(" ")
             with suppress(oracledb.DatabaseError):
-                cursor.execute(f'ALTER {word} "{name}" COMPILE {body}')
+                cursor.execute(f'ALTER {object_type} "{name}" COMPILE {body}')
         rows = cursor.execute(ERRORS).fetchall()
-    words = Text("{} ({}: {} {} does not compile, at its line {})", "{}（{}：{} {} 无法编译，位于其第 {} 行）")
+    template = Text("{} ({}: {} {} does not compile, at its line {})", "{}（{}：{} {} 无法编译，位于其第 {} 行）")
     return {
-        name: words.format(text.strip(), files[kind, name].name, kind, name, line)
+        name: template.format(text.strip(), files[kind, name].name, kind, name, line)
         for kind, name, line, text in rows
         if (kind, name) in files
     }

@@ -158,7 +158,9 @@ def _send(addresses: list[Address], request: dict[str, Any], recipient: str) -> 
     try:
         return asyncio.run(ask_owner(addresses, request))
     except ArrayError as error:
-        raise StepFailed(Text("{} cannot {}", "{} 无法执行 {}").format(recipient, request["op"]), where=str(error)) from None
+        raise StepFailed(
+            Text("{} cannot {}", "{} 无法执行 {}").format(recipient, request["op"]), where=str(error)
+        ) from None
 
 
 def _consoles(topology: Topology) -> list[Address]:

@@ -45,8 +45,16 @@ class LabBackend(base.BaseBackend):  # type: ignore[misc]
             result = run_in_container(container, SHELL, stdin=text, timeout=SECONDS, check=False, user=self.user)
         except TimedOut as error:
             result = Completed(KILLED, STARTED, str(error))
-        status = TIMED_OUT if result.status == KILLED else result.status if result.stdout.startswith(STARTED) else NOT_STARTED
-        return self.result(status, self.encode(text), result.stdout.removeprefix(STARTED).encode(), result.stderr.encode())
+        status = (
+            TIMED_OUT
+            if result.status == KILLED
+            else result.status
+            if result.stdout.startswith(STARTED)
+            else NOT_STARTED
+        )
+        return self.result(
+            status, self.encode(text), result.stdout.removeprefix(STARTED).encode(), result.stderr.encode()
+        )
 
 
 testinfra.backend.BACKENDS["lab"] = "lab.replica.docker.backend.LabBackend"

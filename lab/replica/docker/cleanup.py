@@ -49,7 +49,9 @@ def remove_lab(client: docker.DockerClient, settings: LabSettings, say: Say = pr
     stuck_networks = _remove_networks(networks)
     if stuck_networks and not client.containers.list(ignore_removed=True):
         new_client = restart_own(say)
-        stuck_networks = _remove_networks(new_client.networks.list(filters=belongs_to(settings))) if new_client else stuck_networks
+        stuck_networks = (
+            _remove_networks(new_client.networks.list(filters=belongs_to(settings))) if new_client else stuck_networks
+        )
     if stuck_networks:
         raise MachineNotReady(
             Text("The Docker engine wrongly reports the lab's networks as in use", "Docker 误报环境的网络仍在使用"),

@@ -137,7 +137,9 @@ def ensure_all(client: docker.DockerClient, specs: Iterable[ContainerSpec]) -> l
     spec_list = list(specs)
     with ThreadPoolExecutor(AT_ONCE) as pool:
         existing = list(pool.map(lambda spec: _find_and_compare(client, spec), spec_list))
-        remove_all(client, (one for one, is_current in existing if one is not None and not is_current))
+        remove_all(
+            client, (container for container, is_current in existing if container is not None and not is_current)
+        )
         created = pool.map(lambda spec, lookup: lookup[0] if lookup[1] else make(client, spec), spec_list, existing)
         containers = list(created)
     with ThreadPoolExecutor(_at_once(client)) as pool:
@@ -156,7 +158,10 @@ def _find_and_compare(client: docker.DockerClient, spec: ContainerSpec) -> tuple
         name in networks and (networks[name].get("IPAMConfig") or {}).get("IPv4Address", "") == address
         for name, address in spec.networks
     )
-    return container, container.labels.get(HASH) == spec_hash and connected and container.status not in ("dead", "removing")
+    return container, container.labels.get(HASH) == spec_hash and connected and container.status not in (
+        "dead",
+        "removing",
+    )
 
 
 def _set_power(container: Container, cold: bool) -> bool:

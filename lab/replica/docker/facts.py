@@ -1,5 +1,6 @@
 """The servers' files and running settings, as facts that `lab.results.state_diff` compares before and after a
-rehearsal."""
+rehearsal.
+"""
 
 from __future__ import annotations
 

@@ -25,10 +25,19 @@ def _remove_labs(client: docker.DockerClient, settings: LabSettings) -> int:
     name_filter: dict[str, str | list[str] | bool] = {"label": f"{NAME}={settings.name}"}
     everything = client.containers.list(all=True, filters=name_filter, ignore_removed=True)
     active_checkouts = {container.labels.get(ROOT) for container in everything if container.status == RUNNING}
-    containers = [resource for resource in everything if _checkout_deleted(resource.labels) and resource.labels[ROOT] not in active_checkouts]
+    containers = [
+        resource
+        for resource in everything
+        if _checkout_deleted(resource.labels) and resource.labels[ROOT] not in active_checkouts
+    ]
     remove_all(client, containers)
     others = [resource for kind in (client.volumes, client.networks) for resource in kind.list(filters=name_filter)]
-    orphans = [resource for resource in others if _checkout_deleted(resource.attrs.get("Labels") or {}) and resource.attrs["Labels"][ROOT] not in active_checkouts]
+    orphans = [
+        resource
+        for resource in others
+        if _checkout_deleted(resource.attrs.get("Labels") or {})
+        and resource.attrs["Labels"][ROOT] not in active_checkouts
+    ]
     for resource in orphans:
         try:
             resource.remove()

@@ -78,7 +78,9 @@ def _site_faults(path: Path) -> list[Fault]:
         exec(compile(path.read_bytes(), path, "exec"), vars(module))
         faults = _declared(module)
     except Exception as error:
-        lines = [f":{frame.lineno}" for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)]
+        lines = [
+            f":{frame.lineno}" for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)
+        ]
         raise BadInput(f"faults/{path.name}{''.join(lines[-1:])}: {type(error).__name__}: {error}") from None
     if not faults:
         raise BadInput(

@@ -9,7 +9,9 @@ from lab.replica.faults.shell import MARKS, ShellFault
 AGENTS = "/usr/lib/ocf/resource.d/lab"
 
 
-def _file_fault(name: str, path: str, edit: str, en: str, zh: str, fits: str = "dbserver", symptom: str = "") -> ShellFault:
+def _file_fault(
+    name: str, path: str, edit: str, en: str, zh: str, fits: str = "dbserver", symptom: str = ""
+) -> ShellFault:
     """Make a fault that runs the command `edit` on `path`, keeping a backup for healing."""
     backup = f"{MARKS}/.{crc32(name.encode()):08x}.orig"
     state = 'state() { stat -c %a%N $1 | sed "s|$1||"; md5sum <$1; } 2>&1'

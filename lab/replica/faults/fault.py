@@ -21,23 +21,23 @@ class Replica(Protocol):
     """The running replica, as far as faults need it (`lab.replica.provision.Lab` is one)."""
 
     @property
-    def settings(self) -> LabSettings: 
+    def settings(self) -> LabSettings:
         """The lab's settings."""
 
     @property
-    def topology(self) -> Topology: 
+    def topology(self) -> Topology:
         """The hosts, networks and addresses."""
 
     @property
-    def client(self) -> docker.DockerClient: 
+    def client(self) -> docker.DockerClient:
         """The Docker client."""
 
-    def container(self, host: str) -> Container: 
+    def container(self, host: str) -> Container:
         """Return a host's container."""
 
     def exec(
         self, host: str, argv: Sequence[str], *, timeout: float = ..., check: bool = ..., stdin: str = ...
-    ) -> Completed: 
+    ) -> Completed:
         """Run a command on a host."""
 
 

@@ -68,7 +68,9 @@ class FullDumps(Fault):
     def inject(self, lab: Replica, host: str) -> None:
         """Mount a small tmpfs over the dump directory."""
         if not self.shows(lab, host):
-            self._run_in_namespace(lab, host, "mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", self._dump_directory(lab, host))
+            self._run_in_namespace(
+                lab, host, "mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", self._dump_directory(lab, host)
+            )
 
     def heal(self, lab: Replica, host: str) -> None:
         """Unmount the tmpfs."""

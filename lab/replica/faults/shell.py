@@ -87,12 +87,17 @@ class ShellFault(Fault):
     def _run(self, lab: Replica, server: str, host: str, script: str, failure: str = "") -> Completed:
         """Run a script from standard input, so that `pgrep -f` does not match the script itself."""
         address, service = lab.topology.host(host).addresses.get(LAN, ""), lab.topology.service_addresses["db_vip"]
-        pair = ",".join(one.addresses[LAN] for one in lab.topology.group("dbservers"))
+        pair = ",".join(node.addresses[LAN] for node in lab.topology.group("dbservers"))
         text = f"node={host} address={address} pair={pair} service_address={service}; {script}"
         result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=SECONDS, check=False)
         if failure and result.status:
-            output = result.stderr.strip() or result.stdout.strip() or Text("exit status {}", "退出码 {}").format(result.status)
+            output = (
+                result.stderr.strip()
+                or result.stdout.strip()
+                or Text("exit status {}", "退出码 {}").format(result.status)
+            )
             raise StepFailed(
-                Text("{} {} on {}", "{0} 在 {2} 上{1}").format(self.name, failure, server), where=output.splitlines()[-1]
+                Text("{} {} on {}", "{0} 在 {2} 上{1}").format(self.name, failure, server),
+                where=output.splitlines()[-1],
             )
         return result

@@ -69,7 +69,7 @@ CE00, CE01 = (Unit(f"ce{n}", f"ce@{n}.service", f"CE{n}", f"应用程序 CE{n} "
 FIRMWARE = Unit("controller", "disk-array.service", "the controller's firmware", "控制器固件", ("controller",))
 REDFISH = Unit("redfish", "bmc.service", "the BMC's Redfish service", "BMC 的 Redfish 服务", ("bmc",))
 FAULTS = (
-    *(one.stopped() for one in (VOTE, VOTER, DUMPS, CHECK, COPY, HTTP, CE00, CE01, FIRMWARE, REDFISH)),
-    *(one.disabled() for one in (VOTE, CLUSTER, COPY, HTTP, CE00, CE01, FIRMWARE, REDFISH)),
-    *(one.hung() for one in (VOTE, HTTP, FIRMWARE, REDFISH)),
+    *(unit.stopped() for unit in (VOTE, VOTER, DUMPS, CHECK, COPY, HTTP, CE00, CE01, FIRMWARE, REDFISH)),
+    *(unit.disabled() for unit in (VOTE, CLUSTER, COPY, HTTP, CE00, CE01, FIRMWARE, REDFISH)),
+    *(unit.hung() for unit in (VOTE, HTTP, FIRMWARE, REDFISH)),
 )

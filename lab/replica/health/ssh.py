@@ -33,7 +33,7 @@ class _Ssh(SshBackend):  # type: ignore[misc]
 
 @contextmanager
 def over_ssh(server: Description) -> Iterator[Host]:
-    """testinfra's host for this server. It connects at the first command, and leaves no session behind."""
+    """Testinfra's host for this server. It connects at the first command, and leaves no session behind."""
     with tempfile.TemporaryDirectory(prefix="lab-ready-") as folder:
         backend = _Ssh(
             f"[{server.ansible_host}]" if ":" in server.ansible_host else server.ansible_host,

@@ -1,4 +1,4 @@
-"""The base image: Debian with systemd and what Ansible needs, from wherever it can be had."""
+"""The base image: Debian with systemd and the packages that the roles need."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from lab.replica.images.content import digest
 REFERENCE = f"debian:{SUITE}-slim"
 PULL_SECONDS = 60
 PACKAGES = (
-    # What makes it a server that Ansible can configure.
+    # For a server that Ansible can configure.
     "ca-certificates",
     "dbus",
     "e2fsprogs",
@@ -41,7 +41,7 @@ PACKAGES = (
     "python3-apt",
     "systemd",
     "systemd-sysv",
-    # What the stand-in and the roles would install one after the other: here it is one transaction.
+    # For the stand-in and the roles; one apt transaction is faster than many.
     "corosync",
     "corosync-qdevice",
     "corosync-qnetd",
@@ -65,7 +65,7 @@ PACKAGES = (
     "less",
     "vim-tiny",
 )
-# What the packages bring and a replica never uses: texts, the database's just-in-time compiler, the fence agents'
+# Files that a replica never uses: documentation, the database's just-in-time compiler, the fence agents'
 # libraries for clouds.
 UNUSED = (
     "/usr/share/doc/*",
@@ -80,14 +80,14 @@ UNUSED = (
         for name in ("boto3", "botocore", "googleapiclient", "oauth2client", "s3transfer", "sqlalchemy", "suds")
     ),
 )
-# Nothing is lost in an image if the machine dies while it is made: dpkg need not wait for the disk.
+# An interrupted build is discarded, so dpkg need not sync.
 DPKG = ("force-unsafe-io", *(f"path-exclude={path}" for path in UNUSED))
-# Keys that the SSH server's package would make, which takes it seconds: a server has its own, or needs none.
+# Placeholders stop the SSH package from generating host keys, which takes seconds.
 KEYS = tuple(f"/etc/ssh/ssh_host_{kind}_key" for kind in ("rsa", "ecdsa", "ed25519"))
-# Services that packages start by themselves: which server has which, its configuration says.
+# Services that packages enable by default; the roles enable them per server.
 SERVICES = ("corosync", "corosync-qdevice", "corosync-qnetd", "haproxy", "logd", "pacemaker", "postgresql", "ssh")
-# Before the packages come, and after; $ROOT: where the image's files lie. Databases are made by the engine. Python is
-# compiled once, not package by package; uncompiled, what a takeover starts would take twice as long.
+# Scripts around the installation; $ROOT is the image's root. Databases are made by the engine. Python is
+# compiled once, not per package; without that, the programs of a failover take twice as long to start.
 BEFORE = (
     "set -e; "
     f"printf '%s\\n' {' '.join(map(shlex.quote, DPKG))} >\"$ROOT/etc/dpkg/dpkg.cfg.d/lab\"; "
@@ -119,7 +119,7 @@ FORGET_PASSWORDS = (
     'set -e; rm "$1/etc/apt/apt.conf.d/99mmdebstrap"; '
     """find "$1/etc/apt" -name '*.list' -exec sed -i 's|://[^/]*@|://|' {} +"""
 )
-# Unpacked in memory, the packages are installed in five sixths of the time. What is mounted goes with the process.
+# Unpacking in memory saves a sixth of the time. The mount ends with the process.
 IN_MEMORY = (
     "unshare",
     "--mount",
@@ -132,7 +132,7 @@ RECIPE_VERSION = 4
 
 
 def recipe_hash() -> str:
-    """Changes whenever the base image should be made anew."""
+    """Hash the base image's recipe, to detect when it must be rebuilt."""
     recipe = [RECIPE_VERSION, SUITE, PACKAGES, BEFORE, AFTER]
     return hashlib.sha256(json.dumps(recipe).encode()).hexdigest()[:16]
 

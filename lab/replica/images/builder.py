@@ -21,7 +21,7 @@ from lab.replica.docker.labels import of_lab
 from lab.replica.images.apt import FORGET_CONFIG, AptConfig
 from lab.replica.playbook import HasSettings, run_playbook
 
-# Part of every built image's hash: raise it when this file builds otherwise.
+# Part of every image's hash: increase it when the build procedure changes.
 BUILDING_VERSION = 4
 RIGHTS = ("NET_ADMIN", "SYS_NICE", "IPC_LOCK")
 # Nothing boots while an image is built: systemctl then only enables and disables, as in a chroot.
@@ -37,8 +37,7 @@ TIDY = (
 
 @dataclass(frozen=True)
 class ImageRecipe:
-    """One image to build. host, group: its place in the inventory; source: the image to start from; tag, labels: of the
-    result."""
+    """An image to build from `source`. `host` and `group` are its place in the inventory."""
 
     host: str
     source: str
@@ -48,7 +47,7 @@ class ImageRecipe:
 
 
 def container_name(lab: HasSettings, host: str) -> str:
-    """The temporary container's name."""
+    """Return the name of a host's temporary build container."""
     return f"{lab.settings.name}-build-{host}"
 
 
@@ -83,34 +82,33 @@ def build_images(
             log_name=name,
         )
         with ThreadPoolExecutor(max_workers=4) as pool:
-            list(pool.map(lambda plan: _keep(containers[plan.host], plan.tag, plan.labels), plans))
+            list(pool.map(lambda plan: _commit_image(containers[plan.host], plan.tag, plan.labels), plans))
 
 
 @contextmanager
 def booted_container(
-    client: docker.DockerClient, lab: HasSettings, host: str, image: str, **more: Any
+    client: docker.DockerClient, lab: HasSettings, host: str, image: str, **options: Any
 ) -> Iterator[Container]:
-    """A container of this image in which systemd runs, and nothing that a role enabled; it is gone at the end. more: of
-    its ContainerSpec."""
-    spec = _spec(lab, host, image, QUIET_INIT, **more)
+    """Yield a temporary container booted to basic.target. `options` are fields of `ContainerSpec`."""
+    spec = _spec(lab, host, image, QUIET_INIT, **options)
     with _temporary(client, {host: spec}) as containers:
         wait_booted(spec.name)
         yield containers[host]
 
 
-def _spec(lab: HasSettings, host: str, image: str, command: tuple[str, ...], **more: Any) -> ContainerSpec:
+def _spec(lab: HasSettings, host: str, image: str, command: tuple[str, ...], **options: Any) -> ContainerSpec:
     name, labels = container_name(lab, host), of_lab(lab.settings, "build")
-    return ContainerSpec(name, image, labels, host, **{"capabilities": RIGHTS, "command": command, **more})
+    return ContainerSpec(name, image, labels, host, **{"capabilities": RIGHTS, "command": command, **options})
 
 
 @contextmanager
 def _temporary(client: docker.DockerClient, specs: Mapping[str, ContainerSpec]) -> Iterator[dict[str, Container]]:
-    """Containers, host -> container, that are removed whatever happens."""
+    """Start temporary containers, yield them by host, and always remove them."""
     _remove(client, specs)
     try:
         with ThreadPoolExecutor(max_workers=4) as pool:
-            made = pool.map(lambda spec: _start(client, spec), specs.values())
-            containers = dict(zip(specs, made, strict=True))
+            started = pool.map(lambda spec: _start(client, spec), specs.values())
+            containers = dict(zip(specs, started, strict=True))
         yield containers
     finally:
         _remove(client, specs)
@@ -126,8 +124,8 @@ def _start(client: docker.DockerClient, spec: ContainerSpec) -> Container:
     return container
 
 
-def _keep(container: Container, tag: str, labels: Mapping[str, str]) -> None:
-    """Keep the container's files as an image that boots."""
+def _commit_image(container: Container, tag: str, labels: Mapping[str, str]) -> None:
+    """Clean up a container and commit it as a bootable image."""
     run_in_container(str(container.name), ["sh", "-ec", TIDY], timeout=300)
     repository, version = tag.rsplit(":", 1)
     changes = [f'LABEL {key}="{value}"' for key, value in labels.items()]
@@ -135,7 +133,7 @@ def _keep(container: Container, tag: str, labels: Mapping[str, str]) -> None:
 
 
 def _write_inventory(lab: HasSettings, plans: Sequence[ImageRecipe], inventory: Mapping[str, Any], name: str) -> Path:
-    """The inventory with the temporary containers instead of the servers."""
+    """Write an inventory that points to the build containers, and return its path."""
     changed = copy.deepcopy(dict(inventory))
     for plan in plans:
         changed["all"]["children"][plan.group]["hosts"][plan.host]["ansible_host"] = container_name(lab, plan.host)

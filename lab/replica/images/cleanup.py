@@ -1,4 +1,4 @@
-"""Removing images that newer ones have taken the place of, so that a disk does not fill with every change of a role."""
+"""Removal of superseded images, to save disk space."""
 
 from __future__ import annotations
 
@@ -30,23 +30,22 @@ class CachedImage:
 
 
 def superseded(images: Collection[CachedImage], lab: str, kept: Collection[str]) -> list[str]:
-    """The tags that nothing needs any more: all of this lab's own that are not kept, and of those shared by all labs
-    what is older than the kept one and SPARE others. Another lab's own are none of our business."""
-    own = [image.tag for image in images if image.lab == lab and image.tag not in kept]
+    """List the obsolete tags: this lab's and the shared ones not in `kept`, except SPARE shared ones per kind."""
+    lab_tags = [image.tag for image in images if image.lab == lab and image.tag not in kept]
     shared: dict[str, list[CachedImage]] = defaultdict(list)
     for image in images:
         if not image.lab and image.tag not in kept:
             shared[image.repository].append(image)
-    old = [
+    shared_tags = [
         image.tag
         for group in shared.values()
-        for image in sorted(group, key=lambda one: one.created, reverse=True)[SPARE:]
+        for image in sorted(group, key=lambda candidate: candidate.created, reverse=True)[SPARE:]
     ]
-    return sorted(own + old)
+    return sorted(lab_tags + shared_tags)
 
 
 def prune(client: docker.DockerClient, settings: LabSettings, kept: Collection[str]) -> list[str]:
-    """Remove what is superseded and in no use; the tags that went. An image that something runs from stays."""
+    """Remove the superseded images that are not in use; return their tags."""
     removed = []
     for tag in superseded(_cached(client), settings.name, kept):
         try:

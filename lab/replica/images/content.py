@@ -1,4 +1,4 @@
-"""What an image is made of: hashes, so that it is made anew exactly when that changes, and the files of its build."""
+"""Content hashes that decide when an image is rebuilt, and helpers for build contexts."""
 
 from __future__ import annotations
 
@@ -22,29 +22,29 @@ IGNORED = {"__pycache__", "molecule", "tests", "README.md"}
 
 
 def digest(*parts: Any) -> str:
-    """16 hex digits over the parts (anything JSON can write)."""
+    """Hash JSON-serialisable values to 16 hex digits."""
     return hashlib.sha256(json.dumps(parts, sort_keys=True, default=str).encode()).hexdigest()[:16]
 
 
 def tree_digest(directory: Path) -> str:
-    """Over the names, modes and contents of all files below a directory; empty where there is none."""
+    """Hash the names, modes and contents of a directory's files; empty if it does not exist."""
     if not directory.is_dir():
         return ""
-    whole = hashlib.sha256()
+    checksum = hashlib.sha256()
     for path in source_files(directory):
-        whole.update(f"{path.relative_to(directory)}\0{path.stat().st_mode & 0o111}\0".encode())
-        whole.update(hashlib.sha256(path.read_bytes()).digest())
-    return whole.hexdigest()[:16]
+        checksum.update(f"{path.relative_to(directory)}\0{path.stat().st_mode & 0o111}\0".encode())
+        checksum.update(hashlib.sha256(path.read_bytes()).digest())
+    return checksum.hexdigest()[:16]
 
 
 def source_files(directory: Path) -> list[Path]:
-    """The files that count, in a fixed order: no caches, no tests."""
+    """List a directory's files recursively and sorted, without caches and tests."""
     files = (path for path in directory.rglob("*") if path.is_file() and path.suffix != ".pyc")
     return sorted(path for path in files if not IGNORED & set(path.relative_to(directory).parts))
 
 
 def roles_of(playbook: Path, group: str) -> list[str]:
-    """The roles that a playbook gives to a group, in order. Raises BadInput."""
+    """List the roles that a playbook applies to a group, in order. Raises BadInput."""
     plays = yaml.safe_load(playbook.read_text()) or []
     names = [_role_name(role) for play in plays if group in _groups(play) for role in play.get("roles") or []]
     for name in names:
@@ -63,21 +63,21 @@ def _role_name(role: str | dict[str, Any]) -> str:
 
 
 def roles_digest(names: Iterable[str], playbook: Path) -> str:
-    """Over roles, their playbook and the Ansible that runs them."""
+    """Hash the roles, their playbook and the Ansible version."""
     version = importlib.metadata.version("ansible-core")
     trees = {name: tree_digest(ANSIBLE / "roles" / name) for name in names}
     return digest(version, playbook.read_text(), trees)
 
 
 def add_file(archive: tarfile.TarFile, name: str, content: bytes, executable: int = 0) -> None:
-    """Into the context of a build."""
+    """Add a file to a Docker build context."""
     entry = tarfile.TarInfo(name)
     entry.size, entry.mode = len(content), 0o755 if executable else 0o644
     archive.addfile(entry, io.BytesIO(content))
 
 
 def cause_of(error: BuildError | APIError) -> str:
-    """The last lines of what a failed build said."""
+    """Return the last lines of a failed build's log."""
     lines = [str(item.get("stream", "")).strip() for item in getattr(error, "build_log", [])]
     text = [line for line in lines if line] or [str(error)]
     return " | ".join(text[-3:])[-400:]

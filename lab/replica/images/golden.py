@@ -28,7 +28,7 @@ ON_A_VOLUME = ("env", "LAB_STORAGE_KIND=volume")  # there is no array yet whose 
 
 @dataclass(frozen=True)
 class Golden:
-    """Makes and names one lab's golden image. image: of a server with a database."""
+    """The builder of a lab's golden image (its initial database). `image` is a database server's image."""
 
     client: docker.DockerClient
     lab: HasSettings
@@ -38,14 +38,14 @@ class Golden:
     say: Say
 
     def ensure(self) -> str:
-        """The golden image's name, made if need be. Raises StepFailed; nothing half made is left."""
+        """Build the golden image if it is missing, and return its tag. Raises StepFailed."""
         tag = self.tag()
         if not self.client.images.list(name=tag):
             self._make(tag)
         return tag
 
     def tag(self) -> str:
-        """Changes with the engine, the schema, the data's size and the passwords inside."""
+        """Return the golden image's tag, a hash of the engine, schema, data size and passwords."""
         roles = roles_of(PLAYBOOK, GROUP)
         content = digest(
             self.client.images.get(self.image).id,
@@ -71,7 +71,7 @@ class Golden:
 
     @contextmanager
     def volume(self) -> Iterator[str]:
-        """A volume for a database, for a while."""
+        """Yield the name of a temporary volume for a database."""
         name = f"{self.topology.settings.name}-build-oradata"
         self._remove(name)
         self.client.volumes.create(name, labels=of_lab(self.topology.settings, "build"))
@@ -82,20 +82,20 @@ class Golden:
 
     @contextmanager
     def server(self, volume: str) -> Iterator[str]:
-        """The name of a database server's container by itself, with the rights that one has."""
+        """Boot a temporary standalone database server on the volume, and yield its container name."""
         needs = NEEDS["dbserver"]
         rights = {"capabilities": needs.capabilities, "mounts": needs.mounts, "binds": (f"{volume}:{ORADATA}:rw",)}
         with booted_container(self.client, self.lab, HOST, self.image, **rights):
             yield container_name(self.lab, HOST)
 
     def create(self, container: str) -> None:
-        """A new database, open. Raises StepFailed."""
+        """Create and open a new database in the container. Raises StepFailed."""
         run_in_container(container, [*ON_A_VOLUME, "lab-storage", "attach"], timeout=60)
         run_in_container(container, [*ON_A_VOLUME, "lab-engine", "start"], timeout=900)
         run_in_container(container, ["resetPassword"], timeout=60, stdin=self.secrets["oracle_password"] + "\n")
 
     def fill(self, container: str) -> None:
-        """The hospital's schema and data in it. Raises StepFailed."""
+        """Load the hospital's schema and data into the container's database. Raises StepFailed."""
         inventory = self.lab.settings.state / "golden-inventory.yml"
         shared = self.topology.inventory["all"]["vars"]
         hosts = {HOST: {"ansible_host": container}}

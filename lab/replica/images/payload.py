@@ -1,6 +1,6 @@
-"""What roles install of our own: a tarball of a package, and one of the libraries that it needs, both made here.
+"""Tarballs of the lab's packages and their libraries, for the roles to install.
 
-`python -m lab.replica.images.payload` makes them all, and prints the variables that `ansible/site.yml` takes for them.
+`python -m lab.replica.images.payload` builds them all, and prints their variables for `ansible/site.yml`.
 """
 
 from __future__ import annotations
@@ -57,20 +57,19 @@ class Payload:
     libraries: Path | None
 
     def variables(self) -> dict[str, str]:
-        """As the role's Ansible variables."""
-        made = {f"{self.role}_payload": str(self.tarball)}
-        return {**made, f"{self.role}_libraries": str(self.libraries)} if self.libraries else made
+        """Return the tarballs' paths as the role's Ansible variables."""
+        paths = {f"{self.role}_payload": str(self.tarball)}
+        return {**paths, f"{self.role}_libraries": str(self.libraries)} if self.libraries else paths
 
 
 def payload_digest(role: str) -> str:
-    """Changes when the code that the role installs, or its locked packages, change."""
+    """Hash the code and the locked packages that a role installs."""
     package = PACKAGES.get(role)
     return _package_digest(package) if package else ""
 
 
 def make_payload(role: str, project: Path = PROJECT) -> Payload | None:
-    """The role's tarballs, from the cache where nothing changed. project: the checkout whose code it is.
-    Raises StepFailed (no package index)."""
+    """Build or reuse a role's tarballs from the checkout `project`; None if it has none. Raises StepFailed."""
     package = PACKAGES.get(role)
     if package is None:
         return None
@@ -83,36 +82,35 @@ def make_payload(role: str, project: Path = PROJECT) -> Payload | None:
 
 
 def payload_variables(roles: Iterable[str]) -> dict[str, str]:
-    """`<role>_payload` and `<role>_libraries` for these roles, made if need be. Raises StepFailed."""
+    """Build the roles' tarballs if needed, and return their Ansible variables. Raises StepFailed."""
     payloads = [make_payload(role) for role in roles]
     return {key: value for payload in payloads if payload for key, value in payload.variables().items()}
 
 
 def library_tarball(lock: Path) -> Path:
-    """The libraries of a lock file as the servers' Python imports them, made once per content of the lock. Raises
-    StepFailed."""
+    """Build or reuse a tarball of a lock file's libraries for the servers' Python. Raises StepFailed."""
     tarball = _cache("libraries") / f"{digest(lock.read_text())}-{PROCESSOR}.tar.gz"
     if not tarball.exists():
         with tempfile.TemporaryDirectory(prefix="lab-libraries-") as directory:
             root = Path(directory)
             _install(lock, root)
             files = (path for path in sorted(root.rglob("*")) if path.is_file())
-            _write(tarball, _packed((f for f in files if f.relative_to(root).parts[0] not in NOT_PACKED), root))
+            _write(tarball, _pack((f for f in files if f.relative_to(root).parts[0] not in NOT_PACKED), root))
     return tarball
 
 
 def release_tarball(folder: Path) -> Path:
-    """Your application: the tarball that is all of this folder, or its files, packed once per content."""
+    """Pack an application folder, with caching. If it holds only a tarball, return that."""
     files, tarball = source_files(folder), _cache("payloads") / f"own-{tree_digest(folder)}.tar.gz"
     if len(files) == 1 and files[0].name.endswith(TARBALLS):
         return files[0]
     if not tarball.exists():
-        _write(tarball, _packed(files, folder))
+        _write(tarball, _pack(files, folder))
     return tarball
 
 
 def business_file(business: Mapping[str, Any]) -> Path:
-    """What the emergency server is told of your application (`lab.services.emergency.own.OwnBusiness`), as JSON."""
+    """Write the emergency server's description of a site's application (`OwnBusiness`); return the JSON file."""
     text = json.dumps(business, ensure_ascii=False, indent=1)
     path = _cache("payloads") / f"own-{digest(text)}.json"
     if not path.exists():
@@ -144,10 +142,10 @@ def _cache(kind: str) -> Path:
 
 def _package_digest(package: str, project: Path = PROJECT) -> str:
     root = project / "lab"
-    beside = [path.read_text(encoding="utf-8") for path in _beside(package, root)]
-    beside += _catalogues(package, project).values()
-    own = tree_digest(root / package)
-    return digest(own, beside) if beside else own
+    extras = [path.read_text(encoding="utf-8") for path in _extra_files(package, root)]
+    extras += _catalogues(package, project).values()
+    package_hash = tree_digest(root / package)
+    return digest(package_hash, extras) if extras else package_hash
 
 
 def _plugin_files(name: str) -> list[Path]:
@@ -159,7 +157,7 @@ def _plugin_files(name: str) -> list[Path]:
     return [*LOADER_FILES, *packages, plugin, *source_files(DEFAULT_SITE_FOLDER / name)]
 
 
-def _beside(package: str, root: Path) -> list[Path]:
+def _extra_files(package: str, root: Path) -> list[Path]:
     imported = [path for pattern in BESIDE.get(package, ()) for path in root.glob(pattern)]
     return sorted(imported + _plugin_files(Path(package).name))
 
@@ -167,25 +165,25 @@ def _beside(package: str, root: Path) -> list[Path]:
 def _catalogues(package: str, project: Path) -> dict[Path, str]:
     """Cut the catalogue down to the messages of the shipped files, so that no other message rebuilds an image."""
     root, catalogue = project / "lab", project / CATALOGUE.relative_to(PROJECT)
-    beside = _beside(package, root)
-    if catalogue.with_name("text.py") not in beside or not catalogue.exists():
+    extras = _extra_files(package, root)
+    if catalogue.with_name("text.py") not in extras or not catalogue.exists():
         return {}
-    shipped = [f" lab/{package}/", *(f" {path.relative_to(project)}" for path in beside)]
+    shipped = [f" lab/{package}/", *(f" {path.relative_to(project)}" for path in extras)]
     entries = catalogue.read_text(encoding="utf-8").split("\n\n")
     used = (entry for entry in entries if any(location in entry for location in shipped))
     return {catalogue: "".join(sorted(re.sub(r"\n#(?!,).*", "", f"\n{entry.strip()}\n") for entry in used))}
 
 
 def _tar(package: str, project: Path) -> bytes:
-    """The package, and what it imports beside itself."""
+    """Pack a package together with the other lab modules that it imports."""
     root = project / "lab"
-    files = {*_beside(package, root), *source_files(root / package)}
+    files = {*_extra_files(package, root), *source_files(root / package)}
     markers = {root / folder / "__init__.py" for path in files for folder in path.relative_to(root).parents}
     files.update(filter(Path.exists, markers))
-    return _packed(sorted(files), project, _catalogues(package, project))
+    return _pack(sorted(files), project, _catalogues(package, project))
 
 
-def _packed(files: Iterable[Path], root: Path, excerpts: Mapping[Path, str] | None = None) -> bytes:
+def _pack(files: Iterable[Path], root: Path, excerpts: Mapping[Path, str] | None = None) -> bytes:
     """Pack a reproducible tarball. excerpts: further files, each with the text to pack in place of its own."""
     plain = io.BytesIO()
     with tarfile.open(fileobj=plain, mode="w", format=tarfile.PAX_FORMAT) as archive:
@@ -206,10 +204,10 @@ def _entry(path: Path, root: Path) -> tarfile.TarInfo:
 
 
 def _write(path: Path, content: bytes) -> None:
-    """Whole or not at all; another thread may be writing the same."""
-    fresh = path.with_suffix(f".{threading.get_ident()}.new")
-    fresh.write_bytes(content)
-    fresh.rename(path)
+    """Write a file atomically; another thread may be writing it too."""
+    temporary = path.with_suffix(f".{threading.get_ident()}.new")
+    temporary.write_bytes(content)
+    temporary.rename(path)
 
 
 if __name__ == "__main__":

@@ -22,7 +22,7 @@ IMAGE = PROJECT / "lab" / "standin" / "image"
 
 
 def build_standin_image(client: docker.DockerClient, base_image: str, say: Say = lambda line: None) -> str:
-    """The image's tag; built unless one of the same content is there. Raises StepFailed."""
+    """Build the stand-in's image unless it is cached, and return its tag. Raises StepFailed."""
     content = digest(client.images.get(base_image).id, tree_digest(STANDIN), tree_digest(IMAGE))
     tag = f"lab-standin:{content}"
     if client.images.list(name=tag):
@@ -49,7 +49,7 @@ def build_standin_image(client: docker.DockerClient, base_image: str, say: Say =
 
 
 def write_context(target: IO[bytes], libraries: Path) -> None:
-    """The build context as a tar: Dockerfile, files/, lab/standin, and the libraries' tarball."""
+    """Write the stand-in's Docker build context as a tar archive."""
     with tarfile.open(fileobj=target, mode="w", format=tarfile.PAX_FORMAT) as archive:
         add_file(archive, "Dockerfile", (IMAGE / "Dockerfile").read_bytes())
         for path in source_files(IMAGE / "files"):

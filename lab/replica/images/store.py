@@ -26,21 +26,21 @@ from lab.replica.images.payload import payload_digest, payload_variables
 from lab.replica.playbook import HasSettings
 
 BAKE, SITE = ANSIBLE / "bake.yml", ANSIBLE / "site.yml"
-# The images that servers' own are made from: one with a database engine in it, one without.
+# The shared parent images: one with a database engine, one without.
 DATABASE, PLAIN = "database", "plain"
 IN_WORDS = {DATABASE: Text("with a database", "数据库服务器"), PLAIN: Text("without a database", "其他服务器")}
 
 
 @dataclass(frozen=True)
 class Images:
-    """What a lab is started from. hosts: host -> image; golden: the hospital's data; shared: what they begin with."""
+    """A lab's image tags: one per host, the golden image with the initial data, and the shared parent images."""
 
     hosts: dict[str, str]
     golden: str
     shared: tuple[str, ...]
 
     def all(self) -> set[str]:
-        """Every one of them."""
+        """Return the tags of all the lab's images."""
         return {*self.hosts.values(), *self.shared, self.golden}
 
 
@@ -55,7 +55,7 @@ class ImageStore:
     say: Say
 
     def ensure(self) -> Images:
-        """The lab's images; what is missing is built, side by side where it can. Raises MachineNotReady, StepFailed."""
+        """Build the missing images in parallel, and return all tags. Raises MachineNotReady, StepFailed."""
         with build_lock(self.say), ThreadPoolExecutor(max_workers=2) as pool:
             base = ensure_base(self.client, self.say)
             try:
@@ -70,13 +70,12 @@ class ImageStore:
                 raise
 
     def data(self, base: str) -> Golden:
-        """What makes the hospital's data, with the image that all database servers are made from; that is built if it
-        is missing. Raises MachineNotReady, StepFailed."""
+        """Build the shared database image if needed; return a golden image builder for it. Raises LabError."""
         source = engine(self.topology.settings.engine).image(self.client, base, self.say)
         return Golden(self.client, self.lab, self.topology, self._shared(DATABASE, source), self.secrets, self.say)
 
     def configured(self) -> Golden:
-        """The same with a database server's own image, which has the inventory's settings. Raises as `data` does."""
+        """Return a golden image builder that uses a fully configured database server image. Raises LabError."""
         with build_lock(self.say):
             data = self.data(ensure_base(self.client, self.say))
             return replace(data, image=self._hosts(DATABASE, data.image)[self.topology.group("dbservers")[0].name])
@@ -86,18 +85,18 @@ class ImageStore:
         return shared, self._hosts(kind, shared)
 
     def _shared(self, kind: str, source: str) -> str:
-        """The image that all servers of this kind are made from."""
+        """Build the parent image for this kind of server if needed, and return its tag."""
         tag = self._shared_tag(kind, source)
-        if tag not in self._there():
+        if tag not in self._local_tags():
             self.say(Text("installing what the servers {} need", "正在安装{}的软件").format(IN_WORDS[kind]))
             self._build_shared(kind, source, tag)
         return tag
 
     def _hosts(self, kind: str, shared: str) -> dict[str, str]:
-        """Host -> its image, for all servers of this kind."""
+        """Build the missing images for this kind of server, and return host -> tag."""
         hosts = [host for host in self.topology.hosts.values() if kind_of(host) == kind]
-        tags, there = self._host_tags(hosts, shared), self._there()
-        missing = {tags[host.name]: host for host in hosts if tags[host.name] not in there}
+        tags, local_tags = self._host_tags(hosts, shared), self._local_tags()
+        missing = {tags[host.name]: host for host in hosts if tags[host.name] not in local_tags}
         if missing:
             self.say(Text("configuring the servers {}", "正在配置{}").format(IN_WORDS[kind]))
             plans = [
@@ -120,9 +119,9 @@ class ImageStore:
         return f"lab-{kind}:{content}"
 
     def _packages(self, kind: str) -> list[str]:
-        """What the site's application needs from Debian. Only a shared image is built with a way to a registry."""
-        own = self.topology.settings.variables.get("appservers", {}).get("app_server_own", {})
-        return sorted(own.get("packages", ())) if kind == PLAIN else []
+        """List the Debian packages of the site's application. Only shared images can download them."""
+        application = self.topology.settings.variables.get("appservers", {}).get("app_server_own", {})
+        return sorted(application.get("packages", ())) if kind == PLAIN else []
 
     def _build_shared(self, kind: str, source: str, tag: str) -> None:
         plan = ImageRecipe(f"{kind}-servers", source, tag, _labels(self.lab, "shared", tag), kind)
@@ -135,29 +134,28 @@ class ImageStore:
             )
 
     def _host_tags(self, hosts: list[Host], shared: str) -> dict[str, str]:
-        """Host -> the name of its image, which changes with everything that is configured. Hosts that differ in name
-        and address alone (`lab_one_image`) have one in common."""
-        source, whole = self._image_id(shared), digest(self.topology.inventory["all"], self.secrets)
+        """Return host -> image tag, a hash of the configuration. Hosts with `lab_one_image` share one."""
+        source, config_hash = self._image_id(shared), digest(self.topology.inventory["all"], self.secrets)
         roles = {group: roles_digest(roles_of(SITE, group), SITE) for group in {host.groups[0] for host in hosts}}
         lab = self.topology.settings.name
         names = {host.name: host.groups[0] if host.vars.get("lab_one_image") else host.name for host in hosts}
-        return {h.name: f"lab-{lab}-{names[h.name]}:{digest(source, whole, roles[h.groups[0]])}" for h in hosts}
+        return {h.name: f"lab-{lab}-{names[h.name]}:{digest(source, config_hash, roles[h.groups[0]])}" for h in hosts}
 
     def _image_id(self, tag: str) -> str:
         return self.client.images.get(tag).id or ""
 
-    def _there(self) -> set[str]:
-        """The names of all images on this machine."""
+    def _local_tags(self) -> set[str]:
+        """Return the tags of all images on this machine."""
         return {tag for image in self.client.api.images() for tag in image["RepoTags"] or ()}
 
 
 def kind_of(host: Host) -> str:
-    """Which of the shared images this host's own is made from."""
+    """Return the kind of a host's parent image: DATABASE or PLAIN."""
     needs = NEEDS.get(host.server_class)
     return DATABASE if needs and needs.engine else PLAIN
 
 
 def _labels(lab: HasSettings, kind: str, tag: str) -> dict[str, str]:
-    """A shared image is any lab's, a host image (it holds secrets) one lab's."""
+    """Return an image's labels. A host image holds secrets, so it belongs to one lab."""
     cached = of_cache(kind, tag.rsplit(":", 1)[1])
     return cached if kind == "shared" else {**cached, **of_lab(lab.settings, kind)}

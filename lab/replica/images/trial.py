@@ -1,5 +1,4 @@
-"""A rehearsal of the engine: one throwaway database server does what a replica will ask of it, with the same programs
-and settings. A step that fails is noted, and the trial goes on with every step that does not depend on it."""
+"""A smoke test of the database engine on one temporary server, with a replica's programs and settings."""
 
 from __future__ import annotations
 
@@ -26,7 +25,7 @@ from lab.services.emergency.datapump import COMPLETED, REPLACE, cause, copy_para
 
 WRITING = 3.0  # seconds, until everything is killed
 PATIENCE = 1800  # seconds for one command
-ROOM = 4.0  # how many times longer than here a time-out lets things take
+ROOM = 4.0  # ratio of a time-out to the measured duration
 CLOSED = 7  # exit status of `lab-engine status`
 DUMP, PARFILE = "trial.dmp", "/run/trial.par"
 COPY = copy_parameters(DUMP, "HIS", "TRIAL_COPY", PARFILE)
@@ -39,9 +38,16 @@ EXIT
 
 @dataclass
 class Trial:
-    """What was tried. server: the container of a configured database server with empty storage. seconds: of each step
-    that passed; problems: a line for each one that failed; skipped: steps that needed a failed one; warnings: what Data
-    Pump completed with; log: the end of the engine's own logs."""
+    """An engine smoke test and its results.
+
+    Attributes:
+        server: The container of a configured database server with empty storage.
+        seconds: The duration of each step that passed.
+        problems: A line for each step that failed.
+        skipped: Steps that depend on a failed one.
+        warnings: Data Pump's warnings.
+        log: The end of the engine's logs.
+    """
 
     golden: Golden
     server: str
@@ -52,7 +58,7 @@ class Trial:
     log: str = ""
 
     def run(self) -> None:
-        """All steps, in a few minutes."""
+        """Run all steps of the smoke test, which takes a few minutes."""
         self._step(
             "create", Text("creating the database", "正在创建数据库"), lambda: self.golden.create(self.server), needs=""
         )
@@ -80,50 +86,50 @@ class Trial:
         self.log = run_in_container(self.server, [self._engine.verbs["log"]], check=False).stdout
 
     def timeouts(self) -> dict[str, int]:
-        """Variables of the role db_engine that leave this machine enough time, where the usual ones do not."""
-        took = {**self.seconds, "start": max(self.seconds.get(name, 0) for name in ("create", "recover"))}
+        """Suggest db_engine time-out variables where the defaults are too short for this machine."""
+        durations = {**self.seconds, "start": max(self.seconds.get(name, 0) for name in ("create", "recover"))}
         return {
-            f"db_engine_{name}_timeout": math.ceil(ROOM * took[name])
+            f"db_engine_{name}_timeout": math.ceil(ROOM * durations[name])
             for name, seconds in self._engine.seconds.items()
-            if ROOM * took.get(name, 0) > seconds
+            if ROOM * durations.get(name, 0) > seconds
         }
 
     @property
     def _engine(self) -> Engine:
         return engine(self.golden.topology.settings.engine)
 
-    def _step(self, name: str, doing: str, act: Callable[[], object], needs: str = "create") -> None:
+    def _step(self, name: str, message: str, action: Callable[[], object], needs: str = "create") -> None:
         if needs and needs not in self.seconds:
             self.skipped.append(name)
             return
-        self.golden.say(doing)
+        self.golden.say(message)
         begin = time.monotonic()
         try:
-            act()
+            action()
             self.seconds[name] = round(time.monotonic() - begin, 1)
         except (LabError, oracledb.Error, OSError) as error:
             self.problems.append(StepFailed(labelled(name, error)).line())
 
-    def _run(self, *words: str, allowed: tuple[int, ...] = (0,), stdin: str = "", user: str | None = None) -> Completed:
-        """Raises StepFailed with the engine's last errors, or else with the last line."""
-        command = [*ON_A_VOLUME, *words]
-        done = run_in_container(self.server, command, timeout=PATIENCE, check=False, stdin=stdin, user=user)
-        if done.status not in allowed:
-            said = f"{done.stdout}\n{done.stderr}".strip()
-            last = errors(said)[-5:] or said.splitlines()[-1:]
+    def _run(self, *argv: str, allowed: tuple[int, ...] = (0,), stdin: str = "", user: str | None = None) -> Completed:
+        """Run a command on the server. Raises StepFailed with the engine's last errors or output line."""
+        command = [*ON_A_VOLUME, *argv]
+        result = run_in_container(self.server, command, timeout=PATIENCE, check=False, stdin=stdin, user=user)
+        if result.status not in allowed:
+            output = f"{result.stdout}\n{result.stderr}".strip()
+            last = errors(output)[-5:] or output.splitlines()[-1:]
             raise StepFailed(
-                Text("{} exited with status {}", "{} 的退出码为 {}").format(words[0], done.status),
+                Text("{} exited with status {}", "{} 的退出码为 {}").format(argv[0], result.status),
                 where="; ".join(last),
             )
-        return done
+        return result
 
     def _status(self) -> None:
         if self._run("lab-engine", "status", allowed=(0, CLOSED)).status == CLOSED:
             names = self._run("ps", "-u", self._engine.user, "-o", "args=").stdout.splitlines()
-            seen = ", ".join(name.split()[0] for name in names[:5])
+            processes = ", ".join(name.split()[0] for name in names[:5])
             raise StepFailed(
                 Text("The open database counts as closed", "已打开的数据库被判为关闭"),
-                where=Text("its processes: {}", "其进程：{}").format(seen),
+                where=Text("its processes: {}", "其进程：{}").format(processes),
             )
 
     def _export(self) -> None:
@@ -134,17 +140,17 @@ class Trial:
     def _import(self) -> None:
         password = self._run("sed", "-n", "/^ENCRYPTION_PASSWORD=/p", "/etc/lab-dump-source.par").stdout
         self._run("install", "-o", self._engine.user, "-m", "0400", "/dev/stdin", PARFILE, stdin=password)
-        done = self._run("impdp", *COPY, REPLACE, allowed=COMPLETED)
-        if warning := cause(done.stdout + done.stderr):
+        result = self._run("impdp", *COPY, REPLACE, allowed=COMPLETED)
+        if warning := cause(result.stdout + result.stderr):
             self.warnings.append(
-                Text("impdp ended with {}: {}", "impdp 的退出码为 {}：{}").format(done.status, warning)
+                Text("impdp ended with {}: {}", "impdp 的退出码为 {}：{}").format(result.status, warning)
             )
-        said = self._run("lab-dumpcheck", *COPY, allowed=(0, 1)).stdout
-        if wrong := after_an_import(json.loads(said or "{}")):
-            raise StepFailed(wrong[0])
+        output = self._run("lab-dumpcheck", *COPY, allowed=(0, 1)).stdout
+        if failures := after_an_import(json.loads(output or "{}")):
+            raise StepFailed(failures[0])
 
     def _crash_and_recover(self) -> None:
-        """Every process dies at once; what was acknowledged is there afterwards, and sequences go on."""
+        """Kill the database during writes, restart it, and check its commits and sequence."""
         password, acknowledged = f"T{secrets.token_hex(10)}", list[int]()
         self._run("sqlplus", "-s", "/", "as", "sysdba", stdin=WRITER.format(password))
         connection = self._connect(password)
@@ -157,30 +163,29 @@ class Trial:
         writer.join(60)
         self._run("lab-engine", "start")
         with self._connect(password) as connection, connection.cursor() as cursor:
-            there = {number for (number,) in cursor.execute("SELECT id FROM trial_rows")}
-            (following,) = cursor.execute("SELECT trial_numbers.NEXTVAL FROM dual").fetchone() or (0,)
-        if wrong := after_a_crash(acknowledged, there, following):
-            raise StepFailed(wrong[0])
+            stored_ids = {number for (number,) in cursor.execute("SELECT id FROM trial_rows")}
+            (next_id,) = cursor.execute("SELECT trial_numbers.NEXTVAL FROM dual").fetchone() or (0,)
+        if failures := after_a_crash(acknowledged, stored_ids, next_id):
+            raise StepFailed(failures[0])
 
     def _stop(self) -> None:
-        """By the engine's own verb first: `lab-engine stop` kills what does not shut down, and would hide a failure."""
+        """Stop the database with the engine's command first: `lab-engine stop` would kill it and hide a failure."""
         self._run(self._engine.verbs["stop"])
         self._run("lab-engine", "stop")
         self._run("lab-engine", "status", allowed=(CLOSED,))
 
     def _connect(self, password: str) -> oracledb.Connection:
-        """As the applications do: with the real driver, through the listener."""
+        """Connect through the listener, as the applications do."""
         container = self.golden.client.containers.get(self.server)
         address = next(iter(container.attrs["NetworkSettings"]["Networks"].values()))["IPAddress"]
         return oracledb.connect(user="trial", password=password, dsn=f"{address}:1521/{self._engine.service}")
 
 
-def after_a_crash(acknowledged: list[int], there: set[int], following: int) -> list[str]:
-    """What is wrong with a database that was killed while rows were written. following: the next number of the sequence
-    that had numbered them."""
+def after_a_crash(acknowledged: list[int], stored_ids: set[int], next_id: int) -> list[str]:
+    """Report lost commits or a reused sequence number after crash recovery."""
     if not acknowledged:
         return [Text("No row could be written", "无法写入任何数据")]
-    if lost := set(acknowledged) - there:
+    if lost := set(acknowledged) - stored_ids:
         return [
             Text(
                 f"{len(lost)} of {len(acknowledged)} acknowledged commits are lost after a crash",
@@ -188,14 +193,14 @@ def after_a_crash(acknowledged: list[int], there: set[int], following: int) -> l
             )
         ]
     return (
-        [Text("After a crash a sequence gives {} again", "崩溃后序列再次给出 {}").format(following)]
-        if following <= max(acknowledged)
+        [Text("After a crash a sequence gives {} again", "崩溃后序列再次给出 {}").format(next_id)]
+        if next_id <= max(acknowledged)
         else []
     )
 
 
 def after_an_import(compared: dict[str, Any]) -> list[str]:
-    """What is wrong with a copy. compared: as `lab-dumpcheck` says it."""
+    """Report a difference between an import and its dump, from the output of `lab-dumpcheck`."""
     if compared.get("checksums_equal"):
         return []
     return [
@@ -206,7 +211,7 @@ def after_an_import(compared: dict[str, Any]) -> list[str]:
 
 
 def _write(connection: oracledb.Connection, acknowledged: list[int]) -> None:
-    """One row after the other, until the database is gone."""
+    """Insert and commit rows until the database fails, recording the acknowledged ids."""
     with suppress(oracledb.Error), connection, connection.cursor() as cursor:
         while True:
             (number,) = cursor.execute("SELECT trial_numbers.NEXTVAL FROM dual").fetchone() or (0,)

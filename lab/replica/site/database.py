@@ -57,14 +57,20 @@ KEY_COLUMNS = """SELECT LOWER(column_name) FROM user_cons_columns
   WHERE constraint_name IN (SELECT constraint_name FROM user_constraints WHERE constraint_type IN ('P', 'R'))"""
 SCHEMA = "(schema)"  # the kind of the row that says which schema this is; written when it is complete
 NO_SUCH_TABLE = 942
-MOST = 1000  # rows that are looked at, of any SELECT of the site's
+MOST = 1000  # rows fetched from any of the site's queries
 
 
 @dataclass(frozen=True)
 class SiteDatabase:
-    """dsn: the service address. password: of the schema's owner; administrator: SYSTEM's. appservers: the application
-    servers that have patients, with their URLs. load: imports a Data Pump file, and says what it held.
-    alone: as long as it lasts, the site's application is not logged on."""
+    """A site's schema and clients in the replica's database.
+
+    Attributes:
+        password: The schema owner's password.
+        administrator: SYSTEM's password.
+        appservers: Application server -> base URL.
+        load: Imports a Data Pump file and returns a summary.
+        alone: A context manager that keeps the site's application logged off.
+    """
 
     site: Site
     dsn: str
@@ -76,7 +82,7 @@ class SiteDatabase:
 
     @contextmanager
     def connect(self, user: str = "") -> Iterator[oracledb.Connection]:
-        """A session of the owner, or another account. Raises StepFailed for whatever the database refuses in it."""
+        """Yield a session as the schema owner, or as the administrator `user`. Database errors raise StepFailed."""
         name, password = (user, self.administrator) if user else self.account
         try:
             with oracledb.connect(user=name, password=password, dsn=self.dsn, tcp_connect_timeout=3) as connection:
@@ -93,27 +99,29 @@ class SiteDatabase:
         return self.site.owner, self.password
 
     def prepare(self, say: Say, *, anew: bool) -> None:
-        """Have the schema there as soon as the database answers. Raises LabError."""
+        """Wait for the database, and create the schema if needed. Raises LabError."""
         say(Text("waiting for the database, and creating your hospital's schema", "正在等待数据库，并创建贵院的数据表"))
         wait_until(self.answers, 120, Text("the database to answer", "数据库应答"), interval=0.3)
-        if done := self.ensure(anew=anew):
-            say(done)
+        if summary := self.ensure(anew=anew):
+            say(summary)
 
     def answers(self) -> bool:
-        """Whether one can log on. Raises StepFailed where not."""
+        """Return True if SYSTEM can log on. Raises StepFailed otherwise."""
         with self.connect("system"):
             return True
 
     def ensure(self, *, anew: bool) -> str:
-        """Have the schema there, with a ledger. anew: replace one that other files made, and its data. What was done,
-        in words, or nothing. Raises StepFailed, which names the refused statement."""
+        """Create the schema and its ledger table if needed; return a summary, or "" if they are current.
+
+        With `anew`, an outdated schema and its data are replaced. Raises StepFailed.
+        """
         wanted = digest(TABLE, self.site.rows, [_content(path) for path in self.site.schema])
         with self.connect("system") as connection:
             missing = ensure_owner(connection, self.site.owner, self.password)
-            there = None if missing else self._applied()
-            if there == wanted:
+            installed = None if missing else self._applied()
+            if installed == wanted:
                 return ""
-            if there and not anew:
+            if installed and not anew:
                 return Text(
                     "keeping the data of a schema that has changed since; `lab reset` replaces them",
                     "表结构已有改动，仍沿用原有数据；`lab reset` 可重新生成",
@@ -128,7 +136,7 @@ class SiteDatabase:
             )
 
     def _applied(self) -> str | None:
-        """Which schema is complete here."""
+        """Return the digest of the installed schema; None if it is incomplete."""
         with self.connect() as connection, connection.cursor() as cursor:
             try:
                 cursor.execute(f"SELECT op_key FROM {LEDGER} WHERE kind = :1", [SCHEMA])
@@ -140,7 +148,7 @@ class SiteDatabase:
             return str(row[0]) if row else None
 
     def _apply(self, version: str) -> Iterator[str]:
-        """What there is to say of it, in words."""
+        """Install the schema and the ledger table, yielding progress messages."""
         with self.connect() as connection:
             for path in self.site.schema:
                 if is_dump(path):
@@ -157,22 +165,21 @@ class SiteDatabase:
             connection.commit()
 
     def try_out(self, say: Say) -> None:
-        """Do every operation once, and see that no check has anything to say yet. What is done by statements is undone.
-        Raises BadInput, which names every file that does not work."""
+        """Try each operation, rolling SQL back, and run the SQL checks. Raises BadInput naming the failing files."""
         say(Text("trying your hospital's operations", "正在试办贵院的业务"))
         with self.connect() as connection:
             invalid = uncompiled(connection, [path for path in self.site.schema if not is_dump(path)])
         for problem in invalid.values():
             say(Text("warning: {}", "警告：{}").format(problem))
-        values, wrong = self.values(), list[BadInput]()
+        values, errors = self.values(), list[BadInput]()
         for operation in self.site.operations:
             try:
                 self._try(operation, {name: drawn[0] for name, drawn in values[operation.name].items()})
             except BadInput as error:
                 named = re.findall(r"[\w$#]+", f"{error} {operation.statements}".upper())
-                wrong.append(next((BadInput(invalid[name]) for name in named if name in invalid), error))
-        if wrong:
-            first, *more = wrong
+                errors.append(next((BadInput(invalid[name]) for name in named if name in invalid), error))
+        if errors:
+            first, *more = errors
             others = "".join(f"; {error.what}: {error.where}" for error in more)
             raise BadInput(first.what, where=f"{first.where}{others}", todo=first.todo)
         for answer in self.questions():
@@ -187,22 +194,22 @@ class SiteDatabase:
 
     def _try(self, operation: Operation, values: Mapping[str, Any]) -> None:
         if operation.request:
-            self._ask_twice(operation, operation.request, values)
+            self._check_idempotent(operation, operation.request, values)
             return
         with self.connect() as connection:
-            _do_and_undo(connection, operation, values)
+            _execute_and_roll_back(connection, operation, values)
 
     def enter(self, name: str, key: str, values: Mapping[str, Any]) -> None:
-        """Do an operation now that was written down under this key. Raises BadInput, StepFailed where it is refused."""
-        operation = next(one for one in self.site.operations if one.name == name)
+        """Enter an operation from a paper form under its key. Raises BadInput or StepFailed if it is rejected."""
+        operation = next(candidate for candidate in self.site.operations if candidate.name == name)
         if operation.request:
-            self._ask(operation, operation.request, key, values)
+            self._send(operation, operation.request, key, values)
             return
         with self.connect() as connection, connection.cursor() as cursor:
-            _do(cursor, operation, key, values)
+            _execute(cursor, operation, key, values)
             connection.commit()
 
-    def _ask(self, operation: Operation, request: HttpRequest, key: str, values: Mapping[str, Any]) -> None:
+    def _send(self, operation: Operation, request: HttpRequest, key: str, values: Mapping[str, Any]) -> None:
         where = f"operations/{operation.name}{HTTP}"
         server = httpx.URL(next(iter(self.appservers.values())))
         with httpx.Client(timeout=10, trust_env=False) as client:
@@ -213,18 +220,18 @@ class SiteDatabase:
                     Text("{}: the application does not answer it", "{}：应用没有应答").format(where), where=str(error)
                 ) from None
         if not answer.is_success:
-            said = masked(" ".join(answer.text.split()))[:200]
+            body = masked(" ".join(answer.text.split()))[:200]
             raise BadInput(
                 Text("{}: the application answers it with {}", "{}：应用的应答是 {}").format(where, answer.status_code),
-                where=said,
+                where=body,
             )
 
-    def _ask_twice(self, operation: Operation, request: HttpRequest, values: Mapping[str, Any]) -> None:
-        """As a client does that has lost the first answer."""
+    def _check_idempotent(self, operation: Operation, request: HttpRequest, values: Mapping[str, Any]) -> None:
+        """Send a request twice with one key, and check that it took effect once."""
         key = f"try-{uuid.uuid4().hex[:8]}-{operation.name}"
         for _ in range(2):
-            self._ask(operation, request, key, values)
-        if (kept := self._kept(operation).count(key)) != 1:
+            self._send(operation, request, key, values)
+        if (kept := self._stored_keys(operation).count(key)) != 1:
             raise BadInput(
                 Text(
                     "operations/{}{}: asked for twice with the same key, it is there {} times",
@@ -236,34 +243,34 @@ class SiteDatabase:
                 ),
             )
 
-    def _kept(self, operation: Operation) -> list[str]:
-        """The keys of those that are done, of the lab's own making: each ends with the operation's name."""
+    def _stored_keys(self, operation: Operation) -> list[str]:
+        """List the keys that the application has stored for the lab's requests of this operation."""
         with self.connect() as connection, connection.cursor() as cursor:
             cursor.arraysize = cursor.prefetchrows = 2_000
-            with _named(f"operations/{operation.name}{HTTP}: kept"):
+            with _errors_at(f"operations/{operation.name}{HTTP}: kept"):
                 cursor.execute(operation.kept)
                 return [str(row[0]) for row in cursor if str(row[0]).endswith(f"-{operation.name}")]
 
     def values(self) -> dict[str, dict[str, list[Any]]]:
-        """Operation -> bind -> what it is drawn from. Raises BadInput where a SELECT finds nothing."""
+        """Return operation -> bind -> candidate values. Raises BadInput if a SELECT returns no row."""
         with self.connect() as connection:
             return {
-                operation.name: {name: _drawn(connection, operation, name) for name in operation.binds}
+                operation.name: {name: _bind_values(connection, operation, name) for name in operation.binds}
                 for operation in self.site.operations
             }
 
     def orders(self) -> dict[str, Any]:
-        """What the clients are told (`lab.replica.site.clients`). at: the servers where an operation is asked for."""
+        """Return the configuration for `lab.replica.site.clients`; `at` lists the servers of an operation."""
         values = self.values()
         operations = {
-            one.name: {
-                "every": one.every,
-                "values": values[one.name],
-                "at": [*self.appservers] if one.request else [DATABASE],
-                "statements": one.statements,
-                "request": asdict(one.request) if one.request else None,
+            operation.name: {
+                "every": operation.every,
+                "values": values[operation.name],
+                "at": [*self.appservers] if operation.request else [DATABASE],
+                "statements": operation.statements,
+                "request": asdict(operation.request) if operation.request else None,
             }
-            for one in self.site.operations
+            for operation in self.site.operations
         }
         return {
             "user": self.site.owner,
@@ -273,20 +280,20 @@ class SiteDatabase:
         }
 
     def clients(self, desks_of: Sequence[str] | None) -> tuple[str, dict[str, Any]]:
-        """`lab.replica.site.clients`, at every server that they know."""
+        """Return the workload's module and configuration, always for all servers."""
         return "lab.replica.site.clients", {"servers": self.servers(), "own": self.orders()}
 
     def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, dict[str, Any]]:
-        """Those who use the database itself, at the emergency server, with what the copy holds."""
-        direct = tuple(one for one in self.site.operations if one.statements)
-        own = replace(
+        """Return the workload's module and configuration for SQL operations on the emergency copy."""
+        direct = tuple(operation for operation in self.site.operations if operation.statements)
+        config = replace(
             self, dsn=dsn, password=password, site=replace(self.site, owner=schema, operations=direct)
         ).orders()
-        own["operations"] = {name: {**one, "at": [server]} for name, one in own["operations"].items()}
-        return "lab.replica.site.clients", {"servers": {server: dsn}, "own": own}
+        config["operations"] = {name: {**spec, "at": [server]} for name, spec in config["operations"].items()}
+        return "lab.replica.site.clients", {"servers": {server: dsn}, "own": config}
 
     def servers(self) -> dict[str, str]:
-        """Where the clients are served: server -> how it is reached."""
+        """Return server -> DSN or URL, for the servers that the clients use."""
         direct = {DATABASE: self.dsn} if self.site.asks_the_database else {}
         return {**direct, **(self.appservers if self.site.asks_the_application else {})}
 
@@ -303,31 +310,36 @@ class SiteDatabase:
         return inserted_binds(self.site.operations, self.writes(connection), stored_code(connection))
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
-        """What its operations do not update."""
+        """Read the columns that the site's operations never update."""
         return lasting_data(connection, read_reach(connection, self.site.operations))
 
     def changes(self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
-        """How many rows of each table are gone or new."""
+        """Count the removed and new rows of each table."""
         with self.connect() as connection:
             return changes(before, after, read_reach(connection, self.site.operations))
 
     def final_rows(self, before: Snapshot, after: Snapshot) -> dict[str, list[Mapping[str, Any]]]:
-        """What a run is judged by: the ledger and what the application kept as `operations`, and `questions`."""
+        """Read the stored operation keys (`operations`) and the SQL checks' results (`questions`)."""
         with self.connect() as connection, connection.cursor() as cursor:
             cursor.arraysize = cursor.prefetchrows = 2_000
             cursor.execute(f"SELECT op_key, kind FROM {LEDGER} WHERE kind <> :1 ORDER BY op_key", [SCHEMA])
             operations: list[Mapping[str, Any]] = [{"op_key": key, "kind": kind} for key, kind in cursor]
-        for one in self.site.operations:
-            operations += [{"op_key": key, "kind": one.name} for key in (self._kept(one) if one.request else ())]
+        for operation in self.site.operations:
+            operations += [
+                {"op_key": key, "kind": operation.name}
+                for key in (self._stored_keys(operation) if operation.request else ())
+            ]
         return {"operations": operations, "questions": list(self.questions())}
 
     def questions(self) -> Iterator[Mapping[str, Any]]:
-        """For each statement of the site's checks: `check`, its file; `rows`, how many it returns; `first`, the keys
-        of the first one, whose other values may be a patient's."""
+        """Run the site's SQL checks, and yield a result for each statement.
+
+        Each has `check` (the file), `rows` (a count) and `first` (the first row's keys only, to protect patients).
+        """
         with self.connect() as connection:
             for path in self.site.questions:
                 for statement in statements_of(path):
-                    with _named(f"checks/{path.name}"), connection.cursor() as cursor:
+                    with _errors_at(f"checks/{path.name}"), connection.cursor() as cursor:
                         cursor.execute(statement)
                         rows = cursor.fetchmany(MOST)
                         names = [column.name.lower() for column in cursor.description or ()]
@@ -337,17 +349,17 @@ class SiteDatabase:
 
 
 def _content(path: Path) -> str:
-    """What changes with the file; a Data Pump file may be too large to be read each time."""
+    """Return a schema file's text for hashing; for a Data Pump file, only its size and time."""
     size, changed = path.stat().st_size, path.stat().st_mtime_ns
     return f"{size} {changed}" if is_dump(path) else path.read_text(encoding="utf-8")
 
 
-def _drawn(connection: oracledb.Connection, operation: Operation, name: str) -> list[Any]:
-    """What a bind's values are drawn from: numbers and texts, as the clients' orders and the run's ledger hold them."""
+def _bind_values(connection: oracledb.Connection, operation: Operation, name: str) -> list[Any]:
+    """Return a bind's candidate values, which must be numbers or strings. Raises BadInput."""
     source, where = operation.binds[name], f"operations/{operation.name}.sql: {name}"
     values = list(source)
     if isinstance(source, str):
-        with _named(where), connection.cursor() as cursor:
+        with _errors_at(where), connection.cursor() as cursor:
             cursor.execute(source)
             values = [row[0] for row in cursor.fetchmany(MOST)]
     if not values:
@@ -365,17 +377,17 @@ def _drawn(connection: oracledb.Connection, operation: Operation, name: str) -> 
     return values
 
 
-def _do(cursor: oracledb.Cursor, operation: Operation, key: str, values: Mapping[str, Any]) -> None:
+def _execute(cursor: oracledb.Cursor, operation: Operation, key: str, values: Mapping[str, Any]) -> None:
     cursor.execute(WRITE, [key, operation.name])
     for statement, binds in operation.statements:
         cursor.execute(statement, {name: key if name == KEY else values[name] for name in binds})
 
 
-def _do_and_undo(connection: oracledb.Connection, operation: Operation, values: Mapping[str, Any]) -> None:
+def _execute_and_roll_back(connection: oracledb.Connection, operation: Operation, values: Mapping[str, Any]) -> None:
     where, key = f"operations/{operation.name}.sql", f"try-{operation.name}"
     with connection.cursor() as cursor:
-        with _named(where):
-            _do(cursor, operation, key, values)
+        with _errors_at(where):
+            _execute(cursor, operation, key, values)
         connection.rollback()
         cursor.execute(f"DELETE FROM {LEDGER} WHERE op_key = :1", [key])
         committed = cursor.rowcount
@@ -392,8 +404,8 @@ def _do_and_undo(connection: oracledb.Connection, operation: Operation, values: 
 
 
 @contextmanager
-def _named(where: str) -> Iterator[None]:
-    """The database's refusal in here is a person's to mend, and this is where."""
+def _errors_at(where: str) -> Iterator[None]:
+    """Convert database errors in the block to BadInput that names the file `where`."""
     try:
         yield
     except oracledb.DatabaseError as error:

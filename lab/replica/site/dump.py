@@ -1,6 +1,7 @@
 """A Data Pump file of the real schema, read by the replica's own impdp. It stays encrypted, and no copy is kept.
 
-Where the edition that exports it cannot encrypt, `openssl enc` does: `real.dmp.enc`."""
+Where the edition that exports it cannot encrypt, `openssl enc` does: `real.dmp.enc`.
+"""
 
 from __future__ import annotations
 
@@ -25,23 +26,23 @@ from lab.services.emergency.datapump import COMPLETED, SYSDBA, cause
 
 DUMP, ENCRYPTED = ".dmp", ".dmp.enc"
 CIPHER = ("openssl", "enc", "-aes-256-ctr", "-pbkdf2", "-pass", "env:LAB_DUMP_PASSWORD")
-SALT = b"Salted__"  # what it begins with; as many bytes follow, and then the content, as long as it was
+SALT = b"Salted__"  # followed by 8 bytes of salt, then ciphertext as long as the plaintext
 # impdp runs as oracle, which could not open root's pipe with the password.
 IMPDP = ("sh", "-c", 'chown oracle /dev/stdin; exec impdp "$@"', "sh")
 PLACE = "/opt/oracle/admin/dpdump"  # DATA_PUMP_DIR of every database server
-PASSWORD = "LAB_DUMP_PASSWORD"  # the environment's, what the file was encrypted with
+PASSWORD = "LAB_DUMP_PASSWORD"  # environment variable with the file's encryption password
 SECONDS = 4 * 3600.0
 IMPORTED = re.compile(r'imported "(\w+)"\."([^"]+)"\s.*?(\d+) rows')
 OURS = b"STANDIN-DUMP"
 
 
 def is_dump(path: Path) -> bool:
-    """Whether a file of the schema is one, by its name."""
+    """Tell by its name whether a file is a Data Pump file."""
     return path.name.endswith((DUMP, ENCRYPTED))
 
 
 def look_at(dump: Path, engine: str) -> None:
-    """Raises BadInput where others could read it, or the engine cannot."""
+    """Raise BadInput if a dump is unencrypted, readable by other users, or unreadable for the engine."""
     if dump.name.endswith(ENCRYPTED):
         with dump.open("rb") as file:
             if file.read(len(SALT)) != SALT:
@@ -70,26 +71,26 @@ def look_at(dump: Path, engine: str) -> None:
             todo=Text(f"It may hold patients: chmod 600 {dump.name}", f"其中可能有患者信息：chmod 600 {dump.name}"),
         )
     with dump.open("rb") as file:
-        ours = file.read(len(OURS)) == OURS
-    if ours == engine_named(engine).can.oracle_dumps:
+        from_standin = file.read(len(OURS)) == OURS
+    if from_standin == engine_named(engine).can.oracle_dumps:
         todo = Text(
             "Set engine: oracle-xe, or put the SQL here that `impdp sqlfile=…` makes of it",
             "请设置 engine: oracle-xe，或改放 `impdp sqlfile=…` 生成的 SQL",
         )
         raise BadInput(
             Text("the engine {} cannot read it", "数据库引擎 {} 无法读取").format(engine),
-            todo=Text("Export it there again", "请重新导出") if ours else todo,
+            todo=Text("Export it there again", "请重新导出") if from_standin else todo,
         )
 
 
 def import_dump(lab: Replica, dump: Path, exported: str, owner: str) -> str:
-    """Have the file's schema `exported` as `owner`'s; what it held, in words. Raises BadInput, StepFailed."""
+    """Import a dump's schema `exported` as `owner`, and return a summary. Raises BadInput, StepFailed."""
     if PASSWORD not in os.environ:
         raise BadInput(
             Text(f"{dump.name} is encrypted", f"{dump.name} 已加密"),
             todo=Text(f"Give its password as ${PASSWORD}", f"请通过 ${PASSWORD} 提供密码"),
         )
-    host, name, word = (
+    host, name, parfile = (
         str(
             wait_until(
                 lambda: active_node(lab.client, lab.topology),
@@ -100,50 +101,54 @@ def import_dump(lab: Replica, dump: Path, exported: str, owner: str) -> str:
         "site.dmp",
         _password(dump),
     )
-    words = [SYSDBA, "directory=DATA_PUMP_DIR", f"dumpfile={name}", "nologfile=y", "exclude=USER"]
-    words += [f"schemas={exported}", f"remap_schema={exported}:{owner}", *(["parfile=/dev/stdin"] if word else [])]
-    can = engine_named(lab.settings.engine).can
-    if can.oracle_dumps:
-        words.append("transform=segment_attributes:n")  # the real database's tablespaces are not there
+    arguments = [SYSDBA, "directory=DATA_PUMP_DIR", f"dumpfile={name}", "nologfile=y", "exclude=USER"]
+    arguments += [
+        f"schemas={exported}",
+        f"remap_schema={exported}:{owner}",
+        *(["parfile=/dev/stdin"] if parfile else []),
+    ]
+    capabilities = engine_named(lab.settings.engine).can
+    if capabilities.oracle_dumps:
+        arguments.append("transform=segment_attributes:n")  # the real database's tablespaces are not there
     try:
         _put(lab, host, dump, name)
         lab.exec(host, ["chown", f"--reference={PLACE}", f"{PLACE}/{name}"])
-        done = lab.exec(host, [*IMPDP, *words], timeout=SECONDS, check=False, stdin=word)
+        result = lab.exec(host, [*IMPDP, *arguments], timeout=SECONDS, check=False, stdin=parfile)
     finally:
         lab.exec(host, ["rm", "-f", f"{PLACE}/{name}"], check=False)
-    said = done.stdout + done.stderr
-    held = {table: int(rows) for _, table, rows in IMPORTED.findall(said)}
-    if done.status not in COMPLETED:
+    output = result.stdout + result.stderr
+    row_counts = {table: int(rows) for _, table, rows in IMPORTED.findall(output)}
+    if result.status not in COMPLETED:
         todo = (
             Text(f"See whether ${PASSWORD} is right", f"请确认 ${PASSWORD} 是否正确")
             if dump.name.endswith(ENCRYPTED)
             else ""
         )
-        if word and not can.encrypts_dumps:
+        if parfile and not capabilities.encrypts_dumps:
             todo = Text(
                 "This engine lacks Data Pump's encryption: export without it, and use openssl (docs/site.md)",
                 "此引擎不支持 Data Pump 加密：请不加密导出，再用 openssl 加密（docs/site.md）",
             )
         raise StepFailed(
             Text(f"{dump.name} cannot be imported", f"{dump.name} 无法导入"),
-            where=cause(said) or Text("no reason", "原因不明"),
+            where=cause(output) or Text("no reason", "原因不明"),
             todo=todo,
         )
-    warning = Text("; warning: {}", "；警告：{}").format(cause(said)) if cause(said) else ""
+    warning = Text("; warning: {}", "；警告：{}").format(cause(output)) if cause(output) else ""
     return Text("{} held {} rows in {} tables{}", "{0} 含 {2} 张表、{1} 行数据{3}").format(
-        dump.name, sum(held.values()), len(held), warning
+        dump.name, sum(row_counts.values()), len(row_counts), warning
     )
 
 
 def _password(dump: Path) -> str:
-    """What Data Pump encrypted it with, as a parameter, which no list of processes shows."""
-    word = "" if dump.name.endswith(ENCRYPTED) else os.environ.get(PASSWORD)
-    return f'encryption_password="{word}"\n' if word else ""
+    """Return the parfile line with the dump's password, which keeps it out of the process list."""
+    password = "" if dump.name.endswith(ENCRYPTED) else os.environ.get(PASSWORD)
+    return f'encryption_password="{password}"\n' if password else ""
 
 
 @contextmanager
 def _opened(dump: Path) -> Iterator[tuple[IO[bytes], int]]:
-    """The dump as impdp reads it, and its size in bytes. Raises StepFailed."""
+    """Yield a dump's stream, decrypted by openssl if needed, and its size in bytes."""
     size = dump.stat().st_size
     if not dump.name.endswith(ENCRYPTED):
         with dump.open("rb") as file:
@@ -155,12 +160,12 @@ def _opened(dump: Path) -> Iterator[tuple[IO[bytes], int]]:
 
 
 def _put(lab: Replica, host: str, dump: Path, name: str) -> None:
-    """Into the server, for its owner's eyes alone, while it is being packed: it may be large."""
-    out, into = os.pipe()
+    """Stream a dump to a server, readable only by its owner."""
+    read_end, write_end = os.pipe()
 
     def pack() -> None:
         with (
-            os.fdopen(into, "wb") as stream,
+            os.fdopen(write_end, "wb") as stream,
             tarfile.open(fileobj=stream, mode="w|") as archive,
             _opened(dump) as (file, size),
         ):
@@ -170,6 +175,6 @@ def _put(lab: Replica, host: str, dump: Path, name: str) -> None:
 
     packing = threading.Thread(target=pack, daemon=True)
     packing.start()
-    with os.fdopen(out, "rb") as stream:
+    with os.fdopen(read_end, "rb") as stream:
         lab.container(host).put_archive(PLACE, stream)
     packing.join()

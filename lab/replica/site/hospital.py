@@ -1,4 +1,4 @@
-"""Whose replica it is: the sample hospital's, which is the default, or yours. The lab asks both the same."""
+"""The interface to a hospital's database and clients, for the sample and for your site."""
 
 from __future__ import annotations
 
@@ -29,30 +29,27 @@ class HospitalDatabase(Protocol):
 
     @property
     def site(self) -> Site:
-        """What it has, and which of the plan's rehearsals it can perform."""
+        """The site that this database belongs to."""
 
     @property
     def dsn(self) -> str:
-        """Where its database is reached."""
+        """The database's connect string."""
 
     @property
     def account(self) -> tuple[str, str]:
         """The schema's owner, and the password."""
 
     def prepare(self, say: Say, *, anew: bool) -> None:
-        """Have the schema in the replica's database. anew: replace one that other files made, and its data. Raises
-        LabError."""
+        """Create the schema if needed; with `anew`, replace an outdated one and its data. Raises LabError."""
 
     def try_out(self, say: Say) -> None:
-        """See that everything that the clients will do can be done. Raises BadInput, LabError."""
+        """Check that all the clients' operations work. Raises LabError."""
 
     def clients(self, desks_of: Sequence[str] | None) -> tuple[str, Mapping[str, Any]]:
-        """The module that their process runs, and what only they are told: fields of
-        `lab.replica.workload.config.Orders`.
-        desks_of: the application servers that have some, None for all."""
+        """Return the workload's module and configuration fields for these application servers (None: all)."""
 
     def clients_of_copy(self, server: str, dsn: str, schema: str, password: str) -> tuple[str, Mapping[str, Any]]:
-        """The same of clients that work with a copy of the database, on the emergency server: this schema there."""
+        """Return the workload's module and configuration fields for a schema on the emergency server."""
 
     def writes(self, connection: oracledb.Connection) -> Writes:
         """Return what the clients can do to existing rows."""
@@ -64,33 +61,35 @@ class HospitalDatabase(Protocol):
         """Return table -> the columns whose values a merge must bring over unchanged."""
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
-        """The data that are compared before and after a rehearsal. Raises oracledb.Error."""
+        """Read the data that are compared before and after a rehearsal. Raises oracledb.Error."""
 
     def changes(self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
-        """`tables` of state.json. requests: what the clients asked for in between. Raises StepFailed."""
+        """Compare two snapshots, given the requests between them, for `tables` in state.json. Raises StepFailed."""
 
     def final_rows(self, before: Snapshot, after: Snapshot) -> Mapping[str, Sequence[Mapping[str, Any]]]:
-        """Table -> rows, to compare with the clients' ledger; rows from before may be left out. after: a snapshot
-        just taken. Raises StepFailed, oracledb.Error."""
+        """Return table -> rows, to compare with the ledger. Rows already in `before` may be omitted.
+
+        `after` is a snapshot just taken. Raises StepFailed, oracledb.Error.
+        """
 
 
 @dataclass(frozen=True)
 class DatabasePlugin(Plugin):
-    """What makes a site's `HospitalDatabase`; its arguments are those of `site_database`."""
+    """A plug-in that creates a site's `HospitalDatabase`, with the arguments of `site_database`."""
 
     module = "database"
     database: Callable[[Replica, Site, str, Mapping[str, str]], HospitalDatabase]
 
 
 def hospital_of(lab: Replica) -> HospitalDatabase:
-    """That of the lab's site. Raises BadInput where something is wrong with the site's folder."""
+    """Return the `HospitalDatabase` of the lab's site. Raises BadInput for an invalid site folder."""
     site, dsn = read_site(lab.settings.site), f"{lab.topology.service_addresses['db_vip']}:1521/XEPDB1"
     addresses = {host.name: f"http://{host.addresses['lan']}" for host in lab.topology.group("appservers")}
     return site.plugin(DatabasePlugin(site_database)).database(lab, site, dsn, addresses)
 
 
 def site_database(lab: Replica, site: Site, dsn: str, addresses: Mapping[str, str]) -> HospitalDatabase:
-    """That of a site's folder. addresses: application server -> its base URL."""
+    """Create the `HospitalDatabase` of a site folder. `addresses` maps application server to base URL."""
     password, administrator = (
         str(read_secrets(lab.settings.secrets)[name]) for name in ("his_password", "oracle_password")
     )
@@ -102,7 +101,7 @@ def site_database(lab: Replica, site: Site, dsn: str, addresses: Mapping[str, st
 
 @contextmanager
 def _without_programs(lab: Replica, servers: Sequence[str]) -> Iterator[None]:
-    """The application's programs are stopped meanwhile."""
+    """Stop the application's programs for the duration of the block."""
     for server in servers:
         lab.exec(server, ["systemctl", "stop", *PROGRAMS])
     try:

@@ -1,4 +1,4 @@
-"""Reading your hospital's folder, and everything that is missing or wrong in it."""
+"""Loading and validation of a site folder."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ SITE = "site.yml"
 
 
 def read_site(folder: Path | str | None) -> Site:
-    """The site of a folder, or the sample where none is named. Raises BadInput with the first of its `problems`."""
+    """Load a site folder, or the sample if none is given. Raises BadInput with the first problem."""
     if not folder:
         return load_plugin(SitePlugin).site
-    reading = _Reading(Path(folder).resolve())
-    site = reading.site()
-    if reading.problems:
+    loader = _SiteLoader(Path(folder).resolve())
+    site = loader.site()
+    if loader.problems:
         raise BadInput(
-            reading.problems[0],
+            loader.problems[0],
             where=str(folder),
             todo=Text("`lab site check` names everything that is wrong", "可用 `lab site check` 列出全部问题"),
         )
@@ -41,14 +41,13 @@ def read_site(folder: Path | str | None) -> Site:
 
 
 def stored_settings(lab: str | None = None) -> LabSettings:
-    """What a lab was built with, or the defaults. lab: its name, by default the chosen site's. Raises BadInput."""
+    """Load the settings that a lab (default: the chosen site's) was built with, or the defaults. Raises BadInput."""
     site, name = chosen_site(), lab or os.environ.get("LAB_NAME")
     return load(name_of(site) if site and not name else name)
 
 
 def wanted_settings(lab: str | None = None, inventory: Path | None = None) -> LabSettings:
-    """The same with what its site and the description of the real servers say now, for a lab that is about to be built
-    or started. Raises BadInput."""
+    """Return a lab's stored settings, updated from its site and the production inventory. Raises BadInput."""
     from lab.replica.site.production import like_production  # slow to import
 
     recall_site(lab)
@@ -56,14 +55,14 @@ def wanted_settings(lab: str | None = None, inventory: Path | None = None) -> La
 
 
 def problems(folder: Path) -> list[str]:
-    """What is missing or wrong, a line each that begins with the file; nothing where the site can be used."""
-    reading = _Reading(folder.resolve())
-    reading.site()
-    return reading.problems
+    """List a site folder's problems, each as a line that starts with the file name."""
+    loader = _SiteLoader(folder.resolve())
+    loader.site()
+    return loader.problems
 
 
 def name_of(folder: Path) -> str:
-    """The lab's name, for commands that have to work whatever else is wrong with the folder. Raises BadInput."""
+    """Read the lab's name from site.yml without validating the rest. Raises BadInput."""
     try:
         return str(read_value("name", load_yaml(folder / SITE)["name"]))
     except (KeyError, TypeError) as error:
@@ -75,8 +74,8 @@ def name_of(folder: Path) -> str:
 
 
 @dataclass
-class _Reading:
-    """Goes on after a problem, so that a person sees all of them at once."""
+class _SiteLoader:
+    """A site loader that collects all problems instead of stopping at the first."""
 
     folder: Path
     problems: list[str] = field(default_factory=list)
@@ -94,21 +93,21 @@ class _Reading:
             **{"name": "", "owner": "", "title": values.get("name", ""), **values},
             schema=tuple(self._schema()),
             operations=tuple(self._operations()),
-            questions=tuple(self._questions()),
+            questions=tuple(self._sql_checks()),
             tests=tuple(self._tests()),
             opening=tuple(self._opening()),
         )
 
     @contextmanager
-    def _at(self, where: str) -> Iterator[None]:
-        """A problem in here is noted with its place."""
+    def _problems_in(self, where: str) -> Iterator[None]:
+        """Record a BadInput raised in the block as a problem in the file `where`."""
         try:
             yield
         except BadInput as error:
             self.problems.append(where + COLON + BadInput(error.what, todo=error.todo).line())
 
     def _values(self) -> dict[str, Any]:
-        """What site.yml says, without what is of no use."""
+        """Read the valid values from site.yml."""
         if not (self.folder / SITE).is_file():
             self.problems.append(
                 Text(
@@ -117,29 +116,29 @@ class _Reading:
                 )
             )
             return {}
-        with self._at(SITE):
+        with self._problems_in(SITE):
             return self._valid(validated(dict[Any, Any], load_yaml(self.folder / SITE) or {}))
         return {}
 
     def _valid(self, values: dict[str, Any]) -> dict[str, Any]:
         self.problems += [SITE + COLON + error.line() for error in mistakes(SiteFile, values)]
-        good = {}
+        valid_values = {}
         for name in (name for name, value in values.items() if value is not None):
             with suppress(BadInput):
-                good[name] = read_value(name, values[name])
-        if self._application and values.get("application") is None:
+                valid_values[name] = read_value(name, values[name])
+        if self._has_application and values.get("application") is None:
             self.problems.append(Text(f"{SITE}: `application` is missing", f"{SITE}：缺少 `application`"))
-        if "application" in good and not self._application:
+        if "application" in valid_values and not self._has_application:
             self.problems.append(
                 Text(
                     "application/: the folder is empty. Add your application's files, or a tarball",
                     "application/：目录为空。请放入应用的文件或压缩包",
                 )
             )
-        return good
+        return valid_values
 
     def _files(self, folder: str, kinds: Sequence[str], wanted: str) -> list[Path]:
-        """Those of these kinds in a folder that must have some."""
+        """List a folder's files with these suffixes; record a problem if there are none."""
         files = sorted(path for path in (self.folder / folder).glob("*") if path.suffix in kinds)
         if not files:
             self.problems.append(
@@ -149,8 +148,8 @@ class _Reading:
             )
         return files
 
-    def _look_at(self, where: str, statements: Iterable[str]) -> None:
-        """Every statement that the database would refuse unseen."""
+    def _check_syntax(self, where: str, statements: Iterable[str]) -> None:
+        """Record the statements' syntax errors, if the engine can check them offline."""
         for statement in statements if engine(self.engine).can.own_grammar else ():
             if error := mistake(statement):
                 begin, place = statement.split()[:3], statement[error.offset :].split()[:3]
@@ -163,16 +162,16 @@ class _Reading:
         for path in self._files(
             "schema", [".sql", DUMP, ".enc"], Text("the scripts that create your tables", "建表脚本")
         ):
-            with self._at(f"schema/{path.name}"):
+            with self._problems_in(f"schema/{path.name}"):
                 if is_dump(path):
                     look_at(path, self.engine)
                 else:
-                    self._look_at(f"schema/{path.name}", statements_of(path))
+                    self._check_syntax(f"schema/{path.name}", statements_of(path))
                 yield path
 
     @property
-    def _application(self) -> bool:
-        """Whether there is one."""
+    def _has_application(self) -> bool:
+        """Whether the site's application/ folder has any files."""
         return any((self.folder / "application").glob("*"))
 
     def _operations(self) -> Iterator[Operation]:
@@ -182,9 +181,9 @@ class _Reading:
             [".sql", HTTP],
             Text("your application's transactions, one per file", "应用的事务，每个文件一个"),
         ):
-            with self._at(f"operations/{path.name}"):
+            with self._problems_in(f"operations/{path.name}"):
                 operation = read_operation(path)
-                if operation.request and not self._application:
+                if operation.request and not self._has_application:
                     raise BadInput(
                         Text("there is no application to answer it", "没有应答此请求的应用"),
                         todo=Text("Put your application into application/", "请把应用放入 application/"),
@@ -195,29 +194,29 @@ class _Reading:
                         todo=Text("Rename one of them", "请改名"),
                     )
                 names.add(operation.name)
-                self._look_at(f"operations/{path.name}", (text for text, _ in operation.statements))
+                self._check_syntax(f"operations/{path.name}", (text for text, _ in operation.statements))
                 yield operation
 
-    def _questions(self) -> Iterator[Path]:
+    def _sql_checks(self) -> Iterator[Path]:
         for path in sorted((self.folder / "checks").glob("*.sql")):
-            with self._at(f"checks/{path.name}"):
+            with self._problems_in(f"checks/{path.name}"):
                 if other := next((text for text in statements_of(path) if not QUERY.match(text)), None):
                     raise BadInput(
                         Text("{} is not a SELECT", "{} 不是 SELECT").format(other.split()[0]),
                         todo=Text("A check selects the rows that must not exist", "检查语句应查询不该出现的数据"),
                     )
-                self._look_at(f"checks/{path.name}", statements_of(path))
+                self._check_syntax(f"checks/{path.name}", statements_of(path))
                 yield path
 
     def _opening(self) -> Iterator[str]:
         for path in sorted((self.folder / "emergency").glob("*.sql")):
-            with self._at(f"emergency/{path.name}"):
-                self._look_at(f"emergency/{path.name}", statements_of(path))
+            with self._problems_in(f"emergency/{path.name}"):
+                self._check_syntax(f"emergency/{path.name}", statements_of(path))
                 yield from statements_of(path)
 
     def _tests(self) -> Iterator[Path]:
         for path in sorted((self.folder / "checks").glob("*.py")):
-            with self._at(f"checks/{path.name}"):
+            with self._problems_in(f"checks/{path.name}"):
                 if not path.name.startswith(("test_", "conftest.")):
                     raise BadInput(
                         Text("pytest would ignore this file", "pytest 不会运行此文件"),

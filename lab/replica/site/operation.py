@@ -1,5 +1,4 @@
-"""An operation of your application: a file of SQL statements, or with an HTTP request, whose first comment says in
-YAML how often it comes, and what its binds are."""
+"""A site's operations: SQL or HTTP files whose first comment gives their interval and binds in YAML."""
 
 from __future__ import annotations
 
@@ -31,10 +30,17 @@ NAME = re.compile(r"[a-z][a-z0-9_-]{0,29}")
 
 @dataclass(frozen=True)
 class Operation:
-    """One transaction. every: seconds from one to the next. binds: name -> a SELECT, from whose first column a value is
-    drawn each time, or the values themselves. statements: each with the names of its binds. request: what the
-    application servers are asked for instead, and kept: a SELECT of the keys of all that are done. paper: who writes it
-    down while there is no computer, a role of the plan's; empty if it is not. title: of its paper form."""
+    """One transaction of a site's application.
+
+    Attributes:
+        every: The interval in seconds.
+        binds: Name -> a list of values to draw from, or a SELECT whose first column has them.
+        statements: (SQL, bind names) pairs.
+        request: The HTTP request to send instead of SQL.
+        kept: For a request, a SELECT of the keys of all completed operations.
+        paper: The plan role that records it on paper during an outage, if any.
+        title: The title of its paper form.
+    """
 
     name: str
     every: float
@@ -56,7 +62,7 @@ class SqlHead(Model):
 
     @property
     def lowercase_binds(self) -> dict[str, Any]:
-        """Names of binds are not case-sensitive."""
+        """The binds with their names in lower case."""
         return {name.lower(): value for name, value in (self.binds or {}).items()}
 
 
@@ -70,7 +76,7 @@ Head = TypeVar("Head", bound=SqlHead)
 
 
 def read_operation(path: Path) -> Operation:
-    """The operation of a file, whose name it has. Raises BadInput: what is wrong with it."""
+    """Load and validate an operation, named after its file. Raises BadInput."""
     operation = _http(path) if path.suffix == HTTP else _sql(path)
     if problems := list(_problems(operation)):
         raise BadInput(SEMICOLON.join(problems))
@@ -78,7 +84,7 @@ def read_operation(path: Path) -> Operation:
 
 
 def _sql(path: Path) -> Operation:
-    statements = tuple((one, binds_of(one)) for one in statements_of(path))
+    statements = tuple((sql, binds_of(sql)) for sql in statements_of(path))
     head = HEAD.match(_text(path))
     values = _head(head.group(1) if head else "", SqlHead, "/* every: 0.5 */")
     return Operation(
@@ -90,8 +96,8 @@ def _http(path: Path) -> Operation:
     text = _text(path)
     head = HTTP_HEAD.match(text)
     assert head is not None  # it may be empty
-    words = "\n".join(line.strip().removeprefix("#") for line in head.group().splitlines())
-    values = _head(words, HttpHead, "# every: 0.5")
+    header_yaml = "\n".join(line.strip().removeprefix("#") for line in head.group().splitlines())
+    values = _head(header_yaml, HttpHead, "# every: 0.5")
     request = read_request(text[head.end() :])
     return Operation(
         path.stem, values.every, values.lowercase_binds, (), request, values.kept, values.paper, values.title
@@ -99,7 +105,7 @@ def _http(path: Path) -> Operation:
 
 
 def statements_of(path: Path) -> list[str]:
-    """The statements of an SQL file. Raises BadInput where it has none, or cannot be read."""
+    """Read an SQL file's statements. Raises BadInput if it is empty, unreadable or needs SQL*Plus."""
     statements = list(split_statements(_text(path)))
     if not statements:
         raise BadInput(Text("the file has no statement", "文件中没有语句"))
@@ -124,12 +130,12 @@ def _text(path: Path) -> str:
 
 
 def binds_of(statement: str) -> tuple[str, ...]:
-    """The names of a statement's binds, once each, in small letters."""
+    """Return a statement's distinct bind names, in lower case."""
     return tuple(dict.fromkeys(name.lower() for name in BIND.findall(statement) if name))
 
 
 def _head(text: str, shape: type[Head], example: str) -> Head:
-    """What the first comment says."""
+    """Parse and validate the YAML in a file's first comment."""
     values = parse_yaml(text)
     if not isinstance(values, dict) or not values:
         raise BadInput(
@@ -146,11 +152,11 @@ def _problems(operation: Operation) -> Iterator[str]:
             "文件名须以字母开头，只含小写字母、数字、“_”和“-”，不超过 30 个字符",
         )
     for text, _ in operation.statements:
-        if own := NOT_ITS_OWN.match(text):
+        if forbidden := NOT_ITS_OWN.match(text):
             yield Text(
                 "{} is not allowed in an operation: the lab commits it, with its own row in the ledger",
                 "业务中不能使用 {}：事务由演练环境连同台账记录一起提交",
-            ).format(own.group().upper())
+            ).format(forbidden.group().upper())
     used = {bind for _, names in operation.statements for bind in names}
     if operation.request:
         used = operation.request.names

@@ -29,7 +29,7 @@ UNREADABLE = re.compile(r"EXECUTE\s+IMMEDIATE|DBMS_SQL|\bWRAPPED\b|SET\s+ROW\b|\
 
 @dataclass(frozen=True)
 class Reach:
-    """Names in upper case. inserts, deletes: tables. updates: table -> the words that may name an updated column."""
+    """The tables that operations may write, in upper case. `updates` maps each to its possible column names."""
 
     inserts: set[str]
     deletes: set[str]
@@ -37,14 +37,16 @@ class Reach:
 
 
 def read_reach(connection: oracledb.Connection, operations: tuple[Operation, ...]) -> Reach | None:
-    """None where it cannot be told: with an application's requests, dynamic SQL, or changes through a view. In doubt
-    it is too wide. Raises oracledb.Error."""
+    """Work out which tables and columns the operations may write, overestimating if in doubt.
+
+    Returns None for HTTP operations, dynamic SQL or writes through a view. Raises oracledb.Error.
+    """
     with connection.cursor() as cursor:
         dependent = {name for (name,) in cursor.execute(DEPENDENT).fetchall()}
         indirect = dict(cursor.execute(INDIRECT).fetchall())
-    statements = [statement for one in operations for statement, _ in one.statements]
+    statements = [statement for operation in operations for statement, _ in operation.statements]
     text = REMARKS.sub(
-        lambda found: "" if found[0] == '"' else " ", "\n;".join([*statements, stored_code(connection)])
+        lambda match: "" if match[0] == '"' else " ", "\n;".join([*statements, stored_code(connection)])
     ).upper()
     updates: dict[str, set[str]] = {}
     for table, rest in re.findall(rf"\bUPDATE{TARGET}(?=([^;]*))", text):
@@ -52,10 +54,12 @@ def read_reach(connection: oracledb.Connection, operations: tuple[Operation, ...
     inserts = set(re.findall(rf"\bINTO{TARGET}", text))
     deletes = set(re.findall(rf"\b(?:DELETE(?:\s+FROM)?|MERGE\s+INTO){TARGET}", text))
     through_views = indirect.keys() & {*inserts, *deletes, *updates}
-    if through_views or UNREADABLE.search(text) or any(one.request for one in operations):
+    if through_views or UNREADABLE.search(text) or any(operation.request for operation in operations):
         return None
-    free = {name for name, kind in indirect.items() if kind == "MATERIALIZED VIEW"} | (dependent if deletes else set())
-    return Reach(inserts | free | {LEDGER.upper()}, deletes | free, updates)
+    implicit_tables = {name for name, kind in indirect.items() if kind == "MATERIALIZED VIEW"} | (
+        dependent if deletes else set()
+    )
+    return Reach(inserts | implicit_tables | {LEDGER.upper()}, deletes | implicit_tables, updates)
 
 
 def stored_code(connection: oracledb.Connection) -> str:
@@ -93,7 +97,8 @@ def changed_by(connection: oracledb.Connection, statements: Sequence[str]) -> se
 def inserted_binds(operations: tuple[Operation, ...], writes: Writes, code: str) -> dict[str, set[str]]:
     """Return table -> the columns that every insert fills with a client's value, and that nothing changes later.
 
-    Only these are sure to be equal when an operation is repeated in another database. code: the stored code."""
+    Only these are sure to be equal when an operation is repeated in another database. code: the stored code.
+    """
     columns: dict[str, set[str]] = {}
     assigned = set(re.findall(r"(?:into\s+:new\.|:new\.(?=[\w$#]+\s*:=))([\w$#]+)", code.lower()))
     for statement in (code, *(text for operation in operations for text, _ in operation.statements)):
@@ -111,7 +116,7 @@ def inserted_binds(operations: tuple[Operation, ...], writes: Writes, code: str)
 
 
 def lasting_data(connection: oracledb.Connection, reach: Reach | None) -> Snapshot:
-    """The columns that no operation updates; nothing where the reach is unknown. Raises oracledb.Error."""
+    """Snapshot the columns that no operation updates; empty if these are unknown. Raises oracledb.Error."""
     if reach is None:
         return {}
     with connection.cursor() as cursor:
@@ -121,23 +126,31 @@ def lasting_data(connection: oracledb.Connection, reach: Reach | None) -> Snapsh
             (table, column) for table, column, virtual in cursor.execute(COLUMNS).fetchall() if virtual == "YES"
         }
 
-    def lasts(table: str, column: str) -> bool:
+    def is_stable(table: str, column: str) -> bool:
         updated = column.upper() in reach.updates.get(table.upper(), ())
         return table in small and not updated and (table, column) not in computed
 
-    return read_snapshot(connection, lasts)
+    return read_snapshot(connection, is_stable)
 
 
 def changes(before: Snapshot, after: Snapshot, reach: Reach | None) -> dict[str, dict[str, Any]]:
-    """Table -> how many rows it had, how many of them are `gone` or changed, how many are `new`, and which of the two
-    its operations `explain`. No values are kept: they may be those of real patients."""
+    """Count each table's changes between two snapshots, without keeping any patient data.
+
+    Returns:
+        Table -> `rows` (before), `gone` (or changed), `new`, and which of the two the operations `explain`.
+    """
     if reach is None:
         return {}
     tables = {}
     for name, old in before.items():
         now = after.get(name, NO_TABLE)
-        had, has = old.rows.total(), now.rows.total()
-        kept = (old.rows & now.rows).total() if old.scales == now.scales else min(had, has)
+        rows_before, rows_after = old.rows.total(), now.rows.total()
+        unchanged = (old.rows & now.rows).total() if old.scales == now.scales else min(rows_before, rows_after)
         explain = [what for what, names in (("gone", reach.deletes), ("new", reach.inserts)) if name.upper() in names]
-        tables[name] = {"rows": had, "gone": had - kept, "new": has - kept, "explain": explain}
+        tables[name] = {
+            "rows": rows_before,
+            "gone": rows_before - unchanged,
+            "new": rows_after - unchanged,
+            "explain": explain,
+        }
     return tables

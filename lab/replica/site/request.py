@@ -21,7 +21,7 @@ HEADER = re.compile(r"([\w-]+):[ \t]*(.*)\n?")
 
 @dataclass(frozen=True)
 class HttpRequest:
-    """What the application is asked for. `{{name}}` stands for a value, anywhere but in the method."""
+    """An HTTP request template, with `{{name}}` placeholders anywhere but in the method."""
 
     method: str
     path: str
@@ -30,21 +30,21 @@ class HttpRequest:
 
     @property
     def names(self) -> set[str]:
-        """Of the values, in small letters."""
+        """The placeholders' names, in lower case."""
         return {name.lower() for text in (self.path, *self.headers.values(), self.body) for name in NAMED.findall(text)}
 
     def made(self, server: httpx.URL, values: Mapping[str, Any], **options: Any) -> httpx.Request:
-        """The request to this server with these values: escaped in its path, and as JSON has them in its body."""
-        path = _filled(self.path, values, lambda value: quote(str(value), safe=""))
-        headers = {name: _filled(text, values, str) for name, text in self.headers.items()}
-        body = _filled(
+        """Build the request for a server; values are URL-escaped in the path and JSON-escaped in the body."""
+        path = _substitute(self.path, values, lambda value: quote(str(value), safe=""))
+        headers = {name: _substitute(text, values, str) for name, text in self.headers.items()}
+        body = _substitute(
             self.body, values, lambda value: json.dumps(value, ensure_ascii=False).removeprefix('"').removesuffix('"')
         )
         return httpx.Request(self.method, server.join(path), headers=headers, content=body.encode(), **options)
 
 
 def read_request(text: str) -> HttpRequest:
-    """The request that a text is. Raises BadInput."""
+    """Parse a request in `.http` format. Raises BadInput."""
     line = LINE.match(text)
     if line is None:
         raise BadInput(
@@ -59,5 +59,5 @@ def read_request(text: str) -> HttpRequest:
     return HttpRequest(line[1], line[2], headers, text[position:].strip())
 
 
-def _filled(text: str, values: Mapping[str, Any], written: Any) -> str:
-    return NAMED.sub(lambda name: str(written(values[name[1].lower()])), text)
+def _substitute(text: str, values: Mapping[str, Any], encode: Any) -> str:
+    return NAMED.sub(lambda name: str(encode(values[name[1].lower()])), text)

@@ -1,7 +1,6 @@
-"""Rows for the empty tables of a schema that comes without its data, so that a lab needs no patient data.
+"""Generated rows for a schema's empty tables, so that a lab needs no patient data.
 
-They are right by their types and keys; for CHECK constraints the database is the judge: values are drawn from what
-their conditions name, until it takes a row.
+Values respect types and keys. For CHECK constraints, their literals are tried until the database accepts a row.
 """
 
 from __future__ import annotations
@@ -19,9 +18,9 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.text import Text
 
-TRIES = 50  # rows that the database refuses, one after the other, until no more are made of a table
-KNOWN = 1000  # rows of another table that are referred to
-NAMED = 0.9  # share of the values that a condition names, where one names some
+TRIES = 50  # consecutive rejected rows after which a table is given up
+KNOWN = 1000  # parent keys read for each foreign key
+NAMED = 0.9  # share of values taken from a CHECK constraint's literals
 DIGITS = 9  # of a number that has no precision
 COLUMNS = """SELECT table_name, column_name, data_type, char_length, data_precision, data_scale, nullable, data_default,
   identity_column FROM user_tab_cols WHERE hidden_column = 'NO' AND virtual_column = 'NO'
@@ -34,7 +33,7 @@ TEXT, NUMBER = re.compile(r"'((?:[^']|'')*)'"), re.compile(r"(?<![\w.])\d+(?:\.\
 
 @dataclass(frozen=True)
 class SiteColumn:
-    """length: characters; digits: before the point."""
+    """A column's definition. `length` counts characters, and `digits` those before the decimal point."""
 
     name: str
     kind: str
@@ -46,8 +45,14 @@ class SiteColumn:
 
 @dataclass
 class TableDefinition:
-    """columns: those that the database does not fill by itself. unique: those that a key has. refers: its columns,
-    another table and the columns meant there. named: column -> values that conditions name."""
+    """A table's columns and constraints.
+
+    Attributes:
+        columns: Those without a default or identity.
+        unique: Columns in a primary or unique key.
+        refers: Foreign keys, as (columns, parent table, parent columns).
+        named: Column -> candidate values from its CHECK constraints.
+    """
 
     name: str
     columns: list[SiteColumn] = field(default_factory=list)
@@ -57,56 +62,59 @@ class TableDefinition:
 
 
 def fill(connection: oracledb.Connection, wanted: int) -> int:
-    """Make so many rows of each empty table of this account, or as many as its keys allow; how many that were. Raises
-    StepFailed for a table of which not one can be made."""
+    """Generate up to `wanted` rows in each empty table; return the total. Raises StepFailed if one takes none."""
     with connection.cursor() as cursor:
         tables = [table for table in _parents_first(_read(cursor)) if table.columns]
         empty = [table for table in tables if not _rows(cursor, table.name, [], 1)]
-        made = sum(_fill(cursor, table, wanted) for table in empty)
+        inserted = sum(_fill(cursor, table, wanted) for table in empty)
     connection.commit()
-    return made
+    return inserted
 
 
 def _fill(cursor: oracledb.Cursor, table: TableDefinition, wanted: int) -> int:
-    random, made, refused, number = Random(table.name), 0, 0, 0
-    known = [_rows(cursor, refers, columns, KNOWN) for _, refers, columns in table.refers]
+    random, inserted, refused, number = Random(table.name), 0, 0, 0
+    parent_keys = [_rows(cursor, refers, columns, KNOWN) for _, refers, columns in table.refers]
     names = [column.name for column in table.columns]
     binds = ", ".join(f":{place}" for place in range(1, len(names) + 1))
     insert = f"INSERT INTO {_quoted([table.name])} ({_quoted(names)}) VALUES ({binds})"
-    why: oracledb.DatabaseError | None = None
-    while made < wanted and refused < TRIES:
-        row = _row(table, number, known, random)
+    last_error: oracledb.DatabaseError | None = None
+    while inserted < wanted and refused < TRIES:
+        row = _row(table, number, parent_keys, random)
         number += 1
         try:
             cursor.execute(insert, [row[name] for name in names])
-            made, refused = made + 1, 0
+            inserted, refused = inserted + 1, 0
         except oracledb.DatabaseError as error:
-            why, refused = error, refused + 1
-    if not made and why:
+            last_error, refused = error, refused + 1
+    if not inserted and last_error:
         todo = Text("Write its rows into a file of schema/", "请把它的数据写入 schema/ 下的文件")
         raise StepFailed(
             Text("No row can be made for {}", "无法为 {} 生成数据").format(table.name),
-            where=str(why).splitlines()[0],
+            where=str(last_error).splitlines()[0],
             todo=todo,
         )
-    return made
+    return inserted
 
 
-def _row(table: TableDefinition, number: int, known: Sequence[Sequence[Any]], random: Random) -> dict[str, Any]:
-    """known: for each thing that the table refers to, the keys that are there."""
+def _row(table: TableDefinition, number: int, parent_keys: Sequence[Sequence[Any]], random: Random) -> dict[str, Any]:
+    """Generate a row. `parent_keys` holds the existing values for each foreign key."""
     row = {column.name: _value(column, number, table, random) for column in table.columns}
-    for (own, refers, columns), keys in zip(table.refers, known, strict=True):
+    for (constrained, refers, columns), keys in zip(table.refers, parent_keys, strict=True):
         if keys:
-            row |= dict(zip(own, random.choice(keys), strict=True))
-        elif refers == table.name and not all(column.nullable for column in table.columns if column.name in own):
-            row |= dict(zip(own, (row[name] for name in columns), strict=True))  # the first one refers to itself
+            row |= dict(zip(constrained, random.choice(keys), strict=True))
+        elif refers == table.name and not all(
+            column.nullable for column in table.columns if column.name in constrained
+        ):
+            row |= dict(
+                zip(constrained, (row[name] for name in columns), strict=True)
+            )  # the first one refers to itself
         else:
-            row |= dict.fromkeys(own)
+            row |= dict.fromkeys(constrained)
     return row
 
 
 def _value(column: SiteColumn, number: int, table: TableDefinition, random: Random) -> Any:
-    """number: of the row, which makes it unlike any other."""
+    """Generate a column's value; the row's `number` makes it unique."""
     named, unique = table.named[column.name], column.name in table.unique
     if named and not unique and random.random() < NAMED:
         return random.choice(named)
@@ -126,7 +134,7 @@ def _value(column: SiteColumn, number: int, table: TableDefinition, random: Rand
 
 
 def _read(cursor: oracledb.Cursor) -> dict[str, TableDefinition]:
-    """The tables of this account by name."""
+    """Read the connected user's table definitions, by name."""
     tables: dict[str, TableDefinition] = {}
     for name, column, kind, length, precision, scale, nullable, default, identity in cursor.execute(COLUMNS):
         table = tables.setdefault(name, TableDefinition(name))
@@ -137,39 +145,45 @@ def _read(cursor: oracledb.Cursor) -> dict[str, TableDefinition]:
     for constraint, column in cursor.execute(OF_CONSTRAINTS):
         columns[constraint].append(column)
     constraints = cursor.execute(CONSTRAINTS).fetchall()
-    of = {constraint: name for constraint, name, *_ in constraints}
+    table_of = {constraint: name for constraint, name, *_ in constraints}
     for constraint, name, kind, refers, condition in constraints:
         if name not in tables:
             continue
-        table, own = tables[name], columns[constraint]
-        if kind == "R" and refers in of:
-            table.refers.append((own, of[refers], columns[refers]))
+        table, constrained = tables[name], columns[constraint]
+        if kind == "R" and refers in table_of:
+            table.refers.append((constrained, table_of[refers], columns[refers]))
         elif kind in ("P", "U"):
-            table.unique |= set(own)
+            table.unique |= set(constrained)
         elif kind == "C":
-            _note(table, own, condition or "")
+            _add_check_values(table, constrained, condition or "")
     return tables
 
 
-def _note(table: TableDefinition, own: Sequence[str], condition: str) -> None:
-    """What the condition names are values for its columns: texts, and numbers with those beside them."""
-    numbers = [float(one) if "." in one else int(one) for one in NUMBER.findall(TEXT.sub("", condition))]
-    texts = [one.replace("''", "'") for one in TEXT.findall(condition)]
-    for column in (one for one in table.columns if one.name in own):
+def _add_check_values(table: TableDefinition, constrained: Sequence[str], condition: str) -> None:
+    """Add a CHECK condition's strings, numbers and their neighbours to its columns' candidate values."""
+    numbers = [
+        float(literal) if "." in literal else int(literal) for literal in NUMBER.findall(TEXT.sub("", condition))
+    ]
+    texts = [literal.replace("''", "'") for literal in TEXT.findall(condition)]
+    for column in (candidate for candidate in table.columns if candidate.name in constrained):
         near = [number + by for number in numbers for by in (-1, 0, 1)]
         table.named[column.name] += near if column.kind in ("NUMBER", "FLOAT") else texts
 
 
 def _parents_first(tables: Mapping[str, TableDefinition]) -> Iterable[TableDefinition]:
-    """Where tables refer to one another in a circle, one of them begins."""
-    left = dict(tables)
-    while left:
-        free = (name for name, one in left.items() if not any(r != name and r in left for _, r, _ in one.refers))
-        yield left.pop(next(free, next(iter(left))))
+    """Yield the tables with parents before children, breaking cycles arbitrarily."""
+    remaining = dict(tables)
+    while remaining:
+        ready = (
+            name
+            for name, table in remaining.items()
+            if not any(r != name and r in remaining for _, r, _ in table.refers)
+        )
+        yield remaining.pop(next(ready, next(iter(remaining))))
 
 
-def _rows(cursor: oracledb.Cursor, table: str, columns: Sequence[str], most: int) -> list[tuple[Any, ...]]:
-    return list(cursor.execute(f"SELECT {_quoted(columns) or 1} FROM {_quoted([table])} FETCH FIRST {most} ROWS ONLY"))
+def _rows(cursor: oracledb.Cursor, table: str, columns: Sequence[str], limit: int) -> list[tuple[Any, ...]]:
+    return list(cursor.execute(f"SELECT {_quoted(columns) or 1} FROM {_quoted([table])} FETCH FIRST {limit} ROWS ONLY"))
 
 
 def _quoted(names: Iterable[str]) -> str:

@@ -30,7 +30,7 @@ QUESTIONS = {
 
 
 def proposals(folder: Path) -> dict[str, str]:
-    """An answer to each question that works as it is. Raises BadInput where the folder holds some of a site already."""
+    """Return the default answers for `lab site new`. Raises BadInput if the folder already has site files."""
     for part in sorted(source.name for source in EXAMPLE.iterdir()):
         if part not in KEPT and (folder / part).exists():
             raise BadInput(
@@ -43,21 +43,21 @@ def proposals(folder: Path) -> dict[str, str]:
 
 
 def make_site(folder: Path, answers: Mapping[str, str]) -> list[Path]:
-    """Write the files, and say which. No file that is there already is changed."""
-    made = []
+    """Create a site from the example without overwriting any file; return the new files."""
+    created = []
     for source in source_files(EXAMPLE):
         path = folder / source.relative_to(EXAMPLE)
         if not path.exists() and EXAMPLE / RUNS not in source.parents:
             text = source.read_text(encoding="utf-8")
             text = text.replace(f"$schema={os.path.relpath(SCHEMAS, source.parent)}", f"$schema={SCHEMAS.as_uri()}")
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(_answered(text, answers) if path.name == SITE else text, encoding="utf-8")
-            made.append(path)
-    return made
+            path.write_text(_with_answers(text, answers) if path.name == SITE else text, encoding="utf-8")
+            created.append(path)
+    return created
 
 
-def _answered(text: str, answers: Mapping[str, str]) -> str:
-    """site.yml with these values for its keys."""
+def _with_answers(text: str, answers: Mapping[str, str]) -> str:
+    """Substitute the answers into the text of site.yml."""
     lines = []
     for line in text.splitlines():
         key = line.partition(":")[0]

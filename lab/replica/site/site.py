@@ -1,4 +1,4 @@
-"""A hospital as a value: what it has, and which of the plan's rehearsals it can perform, with what limits."""
+"""The description of a site: its schema, operations, features and limits."""
 
 from __future__ import annotations
 
@@ -53,26 +53,33 @@ class FolderReleases:
                 Text("Your hospital has no application of its own", "贵院的目录中没有应用"),
                 todo=Text("Put it into application/", "请把它放入 application/"),
             )
-        own = {**site.application, "release": str(release_tarball(release)), "version": tree_digest(release)}
-        return {"app_server_own": own, "app_server_database_user": site.owner}
+        application = {**site.application, "release": str(release_tarball(release)), "version": tree_digest(release)}
+        return {"app_server_own": application, "app_server_database_user": site.owner}
 
 
 @final
 @dataclass(frozen=True)
 class Site:
-    """What the folder says. name: the lab's. title: the hospital's name, for papers and reports.
-    owner: the account that the schema belongs to. addresses: numbers on the LAN. cluster:
-    time-outs, by the names of the role db_cluster. limits: of the plan, by the names of `Limits`. exported: the
-    account that Data Pump files are from, if another one. opening: statements that make the emergency server's copy
-    ready for a day. rows: how many are made in each table that is empty.
-    schema: scripts and Data Pump files, in order. questions: files of SELECT statements that must return no row.
-    tests: testinfra files. application: how the one in `application/` is run on the application servers; empty where
-    they run the sample's, which no client of the site uses. Its `start` is a command that serves on the server's port
-    $PORT, its `health` an address that is answered with 200 where it can do business, and `packages` what it needs
-    from Debian.
+    """A hospital, as described by its site folder.
 
-    A site that comes as Python code can also have these. package: the one with its plug-ins. releases: how its
-    application's releases are laid out. printed_forms, more_features: beyond those that its operations imply."""
+    Attributes:
+        name: The lab's name.
+        owner: The account that owns the schema.
+        title: The hospital's name in reports.
+        addresses: Last octets on the LAN.
+        cluster: Time-outs, named as in the role db_cluster.
+        limits: The plan's limits, named as in `Limits`.
+        exported: The Data Pump files' source account, if not the owner.
+        rows: Rows to generate in each empty table.
+        schema: Scripts and Data Pump files, in order.
+        questions: Files of SELECT statements that must return no row.
+        tests: Testinfra files.
+        opening: Statements that prepare the emergency copy for use.
+        application: The fields of `ApplicationEntry`; empty if the site has no application.
+        package: The package with its plug-ins. Only a site written in Python sets this and the following.
+        releases: The layout of its application's releases.
+        printed_forms: Forms beyond those that its operations imply; likewise `more_features`.
+    """
 
     folder: Path
     name: str
@@ -102,14 +109,14 @@ class Site:
 
     @property
     def features(self) -> set[str]:
-        """Those of FEATURES that it has."""
-        has = {"application": self.asks_the_application, "copy": self.asks_the_database, "paper": self.forms}
-        return {name for name, there in has.items() if there} | set(self.more_features)
+        """The FEATURES that the site supports."""
+        support = {"application": self.asks_the_application, "copy": self.asks_the_database, "paper": self.forms}
+        return {name for name, supported in support.items() if supported} | set(self.more_features)
 
     @property
     def kinds(self) -> tuple[str, ...]:
         """The names of its clients' operations."""
-        return tuple(one.name for one in self.operations)
+        return tuple(operation.name for operation in self.operations)
 
     @property
     def checks(self) -> Path | None:
@@ -128,12 +135,14 @@ class Site:
 
     @property
     def forms(self) -> Forms:
-        """Role -> the forms on which it writes operations down, in the order of the alphabet."""
+        """The paper forms of each role, lettered alphabetically."""
         forms: dict[str, list[PaperForm]] = {}
-        for letter, one in zip(ascii_uppercase, (one for one in self.operations if one.paper), strict=False):
-            fields = tuple(Text(bind, bind) for bind in one.binds)
-            title = one.title or one.name
-            forms.setdefault(one.paper, []).append(PaperForm(letter, Text(title, title), fields, FORMS_AN_HOUR))
+        for letter, operation in zip(
+            ascii_uppercase, (operation for operation in self.operations if operation.paper), strict=False
+        ):
+            fields = tuple(Text(bind, bind) for bind in operation.binds)
+            title = operation.title or operation.name
+            forms.setdefault(operation.paper, []).append(PaperForm(letter, Text(title, title), fields, FORMS_AN_HOUR))
         return {**self.printed_forms, **forms}
 
     def review_playbooks(self) -> None:
@@ -143,37 +152,36 @@ class Site:
                 raise BadInput(objection, where=str(playbook))
 
     def can_have(self, fault: str) -> bool:
-        """Whether this fault can strike it. Raises BadInput for an unknown one."""
+        """Tell whether a fault applies to this site. Raises BadInput for an unknown fault."""
         return not fault_named(fault, self.folder).sample_only or self.package == DEFAULT_SITE
 
     def limits_for(self, plan: Limits) -> Limits:
-        """Its own, but where the plan allows a rehearsal more or less than the others: when people bring the service
-        back, for instance."""
-        usual = Limits()
-        own = {name: value for name, value in self.limits.items() if getattr(plan, name) == getattr(usual, name)}
-        asked = [DATABASE] if self.asks_the_database else []
-        asked += plan.servers if self.asks_the_application else ()
-        return plan.with_({**own, "operations": self.kinds, "servers": asked})
+        """Apply the site's limits to a rehearsal's, except where the plan sets a non-default limit."""
+        defaults = Limits()
+        overrides = {
+            name: value for name, value in self.limits.items() if getattr(plan, name) == getattr(defaults, name)
+        }
+        servers = [DATABASE] if self.asks_the_database else []
+        servers += plan.servers if self.asks_the_application else ()
+        return plan.with_({**overrides, "operations": self.kinds, "servers": servers})
 
     def programs(self, release: Path | None = None) -> dict[str, Path]:
-        """The files of its application, or of another release of it, by their names inside it."""
+        """List the files of an application release (default: the current one) by relative name."""
         return self.releases.programs(self, release)
 
     def running(self, release: Path) -> dict[str, Any]:
-        """The application servers' variables with the release of the application that is in this folder. Raises
-        BadInput for a hospital without one."""
+        """Return the variables that deploy a release folder. Raises BadInput if the site has no application."""
         return self.releases.variables(self, release)
 
     def settings(self, stored: LabSettings) -> LabSettings:
-        """A lab's settings with what the site says of them. stored: what the lab was built with; one of another name
-        has a subnet of its own. Raises BadInput."""
+        """Apply the site to a lab's stored settings; a lab of another name keeps its subnet. Raises BadInput."""
         if self.package == DEFAULT_SITE:
             return _default_settings(stored)
         variables: dict[str, dict[str, Any]] = {
             "dbservers": {"logical_backup_schema": self.owner, "db_cluster_timing_overrides": dict(self.cluster)}
         }
         if self.asks_the_database:
-            statements = {one.name: one.statements for one in self.operations if one.statements}
+            statements = {operation.name: operation.statements for operation in self.operations if operation.statements}
             business = {"ledger": LEDGER, "operations": statements, "opening": self.opening}
             variables["dbservers"]["dump_source_schema"] = self.owner
             variables["emergency"] = {
@@ -205,7 +213,8 @@ class SitePlugin(Plugin):
 def _default_settings(stored: LabSettings) -> LabSettings:
     """Drop the variables that a comparison or a measurement tried: the inventory describes the default site.
 
-    Raises BadInput for a lab that was built from a site's folder that no longer exists."""
+    Raises BadInput for a lab that was built from a site's folder that no longer exists.
+    """
     if stored.site:
         raise BadInput(
             Text("Lab {!r} belongs to {}, which is gone", "环境 {!r} 所属的 {} 已不存在").format(

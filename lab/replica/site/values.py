@@ -90,5 +90,5 @@ class SiteFile(Model):
 
 
 def read_value(name: str, value: Any) -> Any:
-    """The value of one key in its normal form, whatever the others are. Raises BadInput."""
+    """Validate and normalise one value of site.yml on its own. Raises BadInput."""
     return validated(SiteFile, {"name": "any", "owner": "ANY", name: value}).model_dump(exclude_unset=True)[name]

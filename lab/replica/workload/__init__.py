@@ -1,1 +1,1 @@
-"""The departments at their desks: simulated clerks, doctors, cashiers and pharmacists, and the ledger they keep."""
+"""The workload: simulated clients, and the ledger of their requests."""

@@ -1,8 +1,6 @@
-"""The desks' own process. The first line of standard input has its orders, each further line a notice; the desks close
-when the input ends.
+"""The workload process, kept separate so that the lab does not disturb the clients' timing.
 
-In a separate process, nothing else on this machine disturbs the desks' timing, and they never outlive the rehearsal
-that opened them.
+Standard input carries the configuration, then one control message per line. The process exits when the input ends.
 """
 
 from __future__ import annotations
@@ -23,74 +21,73 @@ from lab.replica.workload.config import Notice, Orders, Page, Rest, read_notice,
 from lab.replica.workload.ledger import Ledger
 from lab.results.history import PROBE
 
-RESTING = "resting"  # said on standard output
+RESTING = "resting"  # printed when the clients have paused
 CLOSING_TIME = 6.0  # seconds in which requests already sent may still be answered
 
 
 async def work(orders: Orders, closed: asyncio.Event, notices: asyncio.Queue[str], furnish: Furnish) -> None:
-    """Keep the desks open until `closed`; requests already sent may then still be answered. notices: what
-    `lab.replica.workload.config.read_notice` reads. furnish: makes the desks."""
+    """Run the clients that `furnish` creates, obeying `notices`, until `closed`; then await pending requests."""
     ledger = Ledger(orders.history, orders.epoch)
     try:
         async with AsyncExitStack() as stack:
-            halls = await furnish(orders, ledger, stack)
+            pools = await furnish(orders, ledger, stack)
             async with AsyncExitStack() as opened:
-                for hall in halls:
-                    await opened.enter_async_context(hall.open())
-                reading = asyncio.create_task(_read_notices(halls, ledger, notices, orders.seed))
-                groups = {hall.name: hall for hall in halls if orders.probed}
-                for hall in groups.values():
-                    opened.callback(asyncio.create_task(_probe(hall, ledger)).cancel)
+                for pool in pools:
+                    await opened.enter_async_context(pool.open())
+                reader = asyncio.create_task(_read_notices(pools, ledger, notices, orders.seed))
+                groups = {pool.name: pool for pool in pools if orders.probed}
+                for pool in groups.values():
+                    opened.callback(asyncio.create_task(_probe(pool, ledger)).cancel)
                 await closed.wait()
-                reading.cancel()
-                await _rest(halls, ledger)
+                reader.cancel()
+                await _pause(pools, ledger)
     finally:
         ledger.close()
 
 
-async def _probe(hall: Hall, ledger: Ledger) -> None:
+async def _probe(pool: Hall, ledger: Ledger) -> None:
     """Send probes at a fixed rate, whatever the answers. They use the clients' connections, and so their address."""
     async with asyncio.TaskGroup() as requests:
-        for number, counter in enumerate(cycle(hall.counters)):
+        for number, executor in enumerate(cycle(pool.counters)):
             await ledger.working.wait()
-            requests.create_task(counter.probe(f"{hall.name} {PROBE}", f"{hall.run}-{hall.name}-p{number}"))
+            requests.create_task(executor.probe(f"{pool.name} {PROBE}", f"{pool.run}-{pool.name}-p{number}"))
             await pace_async(PROBE_INTERVAL_S)
 
 
-async def _read_notices(halls: Sequence[Hall], ledger: Ledger, notices: asyncio.Queue[str], seed: int) -> None:
+async def _read_notices(pools: Sequence[Hall], ledger: Ledger, notices: asyncio.Queue[str], seed: int) -> None:
     while True:
         match read_notice(await notices.get()):
             case Notice() as notice:
-                for counter in (one for hall in halls if hall.name == notice.desks_of for one in hall.counters):
-                    counter.move(notice.server, notice.url)
+                for executor in (member for pool in pools if pool.name == notice.desks_of for member in pool.counters):
+                    executor.move(notice.server, notice.url)
             case Rest():
-                await _rest(halls, ledger)
+                await _pause(pools, ledger)
                 ledger.close()
                 print(RESTING, flush=True)
             case Page() as page:
-                for place, hall in enumerate(halls):
-                    hall.run = page.run
+                for place, pool in enumerate(pools):
+                    pool.run = page.run
                     if page.seed != seed:
-                        hall.begin_anew(f"{page.seed} {place}")
+                        pool.begin_anew(f"{page.seed} {place}")
                 seed = page.seed
                 ledger.go_on_in(page.history, page.epoch)
 
 
-async def _rest(halls: Sequence[Hall], ledger: Ledger) -> None:
-    """Serve no more patients; requests that were already sent may still be answered."""
+async def _pause(pools: Sequence[Hall], ledger: Ledger) -> None:
+    """Pause the clients, and wait for pending requests."""
     ledger.working.clear()
     with suppress(TimedOut):
         await wait_until_async(
-            lambda: _idle(halls), CLOSING_TIME, Text("the desks to finish", "各窗口办完业务"), interval=0.05
+            lambda: _idle(pools), CLOSING_TIME, Text("the desks to finish", "各窗口办完业务"), interval=0.05
         )
 
 
-async def _idle(halls: Sequence[Hall]) -> bool:
-    return not any(counter.in_flight for hall in halls for counter in hall.counters)
+async def _idle(pools: Sequence[Hall]) -> bool:
+    return not any(executor.in_flight for pool in pools for executor in pool.counters)
 
 
 async def main(furnish: Furnish | None = None) -> None:
-    """Read the orders, open the desks, close them when standard input ends. furnish: by default the plug-in's."""
+    """Run the workload until standard input ends. `furnish` creates the clients (default: the plug-in's)."""
     orders = read_orders(sys.stdin.readline())
     closed, notices, loop = asyncio.Event(), asyncio.Queue[str](), asyncio.get_running_loop()
 

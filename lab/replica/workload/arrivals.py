@@ -16,7 +16,7 @@ class Arrivals:
         self.reseed(str(self.random.random()))
 
     def reseed(self, seed: str) -> None:
-        """Who arrives from now on depends on this seed alone, not on the order in which the desks get answers."""
+        """Reseed the generators, so that arrivals depend only on the seed and not on response order."""
         self.random.seed(seed)
         self._arriving = Random(f"{seed} arriving")
         self._intervals = Random(f"{seed} intervals")

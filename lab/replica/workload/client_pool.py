@@ -1,4 +1,4 @@
-"""The desks of one application server: patients wait in lines, and go from desk to desk."""
+"""The simulated clients of one application server, which pass patient visits through queues."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ from lab.replica.workload.executor import Counter
 from lab.replica.workload.ledger import Ledger
 
 Answer = dict[str, Any]
-Visit = dict[str, Any]  # what a patient carries from desk to desk; `visit`: its key, `number`: its place, from 1
-HOME = ""  # the line of those who leave
+Visit = dict[str, Any]  # a visit's state; `visit`: its key, `number`: its position, from 1
+HOME = ""  # no next queue: the visit ends
 
 
 class Carry(Protocol):
-    """Carries out an operation for the patient at the desk; None: it was refused or given up. part: distinguishes two
-    operations of the same kind within a visit."""
+    """A function that executes an operation for the current visit."""
 
-    def __call__(self, operation: str, body: dict[str, Any], part: str = "") -> Awaitable[Answer | None]: ...
+    def __call__(self, operation: str, body: dict[str, Any], part: str = "") -> Awaitable[Answer | None]:
+        """Return the response; None if rejected or abandoned. `part` distinguishes repeats within a visit."""
 
 
 class Lookups(Protocol):
@@ -39,8 +39,13 @@ Work = Callable[[Visit, int, Carry], Awaitable[str]]
 
 @dataclass(frozen=True)
 class Station:
-    """One kind of desk. line: where patients wait for it, and what it is called. work: serves a patient at one of its
-    windows (from 1) and says to which line the patient goes on. windows: how many; 0: one a counter."""
+    """A step of a patient's visit.
+
+    Attributes:
+        line: The name of the step and its queue.
+        work: Serves a visit as the client with this number (from 1), and returns the next queue.
+        windows: The number of parallel clients; 0 for all.
+    """
 
     line: str
     work: Work
@@ -49,9 +54,11 @@ class Station:
 
 @dataclass
 class Hall:
-    """All desks of one application server. counters: one a window. stations: the first one is where patients arrive, at
-    the pace's rate whatever the answers; they leave when an operation is refused or given up. lookups: reads what they
-    wrote."""
+    """The simulated clients of one application server.
+
+    Patients arrive at the first of the `stations` at the rate of `pace`, regardless of responses. They leave when an
+    operation is rejected or abandoned. `counters` send the requests, and `lookups` reads back what they wrote.
+    """
 
     name: str
     run: str
@@ -64,7 +71,7 @@ class Hall:
 
     @asynccontextmanager
     async def open(self) -> AsyncIterator[None]:
-        """Desks work while the context is open."""
+        """Run the clients for the duration of the block."""
         self.waiting = {station.line: asyncio.Queue() for station in self.stations}
         async with AsyncExitStack() as stack:
             group = await stack.enter_async_context(asyncio.TaskGroup())
@@ -79,7 +86,7 @@ class Hall:
                     task.cancel()
 
     def begin_anew(self, seed: str) -> None:
-        """Send those who wait home, so that the last outage's backlog does not weigh on the next; others come."""
+        """Reseed the arrivals and empty the queues, so that no backlog carries into the next run."""
         self.patients.reseed(seed)
         for line in self.waiting.values():
             while not line.empty():
@@ -96,20 +103,20 @@ class Hall:
             await pace_async(self.patients.interval(self.pace.visits_per_second))
 
     async def _serve(self, station: Station, window: int, counter: Counter) -> None:
-        """One desk: serves the next patient in the line, and sends them on to the next desk."""
-        desk = f"{self.name} {station.line} {window}"
+        """Run one client: serve each visit in a station's queue, and pass it to the next queue."""
+        client_name = f"{self.name} {station.line} {window}"
         while True:
             visit = await self.waiting[station.line].get()
 
             async def carry(operation: str, body: dict[str, Any], part: str = "", of: Visit = visit) -> Answer | None:
-                answer = await counter.carry_out(desk, operation, f"{of['visit']}-{operation}{part}", body)
+                answer = await counter.carry_out(client_name, operation, f"{of['visit']}-{operation}{part}", body)
                 if answer and self.lookups:
                     await self.lookups.after(counter, self.run, operation, answer)
                 return answer
 
-            onward = await station.work(visit, window, carry)
-            if onward:
-                self.waiting[onward].put_nowait(visit)
+            next_queue = await station.work(visit, window, carry)
+            if next_queue:
+                self.waiting[next_queue].put_nowait(visit)
 
 
 Furnish = Callable[[Orders, Ledger, AsyncExitStack], Awaitable[list[Hall]]]

@@ -1,4 +1,4 @@
-"""The orders for the simulated departments: where to work, how fast, and how patiently."""
+"""The workload's configuration and control messages."""
 
 from __future__ import annotations
 
@@ -15,11 +15,14 @@ from lab.plan.areas import Area, OperationsPlugin
 
 @dataclass(frozen=True)
 class Pace:
-    """How the desks of one application server work. Times are seconds.
+    """The request rate and time-outs, in seconds, of one application server's clients.
 
-    visits_per_second: new patients on average; each becomes five operations and more. windows: desks of each kind.
-    request_timeout: silence after which a request counts as never answered. retry_after: pause before the same
-    request is sent again. patience: how long one operation is tried at all. known_patients: share that has a card.
+    Attributes:
+        visits_per_second: The mean arrival rate; each visit has five or more operations.
+        windows: Parallel clients of each kind.
+        retry_after: The pause before a retry.
+        patience: The total time for which an operation is retried.
+        known_patients: The share of patients who already have a card.
     """
 
     visits_per_second: float = 1.0
@@ -40,20 +43,26 @@ class Pace:
 
 @dataclass(frozen=True)
 class Message:
-    """A message to the desks' process, one line each."""
+    """A one-line message to the workload process."""
 
     def as_json(self) -> str:
-        """The line for the desks' process."""
+        """Serialise the message as one line of JSON."""
         return json.dumps(asdict(self))
 
 
 @dataclass(frozen=True)
 class Orders(Message):
-    """One workload. servers: application server -> base URL. epoch: the run's zero on the machine's monotonic clock.
-    areas: application server -> whose desks it serves; outpatients' where nothing is said. history: the ledger's file.
-    seed: the same seed sends the same patients.
-    run: makes this run's keys unlike any other's. own: what your hospital's clients are told instead of the
-    areas (`lab.replica.site.clients`), its `operations` by name among it. probed: the probe and the lookups run too."""
+    """The configuration of a workload.
+
+    Attributes:
+        servers: Application server -> base URL.
+        epoch: The run's start on the monotonic clock.
+        history: The ledger file.
+        run: A prefix that makes this run's keys unique.
+        areas: Application server -> the hospital area it serves; outpatient by default.
+        own: A site's configuration for `lab.replica.site.clients`, used instead of `areas`.
+        probed: Also run the availability probe and the lookups.
+    """
 
     servers: Mapping[str, str]
     epoch: float
@@ -66,23 +75,23 @@ class Orders(Message):
     probed: bool = False
 
     def area(self, server: str) -> Area:
-        """Whose desks this application server serves."""
+        """Return the hospital area that an application server serves."""
         return Area(self.areas.get(server, Area.OUTPATIENT))
 
     def whose(self, server: str) -> str:
-        """Whom it serves, in a word: an area, or `own` for your hospital's clients."""
+        """Name a server's client group: its area, or `own` for a site's clients."""
         return "own" if self.own else str(self.area(server))
 
     def everybodys(self, server: str) -> tuple[str, ...]:
-        """The operations that every patient of this server's desks goes through."""
+        """List the operations that every visit on this server includes."""
         if self.own:
-            return tuple(name for name, one in self.own["operations"].items() if server in one["at"])
+            return tuple(name for name, spec in self.own["operations"].items() if server in spec["at"])
         return load_plugin(OperationsPlugin).common[self.area(server)]
 
 
 @dataclass(frozen=True)
 class Notice(Message):
-    """The desks that belong to the server `desks_of` use `server`, at this base URL, from now on."""
+    """A message that redirects the clients of the server `desks_of` to `server` at `url`."""
 
     desks_of: str
     server: str
@@ -91,15 +100,14 @@ class Notice(Message):
 
 @dataclass(frozen=True)
 class Rest(Message):
-    """Pause until a `Page` comes; the process reports on standard output when the ledger is complete."""
+    """A message that pauses the clients. The process prints a line when the ledger is complete."""
 
     rest: bool = True
 
 
 @dataclass(frozen=True)
 class Page(Message):
-    """The desks that rested work again, and write in the next run's ledger; the fields are those of `Orders`.
-    Another seed than the last one sends other patients from now on."""
+    """A message that resumes the clients with the next run's ledger. A new seed changes the patients."""
 
     history: str
     epoch: float
@@ -108,12 +116,16 @@ class Page(Message):
 
 
 def read_notice(text: str) -> Notice | Rest | Page:
-    """What `as_json` of one of these wrote."""
+    """Parse a control message from its JSON line."""
     values = json.loads(text)
-    return next(kind(**values) for kind in (Notice, Rest, Page) if values.keys() == {one.name for one in fields(kind)})
+    return next(
+        kind(**values)
+        for kind in (Notice, Rest, Page)
+        if values.keys() == {attribute.name for attribute in fields(kind)}
+    )
 
 
 def read_orders(text: str) -> Orders:
-    """The orders that `as_json` wrote."""
+    """Parse the workload's configuration from its JSON line."""
     values: dict[str, Any] = json.loads(text)
     return Orders(**{**values, "pace": Pace(**values["pace"])})

@@ -1,5 +1,4 @@
-"""Carries out one operation: it repeats the request with the same key until the outcome is known, and records every
-attempt in the ledger."""
+"""Execution of client requests, with retries under the same key and a ledger record of every attempt."""
 
 from __future__ import annotations
 
@@ -24,7 +23,7 @@ Content = Callable[[httpx.Response], dict[str, Any]]
 
 @dataclass
 class Counter:
-    """One desk's line to its application server. paths: where that takes each operation."""
+    """A client's connection to its application server. `paths` maps operation to URL path."""
 
     server: str
     client: httpx.AsyncClient
@@ -38,8 +37,7 @@ class Counter:
         self.server, self.client.base_url = server, httpx.URL(url)
 
     async def carry_out(self, desk: str, operation: str, key: str, body: dict[str, Any]) -> dict[str, Any] | None:
-        """The operation's answer, or None where it was refused, given up, or the desks stopped working first. It begins
-        when they work."""
+        """Send an operation with retries, once the workload runs; return None if it is rejected or abandoned."""
         await self.ledger.working.wait()
         deadline = time.monotonic() + self.pace.patience
         attempt = 0
@@ -47,8 +45,8 @@ class Counter:
             attempt += 1
             record = Record(self.ledger.now(), Phase.INVOKE, desk, operation, key, attempt, self.server, body)
             self.ledger.append(record)
-            outcome = await self._ask(operation, key, body)
-            self.ledger.append(self._answered(record, outcome))
+            outcome = await self._post(operation, key, body)
+            self.ledger.append(self._completion_record(record, outcome))
             if not outcome.again:
                 return outcome.response
             await pace_async(self.pace.retry_after)
@@ -60,7 +58,7 @@ class Counter:
         record = Record(self.ledger.now(), Phase.INVOKE, desk, PROBE, key, 1, self.server)
         self.ledger.append(record)
         outcome = await self._outcome(self.client.get(PROBE_PATH))
-        self.ledger.append(self._answered(record, replace(outcome, response=None)))
+        self.ledger.append(self._completion_record(record, replace(outcome, response=None)))
 
     async def read(self, desk: str, key: str, request: dict[str, Any], content: Content) -> None:
         """Fetch the request's `path`, and record every attempt. content: extracts what to keep of a good answer."""
@@ -70,12 +68,12 @@ class Counter:
             record = Record(self.ledger.now(), Phase.INVOKE, desk, READ, key, attempt, self.server, request)
             self.ledger.append(record)
             outcome = await self._outcome(self.client.get(request["path"]), content)
-            self.ledger.append(self._answered(record, outcome))
+            self.ledger.append(self._completion_record(record, outcome))
             if not outcome.again:
                 return
             await pace_async(self.pace.retry_after)
 
-    async def _ask(self, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
+    async def _post(self, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
         return await self._outcome(self.client.post(self.paths[operation], json=body, headers={"Idempotency-Key": key}))
 
     async def _outcome(self, request: Awaitable[httpx.Response], content: Content | None = None) -> RequestOutcome:
@@ -89,15 +87,15 @@ class Counter:
         finally:
             self.in_flight -= 1
 
-    def _answered(self, asked: Record, outcome: RequestOutcome) -> Record:
+    def _completion_record(self, invocation: Record, outcome: RequestOutcome) -> Record:
         return Record(
             self.ledger.now(),
             outcome.phase,
-            asked.desk,
-            asked.operation,
-            asked.key,
-            asked.attempt,
-            asked.server,
+            invocation.desk,
+            invocation.operation,
+            invocation.key,
+            invocation.attempt,
+            invocation.server,
             response=outcome.response,
             error=outcome.error,
         )

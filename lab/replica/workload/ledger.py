@@ -1,4 +1,4 @@
-"""The ledger that all desks of one process write in, and whether they work."""
+"""The ledger shared by all clients of a workload process."""
 
 from __future__ import annotations
 
@@ -12,8 +12,7 @@ from lab.results.history import HistoryWriter, Record
 
 @dataclass
 class Ledger:
-    """epoch: the run's zero on the monotonic clock. working: not set while the desks rest between two rehearsals, nor
-    once they close."""
+    """The ledger's writer. `epoch` is the run's monotonic start; `working` is set while the clients may send."""
 
     path: InitVar[str]
     epoch: float
@@ -24,7 +23,7 @@ class Ledger:
         self.working.set()
 
     def now(self) -> float:
-        """Seconds since the run began."""
+        """Return the seconds since the run began."""
         return round(time.monotonic() - self.epoch, 6)
 
     def append(self, record: Record) -> None:
@@ -32,7 +31,7 @@ class Ledger:
         self._writer.append(record)
 
     def go_on_in(self, path: str, epoch: float) -> None:
-        """The next rehearsal's, once this one is closed: the desks work again."""
+        """Open the next run's ledger, after `close`, and resume the clients."""
         self.epoch = epoch
         self._writer = HistoryWriter(Path(path))
         self.working.set()

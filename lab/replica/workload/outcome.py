@@ -1,4 +1,4 @@
-"""What an answer, or the lack of one, tells a client about the outcome of its request."""
+"""Classification of a request's outcome: done, not done or unknown."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout)
 
 @dataclass(frozen=True)
 class RequestOutcome:
-    """One attempt's end. again: whether the same key should be sent once more."""
+    """The outcome of one attempt. `again` means retry with the same key."""
 
     phase: Phase
     again: bool
@@ -23,7 +23,7 @@ class RequestOutcome:
 
 
 def of_answer(status: int, body: Any) -> RequestOutcome:
-    """2xx: done. 4xx: refused for good. 503: certainly not done, try again. Anything else: unknown, try again."""
+    """Classify a response: 200/201 with a body is done, 4xx rejected; retry 503 (not done) and others (unknown)."""
     answer = body if isinstance(body, dict) else {}
     if status in (200, 201) and answer:
         return RequestOutcome(Phase.OK, False, answer)
@@ -34,10 +34,10 @@ def of_answer(status: int, body: Any) -> RequestOutcome:
 
 
 def of_error(error: Exception) -> RequestOutcome:
-    """No answer. A request that never left (no connection) is certainly not done; any other may have been."""
-    word = "timeout" if isinstance(error, (TimeoutError, httpx.TimeoutException)) else "connection"
+    """Classify a transport error: not done if the request was never sent, otherwise unknown."""
+    kind = "timeout" if isinstance(error, (TimeoutError, httpx.TimeoutException)) else "connection"
     phase = Phase.FAIL if isinstance(error, NOT_SENT) else Phase.INFO
-    return RequestOutcome(phase, True, error=f"{word} {type(error).__name__} {error}".strip())
+    return RequestOutcome(phase, True, error=f"{kind} {type(error).__name__} {error}".strip())
 
 
 def _message(answer: dict[str, Any]) -> str:

@@ -1,4 +1,4 @@
-"""Opening and closing the desks from the rehearsal's side."""
+"""Control of the workload process from a rehearsal."""
 
 from __future__ import annotations
 
@@ -22,13 +22,15 @@ CLOSE_SECONDS = 15.0
 
 
 class DesksCrashed(Exception):
-    """A signal has ended the desks' program. That says nothing about the hospital, so it is no LabError."""
+    """A signal killed the workload process. It is a defect of the lab, and so not a LabError."""
 
 
 @dataclass
 class Desks:
-    """The desks' process, as a context: open inside, closed after. log: what it wrote to standard error. used: whose
-    desks use which application server now. module: what the process runs."""
+    """The workload process, as a context manager.
+
+    `log` receives its standard error. `used` maps each client group's original server to its current one.
+    """
 
     orders: Orders
     log: Path
@@ -58,7 +60,7 @@ class Desks:
         self.close()
 
     def close(self) -> None:
-        """Close the desks and wait until the ledger is whole; a second call does nothing."""
+        """Stop the workload and wait until the ledger is complete; a second call does nothing."""
         process, self._process = self._process, None
         if process is None or process.stdin is None:
             return
@@ -70,7 +72,7 @@ class Desks:
             process.wait()
 
     def tell(self, notice: Notice) -> None:
-        """Give the desks a notice. Raises StepFailed where they are closed."""
+        """Redirect clients to another server. Raises StepFailed if the workload has stopped."""
         self._write(notice)
         self.used[notice.desks_of] = notice.server
 
@@ -80,16 +82,16 @@ class Desks:
         return self._process is not None and self._process.poll() is None
 
     def rest(self) -> None:
-        """Pause until `go_on`, and complete the ledger. Raises StepFailed where the desks are closed."""
-        said = self._write(Rest()).stdout
-        assert said is not None
-        if not select.select([said], [], [], CLOSE_SECONDS)[0] or not said.readline():
+        """Pause the clients and complete the ledger. Raises StepFailed if the workload has stopped."""
+        stdout = self._write(Rest()).stdout
+        assert stdout is not None
+        if not select.select([stdout], [], [], CLOSE_SECONDS)[0] or not stdout.readline():
             raise StepFailed(
                 Text("The desks do not stop", "窗口程序未能停止"), todo=Text("See {}", "详见 {}").format(self.log)
             )
 
     def go_on(self, page: Page) -> None:
-        """Serve again, and write to the next run's ledger. Raises StepFailed where the desks are closed."""
+        """Resume the clients with the next run's ledger. Raises StepFailed if the workload has stopped."""
         self._write(page)
         self.orders = replace(self.orders, history=page.history, epoch=page.epoch, run=page.run, seed=page.seed)
 
@@ -102,8 +104,7 @@ class Desks:
         return self._process
 
     def expected(self, servers: Collection[str]) -> set[tuple[str, str]]:
-        """(application server, operation) of everything that every patient of the desks at these servers goes
-        through."""
+        """Return the (server, operation) pairs that every visit on these servers produces."""
         return {
             (server, operation)
             for home, server in self.used.items()
@@ -112,7 +113,7 @@ class Desks:
         }
 
     def check(self) -> None:
-        """Raises StepFailed where the process has ended by itself, DesksCrashed where a signal ended it."""
+        """Raise StepFailed if the process has exited, or DesksCrashed if a signal killed it."""
         status = self._process.poll() if self._process is not None else None
         if status is not None and status < 0:
             raise DesksCrashed(
@@ -129,14 +130,14 @@ class Desks:
             )
 
     def acknowledged(self, since: float = 0.0) -> Counter[tuple[str, str]]:
-        """(application server, operation) -> operations acknowledged after this moment of the run."""
-        return Counter((r.server, r.operation) for r in self._answered() if r.time >= since)
+        """Count the acknowledgements per (server, operation) since this second of the run."""
+        return Counter((r.server, r.operation) for r in self._acknowledged_records() if r.time >= since)
 
     def last_acknowledged(self) -> float:
-        """When any operation was acknowledged last, seconds since the run began; 0 for never."""
-        return max((r.time for r in self._answered()), default=0.0)
+        """Return the time of the last acknowledgement in seconds since the run began; 0 if there is none."""
+        return max((r.time for r in self._acknowledged_records()), default=0.0)
 
-    def _answered(self) -> Iterator[Record]:
+    def _acknowledged_records(self) -> Iterator[Record]:
         self.check()
         if self._ledger is None or self._ledger.path != Path(self.orders.history):
             self._ledger = GrowingHistory(Path(self.orders.history))

@@ -1,4 +1,4 @@
-"""One engine: its image, its builder, what it can do."""
+"""The description of a database engine."""
 
 from __future__ import annotations
 
@@ -20,9 +20,14 @@ Build = Callable[["Engine", docker.DockerClient, str, Say], str]
 
 @dataclass(frozen=True)
 class Engine:
-    """An engine of the lab. references: where the image that it derives from is published, none when it is built from
-    the base image. environment: what the container contract needs beside the passwords. service: the name clients
-    connect to. processors: what its image is published for, as `uname -m` has them."""
+    """A database engine that the lab can run.
+
+    Attributes:
+        references: Its published images; empty if it is built from the base image.
+        service: The service name that clients connect to.
+        environment: The container's variables, besides the passwords.
+        processors: The supported architectures, as in `uname -m`.
+    """
 
     name: str
     references: tuple[str, ...]
@@ -34,12 +39,12 @@ class Engine:
     processors: tuple[str, ...] = ("x86_64", "aarch64")
 
     def image(self, client: docker.DockerClient, base: str, say: Say) -> str:
-        """The image that database servers are made from. Raises MachineNotReady, StepFailed."""
+        """Build the engine's image if needed, and return its tag. Raises MachineNotReady, StepFailed."""
         return self.build(self, client, base, say)
 
     @property
     def can(self) -> Capabilities:
-        """What it can do."""
+        """The engine's capabilities."""
         return CAPABILITIES[self.name]
 
     @cached_property
@@ -59,7 +64,7 @@ class Engine:
 
     @property
     def seconds(self) -> dict[str, int]:
-        """What it may take by itself, unless a lab says otherwise: start, stop, probe."""
+        """The default time-outs in seconds for start, stop and probe."""
         return dict(self._variables("main")["__db_engine_seconds"][self.name])
 
     @property
@@ -69,10 +74,10 @@ class Engine:
 
     @property
     def process_pattern(self) -> str:
-        """For `pgrep -f`: the processes of an open database. From the role's variables, which the server uses too."""
+        """The `pgrep -f` pattern for the processes of an open database."""
         return str(self._role["db_engine_process_pattern"])
 
     @property
     def verbs(self) -> dict[str, str]:
-        """start, stop, probe, … -> the command in the image."""
+        """The image's command for each action: start, stop, probe and so on."""
         return dict(self._role["db_engine_verbs"])

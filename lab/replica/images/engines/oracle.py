@@ -1,4 +1,4 @@
-"""Database servers with a published Oracle image's files inside: all else of theirs is as with every engine."""
+"""Database server images that contain the files of a published Oracle image."""
 
 from __future__ import annotations
 
@@ -27,26 +27,24 @@ ASK_SECONDS = 30
 
 
 def references(engine: Engine) -> tuple[str, ...]:
-    """Where the image is looked for, in this order: what LAB_ORACLE_IMAGE names, or else where it is published.
-    Nowhere for an engine that is built here."""
-    named = os.environ.get("LAB_ORACLE_IMAGE")
-    return (named,) if named and engine.references else engine.references
+    """List the images to try: $LAB_ORACLE_IMAGE, or else the published ones; none for the stand-in."""
+    override = os.environ.get("LAB_ORACLE_IMAGE")
+    return (override,) if override and engine.references else engine.references
 
 
 def image_environment(engine: Engine, declared: Mapping[str, Any]) -> str:
-    """What the image's programs are run with, as a part of our scripts. declared: the `Config` of the image."""
+    """Return shell assignments for the environment and entry point in `declared`, an image's `Config`."""
     arrays = {
         "DECLARED": declared.get("Env") or (),
         "ENTRYPOINT": [*(declared.get("Entrypoint") or ()), *(declared.get("Cmd") or ())],
         "NEW_DATABASE": [f"{key}={value}" for key, value in engine.environment.items()],
     }
-    lines = [f"{name}=({' '.join(map(shlex.quote, words))})" for name, words in arrays.items()]
+    lines = [f"{name}=({' '.join(map(shlex.quote, values))})" for name, values in arrays.items()]
     return "\n".join([*lines, f"LAB_SERVICE={engine.service}", ""])
 
 
 def build_oracle_image(engine: Engine, client: docker.DockerClient, base: str, say: Say) -> str:
-    """The image's tag; built unless one of the same content is there. Raises MachineNotReady (Oracle's image cannot be
-    had), StepFailed (its files are not as expected)."""
+    """Build the Oracle server image unless it is cached; return its tag. Raises MachineNotReady, StepFailed."""
     reference = _obtained(engine, client, say)
     published = client.images.get(reference)
     environment = image_environment(engine, published.attrs["Config"])
@@ -61,15 +59,15 @@ def build_oracle_image(engine: Engine, client: docker.DockerClient, base: str, s
 
 
 def _obtained(engine: Engine, client: docker.DockerClient, say: Say) -> str:
-    """The first of the references that is on this machine, or can be pulled."""
-    wanted = references(engine)
-    for reference in wanted:
+    """Return the first of the engine's images that is local or can be pulled."""
+    candidates = references(engine)
+    for reference in candidates:
         if client.images.list(name=reference):
             return reference
-    if foreign := _foreign(engine):
-        raise unobtainable(engine, foreign)
+    if mismatch := _foreign(engine):
+        raise unobtainable(engine, mismatch)
     failures = []
-    for reference in wanted:
+    for reference in candidates:
         say(Text(f"pulling {reference}", f"正在下载 {reference}"))
         failure = _pull(reference)
         if not failure:
@@ -79,20 +77,20 @@ def _obtained(engine: Engine, client: docker.DockerClient, say: Say) -> str:
 
 
 def _foreign(engine: Engine) -> str:
-    """Empty where the published image is for this machine's processor, else why it is not."""
-    own = platform.machine()
-    fits = own in engine.processors or references(engine) != engine.references
+    """Describe why the published image does not fit this CPU architecture; empty if it does."""
+    architecture = platform.machine()
+    fits = architecture in engine.processors or references(engine) != engine.references
     return (
         ""
         if fits
         else Text("it is published for {}, and this machine is {}", "它只适用于 {}，而本机是 {}").format(
-            ", ".join(engine.processors), own
+            ", ".join(engine.processors), architecture
         )
     )
 
 
 def unobtainable(engine: Engine, why: str) -> MachineNotReady:
-    """What to do where no image can be had."""
+    """Make the error, with advice, for an engine whose image is unavailable."""
     registry = Text(
         "Give Docker a registry that has {}, or `docker load` it, or name another one in LAB_ORACLE_IMAGE, or use "
         "--engine standin",
@@ -109,7 +107,7 @@ def unobtainable(engine: Engine, why: str) -> MachineNotReady:
 
 
 def digest_of(engine: Engine, client: docker.DockerClient) -> str:
-    """Which of the images it is that is on this machine: its name in a registry by content, or its own number."""
+    """Return the registry digest, or else the id, of the engine's local image; empty if there is none."""
     for reference in references(engine):
         for image in client.images.list(name=reference):
             return str((image.attrs.get("RepoDigests") or [image.id])[0])
@@ -117,7 +115,7 @@ def digest_of(engine: Engine, client: docker.DockerClient) -> str:
 
 
 def obtainable(engine: Engine, client: docker.DockerClient) -> str:
-    """Empty where the engine's image is on this machine, or a registry has it; else why not. Nothing is pulled."""
+    """Return why the engine's image is neither local nor in a registry; empty if it is. Pulls nothing."""
     failures = []
     for reference in references(engine):
         if client.images.list(name=reference) or not (failure := _foreign(engine) or _asked(reference)):
@@ -127,22 +125,24 @@ def obtainable(engine: Engine, client: docker.DockerClient) -> str:
 
 
 def _asked(reference: str) -> str:
-    """Empty where a registry has it, else the last line of what went wrong."""
+    """Look an image up in its registry; return the error, or "" on success."""
     return _docker(["manifest", "inspect", reference], ASK_SECONDS)
 
 
 def _pull(reference: str) -> str:
-    """The same of pulling it."""
+    """Pull an image; return the error, or "" on success."""
     return _docker(["pull", "--quiet", reference], PULL_SECONDS)
 
 
-def _docker(words: list[str], seconds: int) -> str:
-    command = ["docker", *words]
+def _docker(arguments: list[str], seconds: int) -> str:
+    command = ["docker", *arguments]
     try:
-        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=seconds)
+        result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=seconds)
     except (OSError, subprocess.TimeoutExpired) as error:
         return str(error)
-    return (done.stderr.strip().splitlines() or [Text("no output", "没有输出")])[-1][:200] if done.returncode else ""
+    return (
+        (result.stderr.strip().splitlines() or [Text("no output", "没有输出")])[-1][:200] if result.returncode else ""
+    )
 
 
 def _build(
@@ -168,7 +168,7 @@ def _build(
 
 
 def build_context(environment: str) -> bytes:
-    """A tar of the Dockerfile, our scripts and what `image_environment` gave."""
+    """Pack the Dockerfile, the lab's scripts and the environment file into a tar archive."""
     target = io.BytesIO()
     with tarfile.open(fileobj=target, mode="w") as archive:
         add_file(archive, "Dockerfile", (HERE / "Dockerfile").read_bytes())

@@ -1,4 +1,4 @@
-"""Every engine there is."""
+"""The supported database engines."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ ENGINES = {
 
 
 def engine(name: str) -> Engine:
-    """The engine of this name. Raises BadInput."""
+    """Return the engine of this name. Raises BadInput."""
     if name not in ENGINES:
         raise BadInput(Text(f"Unknown engine {name!r}", f"没有数据库引擎 {name!r}"), todo=one_of(ENGINES))
     return ENGINES[name]

@@ -5,6 +5,7 @@ from lab import rehearses
 
 @rehearses("5.1-standby", label="power-loss, passive")
 def test_the_standby_loses_its_power_and_is_repaired(hospital, active, passive):
+    """Cut the passive node's power, and repair it with the runbook."""
     passive.strike("power-loss")
     hospital.carry_on()
     assert active.service("pacemaker").is_running
