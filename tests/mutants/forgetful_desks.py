@@ -11,16 +11,16 @@ from lab.replica.workload.executor import Counter
 from lab.replica.workload.outcome import RequestOutcome
 
 tried: Tally[str] = Tally()
-plain = Counter._ask
+plain = Counter._post
 
 
 async def forget(self: Counter, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
-    """Instead of `Counter._ask`."""
+    """Instead of `Counter._post`."""
     tried[key] += 1
     return await plain(self, operation, key if tried[key] == 1 else f"{key}~{tried[key]}", body)
 
 
-Counter._ask = forget  # type: ignore[method-assign]
+Counter._post = forget  # type: ignore[method-assign]
 
 if __name__ == "__main__":
     asyncio.run(main())

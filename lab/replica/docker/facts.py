@@ -1,6 +1,4 @@
-"""The servers' files and running settings, as facts that `lab.results.state_diff` compares before and after a
-rehearsal.
-"""
+"""The servers' files and running settings, for comparison before and after a rehearsal."""
 
 from __future__ import annotations
 

@@ -100,7 +100,7 @@ FAULTS = (
             f"{kind}-in-utc",
             "/etc/localtime",
             "ln -sf /usr/share/zoneinfo/UTC",
-            f"the {en}'s time zone is UTC, unlike its twin's",
+            f"the {en}'s time zone is UTC, unlike its peer's",
             f"{zh}的时区是 UTC，与另一台不同",
             kind,
         )

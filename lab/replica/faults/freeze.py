@@ -25,7 +25,7 @@ class Freeze(Fault):
         )
         if isinstance(refused, APIError):
             raise StepFailed(
-                Text(f"{self.name} did not strike {host}", f"{self.name} 没有在 {host} 上生效"),
+                Text(f"{self.name} did not take effect on {host}", f"{self.name} 没有在 {host} 上生效"),
                 where=str(refused.explanation or refused),
             )
 

@@ -25,7 +25,7 @@ class KillPart(Fault):
 FAULTS = (
     KillPart(
         name="kill-corosync",
-        en="Corosync crashes, and the other node takes the server for lost",
+        en="Corosync crashes, and the other node considers the server lost",
         zh="Corosync 崩溃，另一个节点认为这台服务器已失联",
         symptom="server-state:exited",
         command="/usr/sbin/corosync -f",

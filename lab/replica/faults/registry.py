@@ -65,7 +65,7 @@ def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> s
         proof = _wait_for_proof(lambda: fault.effect(lab, host), WORK_SECONDS)
     if not proof:
         raise StepFailed(
-            Text("{} did not strike {}", "{} 没有在 {} 上生效").format(name, host),
+            Text("{} did not take effect on {}", "{} 没有在 {} 上生效").format(name, host),
             todo=Text("See `lab status`", "请查看 `lab status`"),
         )
     return " ".join(proof.split())

@@ -54,7 +54,7 @@ def _other_half(topology: Topology, host: str) -> list[str]:
 FAULTS = (
     Split(
         name="split-brain",
-        en="the database servers do not hear of each other any more, and both are at work",
+        en="the database servers lose contact with each other, and both keep running",
         zh="两台数据库服务器互相失去联系，但都在运行（脑裂）",
         symptom="server-state:exited",
         fits=("dbserver",),

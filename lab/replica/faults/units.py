@@ -58,11 +58,11 @@ class Unit:
 
 
 NODE, APP, EMERGENCY = ("dbserver",), ("appserver",), ("emergency",)
-VOTE = Unit("third-vote", "corosync-qnetd.service", "the server of the third vote", "第三票的仲裁服务", EMERGENCY)
-VOTER = Unit("vote-client", "corosync-qdevice.service", "the node's client of the third vote", "节点的仲裁客户端", NODE)
+VOTE = Unit("third-vote", "corosync-qnetd.service", "the quorum device", "第三票的仲裁服务", EMERGENCY)
+VOTER = Unit("vote-client", "corosync-qdevice.service", "the node's quorum device client", "节点的仲裁客户端", NODE)
 CLUSTER = Unit("cluster", "pacemaker.service", "the cluster", "集群软件", NODE)
 DUMPS = Unit("dump-source", "dump-source.socket", "the source of the nightly dumps", "夜间拷贝的导出服务", NODE)
-CHECK = Unit("standby-check", "standby-check.timer", "the standby's morning check", "备用节点的每日检查", NODE)
+CHECK = Unit("standby-check", "standby-check.timer", "the passive node's daily check", "备用节点的每日检查", NODE)
 COPY = Unit("copy-database", "emergency-database.service", "the emergency database", "应急服务器的数据库", EMERGENCY)
 HTTP = Unit("httpserver", "haproxy.service", "the HttpServer", "HttpServer 服务", APP)
 CE00, CE01 = (Unit(f"ce{n}", f"ce@{n}.service", f"CE{n}", f"应用程序 CE{n} ", APP) for n in ("00", "01"))

@@ -21,19 +21,21 @@ LIMITED = f'env LC_ALL=C PATH="$PATH:/usr/sbin:/sbin" timeout -k 2 {SECONDS} sh 
 
 class _Ssh(SshBackend):  # type: ignore[misc]
     def run(self, command: str, *args: str, **options: Any) -> CommandResult:
-        asked = self.get_command(command, *args)
+        command_line = self.get_command(command, *args)
         try:
-            done = self.run_ssh(self.quote(LIMITED, asked))
+            result = self.run_ssh(self.quote(LIMITED, command_line))
         except RuntimeError as error:  # testinfra's word for ssh's own failure
             raise ConnectionError(error.args[0].stderr.strip().rpartition("\n")[2]) from None
-        if done.rc == TIMED_OUT:
-            raise TimeoutError(Text("`{}` did not finish in {} s", "`{}` 未能在 {} 秒内完成").format(asked, SECONDS))
-        return done
+        if result.rc == TIMED_OUT:
+            raise TimeoutError(
+                Text("`{}` did not finish in {} s", "`{}` 未能在 {} 秒内完成").format(command_line, SECONDS)
+            )
+        return result
 
 
 @contextmanager
 def over_ssh(server: Description) -> Iterator[Host]:
-    """Testinfra's host for this server. It connects at the first command, and leaves no session behind."""
+    """Provide a testinfra host that connects over SSH at its first command, and leaves no session behind."""
     with tempfile.TemporaryDirectory(prefix="lab-ready-") as folder:
         backend = _Ssh(
             f"[{server.ansible_host}]" if ":" in server.ansible_host else server.ansible_host,

@@ -37,14 +37,14 @@ env $(systemctl show -p Environment --value pacemaker) timeout 8 fence_lab_bmc |
 
 
 def last_rehearsals() -> Runs:
-    """Procedure -> `run.json` of its last stored rehearsal that passed."""
-    passed = (one.run for one in stored_runs() if one.verdict and one.verdict.verdict is Outcome.PASS)
+    """Map each procedure to the `run.json` of its last passed rehearsal."""
+    passed = (stored.run for stored in stored_runs() if stored.verdict and stored.verdict.verdict is Outcome.PASS)
     return {run["procedure"]: run for run in passed}
 
 
 @contextmanager
 def production(inventory: Path | None) -> Iterator[list[ProbedServer]]:
-    """The servers of this description, or of the one in its usual place. Raises BadInput."""
+    """Provide the real servers of this or the default inventory. Raises BadInput."""
     if not (place := inventory or own_inventory()):
         raise BadInput(
             Text("Your servers are not described yet", "尚未描述贵院的服务器"),
@@ -52,8 +52,8 @@ def production(inventory: Path | None) -> Iterator[list[ProbedServer]]:
         )
     rehearsed, servers = last_rehearsals(), list[ProbedServer]()
     with ExitStack() as stack:
-        for one in read_production(place):
-            servers.append(ProbedServer(one, stack.enter_context(over_ssh(one)), servers, rehearsed))
+        for description in read_production(place):
+            servers.append(ProbedServer(description, stack.enter_context(over_ssh(description)), servers, rehearsed))
         yield servers
 
 

@@ -17,19 +17,19 @@ VERSION = "dpkg-query -W -f '${Version}' %s 2>/dev/null || rpm -q --qf '%%{VERSI
 
 
 def timeouts(described: Description) -> dict[str, str]:
-    """The time-outs that a description states; the cluster's by their short names, such as `token`."""
+    """Return a server's described time-outs; the cluster's have short names, such as `token`."""
     groups = (value if isinstance(value, dict) else {name: value} for name, value in described.timeouts.items())
     return {name: str(value).removesuffix(".0") for group in groups for name, value in group.items()}
 
 
 def versions_and_timeouts(server: ProbedServer) -> dict[str, str]:
-    """Name -> value: measured where that is possible, else as described. Raises CheckStopped."""
-    own = server.described
-    clustered = own.group == "dbservers" and own.cluster_resources
-    packages = {*own.versions, *(("pacemaker", "corosync") if clustered else ())} - {"database"}
-    found = timeouts(own) | {name: _version(server, name) for name in sorted(packages)}
-    found |= {"database": version} if (version := query_database(server)[0]) else {}
-    return found | (_of_the_cluster(server) if clustered else {})
+    """Return a server's versions and time-outs: measured if possible, else as described. Raises CheckStopped."""
+    description = server.described
+    clustered = description.group == "dbservers" and description.cluster_resources
+    packages = {*description.versions, *(("pacemaker", "corosync") if clustered else ())} - {"database"}
+    values = timeouts(description) | {name: _version(server, name) for name in sorted(packages)}
+    values |= {"database": version} if (version := query_database(server)[0]) else {}
+    return values | (_of_the_cluster(server) if clustered else {})
 
 
 def versions_by_group(lab: Lab) -> dict[str, dict[str, str]]:
@@ -43,18 +43,20 @@ def versions_by_group(lab: Lab) -> dict[str, dict[str, str]]:
 
 
 def _version(server: ProbedServer, package: str) -> str:
-    """The makers' version, without the distribution's epoch and revision."""
-    done = server.run(VERSION, package, package)
-    return re.sub(r"^\d+:|-[^-]*$", "", done.stdout) if done.rc == 0 and done.stdout else "missing"
+    """Return a package's upstream version, without epoch and revision."""
+    result = server.run(VERSION, package, package)
+    return re.sub(r"^\d+:|-[^-]*$", "", result.stdout) if result.rc == 0 and result.stdout else "missing"
 
 
 def _of_the_cluster(server: ProbedServer) -> dict[str, str]:
-    """In the units of the role db_cluster: token and consensus in milliseconds, the others in seconds."""
+    """Read the cluster's time-outs: token and consensus in milliseconds, the others in seconds."""
     cluster, database = server.cluster, server.described.cluster_resources[0]
-    found = dict(re.findall(r"totem\.(token|consensus) \(u32\) = (\d+)", server.output(TOTEM, root=True)))
+    timings = dict(re.findall(r"totem\.(token|consensus) \(u32\) = (\d+)", server.output(TOTEM, root=True)))
     monitors = cluster.findall(f".//resource_history[@id='{database}']/*[@task='monitor'][@interval]")
     if monitors:
-        found["probe_interval"] = f"{min(int(one.attrib['interval'].removesuffix('ms')) for one in monitors) / 1000:g}"
+        timings["probe_interval"] = (
+            f"{min(int(monitor.attrib['interval'].removesuffix('ms')) for monitor in monitors) / 1000:g}"
+        )
     for options in cluster.findall("./summary/cluster_options[@stonith-timeout-ms]"):
-        found["stonith-timeout"] = f"{int(options.attrib['stonith-timeout-ms']) / 1000:g}"
-    return found
+        timings["stonith-timeout"] = f"{int(options.attrib['stonith-timeout-ms']) / 1000:g}"
+    return timings

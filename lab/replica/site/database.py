@@ -234,7 +234,7 @@ class SiteDatabase:
         if (kept := self._stored_keys(operation).count(key)) != 1:
             raise BadInput(
                 Text(
-                    "operations/{}{}: asked for twice with the same key, it is there {} times",
+                    "operations/{}{}: sent twice with the same key, and stored {} times",
                     "operations/{}{}：用同一个键请求两次后，共有 {} 条记录",
                 ).format(operation.name, HTTP, kept),
                 todo=Text(

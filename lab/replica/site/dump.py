@@ -62,13 +62,13 @@ def look_at(dump: Path, engine: str) -> None:
             "请加密：{}。如已由 Data Pump 加密，请通过 ${} 提供密码",
         ).format(encrypt, PASSWORD)
         raise BadInput(
-            Text("it may hold patients, and is not known to be encrypted", "可能含有患者信息，且无法确认已加密"),
+            Text("it may hold patient data, and is not known to be encrypted", "可能含有患者信息，且无法确认已加密"),
             todo=todo,
         )
     if dump.stat().st_mode & 0o077:
         raise BadInput(
             Text("others can read it", "其他用户可以读取"),
-            todo=Text(f"It may hold patients: chmod 600 {dump.name}", f"其中可能有患者信息：chmod 600 {dump.name}"),
+            todo=Text(f"It may hold patient data: chmod 600 {dump.name}", f"其中可能有患者信息：chmod 600 {dump.name}"),
         )
     with dump.open("rb") as file:
         from_standin = file.read(len(OURS)) == OURS

@@ -32,10 +32,12 @@ def like_production(settings: LabSettings, inventory: Path | None) -> LabSetting
     if not (path := inventory or own_inventory()):
         return settings
     servers = read_production(path)
-    lan = {one.name: one.ansible_host for one in servers} | {"db_vip": max(one.db_vip for one in servers)}
-    for addresses in (lan, {f"bmc-{one.name}": urlsplit(one.bmc).hostname or "" for one in servers}):
+    lan = {server.name: server.ansible_host for server in servers} | {
+        "db_vip": max(server.db_vip for server in servers)
+    }
+    for addresses in (lan, {f"bmc-{server.name}": urlsplit(server.bmc).hostname or "" for server in servers}):
         numbers = {name: int(ip[1]) for name, text in addresses.items() if (ip := re.fullmatch(r"[\d.]+\.(\d+)", text))}
         with suppress(BadInput):  # numbers from several subnets may collide; the replica then keeps its own
             settings = read_topology(replace(settings, addresses={**settings.addresses, **numbers})).settings
-    settings = replaced(settings, engine=max(one.lab_engine for one in servers))
+    settings = replaced(settings, engine=max(server.lab_engine for server in servers))
     return replace(settings, variables=merged(settings.variables, production_variables(path)))

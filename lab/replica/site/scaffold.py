@@ -34,7 +34,7 @@ def proposals(folder: Path) -> dict[str, str]:
     for part in sorted(source.name for source in EXAMPLE.iterdir()):
         if part not in KEPT and (folder / part).exists():
             raise BadInput(
-                Text("{} is there already, and stays as it is", "{} 已存在，未作改动").format(folder / part),
+                Text("{} already exists and was not changed", "{} 已存在，未作改动").format(folder / part),
                 todo=Text("Name another folder", "请另选目录"),
             )
     name = re.sub(r"[^a-z0-9]+", "-", folder.resolve().name.lower()).lstrip("0123456789-")[:20].strip("-")

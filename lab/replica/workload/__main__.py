@@ -78,7 +78,7 @@ async def _pause(pools: Sequence[Hall], ledger: Ledger) -> None:
     ledger.working.clear()
     with suppress(TimedOut):
         await wait_until_async(
-            lambda: _idle(pools), CLOSING_TIME, Text("the desks to finish", "各窗口办完业务"), interval=0.05
+            lambda: _idle(pools), CLOSING_TIME, Text("the clients to finish", "各窗口办完业务"), interval=0.05
         )
 
 

@@ -87,7 +87,7 @@ class Desks:
         assert stdout is not None
         if not select.select([stdout], [], [], CLOSE_SECONDS)[0] or not stdout.readline():
             raise StepFailed(
-                Text("The desks do not stop", "窗口程序未能停止"), todo=Text("See {}", "详见 {}").format(self.log)
+                Text("The workload did not pause", "窗口程序未能停止"), todo=Text("See {}", "详见 {}").format(self.log)
             )
 
     def go_on(self, page: Page) -> None:
@@ -98,7 +98,7 @@ class Desks:
     def _write(self, notice: Notice | Rest | Page) -> subprocess.Popen[bytes]:
         self.check()
         if self._process is None or self._process.stdin is None:
-            raise StepFailed(Text("The desks are closed", "窗口已关闭"), where=notice.as_json())
+            raise StepFailed(Text("The workload is not running", "窗口已关闭"), where=notice.as_json())
         self._process.stdin.write(notice.as_json().encode() + b"\n")
         self._process.stdin.flush()
         return self._process
@@ -118,13 +118,13 @@ class Desks:
         if status is not None and status < 0:
             raise DesksCrashed(
                 Text(
-                    "{} ended the desks' program, which points to a defect; see {}", "窗口程序因 {} 崩溃；详见 {}"
+                    "{} killed the workload process, which points to a defect; see {}", "窗口程序因 {} 崩溃；详见 {}"
                 ).format(signal.Signals(-status).name, self.log)
             )
         if status is not None:
             lines = self.log.read_text(errors="replace").strip().splitlines()
             raise StepFailed(
-                Text("The desks stopped working", "窗口程序意外停止"),
+                Text("The workload stopped unexpectedly", "窗口程序意外停止"),
                 where=lines[-1] if lines else "",
                 todo=Text("See {}", "详见 {}").format(self.log),
             )

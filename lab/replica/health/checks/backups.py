@@ -73,9 +73,9 @@ def _job(server: ProbedServer, what: str, job: NightlyJob) -> Problems:
 
 
 def _newest(server: ProbedServer, pattern: str) -> tuple[float, int, str]:
-    """Unix time, bytes and path of the newest file that matches; zeros if none does."""
-    found = server.run("find -L %s -maxdepth 1 -type f -name %s -printf %s", *posixpath.split(pattern), r"%T@ %s %p\n")
-    files = (line.split(maxsplit=2) for line in found.stdout.splitlines())
+    """Return the Unix time, size and path of the newest matching file; zeros if there is none."""
+    result = server.run("find -L %s -maxdepth 1 -type f -name %s -printf %s", *posixpath.split(pattern), r"%T@ %s %p\n")
+    files = (line.split(maxsplit=2) for line in result.stdout.splitlines())
     return max(((float(written), int(size), path) for written, size, path in files), default=(0, 0, ""))
 
 

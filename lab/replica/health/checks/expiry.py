@@ -69,12 +69,14 @@ def bmc(server: ProbedServer, procedure: Procedure) -> Problems:
 
 
 def _query_bmc(server: ProbedServer) -> Problems:
-    own, url = server.described, urlsplit(server.described.bmc)
-    account = f"{own.bmc_user}@{url.netloc}", own.bmc_password_file
+    description, url = server.described, urlsplit(server.described.bmc)
+    account = f"{description.bmc_user}@{url.netloc}", description.bmc_password_file
     try:
         require_not_refused(*account)
-        token = base64.b64encode(f"{own.bmc_user}:{own.password('bmc', own.bmc_password_file)}".encode()).decode()
-        trust = ssl.create_default_context(cafile=own.bmc_authority)
+        token = base64.b64encode(
+            f"{description.bmc_user}:{description.password('bmc', description.bmc_password_file)}".encode()
+        ).decode()
+        trust = ssl.create_default_context(cafile=description.bmc_authority)
         with closing(HTTPSConnection(url.netloc, timeout=server.timeout_s, context=trust)) as connection:
             connection.request("GET", url.path, headers={"Authorization": f"Basic {token}"})
             end = _openssl_date(cast(Any, connection.sock).getpeercert()["notAfter"])
@@ -88,7 +90,7 @@ def _query_bmc(server: ProbedServer) -> Problems:
                     Text("HTTP {}, no power state", "HTTP {}，无电源状态").format(response.status)
                 )
     except FileNotFoundError:
-        yield Code.BMC_UNREACHABLE(Code.PATH_MISSING(own.bmc_authority).text)
+        yield Code.BMC_UNREACHABLE(Code.PATH_MISSING(description.bmc_authority).text)
     except (OSError, HTTPException, ValueError, BadInput) as error:
         yield Code.BMC_UNREACHABLE(error)
 

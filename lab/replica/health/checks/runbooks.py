@@ -27,7 +27,7 @@ def programs(server: ProbedServer, procedure: Procedure) -> Problems:
 
 
 def _commands(hand: Hand) -> Iterator[list[str]]:
-    """The commands of a line, without the variables that are set for them."""
+    """Split a shell line into commands, without their variable assignments."""
     line = shlex.shlex(hand.run, posix=True, punctuation_chars=True)
     line.whitespace_split = True
     while words := list(takewhile(lambda word: word not in OPERATORS, line)):
@@ -39,11 +39,11 @@ def _commands(hand: Hand) -> Iterator[list[str]]:
 
 def _obstacles(server: ProbedServer, account: str, words: list[str]) -> Problems:
     program, *arguments = words
-    found = server.run("sh -c %s %s %s", FIND, program, ":".join(server.described.path)).stdout.splitlines()
-    if not found:
+    lines = server.run("sh -c %s %s %s", FIND, program, ":".join(server.described.path)).stdout.splitlines()
+    if not lines:
         yield Code.PROGRAM_MISSING(program)
-    elif not _may_execute(server, account, PurePosixPath(found[0])):
-        yield Code.PROGRAM_FORBIDDEN(found[0], account)
+    elif not _may_execute(server, account, PurePosixPath(lines[0])):
+        yield Code.PROGRAM_FORBIDDEN(lines[0], account)
     elif program == "sudo":
         if server.run("sudo -l -U %s" + " %s" * len(arguments), account, *arguments, root=True).rc:
             yield Code.PROGRAM_FORBIDDEN(shlex.join(words), account)
@@ -57,7 +57,7 @@ def _obstacles(server: ProbedServer, account: str, words: list[str]) -> Problems
 
 
 def _may_execute(server: ProbedServer, account: str, program: PurePosixPath) -> bool:
-    """By the modes of the file and of the directories above it; access control lists are not read."""
+    """Tell whether an account may execute a program, by file and directory modes; ACLs are ignored."""
     groups, paths = server.run("id -G %s", account).stdout.split(), [str(program), *map(str, program.parents)]
     for line in server.output("stat -c %s" + " %s" * len(paths), "%a %g %U", *paths).splitlines():
         mode, group, owner = line.split(maxsplit=2)

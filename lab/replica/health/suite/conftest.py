@@ -13,10 +13,12 @@ CASES = pytest.StashKey[list[CheckCase]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
+    """Add the `--inventory` option."""
     parser.addoption("--inventory", type=Path, help="description of the real servers")
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    """Connect to the real servers and collect their health checks."""
     connections = ExitStack()
     config.add_cleanup(connections.close)
     try:
@@ -27,4 +29,5 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    """Generate one test per health check case."""
     metafunc.parametrize("case", metafunc.config.stash[CASES], ids=str)

@@ -79,8 +79,8 @@ def test_one_file_is_a_fault_that_is_injected_proved_and_healed_twice(pair: Pair
 @pytest.mark.parametrize(
     ("changes", "error"),
     [
-        ({"inject": "true"}, "did not strike dbserver-a"),
-        ({"shows": "pgrep -f no-such-program-anywhere"}, "did not strike dbserver-a"),
+        ({"inject": "true"}, "did not take effect on dbserver-a"),
+        ({"shows": "pgrep -f no-such-program-anywhere"}, "did not take effect on dbserver-a"),
         ({"inject": "tuoch flag; true"}, "cannot be injected on dbserver-a.*tuoch"),
     ],
 )
@@ -94,7 +94,7 @@ def test_an_ineffective_fault_is_an_error_and_stays_recorded(pair: Pair, changes
 @pytest.mark.parametrize("name", ["kill-ce00", "hang-ce01", "kill-httpserver"])
 def test_a_signal_that_reaches_no_process_is_an_error(pair: Pair, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
     monkeypatch.setattr("lab.replica.faults.application_programs.first_process", lambda *_: 0)
-    with pytest.raises(StepFailed, match=f"{name} did not strike appserver-1"):
+    with pytest.raises(StepFailed, match=f"{name} did not take effect on appserver-1"):
         registry.inject(pair, name, "appserver-1")
 
 

@@ -228,7 +228,7 @@ def test_user_files_are_not_overwritten(folder: Path, capsys: pytest.CaptureFixt
     (folder / "site.yml").unlink()
     written(HIRE, "mine")(folder)
     assert main(["site", "new", str(folder), "--yes"]) == 2
-    assert "is there already" in capsys.readouterr().err
+    assert "already exists" in capsys.readouterr().err
     assert (folder / HIRE).read_text() == "mine" and not (folder / "site.yml").exists()
 
 

@@ -4,7 +4,7 @@ from lab import rehearses
 
 
 @rehearses("5.1-standby", label="power-loss, passive")
-def test_the_standby_loses_its_power_and_is_repaired(hospital, active, passive):
+def test_passive_node_is_repaired_after_power_loss(hospital, active, passive):
     """Cut the passive node's power, and repair it with the runbook."""
     passive.strike("power-loss")
     hospital.carry_on()
