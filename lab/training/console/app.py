@@ -1,4 +1,4 @@
-"""The console's web server: the training room's screen, the instructor's desk, trends and reports."""
+"""The console's web server: status screen, instructor's page, trends and reports."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from lab.training.drills.words import duration
 
 routes = APIRouter()
 HERE = Path(__file__).parent
-REPORT = HERE.parents[1] / "results" / "report"  # whose pictures and looks the trends have
+REPORT = HERE.parents[1] / "results" / "report"  # the trends page reuses its charts and styles
 RUNS = 12  # listed beside the trends
 POLICY = {
     "Content-Security-Policy": "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'",
@@ -49,18 +49,18 @@ REPORT_POLICY = POLICY | {
 
 @dataclass
 class Tokens:
-    """Who may look, and who may also break things."""
+    """The access tokens of the viewer and the instructor."""
 
     viewer: str = field(default_factory=lambda: secrets.token_urlsafe(12))
     instructor: str = field(default_factory=lambda: secrets.token_urlsafe(12))
 
     @property
     def cookie(self) -> str:
-        """Its name. Browsers keep one jar for all ports of a machine, and several labs have a console each."""
+        """The cookie's name. It differs per console, because browsers share cookies across ports."""
         return f"lab-{zlib.crc32(self.viewer.encode())}"
 
     def role(self, token: str) -> str:
-        """viewer, instructor, or nothing."""
+        """Return the token's role: `viewer`, `instructor`, or an empty string."""
         for name in ("instructor", "viewer"):
             if secrets.compare_digest(token.encode(), getattr(self, name).encode()):
                 return name
@@ -77,16 +77,16 @@ class Console:
 
 
 def make_app(view: LabView, tokens: Tokens, hosts: list[str]) -> FastAPI:
-    """The console of one lab. hosts: the names under which a browser may ask for it."""
+    """Create a lab's console application. `hosts` lists the accepted Host headers."""
     app = FastAPI(docs_url=None, redoc_url=None, openapi_url=None)
     app.add_middleware(TrustedHostMiddleware, allowed_hosts=hosts)
     pages = Environment(
-        loader=FileSystemLoader([HERE, REPORT]), autoescape=True, undefined=StrictUndefined, finalize=_in_its_language
+        loader=FileSystemLoader([HERE, REPORT]), autoescape=True, undefined=StrictUndefined, finalize=_localise
     )
     pages.filters["duration"] = duration
     pages.globals["Text"] = Text  # for the report's charts
     app.state.console = Console(Classroom(view), tokens, pages)
-    app.add_exception_handler(LabError, _refused)
+    app.add_exception_handler(LabError, _error_response)
     app.include_router(routes)
     return app
 
@@ -100,27 +100,27 @@ Shared = Annotated[Console, Depends(_console)]
 
 
 def _role(http: Request, console: Shared) -> str:
-    known = console.tokens.role(http.cookies.get(console.tokens.cookie, ""))
-    if not known:
+    role = console.tokens.role(http.cookies.get(console.tokens.cookie, ""))
+    if not role:
         raise HTTPException(403, WORDS["no_token"].in_(_language(http)))
-    return known
+    return role
 
 
 Role = Annotated[str, Depends(_role)]
 
 
 def _instructor(http: Request, role: Role) -> None:
-    """A form of another site cannot send the header."""
+    """Require the instructor's role and, against CSRF, a custom header on POST."""
     if role != "instructor" or (http.method == "POST" and http.headers.get("x-lab") != "console"):
         raise HTTPException(403, WORDS["not_yours"].in_(_language(http)))
 
 
 @routes.get("/")
 def screen(http: Request, console: Shared, token: str = "", lab: str = "") -> Response:
-    """The hospital, the same for every role. With a token: a cookie in its place, and that role's page."""
+    """Serve the status screen, or exchange a token for a cookie and redirect to its role's page."""
     if role := console.tokens.role(token):
         answer = RedirectResponse(f"/{'desk' if role == 'instructor' else ''}?lang={_language(http)}", 303)
-        if console.tokens.role(http.cookies.get(console.tokens.cookie, "")) != "instructor":  # who opens both
+        if console.tokens.role(http.cookies.get(console.tokens.cookie, "")) != "instructor":  # never downgrade
             answer.set_cookie(console.tokens.cookie, token, httponly=True, samesite="strict")
         return answer
     _role(http, console)
@@ -129,7 +129,7 @@ def screen(http: Request, console: Shared, token: str = "", lab: str = "") -> Re
 
 @routes.get("/desk", dependencies=[Depends(_instructor)])
 def desk(http: Request, console: Shared, live: bool = False) -> Response:
-    """The class. live: only the parts that change."""
+    """Serve the instructor's page; with `live`, only the parts that change."""
     return _page(http, "desk.html.j2", seats=console.classroom.seats(), live=live, lab="")
 
 
@@ -143,25 +143,25 @@ async def _action(http: Request) -> InstructorAction:
 
 @routes.post("/desk", dependencies=[Depends(_instructor)])
 def order(http: Request, wanted: Annotated[InstructorAction, Depends(_action)], console: Shared) -> dict[str, str]:
-    """What the instructor wants done."""
+    """Perform an instructor's action."""
     if wanted.action == "seat":
         console.classroom.add(wanted.lab)
     language = _language(http)
     return {"said": local(console.classroom.seat(wanted.lab).obey(wanted, language), language)}
 
 
-def _refused(http: Request, error: Exception) -> Response:
+def _error_response(http: Request, error: Exception) -> Response:
     return JSONResponse({"said": local(str(error), _language(http))}, 400, headers=POLICY)
 
 
 def _language(http: Request) -> Language:
-    """The one that was asked for, or else the browser's."""
+    """Return the language of the `lang` parameter, or else the browser's."""
     wanted = http.query_params.get("lang") or http.headers.get("accept-language", "")
     return Language.ZH if wanted.lower().startswith("zh") else Language.EN
 
 
 @pass_context
-def _in_its_language(context: Context, value: object) -> object:
+def _localise(context: Context, value: object) -> object:
     return value.in_(context.get("language", Language.EN)) if isinstance(value, Text) else value
 
 
@@ -172,9 +172,9 @@ def _page(http: Request, template: str, **values: Any) -> HTMLResponse:
 
 @routes.get("/trends", dependencies=[Depends(_role)])
 def outages(http: Request) -> Response:
-    """The last rehearsals, and how the outages of each have developed."""
+    """Serve the page of recent rehearsals and outage trends."""
     runs = [run for run in stored_runs() if run.verdict][: -RUNS - 1 : -1]
-    return _page(http, "trends.html.j2", rehearsals=_developed(_language(http)), runs=runs, name=_name)
+    return _page(http, "trends.html.j2", rehearsals=_trend_charts(_language(http)), runs=runs, name=_name)
 
 
 def _name(procedure: str, trigger: str, target: str, engine: str) -> Text:
@@ -183,7 +183,7 @@ def _name(procedure: str, trigger: str, target: str, engine: str) -> Text:
     )
 
 
-def _developed(language: Language) -> list[dict[str, Any]]:
+def _trend_charts(language: Language) -> list[dict[str, Any]]:
     return [
         {
             "name": _name(procedure, trigger, target, engine),
@@ -198,13 +198,13 @@ def _developed(language: Language) -> list[dict[str, Any]]:
 
 @routes.get("/files/{name}")
 async def file(name: Literal["console.js", "console.css", "page.css"]) -> FileResponse:
-    """What the pages need."""
+    """Serve a script or style sheet."""
     return FileResponse((REPORT if name == "page.css" else HERE) / name, headers=POLICY)
 
 
 @routes.get("/favicon.ico", status_code=204)
 async def icon() -> None:
-    """None: a browser asks all the same."""
+    """Answer the browser's favicon request with no content."""
 
 
 @routes.get("/reports/{procedure}/{run}", dependencies=[Depends(_role)])

@@ -1,4 +1,4 @@
-"""The instructor's desk: every lab of this machine, and what the instructor can do to each."""
+"""The instructor's view of all labs on this machine, and the actions on them."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ SHOWN = 12  # of a trainee's events
 
 
 class InstructorAction(BaseModel):
-    """A form of the desk. action: the button that was pressed."""
+    """A form posted from the instructor's page. `action` is the pressed button."""
 
     action: Literal["seat", "start", "stop", "hint", "reveal", "strike", "heal", "heal_added"]
     lab: str
@@ -48,30 +48,33 @@ class InstructorAction(BaseModel):
 
 @dataclass
 class TraineeSeat:
-    """One trainee's lab. said: the last line of the command that the desk ran on it last."""
+    """One trainee's lab. `said` is the output of the instructor's last command on it."""
 
     view: LabView
     said: str = ""
     _busy: threading.Lock = field(default_factory=threading.Lock)
 
     def choices(self) -> dict[str, Any]:
-        """drills: name -> words; faults: name -> words, and the servers that can have it; hosts: name -> words."""
+        """Return the form's options by name: labels of `drills` and `hosts`, and (label, hosts) of `faults`."""
         topology, site = self.view.lab.topology, read_site(chosen_site())
         faults = [fault for fault in read_faults().values() if site.can_have(fault.name)]
         return {
             "drills": {
-                one.id: (f"{one.course}. " if one.course else "") + words.heading(one) for one in drills_of(site)
+                drill.id: (f"{drill.course}. " if drill.course else "") + words.heading(drill)
+                for drill in drills_of(site)
             },
             "faults": {fault.name: (fault_title(fault.name), fault.hosts(topology)) for fault in faults},
             "hosts": {name: role_of(host) + f" ({name})" for name, host in topology.hosts.items()},
         }
 
     def now(self) -> dict[str, Any]:
-        """What the trainee is doing, without the cause: `reveal` gives that, and is noted."""
+        """Return the drill's state and recent events, without those that reveal the fault."""
         room = self.view.room
         facts, running = room.facts(), room.running()
         events = [
-            (one.at - facts.get("began", one.at), words.told(one)) for one in room.events() if one.kind not in SECRET
+            (event.at - facts.get("began", event.at), words.told(event))
+            for event in room.events()
+            if event.kind not in SECRET
         ]
         return {"state": self._state(facts), "began": facts.get("began") if running else 0, "events": events[-SHOWN:]}
 
@@ -86,8 +89,7 @@ class TraineeSeat:
         return WORDS["free"]
 
     def obey(self, order: InstructorAction, language: Language) -> str:
-        """Carry the order out; the answer. During a drill its own process does it, which holds the lab. Raises
-        LabError."""
+        """Perform an instructor's action and return the reply. During a drill, delegate it to the drill's process."""
         if order.action == "start":
             details = [f"--{name.replace('_', '-')}={getattr(order, name)}" for name in ("who", *PERSONAL)]
             details += ["--unannounced"] if order.unannounced else []
@@ -114,17 +116,23 @@ class TraineeSeat:
         return WORDS["done"]
 
     def _run(self, command: list[str], arguments: list[str], language: Language, *, quiet: bool = False) -> str:
-        """As the command line does it, in the background: it may take minutes. quiet: keep only an error."""
+        """Run a `lab` command in the background. With `quiet`, keep only its error message."""
         if not self._busy.acquire(blocking=False):
             raise LabBusy(WORDS["busy"])
         options = ["--lab", self.view.lab.settings.name, "--lang", language, "--", *filter(None, arguments)]
 
         def run() -> None:
             try:
-                done = subprocess.run(
+                process = subprocess.run(
                     [sys.executable, "-m", "lab.cli", *command, *options], capture_output=True, text=True
                 )
-                self.said = done.stderr.strip().rpartition("\n")[2] if done.returncode else "" if quiet else done.stdout
+                self.said = (
+                    process.stderr.strip().rpartition("\n")[2]
+                    if process.returncode
+                    else ""
+                    if quiet
+                    else process.stdout
+                )
             finally:
                 self._busy.release()
 
@@ -141,19 +149,19 @@ class Classroom:
         self._seats = {self.own.name: TraineeSeat(view)}
 
     def seats(self) -> dict[str, TraineeSeat]:
-        """By the lab's name. Raises BadInput."""
+        """Return the seats by lab name, including newly created labs."""
         for name in sorted({path.parent.name for path in state_root().glob("*/lab.json")} - self._seats.keys()):
             if stored_settings(name).site == self.own.site:
                 self.add(name)
         return dict(self._seats)
 
     def add(self, name: str) -> None:
-        """A seat, whose lab is built with its first drill. Raises BadInput for a name that no lab can have."""
+        """Add a seat, whose lab is built with its first drill. Raise BadInput for an invalid name."""
         settings = stored_settings(name)
         self._seats.setdefault(settings.name, TraineeSeat(LabView(Lab(settings))))
 
     def seat(self, name: str) -> TraineeSeat:
-        """By default the own lab's. Raises BadInput."""
+        """Return a lab's seat, by default that of the console's lab. Raise BadInput for an unknown name."""
         seats = self.seats()
         require(name or self.own.name, list(seats), Text("lab", "演练环境"))
         return seats[name or self.own.name]

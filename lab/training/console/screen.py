@@ -1,4 +1,4 @@
-"""The screen as a value, in the hospital's words: one sentence, the desks, and the path from them to the disks."""
+"""The status screen's data model: headline, departments and server tiers."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ CLASSES = {
 
 
 class AreaStatus(NamedTuple):
-    """A department's desks. down_since: Unix time, 0 while they work; series: answers in each recent second."""
+    """The status of a department's clients.
+
+    `down_since` is a Unix time, or 0 while they work. `series` counts the responses in each recent second.
+    """
 
     name: str
     down_since: float
@@ -32,7 +35,7 @@ class AreaStatus(NamedTuple):
 
 
 class ScreenNode(NamedTuple):
-    """One machine."""
+    """A server as shown on the screen."""
 
     host: str
     name: str
@@ -41,7 +44,7 @@ class ScreenNode(NamedTuple):
 
 
 class Tier(NamedTuple):
-    """One link of the path. broken: the service ends here."""
+    """A layer of servers, such as the database. `broken` marks the lowest failed layer."""
 
     key: str
     nodes: Sequence[ScreenNode]
@@ -50,8 +53,13 @@ class Tier(NamedTuple):
 
 @dataclass(frozen=True)
 class Screen:
-    """began: of a drill, Unix time; events: seconds since the beginning, and what happened; problem: why there is
-    nothing to show."""
+    """The content of the status screen.
+
+    Attributes:
+        began: The drill's start, in Unix time.
+        events: Pairs of (seconds since the start, description).
+        problem: Why there is nothing to show.
+    """
 
     title: str = WORDS["title"]
     began: float = 0.0
@@ -62,7 +70,7 @@ class Screen:
 
     @property
     def headline(self) -> tuple[Tone, str]:
-        """The one sentence."""
+        """The overall status: its colour and one sentence."""
         down = [area.name for area in self.areas if area.down_since]
         if self.problem:
             return "idle", self.problem
@@ -77,15 +85,14 @@ class Screen:
 def path_of(
     topology: Topology, status: LabStatus, opened: Collection[str], emergency: EmergencyStatus | None
 ) -> list[Tier]:
-    """Application, database, disks, and the reserve. The lowest link that does not work is the broken one: those above
-    it only wait. opened: the servers on which the database runs."""
+    """Build the application, database, array and reserve tiers. `opened` lists the hosts running the database."""
     states = {host.name: host.state for host in status.hosts}
     works = {
         "array": bool(status.array.owner),
         "database": bool(status.serving) or any(states[name] == "running" for name in opened),
         "application": set(status.expected) <= set(status.serving),
     }
-    broken = next((key for key, well in works.items() if not well), "")
+    broken = next((key for key, healthy in works.items() if not healthy), "")
 
     def node(host: Host) -> ScreenNode:
         tone, word = _off(host, states[host.name]) or _running(host, status, opened, emergency, broken)
@@ -121,7 +128,7 @@ def _running(
         case "controller" if status.array.controllers.get(host.name) == "silent":
             return "ill", "silent"
         case "disk":
-            state = next((one.state for one in status.array.disks if host.name.endswith(f"-{one.slot + 1}")), "")
+            state = next((disk.state for disk in status.array.disks if host.name.endswith(f"-{disk.slot + 1}")), "")
             return (
                 ("well", "works")
                 if state == "in sync"

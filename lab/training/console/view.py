@@ -1,4 +1,4 @@
-"""What the training room's screen shows. Trainees see it, so during a drill it knows no more than lamps do."""
+"""Collect the status screen's data, without revealing a drill's fault."""
 
 from __future__ import annotations
 
@@ -30,45 +30,48 @@ PUBLIC = ("idle", "served", "engineer", "repaired", "wasted", "told", "power-on"
 
 @dataclass
 class Cached(Generic[T]):
-    """An answer that is asked for again only after so many seconds, however many browsers want it."""
+    """A thread-safe cache that calls `ask` at most once every `seconds`."""
 
     ask: Callable[[], T]
     seconds: float
     _value: T = field(init=False)
-    _asked: float = -1e9
+    _refreshed_at: float = -1e9
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
     def __call__(self) -> T:
+        """Return the value, refreshing it if it has expired."""
         with self._lock:
-            if time.monotonic() - self._asked > self.seconds:
-                self._value, self._asked = self.ask(), time.monotonic()
+            if time.monotonic() - self._refreshed_at > self.seconds:
+                self._value, self._refreshed_at = self.ask(), time.monotonic()
             return self._value
 
 
 class LabView:
-    """Looks at one lab, again and again. look: gives its `Screen`."""
+    """A cached view of one lab. `look()` returns its current `Screen`."""
 
     def __init__(self, lab: Lab) -> None:
         self.lab, self.room = lab, Room.of(lab.settings)
-        self.look, self._emergency = Cached(self._look, 1), Cached(lab.emergency_status, 30)
+        self.look, self._emergency = Cached(self._build_screen, 1), Cached(lab.emergency_status, 30)
         self._status = Cached(partial(lab.status, ask_servers=False), 2)
         self._follower: Follower | None = None
 
-    def _look(self) -> Screen:
+    def _build_screen(self) -> Screen:
         try:
             status = self._status()
             if not status.up:
                 return Screen(problem=WORDS["down"])
             run = under_way(self.lab.settings.name)
             path = path_of(self.lab.topology, status, open_nodes(self.lab), self._emergency())
-            return Screen(path=path, areas=self._areas(run) if run else [], **self._story(run))
+            return Screen(path=path, areas=self._areas(run) if run else [], **self._title_and_events(run))
         except LabError as error:
             return Screen(problem=error.line())
 
-    def _story(self, run: Path | None) -> dict[str, Any]:
+    def _title_and_events(self, run: Path | None) -> dict[str, Any]:
         facts = self.room.facts()
         if self.room.running():
-            events = [(one.at - facts["began"], words.told(one)) for one in self.room.events() if one.kind in PUBLIC]
+            events = [
+                (event.at - facts["began"], words.told(event)) for event in self.room.events() if event.kind in PUBLIC
+            ]
             name = drill_named(facts["drill"]).title if facts["announced"] else WORDS["unannounced"]
             return {"title": WORDS["practises"].format(facts["who"], name), "began": facts["began"], "events": events}
         if run is None or run.parent.parent.name == "drills":  # a drill's folder and marks would give it away
@@ -78,23 +81,31 @@ class LabView:
     def _areas(self, run: Path) -> list[AreaStatus]:
         if self._follower is None or self._follower.run != run:
             self._follower = Follower(run)
-        halls = self._follower.look()
+        groups = self._follower.look()
         if self.lab.settings.site:
-            own = {name: hall for name, hall in halls.items() if name in ("database", *self.lab.topology.hosts)}
-            return [_area(words.AREAS["own"] + f" ({name})", hall, 0) for name, hall in sorted(own.items())]
+            site_groups = {
+                name: group for name, group in groups.items() if name in ("database", *self.lab.topology.hosts)
+            }
+            return [_area(words.AREAS["own"] + f" ({name})", group, 0) for name, group in sorted(site_groups.items())]
         rate = json.loads((run / "run.json").read_bytes())["parameters"]["pace"]["visits_per_second"]
-        return [_area(name, hall, rate) for area, name in words.AREAS.items() if (hall := self._serving(area, halls))]
+        return [
+            _area(name, group, rate) for area, name in words.AREAS.items() if (group := self._serving(area, groups))
+        ]
 
-    def _serving(self, area: str, halls: Mapping[str, DeskGroup]) -> DeskGroup | None:
-        """The outpatients have two sets of desks on an emergency day: those count that were served last."""
+    def _serving(self, area: str, groups: Mapping[str, DeskGroup]) -> DeskGroup | None:
+        """Return the area's most recently served client group. With the emergency server, outpatients have two."""
         hosts = [host.name for host in self.lab.topology.hosts.values() if host.vars.get("serves") == area]
-        return max((halls[name] for name in hosts if name in halls), key=lambda one: one.series[::-1], default=None)
+        return max(
+            (groups[name] for name in hosts if name in groups),
+            key=lambda candidate: candidate.series[::-1],
+            default=None,
+        )
 
 
-def _area(name: str, hall: DeskGroup, rate: float) -> AreaStatus:
-    """rate: patients who join the queue each second, served or not."""
-    since = time.time() - hall.down_s if hall.down_s else 0.0
-    return AreaStatus(name, since, hall.waiting + round(rate * hall.down_s), hall.served, hall.series)
+def _area(name: str, group: DeskGroup, rate: float) -> AreaStatus:
+    """Build an area's status. `rate` is the number of arriving patients per second."""
+    since = time.time() - group.down_s if group.down_s else 0.0
+    return AreaStatus(name, since, group.waiting + round(rate * group.down_s), group.served, group.series)
 
 
 def _marks(run: Path) -> list[tuple[float, str]]:
@@ -102,10 +113,10 @@ def _marks(run: Path) -> list[tuple[float, str]]:
         marks = json.loads((run / "timeline.json").read_bytes())
     except (OSError, ValueError):
         return []
-    return [(mark["time"], _told(mark)) for mark in marks if mark["kind"] in ("step", "fault", "loss", "heal")]
+    return [(mark["time"], _describe_mark(mark)) for mark in marks if mark["kind"] in ("step", "fault", "loss", "heal")]
 
 
-def _told(mark: Mapping[str, Any]) -> str:
+def _describe_mark(mark: Mapping[str, Any]) -> str:
     if clause := read_catalogue().clauses.get(mark["clause"]):
         return clause.text
     what = WORDS["repaired"] if mark["kind"] == "heal" else fault_title(mark["name"])

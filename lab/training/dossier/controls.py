@@ -21,7 +21,7 @@ WHOLE = {"planning": "01 02 03 04 05", "training": "06 08", "reports": "07", "re
 
 
 def control_rows(exercise: Exercise) -> Iterator[Sequence[object]]:
-    """The head, the exercise as a whole, and every clause, also those that it left out."""
+    """Yield the rows of controls.csv: header, general requirements, and every clause, exercised or not."""
     yield cells(
         Text(
             "clause|text|GB/T 22239-2019|GB/T 38645-2020|GB/T 20988-2025|HIPAA 164.308(a)(7)(ii)|ISO "
@@ -33,10 +33,12 @@ def control_rows(exercise: Exercise) -> Iterator[Sequence[object]]:
     )
     for topic, numbers in WHOLE.items():
         yield NONE, *cells(words(f"control.{topic}")), NONE, "; ".join(map(file_name, numbers.split()))
-    for clause in (one for one in read_catalogue().clauses.values() if not one.struck):
+    for clause in (clause for clause in read_catalogue().clauses.values() if not clause.struck):
         scenes = [scene for scene in exercise.scenes if _performed(scene, clause)]
         result = (
-            words(f"outcome.{worst(one.outcome for one in scenes)}") if scenes else Text("not exercised", "本次未演练")
+            words(f"outcome.{worst(scene.outcome for scene in scenes)}")
+            if scenes
+            else Text("not exercised", "本次未演练")
         )
         files = [f"run/{scene.copy.name}/verdict.json" for scene in scenes] + [file_name("08")] * bool(scenes)
         text = listed(scene.text(clause.id) for scene in scenes) or clause.text

@@ -40,7 +40,7 @@ class CorrectiveAction(Model):
 
 
 class Details(Model):
-    """actions: by the finding's number in the list of corrective actions."""
+    """The hospital's details for the forms. `actions` is keyed by the finding's number."""
 
     hospital: str = ""
     department: str = ""
@@ -51,5 +51,5 @@ class Details(Model):
 
 
 def read_details(forms: Path) -> Details:
-    """Empty ones where there is no such file. Raises BadInput."""
+    """Read details.yml, or return empty details if it is missing. Raise BadInput if it is invalid."""
     return read_yaml(forms / DETAILS, Details) if (forms / DETAILS).exists() else Details()

@@ -1,4 +1,4 @@
-"""Which clauses have no fresh proof: a sealed rehearsal that passed, of this plan, this configuration and this year."""
+"""Find overdue clauses: those without a recent, sealed, passed rehearsal of this plan and configuration."""
 
 from __future__ import annotations
 
@@ -33,8 +33,13 @@ PRODUCT = "-//hospital-lab//due//EN"
 
 @dataclass(frozen=True)
 class Proof:
-    """One clause. why: the reason why it is due, a `due.…` key of wording.py; empty while its proof is fresh. run: the
-    one that decided. until: the last day of a fresh proof."""
+    """The rehearsal status of one clause.
+
+    Attributes:
+        why: Why it is overdue, as a `due.…` key of wording.py; empty if it is not.
+        run: The deciding run.
+        until: The last day on which that run counts.
+    """
 
     clause: Clause
     why: str = "never"
@@ -44,22 +49,24 @@ class Proof:
 
 @dataclass
 class Freshness:
-    """What counts as fresh."""
+    """The criteria for a run to count as current: its settings and its maximum age."""
 
     settings: LabSettings
     days: int = YEAR
     now: datetime = field(default_factory=lambda: datetime.now(UTC))
 
     def proofs(self) -> list[Proof]:
-        """Of every clause that is not struck out. The newest run that counts decides, so a failure revokes a proof."""
-        clauses = {one.id: one for one in read_catalogue().clauses.values() if not one.struck}
+        """Return the status of every clause in force. The newest valid run decides, so a failure cancels a pass."""
+        clauses = {clause.id: clause for clause in read_catalogue().clauses.values() if not clause.struck}
         decided, stale = dict[str, Proof](), dict[str, Proof]()
         for run in reversed(all_exercises()):
             if run.state == FINISHED and (claimed := _claimed(run) & clauses.keys() - decided.keys()):
                 why, name = self._objection(run), f"{run.path.parent.name}/{run.path.name}"
                 until = None if why else started(run).date() + timedelta(self.days)
-                for one in claimed if why else claimed & proved(run):
-                    (decided if why in ("", "fail") else stale).setdefault(one, Proof(clauses[one], why, name, until))
+                for clause_id in claimed if why else claimed & proved(run):
+                    (decided if why in ("", "fail") else stale).setdefault(
+                        clause_id, Proof(clauses[clause_id], why, name, until)
+                    )
         return [decided.get(name) or stale.get(name) or Proof(clause) for name, clause in clauses.items()]
 
     @cached_property
@@ -80,24 +87,24 @@ class Freshness:
         return "limits" if self._lenient(run) else ""
 
     def _lenient(self, run: StoredRun) -> bool:
-        """Whether it had looser limits than the plan, the site and the engine allow."""
+        """Return whether the run had looser limits than the plan, the site and the engine allow."""
         plan = read_site(self.settings.site).limits_for(read_limits(run.run.get("plan_limits", {})))
         allowed = plan.slower_by(engine(self.settings.engine).can.opening_s)
         return bool(read_limits(run.run["limits"]).looser_than(allowed))
 
 
 def proved(run: StoredRun) -> set[str]:
-    """The clauses of today's plan that a run performed, and whose checkers passed."""
-    return {one.clause.id for one in proved_coverage(read_catalogue(), [run]) if one.covered}
+    """Return the current plan's clauses that a run performed and whose checkers passed."""
+    return {coverage.clause.id for coverage in proved_coverage(read_catalogue(), [run]) if coverage.covered}
 
 
 def by_procedure(proofs: Sequence[Proof]) -> dict[str, list[Proof]]:
-    """In the plan's order."""
-    return {name: list(some) for name, some in groupby(proofs, lambda proof: proof.clause.procedure)}
+    """Group clause statuses by procedure, in plan order."""
+    return {name: list(group) for name, group in groupby(proofs, lambda proof: proof.clause.procedure)}
 
 
 def next_date(proofs: Sequence[Proof], today: date) -> date:
-    """When the first of them has to be rehearsed again."""
+    """Return the earliest date on which one of the clauses is due."""
     return min(proof.until or today for proof in proofs)
 
 
@@ -128,18 +135,18 @@ def _add_outages(registry: CollectorRegistry) -> None:
 
 
 def calendar(proofs: Sequence[Proof], lab: str, now: datetime) -> bytes:
-    """RFC 5545, an all-day event for each procedure. Imported again, the events move instead of doubling."""
-    whole = Calendar(prodid=PRODUCT, version="2.0")
-    for name, some in by_procedure(proofs).items():
+    """Build an iCalendar file with an all-day event per procedure. Importing it again updates the events."""
+    document = Calendar(prodid=PRODUCT, version="2.0")
+    for name, group in by_procedure(proofs).items():
         title = local(words("due.event", read_catalogue().title(name)))
-        reasons = LINES.join(cited(one.clause.id) + " " + words(f"due.{one.why}") for one in some if one.why)
+        reasons = LINES.join(cited(proof.clause.id) + " " + words(f"due.{proof.why}") for proof in group if proof.why)
         event = Event(uid=f"{name}@{lab}.hospital-lab", summary=title, description=local(reasons))
         event.add("dtstamp", now)
-        event.add("dtstart", next_date(some, now.date()))
+        event.add("dtstart", next_date(group, now.date()))
         event.add_component(alarm := Alarm(action="DISPLAY", description=title))
         alarm.add("trigger", -NOTICE)
-        whole.add_component(event)
-    return bytes(whole.to_ical())
+        document.add_component(event)
+    return bytes(document.to_ical())
 
 
 def _claimed(run: StoredRun) -> set[str]:

@@ -25,7 +25,7 @@ Measured = tuple[str, bool | None]
 
 
 def evaluation(exercise: Exercise) -> Iterator[Block]:
-    """Table A.9. A mark is proposed only where a figure was measured against a target."""
+    """Yield the evaluation form (table A.9). Propose a score only where a figure has a target."""
     yield from overview(exercise)
     yield from evaluators(exercise)
     yield Heading(Text("Evaluation", "演练评估"))
@@ -49,7 +49,7 @@ def evaluation(exercise: Exercise) -> Iterator[Block]:
 
 
 def summary(exercise: Exercise) -> Iterator[Block]:
-    """Table A.10."""
+    """Yield the summary report (table A.10)."""
     yield from overview(exercise)
     yield Heading(Text("Results, compared with last time", "演练结果及与上次的对比"))
     yield table(
@@ -58,7 +58,7 @@ def summary(exercise: Exercise) -> Iterator[Block]:
             "场次|场景|结论|中断时长|时限|处置停机|丢失/确认笔数|上次结论及中断时长",
         ),
         (6, 31, 9, 10, 9, 10, 10, 15),
-        [_figures(exercise, one) for one in exercise.scenes],
+        [_figures(exercise, scene) for scene in exercise.scenes],
     )
     yield Text(
         "Outage: the longest wait at the desks after a fault. Stop: how long the main system was stopped "
@@ -74,7 +74,7 @@ def summary(exercise: Exercise) -> Iterator[Block]:
             )
             yield from exercise_results.feedback(scene.afternoon)
     yield Heading(Text("Conclusion and improvements", "演练总结及改进思路"))
-    team = listed(one.name for one in exercise.people if one.group == "evaluation")
+    team = listed(person.name for person in exercise.people if person.group == "evaluation")
     count = sum(len(scene.findings) for scene in exercise.scenes)
     problems = (
         Text("Findings: {}; see form 11.", "发现问题 {} 项，详见《问题整改台账》。").format(count)
@@ -98,7 +98,7 @@ def summary(exercise: Exercise) -> Iterator[Block]:
 
 
 def actions(exercise: Exercise) -> Iterator[Block]:
-    """Each finding, and the later run that proves it mended."""
+    """Yield the corrective actions form: each finding, and the later run that shows it fixed."""
     rows = [row for scene in exercise.scenes for row in _actions(exercise, scene)]
     yield words("actions.note" if rows else "actions.none")
     yield table(
@@ -120,7 +120,7 @@ def actions(exercise: Exercise) -> Iterator[Block]:
 
 
 def revision(exercise: Exercise) -> Iterator[Block]:
-    """How the plan's text changed: from the version rehearsed before to this exercise's, and on to today's."""
+    """Yield the plan revisions form: changes from the previously rehearsed version up to today's."""
     first, today = exercise.scenes[0].stored, read_catalogue()
     older = (
         run
@@ -131,7 +131,7 @@ def revision(exercise: Exercise) -> Iterator[Block]:
     versions = [*((exercise.began(run), plan_of(run.path)) for run in runs), (exercise.made, today.wording())]
     rows = [
         (cited(name), _worded(old.get(name)), _worded(new.get(name)), day(since))
-        for (_, old), (since, new) in pairwise(one for one in versions if one[1])
+        for (_, old), (since, new) in pairwise(version for version in versions if version[1])
         for name in old | new
         if old.get(name) != new.get(name)
     ]
@@ -154,37 +154,43 @@ def revision(exercise: Exercise) -> Iterator[Block]:
 def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
     scenes = exercise.scenes
     if owed := [(scene, clause) for scene in scenes if not scene.record for clause in scene.owed]:
-        done = sum(
-            any(m.clause == clause and m.detail.get("status") == "ok" for m in one.steps) for one, clause in owed
+        completed = sum(
+            any(m.clause == clause and m.detail.get("status") == "ok" for m in scene.steps) for scene, clause in owed
         )
         yield (
             1,
-            (Text("{} of {} steps completed", "应执行 {1} 步，完成 {0} 步").format(done, len(owed)), done == len(owed)),
+            (
+                Text("{} of {} steps completed", "应执行 {1} 步，完成 {0} 步").format(completed, len(owed)),
+                completed == len(owed),
+            ),
         )
     if noticed := [
-        one for scene in scenes for one in phases(scene) if one.phase == "detect" and one.reached is not None
+        phase for scene in scenes for phase in phases(scene) if phase.phase == "detect" and phase.reached is not None
     ]:
-        in_time = [(one.reached or 0) <= one.wanted for one in noticed if one.wanted]
+        in_time = [(phase.reached or 0) <= phase.wanted for phase in noticed if phase.wanted]
         yield (
             2,
             (
                 Text("Longest measured time to notice a fault: {}", "已测得的故障发现用时最长 {}").format(
-                    seconds(max(one.reached or 0 for one in noticed))
+                    seconds(max(phase.reached or 0 for phase in noticed))
                 ),
                 all(in_time) if in_time else None,
             ),
         )
-    well = sum(healthy(scene, "before") and healthy(scene, "after") for scene in scenes)
+    healthy_runs = sum(healthy(scene, "before") and healthy(scene, "after") for scene in scenes)
     yield (
         7,
         (
             Text("Replica healthy before and after {} of {} runs", "{1} 场中 {0} 场演练前后环境正常").format(
-                well, len(scenes)
+                healthy_runs, len(scenes)
             ),
-            well == len(scenes),
+            healthy_runs == len(scenes),
         ),
     )
-    passed, lost = sum(one.outcome is Outcome.PASS for one in scenes), [one.verdict.figures["lost"] for one in scenes]
+    passed, lost = (
+        sum(scene.outcome is Outcome.PASS for scene in scenes),
+        [scene.verdict.figures["lost"] for scene in scenes],
+    )
     yield (
         8,
         (
@@ -197,18 +203,20 @@ def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
     yield (
         9,
         (
-            Text("{} minutes in all", "合计用时 {} 分钟").format(f"{sum(one.evidence.end for one in scenes) / 60:.1f}"),
+            Text("{} minutes in all", "合计用时 {} 分钟").format(
+                f"{sum(scene.evidence.end for scene in scenes) / 60:.1f}"
+            ),
             None,
         ),
     )
 
 
 def _of_people(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
-    """Only a drill or an exercise with staff says anything about people."""
+    """Yield the evaluation items about people, from drills and staffed exercises."""
     for staff in exercise.afternoons:
         yield from _of_staff(staff)
     if records := [scene.record for scene in exercise.drills]:
-        solved, hints = (sum(one[name] for one in records) for name in ("solved", "hints"))
+        solved, hints = (sum(record[name] for record in records) for name in ("solved", "hints"))
         yield (
             3,
             (
@@ -219,14 +227,16 @@ def _of_people(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
             ),
         )
         marks = LINES.join(
-            Text("{}: {} points; hints: {}", "{}：{} 分，提示 {} 次").format(one["who"], one["points"], one["hints"])
-            for one in records
+            Text("{}: {} points; hints: {}", "{}：{} 分，提示 {} 次").format(
+                record["who"], record["points"], record["hints"]
+            )
+            for record in records
         )
-        yield 5, (marks, all(one["passed"] for one in records))
+        yield 5, (marks, all(record["passed"] for record in records))
 
 
-def _of_staff(one: Afternoon) -> Iterator[tuple[int, Measured]]:
-    spans = [span for change in one.changes for span in one.phases(change) if span.name == "declare"]
+def _of_staff(timeline: Afternoon) -> Iterator[tuple[int, Measured]]:
+    spans = [span for change in timeline.changes for span in timeline.phases(change) if span.name == "declare"]
     if took := [span.end - span.begin for span in spans if span.end is not None]:
         yield (
             4,
@@ -238,7 +248,7 @@ def _of_staff(one: Afternoon) -> Iterator[tuple[int, Measured]]:
                 None,
             ),
         )
-    if kept := [mark.detail["kept"] for mark in one.ticks()]:
+    if kept := [mark.detail["kept"] for mark in timeline.ticks()]:
         yield (
             5,
             (
@@ -246,12 +256,12 @@ def _of_staff(one: Afternoon) -> Iterator[tuple[int, Measured]]:
                 all(kept),
             ),
         )
-    if injects := one.of("inject"):
+    if injects := timeline.of("inject"):
         yield (
             6,
             (
                 Text("{} of {} injects were answered", "突发情况 {1} 起，答复 {0} 起").format(
-                    len(one.of("handled")), len(injects)
+                    len(timeline.of("handled")), len(injects)
                 ),
                 None,
             ),
@@ -272,15 +282,15 @@ def _figures(exercise: Exercise, scene: Scene) -> Sequence[object]:
 
 def _went_well(exercise: Exercise) -> Iterator[str]:
     scenes = exercise.scenes
-    if in_time := sum(one.outage is not None and one.outage <= (one.limit or 0) for one in scenes):
+    if in_time := sum(scene.outage is not None and scene.outage <= (scene.limit or 0) for scene in scenes):
         yield Text("Service was back in time in {} of {} runs.", "{1} 场中 {0} 场在时限内恢复业务。").format(
             in_time, len(scenes)
         )
-    if all(one.verdict.figures["lost"] == 0 for one in scenes):
+    if all(scene.verdict.figures["lost"] == 0 for scene in scenes):
         yield Text("All {} confirmed operations were kept.", "已确认的 {} 笔业务无一丢失。").format(
-            sum(one.verdict.figures["operations"] for one in scenes)
+            sum(scene.verdict.figures["operations"] for scene in scenes)
         )
-    checks = [finding.verdict for one in scenes for finding in one.verdict.findings]
+    checks = [finding.verdict for scene in scenes for finding in scene.verdict.findings]
     yield Text("{} of {} automatic checks passed.", "{1} 项自动检查中 {0} 项通过。").format(
         checks.count(Outcome.PASS), len(checks)
     )

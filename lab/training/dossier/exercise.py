@@ -26,8 +26,14 @@ GROUPS: dict[str, Group] = {"command": "command", "instructor": "supervision", "
 
 @dataclass(frozen=True)
 class Exercise:
-    """stored: every run of this machine, oldest first. signer: the fingerprint of the dossier's key. digest: that of
-    its records (`manifest.records_digest`). made: when the dossier was."""
+    """The data from which a dossier's forms are filled.
+
+    Attributes:
+        stored: Every run on this machine, oldest first.
+        signer: The fingerprint of the dossier's key.
+        digest: See `manifest.records_digest`.
+        made: When the dossier was created.
+    """
 
     scenes: Sequence[Scene]
     details: Details
@@ -39,14 +45,16 @@ class Exercise:
 
     @property
     def procedures(self) -> list[Procedure]:
-        """Those that it touches, in the plan's order."""
+        """The procedures that the runs cover, in plan order."""
         plan, names = read_catalogue(), {scene.verdict.procedure for scene in self.scenes}
-        names |= {plan.clauses[one].procedure for scene in self.scenes for one in scene.clauses if one in plan.clauses}
-        return [one for one in plan.procedures.values() if one.id in names]
+        names |= {
+            plan.clauses[name].procedure for scene in self.scenes for name in scene.clauses if name in plan.clauses
+        }
+        return [procedure for procedure in plan.procedures.values() if procedure.id in names]
 
     @property
     def title(self) -> Text:
-        """Its name."""
+        """The exercise's title."""
         first = read_catalogue().title(self.scenes[0].verdict.procedure)
         return (
             words("title.whole")
@@ -62,11 +70,11 @@ class Exercise:
     @property
     def afternoons(self) -> list[Afternoon]:
         """The exercises in which the departments' own staff took part."""
-        return [one.afternoon for one in self.scenes if one.afternoon and not one.afternoon.setting["trial"]]
+        return [scene.afternoon for scene in self.scenes if scene.afternoon and not scene.afternoon.setting["trial"]]
 
     @property
     def period(self) -> Text:
-        """From its beginning to its end, with the time zone."""
+        """The exercise's start and end as text, with the time zone."""
         begin, end = self.scenes[0].at(0), max(scene.at(scene.evidence.end) for scene in self.scenes)
         until = f"{end:%H:%M:%S}" if end.date() == begin.date() else dated(end)
         return Text("{} to {} ({})", "{} 至 {}（{}）").format(dated(begin), until, name_of("zone", f"{begin:%Z}"))
@@ -108,11 +116,15 @@ class Exercise:
     def people(self) -> list[Participant]:
         """Trainees, their instructors, the staff who signed in, and those whom the hospital names."""
         records = [scene.record for scene in self.drills]
-        known = [Participant(name=one["who"], department=one.get("department", "")) for one in records]
-        known += [Participant(name=one["instructor"], group="supervision") for one in records if one.get("instructor")]
-        known += [one for afternoon in self.afternoons for one in _signed_in(afternoon)]
-        named = {one.name for one in self.details.people}
-        return [*self.details.people, *dict.fromkeys(one for one in known if one.name not in named)]
+        attendees = [Participant(name=record["who"], department=record.get("department", "")) for record in records]
+        attendees += [
+            Participant(name=record["instructor"], group="supervision")
+            for record in records
+            if record.get("instructor")
+        ]
+        attendees += [person for afternoon in self.afternoons for person in _signed_in(afternoon)]
+        named = {person.name for person in self.details.people}
+        return [*self.details.people, *dict.fromkeys(person for person in attendees if person.name not in named)]
 
     @property
     def result(self) -> Text:
@@ -126,9 +138,9 @@ class Exercise:
 
     @property
     def left_out(self) -> list[StoredRun]:
-        """The other runs of the same days, so that picking the good ones shows."""
-        days, own = {one.at(0).date() for one in self.scenes}, {one.stored.path for one in self.scenes}
-        return [run for run in self.stored if self.began(run).date() in days and run.path.resolve() not in own]
+        """The runs of the same days that are not in the dossier, reported to expose selective evidence."""
+        days, included = {scene.at(0).date() for scene in self.scenes}, {scene.stored.path for scene in self.scenes}
+        return [run for run in self.stored if self.began(run).date() in days and run.path.resolve() not in included]
 
     @property
     def missing(self) -> set[str]:
@@ -138,24 +150,24 @@ class Exercise:
         return {name for scene in self.scenes for name in scene.stored.run.get("wanted", ())} - begun
 
     def began(self, run: StoredRun) -> datetime:
-        """By the servers' clocks."""
+        """Return a run's start in the servers' time zone."""
         return started(run).astimezone(self.scenes[0].zone)
 
     def last_time(self, scene: Scene) -> StoredRun | None:
-        """The same rehearsal's sealed run before this one."""
-        earlier = (run for run in reversed(self._alike(scene)) if started(run) < started(scene.stored))
+        """Return the previous sealed run of the same rehearsal, or None."""
+        earlier = (run for run in reversed(self._same_rehearsal(scene)) if started(run) < started(scene.stored))
         return next(self.sealed(earlier), None)
 
     def mended_by(self, scene: Scene) -> StoredRun | None:
-        """The first later sealed run of the same rehearsal that has no finding, under limits that are no wider."""
-        later = (run for run in self._alike(scene) if started(run) > started(scene.stored))
-        return next((run for run in self.sealed(later) if _mends(run, scene)), None)
+        """Return the first later sealed run of the same rehearsal with no finding and no looser limits."""
+        later = (run for run in self._same_rehearsal(scene) if started(run) > started(scene.stored))
+        return next((run for run in self.sealed(later) if _resolves_findings(run, scene)), None)
 
     def sealed(self, runs: Iterable[StoredRun]) -> Iterator[StoredRun]:
-        """Those that can be relied on."""
+        """Yield the runs that have a trusted seal."""
         return (run for run in runs if inspect(run.path).trusted())
 
-    def _alike(self, scene: Scene) -> list[StoredRun]:
+    def _same_rehearsal(self, scene: Scene) -> list[StoredRun]:
         same = (run for run in self.stored if rehearsal_of(run) == rehearsal_of(scene.stored))
         return [run for run in same if drill_record(run.path).get("who") == scene.record.get("who")]
 
@@ -167,7 +179,7 @@ def _signed_in(afternoon: Afternoon) -> Iterator[Participant]:
         yield Participant(name=mark.detail["who"], department=department, group=GROUPS.get(seat, "execution"))
 
 
-def _mends(run: StoredRun, scene: Scene) -> bool:
+def _resolves_findings(run: StoredRun, scene: Scene) -> bool:
     record, then, now = drill_record(run.path), scene.stored.run, run.run
     flawed = record and (record["missed"] or record["early"] or record["standstill_s"] > (scene.limit or 0))
     wider = any(now["limits"].get(name, 0) > most for name, most in then["limits"].items() if name.endswith("_s"))

@@ -20,7 +20,7 @@ MOST_FORMS = 12  # in a cell; the verdict names them all
 
 
 def afternoon_of(run: StoredRun | None) -> Afternoon | None:
-    """None for no run, one without people, and one that cannot be read."""
+    """Load an exercise's timeline. Return None if the run is missing, unreadable or not an exercise."""
     if run and "exercise" in run.run:
         with suppress(CannotJudge):
             return Afternoon(load_evidence(run.path).timeline, run.run["exercise"])
@@ -28,13 +28,18 @@ def afternoon_of(run: StoredRun | None) -> Afternoon | None:
 
 
 def results(now: Afternoon, last: Afternoon | None, stored: set[str] | None = None) -> Iterator[Block]:
-    """Each department's wait, the people's share of the RTO, and the forms. last: the exercise to compare with.
-    stored: see `Afternoon.forms`."""
-    if not (outages := [one.detail["change"] for one in now.of("outage")]):
+    """Yield tables of waits, staff response times and paper forms, compared with the `last` exercise.
+
+    For `stored`, see `Afternoon.forms`.
+    """
+    if not (outages := [mark.detail["change"] for mark in now.of("outage")]):
         return
-    waits, before = ({one[:2]: one for one in some.waits()} if some else {} for some in (now, last))
+    waits, before = ({wait[:2]: wait for wait in timeline.waits()} if timeline else {} for timeline in (now, last))
     rows = [
-        (department_of(name), *(_waited(known.get((name, one))) for one in outages for known in (waits, before)))
+        (
+            department_of(name),
+            *(_waited(by_key.get((name, outage))) for outage in outages for by_key in (waits, before)),
+        )
         for name in now.setting["departments"]
     ]
     yield Heading(
@@ -53,7 +58,7 @@ def results(now: Afternoon, last: Afternoon | None, stored: set[str] | None = No
     yield table(
         Text("Change|Notice|Decide|Declare|Switch|Tell|Total|Last time", "级别变更|发现|决策|宣告|切换|通告|合计|上次"),
         (23, *[11] * 7),
-        [_share(now, last, one) for one in outages],
+        [_share(now, last, outage) for outage in outages],
     )
     if (forms := now.forms(stored)).written:
         yield Heading(Text("Paper forms", "手工单补录"))
@@ -65,11 +70,11 @@ def results(now: Afternoon, last: Afternoon | None, stored: set[str] | None = No
 
 
 def observations(now: Afternoon) -> Iterator[Block]:
-    """What the observers ticked, and how the instructor's injects were handled."""
+    """Yield the observers' checklists and notes, and the responses to the instructor's injects."""
     if ticks := now.ticks():
         rows = [
-            (department_of(one.detail["of"]), item_text(one.clause), words("met" if one.detail["kept"] else "unmet"))
-            for one in ticks
+            (department_of(mark.detail["of"]), item_text(mark.clause), words("met" if mark.detail["kept"] else "unmet"))
+            for mark in ticks
         ]
         yield from (
             Heading(Text("Observers' sheets", "观察记录")),
@@ -77,19 +82,19 @@ def observations(now: Afternoon) -> Iterator[Block]:
         )
     if notes := now.of("noted"):
         yield Heading(Text("Observers' notes", "观察员意见"))
-        yield LINES.join(one.detail["said"] for one in notes)
-    answers = {one.detail["number"]: one for one in now.of("handled")}
+        yield LINES.join(mark.detail["said"] for mark in notes)
+    answers = {mark.detail["number"]: mark for mark in now.of("handled")}
     if injects := now.of("inject"):
         yield Heading(Text("Injects", "突发情况"))
-        told = [(one, answers.get(number)) for number, one in enumerate(injects)]
+        exchanges = [(mark, answers.get(number)) for number, mark in enumerate(injects)]
         handled = [
-            (department_of(one.detail["to"]), one.detail["said"])
+            (department_of(mark.detail["to"]), mark.detail["said"])
             + (
-                (answer.detail["said"], duration(answer.time - one.time))
+                (answer.detail["said"], duration(answer.time - mark.time))
                 if answer
                 else (Text("not answered", "未答复"), NONE)
             )
-            for one, answer in told
+            for mark, answer in exchanges
         ]
         yield table(
             Text("Department|Inject|Handling|Time (min:s)", "科室|突发情况|处置|用时（分:秒）"),
@@ -99,9 +104,9 @@ def observations(now: Afternoon) -> Iterator[Block]:
 
 
 def feedback(now: Afternoon) -> Iterator[Block]:
-    """One good thing and one bad thing from each seat; its last word counts."""
-    if last := {one.name: one for one in now.of("feedback")}:
-        rows = [(department_of(one.detail["department"]), *one.detail["said"]) for one in last.values()]
+    """Yield a table of each seat's latest feedback."""
+    if last := {mark.name: mark for mark in now.of("feedback")}:
+        rows = [(department_of(mark.detail["department"]), *mark.detail["said"]) for mark in last.values()]
         yield from (
             Heading(Text("What the participants said", "参演人员反馈")),
             table(Text("Department|Went well|To improve", "科室|做得好的|需要改进的"), (20, 40, 40), rows),
@@ -109,7 +114,7 @@ def feedback(now: Afternoon) -> Iterator[Block]:
 
 
 def told(mark: Mark) -> str:
-    """A mark of an exercise as a line of the record; empty for those that are too many to list."""
+    """Describe an exercise's timeline mark in one line; empty for kinds that are not listed."""
     if f"told.{mark.kind}" not in WORDING:
         return ""
     detail = {"department": "", "who": "", "said": "", **mark.detail}
@@ -138,7 +143,7 @@ def _waited(wait: Wait | None) -> str:
 
 
 def _share(now: Afternoon, last: Afternoon | None, change: str) -> list[str]:
-    took = {one.name: one.end - one.begin for one in now.phases(change) if one.end is not None}
+    took = {phase.name: phase.end - phase.begin for phase in now.phases(change) if phase.end is not None}
     figures = [*map(took.get, OF_PEOPLE), now.peoples_share(change), last.peoples_share(change) if last else None]
     name = words("level.3") if change == REPAIR else change_of_level(change)
-    return [name, *(NONE if one is None else duration(one) for one in figures)]
+    return [name, *(NONE if figure is None else duration(figure) for figure in figures)]

@@ -19,7 +19,7 @@ from lab.training.dossier.words import cells, name_of, words
 
 
 class Timed(NamedTuple):
-    """One phase, in seconds. wanted: None without a budget. reached: None if it did not occur. change: of level."""
+    """A recovery phase's limit (`wanted`) and duration (`reached`) in seconds, or None, and its level change."""
 
     phase: str
     wanted: float | None
@@ -28,20 +28,21 @@ class Timed(NamedTuple):
 
 
 def phases(scene: Scene) -> Iterator[Timed]:
-    """Those of each change of the plan's level; in a run without one, those that its timeline shows."""
+    """Yield the timed phases of each level change, or else those after the run's first fault."""
     limits = scene.evidence.limits
     took = {(m.detail.get("change"), m.name): m.end - m.time for m in scene.evidence.marks("phase") if m.until}
     for change in limits.level_changes:
         yield from (
-            Timed(one, getattr(limits, f"{one}_s"), took.get((change, one)), change) for one in phases_of(change)
+            Timed(phase, getattr(limits, f"{phase}_s"), took.get((change, phase)), change)
+            for phase in phases_of(change)
         )
     if not limits.level_changes:
         reached = dict(_after_the_fault(scene))
-        yield from (Timed(one, None, reached.get(one)) for one in (*WORSE, "return"))
+        yield from (Timed(phase, None, reached.get(phase)) for phase in (*WORSE, "return"))
 
 
 def change_of_level(change: str) -> Text:
-    """`3 to 2` in words."""
+    """Format a level change such as `3 to 2` for display."""
     return Text("level {} to {}", "由 {} 级转为 {} 级").format(*change.split(" to "))
 
 
@@ -51,12 +52,14 @@ def lost_money(scene: Scene) -> Decimal | None:
     if not lost or evidence.run.get("site"):
         return Decimal(0) if lost == 0 else None
     kept = {kind: {row["op_key"] for row in evidence.rows(name)} for kind, name in own_tables(evidence).items()}
-    answers = [one.response or {} for one in acknowledged(evidence.history) if one.key not in kept[one.operation]]
+    answers = [
+        record.response or {} for record in acknowledged(evidence.history) if record.key not in kept[record.operation]
+    ]
     return sum(map(load_plugin(CheckersPlugin).money, answers), Decimal(0))
 
 
 def figure_rows(scenes: Sequence[Scene]) -> Iterator[Sequence[object]]:
-    """The head, and a row for each figure."""
+    """Yield the header and rows of figures.csv."""
     yield cells(
         Text(
             "run|scenario|engine|figure|wanted (at most)|reached|unit|met",
@@ -78,12 +81,12 @@ def _figures(scene: Scene) -> Iterator[tuple[str, float | None, float | Decimal 
         scene.outage,
         "s",
     )
-    for one in phases(scene):
-        name = Text("RTO: {}", "RTO：{}").format(words(f"phase.{one.phase}"))
+    for timing in phases(scene):
+        name = Text("RTO: {}", "RTO：{}").format(words(f"phase.{timing.phase}"))
         yield (
-            Text("{} ({})", "{}（{}）").format(name, change_of_level(one.change)) if one.change else name,
-            one.wanted,
-            one.reached,
+            Text("{} ({})", "{}（{}）").format(name, change_of_level(timing.change)) if timing.change else name,
+            timing.wanted,
+            timing.reached,
             "s",
         )
     if scene.stopped:  # the limit is for each stop, and the figure is their sum
@@ -101,7 +104,7 @@ def _figures(scene: Scene) -> Iterator[tuple[str, float | None, float | Decimal 
 
 
 def _after_the_fault(scene: Scene) -> Iterator[tuple[str, float]]:
-    """Each phase ends with its first sign after the phase before, and before the next fault."""
+    """Yield (phase, seconds) after the first fault. A phase ends at its first mark before the next fault."""
     evidence = scene.evidence
     since, until, *_ = [*(mark.time for mark in scene.faults), evidence.end, evidence.end]
     for phase, kinds in {
@@ -112,7 +115,7 @@ def _after_the_fault(scene: Scene) -> Iterator[tuple[str, float]]:
         if signs := [mark for mark in evidence.timeline if mark.kind in kinds and since <= mark.time <= until]:
             yield phase, signs[0].time - since
             since = signs[0].time
-    if signs and (served := [one.time for one in acknowledged(evidence.history) if one.time > since]):
+    if signs and (served := [record.time for record in acknowledged(evidence.history) if record.time > since]):
         yield "verify", min(served) - since
     if scene.steps and evidence.marks("takeover") and since < scene.steps[0].time:  # they bring the failed node back
         yield "return", max(mark.end for mark in scene.steps) - scene.steps[0].time

@@ -21,14 +21,14 @@ UNPRINTABLE = re.compile("[\x00-\x08\x0b-\x1f\x7f\ud800-\udfff\ufffe\uffff]")
 
 @dataclass(frozen=True)
 class Heading:
-    """It stays on the page of what follows it."""
+    """A heading, kept on the same page as the next block."""
 
     text: str
 
 
 @dataclass(frozen=True)
 class FormTable:
-    """widths: in per cent. head: repeated on every page; without one, the first column holds the labels."""
+    """A table with `widths` in per cent. `head` repeats on every page; without it, the first column has labels."""
 
     widths: Sequence[int]
     rows: Sequence[Sequence[str]]
@@ -36,7 +36,7 @@ class FormTable:
 
     @property
     def short_rows(self) -> Iterator[Sequence[str]]:
-        """The rows as printed. One of many lines is continued in further rows, between which a page can end."""
+        """The printable rows, with tall ones split so that a page can break inside them."""
         for row in self.rows:
             lines = [printable(cell).split("\n") for cell in row]
             for first in range(0, max(map(len, lines)), MOST_LINES):
@@ -46,12 +46,12 @@ class FormTable:
 
 @dataclass(frozen=True)
 class QrCode:
-    """An address to scan."""
+    """A QR code for a URL."""
 
     address: str
 
     def png(self) -> io.BytesIO:
-        """Black on white, with its quiet zone."""
+        """Render the QR code as a black-on-white PNG with a margin."""
         code, stream = qrencoder.QRCode(None, qrencoder.QRErrorCorrectLevel.M), io.BytesIO()
         code.addData(self.address)
         code.make()
@@ -67,7 +67,7 @@ Block = str | Heading | FormTable | QrCode
 
 @dataclass(frozen=True)
 class Form:
-    """number: two digits. name: instead, the title of a form that is not in the dossier."""
+    """A document with a two-digit `number` in the dossier, or else with a `name` as its title."""
 
     number: str
     blocks: Sequence[Block]
@@ -75,7 +75,7 @@ class Form:
 
     @property
     def title(self) -> str:
-        """With its number; the cover bears the dossier's."""
+        """The form's numbered title; for the cover, the dossier's title."""
         if self.name:
             return self.name
         return (
@@ -86,12 +86,12 @@ class Form:
 
 
 def file_name(number: str) -> str:
-    """Of a form's Word file, in the reader's language."""
+    """Return the name of a form's Word file, in the reader's language."""
     return f"{number}-{local(words(f'form.{number}')).lower().replace(' ', '-')}.docx"
 
 
 def printable(text: str) -> str:
-    """In the reader's language, and without what XML forbids: a terminal's escape codes, say."""
+    """Translate a text, and remove the control characters that XML forbids."""
     return UNPRINTABLE.sub("", local(text))
 
 
@@ -108,15 +108,15 @@ def table(columns: Text, widths: Sequence[int], rows: Iterable[Sequence[object]]
 
 
 def overview(exercise: Exercise) -> list[Block]:
-    """The head that the forms of GB/T 38645-2020, annex A, share."""
-    details, procedures = exercise.details, listed(one.title for one in exercise.procedures)
+    """Build the overview section shared by the forms of GB/T 38645-2020, annex A."""
+    details, procedures = exercise.details, listed(procedure.title for procedure in exercise.procedures)
     scenario = (
         Text("{} runs: {}", "共 {} 场，涉及：{}").format(len(exercise.scenes), procedures)
         if exercise.scenes[1:]
         else exercise.scenes[0].title
     )
     kind = words("kind.whole" if exercise.comprehensive else "kind.single")
-    departments = listed(one.department for one in exercise.people)
+    departments = listed(person.department for person in exercise.people)
     values = (exercise.period, details.place, words("purpose"), scenario, kind, details.department, departments)
     return [Heading(Text("Overview", "演练概要")), fields(words("overview.fields"), *values)]
 

@@ -17,26 +17,26 @@ from lab.results.seal.signature import Key, signer, write_signed
 
 MANIFEST = "manifest.json"
 RANDOM = re.compile(rb'~[0-9a-f]{9}|(?<=,"chain":")[0-9a-f:]+(?="}\n)')
-LITTER = (".DS_Store", "Thumbs.db")  # what a file manager leaves in a folder that it has shown
+IGNORED_FILES = (".DS_Store", "Thumbs.db")  # what a file manager leaves in a folder that it has shown
 
 
 def write_manifest(folder: Path, key: Key) -> None:
-    """Of all that is in the folder now."""
+    """Write a signed manifest of all files in the folder."""
     write_signed(folder / MANIFEST, json.dumps(_digests(folder), ensure_ascii=False, indent=1).encode(), key)
 
 
 def manifest_problems(folder: Path) -> Iterator[Text]:
-    """A line for each file that was changed, added or removed."""
+    """Yield a message for each file that was changed, added or removed."""
     if not signer(folder / MANIFEST):
         yield Text("the manifest is missing, or does not match its signature", "文件清单缺失，或与其签名不符")
         return
-    listed, there = parsed((folder / MANIFEST).read_bytes()), _digests(folder)
-    for name in sorted(listed | there):
-        if name not in there:
+    listed, actual = parsed((folder / MANIFEST).read_bytes()), _digests(folder)
+    for name in sorted(listed | actual):
+        if name not in actual:
             yield Text(f"{name} is missing", f"{name} 缺失")
         elif name not in listed:
             yield Text(f"{name} was added", f"{name} 是后来加入的")
-        elif listed[name] != there[name]:
+        elif listed[name] != actual[name]:
             yield Text(f"{name} was changed", f"{name} 被改动")
 
 
@@ -58,12 +58,16 @@ def _comparable(path: Path) -> str:
 
 
 def _digests(folder: Path) -> dict[str, dict[str, str]]:
-    paths = (path for path in folder.rglob("*") if (path.is_symlink() or not path.is_dir()) and path.name not in LITTER)
+    paths = (
+        path
+        for path in folder.rglob("*")
+        if (path.is_symlink() or not path.is_dir()) and path.name not in IGNORED_FILES
+    )
     files = {path.relative_to(folder).as_posix(): path for path in sorted(paths)}
-    return {name: _both(path) for name, path in files.items() if name not in (MANIFEST, f"{MANIFEST}.sig")}
+    return {name: _file_digests(path) for name, path in files.items() if name not in (MANIFEST, f"{MANIFEST}.sig")}
 
 
-def _both(path: Path) -> dict[str, str]:
+def _file_digests(path: Path) -> dict[str, str]:
     if path.is_symlink() or not path.is_file():
         return {}
     content, sm3 = path.read_bytes(), Hash(SM3())

@@ -39,7 +39,7 @@ from lab.training.drills.score import PASS
 
 
 def cover(exercise: Exercise) -> Iterator[Block]:
-    """What was done, with what result, and what that is worth."""
+    """Yield the cover page: scope, result, contents and disclaimers."""
     details, others = exercise.details, exercise.left_out
     hashes = listed(scene.evidence.run.get("plan_hash", "") for scene in exercise.scenes)
     red = sum(outcome_of(run) is not Outcome.PASS for run in others)
@@ -109,16 +109,16 @@ def cover(exercise: Exercise) -> Iterator[Block]:
 
 
 def yearly_plan(exercise: Exercise) -> Iterator[Block]:
-    """Table A.1: every procedure, by the day on which its proof runs out."""
+    """Yield the annual plan (table A.1): every procedure with its due date."""
     plan, rows = read_catalogue(), []
     for number, (name, proofs) in enumerate(by_procedure(exercise.proofs).items(), 1):
-        due = sum(bool(one.why) for one in proofs)
+        due = sum(bool(proof.why) for proof in proofs)
         when = (
             Text("Due now; clauses without proof: {}", "尽快安排（{} 项条款无有效证据）").format(due)
             if due
             else Text("By {}", "{}前").format(day(next_date(proofs, exercise.made.date())))
         )
-        roles = listed(plan.roles[one.clause.who] for one in proofs if one.clause.who != "automatic")
+        roles = listed(plan.roles[proof.clause.who] for proof in proofs if proof.clause.who != "automatic")
         purpose = Text("Test section {} ({} clauses)", "检验预案\n{}\n共 {} 项条款").format(
             proofs[0].clause.section, len(proofs)
         )
@@ -150,10 +150,12 @@ def yearly_plan(exercise: Exercise) -> Iterator[Block]:
 
 
 def programme(exercise: Exercise) -> Iterator[Block]:
-    """Table A.2."""
+    """Yield the exercise programme (table A.2)."""
     yield from overview(exercise)
     yield Heading(Text("Teams, roles and duties", "参演团队构成（单位、角色、职责分工）"))
-    members = {group: listed(one.name for one in exercise.people if one.group == group) for group in get_args(Group)}
+    members = {
+        group: listed(person.name for person in exercise.people if person.group == group) for group in get_args(Group)
+    }
     yield table(
         Text("Group|Duty (proposed)|Names", "组别|职责（建议）|人员"),
         (24, 42, 34),
@@ -161,7 +163,11 @@ def programme(exercise: Exercise) -> Iterator[Block]:
     )
     yield Heading(Text("Content", "演练内容"))
     scenes = LINES.join(scene.heading for scene in exercise.scenes)
-    back = [one.title + COLON + without_ids(one.back_out) for one in exercise.procedures if one.back_out]
+    back = [
+        procedure.title + COLON + without_ids(procedure.back_out)
+        for procedure in exercise.procedures
+        if procedure.back_out
+    ]
     rules = (
         Text(
             "Check the replica, open the desks, inject the fault, follow the plan, restore the replica, compare "
@@ -177,7 +183,7 @@ def programme(exercise: Exercise) -> Iterator[Block]:
 
 
 def support(exercise: Exercise) -> Iterator[Block]:
-    """Table A.3."""
+    """Yield the support plan (table A.3)."""
     details, runs = exercise.details, [scene.evidence.run for scene in exercise.scenes]
     yield fields(
         Text(
@@ -206,7 +212,7 @@ def support(exercise: Exercise) -> Iterator[Block]:
         "healthy before {} of {} runs.",
         "主机自检通过后副本才能启动。共 {1} 场演练，其中 {0} 场开始前的环境检查正常。",
     ).format(sum(healthy(scene, "before") for scene in exercise.scenes), len(runs))
-    people = listed(one.name for one in exercise.people if one.group in ("support", "technical"))
+    people = listed(person.name for person in exercise.people if person.group in ("support", "technical"))
     yield fields(
         Text(
             "People|Funds|Rooms|Infrastructure|Communications|Technology|Safety|Checks",
@@ -230,7 +236,7 @@ def support(exercise: Exercise) -> Iterator[Block]:
 
 
 def scheme(exercise: Exercise) -> Iterator[Block]:
-    """Table A.4, with the limits that each run stored before its first fault."""
+    """Yield the evaluation scheme (table A.4), with the limits that each run stored before its first fault."""
     yield fields(
         Text("Time|Place|Subject|Method", "评估时间|评估地点|评估对象|评估形式"),
         "",
@@ -246,21 +252,22 @@ def scheme(exercise: Exercise) -> Iterator[Block]:
     yield from evaluators(exercise)
     yield Heading(Text("Limits, fixed before each run", "限值（每场演练开始前确定）"))
     rows = [
-        (one.number, one.title, seconds(one.limit), 0, listed(_further_limits(one), SEMICOLON) or NONE)
-        for one in exercise.scenes
+        (scene.number, scene.title, seconds(scene.limit), 0, listed(_further_limits(scene), SEMICOLON) or NONE)
+        for scene in exercise.scenes
     ]
     yield table(
         Text("Run|Scenario|Longest outage|Lost operations|Further limits", "场次|场景|中断时限|允许丢失笔数|其他限值"),
         (8, 42, 12, 10, 28),
         rows,
     )
-    asked = defaultdict(list)
+    criteria = defaultdict(list)
     for scene in exercise.scenes:
         for finding in scene.verdict.findings:
-            asked[question(finding.checker)].append(str(scene.number))
+            criteria[question(finding.checker)].append(str(scene.number))
     yield Heading(Text("Criteria", "评估指标"))
     where = {
-        text: Text("all", "全部") if len(some) == len(exercise.scenes) else listed(some) for text, some in asked.items()
+        text: Text("all", "全部") if len(runs) == len(exercise.scenes) else listed(runs)
+        for text, runs in criteria.items()
     }
     yield table(
         Text("No.|Criterion|Runs", "序号|评估指标|适用场次"),
@@ -270,7 +277,7 @@ def scheme(exercise: Exercise) -> Iterator[Block]:
 
 
 def script(exercise: Exercise) -> Iterator[Block]:
-    """Table A.6: the steps of each run."""
+    """Yield the script (table A.6): the steps of each run."""
     yield from overview(exercise)
     yield words("script.note")
     for scene in exercise.scenes:
@@ -279,8 +286,8 @@ def script(exercise: Exercise) -> Iterator[Block]:
 
 
 def evaluators(exercise: Exercise) -> tuple[Heading, FormTable]:
-    """The evaluation team, with room for more."""
-    named = [(one.name, one.department) for one in exercise.people if one.group == "evaluation"]
+    """Build the table of evaluators, with blank rows for more."""
+    named = [(person.name, person.department) for person in exercise.people if person.group == "evaluation"]
     return Heading(Text("Evaluation team", "评估组成员")), table(
         Text("Name|Unit|Position|Expertise", "姓名|单位|职务|专长领域"),
         (24, 30, 20, 26),
@@ -290,14 +297,16 @@ def evaluators(exercise: Exercise) -> tuple[Heading, FormTable]:
 
 
 def healthy(scene: Scene, when: str) -> bool:
-    """Whether every look at the replica `before` or `after` found it well."""
+    """Return whether all health checks passed `before` or `after` the run."""
     return {mark.detail.get("healthy") for mark in scene.evidence.marks("steady") if mark.name == when} == {True}
 
 
 def _further_limits(scene: Scene) -> Iterator[str]:
     if scene.stopped and not scene.record:
         yield Text("stop during the procedure", "处置停机") + " " + seconds(scene.evidence.limits.planned_stop_s)
-    yield from (words(f"phase.{one.phase}") + " " + seconds(one.wanted) for one in phases(scene) if one.wanted)
+    yield from (
+        words(f"phase.{timing.phase}") + " " + seconds(timing.wanted) for timing in phases(scene) if timing.wanted
+    )
     if scene.drill:
         yield Text("{} minutes allowed; pass mark {} of 100", "规定用时 {} 分钟；百分制，{} 分合格").format(
             f"{scene.drill.par:g}", PASS
@@ -309,7 +318,7 @@ def _further_limits(scene: Scene) -> Iterator[str]:
 
 
 def _script(scene: Scene) -> Iterator[Sequence[str]]:
-    """In the order in which it happened; steps without a recorded moment come last."""
+    """Yield a run's script rows in time order. Steps without a time come last."""
     clauses, zero = read_catalogue().clauses, min((mark.time for mark in scene.faults), default=0.0)
     began, lab = {mark.clause: mark.time for mark in reversed(scene.steps)}, Text("the lab", "演练软件")
     automatic = [name for name in scene.clauses if name in clauses and clauses[name].kind is Kind.AUTOMATIC]
@@ -333,7 +342,7 @@ def _step(scene: Scene, name: str) -> list[str]:
     return [cited(name), scene.who(name), scene.text(name), commands or NONE, words(f"script.{expected}")]
 
 
-def _commands(hands: Sequence[Hand]) -> Iterator[str]:
-    for hosts, some in groupby(hands, lambda hand: hand.at):
+def _commands(commands: Sequence[Hand]) -> Iterator[str]:
+    for hosts, group in groupby(commands, lambda command: command.at):
         yield from [servers(hosts) + COLON] if hosts else []
-        yield from (hand.run or words(f"power.{hand.power}") for hand in some)
+        yield from (command.run or words(f"power.{command.power}") for command in group)

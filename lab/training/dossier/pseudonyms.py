@@ -47,20 +47,20 @@ DATE = len("1958-04-16")
 
 @dataclass
 class Pseudonyms:
-    """known: each value that was replaced so far, and by what. aliases: further names of single values to replace."""
+    """A pseudonymiser. `known` maps values to their pseudonyms; `aliases` names further fields to replace."""
 
     known: dict[str, str] = field(default_factory=dict)
     aliases: tuple[str, ...] = ()
     _secret: bytes = field(default_factory=secrets.token_bytes, repr=False)
 
     def of(self, value: object) -> str:
-        """As long as a date, because the checkers cut a date of birth out of a time stamp."""
+        """Return a value's pseudonym. It has a date's length, because checkers cut birth dates from timestamps."""
         return self.known.setdefault(
             str(value), f"~{hmac.digest(self._secret, str(value).encode(), 'sha256').hex()}"[:DATE]
         )
 
     def data(self, value: Any, name: str = "", *, everything: bool = False) -> Any:
-        """Rows, requests or answers. everything: of a site's own operations, where any value may be personal."""
+        """Pseudonymise the personal fields of nested data; with `everything`, all values."""
         everything = everything or name in PERSONAL
         if isinstance(value, dict):
             return {key: self.data(part, key, everything=everything) for key, part in value.items()}
@@ -78,7 +78,7 @@ class Pseudonyms:
         return value
 
     def prose(self, value: Any, *, free: bool = False) -> Any:
-        """The same values without what is known to be personal in their free text."""
+        """Replace known personal values in the free-text fields of nested data."""
         if isinstance(value, dict):
             return {
                 self.prose(key, free=free): self.prose(part, free=free or key in FREE_TEXT)
@@ -88,15 +88,21 @@ class Pseudonyms:
             return [self.prose(part, free=free) for part in value]
         if not (free and isinstance(value, str)):
             return value
-        quoted = (one for one in self.known if one in value and len(one.encode()) > (5 if one.isdigit() else 3))
-        for one in sorted(quoted, key=len, reverse=True):
-            value = re.sub(rf"(?a)(?<!\w){re.escape(one)}(?!\w)", self.known[one], value)
+        quoted = (
+            original
+            for original in self.known
+            if original in value and len(original.encode()) > (5 if original.isdigit() else 3)
+        )
+        for original in sorted(quoted, key=len, reverse=True):
+            value = re.sub(rf"(?a)(?<!\w){re.escape(original)}(?!\w)", self.known[original], value)
         return masked(value)
 
 
 def copy_run(source: Path, copy: Path, key: Key) -> tuple[Evidence, Verdict]:
-    """Make the copy of a run whose seal is intact, judge it and seal it; the original's seal goes with it. Raises
-    CannotJudge where the copy gets another verdict."""
+    """Write, judge and seal a pseudonymised copy of a sealed run, including the original's seal.
+
+    Raise CannotJudge if the copy gets a different verdict.
+    """
     copy.mkdir(parents=True)
     names, run = Pseudonyms(), parsed((source / "run.json").read_bytes())
     _copy_ledger(source / "history.jsonl", copy / "history.jsonl", names, own_site=bool(run.get("site")))
@@ -113,12 +119,14 @@ def copy_run(source: Path, copy: Path, key: Key) -> tuple[Evidence, Verdict]:
 
 
 def _copy_ledger(source: Path, copy: Path, names: Pseudonyms, *, own_site: bool) -> None:
-    """The copy claims as many records as the original does, so a ledger that was incomplete stays so."""
+    """Pseudonymise the ledger. Keep its declared record count, so that an incomplete one stays incomplete."""
     writer, in_lookups = HistoryWriter(copy), replace(names, aliases=IN_LOOKUPS)
-    for one in read_ledger(source):
-        pseudonyms = in_lookups if one.operation == READ else names
-        request, response = pseudonyms.data([one.request, one.response], everything=own_site)
-        writer.append(replace(one, request=request, response=response, error=one.error and error_code(one.error)))
+    for record in read_ledger(source):
+        pseudonyms = in_lookups if record.operation == READ else names
+        request, response = pseudonyms.data([record.request, record.response], everything=own_site)
+        writer.append(
+            replace(record, request=request, response=response, error=record.error and error_code(record.error))
+        )
     writer.close(records_written(source) or 0)
 
 
@@ -134,7 +142,7 @@ def _copy_files(source: Path, copy: Path, names: Pseudonyms) -> None:
         "final.json": lambda rows: names.prose(names.data(rows)),
         "timeline.json": names.prose,
     }
-    for name in (one for one in (*whole, *cleaned) if (source / one).exists()):
+    for name in (name for name in (*whole, *cleaned) if (source / name).exists()):
         if name in whole:
             shutil.copyfile(source / name, copy / whole[name])
         else:
@@ -142,7 +150,7 @@ def _copy_files(source: Path, copy: Path, names: Pseudonyms) -> None:
 
 
 def _drill(record: dict[str, Any], names: Pseudonyms) -> dict[str, Any]:
-    """The trainee keeps their name: the record is about them."""
+    """Pseudonymise a drill's register entry, but keep the trainee's name."""
     events = [
         [at, kind, where, without_passwords(names.prose(what, free=True)) if kind == "typed" else what]
         for at, kind, where, what in record["events"]

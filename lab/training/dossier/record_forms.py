@@ -37,7 +37,7 @@ MOST_LETTERS = 300  # of a typed command; shell.txt has all of it
 
 
 def sign_in(exercise: Exercise) -> Iterator[Block]:
-    """The signatures on it witness the key and the records."""
+    """Yield the sign-in sheet, whose signatures confirm the key's fingerprint and the records' digest."""
     yield fields(
         words("sign_in.head"), exercise.title, exercise.period, exercise.details.place, exercise.signer, exercise.digest
     )
@@ -46,7 +46,7 @@ def sign_in(exercise: Exercise) -> Iterator[Block]:
         "the screen. {}",
         "签名即确认本人到场，且上述指纹和摘要值与屏幕显示一致。{}",
     ).format(LIMITS_OF_A_SEAL)
-    rows = [(one.name, one.department, cells(words(f"group.{one.group}"))[0]) for one in exercise.people]
+    rows = [(person.name, person.department, cells(words(f"group.{person.group}"))[0]) for person in exercise.people]
     yield table(
         Text("Name|Department|Role|In|Out|Signature", "姓名|科室|角色|签到时间|签退时间|签名"),
         (16, 20, 18, 12, 12, 22),
@@ -56,7 +56,7 @@ def sign_in(exercise: Exercise) -> Iterator[Block]:
 
 
 def incidents(exercise: Exercise) -> Iterator[Block]:
-    """Table A.7, a report for each run."""
+    """Yield an incident report (table A.7) for each run."""
     yield Text(
         "EXERCISE. These incidents were staged; no real patient was affected.",
         "【演练】以下均为模拟事件，未影响真实患者。",
@@ -96,7 +96,7 @@ def incidents(exercise: Exercise) -> Iterator[Block]:
 
 
 def record(exercise: Exercise) -> Iterator[Block]:
-    """Table A.8: each run in the standard's four phases."""
+    """Yield the exercise record (table A.8): each run in the standard's four phases."""
     yield from overview(exercise)
     yield Text("Means of recording: text, logged automatically. {}", "记录手段：文字（软件自动记录）。{}").format(
         exercise.performers
@@ -116,16 +116,16 @@ def record(exercise: Exercise) -> Iterator[Block]:
 
 
 def _impact(scene: Scene) -> str:
-    hit, figures, money = (
-        [one for one in attempts(scene.evidence.history) if one.bad],
+    failed, figures, money = (
+        [attempt for attempt in attempts(scene.evidence.history) if attempt.bad],
         scene.verdict.figures,
         lost_money(scene),
     )
     whom = Text("Desks using: {}; operations held up: {}", "使用{}的窗口共 {} 笔业务受阻").format(
-        servers(sorted(one.server for one in hit)), len({one.key for one in hit})
+        servers(sorted(attempt.server for attempt in failed)), len({attempt.key for attempt in failed})
     )
     lines = [
-        whom if hit else Text("No request failed at any desk", "各窗口均无请求失败"),
+        whom if failed else Text("No request failed at any desk", "各窗口均无请求失败"),
         Text("no recovery was measured", "未测得业务恢复")
         if scene.outage is None
         else Text("longest outage {}", "最长中断 {}").format(seconds(scene.outage)),
@@ -174,7 +174,7 @@ def _phases(scene: Scene) -> Iterator[Sequence[str]]:
         scene.evidence,
         cells(Text("Preparation|Execution|End|Recovery", "系统准备及启动|演练执行|演练结束与终止|系统恢复")),
     )
-    acts = [mark for mark in evidence.timeline if _told(scene, mark) or mark.kind in ("entered", "feedback")]
+    acts = [mark for mark in evidence.timeline if _describe_mark(scene, mark) or mark.kind in ("entered", "feedback")]
     begin = min((mark.time for mark in acts), default=evidence.end)
     end = max([begin, *(mark.end for mark in acts), scene.record.get("at", 0) - scene.at(0).timestamp()])
     broken_off = bool(scene.verdict.finding("completed") or scene.verdict.finding("assertions"))
@@ -207,10 +207,10 @@ def _span(scene: Scene, begin: float, end: float) -> str:
 
 
 def _log(scene: Scene, *, steps: bool) -> list[str]:
-    """What happened, a line each. steps: with every step and command."""
+    """Return a run's events as timestamped lines; with `steps`, also every step and command."""
     marks = [mark for mark in scene.evidence.timeline if mark.kind != "step" or (steps and mark in scene.steps)]
     marks = [mark for mark in marks if steps or mark.kind not in ("typed", "reported")]
-    lines = [(scene.at(mark.time), _told(scene, mark)) for mark in marks]
+    lines = [(scene.at(mark.time), _describe_mark(scene, mark)) for mark in marks]
     for event in scene.events:
         if event.kind != "fault" and (steps or event.kind not in ("typed", "hint", "looked")):
             typed = Text("typed on {}: {}", "在{}上执行：{}").format(
@@ -225,7 +225,7 @@ def _log(scene: Scene, *, steps: bool) -> list[str]:
     return [f"{at:%H:%M:%S} " + text for at, text in sorted(lines, key=lambda line: line[0]) if text]
 
 
-def _told(scene: Scene, mark: Mark) -> str:
+def _describe_mark(scene: Scene, mark: Mark) -> str:
     if mark.kind in ("fault", "loss"):
         return fault_text(mark)
     if mark.kind == "step":

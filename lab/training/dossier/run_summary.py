@@ -1,4 +1,4 @@
-"""One run of an exercise, as the forms tell it."""
+"""The summary of one run for the dossier's forms."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from lab.training.drills.state import Event, unpacked
 
 @dataclass(frozen=True)
 class Scene:
-    """number: from 1. stored: the original. copy: its pseudonymised copy, which evidence and verdict are of."""
+    """One run in a dossier, numbered from 1. `evidence` and `verdict` are from the pseudonymised `copy`."""
 
     number: int
     stored: StoredRun
@@ -43,7 +43,7 @@ class Scene:
 
     @cached_property
     def drill(self) -> Drill | None:
-        """None for a rehearsal, and for a drill that no longer exists."""
+        """The run's drill; None for a rehearsal, or if the drill no longer exists."""
         with suppress(BadInput):
             return drill_named(self.record["drill"]) if self.record else None
         return None
@@ -57,7 +57,7 @@ class Scene:
     @property
     def events(self) -> list[Event]:
         """What happened in a drill."""
-        return [Event(*one) for one in self.record.get("events", ())]
+        return [Event(*values) for values in self.record.get("events", ())]
 
     @property
     def outcome(self) -> Outcome:
@@ -66,28 +66,28 @@ class Scene:
 
     @property
     def faults(self) -> list[Mark]:
-        """What struck, in order."""
+        """The timeline marks of the injected faults, in order."""
         return [mark for mark in self.evidence.timeline if mark.kind in ("fault", "loss")]
 
     @property
     def steps(self) -> list[Mark]:
-        """Those that were performed or tried."""
+        """The timeline marks of the runbook steps that were not skipped."""
         return [mark for mark in self.evidence.marks("step") if mark.detail.get("status") != "skipped"]
 
     @property
     def owed(self) -> list[str]:
-        """The steps that it set out to perform."""
-        asked = [step.clause for step in self.drill.steps] if self.drill else []
-        return [*self.evidence.owed.procedure, *self.evidence.owed.inside, *asked]
+        """The clause ids of the run's required steps."""
+        drill_steps = [step.clause for step in self.drill.steps] if self.drill else []
+        return [*self.evidence.owed.procedure, *self.evidence.owed.inside, *drill_steps]
 
     @property
     def clauses(self) -> list[str]:
-        """All that it set out to prove."""
+        """The ids of all clauses that the run was meant to test."""
         return list(dict.fromkeys([*self.evidence.run.get("clauses", ()), *self.owed]))
 
     @cached_property
     def title(self) -> Text:
-        """The procedure, and what called for it."""
+        """The procedure's title and the fault that triggered it."""
         title = read_catalogue().title(self.verdict.procedure)
         cause = fault_text(self.faults[0]) if self.faults else ""
         escalates = self.evidence.owed.inside or (self.afternoon and self.evidence.marks("loss"))
@@ -95,18 +95,18 @@ class Scene:
 
     @property
     def heading(self) -> Text:
-        """Number and title."""
+        """The run's number and title."""
         return Text("Run {}. {}", "第 {} 场　{}").format(self.number, self.title)
 
     @property
     def outage(self) -> float | None:
-        """Seconds, without planned stops; None where it was not measured, or never ended."""
+        """The unplanned outage in seconds; None if it was not measured or never ended."""
         standstill = self.record.get("standstill_s") if self.record.get("solved") else None
         return standstill if self.record else self.verdict.figures.get("outage_s")
 
     @property
     def limit(self) -> float | None:
-        """Of the outage, seconds."""
+        """The allowed outage (RTO) in seconds."""
         if self.record:
             return self.drill.allowed_s if self.drill else None
         return self.verdict.figures.get("outage_limit_s") or self.evidence.limits.rto_s
@@ -122,48 +122,48 @@ class Scene:
         return plan_of(self.copy)
 
     def at(self, time: float) -> datetime:
-        """A moment of the run by the servers' clocks."""
+        """Convert seconds since the run's start to the servers' local time."""
         return (started(self.stored) + timedelta(seconds=time)).astimezone(self.zone)
 
     def text(self, clause: str) -> str:
-        """A clause's wording."""
+        """Return a clause's text as it was at the time of the run."""
         return Text(self.plan[clause]["en"], self.plan[clause]["zh"]) if clause in self.plan else clause
 
     def who(self, clause: str) -> str:
-        """The role that performs a clause."""
+        """Return the role that performs a clause."""
         role = self.plan.get(clause, {}).get("who", "")
         return read_catalogue().roles.get(role, role)
 
     @property
     def findings(self) -> list[tuple[str, str]]:
         """What went wrong, each with the clauses concerned."""
-        red = [one for one in self.verdict.findings if one.red]
-        found = [
+        red = [item for item in self.verdict.findings if item.red]
+        problems = [
             (
                 Text("{} Result: {} ({})", "{}{}（{}）").format(
-                    question(one.checker), words(f"outcome.{one.verdict}"), self._said(one)
+                    question(item.checker), words(f"outcome.{item.verdict}"), self._describe_finding(item)
                 ),
-                self._checked_by(one.checker),
+                self._checked_by(item.checker),
             )
-            for one in red
+            for item in red
         ]
-        found += [
-            (words(kind, self.text(one)), cited(one))
+        problems += [
+            (words(kind, self.text(item)), cited(item))
             for kind in ("missed", "early")
-            for one in self.record.get(kind, ())
+            for item in self.record.get(kind, ())
         ]
-        found += [
+        problems += [
             (
                 Text("Observed as not done, {}: {}", "观察员记录未做到（{}）：{}").format(
-                    department_of(one.detail["of"]), item_text(one.clause)
+                    department_of(item.detail["of"]), item_text(item.clause)
                 ),
-                _cited_item(one.clause),
+                _cited_item(item.clause),
             )
-            for one in (self.afternoon.ticks() if self.afternoon else ())
-            if not one.detail["kept"]
+            for item in (self.afternoon.ticks() if self.afternoon else ())
+            if not item.detail["kept"]
         ]
         if self.record and self.outcome is not Outcome.PASS:
-            found.append(
+            problems.append(
                 (
                     Text("{} did not pass ({} points)", "{}考核未通过（{} 分）").format(
                         self.record["who"], self.record["points"]
@@ -172,7 +172,7 @@ class Scene:
                 )
             )
         elif self.record and self.outage and self.limit and self.outage > self.limit:
-            found.append(
+            problems.append(
                 (
                     Text("The desks were down for {}; allowed: {}", "窗口中断 {}，超过时限 {}").format(
                         seconds(self.outage), seconds(self.limit)
@@ -180,16 +180,20 @@ class Scene:
                     self._checked_by(""),
                 )
             )
-        return [*found]
+        return [*problems]
 
-    def _said(self, finding: Finding) -> str:
-        """Of people's work also which department, phase or form it was."""
+    def _describe_finding(self, finding: Finding) -> str:
+        """Return a finding's summary, with details if it concerns the staff's work."""
         named = self.afternoon and finding.checker in ("departments-served", "forms-entered", "level-changes")
         return SEMICOLON.join([finding.summary, *(finding.details if named else ())])
 
     def _checked_by(self, checker: str) -> str:
-        checks = {clause: names for one in read_catalogue().procedures.values() for clause, names in one.checks.items()}
-        concerned = listed(cited(one) for one in self.clauses if checker in checks.get(one, ()))
+        checks = {
+            clause: names
+            for procedure in read_catalogue().procedures.values()
+            for clause, names in procedure.checks.items()
+        }
+        concerned = listed(cited(clause) for clause in self.clauses if checker in checks.get(clause, ()))
         return concerned or self.verdict.procedure.partition("-")[0]
 
 
@@ -198,26 +202,26 @@ def _cited_item(item: str) -> str:
 
 
 def fault_text(mark: Mark) -> Text:
-    """What struck which servers."""
+    """Describe a fault and the servers that it affected."""
     return Text("{} ({})", "{}（{}）").format(
         fault_title(mark.name), servers(str(mark.detail.get("host", "")).split(", "))
     )
 
 
 def drill_record(run: Path) -> dict[str, Any]:
-    """The sealed entry of a drill's run; empty for a rehearsal."""
+    """Read a drill's sealed register entry; empty for a rehearsal."""
     with suppress(FileNotFoundError, ValueError):
         return unpacked((run / DRILL).read_bytes())
     return {}
 
 
 def outcome_of(run: StoredRun) -> Outcome:
-    """A run's verdict; of a drill, whether the trainee passed."""
+    """Return a run's verdict, or for a drill whether the trainee passed."""
     if record := drill_record(run.path):
         return Outcome.PASS if record.get("passed") else Outcome.FAIL
     return run.verdict.verdict if run.verdict else Outcome.UNKNOWN
 
 
 def plan_of(run: Path) -> dict[str, Any]:
-    """What `Catalogue.wording` gave when the run began."""
+    """Read the plan's wording as stored at the start of the run."""
     return parsed((run / "plan.json").read_bytes()) if (run / "plan.json").exists() else {}

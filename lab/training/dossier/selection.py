@@ -20,21 +20,20 @@ REHEARSE = Text("Run `lab rehearse`", "请运行 `lab rehearse`")
 
 
 def started(run: StoredRun) -> datetime:
-    """When it began; 1970 if run.json does not say."""
+    """Return a run's start time, or 1970 if run.json has none."""
     with suppress(ValueError):
         return datetime.fromisoformat(str(run.run.get("started"))).astimezone(UTC)
     return datetime.fromtimestamp(0, UTC)
 
 
 def zone_of(run: StoredRun) -> timezone:
-    """That of the servers' clocks; UTC for a run that never looked at them."""
+    """Return the servers' time zone, or UTC if the run did not record it."""
     state = run.path / "state.json"
     return timezone(timedelta(seconds=parsed(state.read_bytes()).get("zone", 0) if state.exists() else 0))
 
 
 def all_exercises() -> list[StoredRun]:
-    """Rehearsals, drills and exercises, oldest first; not the experiments of `lab verify`, a soak, a drill's selftest
-    or an exercise's trial."""
+    """Return stored rehearsals, drills and exercises, oldest first; no comparisons, soaks, self-tests or trials."""
     drills = [run for run in runs_below(runs_root() / "drills") if _had_people(run)]
     return sorted(
         (run for run in [*runs_below(runs_root()), *drills] if run.run.get("purpose") not in (CHANGE, SOAK)),
@@ -43,16 +42,20 @@ def all_exercises() -> list[StoredRun]:
 
 
 def exercise_before(run: Mapping[str, Any]) -> StoredRun | None:
-    """The last finished exercise of the same level before the one with this run.json."""
+    """Return the last finished exercise of the same level before the one with this run.json."""
     alike = (
-        one for one in reversed(all_exercises()) if one.run.get("trigger") == run["trigger"] and one.seal.trusted()
+        candidate
+        for candidate in reversed(all_exercises())
+        if candidate.run.get("trigger") == run["trigger"] and candidate.seal.trusted()
     )
-    return next((one for one in alike if one.state == FINISHED and one.run["started"] < run["started"]), None)
+    return next(
+        (candidate for candidate in alike if candidate.state == FINISHED and candidate.run["started"] < run["started"]),
+        None,
+    )
 
 
 def named(names: Sequence[str]) -> list[StoredRun]:
-    """The runs of these names, as `lab report` takes them, or else the newest. Raises BadInput unless all are sealed,
-    unchanged, and of this machine or of a trusted key."""
+    """Return the named runs, or else the newest. Raise BadInput unless all have an intact, trusted seal."""
     paths = dict.fromkeys(map(find_run, names)) or [_finished()[-1].path]
     runs = [StoredRun(path, parsed((path / "run.json").read_bytes()), stored_verdict(path)) for path in paths]
     for run in runs:
@@ -61,8 +64,7 @@ def named(names: Sequence[str]) -> list[StoredRun]:
 
 
 def of_a_day(wanted: date | None) -> list[StoredRun]:
-    """Every sealed run of a day by the servers' clocks, failed ones too; by default of the last day. Raises BadInput
-    as `named` does."""
+    """Return all sealed runs of a day in server time (default: the last day). Raise BadInput as `named` does."""
     runs = _finished()
     zone = zone_of(runs[-1])
     chosen = wanted or started(runs[-1]).astimezone(zone).date()

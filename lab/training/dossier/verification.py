@@ -29,8 +29,15 @@ JUDGED_OTHERWISE = Text(
 
 @dataclass
 class Verification:
-    """signer: the fingerprint of its key. digest: of its records. verdicts: as judged again. drills: the trainees'
-    sealed marks. first_signers: the keys that sealed the runs when they ended."""
+    """The result of verifying a dossier.
+
+    Attributes:
+        signer: The fingerprint of the dossier's key.
+        digest: The digest of its records.
+        verdicts: The recomputed verdicts.
+        drills: The trainees' sealed scores.
+        first_signers: The keys that sealed the original runs.
+    """
 
     signer: str
     digest: str
@@ -57,47 +64,47 @@ def verify(folder: Path, witnessed: Sequence[str] = ()) -> Verification:
         )
         raise BadInput(Text("Not a dossier", "不是演练档案"), where=str(folder), todo=todo)
     runs, key = sorted(path for path in folder.glob("run/*") if path.is_dir()), signer(folder / MANIFEST)
-    found = Verification(key, records_digest(runs, key))
+    result = Verification(key, records_digest(runs, key))
     for run in runs:
-        found.problems += [run.name + COLON + line for line in _problems(run, found)]
-    found.problems += manifest_problems(folder)
-    found.problems += [] if runs else [Text("it holds no run", "其中没有演练记录")]
-    own = (found.signer, found.signer.removeprefix("SHA256:"), found.digest)
-    found.problems += [NOT_WITNESSED.format(one) for one in witnessed if one.strip() not in own]
-    return replace(found, problems=[*map(escaped, found.problems)])
+        result.problems += [run.name + COLON + line for line in _problems(run, result)]
+    result.problems += manifest_problems(folder)
+    result.problems += [] if runs else [Text("it holds no run", "其中没有演练记录")]
+    accepted = (result.signer, result.signer.removeprefix("SHA256:"), result.digest)
+    result.problems += [NOT_WITNESSED.format(value) for value in witnessed if value.strip() not in accepted]
+    return replace(result, problems=[*map(escaped, result.problems)])
 
 
-def _problems(run: Path, found: Verification) -> Iterator[str]:
+def _problems(run: Path, result: Verification) -> Iterator[str]:
     seal = inspect(run)
     if seal.changes or not seal.signer:
         yield from seal.changes or [seal.line()]
         return
-    if found.signer not in ("", seal.signer):
+    if result.signer not in ("", seal.signer):
         yield Text("it is sealed with another key than the manifest", "其封存密钥与文件清单的不同")
     try:
-        yield from _against_the_original(run, found)
-        yield from _judged(run, found)
+        yield from _against_the_original(run, result)
+        yield from _judged(run, result)
     except (LabError, ValueError, KeyError, TypeError, AttributeError) as error:  # a forger can sign any nonsense
         yield Text("it cannot be judged: {}", "无法评判：{}").format(error)
 
 
-def _against_the_original(run: Path, found: Verification) -> Iterator[str]:
+def _against_the_original(run: Path, result: Verification) -> Iterator[str]:
     if key := signer(run / ORIGINAL):
-        found.first_signers.add(key)
+        result.first_signers.add(key)
         yield from differences(parsed((run / ORIGINAL).read_bytes())["outline"], outline_of(run))
     else:
         yield Text("the seal from the end of the run is missing or changed", "演练结束时的封存文件缺失或被改动")
 
 
-def _judged(run: Path, found: Verification) -> Iterator[str]:
+def _judged(run: Path, result: Verification) -> Iterator[str]:
     evidence, stored = load_evidence(run), unchecked_verdict(run)
-    found.verdicts.append(verdict := judge(evidence))
-    if stored is None or _gist(stored) != _gist(verdict):
+    result.verdicts.append(verdict := judge(evidence))
+    if stored is None or _key_figures(stored) != _key_figures(verdict):
         yield JUDGED_OTHERWISE.format(evidence.run.get("git", {}).get("commit", "?")[:10])
     if (run / DRILL).exists():
         record = parsed((run / DRILL).read_bytes())
-        found.drills.append({name: record[name] for name in ("who", "points", "passed")})
+        result.drills.append({name: record[name] for name in ("who", "points", "passed")})
 
 
-def _gist(verdict: Verdict) -> tuple[object, ...]:
+def _key_figures(verdict: Verdict) -> tuple[object, ...]:
     return verdict.verdict, verdict.engine, *map(verdict.figures.get, ("outage_s", "planned_s", "lost", "operations"))

@@ -27,7 +27,7 @@ PLACE, PICTURE = "[[form]]", "[[picture]]"
 
 @cache
 def plain_letterhead() -> bytes:
-    """The template for a hospital without its own, and to start one from: A4, a header and a footer."""
+    """Build the default Word template: A4, with a header and a footer."""
     document, stream = docx.Document(), io.BytesIO()
     page, font = document.sections[0], document.styles["Normal"].font
     page.page_width, page.page_height = Mm(210), Mm(297)
@@ -45,31 +45,36 @@ def plain_letterhead() -> bytes:
 
 
 def write_word(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapping[str, str]) -> None:
-    """values: of the letterhead's placeholders. Without `{{ form }}`, the forms come last. Raises BadInput."""
+    """Write forms to a Word file, at the letterhead's `{{ form }}` or its end. `values` fills other placeholders."""
     template = filled(letterhead, values)
     document = template.docx
-    place = next((one for one in document.paragraphs if PLACE in one.text), None) or document.add_paragraph()
+    place = (
+        next((paragraph for paragraph in document.paragraphs if PLACE in paragraph.text), None)
+        or document.add_paragraph()
+    )
     page = document.sections[-1]
     width = page.page_width.twips - page.left_margin.twips - page.right_margin.twips
     for element in parse_xml(f"<w:body {nsdecls('w')}>{_body().render(forms=forms, width=width)}</w:body>"):
         place._p.addprevious(element)
     place._p.getparent().remove(place._p)
     codes = (block for form in forms for block in form.blocks if isinstance(block, QrCode))
-    for paragraph, code in zip((one for one in document.paragraphs if one.text == PICTURE), codes, strict=False):
+    for paragraph, code in zip(
+        (paragraph for paragraph in document.paragraphs if paragraph.text == PICTURE), codes, strict=False
+    ):
         paragraph.clear().add_run().add_picture(code.png(), Mm(QR_MM))
     template.save(path)
 
 
 def filled(letterhead: Path, values: Mapping[str, str]) -> DocxTemplate:
-    """The hospital's template, or the plain one where it has none. Raises BadInput."""
-    known = {**{name: printable(text) for name, text in values.items()}, "form": PLACE}
+    """Render the hospital's letterhead, or the default one. Raise BadInput if it is invalid."""
+    context = {**{name: printable(text) for name, text in values.items()}, "form": PLACE}
     try:
         template = DocxTemplate(io.BytesIO(letterhead.read_bytes() if letterhead.exists() else plain_letterhead()))
-        template.render(known, SandboxedEnvironment(undefined=StrictUndefined), autoescape=True)
+        template.render(context, SandboxedEnvironment(undefined=StrictUndefined), autoescape=True)
     except (BadZipFile, KeyError, ValueError, SyntaxError, TemplateError) as error:
         todo = Text("Save it as .docx, with no placeholders but {}", "请保存为 .docx，且只使用这些占位符：{}")
         what = Text("The letterhead cannot be used", "信头模板无法使用")
-        raise BadInput(what, where=f"{letterhead}: {error}", todo=todo.format(", ".join(known))) from None
+        raise BadInput(what, where=f"{letterhead}: {error}", todo=todo.format(", ".join(context))) from None
     return template
 
 

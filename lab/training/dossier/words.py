@@ -16,7 +16,7 @@ NONE = "—"  # does not apply or was not measured; an empty cell is for a perso
 
 
 def words(key: str, *values: object) -> Text:
-    """One entry with its placeholders filled."""
+    """Look up a message and fill its placeholders."""
     return WORDING[key].format(*values)
 
 
@@ -26,27 +26,27 @@ def cells(text: Text) -> list[Text]:
 
 
 def name_of(kind: str, name: str) -> str:
-    """A server, engine or the like in words; one that a site has added keeps its own name."""
+    """Return the display name of a server, engine or similar, or else `name` itself."""
     return WORDING.get(f"{kind}.{name}", name)
 
 
 def servers(hosts: Iterable[str]) -> Text:
-    """Each once, in words."""
+    """Join the hosts' display names, without duplicates."""
     return listed(name_of("host", host) for host in hosts)
 
 
 def listed(texts: Iterable[str], between: Text = AND) -> Text:
-    """Each once, without the empty ones."""
+    """Join texts, without duplicates and empty ones."""
     return between.join(dict.fromkeys(filter(None, texts)))
 
 
 def question(checker: str) -> str:
-    """What a checker asks."""
+    """Return the question that a checker answers."""
     return CHECKERS[checker].asks if checker in CHECKERS else name_of("checker", checker)
 
 
 def cited(name: str) -> str:
-    """A clause's id; in Chinese without its English words."""
+    """Format a clause id for display; in Chinese, without its English words."""
     clause = read_catalogue().clauses.get(name)
     if clause is None or not re.search("[a-z]", name):
         return name
@@ -55,36 +55,36 @@ def cited(name: str) -> str:
 
 
 def department_of(name: str) -> str:
-    """A department of the plan, or another seat of an exercise."""
+    """Return the display name of a department or an exercise role."""
     return read_catalogue().roles.get(name) or name_of("seat", name)
 
 
 def item_text(item: str) -> str:
-    """A line of a role card or an observer's sheet: a clause of the plan, or one of the exercise's own."""
+    """Return the text of a role card's line, given a clause id or a `line.…` key."""
     clause = read_catalogue().clauses.get(item)
     return clause.text if clause else name_of("line", item)
 
 
 def seconds(value: float | None) -> str:
-    """`4.65 s`."""
+    """Format seconds like `4.65 s`, or None as a dash."""
     return NONE if value is None else Text("{} s", "{} 秒").format(f"{round(value, 2):g}")
 
 
 def day(moment: date) -> Text:
-    """`2026-12-25`, `2026年12月25日`."""
+    """Format a date in both languages."""
     return Text("{:%Y-%m-%d}", "{:%Y年%-m月%-d日}").format(moment)
 
 
 def dated(moment: datetime) -> Text:
-    """The day and the time."""
+    """Format a date and time in both languages."""
     return day(moment) + f" {moment:%H:%M:%S}"
 
 
 def without_ids(text: Text) -> Text:
-    """A text of the plan without Markdown, and in Chinese with section numbers instead of the procedures' ids."""
+    """Remove backticks and, in Chinese, shorten procedure ids to section numbers."""
     return Text(text.en.replace("`", ""), re.sub(r"(\d\.\d)(-[a-z]+)+", r"\1", text.zh).replace("`", ""))
 
 
 def with_servers(text: Text) -> Text:
-    """A line of a drill, in Chinese with the servers' names in words."""
+    """Replace host names with display names in the Chinese text."""
     return Text(text.en, re.sub(r"[a-z]+(-[a-z0-9]+)+", lambda name: servers([name[0]]).zh, text.zh))

@@ -1,4 +1,4 @@
-"""Writing a dossier. It appears whole or not at all, and never in the place of another folder."""
+"""Write a dossier atomically, without overwriting another."""
 
 from __future__ import annotations
 
@@ -51,14 +51,13 @@ FORMS = (
 
 
 def free_folder(runs: Sequence[StoredRun]) -> Path:
-    """runs/evidence/DATE-LANGUAGE, numbered from the second one on."""
+    """Return an unused path runs/evidence/DATE-LANGUAGE, with a number appended if needed."""
     stem = private_runs() / "evidence" / f"{started(runs[0]).astimezone(zone_of(runs[0])):%Y-%m-%d}-{reader_language()}"
     return next(path for number in count(1) if not (path := Path(f"{stem}-{number}") if number > 1 else stem).exists())
 
 
 def write_dossier(runs: Sequence[StoredRun], out: Path, own_forms: Path, fresh: Freshness, say: Say) -> Exercise:
-    """In the reader's language. runs: with intact seals. own_forms: the folder of the hospital's details and
-    letterhead. Raises LabError, OSError."""
+    """Write the dossier of sealed runs to `out`. `own_forms` holds the hospital's details and letterhead."""
     if out.exists() and any(out.iterdir()):
         raise BadInput(
             Text("The folder is not empty", "目录不是空的"), where=str(out), todo=Text("Name a new one", "请另指定一个")
@@ -100,7 +99,7 @@ def _exercise(runs: Sequence[StoredRun], folder: Path, own_forms: Path, fresh: F
     version = details.plan_version or (read_letterhead().version if current else "")
     place = details.place or programme.get("place", "")
     details = details.model_copy(update={"hospital": hospital, "plan_version": version, "place": place})
-    zone = next((one for one in map(zone_of, runs) if one != UTC), UTC)
+    zone = next((zone for zone in map(zone_of, runs) if zone != UTC), UTC)
     say(Text("replacing names, and judging the runs again", "正在替换姓名并重新评判"))
     for number, run in enumerate(runs, 1):
         copy = folder / "run" / f"{number:02}-{started(run):%Y%m%dT%H%M%SZ}"
@@ -134,13 +133,13 @@ def write_pdf(path: Path, forms: Sequence[Form], letterhead: Path, values: Mappi
 
 
 def _write_csv(path: Path, rows: Iterable[Sequence[object]]) -> None:
-    """With a byte order mark, without which Excel garbles Chinese."""
+    """Write a CSV file with a byte order mark, which Excel needs for Chinese."""
     with path.open("w", encoding="utf-8-sig", newline="") as file:
         csv.writer(file).writerows([printable(cell) if isinstance(cell, str) else cell for cell in row] for row in rows)
 
 
 def _write_junit(path: Path, scenes: Sequence[Scene]) -> None:
-    """From the sealed verdicts: pytest's own file is of its last session only, and has no seal."""
+    """Write JUnit XML from the sealed verdicts. pytest's own file is unsealed and covers only one session."""
     red = [scene.number for scene in scenes if scene.outcome is not Outcome.PASS]
     suite = Element("testsuite", name="lab", tests=str(len(scenes)), failures=str(len(red)))
     for scene in scenes:
@@ -153,6 +152,8 @@ def _write_junit(path: Path, scenes: Sequence[Scene]) -> None:
 
 
 def _write_shell(scene: Scene) -> None:
-    typed = (one for one in scene.events if one.kind == "typed")
-    lines = (f"{datetime.fromtimestamp(one.at, scene.zone):%F %T %z} {one.where}# {one.what}\n" for one in typed)
+    typed = (event for event in scene.events if event.kind == "typed")
+    lines = (
+        f"{datetime.fromtimestamp(event.at, scene.zone):%F %T %z} {event.where}# {event.what}\n" for event in typed
+    )
     (scene.copy / "shell.txt").write_text(printable("".join(lines)), encoding="utf-8")

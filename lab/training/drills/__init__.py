@@ -1,1 +1,1 @@
-"""Training: a hospital that is really down, and a trainee who puts it right; `lab drill`."""
+"""Drills (`lab drill`): a trainee recovers the replica from a simulated outage."""

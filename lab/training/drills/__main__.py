@@ -1,4 +1,4 @@
-"""The process that keeps a drill going: `python -m lab.training.drills LAB`. Nothing here names the trouble."""
+"""A drill's background process: `python -m lab.training.drills LAB`. Its arguments must not reveal the fault."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ ENTERED = ("who", *register.PERSONAL, "drill", "began", "zone", "names")
 
 
 def main() -> int:
-    """Exit status: 0 it came to its end, 2 it could not."""
+    """Run the drill and store its result. Return the exit status: 0 finished, 2 error."""
     settings, file = load(sys.argv[1]), register.path()
     room = Room.of(settings)
     os.environ["LAB_RUNS"] = str(private_runs() / "drills")  # apart from rehearsals, whose times are compared

@@ -14,17 +14,17 @@ NEEDS = {"3.1.2-appservers": "application", "3.2.1-nightly-copy": "copy"} | dict
 
 
 def drills_of(site: Site) -> list[Drill]:
-    """Those that this hospital can have, in the order of the course."""
+    """Return the drills that the site supports, in course order."""
     return [drill for drill in read_drills() if fits(drill, site)]
 
 
 def fits(drill: Drill, site: Site) -> bool:
-    """Whether the hospital has the drill's procedure, and all that it needs."""
+    """Return whether the site has the procedure, features and faults that the drill needs."""
     in_the_plan = not read_catalogue().procedure(drill.procedure).struck
     equipped = drill.procedure not in NEEDS or NEEDS[drill.procedure] in site.features
     return in_the_plan and equipped and all(site.can_have(strike.fault) for strike in drill.strikes)
 
 
 def next_drill(drills: Sequence[Drill], passed: Collection[str]) -> Drill | None:
-    """The first one that is not passed yet."""
+    """Return the first drill that is not passed yet, or None."""
     return next((drill for drill in drills if drill.id not in passed), None)

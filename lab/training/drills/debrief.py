@@ -1,4 +1,4 @@
-"""What the trainee reads after a drill, solved or not: the mark, the explanation, questions, and what is next."""
+"""The debriefing after a drill: score, explanation, quiz and next drill."""
 
 from __future__ import annotations
 
@@ -48,10 +48,10 @@ STEPS = {
 
 
 def debriefing(drill: Drill, entry: Mapping[str, Any]) -> Text:
-    """entry: the drill's line of the register."""
+    """Build the debriefing text from a drill's register entry."""
     timeline = [told_after(entry["began"], Event(*event)) for event in entry["events"]]
     sections: list[Sequence[str]] = [
-        [heading(drill), *_mark(drill, entry)],
+        [heading(drill), *_score_lines(drill, entry)],
         [Text("What happened:", "经过："), *timeline],
         list(_explanation(drill.lesson)) if drill.lesson else [],
         [Text("Model answer:", "参考处置："), *("  " + line for line in model_answer(drill, entry["names"]))],
@@ -60,7 +60,7 @@ def debriefing(drill: Drill, entry: Mapping[str, Any]) -> Text:
     return (LINES + LINES).join(LINES.join(lines) for lines in sections if lines)
 
 
-def _mark(drill: Drill, entry: Mapping[str, Any]) -> Iterator[Text]:
+def _score_lines(drill: Drill, entry: Mapping[str, Any]) -> Iterator[Text]:
     lost = "?" if entry["lost"] is None else entry["lost"]
     yield MARK.format(**{**entry, "lost": lost}, verdict=VERDICTS[entry["passed"]], least=PASS)
     if not entry["solved"]:
@@ -73,8 +73,8 @@ def _mark(drill: Drill, entry: Mapping[str, Any]) -> Iterator[Text]:
     yield HALVES.format(
         **entry, down=duration(entry["standstill_s"]), allowed=duration(drill.allowed_s), deductions=deductions
     )
-    for kind, said in STEPS.items():
-        yield from (said.format(name, read_catalogue().clause(name).text) for name in entry[kind])
+    for kind, template in STEPS.items():
+        yield from (template.format(name, read_catalogue().clause(name).text) for name in entry[kind])
 
 
 def _explanation(lesson: Lesson) -> Iterator[Text]:
@@ -89,15 +89,15 @@ def _explanation(lesson: Lesson) -> Iterator[Text]:
 
 
 def model_answer(drill: Drill, names: Mapping[str, str]) -> list[str]:
-    """The solution that `lab drill selftest` plays, as a trainee types it. names: see `steps.aliases`."""
-    commands = [line for act in drill.solution for line in _typed(act, names)]
+    """Return the solution as the commands that a trainee would type. `names` is from `steps.aliases`."""
+    commands = [line for act in drill.solution for line in _command_lines(act, names)]
     return [*commands, drill.lesson.answer] if drill.lesson and drill.lesson.answer else commands
 
 
-def _typed(act: Act, names: Mapping[str, str]) -> Iterator[str]:
+def _command_lines(act: Act, names: Mapping[str, str]) -> Iterator[str]:
     for verb in ("call", "power", "tell"):
-        if said := getattr(act, verb):
-            yield f"`lab drill {verb} {' '.join(resolve(said, names))}`"
+        if arguments := getattr(act, verb):
+            yield f"`lab drill {verb} {' '.join(resolve(arguments, names))}`"
     if act.run and "$(" not in act.run:  # a script that reads answers for the selftest; the lesson has it in words
         yield f"`{filled(act.run, names)}`"
     command = filled(act.do or act.until, names)
@@ -107,7 +107,7 @@ def _typed(act: Act, names: Mapping[str, str]) -> Iterator[str]:
 
 
 def questions(drill: Drill) -> list[Question]:
-    """Three at most."""
+    """Return the drill's quiz questions, at most three."""
     return principles()[drill.lesson.principle].questions if drill.lesson else []
 
 
@@ -116,31 +116,33 @@ def _quiz(asked: Sequence[Question]) -> Iterator[str]:
         intro = Text(
             "Test yourself (not marked). Give a letter for each question: {}", "自测（不计分）。每题答一个字母：{}"
         )
-        yield intro.format(_how(asked))
+        yield intro.format(_answer_usage(asked))
     for number, question in enumerate(asked, 1):
         yield f"  {number}. " + question.ask
         yield from (f"     {letter}) " + choice for letter, choice in question.choices.items())
 
 
-def _how(asked: Sequence[Question]) -> Text:
+def _answer_usage(asked: Sequence[Question]) -> Text:
     return Text("`lab drill answer{}`", "`lab drill answer{}`").format(
         Text("", "").join([Text(" LETTER", " 字母")] * len(asked))
     )
 
 
 def corrected(asked: Sequence[Question], letters: str) -> Iterator[Text]:
-    """For each question whether its letter is right, and why. Raises BadInput unless each has one of its own."""
+    """Yield feedback on each quiz answer. Raise BadInput unless every question has a valid letter."""
     pairs = list(zip(asked, letters.lower(), strict=False))
     if len(letters) != len(asked) or any(letter not in question.choices for question, letter in pairs):
-        raise BadInput(Text("Give one of its letters for each question", "每题须答一个选项字母"), todo=_how(asked))
+        raise BadInput(
+            Text("Give one of its letters for each question", "每题须答一个选项字母"), todo=_answer_usage(asked)
+        )
     for number, (question, letter) in enumerate(pairs, 1):
         right = question.choices[letter] == question.right
-        said = Text("Right", "答对了") if right else Text("No, the answer is", "不对，应为")
-        yield Text("{}. {}: {}. {}", "{}. {}：{}。{}").format(number, said, question.right, question.why)
+        feedback = Text("Right", "答对了") if right else Text("No, the answer is", "不对，应为")
+        yield Text("{}. {}: {}. {}", "{}. {}：{}。{}").format(number, feedback, question.right, question.why)
 
 
 def what_next(drills: Sequence[Drill], passed: Mapping[str, int], failed: Drill | None = None) -> Text:
-    """What to practise. failed: the drill that was just not passed."""
+    """Recommend the next drill, or a repeat of the one that was just `failed`."""
     if failed:
         return Text(
             "Next: try it again with `lab drill start {}`.", "下一步：用 `lab drill start {}` 再练一次。"

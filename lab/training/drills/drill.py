@@ -1,4 +1,4 @@
-"""A drill as its file has it: the ticket, the faults, hints, a right way and a wrong one, and what it teaches."""
+"""The model and loader of a drill's YAML file."""
 
 from __future__ import annotations
 
@@ -25,9 +25,18 @@ OWN = "drills"  # in a site's folder
 
 
 class Act(Model):
-    """One action. do: a command typed on the servers `at`; until: the same, repeated until it succeeds; call: `SERVER
-    PART` for the engineer; power: `SERVER… on|off`; tell: `WHOM WHAT`; run: a command typed at the trainee's own PC.
-    A server is a name, `struck`, `struck2` (struck last), `other` (of the pair) or `active`."""
+    """One action of a trainee.
+
+    A server is a name, `struck` (first fault), `struck2` (last fault), `other` (of the pair) or `active`.
+
+    Attributes:
+        do: A command to run on the servers `at`.
+        until: Like `do`, but repeated until it succeeds.
+        call: `SERVER PART`, for the engineer.
+        power: `SERVER… on|off`.
+        tell: `WHOM WHAT`.
+        run: A command to run on the trainee's PC.
+    """
 
     at: str = ""
     do: str = ""
@@ -38,7 +47,7 @@ class Act(Model):
     run: str = ""
 
     @model_validator(mode="after")
-    def _one_thing(self) -> Self:
+    def _require_single_action(self) -> Self:
         if len(self.model_fields_set - {"at"}) != 1 or bool(self.at) != bool(self.do or self.until):
             raise ValueError(
                 Text("give one of {}", "只能写其中一项：{}").format("at + do, at + until, call, power, tell, run")
@@ -51,9 +60,13 @@ class Act(Model):
 
 
 class GradedStep(Model):
-    """A clause of the procedure that the drill asks for. done: what must have happened to the servers `at`; `solved` if
-    the drill cannot be solved without it. there: instead, a command that succeeds on them if it was done; it may print
-    when. $SINCE is when the trouble began. Both are seconds of Unix time."""
+    """A runbook step that the trainee must perform.
+
+    Attributes:
+        done: What must have happened to the servers `at`; `solved` if the drill cannot be solved without it.
+        there: Instead of `done`, a command that succeeds on those servers if the step was done. It may print the step's
+            Unix time. $SINCE is the fault's Unix time.
+    """
 
     clause: str
     at: str = ""
@@ -70,11 +83,20 @@ class GradedStep(Model):
 
 
 class Drill(Model):
-    """One drill. difficulty: 1 beginner to 3 advanced; course: its place in the first month's course; ticket: what the
-    trainee is told; trouble: `FAULT on TARGET then …`; par: minutes allowed; standstill: minutes for which desks may
-    be down at no cost; repair: whether the engineer switches on what he has repaired, or nothing is damaged; guide:
-    instructions that are given for free; wrong: what must not count as solved; without: help that is refused, and
-    why."""
+    """A training scenario.
+
+    Attributes:
+        difficulty: 1 (beginner) to 3 (advanced).
+        course: Position in the first month's course.
+        ticket: The incident report that the trainee gets.
+        trouble: The faults, as `FAULT on TARGET then …`.
+        par: Minutes allowed.
+        standstill: Minutes of outage that cost no points.
+        repair: Whether the engineer powers on a repaired server, or nothing is damaged.
+        guide: Instructions that cost no points.
+        wrong: Actions that must not count as a solution.
+        without: Commands that are refused, each with the reason.
+    """
 
     id: SkipJsonSchema[str] = ""  # the file's name
     procedure: str
@@ -96,43 +118,44 @@ class Drill(Model):
 
     @property
     def strikes(self) -> list[Strike]:
-        """What happens, each when the service is back from the one before; by default to the active node."""
+        """The faults to inject, each after recovery from the previous one. The default target is the active node."""
         parts = (text.partition(" on ") for text in self.trouble.split(" then "))
         return [Strike(fault, target or Target.ACTIVE) for fault, _, target in parts]
 
     @property
     def allowed_s(self) -> float:
-        """Seconds of standstill that cost nothing: by default half of par, and five minutes at most."""
+        """Seconds of outage that cost no points: by default half of `par`, at most five minutes."""
         return 60 * (self.standstill or min(self.par / 2, 5))
 
     @property
     def owed(self) -> list[GradedStep]:
-        """Its steps, without those that the hospital has struck out of its plan."""
+        """The required steps, except those that the site removed from its plan."""
         return [step for step in self.steps if not read_catalogue().clause(step.clause).struck]
 
 
 def read_drills() -> list[Drill]:
-    """All of them, your hospital's included: the course, and then the others by difficulty. Raises BadInput: the file,
-    and what is wrong in it."""
+    """Load the built-in and the site's drills: the course, then by difficulty. Raise BadInput for a bad file."""
     site = chosen_site()
     drills = [*_built_in(), *(drills_in(site / OWN, read_catalogue()) if site else ())]
-    return sorted(drills, key=lambda one: (not one.course, one.course or 0, one.difficulty, one.par, one.id))
+    return sorted(
+        drills, key=lambda drill: (not drill.course, drill.course or 0, drill.difficulty, drill.par, drill.id)
+    )
 
 
 def drills_in(folder: Path, plan: Catalogue) -> Iterator[Drill]:
-    """Those of its files. Raises BadInput as `read_drills` does."""
+    """Load the drills in a folder. Raise BadInput for a bad file."""
     return (_read(path, plan) for path in sorted(folder.glob("*.yml")))
 
 
 def drill_named(name: str, among: Sequence[Drill] | None = None) -> Drill:
-    """among: None for all. Raises BadInput, which lists them."""
+    """Find a drill by name in `among` (default: all drills), or raise BadInput."""
     drills = {drill.id: drill for drill in (read_drills() if among is None else among)}
     require(name, list(drills), Text("drill", "演练"))
     return drills[name]
 
 
 def require(name: str, known: Sequence[str], kind: Text, where: str = "") -> None:
-    """Raises BadInput, which lists the known names, if this is none of them."""
+    """Raise BadInput, listing the valid names, if `name` is not in `known`."""
     if name not in known:
         raise BadInput(Text("Unknown {} {!r}", "没有{} {!r}").format(kind, name), where=where, todo=one_of(known))
 

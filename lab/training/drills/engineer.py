@@ -25,7 +25,13 @@ ARRAY = "array"  # all its disks and controllers
 
 @dataclass
 class Engineer:
-    """over: set when the drill ends. undamaged: (fault, host) that broke nothing. visits: (host, part) to come."""
+    """The simulated hardware engineer, who replaces parts and switches power.
+
+    Attributes:
+        over: Set when the drill ends.
+        undamaged: The (fault, host) pairs that need no part.
+        visits: The pending (host, part) pairs.
+    """
 
     stage: Stage
     drill: Drill
@@ -36,14 +42,14 @@ class Engineer:
     _busy: threading.Lock = field(default_factory=threading.Lock)
 
     def broken(self, host: str) -> dict[str, str]:
-        """This server's hardware faults that are not repaired yet, each with its part."""
+        """Map the host's unrepaired hardware faults to the parts that they need."""
         lab = self.stage.lab
         faults = [fault for fault, at in self.stage.struck if at == host and (fault, at) not in self.undamaged]
-        hardware = [one for one in faults if fault_named(one, lab.settings.site).mended_by == Mender.ENGINEER]
+        hardware = [fault for fault in faults if fault_named(fault, lab.settings.site).mended_by == Mender.ENGINEER]
         return {fault: part_for(fault, lab.topology.host(host).server_class) for fault in hardware}
 
     def call(self, host: str, part: str) -> float:
-        """Order a visit, unless it is ordered already; the seconds until all visits are made, at most."""
+        """Schedule a visit unless it is pending. Return the maximum seconds until all visits end."""
         if (host, part) not in self.visits:
             self.visits.append((host, part))
             self.room.log_event("engineer", host, part)
@@ -74,9 +80,9 @@ class Engineer:
             self.switch_on(host)
 
     def power(self, host: str, *, on: bool) -> Text:
-        """Press the power button of a server, or of the whole `array`; what is seen then. Raises LabError."""
+        """Switch a server or the whole `array` on or off, and return a message for the trainee."""
         lab = self.stage.lab
-        array = [one.name for group in ("disks", "controllers") for one in lab.topology.group(group)]
+        array = [member.name for group in ("disks", "controllers") for member in lab.topology.group(group)]
         self.room.log_event("power-on" if on else "power-off", host)
         if on:
             return Text("\n", "\n").join(map(self.switch_on, array if host == ARRAY else [host]))
@@ -84,7 +90,7 @@ class Engineer:
         return Text("{} is off.", "{} 已关机。").format(host)
 
     def switch_on(self, host: str) -> Text:
-        """Start a server that is off, unless it is broken; what is seen then."""
+        """Start a server unless it is broken, and return a message for the trainee."""
         container = self.stage.lab.container(host)
         if container.status not in SWITCHED_OFF:
             return Text("{} is on already.", "{} 本来就开着。").format(host)
@@ -94,7 +100,7 @@ class Engineer:
         return Text("{} is starting.", "{} 正在启动。").format(host)
 
     def take_disks_in(self) -> None:
-        """Have the array rebuild its mirror as soon as it runs with sound disks, however it was switched on."""
+        """Start rebuilding the array's mirror if no disk is broken any more."""
         topology = self.stage.lab.topology
         if not any(self.broken(disk.name) for disk in topology.group("disks")):
             with suppress(StepFailed):  # the disk is off, or still starting

@@ -1,7 +1,6 @@
-"""Drills in which the main system is lost for today: solved is what lets the patients be served without it.
+"""Drills that are solved by switching to a fallback system instead of repairing the main one.
 
-The trainee does the information centre's part. The rest of the day, until the main system is back and has all of it, is
-performed by the same people as in a rehearsal.
+The trainee does the IT department's part. Recovery and merge are simulated, as in a rehearsal.
 """
 
 from __future__ import annotations
@@ -20,25 +19,28 @@ ON_PAPER = "4.2-departments"
 
 
 class Elsewhere(Protocol):
-    """Where the patients are served meanwhile."""
+    """A fallback system that serves patients while the main system is down."""
 
     def lacking(self) -> dict[str, Any]:
-        """What is missing for that. desks: areas that are down; missing: further things, each with `what` and the
-        values of its text (`lab.training.drills.words.MISSING`)."""
+        """Return what still keeps the fallback system from serving patients.
+
+        `desks` lists the areas that are down. Each item of `missing` has `what`, a key of
+        `lab.training.drills.words.MISSING`, and that message's values.
+        """
         ...
 
     def tell(self, whom: str, what: str) -> Any:
-        """Make a call; the answer, or None where the main system's departments are meant. Raises LabError."""
+        """Handle `lab drill tell`. Return the reply, or None if the call concerns the main system."""
         ...
 
     def finish(self) -> None:
-        """The rest of the day. Raises LabError."""
+        """Restore the main system and merge the fallback system's data."""
         ...
 
 
 @dataclass(frozen=True)
 class DrillsPlugin(Plugin):
-    """What prepares the departments for a drill of a procedure. A site with the feature `departments` needs it."""
+    """The plugin that prepares fallback systems. A site with the feature `departments` needs it."""
 
     module = "drills"
     departments: Callable[[str, Stage], AbstractContextManager[Elsewhere]]
@@ -49,8 +51,7 @@ OF_DEPARTMENTS = (emergency.PROCEDURE, offline.PROCEDURE, ON_PAPER)
 
 
 def elsewhere(procedure: str, stage: Stage) -> AbstractContextManager[Elsewhere | None]:
-    """What a drill of this procedure needs, made ready while the main system is up; None where that has to be mended.
-    Raises LabError."""
+    """Prepare the procedure's fallback system before the fault. The context yields None if there is none."""
     if procedure not in OF_DEPARTMENTS:
         return nullcontext()
     return load_plugin(DrillsPlugin, stage.lab.hospital.site.package).departments(procedure, stage)

@@ -1,4 +1,4 @@
-"""Beginning a drill, and its end, from the trainee's side."""
+"""Start a drill's background process, and wait for its result."""
 
 from __future__ import annotations
 
@@ -22,8 +22,10 @@ OPENING = CLOSING = 1800.0  # seconds; far beyond what they take, and not waited
 def start(
     lab: Lab, drill: Drill, trainee: Mapping[str, str], language: Language, say: Say, *, announced: bool = True
 ) -> float:
-    """Begin the drill, and the lab if it is down; since when the trouble lasts, Unix time. trainee: see
-    `register.trainee`. announced: the ticket tells of it. Raises LabBusy, LabError."""
+    """Start the drill, and the lab if it is down. Return the Unix time of the fault.
+
+    `trainee` is from `register.trainee`. An unannounced drill has no ticket. Raise LabBusy if a drill is running.
+    """
     room = Room.of(lab.settings)
     if room.under_way():
         todo = Text(
@@ -39,12 +41,12 @@ def start(
 
 
 def zone_of(lab: Lab) -> str:
-    """That of the servers' clocks: `+0800`. Raises LabError."""
+    """Return the servers' UTC offset, such as `+0800`."""
     return lab.exec(lab.topology.group("dbservers")[0].name, ["date", "+%z"]).stdout.strip()
 
 
 def launch(room: Room, module: str, lab_name: str) -> None:
-    """Start the room's process, which outlives this one and its terminal."""
+    """Run a module as a detached process, and record its pid in `room`."""
     with room.log.open("ab") as log:
         process = subprocess.Popen(
             [sys.executable, "-m", module, lab_name],
@@ -60,6 +62,5 @@ def launch(room: Room, module: str, lab_name: str) -> None:
 
 
 def await_result(room: Room) -> dict[str, Any]:
-    """The result, once everything is in order and the ledger has been compared with the database. Raises TimedOut,
-    StepFailed."""
+    """Wait until the drill is cleaned up and scored, and return its result. Raise TimedOut or StepFailed."""
     return dict(room.await_fact("result", CLOSING))

@@ -14,7 +14,7 @@ from lab.core.yamlfile import Bilingual, Model, Words, read_yaml
 
 
 class Question(Model):
-    """A multiple-choice question. why: what is said after the answer."""
+    """A multiple-choice question. `why` explains the right answer."""
 
     ask: Words
     right: Words
@@ -23,7 +23,7 @@ class Question(Model):
 
     @property
     def choices(self) -> dict[str, Text]:
-        """By letter, shuffled the same way every time."""
+        """The choices by letter, shuffled the same way every time."""
         choices = [self.right, *self.wrong]
         Random(self.ask.en).shuffle(choices)
         return dict(zip(ascii_lowercase, choices, strict=False))
@@ -36,8 +36,14 @@ class Principle(Bilingual):
 
 
 class Lesson(Model):
-    """The explanation. signs: how the cause shows; principle: a key of the lab's principles.yml; notice: what the
-    departments were to be told; answer: words beside the commands of the model answer."""
+    """The explanation shown after a drill.
+
+    Attributes:
+        signs: The symptoms.
+        principle: A key of the lab's principles.yml.
+        notice: What to tell the departments.
+        answer: Text added to the commands of the model answer.
+    """
 
     cause: Words
     signs: Words
@@ -49,5 +55,5 @@ class Lesson(Model):
 
 @cache
 def principles() -> dict[str, Principle]:
-    """By name."""
+    """Load principles.yml, keyed by name."""
     return read_yaml(Path(__file__).with_name("principles.yml"), dict[str, Principle])

@@ -45,13 +45,15 @@ Entry = Mapping[str, Any]
 
 
 def rows(entries: Sequence[Entry]) -> list[dict[str, str]]:
-    """The best attempt of each person at each drill, by the keys of COLUMNS. Details that a person gave only later
-    count for the earlier drills too."""
+    """Return each person's best attempt at each drill, keyed like COLUMNS.
+
+    Personal details that were given later also apply to earlier drills.
+    """
     drills, attempts = {drill.id: drill for drill in read_drills()}, dict[tuple[str, ...], list[Entry]]()
     for entry in entries:
-        first = next((one for one in entries if one["who"] == entry["who"] and one["staff_number"]), entry)
-        whole = {**entry, **{name: entry[name] or first[name] for name in ("staff_number", "department")}}
-        attempts.setdefault((whole["who"], whole["staff_number"], whole["drill"]), []).append(whole)
+        first = next((other for other in entries if other["who"] == entry["who"] and other["staff_number"]), entry)
+        completed = {**entry, **{name: entry[name] or first[name] for name in ("staff_number", "department")}}
+        attempts.setdefault((completed["who"], completed["staff_number"], completed["drill"]), []).append(completed)
     return [_row(attempts[key], drills.get(key[-1])) for key in sorted(attempts, key=lambda key: key[:2])]
 
 
@@ -67,14 +69,14 @@ def _row(attempts: Sequence[Entry], drill: Drill | None) -> dict[str, str]:
 
 
 def _clauses(drill: Drill) -> str:
-    """As the plan numbers them: `3.1.1 C D E`."""
+    """Format the drill's clauses in the plan's numbering, such as `3.1.1 C D E`."""
     plan = read_catalogue()
     letters = [plan.clause(step.clause).letter for step in drill.owed]
     return " ".join([plan.procedure(drill.procedure).clauses[0].section, *letters]).strip()
 
 
 def record_pdf(entries: Sequence[Entry], hospital: str, language: Language) -> bytes:
-    """A4 landscape. What is not known stays empty, to be filled in by hand."""
+    """Render the training record as an A4 landscape PDF. Unknown fields stay blank."""
     from lab.plan.paper.sheet import Sheet  # slow to import
 
     sheet, (heads, widths) = Sheet(TITLE, language, wide=True), zip(*COLUMNS.values(), strict=True)

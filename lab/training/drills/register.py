@@ -1,4 +1,4 @@
-"""Who has practised what, and when: one line a drill, kept with the runs."""
+"""The training register: one JSON line per finished drill, stored with the runs."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ PERSONAL = ("staff_number", "department", "instructor")
 
 
 def path() -> Path:
-    """The register's file."""
+    """Return the path of the register file."""
     return runs_root() / "drills" / "register.jsonl"
 
 
@@ -29,8 +29,10 @@ def enter(entry: Mapping[str, Any], file: Path) -> None:
 
 
 def entries(who: str = "", staff_number: str = "") -> list[dict[str, Any]]:
-    """All, or one person's, the oldest first. The staff number tells namesakes apart; an entry without one counts for
-    the name. Raises BadInput for a damaged line."""
+    """Return all register entries or one person's, oldest first. Raise BadInput for a damaged line.
+
+    Entries without a staff number match by name alone.
+    """
     lines = path().read_bytes().splitlines() if path().exists() else []
     named = [
         entry for number, line in enumerate(lines, 1) if line and who in ("", (entry := _entry(line, number))["who"])
@@ -39,13 +41,13 @@ def entries(who: str = "", staff_number: str = "") -> list[dict[str, Any]]:
 
 
 def passed(who: str, staff_number: str = "") -> dict[str, int]:
-    """The drills that this person has passed, each with the best mark."""
-    by_mark = sorted(entries(who, staff_number), key=lambda entry: entry["points"])
-    return {entry["drill"]: entry["points"] for entry in by_mark if entry["passed"]}
+    """Map each drill that the person has passed to the best score."""
+    by_score = sorted(entries(who, staff_number), key=lambda entry: entry["points"])
+    return {entry["drill"]: entry["points"] for entry in by_score if entry["passed"]}
 
 
 def trainee(who: str, **given: str) -> dict[str, str]:
-    """A person's name and PERSONAL details: those given, or else those of the last drill."""
+    """Return a trainee's name and details, taking missing ones from their last drill."""
     last = (entries(who, given.get("staff_number", "")) or [{}])[-1]
     return {"who": who, **{name: given.get(name) or last.get(name, "") for name in PERSONAL}}
 

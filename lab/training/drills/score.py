@@ -1,4 +1,4 @@
-"""The mark for a drill: half for the patients' waiting, and half for how it was handled."""
+"""A drill's score: half for the length of the outage, half for the handling."""
 
 from __future__ import annotations
 
@@ -18,13 +18,20 @@ FULL, HALF, PASS = 100, 50, 60
 COSTS = {"hint": 10, "step": 10, "wasted": 15, "rescued": HALF}
 WASTED_S = 300  # added to the clock for a needless visit
 LATE, MOST_LATE = 2, 20  # points for each minute beyond par, and in all
-HOPELESS = 4  # times the allowed standstill: nothing is left of the patients' half
+HOPELESS = 4  # an outage of this many times the allowed length scores 0
 
 
 @dataclass
 class TraineeWork:
-    """What the trainee did. began, ended: Unix time; standstill: seconds for which the desks that fared worst were
-    down; waited: seconds of all patients together; missed, early: clauses left out, or done out of turn."""
+    """Measurements of a trainee's attempt.
+
+    Attributes:
+        began: Unix time, like `ended`.
+        standstill: Seconds of outage of the worst affected clients.
+        waited: Seconds of waiting, summed over all patients.
+        missed: Clauses that were skipped.
+        early: Clauses that were done out of order.
+    """
 
     began: float = 0.0
     ended: float = 0.0
@@ -36,14 +43,16 @@ class TraineeWork:
 
 
 def grade(drill: Drill, work: TraineeWork, events: Sequence[Event], done: Rehearsed) -> dict[str, Any]:
-    """The result, as plain values. Lost data, a database opened twice or a run that cannot be judged give no points,
-    however quickly all looked well."""
+    """Score an attempt. It gets 0 points unless it is solved and the run's verdict is a pass."""
     harm = reasons(done.verdict) if done.verdict.verdict is not Outcome.PASS else []
     counts = Counter(event.kind for event in events) + Counter(step=len(work.missed + work.early))
     seconds = work.ended - work.began + WASTED_S * counts["wasted"]
     costs = {name: cost * counts[name] for name, cost in COSTS.items()}
     costs["late"] = min(MOST_LATE, round(LATE * max(0.0, seconds / 60 - drill.par)))
-    halves = {"waiting": _patients(work.standstill / drill.allowed_s), "handling": max(0, HALF - sum(costs.values()))}
+    halves = {
+        "waiting": _outage_points(work.standstill / drill.allowed_s),
+        "handling": max(0, HALF - sum(costs.values())),
+    }
     solved = work.solved and not harm
     points = sum(halves.values()) if solved else 0
     return {
@@ -68,5 +77,5 @@ def grade(drill: Drill, work: TraineeWork, events: Sequence[Event], done: Rehear
     }
 
 
-def _patients(times_allowed: float) -> int:
+def _outage_points(times_allowed: float) -> int:
     return round(HALF * min(1.0, max(0.0, (HOPELESS - times_allowed) / (HOPELESS - 1))))

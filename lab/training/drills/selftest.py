@@ -1,4 +1,4 @@
-"""Whether a drill is sound: its solution gets full marks, and its wrong way is not taken for one."""
+"""A drill's self-test: its solution must get the full score, and its wrong actions must not solve it."""
 
 from __future__ import annotations
 
@@ -27,17 +27,22 @@ OF_THE_CLUSTER = ("3.1-one-node", "3.1-both-nodes")
 
 
 def selftest(lab: Lab, drill: Drill, say: Say, *more: Drill) -> list[str]:
-    """What is wrong with the drill; nothing where it is sound. more: others that are played in the same session, each
-    once the one before is solved; their trouble has one fault, and is added as an instructor does it. Raises
-    LabError."""
+    """Play a drill automatically, and return its problems.
+
+    The drills in `more`, which have one fault each, are then played in the same session.
+    """
     room, problems = Room.of(lab.settings), list[str]()
     start(lab, drill, {"who": ""}, Language.EN, say)
     try:
-        for one in (drill, *more):
-            names = room.facts()["names"] if one is drill else aliases(room.ask("add", **one.strikes[0]._asdict()), lab)
-            if not _play(lab, room, one, names, "done" if one is (drill, *more)[-1] else "check"):
+        for current in (drill, *more):
+            names = (
+                room.facts()["names"]
+                if current is drill
+                else aliases(room.ask("add", **current.strikes[0]._asdict()), lab)
+            )
+            if not _play(lab, room, current, names, "done" if current is (drill, *more)[-1] else "check"):
                 problems.append(
-                    Text("the wrong way of {} counts as a solution", "{} 的错误做法被当成了解决").format(one.id)
+                    Text("the wrong way of {} counts as a solution", "{} 的错误做法被当成了解决").format(current.id)
                 )
     except LabError as error:
         room.ask("stop")
@@ -51,7 +56,7 @@ def selftest(lab: Lab, drill: Drill, say: Say, *more: Drill) -> list[str]:
 
 
 def _play(lab: Lab, room: Room, drill: Drill, names: Mapping[str, str], finish: str) -> bool:
-    """Both ways, until the drill is solved; whether something was left to do after the wrong one. Raises LabError."""
+    """Play the wrong actions, then the solution. Return whether the wrong actions left the drill unsolved."""
     for act in drill.wrong:
         perform(lab, room, act, names)
     pace(LOOK_AGAIN if drill.procedure in OF_THE_CLUSTER else 0)
@@ -66,7 +71,7 @@ def _play(lab: Lab, room: Room, drill: Drill, names: Mapping[str, str], finish: 
 
 
 def perform(lab: Lab, room: Room, act: Act, names: Mapping[str, str]) -> None:
-    """Do what a trainee would. names: see `aliases`. Raises LabError."""
+    """Perform one action as a trainee would. `names` is from `aliases`."""
     if act.call:
         host, part = resolve(act.call, names)
         room.ask("call", host=host, part=part)
@@ -91,8 +96,12 @@ def _engineer_has_left(room: Room) -> bool:
 
 def _run(lab: Lab, command: str) -> None:
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
-    own = {**os.environ, "PATH": path, "LAB_NAME": lab.settings.name, VARIABLE: Language.EN}
-    words = ["bash", "-ec", command.replace(".lab/hospital", str(lab.settings.state))]
-    done = subprocess.run(words, cwd=PROJECT, env=own, input="", capture_output=True, text=True, timeout=PATIENCE)
-    if done.returncode:
-        raise StepFailed(Text("`{}` failed", "`{}` 执行失败").format(command), where=(done.stdout + done.stderr)[-600:])
+    environment = {**os.environ, "PATH": path, "LAB_NAME": lab.settings.name, VARIABLE: Language.EN}
+    argv = ["bash", "-ec", command.replace(".lab/hospital", str(lab.settings.state))]
+    process = subprocess.run(
+        argv, cwd=PROJECT, env=environment, input="", capture_output=True, text=True, timeout=PATIENCE
+    )
+    if process.returncode:
+        raise StepFailed(
+            Text("`{}` failed", "`{}` 执行失败").format(command), where=(process.stdout + process.stderr)[-600:]
+        )

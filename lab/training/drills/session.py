@@ -1,6 +1,6 @@
-"""The drill under way: trouble strikes while patients are at the desks, and lasts until the trainee has put it right.
+"""A running drill: faults are injected under load, and stay until the trainee repairs them.
 
-It is a rehearsal whose story waits for a person instead of a procedure, so the same ledger and checkers judge it.
+It is a rehearsal that waits for a person instead of a runbook, so the same ledger and checkers judge it.
 """
 
 from __future__ import annotations
@@ -41,26 +41,30 @@ from lab.training.drills.spare_parts import PARTS
 from lab.training.drills.state import Room, packed
 from lab.training.drills.status_lights import lamp_of
 
-PATIENCE = 4 * 3600.0  # seconds; a trainee who went home
-NOTICED = 15.0  # seconds within which the trouble shows at every desk
-PERIOD = 2.0  # seconds between two looks at the desks and the shells
+PATIENCE = 4 * 3600.0  # seconds until an abandoned drill ends
+NOTICED = 15.0  # seconds until every client notices the fault
+PERIOD = 2.0  # seconds between polls of the ledger and the shell histories
 
 
 def scenario_of(drill: Drill, site: Site) -> Scenario:
-    """The drill as a rehearsal: no limit on time, no lettered steps, patience with a machine that trainees share. site:
-    whose it is. Raises BadInput where that cannot have it."""
+    """Build the drill's rehearsal scenario, with relaxed limits. Raise BadInput if the site does not support it."""
     if not fits(drill, site):
         what = Text("That is practised with the sample's application only", "该演练只能用示例医院的应用程序进行")
         raise BadInput(what, where=drill.id)
     limits = site.limits_for(Limits())
-    patient = Scenario(drill.procedure, drill.id, drill.strikes[0].target, limits, purpose=DRILL).unhurried()
-    return replace(patient, limits=replace(patient.limits, sample_gap_s=30.0))
+    relaxed = Scenario(drill.procedure, drill.id, drill.strikes[0].target, limits, purpose=DRILL).unhurried()
+    return replace(relaxed, limits=replace(relaxed.limits, sample_gap_s=30.0))
 
 
 @dataclass
 class DrillSession:
-    """Keeps one drill going. elsewhere: where the patients are to be served, if not by the main system; idle: areas
-    whose desks are down; trouble: the drill's own (fault, host)."""
+    """A running drill, which answers the trainee's and the instructor's requests.
+
+    Attributes:
+        elsewhere: The fallback system, if the drill uses one.
+        idle: The areas whose clients are down.
+        trouble: The drill's own (fault, host) pairs.
+    """
 
     lab: Lab
     drill: Drill
@@ -75,11 +79,11 @@ class DrillSession:
     engineer: Engineer = field(init=False)
 
     def run(self, say: Say) -> dict[str, Any]:
-        """From the opening of the desks to the result. Raises LabError, also if the trouble never began."""
-        done = rehearse(self.lab, scenario_of(self.drill, self.lab.hospital.site), self._story, say)
-        if done.error and not self.work.began:
-            raise done.error
-        return grade(self.drill, self.work, self.room.events(), done)
+        """Run the drill and return its scored result. Raise LabError if the faults could not be injected."""
+        rehearsed = rehearse(self.lab, scenario_of(self.drill, self.lab.hospital.site), self._story, say)
+        if rehearsed.error and not self.work.began:
+            raise rehearsed.error
+        return grade(self.drill, self.work, self.room.events(), rehearsed)
 
     def _story(self, hospital: Hospital) -> None:
         with elsewhere(self.drill.procedure, hospital.stage) as self.elsewhere:
@@ -95,7 +99,7 @@ class DrillSession:
         self.stage.disturbed = False  # the trainee has seen the desks served, or has given up
 
     def begin(self, stage: Stage) -> None:
-        """Let the trouble strike, and start the clock. Raises LabError."""
+        """Inject the drill's faults, and start the clock."""
         self.stage, self.engineer = stage, Engineer(stage, self.drill, self.room, self.over)
         for number, strike in enumerate(self.drill.strikes):
             if number:
@@ -105,7 +109,7 @@ class DrillSession:
         self.work.began = self.work.ended = time.time()
 
     def _listen(self, active: str | None) -> None:
-        """active: the node that had the database before the trouble."""
+        """Poll and log events until the drill ends. `active` is the active node before the fault."""
         ledger, ended = Follower(self.stage.record.folder.path), False
         while not ended:
             idle, pressure = self.idle, CpuPressure()
@@ -122,31 +126,30 @@ class DrillSession:
         wait_until(lambda: not self.engineer.visits, 120, Text("the engineer to leave", "工程师离场"))
 
     def _overload_may_explain(self, pressure: CpuPressure) -> bool:
-        """Desks that stop long after the last fault, on a machine that has no processor to spare."""
+        """Return whether the CPU is overloaded and the last fault is too old to explain a new outage."""
         return (pressure.share or 0) >= OVERLOADED and self.stage.record.now() > self.stage.struck_at + 2 * NOTICED
 
     def watch(self, ledger: Follower) -> None:
-        """Count the waiting. Departments telephone when their desks stop or work again; of the trouble's beginning
-        they have told in the ticket, if there was one."""
-        desks, self.work.ended = self.stage.desks, time.time()
-        halls = {name: hall for name, hall in ledger.look().items() if name in desks.used}
-        idle = {desks.orders.whose(name) for name, hall in halls.items() if hall.down_s}
+        """Update the waiting times, and log each area that stops or recovers, unless the ticket already says so."""
+        clients, self.work.ended = self.stage.desks, time.time()
+        groups = {name: group for name, group in ledger.look().items() if name in clients.used}
+        idle = {clients.orders.whose(name) for name, group in groups.items() if group.down_s}
         in_the_ticket = self.room.facts()["announced"] and time.time() < self.work.began + NOTICED
         for area in sorted(self.idle - idle if in_the_ticket else idle ^ self.idle):
             self.room.log_event("idle" if area in idle else "served", area)
         self.idle = idle
-        self.work.standstill = max((hall.standstill_s for hall in halls.values()), default=0.0)
-        self.work.waited = sum(hall.waited_s for hall in halls.values())
+        self.work.standstill = max((group.standstill_s for group in groups.values()), default=0.0)
+        self.work.waited = sum(group.waited_s for group in groups.values())
 
     def _tidy_up(self) -> None:
-        """A trainee who gives up half-way through a procedure leaves servers off and programs stopped."""
+        """Heal all faults and start all servers after an unsolved drill."""
         with suppress(LabError):  # the steady state says what is left
             self.stage.repair_and_start()
             self.lab.await_boot(*(host.name for host in self.lab.topology.manned))
             registry.heal_all(self.lab)
 
     def answer(self, asked: Mapping[str, Any]) -> str:
-        """Do what `Room.ask` wants; the answer or the error, in both languages."""
+        """Handle a request from `Room.ask`, and return the answer or error as bilingual JSON."""
         requests: dict[str, Callable[..., Any]] = {
             "check": self._state,
             "hint": self._hint,
@@ -168,28 +171,31 @@ class DrillSession:
     # ---- for the trainee
 
     def _state(self) -> dict[str, Any]:
-        """desks: areas that are down; lamps: of the servers; missing: what else is lacking; solved: all is in order."""
+        """Return the areas that are down (`desks`), the status lights (`lamps`), `missing` and `solved`."""
         status, hosts = check_replica(self.lab, measure=False), self.lab.topology.hosts.values()
         stale = self.drill.procedure == "3.2.1-nightly-copy" and self._cause_left()
         lamps = [
             lamp_of(
-                one, status, self.engineer.broken(one.name).values(), alarmed=stale and one.server_class == "emergency"
+                host,
+                status,
+                self.engineer.broken(host.name).values(),
+                alarmed=stale and host.server_class == "emergency",
             )
-            for one in hosts
+            for host in hosts
         ]
         state = {"desks": sorted(self.idle), "missing": [], "lamps": lamps, "active": status.active}
         if self.elsewhere:
             lacking = self.elsewhere.lacking()
             return {**state, **lacking, "elsewhere": True, "solved": not any(lacking.values())}
-        well = not status.errors and not self.idle and all(lamp["well"] for lamp in lamps)
-        return {**state, "visits": list(self.engineer.visits), "solved": well and not self._cause_left()}
+        healthy = not status.errors and not self.idle and all(lamp["well"] for lamp in lamps)
+        return {**state, "visits": list(self.engineer.visits), "solved": healthy and not self._cause_left()}
 
     def _cause_left(self) -> bool:
         site = self.lab.settings.site
         return any(registry.fault_named(fault, site).shows(self.lab, host) for fault, host in self.stage.struck)
 
     def _hint(self, text: str = "") -> str | None:
-        """The next one of the drill's; or the instructor's own words."""
+        """Log and return the instructor's `text`, or else the drill's next hint."""
         given = [event.what for event in self.room.events() if event.kind == "hint"]
         hint = text or next((hint for hint in self.drill.hints if hint not in given), None)
         if hint:
@@ -209,33 +215,33 @@ class DrillSession:
         return words.LINES.join(self.engineer.power(host, on=on) for host in hosts)
 
     def _tell(self, whom: str, message: str) -> Text:
-        said = self.elsewhere.tell(whom, message) if self.elsewhere else None
-        if isinstance(said, dict):
-            return (words.APPROVED if said["approved"] else words.SCREEN).format(**said)
-        if not said:
-            known = [host.name for host in self.lab.topology.hosts.values() if host.server_class == "appserver"]
-            if not (homes := [name for name in known if name in self.stage.desks.used]):
+        reply = self.elsewhere.tell(whom, message) if self.elsewhere else None
+        if isinstance(reply, dict):
+            return (words.APPROVED if reply["approved"] else words.SCREEN).format(**reply)
+        if not reply:
+            appservers = [host.name for host in self.lab.topology.hosts.values() if host.server_class == "appserver"]
+            if not (homes := [name for name in appservers if name in self.stage.desks.used]):
                 raise BadInput(
                     Text("No call is needed: your clients use the service address", "无需通知：本院客户端使用服务地址")
                 )
             require(whom, homes, Text("application server", "应用服务器"))
-            require(message, known, Text("application server", "应用服务器"))
+            require(message, appservers, Text("application server", "应用服务器"))
             self.stage.tell(whom, message)
         self.room.log_event("told", whom, message)
         return words.EVENTS["told"].format(where=whom, what=message)
 
     def _done(self) -> dict[str, Any]:
-        """The state; if that is solved, the drill is over."""
+        """Return the state. If the drill is solved, grade its steps and end it."""
         state, names, events = self._state(), steps.aliases(self.trouble, self.lab), self.room.events()
         if state["solved"]:
-            done = {
-                one.clause: steps.performed(
-                    self.lab, one, steps.servers(one.at, names, self.lab), events, self.work.began
+            step_times = {
+                step.clause: steps.performed(
+                    self.lab, step, steps.servers(step.at, names, self.lab), events, self.work.began
                 )
-                for one in self.drill.owed
+                for step in self.drill.owed
             }
-            self.work.missed = [clause for clause, times in done.items() if times is None]
-            self.work.early = steps.out_of_turn({clause: times for clause, times in done.items() if times})
+            self.work.missed = [clause for clause, times in step_times.items() if times is None]
+            self.work.early = steps.out_of_turn({clause: times for clause, times in step_times.items() if times})
             self.work.solved = True
             self.over.set()
         return state
@@ -243,13 +249,13 @@ class DrillSession:
     # ---- for the instructor
 
     def _strike(self, fault: str, target: str) -> list[tuple[str, str]]:
-        known, hosts = registry.fault_named(fault, self.lab.settings.site), self.stage.hosts_of(target)
+        definition, hosts = registry.fault_named(fault, self.lab.settings.site), self.stage.hosts_of(target)
         for host in hosts:
-            require(host, known.hosts(self.lab.topology), Text("target", "对象"), where=fault)
+            require(host, definition.hosts(self.lab.topology), Text("target", "对象"), where=fault)
         before = len(self.stage.struck)
         try:
             self.stage.strike(fault, target, hosts)
-        except LabError:  # the trainee must not have to mend what never happened
+        except LabError:  # undo a failed injection, so that the trainee need not repair it
             del self.stage.struck[before:]
             for host in hosts:
                 registry.heal(self.lab, fault, host)
@@ -259,9 +265,9 @@ class DrillSession:
         return [(fault, host) for host in hosts]
 
     def _heal(self, fault: str = "", host: str = "") -> list[tuple[str, str]]:
-        """One fault; by default all that were added to the drill's own."""
+        """Heal one fault, or by default all that the instructor added."""
         present = dict.fromkeys(self.stage.struck)
-        chosen = [one for one in present if (one == (fault, host) if fault else one not in self.trouble)]
+        chosen = [pair for pair in present if (pair == (fault, host) if fault else pair not in self.trouble)]
         if self.elsewhere and set(chosen) & set(self.trouble):
             raise BadInput(words.TOMORROW.format(host=host))
         for name, at in chosen:

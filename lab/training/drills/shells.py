@@ -13,16 +13,16 @@ HISTORY = "/root/.lab-shell"  # where `lab shell` has bash keep what is typed, e
 
 
 def log_typed(lab: Lab, room: Room, began: float) -> None:
-    """Add to the drill's events what is new on the servers where a shell was opened."""
-    known = set(room.events())
+    """Log new shell history lines from the servers as drill events."""
+    logged = set(room.events())
     for host in (path.name for path in room.shells.glob("*")):
         with suppress(LabError):  # it is off or frozen
-            for event in _typed(host, lab.exec(host, ["cat", HISTORY], timeout=5).stdout):
-                if event.at >= began - 1 and event not in known:
+            for event in _parse_history(host, lab.exec(host, ["cat", HISTORY], timeout=5).stdout):
+                if event.at >= began - 1 and event not in logged:
                     room.log_event(event.kind, host, event.what, event.at)
 
 
-def _typed(host: str, history: str) -> Iterator[Event]:
+def _parse_history(host: str, history: str) -> Iterator[Event]:
     moment = 0.0
     for line in history.splitlines():
         if line.startswith("#") and line[1:].isdigit():

@@ -8,7 +8,7 @@ from lab.core.text import Text
 
 
 class Part(NamedTuple):
-    """A part's name, and the lamp by which a broken one is known."""
+    """A spare part's name, and the status light that shows its failure."""
 
     name: Text
     lamp: Text
@@ -24,7 +24,7 @@ PARTS = {
 
 
 def part_for(fault: str, server_class: str) -> str:
-    """The part that mends a hardware fault on such a server."""
+    """Return the part that repairs a hardware fault on this class of server."""
     if fault.startswith("cut-"):
         return "cable"
     if server_class in PARTS:

@@ -1,6 +1,6 @@
-"""What the trainee's commands and the process that keeps the drill going have in common: a folder.
+"""The state folder shared by the drill commands and the drill's background process.
 
-Requests are files that `lab.rehearsal.people.People` answers; `drill.json` says who practises what.
+Requests are files that `lab.rehearsal.people.People` answers. `drill.json` holds trainee, drill and progress.
 """
 
 from __future__ import annotations
@@ -24,13 +24,19 @@ ANSWER_SECONDS = 600.0
 MODULE, EXERCISE_MODULE = "lab.training.drills", "lab.training.exercises"  # an exercise has a drill in it
 REPLY = Text("an answer of the drill", "演练进程应答")
 CALLS = ("idle", "busy", "served", "repaired", "wasted", "hint")  # events of which the trainee is told
-SECRET = ("fault", "healed", "rescued")  # events that name the trouble
-_NOTING = threading.Lock()
+SECRET = ("fault", "healed", "rescued")  # events that reveal the fault
+_WRITE_LOCK = threading.Lock()
 
 
 class Event(NamedTuple):
-    """Something that happened in a drill. at: Unix time; kind: a key of `lab.training.drills.words.EVENTS`; where: a
-    server or an area of the hospital; what: the fault, the part, the hint, or the command that was typed."""
+    """An entry in a drill's timeline.
+
+    Attributes:
+        at: Unix time.
+        kind: A key of `lab.training.drills.words.EVENTS`.
+        where: A server or a hospital area.
+        what: The fault, part, hint or typed command.
+    """
 
     at: float
     kind: str
@@ -39,101 +45,101 @@ class Event(NamedTuple):
 
 
 def packed(values: Mapping[str, Any]) -> str:
-    """A line of JSON that keeps both languages of its texts."""
+    """Serialise values as one JSON line that keeps both languages of each text."""
     return json.dumps({**values, "zh": translations(values)}, ensure_ascii=False)
 
 
 def unpacked(line: str | bytes) -> dict[str, Any]:
-    """What `packed` was given. Raises ValueError."""
+    """Parse a JSON line written by `packed`, or raise ValueError."""
     values = dict(json.loads(line))
     return dict(restored(values, values.pop("zh", {})))
 
 
 @dataclass(frozen=True)
 class Room:
-    """One lab's drill."""
+    """The state of one lab's drill, stored in a folder."""
 
     folder: Path
 
     @classmethod
     def of(cls, settings: LabSettings) -> Room:
-        """The lab's own."""
+        """Return the drill state of a lab."""
         return cls(settings.state / "drill")
 
     @property
     def desk(self) -> Path:
-        """Where requests are put."""
+        """The folder for request files."""
         return self.folder / "desk"
 
     @property
     def shells(self) -> Path:
-        """Has an entry for each server on which the trainee has opened a shell."""
+        """The folder with an entry for each server on which the trainee opened a shell."""
         return self.folder / "shells"
 
     @property
     def log(self) -> Path:
-        """What the drill's process says; it names the fault."""
+        """The log file of the drill's process. It reveals the fault."""
         return self.folder / "log"
 
     @property
     def language(self) -> Language:
-        """That in which the lab's last drill was started."""
+        """The language of the lab's last drill."""
         return Language(self.facts().get("lang", Language.EN))
 
     def facts(self) -> dict[str, Any]:
-        """Who practises what, and how far it is; empty where no drill was ever begun."""
+        """Read drill.json: trainee, drill and progress. It is empty before the first drill."""
         try:
             return unpacked((self.folder / "drill.json").read_bytes())
         except (OSError, ValueError):
             return {}
 
     def note(self, **values: Any) -> None:
-        """Add to the facts."""
+        """Merge values into drill.json."""
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-        with _NOTING:
+        with _WRITE_LOCK:
             write_whole(self.folder / "drill.json", packed({**self.facts(), **values}) + "\n")
 
     def log_event(self, kind: str, where: str = "", what: str = "", at: float = 0.0) -> None:
-        """Add an event, by default of this moment. Several processes may."""
+        """Append an event, by default with the current time. This is safe across processes."""
         with (self.folder / "events").open("a", encoding="utf-8") as file:
             file.write(packed(Event(at or time.time(), kind, where, what)._asdict()) + "\n")
 
     def events(self) -> list[Event]:
-        """All so far, in order."""
+        """Return all events, oldest first."""
         file = self.folder / "events"
         lines = file.read_bytes().split(b"\n")[:-1] if file.exists() else []
         return sorted((Event(**unpacked(line)) for line in lines), key=lambda event: event.at)
 
     def calls(self) -> list[Event]:
-        """The calls that the trainee has not heard yet, and hears now."""
+        """Return the trainee's unread notifications, and mark them as read."""
         calls, heard = [event for event in self.events() if event.kind in CALLS], self.folder / "heard"
-        known = int(heard.read_text()) if heard.exists() else 0
-        if len(calls) > known:
+        read_count = int(heard.read_text()) if heard.exists() else 0
+        if len(calls) > read_count:
             write_whole(heard, str(len(calls)))
-        return calls[known:]
+        return calls[read_count:]
 
     def reveal(self) -> list[Event]:
-        """The instructor's view: all events, the faults included. The look is noted. Raises as `require` does."""
+        """Return all events of the running drill, including the faults, and log this access."""
         self.require()
         self.log_event("looked")
         return self.events()
 
     def under_way(self) -> bool:
-        """Whether the drill's process lives, and has not come to its result."""
+        """Return whether the drill's process is alive and has no result yet."""
         facts = self.facts()
         pid = facts.get("pid", 0)
         try:
-            words = Path(f"/proc/{pid}/cmdline").read_bytes() if pid and "result" not in facts else b""
-            return any(name.encode() in words for name in (MODULE, EXERCISE_MODULE))
+            cmdline = Path(f"/proc/{pid}/cmdline").read_bytes() if pid and "result" not in facts else b""
+            return any(name.encode() in cmdline for name in (MODULE, EXERCISE_MODULE))
         except OSError:
             return False
 
     def running(self) -> bool:
-        """Whether the trainee's clock runs: the drill is neither being prepared nor being marked."""
+        """Return whether the trainee's clock is running: after preparation and before scoring."""
         return self.under_way() and self.facts().keys() & {"began", "ended"} == {"began"}
 
     def require(self) -> dict[str, Any]:
-        """The facts of the running drill. Raises LabNotRunning, LabBusy."""
+        """Return the running drill's drill.json, or raise LabNotRunning or LabBusy."""
         if not self.under_way():
             todo = Text("Run `lab drill start`", "请运行 `lab drill start`")
             raise LabNotRunning(Text("No drill is under way", "当前没有演练"), todo=todo)
@@ -143,7 +149,7 @@ class Room:
         return self.facts()
 
     def ask(self, what: str, **detail: Any) -> Any:
-        """Have the drill's process do something, and return its answer. Raises LabNotRunning, LabBusy, StepFailed."""
+        """Send a request to the drill's process and return its answer. Raise LabNotRunning, LabBusy or StepFailed."""
         self.require()
         name = f"{time.time_ns()}-{os.getpid()}"
         write_whole(self.desk / f"{name}.ask.json", json.dumps({"clause": name, "what": what, "detail": detail}) + "\n")
@@ -152,27 +158,27 @@ class Room:
         if not answer.exists():
             if "result" in self.facts():
                 self.require()  # it was over before it could answer
-            raise self._died()
+            raise self._exit_error()
         reply = json.loads(answer.read_bytes())
-        said = unpacked(reply["said"]) if reply["status"] == "ok" else {"error": reply["said"]}
-        if "error" in said:
-            raise StepFailed(said["error"])
-        return said["answer"]
+        payload = unpacked(reply["said"]) if reply["status"] == "ok" else {"error": reply["said"]}
+        if "error" in payload:
+            raise StepFailed(payload["error"])
+        return payload["answer"]
 
     def await_fact(self, name: str, seconds: float) -> Any:
-        """Until the drill's process has noted this, or has ended. Raises TimedOut, StepFailed."""
+        """Wait for a key in drill.json and return its value. Raise TimedOut, or StepFailed if the process ends."""
         wait_until(lambda: name in self.facts() or not self.under_way(), seconds, REPLY, interval=0.2)
         if name not in self.facts():
-            raise self._died()
+            raise self._exit_error()
         return self.facts()[name]
 
-    def _died(self) -> StepFailed:
+    def _exit_error(self) -> StepFailed:
         what, todo = Text("The drill has ended by itself", "演练意外中止"), Text("See {}", "请查看 {}").format(self.log)
         return StepFailed(what, where=self.facts().get("problem", ""), todo=todo)
 
 
 def refuse_to_tell(settings: LabSettings) -> None:
-    """Raises LabError during a drill on this lab: the cause is for the trainee to find."""
+    """Raise LabError during a drill, so that a command does not reveal the fault."""
     if Room.of(settings).under_way():
         todo = Text(
             "`lab drill look --instructor` shows the cause, and is noted",

@@ -1,4 +1,4 @@
-"""What lamps and a monitoring screen show of the servers: that something is wrong, and where, but never why."""
+"""The servers' status lights, which show where a problem is but not its cause."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ ROLES = {
     "inpatient": Text("Ward app", "住院应用"),
     "appserver": Text("Spare app", "备用应用"),
 }
-# The first things to ask any server of a class, whatever is the matter.
+# The first diagnostic commands for each class of server.
 ROUTINE = {
     "dbserver": ("crm_mon -1", "lab-engine ready"),
     "appserver": ("systemctl status haproxy ce@00 ce@01", "df -h"),
@@ -35,7 +35,7 @@ ROUTINE = {
 
 
 class Lamp(TypedDict):
-    """One server from outside. look: commands with which to begin on it."""
+    """A server's status light. `look` lists suggested diagnostic commands."""
 
     host: str
     role: str
@@ -45,33 +45,38 @@ class Lamp(TypedDict):
 
 
 def role_of(host: Host) -> str:
-    """What the hospital calls a server."""
+    """Return a server's display name, such as `Database A`."""
     key = host.vars.get("serves", "appserver") if host.server_class == "appserver" else host.server_class
     return ROLES.get(key, host.name).format(host.name.rpartition("-")[2].upper())
 
 
 def lamp_of(host: Host, status: LabStatus, broken: Collection[str], *, alarmed: bool = False) -> Lamp:
-    """broken: its parts that need the engineer. alarmed: it has a problem that `status` does not know."""
-    seen = next(one for one in status.hosts if one.name == host.name)
-    lamp = PARTS[max(broken)].lamp if broken else _power(seen) or _health(seen, status, alarmed)
+    """Compute a server's status light from its status, its `broken` parts and any other alarm."""
+    host_status = next(candidate for candidate in status.hosts if candidate.name == host.name)
+    lamp = (
+        PARTS[max(broken)].lamp if broken else _power_light(host_status) or _health_light(host_status, status, alarmed)
+    )
     look = list(ROUTINE.get(host.server_class, ())) if lamp is AMBER else []
     return Lamp(host=host.name, role=role_of(host), lamp=lamp, well=lamp in (GREEN, SPARE), look=look)
 
 
-def _power(seen: HostStatus) -> Text | None:
-    if seen.state in SWITCHED_OFF:
-        return SPARE if seen.cold else OFF
-    if seen.state != "running":
+def _power_light(host_status: HostStatus) -> Text | None:
+    if host_status.state in SWITCHED_OFF:
+        return SPARE if host_status.cold else OFF
+    if host_status.state != "running":
         return Text("on, but does not answer", "通着电，但无应答")
-    return Text("on; switch the spare off after use", "备用机开着，用完请关机") if seen.cold else None
+    return Text("on; switch the spare off after use", "备用机开着，用完请关机") if host_status.cold else None
 
 
-def _health(seen: HostStatus, status: LabStatus, alarmed: bool) -> Text:
-    disk = next((one.state for one in status.array.disks if seen.name == f"array-disk-{one.slot + 1}"), "in sync")
+def _health_light(host_status: HostStatus, status: LabStatus, alarmed: bool) -> Text:
+    disk = next(
+        (member.state for member in status.array.disks if host_status.name == f"array-disk-{member.slot + 1}"),
+        "in sync",
+    )
     if disk == "rebuilding":
         return Text("blinking: the mirror is being rebuilt", "闪烁：正在重建镜像")
-    codes = {error.code for error in status.errors if error.host == seen.name}
-    if seen.name == status.active and status.serving and _partner_is_off(status):
+    codes = {error.code for error in status.errors if error.host == host_status.name}
+    if host_status.name == status.active and status.serving and _partner_is_off(status):
         codes -= {Code.RESOURCE_STOPPED, Code.RESOURCE_FAILED}  # these are the other node's
     return AMBER if alarmed or codes else GREEN
 

@@ -25,24 +25,24 @@ Struck = Sequence[Sequence[str]]  # (fault, host)
 
 
 def aliases(struck: Struck, lab: Lab) -> dict[str, str]:
-    """The servers that a drill's file calls `struck`, `struck2` and `other`."""
+    """Map the aliases `struck`, `struck2` and `other` to host names."""
     first, last = struck[0][1], struck[-1][1]
     other = next(host.name for host in lab.topology.group("dbservers") if host.name != last)
     return {"struck": first, "struck2": last, "other": other}
 
 
 def resolve(text: str, names: Mapping[str, str]) -> list[str]:
-    """The words of a text, with servers' names for their aliases."""
+    """Split a text into words, and replace aliases with host names."""
     return [names.get(word, word) for word in text.split()]
 
 
 def filled(command: str, names: Mapping[str, str]) -> str:
-    """A command with servers' names for their `{aliases}`."""
-    return re.sub(r"\{(\w+)\}", lambda found: names.get(found[1], found[0]), command)
+    """Replace each `{alias}` in a command with its host name."""
+    return re.sub(r"\{(\w+)\}", lambda match: names.get(match[1], match[0]), command)
 
 
 def servers(text: str, names: Mapping[str, str], lab: Lab) -> list[str]:
-    """The servers of an `at`. Raises BadInput."""
+    """Resolve an `at` field to host names. Raise BadInput for an unknown host."""
     hosts = [(lab.active() or "") if word == "active" else word for word in resolve(text, names)]
     for host in hosts:
         require(host, list(lab.topology.hosts), Text("server", "服务器"))
@@ -52,13 +52,17 @@ def servers(text: str, names: Mapping[str, str], lab: Lab) -> list[str]:
 def performed(
     lab: Lab, step: GradedStep, hosts: Sequence[str], events: Sequence[Event], began: float
 ) -> list[float] | None:
-    """The Unix times at which the step was done; empty if it was, at an unknown time; None if it was left out."""
+    """Return the Unix times at which a step was done: empty if the time is unknown, None if it was skipped."""
     if step.there:
-        said = [lab.exec(host, ["bash", "-c", f"SINCE={int(began)}; {step.there}"], check=False) for host in hosts]
-        return None if any(one.status for one in said) else [at for one in said for at in _numbers(one.stdout)]
-    each = [[at for at in _traces(lab, str(step.done), host, events) if at >= int(began)] for host in hosts]
+        results = [lab.exec(host, ["bash", "-c", f"SINCE={int(began)}; {step.there}"], check=False) for host in hosts]
+        return (
+            None
+            if any(result.status for result in results)
+            else [at for result in results for at in _numbers(result.stdout)]
+        )
+    times_by_host = [[at for at in _traces(lab, str(step.done), host, events) if at >= int(began)] for host in hosts]
     enough = any if step.done == "backed-up" else all  # one backup does for the pair
-    return sorted(at for times in each for at in times) if enough(each) else None
+    return sorted(at for times in times_by_host for at in times) if enough(times_by_host) else None
 
 
 def _traces(lab: Lab, done: str, host: str, events: Sequence[Event]) -> list[float]:
@@ -66,7 +70,9 @@ def _traces(lab: Lab, done: str, host: str, events: Sequence[Event]) -> list[flo
         return [datetime.fromisoformat(lab.container(host).attrs["State"][POWER[done]]).timestamp()]
     if done in TRACES:
         return _numbers(lab.exec(host, ["bash", "-c", TRACES[done]], check=False).stdout)
-    return [one.at for one in events if one.kind == done and host == (one.what if done == "told" else one.where)]
+    return [
+        event.at for event in events if event.kind == done and host == (event.what if done == "told" else event.where)
+    ]
 
 
 def _numbers(text: str) -> list[float]:
@@ -74,12 +80,14 @@ def _numbers(text: str) -> list[float]:
 
 
 def out_of_turn(done: Mapping[str, Sequence[float]]) -> list[str]:
-    """The fewest clauses without which the rest were done in order. done: each one's times, in the plan's order."""
+    """Return the smallest set of clauses done out of order. `done` maps clauses, in plan order, to their times."""
     chains: list[tuple[float, list[str]]] = [(0.0, [])]  # the latest time in a chain, and its clauses
     for clause, times in done.items():
         before = list(chains)
         for at in times:
-            last, longest = max((one for one in before if one[0] <= at + AT_ONCE), key=lambda one: len(one[1]))
+            last, longest = max(
+                (chain for chain in before if chain[0] <= at + AT_ONCE), key=lambda chain: len(chain[1])
+            )
             chains.append((max(last, at), [*longest, clause]))
     in_turn = max((clauses for _, clauses in chains), key=len)
     return [clause for clause in done if clause not in in_turn]

@@ -120,18 +120,17 @@ EVENTS = {
 
 
 def clock(at: float, zone: str) -> datetime:
-    """A moment (Unix time) as the servers' clocks show it. zone: theirs, as `date +%z` gives it; empty: this
-    machine's."""
+    """Convert a Unix time to a zone such as `+0800`. An empty zone means local time."""
     return datetime.fromtimestamp(at, datetime.strptime(zone, "%z").tzinfo if zone else None)
 
 
 def duration(seconds: float) -> str:
-    """Minutes and seconds: `3:07`."""
+    """Format seconds as minutes and seconds, such as `3:07`."""
     return "{}:{:02d}".format(*divmod(int(max(0.0, seconds)), 60))
 
 
 def ticket(drill: Drill, facts: Mapping[str, Any]) -> Text:
-    """What the trainee is told: the report, what counts and what may help; of an unannounced drill only the last."""
+    """Build a drill's opening text: incident, scoring rules and commands. If unannounced, only the commands."""
     began = f"{clock(facts['began'], facts['zone']):%H:%M}  "
     if not facts["announced"]:
         return LINES.join(
@@ -147,20 +146,21 @@ def ticket(drill: Drill, facts: Mapping[str, Any]) -> Text:
 
 
 def heading(drill: Drill) -> Text:
-    """Its title, name and difficulty."""
+    """Format a drill's title, id and difficulty."""
     return Text("{} ({}, {})", "{}（{}，{}）").format(drill.title, drill.id, DIFFICULTY[drill.difficulty])
 
 
 def concerns(state: Mapping[str, Any]) -> list[str]:
-    """What departments and lamps say is still wrong, a line each; nothing if the drill is solved."""
+    """Return a line for each remaining problem of an unsolved drill."""
     if state["solved"]:
         return []
     roles = read_catalogue().roles  # a department is one of them, a cashier's PC is not
     lines: list[str] = [
-        MISSING[one["what"]].format(**{**one, "name": roles.get(one["name"], one["name"])}) for one in state["missing"]
+        MISSING[item["what"]].format(**{**item, "name": roles.get(item["name"], item["name"])})
+        for item in state["missing"]
     ]
     lines += [DOWN.format(AREAS[area]) for area in state["desks"]]
-    lines += [_lamp(one) for one in state["lamps"] if not one["well"] and not state.get("elsewhere")]
+    lines += [_lamp(light) for light in state["lamps"] if not light["well"] and not state.get("elsewhere")]
     lines += [
         Text("The engineer is still on the way to {}", "工程师还在赶往 {} 的路上").format(host)
         for host, _ in state.get("visits", ())
@@ -170,19 +170,19 @@ def concerns(state: Mapping[str, Any]) -> list[str]:
 
 def _lamp(lamp: Mapping[str, Any]) -> Text:
     line = COLON.join([Text("{role} ({host})", "{role}（{host}）").format(**lamp), lamp["lamp"]])
-    looks = COMMA.join(f"`lab shell {lamp['host']} {command}`" for command in lamp["look"])
-    advice = [ASK_IT.format(looks), *([CRM_MON] if "crm_mon" in looks else [])] if looks else []
+    commands = COMMA.join(f"`lab shell {lamp['host']} {command}`" for command in lamp["look"])
+    advice = [ASK_IT.format(commands), *([CRM_MON] if "crm_mon" in commands else [])] if commands else []
     advice += [HARDWARE.format(lamp["host"])] if any(lamp["lamp"] == part.lamp for part in PARTS.values()) else []
-    return LINES.join([line, *("    " + one for one in advice)])
+    return LINES.join([line, *("    " + tip for tip in advice)])
 
 
 def told(event: Event) -> Text:
-    """Something that happened, in one line."""
+    """Describe an event in one line."""
     what = fault_title(event.what) if event.kind in SECRET else event.what
     part = event.kind != "typed" and PARTS.get(what)
     return EVENTS[event.kind].format(where=AREAS.get(event.where, event.where), what=part.name if part else what)
 
 
 def told_after(began: float, event: Event) -> Text:
-    """The same as a line of the timeline, with minutes and seconds since the trouble began (Unix time)."""
+    """Describe an event with the time elapsed since `began` (Unix time)."""
     return f"  {duration(event.at - began)}  " + told(event)

@@ -1,4 +1,4 @@
-"""The process that keeps an exercise going: `python -m lab.training.exercises LAB`. SIGTERM closes it in good order."""
+"""An exercise's background process: `python -m lab.training.exercises LAB`. SIGTERM closes it cleanly."""
 
 from __future__ import annotations
 
@@ -18,26 +18,26 @@ from lab.training.exercises.session import ExerciseSession
 
 
 def main() -> int:
-    """Exit status: 0 its run is stored, 2 it is not."""
+    """Run the exercise. Return the exit status: 0 if its run was stored, else 2."""
     lab = Lab(load(sys.argv[1]))
-    own = room_of(lab.settings)
-    facts = own.facts()
+    state = room_of(lab.settings)
+    facts = state.facts()
     os.environ[VARIABLE] = facts["lang"]
 
     def say(text: str) -> None:
         print(text, flush=True)
-        own.note(doing=text)
+        state.note(doing=text)
 
     try:
         folder = Folder.read(Path(facts["folder"]), lab.hospital.site)
         drill, room = folder.programme.trouble, Room.of(lab.settings)
-        session = ExerciseSession(lab, drill, room, folder=folder, own=own, trial=facts["trial"])
+        session = ExerciseSession(lab, drill, room, folder=folder, own=state, trial=facts["trial"])
         signal.signal(signal.SIGTERM, lambda *_: session.over.set())
-        done = session.hold(say)
+        rehearsed = session.hold(say)
     except LabError as error:
-        own.note(problem=error.line())
+        state.note(problem=error.line())
         return error.exit_status
-    own.note(result=str(done.path), problem=str(done.error or ""))
+    state.note(result=str(rehearsed.path), problem=str(rehearsed.error or ""))
     return 0
 
 

@@ -1,4 +1,4 @@
-"""Everything in the room of a running exercise, and what each role can do from its page."""
+"""The coordinator of a running exercise, and the actions that each role may post."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class PostedAction(BaseModel):
     kept: Literal["yes", "no"] = "yes"
 
     def text(self, name: str) -> str:
-        """A field that must be filled in, as one printable line. Raises BadInput."""
+        """Return a required field as one printable line. Raise BadInput if it is empty."""
         if value := UNPRINTABLE.sub("", " ".join(getattr(self, name).split())):
             return value
         raise BadInput(words("refused.empty"))
@@ -56,8 +56,14 @@ class PostedAction(BaseModel):
 
 @dataclass
 class ExerciseHall:
-    """tell: has the desks use the emergency server; it blocks, and raises LabError. close: ends the exercise. last: the
-    exercise to compare with. lab: what must follow a command for it to mean this lab."""
+    """The coordinator of an exercise's desks and participants' actions.
+
+    Attributes:
+        tell: Redirects the desks to the emergency server. It blocks, and may raise LabError.
+        close: Ends the exercise.
+        last: The previous exercise, for comparison.
+        lab: The `--lab` suffix for displayed commands.
+    """
 
     course: Course
     relay: Relay
@@ -73,32 +79,32 @@ class ExerciseHall:
 
     @property
     def programme(self) -> Programme:
-        """The course's."""
+        """The exercise's configuration."""
         return self.course.programme
 
     def furnish(self, workplaces: Mapping[str, Workplace], lists: Values) -> None:
-        """Make a desk for each of the programme's."""
+        """Create a desk for each desk seat in the programme."""
         written: dict[str, WaitingPatient] = {}
-        for seat in (one for one in self.programme.seats if one.role is Role.DESK):
+        for seat in (seat for seat in self.programme.seats if seat.role is Role.DESK):
             name, hours = seat.department, self.programme.departments[seat.department]
-            pack = [one for form in self.forms[name][:1] for one in numbers(form, name, hours, forms=self.forms)]
+            pack = [number for form in self.forms[name][:1] for number in numbers(form, name, hours, forms=self.forms)]
             self.desks[seat] = StaffedDesk(seat, workplaces[name], self.course, self.relay, lists, pack, written)
 
     def card(self, department: str) -> dict[str, list[str]]:
-        """See `lines.card`."""
+        """Return the lines of a department's role card, by part."""
         return role_cards.card(department, self.programme.level, self.forms)
 
     def clock(self, moment: float) -> str:
-        """A moment of the run by this machine's clock."""
+        """Format seconds since the run's start as local time."""
         return f"{self.zero + timedelta(seconds=moment):%H:%M:%S}"
 
     def join(self, seat: Seat) -> None:
-        """A card was scanned, perhaps not for the first time."""
+        """Record the first scan of a seat's card."""
         if not self.course.has("joined", seat):
             self.course.note("joined", seat)
 
     async def act(self, seat: Seat, action: PostedAction) -> None:
-        """Raises BadInput for what this seat may not do, or not now; LabError."""
+        """Perform a posted action. Raise BadInput if the seat may not do it now."""
         if action.what not in ALLOWED[seat.role]:
             raise BadInput(words("refused.role"))
         if action.what == "tell":
@@ -108,30 +114,30 @@ class ExerciseHall:
             self._actions(seat, action)[action.what]()
 
     async def leave(self) -> None:
-        """Let the colleagues finish, and complete the ledger."""
+        """Wait for the simulated colleagues' requests, and close the ledger."""
         self.relay.ledger.working.clear()
-        if busy := [one.preparing for one in self.desks.values() if one.preparing and not one.preparing.done()]:
+        if busy := [desk.preparing for desk in self.desks.values() if desk.preparing and not desk.preparing.done()]:
             await asyncio.wait(busy, timeout=6)
         await self.relay.close()
 
-    def _actions(self, seat: Seat, asked: PostedAction) -> dict[str, Callable[[], object]]:
+    def _actions(self, seat: Seat, action: PostedAction) -> dict[str, Callable[[], object]]:
         course = self.course
         return {
-            "sign": lambda: course.note("signed", seat, who=asked.text("who")),
-            "feedback": lambda: course.note("feedback", seat, said=[asked.text("said"), asked.text("bad")]),
-            "handle": lambda: self._handle(seat, asked),
+            "sign": lambda: course.note("signed", seat, who=action.text("who")),
+            "feedback": lambda: course.note("feedback", seat, said=[action.text("said"), action.text("bad")]),
+            "handle": lambda: self._handle(seat, action),
             "report": lambda: course.report(seat),
-            "confirm": lambda: self._confirm(seat, asked.about),
-            "line": lambda: self.desks[seat].line.update({course.part: asked.number}),
-            "write": lambda: self.desks[seat].write(asked.number, asked.said),
-            "enter": lambda: self.desks[seat].enter(asked.said),
-            "declare": lambda: self._declare(seat, asked),
-            "assess": lambda: course.assess(seat, asked.text("said")),
-            "tick": lambda: self._tick(seat, asked),
-            "note": lambda: course.note("noted", seat, said=asked.text("said")),
+            "confirm": lambda: self._confirm(seat, action.about),
+            "line": lambda: self.desks[seat].line.update({course.part: action.number}),
+            "write": lambda: self.desks[seat].write(action.number, action.said),
+            "enter": lambda: self.desks[seat].enter(action.said),
+            "declare": lambda: self._declare(seat, action),
+            "assess": lambda: course.assess(seat, action.text("said")),
+            "tick": lambda: self._tick(seat, action),
+            "note": lambda: course.note("noted", seat, said=action.text("said")),
             "begin": course.begin,
             "hurry": course.hurry,
-            "inject": lambda: self._inject(seat, asked),
+            "inject": lambda: self._inject(seat, action),
             "close": self.close,
         }
 
@@ -139,31 +145,38 @@ class ExerciseHall:
         if change and change == self.course.notice:
             self.course.once("confirmed", seat, change)
 
-    def _declare(self, seat: Seat, asked: PostedAction) -> None:
-        if asked.number not in (1, 2, 3):
+    def _declare(self, seat: Seat, action: PostedAction) -> None:
+        if action.number not in (1, 2, 3):
             raise BadInput(words("refused.role"))
-        self.course.declare(seat, asked.number, asked.text("who"), asked.text("said"))
-        if self.course.who(seat) != asked.text("who"):
-            self.course.note("signed", seat, who=asked.text("who"))
+        self.course.declare(seat, action.number, action.text("who"), action.text("said"))
+        if self.course.who(seat) != action.text("who"):
+            self.course.note("signed", seat, who=action.text("who"))
 
-    def _tick(self, seat: Seat, asked: PostedAction) -> None:
-        watched = asked.about in self.programme.watched_by(seat)
-        if not watched or not any(asked.item in part for part in self.card(asked.about).values()):
+    def _tick(self, seat: Seat, action: PostedAction) -> None:
+        watched = action.about in self.programme.watched_by(seat)
+        if not watched or not any(action.item in part for part in self.card(action.about).values()):
             raise BadInput(words("refused.role"))
-        self.course.note("tick", seat, asked.item, of=asked.about, kept=asked.kept == "yes")
+        self.course.note("tick", seat, action.item, of=action.about, kept=action.kept == "yes")
 
-    def _inject(self, seat: Seat, asked: PostedAction) -> None:
-        if not any(one.department == asked.about and "handle" in ALLOWED[one.role] for one in self.programme.seats):
+    def _inject(self, seat: Seat, action: PostedAction) -> None:
+        if not any(
+            recipient.department == action.about and "handle" in ALLOWED[recipient.role]
+            for recipient in self.programme.seats
+        ):
             raise BadInput(words("refused.role"))
-        self.course.note("inject", seat, to=asked.about, said=asked.text("said"))
+        self.course.note("inject", seat, to=action.about, said=action.text("said"))
 
-    def _handle(self, seat: Seat, asked: PostedAction) -> None:
-        if asked.number in self.injects_for(seat):
-            self.course.note("handled", seat, number=asked.number, said=asked.text("said"))
+    def _handle(self, seat: Seat, action: PostedAction) -> None:
+        if action.number in self.injects_for(seat):
+            self.course.note("handled", seat, number=action.number, said=action.text("said"))
 
     def injects_for(self, seat: Seat) -> dict[int, str]:
-        """Number -> words of the instructor's injects that this seat's department has not answered yet."""
+        """Return the texts, by number, of the injects that the seat's department has not answered."""
         afternoon = self.course.afternoon
-        done = {one.detail["number"] for one in afternoon.of("handled")}
-        given = enumerate(one.detail for one in afternoon.of("inject"))
-        return {number: one["said"] for number, one in given if one["to"] == seat.department and number not in done}
+        answered = {entry.detail["number"] for entry in afternoon.of("handled")}
+        given = enumerate(entry.detail for entry in afternoon.of("inject"))
+        return {
+            number: entry["said"]
+            for number, entry in given
+            if entry["to"] == seat.department and number not in answered
+        }

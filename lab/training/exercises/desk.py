@@ -25,8 +25,14 @@ RETRY = 3.0  # seconds until the colleagues try again to send a patient on
 
 @dataclass
 class DeskCase:
-    """A patient at a desk. form: the number of the paper form that is being entered. errand: None on paper, and until
-    the colleagues before this desk are done. stuck: they got no answer. keys: of the operations sent for it."""
+    """A patient's visit to a desk.
+
+    Attributes:
+        form: The number of the paper form that is being entered.
+        errand: None on paper, and until the simulated earlier desks have finished.
+        stuck: Whether those desks got no response.
+        keys: The keys of the operations sent for this visit.
+    """
 
     patient: WaitingPatient
     system: System
@@ -38,9 +44,14 @@ class DeskCase:
 
 @dataclass
 class StaffedDesk:
-    """Used in the web server's loop only. lists: see `Workplace.lists`. numbers: of the department's paper forms.
-    written: the patient on each form that was used, shared by all desks. line: how many lines of each part of the
-    role card were read."""
+    """A participant's desk. Use it only in the web server's event loop.
+
+    Attributes:
+        lists: See `Workplace.lists`.
+        numbers: The numbers of the department's paper forms.
+        written: The patient on each used form, shared by all desks.
+        line: The number of lines read in each part of the role card.
+    """
 
     seat: Seat
     workplace: Workplace
@@ -58,26 +69,26 @@ class StaffedDesk:
 
     @property
     def system(self) -> System:
-        """Inpatients wait while the emergency server is in use, and all desks while its day is merged."""
+        """The system that this desk uses: NONE for inpatients at level 2, and during the emergency data's merge."""
         course = self.course
         waits = self.workplace.area is Area.INPATIENT or course.step is Step.RETURNING
         return System.NONE if course.system is System.EMERGENCY and waits else course.system
 
     @property
     def route(self) -> Route | None:
-        """None while its screen is dark."""
+        """The destination of this desk's requests, or None if it has no server."""
         system = self.system
         return self.relay.route(system, self.workplace.area) if system in (System.MAIN, System.EMERGENCY) else None
 
     @property
     def done(self) -> bool:
-        """One patient proves that the main system is back; then there is time for forms and feedback."""
+        """Whether this desk has served a patient since the main system came back."""
         return self.course.step is Step.BACK and self.course.has("served", self.seat, self.course.change)
 
     @property
     def blank(self) -> list[str]:
-        """The department's forms that are left."""
-        return [one for one in self.numbers if one not in self.written]
+        """The numbers of the department's unused forms."""
+        return [number for number in self.numbers if number not in self.written]
 
     @property
     def waits(self) -> bool:
@@ -85,7 +96,7 @@ class StaffedDesk:
         return self.system is System.NONE or (self.system is System.PAPER and bool(self.numbers) and not self.blank)
 
     def attend(self) -> None:
-        """Let the next patient come, if it is time. Called at each look at the page, so an empty desk gets none."""
+        """Bring the next patient if one is due. Each page load calls this, so an unattended desk gets none."""
         system, course = self.system, self.course
         if self.case and self.case.system is not system:  # the other system does not know the patient's papers
             self.case, self._next_at = DeskCase(self.case.patient, system), 0.0
@@ -98,7 +109,7 @@ class StaffedDesk:
             self.preparing = asyncio.create_task(self._prepare(self.case, route))
 
     async def read(self, path: str, query: str = "") -> httpx.Response | None:
-        """A page or a look-up that `Workplace.reads` allows; None without an answer."""
+        """Relay a GET that `Workplace.reads` allows. Return None if there is no response."""
         case, counting, route = self.case, self.course.counting, self.route
         answer = await self.relay.read(route, f"{path}?{query}" if query else path) if route else None
         if answer and answer.is_success and case and case.errand and case.errand.path == path:
@@ -106,7 +117,7 @@ class StaffedDesk:
         return answer
 
     async def send(self, operation: str, path: str, given: str, body: Values) -> httpx.Response | None:
-        """One attempt of an operation; None without an answer. given: the page's key. Raises BadInput."""
+        """Relay one attempt of an operation with the page's key `given`. Return None if there is no response."""
         case, counting, key = self.case, self.course.counting, self.relay.key(self.seat.name, given)
         if not (route := self.route):
             return None
@@ -121,7 +132,7 @@ class StaffedDesk:
         return answer
 
     def write(self, patient: int, typed: str) -> None:
-        """The patient with this number was served on paper, with that form. Raises BadInput."""
+        """Record that a patient was served on the form numbered `typed`. Raise BadInput if it is unknown or used."""
         case = self.case
         if not case or case.system is not System.PAPER or case.patient.number != patient:
             return  # a second tap
@@ -133,8 +144,7 @@ class StaffedDesk:
         self._finish(case, self.course.counting)
 
     def enter(self, typed: str) -> None:
-        """Take up a form to enter it. Like a real system, this does not know whether it was entered before. Raises
-        BadInput."""
+        """Begin entering a paper form, or raise BadInput. As in a real system, duplicates are not detected."""
         if self.course.step is not Step.BACK:
             raise BadInput(words("refused.not_back"))
         if (number := self._number(typed)) not in self.written:
@@ -143,11 +153,11 @@ class StaffedDesk:
             self.case, self._next_at = DeskCase(self.written[number], System.MAIN, number), 0.0
 
     def _number(self, typed: str) -> str:
-        """A form's whole number, also for its last digits."""
+        """Return a form's full number, given that or its last digits."""
         text = typed.strip().upper()
         short = int(text) if re.fullmatch("[0-9]{1,6}", text) else None
-        if found := next((one for one in self.numbers if text == one or short == int(one[3:])), None):
-            return found
+        if match := next((number for number in self.numbers if text == number or short == int(number[3:])), None):
+            return match
         raise BadInput(words("refused.form_unknown", *(self.numbers[:1] or "-"), *(self.numbers[-1:] or "-")))
 
     def _newcomer(self) -> WaitingPatient:
@@ -164,7 +174,7 @@ class StaffedDesk:
             self._next_at = self.course.now() + RETRY if case is self.case else 0.0
 
     def _finish(self, case: DeskCase, counting: str, key: str = "") -> None:
-        """counting: as it was when the request was sent; an answer from before the fault proves nothing."""
+        """Count the patient as served. `counting` is from when the request was sent, which may be before the fault."""
         if case is not self.case:
             return
         self.case, self.served = None, self.served + 1

@@ -29,14 +29,14 @@ CODE_LETTERS = 12  # 60 bits, and short enough to type at a PC without a camera
 
 @dataclass(frozen=True)
 class Folder:
-    """One exercise."""
+    """An exercise's folder and the programme read from it."""
 
     path: Path
     programme: Programme
 
     @classmethod
     def read(cls, path: Path, site: Site) -> Folder:
-        """Raises BadInput."""
+        """Load an exercise's folder. Raise BadInput if exercise.yml is missing or invalid."""
         if not (file := path / FILE).is_file():
             todo = Text("Run `lab exercise new`, or name its folder", "请运行 `lab exercise new`，或指定演练目录")
             raise BadInput(Text("There is no exercise in this folder", "该目录中没有演练"), where=str(path), todo=todo)
@@ -44,7 +44,7 @@ class Folder:
 
     @classmethod
     def make(cls, path: Path, programme: Programme) -> Folder:
-        """A private folder, whose cards and secrets git ignores. Raises OSError."""
+        """Create a private folder with exercise.yml, and a .gitignore for papers and secrets."""
         path.mkdir(parents=True, exist_ok=True, mode=0o700)
         (path / ".gitignore").write_text("/secrets/\n/papers*/\n")
         schema = os.path.relpath(PROJECT / "docs" / "schemas" / "exercise.json", path)
@@ -55,21 +55,20 @@ class Folder:
 
     @property
     def papers(self) -> Path:
-        """What is printed. It holds the codes."""
+        """The folder of printable documents, which contain the access codes."""
         return self.path / "papers"
 
     def code(self, seat: Seat) -> str:
-        """The same every time, so that printed cards stay valid. Raises OSError."""
+        """Return a seat's access code. It never changes, so printed cards stay valid."""
         key = self._secret("cards", secrets.token_hex(32)).read_bytes()
         return base64.b32encode(hmac.digest(key, seat.name.encode(), "sha256")).decode().lower()[:CODE_LETTERS]
 
     def address(self, seat: Seat) -> str:
-        """What a card's QR code says. Raises OSError."""
+        """Return the sign-in URL for a seat's QR code."""
         return f"{self.programme.url}/c/{self.code(seat)}"
 
     def certificate(self) -> Path:
-        """The server's key and certificate in one file, made on first use; a hospital may put its own there. Raises
-        BadInput, OSError."""
+        """Return the PEM file with the TLS key and certificate, created if missing. Raise BadInput if invalid."""
         address = self.programme.address
         path = self._secret(f"{address}.pem", "".join(Authority().issue("lab-exercise", address)))
         try:
@@ -81,9 +80,9 @@ class Folder:
         return path
 
     def fingerprint(self) -> str:
-        """SHA-256 of the certificate, as a browser shows it. Raises as `certificate` does."""
-        own = x509.load_pem_x509_certificates(self.certificate().read_bytes())[0]
-        return own.fingerprint(hashes.SHA256()).hex(" ", 4)
+        """Return the certificate's SHA-256 fingerprint, as a browser shows it."""
+        certificate = x509.load_pem_x509_certificates(self.certificate().read_bytes())[0]
+        return certificate.fingerprint(hashes.SHA256()).hex(" ", 4)
 
     def _secret(self, name: str, new: str) -> Path:
         path = self.path / "secrets" / name

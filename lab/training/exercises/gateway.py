@@ -37,12 +37,12 @@ FRAMED = POLICY | {
 
 
 class Forbidden(Exception):
-    """The request has no card's code for what it asks."""
+    """The request lacks a valid access code or cookie."""
 
 
 @dataclass
 class Gateway:
-    """codes: those of the cards. tokens: the cookies' values, which are new at each opening."""
+    """The exercise's web front end. It exchanges the cards' `codes` for cookie `tokens`, new at each opening."""
 
     hall: ExerciseHall
     codes: Mapping[Seat, str]
@@ -53,7 +53,7 @@ class Gateway:
         self.tokens, self.views = {seat: secrets.token_urlsafe(24) for seat in self.codes}, Views(self.hall)
 
     def app(self) -> FastAPI:
-        """Whatever is not a page of the exercise is taken for a request of a desk's page."""
+        """Create the web application. Paths other than its own are relayed to the hospital's application."""
         app = FastAPI(docs_url=None, redoc_url=None, openapi_url=None, redirect_slashes=False)
         app.add_route("/c/{code}", self._scan)
         app.add_route("/", self._home)
@@ -127,20 +127,22 @@ class Gateway:
         )
 
     async def _refuse(self, http: Request, error: Exception) -> Response:
-        said = local(str(error), self.hall.programme.language)
-        return JSONResponse({"error": {"code": "exercise", "message": said}}, 409, POLICY)
+        message = local(str(error), self.hall.programme.language)
+        return JSONResponse({"error": {"code": "exercise", "message": message}}, 409, POLICY)
 
 
 def _cookie(role: str) -> str:
     return f"__Host-{role}"
 
 
-def _find(known: Mapping[Seat, str], given: str) -> Seat | None:
-    return next((seat for seat, one in known.items() if secrets.compare_digest(one.encode(), given.encode())), None)
+def _find(seat_secrets: Mapping[Seat, str], given: str) -> Seat | None:
+    return next(
+        (seat for seat, secret in seat_secrets.items() if secrets.compare_digest(secret.encode(), given.encode())), None
+    )
 
 
 async def _body(http: Request) -> Values:
-    """Only JSON, which a page of another site cannot send without asking first."""
+    """Read a size-limited body. Accept only JSON, which prevents CSRF."""
     if http.headers.get("content-type", "").partition(";")[0] != "application/json":
         raise Forbidden
     content = b""

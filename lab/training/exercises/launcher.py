@@ -1,4 +1,4 @@
-"""Opening and closing an exercise, from the instructor's terminal. Its own process keeps it going in between."""
+"""Start and stop an exercise's background process."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from lab.training.exercises.server import door
 
 
 def room_of(settings: LabSettings) -> Room:
-    """Where the exercise's process notes `doing`, `began`, `run`, `ended`, and at last `result` or `problem`."""
+    """Return the state in which the process stores `doing`, `began`, `run`, `ended`, `result` and `problem`."""
     return Room(settings.state / "exercise")
 
 
@@ -43,13 +43,13 @@ def open_exercise(lab: Lab, folder: Folder, say: Say, *, trial: bool = False) ->
 
 
 def await_run(room: Room, say: Say) -> Path:
-    """The sealed run, once the exercise has ended by itself. Ctrl-C closes it. Raises LabError."""
+    """Wait for the exercise to end, and return its run's folder. Ctrl-C closes the exercise."""
     _follow(room, "result", 2 * CLOSING, say)
     return Path(room.facts()["result"])
 
 
 def close_exercise(room: Room, say: Say) -> Path:
-    """End it wherever it stands; the sealed run. A second call gives the same. Raises LabError."""
+    """End the exercise now, and return its run's folder. This is idempotent."""
     if not room.facts():
         todo = Text("Run `lab exercise open`", "请运行 `lab exercise open`")
         raise LabNotRunning(Text("No exercise was opened", "还没有开始过演练"), todo=todo)
@@ -64,13 +64,13 @@ def _ask_to_close(room: Room) -> None:
 
 
 def _follow(room: Room, fact: str, seconds: float, say: Say) -> None:
-    said = room.facts().get("doing")
+    last_progress = room.facts().get("doing")
 
     def noted() -> bool:
-        nonlocal said
+        nonlocal last_progress
         alive, facts = room.under_way(), room.facts()
-        if facts.get("doing") != said:
-            say(said := facts["doing"])
+        if facts.get("doing") != last_progress:
+            say(last_progress := facts["doing"])
         return fact in facts or not alive
 
     try:

@@ -27,28 +27,27 @@ PDF = "exercise.pdf"
 
 
 def write_papers(folder: Folder, forms: Forms, letterhead: Path, say: Say) -> Path | None:
-    """In the reader's language, whole or not at all. Earlier papers may have been edited, so they are moved aside;
-    returns where to. Raises LabError, OSError."""
+    """Write all documents atomically. Return the folder to which earlier ones were moved, if any."""
     programme = folder.programme
     values = {"hospital": programme.hospital, "exercise": words("title.whole"), "date": day(programme.date)}
     values |= {"title": words("title.whole"), "fingerprint": "", "digest": day(programme.date)}
     with tempfile.TemporaryDirectory(dir=folder.path, prefix="papers-") as scratch:
-        (made := Path(scratch, "papers")).mkdir(mode=0o700)
+        (staging := Path(scratch, "papers")).mkdir(mode=0o700)
         say(Text("writing the papers", "正在生成演练材料"))
         files = _files(folder, forms)
         for name, pages in files.items():
-            write_word(made / name, pages, letterhead, values)
-        write_pdf(made / PDF, [page for pages in files.values() for page in pages], letterhead, values, say)
+            write_word(staging / name, pages, letterhead, values)
+        write_pdf(staging / PDF, [page for pages in files.values() for page in pages], letterhead, values, say)
         for name, desks in programme.departments.items():
             if programme.level == 1 and forms[name]:
                 pack = pack_pdf(read_catalogue(), name, reader_language(), desks, forms=forms)
-                (made / f"{local(words('file.forms'))}-{local(department_of(name)).replace(' ', '-')}.pdf").write_bytes(
-                    pack
-                )
-        for file in made.iterdir():
+                (
+                    staging / f"{local(words('file.forms'))}-{local(department_of(name)).replace(' ', '-')}.pdf"
+                ).write_bytes(pack)
+        for file in staging.iterdir():
             file.chmod(0o600)
         earlier = _move_aside(folder.papers)
-        made.rename(folder.papers)
+        staging.rename(folder.papers)
     return earlier
 
 
@@ -76,7 +75,7 @@ def _overview(programme: Programme) -> Iterator[Block]:
 
 
 def _programme(programme: Programme) -> Iterator[Block]:
-    """Table A.2. Every participant may read it, so it does not say when the faults strike."""
+    """Yield the programme (table A.2). It omits the times of the faults, because participants read it."""
     yield words("source", "A.2")
     yield from _overview(programme)
     yield Heading(Text("Teams, roles and duties", "参演团队构成（单位、角色、职责分工）"))
@@ -112,7 +111,7 @@ def _programme(programme: Programme) -> Iterator[Block]:
 
 
 def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
-    """Table A.6."""
+    """Yield the instructor's script (table A.6)."""
     yield words("source", "A.6")
     yield from _overview(programme)
     yield words("script.secret")
@@ -190,5 +189,5 @@ def _clause(item: str) -> str:
 
 
 def _with_commands(item: str) -> str:
-    hands = read_catalogue().clause(item).hand if item in role_cards.OPENING else ()
-    return LINES.join([item_text(item), *(f"{hand.at[0]}# {hand.run}" for hand in hands if hand.run)])
+    commands = read_catalogue().clause(item).hand if item in role_cards.OPENING else ()
+    return LINES.join([item_text(item), *(f"{command.at[0]}# {command.run}" for command in commands if command.run)])

@@ -25,21 +25,23 @@ PATIENCE = 600.0
 
 @dataclass
 class Players:
-    """mend: does the information department's work in its shells; it blocks, and raises LabError."""
+    """Simulated participants. `mend` runs the IT department's repair; it blocks, and may raise LabError."""
 
     hall: ExerciseHall
     mend: Callable[[], None]
 
     async def play(self, over: threading.Event) -> None:
-        """The whole exercise, or until it is over. Raises LabError."""
-        tasks = [asyncio.create_task(one) for one in (self._lead(), *map(self._work, self.hall.desks.values()))]
+        """Run the exercise with simulated participants, until it ends or `over` is set."""
+        tasks = [
+            asyncio.create_task(coroutine) for coroutine in (self._lead(), *map(self._work, self.hall.desks.values()))
+        ]
         while not over.is_set() and not any(task.done() for task in tasks):
             await pace_async(0.1)
         for task in tasks:
             task.result() if task.done() else task.cancel()
 
     async def _lead(self) -> None:
-        """The instructor, the information department and the command group."""
+        """Play the instructor, the IT department and the command group."""
         course, desks = self.hall.course, self.hall.desks.values()
         course.begin()
         await self._until(lambda: all(desk.served for desk in desks), "served")
@@ -64,13 +66,13 @@ class Players:
 
     async def _declare(self, level: int) -> None:
         await self._think()
-        said = local(words("trial.said"))
-        self.hall.course.declare(Seat(Role.COMMAND, Role.COMMAND), level, self.hall.programme.commander, said)
+        reason = local(words("trial.said"))
+        self.hall.course.declare(Seat(Role.COMMAND, Role.COMMAND), level, self.hall.programme.commander, reason)
 
     def _all_served(self) -> bool:
         course = self.hall.course
-        working = (one for one in self.hall.desks.values() if one.system is not System.NONE)
-        return all(course.has("served", one.seat, course.change) for one in working)
+        working = (desk for desk in self.hall.desks.values() if desk.system is not System.NONE)
+        return all(course.has("served", desk.seat, course.change) for desk in working)
 
     async def _work(self, desk: StaffedDesk) -> None:
         course, forms, key = self.hall.course, list[str](), ""

@@ -1,4 +1,4 @@
-"""An exercise as its `exercise.yml` has it, and the seats that follow from that."""
+"""The model of `exercise.yml`, and the participants' seats."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ Minutes = Annotated[float, Field(gt=0, le=600)]
 
 
 class Role(StrEnum):
-    """Which page a card opens."""
+    """A participant's role, which selects the page that their card opens."""
 
     DESK = "desk"
     COMMAND = "command"
@@ -45,7 +45,7 @@ class Role(StrEnum):
 
 @dataclass(frozen=True)
 class Seat:
-    """What one card is for. department: of the plan, or else the role. number: from 1 among its like."""
+    """A participant's place. `department` is the plan's, or else the role; `number` counts from 1 within it."""
 
     role: Role
     department: str
@@ -53,12 +53,12 @@ class Seat:
 
     @property
     def name(self) -> str:
-        """`cashier-2`."""
+        """The seat's id, such as `cashier-2`."""
         return f"{self.department}-{self.number}"
 
     @property
     def title(self) -> str:
-        """`cashiers 2`; the first has no number."""
+        """The display name, such as `cashiers 2`. The first seat has no number."""
         return department_of(self.department) + (f" {self.number}" if self.number > 1 else "")
 
 
@@ -75,11 +75,11 @@ def _address(text: str) -> str:
 
 
 def _mendable(name: str) -> str:
-    return drill_named(name, [one for one in read_drills() if one.procedure not in OF_DEPARTMENTS]).id
+    return drill_named(name, [drill for drill in read_drills() if drill.procedure not in OF_DEPARTMENTS]).id
 
 
 class Budgets(Model):
-    """Minutes. served: from a fault to each department's first patient; the others: each phase of a change of level."""
+    """Time limits in minutes: from a fault to each department's first patient (`served`), and for each phase."""
 
     served: Minutes = 15
     notice: Minutes = 2
@@ -90,9 +90,16 @@ class Budgets(Model):
 
 
 class Programme(Model):
-    """level: the worst one that is reached. departments: how many desks each has. address, port: where this machine
-    serves the room. calm: a fault strikes between half of these minutes and all of them after the start, or after the
-    change before it. pause: seconds between two patients at a desk. drill: the trouble of level 3."""
+    """The configuration of an exercise.
+
+    Attributes:
+        level: The worst emergency level reached.
+        departments: The number of desks of each department.
+        address: The address on which the pages are served.
+        calm: Maximum minutes from the start or the last switch to the next fault. The minimum is half of it.
+        pause: Seconds between two patients at a desk.
+        drill: The drill that supplies the fault at level 3.
+    """
 
     hospital: Prose
     date: datetime.date
@@ -117,41 +124,41 @@ class Programme(Model):
         return self
 
     def fits(self, site: Site, where: str = "") -> Self:
-        """Itself. Raises BadInput for a department that the hospital does not have."""
+        """Check that the site has every department, and return self. Raise BadInput otherwise."""
         for name in self.departments:
             require(name, list(workplaces(site)), Text("department", "科室"), where)
         return self
 
     @property
     def url(self) -> str:
-        """Where the room finds the exercise."""
+        """The base URL of the exercise's pages."""
         return f"https://{self.address}:{self.port}"
 
     @property
     def seats(self) -> list[Seat]:
-        """In the order of the role cards."""
+        """All seats, in the order of the role cards."""
         desks = [Seat(Role.DESK, name, at + 1) for name, count in self.departments.items() for at in range(count)]
         observers = [Seat(Role.OBSERVER, Role.OBSERVER, at + 1) for at in range(self.observers)]
-        leading = [Seat(one, one) for one in (Role.INSTRUCTOR, Role.SCREEN, Role.COMMAND)]
+        leading = [Seat(role, role) for role in (Role.INSTRUCTOR, Role.SCREEN, Role.COMMAND)]
         return [*leading, Seat(Role.CENTRE, CENTRE), *desks, *observers]
 
     def watched_by(self, observer: Seat) -> list[str]:
-        """The command group, the information department and the departments are dealt out in turn."""
+        """Return the departments assigned, round-robin, to an observer."""
         everybody = [Role.COMMAND.value, CENTRE, *self.departments]
         return everybody[(observer.number - 1) % len(everybody) :: self.observers]
 
     @property
     def outages(self) -> list[str]:
-        """What each fault calls for, in order."""
+        """The repair or level change that each fault requires, in order."""
         return [REPAIR] if self.level == 3 else [TO_EMERGENCY, TO_PAPER][: 3 - self.level]
 
     @property
     def trouble(self) -> Drill:
-        """The information department's part."""
+        """The drill that the IT department must solve."""
         return drill_named(self.drill if self.level == 3 else LOST_FOR_TODAY)
 
     def scenario(self, site: Site) -> Scenario:
-        """The drill's, with this programme's limits. Raises BadInput."""
+        """Build the drill's rehearsal scenario with this programme's limits."""
         drill, minutes = scenario_of(self.trouble, site), self.minutes
         budgets = {"rto": minutes.served, "verify": minutes.served, "detect": minutes.notice, "announce": minutes.tell}
         budgets |= {"decide": minutes.decide, "declare": minutes.declare, "switch": minutes.switch, "return": 60}
@@ -162,7 +169,7 @@ class Programme(Model):
         return replace(drill, trigger=label, limits=limits, purpose=EXERCISE, pace=BACKGROUND)
 
     def setting(self, site: Site, *, trial: bool) -> dict[str, Any]:
-        """`exercise` of run.json."""
-        inpatient = [name for name, one in workplaces(site).items() if one.area is Area.INPATIENT]
-        known = self.model_dump(include={"hospital", "place", "level"})
-        return {**known, "departments": list(self.departments), "inpatient": inpatient, "trial": trial}
+        """Return the `exercise` entry for run.json."""
+        inpatient = [name for name, workplace in workplaces(site).items() if workplace.area is Area.INPATIENT]
+        basics = self.model_dump(include={"hospital", "place", "level"})
+        return {**basics, "departments": list(self.departments), "inpatient": inpatient, "trial": trial}

@@ -23,8 +23,8 @@ NUMBERS = ("level", "desks", "observers")
 
 
 def ask(site: Site, prompt: Prompt) -> Programme:
-    """Each question is repeated until its answer fits. Raises BadInput for a hospital that can have no exercise."""
-    known = list(workplaces(site))
+    """Build a programme, repeating each question until the answer is valid. Raise BadInput for an unfit site."""
+    departments = list(workplaces(site))
     answers = {
         "hospital": local(hospital_name() or site.title),
         "date": str(datetime.date.today() + NOTICE),
@@ -37,26 +37,26 @@ def ask(site: Site, prompt: Prompt) -> Programme:
         "observers": "2",
         "address": "127.0.0.1",
     }
-    choices = listed(f"{number} " + department_of(name) for number, name in enumerate(known, 1)) + "\n"
+    choices = listed(f"{number} " + department_of(name) for number, name in enumerate(departments, 1)) + "\n"
     for key, default in answers.items():
         question, wrong = (choices if key == "departments" else "") + words(f"ask.{key}"), None
         while True:
             answers[key] = prompt(question, default, wrong).strip()
             try:
-                programme = _programme(answers, known).fits(site)
+                programme = _programme(answers, departments).fits(site)
                 break
             except BadInput as error:
                 wrong = error
     return programme
 
 
-def _programme(answers: dict[str, str], known: list[str]) -> Programme:
+def _programme(answers: dict[str, str], departments: list[str]) -> Programme:
     values: dict[str, Any] = {**answers, "language": reader_language()}
     values |= {key: int(answers[key]) for key in NUMBERS if answers[key].isdecimal()}
-    names = {str(number): name for number, name in enumerate(known, 1)}
-    names |= {local(department_of(name), language): name for name in known for language in Language}
-    chosen = [one.strip() for one in re.split("[,，、]", answers["departments"]) if one.strip()]
+    names = {str(number): name for number, name in enumerate(departments, 1)}
+    names |= {local(department_of(name), language): name for name in departments for language in Language}
+    chosen = [choice.strip() for choice in re.split("[,，、]", answers["departments"]) if choice.strip()]
     everybody = answers["departments"] in (Text("all", "全部").en, Text("all", "全部").zh)
     desks = values.pop("desks")
-    values["departments"] = {names.get(one, one): desks for one in (known if everybody else chosen)}
+    values["departments"] = {names.get(choice, choice): desks for choice in (departments if everybody else chosen)}
     return validated(Programme, values)

@@ -1,4 +1,4 @@
-"""The way from the room to the hospital's application. Every operation that takes it is written in the ledger."""
+"""Forward participants' requests to the hospital's application, and record each operation in the ledger."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ class Route(NamedTuple):
 
 @dataclass
 class RelayedOperation:
-    """One key of a desk's page: its last attempt, and the system that was asked first."""
+    """An operation's latest attempt, and the system that received its first."""
 
     asked: Record
     system: System
@@ -46,7 +46,7 @@ class RelayedOperation:
 
 @dataclass
 class Relay:
-    """run: what its keys begin with. server_of: name and URL of the server that an area uses with a system."""
+    """The proxy to the application. `run` prefixes its keys; `server_of` returns a server's name and URL."""
 
     ledger: Ledger
     run: str
@@ -56,15 +56,15 @@ class Relay:
     _numbers: count[int] = field(default_factory=count)
 
     def route(self, system: System, area: Area) -> Route:
-        """For the main system or the emergency server."""
+        """Return an area's route to the main system or the emergency server."""
         return Route(system, *self.server_of(system, area))
 
     def key(self, seat: str, given: str) -> str:
-        """The ledger's key for the one that a seat's page made up, so that no seat can use another's."""
+        """Derive the ledger key from a page's idempotency key, so that no seat can use another's."""
         return f"{self.run}-{seat}-{hashlib.sha256(given.encode()).hexdigest()[:16]}"
 
     async def read(self, route: Route, target: str) -> httpx.Response | None:
-        """A page or a look-up; None without an answer."""
+        """Send a GET request. Return None if there is no response."""
         with suppress(httpx.HTTPError, httpx.InvalidURL):
             return await self._client(route).get(target)
         return None
@@ -72,22 +72,24 @@ class Relay:
     async def send(
         self, route: Route, seat: str, name: str, path: str, key: str, body: Values
     ) -> httpx.Response | None:
-        """One attempt of a person's operation; None without an answer. Raises BadInput if the key was used for another
-        request, or with another system, which would carry it out a second time."""
+        """Send and record one attempt of an operation. Return None if there is no response.
+
+        Raise BadInput if the key was used for another request, or on another system, which would run it twice.
+        """
         first = Record(0.0, Phase.INVOKE, f"staff {seat}", name, key, 0, route.server, body)
-        known = self._operations.setdefault(key, RelayedOperation(first, route.system))
-        if (known.asked.operation, known.asked.request, known.system) != (name, body, route.system):
+        operation = self._operations.setdefault(key, RelayedOperation(first, route.system))
+        if (operation.asked.operation, operation.asked.request, operation.system) != (name, body, route.system):
             raise BadInput(words("refused.key"))
-        async with known.busy:  # a page that lost the network sends again while its first attempt is under way
-            known.asked = replace(first, time=self.ledger.now(), attempt=known.asked.attempt + 1)
-            self.ledger.append(known.asked)
+        async with operation.busy:  # a page that lost the network sends again while its first attempt is under way
+            operation.asked = replace(first, time=self.ledger.now(), attempt=operation.asked.attempt + 1)
+            self.ledger.append(operation.asked)
             answer, outcome = await self._post(route, path, key, body)
-            said: dict[str, Any] = {"phase": outcome.phase, "response": outcome.response, "error": outcome.error}
-            self.ledger.append(replace(known.asked, time=self.ledger.now(), request={}, **said))
+            result: dict[str, Any] = {"phase": outcome.phase, "response": outcome.response, "error": outcome.error}
+            self.ledger.append(replace(operation.asked, time=self.ledger.now(), request={}, **result))
             return answer
 
     async def carry(self, route: Route, seat: str, name: str, body: Values) -> Values:
-        """An operation of the simulated colleagues who send this seat its patients. Raises StepFailed."""
+        """Run an operation for the simulated colleagues who send this seat its patients, or raise StepFailed."""
         counter = Counter(route.server, self._client(route), self.ledger, COLLEAGUES)
         key = f"{self.run}-colleagues-{next(self._numbers)}-{name}"
         if (answer := await counter.carry_out(f"colleagues {seat}", name, key, body)) is None:

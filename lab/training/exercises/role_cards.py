@@ -18,7 +18,7 @@ LEADING = {
 
 
 def card(department: str, level: int, forms: Forms) -> dict[str, list[str]]:
-    """Part -> its lines, down to this level: clauses of the plan, or keys of `lab.training.dossier.words.item_text`."""
+    """Return a role card's lines by part, down to `level`. Each is a clause id or another key for `item_text`."""
     parts = LEADING.get(department) or _of_a_desk(department, forms, on_paper=level == 1)
     skipped = (EMERGENCY, PAPER)[3 - level :]
     return {part: lines for part, lines in parts.items() if lines and part not in skipped}
@@ -26,11 +26,13 @@ def card(department: str, level: int, forms: Forms) -> dict[str, list[str]]:
 
 def _of_a_desk(department: str, forms: Forms, *, on_paper: bool) -> dict[str, list[str]]:
     plan = read_catalogue()
-    emergency = [one.id for one in plan.procedure(PROCEDURE).clauses if one.who == department and not one.struck]
-    paper = [one.id for one in duties(plan, department, forms)]
+    emergency = [
+        clause.id for clause in plan.procedure(PROCEDURE).clauses if clause.who == department and not clause.struck
+    ]
+    paper = [clause.id for clause in duties(plan, department, forms)]
     return {
         CALM: ["serve", "report"],
-        EMERGENCY: [one for one in emergency if one not in AFTERWARDS] or ["go-on"],
-        PAPER: [one for one in paper if one not in AFTERWARDS],
+        EMERGENCY: [clause for clause in emergency if clause not in AFTERWARDS] or ["go-on"],
+        PAPER: [clause for clause in paper if clause not in AFTERWARDS],
         BACK: ["enter", "feedback"] if on_paper and forms[department] else ["feedback"],
     }

@@ -1,4 +1,4 @@
-"""Keeping the room open: the listening socket, and the thread whose loop runs the web server and the desks."""
+"""The exercise's listening socket, and the thread that runs its event loop."""
 
 from __future__ import annotations
 
@@ -24,25 +24,25 @@ LAST_ANSWERS = 8  # seconds for requests that are under way at the end
 
 
 def door(folder: Folder) -> LimitedListener:
-    """Bound to the programme's address, and not listening yet. Raises MachineNotReady."""
-    programme, made = folder.programme, LimitedListener()
-    made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    """Bind a socket to the programme's address, without listening yet. Raise MachineNotReady on failure."""
+    programme, listener = folder.programme, LimitedListener()
+    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     try:
-        made.bind((programme.address, programme.port))
+        listener.bind((programme.address, programme.port))
     except OSError as error:
-        made.close()
+        listener.close()
         todo = Text(
             "Change `address` or `port` in {}, and run `lab exercise print`",
             "请修改 {} 中的 `address` 或 `port`，再运行 `lab exercise print`",
         )
         what = Text("The exercise cannot be served at {}", "无法在 {} 上提供服务").format(programme.url)
         raise MachineNotReady(what, where=str(error.strerror), todo=todo.format(folder.path / FILE)) from None
-    return made
+    return listener
 
 
 @contextmanager
 def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
-    """The pages are served inside, and the port is closed after it. Raises LabError, OSError."""
+    """Serve the exercise's pages for the duration of the block."""
     app = Gateway(hall, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
     certificate, bound = folder.certificate(), door(folder)
     server = uvicorn.Server(
@@ -73,7 +73,7 @@ def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
 
 @contextmanager
 def running(hall: ExerciseHall, work: Work) -> Iterator[None]:
-    """The work goes on in a loop of its own, and the ledger is complete after it. Raises what ended the work."""
+    """Run `work` in its own event loop during the block, then close the ledger and re-raise any error."""
     over = threading.Event()
 
     async def main() -> None:

@@ -1,4 +1,4 @@
-"""The exercise under way: a drill's session whose trouble waits for the instructor, and whose end the room declares."""
+"""A running exercise: a drill that the instructor starts and the participants end."""
 
 from __future__ import annotations
 
@@ -46,13 +46,18 @@ from lab.training.exercises.workplace import workplaces
 
 PATIENCE = 12 * 3600.0  # seconds after which a forgotten exercise closes by itself
 BACKBONE = Strike("cut-lan", Target.EVERYTHING)
-NOT_HERE = ("hint", "done", "stop")  # of a drill's commands
+REFUSED_REQUESTS = ("hint", "done", "stop")  # of a drill's commands
 
 
 @dataclass(kw_only=True)
 class ExerciseSession(DrillSession):
-    """room: the drill's, so that the information department has its commands. own: the exercise's. trial: simulated
-    people take the seats, and nothing is served."""
+    """A running exercise.
+
+    Attributes:
+        room: The drill's state, which lets the IT department use `lab drill`.
+        own: The exercise's state.
+        trial: Simulate the participants, and serve no pages.
+    """
 
     folder: Folder
     own: Room
@@ -63,7 +68,7 @@ class ExerciseSession(DrillSession):
     _switching: threading.Lock = field(default_factory=threading.Lock)
 
     def hold(self, say: Say) -> Rehearsed:
-        """From last night's copy to the sealed run. Raises LabError."""
+        """Run the whole exercise, and return the sealed run."""
         programme = self.folder.programme
         scenario = replace(programme.scenario(self.lab.hospital.site), runs=private_runs() / "drills")
         shutil.rmtree(self.room.folder, ignore_errors=True)
@@ -92,7 +97,7 @@ class ExerciseSession(DrillSession):
                 self.own.note(ended=time.time())
                 self._keep_record()
             if self.course.step is not Step.BACK:
-                self._bring_back()
+                self._restore_main_system()
         stage.disturbed = False
 
     def _hall(self) -> ExerciseHall:
@@ -107,10 +112,10 @@ class ExerciseSession(DrillSession):
         return hall
 
     def _opened(self, hall: ExerciseHall) -> AbstractContextManager[None]:
-        return running(hall, Players(hall, self._mend).play) if self.trial else serving(hall, self.folder)
+        return running(hall, Players(hall, self._play_solution).play) if self.trial else serving(hall, self.folder)
 
     def _server(self, system: System, area: Area) -> tuple[str, str]:
-        """People's desks go wherever the simulated ones of their area were told to."""
+        """Return the name and URL of the server that the area's simulated clients use."""
         desks = self.stage.desks
         home = next(name for name in desks.used if desks.orders.area(name) is area)
         name = self.stage.emergency.name if system is System.EMERGENCY else desks.used[home]
@@ -119,14 +124,14 @@ class ExerciseSession(DrillSession):
     # ---- every few seconds
 
     def watch(self, ledger: Follower) -> None:
-        """Besides a drill's: the fault that is due, the return that was declared, and the record."""
+        """Poll as in a drill, inject a due fault, restore the main system if declared, and store new marks."""
         super().watch(ledger)
         course = self.course
         if course.due is not None and course.due <= course.now() and not self.over.is_set():
             self._next_fault()
         if course.step is Step.RETURNING:
             self._store_marks()
-            self._bring_back()
+            self._restore_main_system()
             course.switched(System.MAIN)
         self._store_marks()
 
@@ -134,15 +139,17 @@ class ExerciseSession(DrillSession):
         course, stage = self.course, self.stage
         course.fault_comes()
         if course.change == TO_PAPER:
-            reached = [one.name for one in self.lab.topology.manned if one.server_class in ("appserver", "emergency")]
+            reached = [
+                host.name for host in self.lab.topology.manned if host.server_class in ("appserver", "emergency")
+            ]
             stage.strike(*BACKBONE, reached, kind="loss")
         else:
             self.begin(stage)
             self.room.note(names=steps.aliases(self.trouble, self.lab))
         course.fault_shows()
 
-    def _bring_back(self) -> None:
-        """The repair and the merge, by the same simulated people as in a drill."""
+    def _restore_main_system(self) -> None:
+        """Repair the main system and merge the emergency data, with simulated staff."""
         stage = self.stage
         stage.record.say(Text("restoring the main system", "正在恢复主系统"))
         with self._switching:
@@ -162,22 +169,22 @@ class ExerciseSession(DrillSession):
             self.stage.record.add(*new)
 
     def _keep_record(self) -> None:
-        """The last marks, the phases as a rehearsal has them, and what was typed in the shells."""
+        """Store the remaining marks, the phases and the shell history in the run's timeline."""
         self._store_marks()
         afternoon, record = self.course.afternoon, self.stage.record
         for change in self.stage.scenario.limits.level_changes:
-            declared = next((one.detail for one in afternoon.of("declared", change)), {})
+            declared = next((entry.detail for entry in afternoon.of("declared", change)), {})
             detail = {"change": change, "who": declared.get("who", ""), "evidence": declared.get("said", "")}
             record.add(*(Mark(at, "phase", name, "", end, detail) for name, at, end in afternoon.phases(change)))
-        for number, one in enumerate(event for event in self.room.events() if event.kind == "typed"):
-            said = without_passwords(one.what)
-            record.mark("typed", record.from_unix(one.at), name=str(number), host=one.where, said=said)
+        for number, entry in enumerate(event for event in self.room.events() if event.kind == "typed"):
+            command = without_passwords(entry.what)
+            record.mark("typed", record.from_unix(entry.at), name=str(number), host=entry.where, said=command)
 
     # ---- for the information department
 
     def answer(self, asked: Mapping[str, Any]) -> str:
-        """As in a drill, but the room ends it."""
-        return packed({"error": words("refused.drill")}) if asked["what"] in NOT_HERE else super().answer(asked)
+        """Handle a drill request, but refuse `hint`, `done` and `stop`."""
+        return packed({"error": words("refused.drill")}) if asked["what"] in REFUSED_REQUESTS else super().answer(asked)
 
     def _ask_to_tell(self) -> None:
         self.room.ask("tell", whom=Target.OUTPATIENT, message=self.stage.emergency.name)
@@ -187,12 +194,12 @@ class ExerciseSession(DrillSession):
             return super()._tell(whom, message)
         with self._switching:
             self.course.require_emergency()
-            said = super()._tell(whom, message)
+            reply = super()._tell(whom, message)
             self.course.switched(System.EMERGENCY)
-        return said
+        return reply
 
-    def _mend(self) -> None:
-        """The drill's own solution."""
+    def _play_solution(self) -> None:
+        """Perform the drill's model solution."""
         names = wait_until(lambda: self.room.facts()["names"], 120, Text("the fault to show", "故障显现"))
         for act in self.drill.solution:
             perform(self.lab, self.room, act, names)

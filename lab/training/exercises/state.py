@@ -1,4 +1,4 @@
-"""The course of a running exercise: how far it is, what each role may do now, and the marks that this leaves."""
+"""The state machine of a running exercise."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ MOST_MARKS = 500  # of one seat
 
 
 class Step(StrEnum):
-    """In their order; from `working`, a further fault leads to `down` again."""
+    """The stages of an exercise, in order. Another fault leads from `working` back to `down`."""
 
     GATHERING = "gathering"
     CALM = "calm"
@@ -42,9 +42,15 @@ class System(StrEnum):
 
 @dataclass
 class Course:
-    """Used by the web server's loop and by the session. now: the run's clock. change: the outage or return that is
-    being handled. counting: the change for which a served patient counts as "served again". notice: the last change
-    of which the desks were told. due: when the next fault strikes."""
+    """An exercise's state, shared by the web server and the session.
+
+    Attributes:
+        now: The run's clock, in seconds.
+        change: The outage or recovery in progress.
+        counting: The change for which a served patient proves recovery.
+        notice: The last change announced to the desks.
+        due: The time of the next fault.
+    """
 
     programme: Programme
     setting: Mapping[str, Any]
@@ -61,65 +67,67 @@ class Course:
 
     @property
     def afternoon(self) -> Afternoon:
-        """What has happened so far."""
+        """The exercise's timeline so far."""
         return Afternoon(self.marks, self.setting)
 
     @property
     def next_outage(self) -> str:
-        """What the next fault calls for; empty after the last."""
+        """The repair or level change that the next fault requires; empty after the last."""
         return next(iter(self.programme.outages[len(self.afternoon.of("outage")) :]), "")
 
     @property
     def part(self) -> str:
-        """Of the role cards."""
+        """The part of the role cards that applies now."""
         parts = {System.EMERGENCY: role_cards.EMERGENCY, System.PAPER: role_cards.PAPER}
         return role_cards.BACK if self.step in (Step.RETURNING, Step.BACK) else parts.get(self.system, role_cards.CALM)
 
     def note(self, kind: str, seat: Seat | None = None, clause: str = "", **detail: Any) -> None:
-        """Add a mark of this moment. Raises BadInput for a seat that floods the record."""
+        """Add a timeline mark at the current time. Raise BadInput if the seat has sent too many."""
         whose = {"department": str(seat.department)} if seat else {}
-        if seat and sum(one.name == seat.name for one in self.marks) >= MOST_MARKS:
+        if seat and sum(mark.name == seat.name for mark in self.marks) >= MOST_MARKS:
             raise BadInput(words("refused.flood"))
         with self._lock:  # the timeline would take two marks of the same moment for one
             time = round(max(self.now(), self.marks[-1].time + 0.001 if self.marks else 0), 3)
             self.marks.append(Mark(time, kind, seat.name if seat else "", clause, detail={**whose, **detail}))
 
     def has(self, kind: str, seat: Seat, change: str | None = None) -> bool:
-        """Whether this seat has done that."""
-        return any(one.name == seat.name for one in self.afternoon.of(kind, change))
+        """Return whether the seat has a timeline mark of this kind."""
+        return any(mark.name == seat.name for mark in self.afternoon.of(kind, change))
 
     def once(self, kind: str, seat: Seat, change: str, **detail: Any) -> None:
-        """A mark that a second tap does not repeat."""
+        """Add a timeline mark unless the seat already has it for this change."""
         if not self.has(kind, seat, change):
             self.note(kind, seat, change=change, **detail)
 
     def who(self, seat: Seat) -> str:
-        """The name that was given last at this seat."""
-        return next((one.detail["who"] for one in reversed(self.afternoon.of("signed")) if one.name == seat.name), "")
+        """Return the name of the last person who signed in at the seat."""
+        return next(
+            (mark.detail["who"] for mark in reversed(self.afternoon.of("signed")) if mark.name == seat.name), ""
+        )
 
     # ---- what people do; each raises BadInput if it is not the time for it
 
     def begin(self) -> None:
-        """The instructor starts the clock of the first fault."""
+        """Start the exercise and schedule the first fault."""
         if self.step is Step.GATHERING:
             self.step = Step.CALM
             self._schedule()
 
     def hurry(self) -> None:
-        """The instructor does not wait for the clock."""
+        """Make the scheduled fault due now."""
         _require(self.due is not None, "no_fault")
         self.due = self.now()
 
     def report(self, seat: Seat) -> None:
-        """A desk reports that the system does not answer. Outside an outage that is a false alarm."""
+        """Record a desk's fault report. Outside an outage it is a false alarm."""
         self.once("reported", seat, self.change if self.step in (Step.DOWN, Step.DECLARED) else "")
 
     def assess(self, seat: Seat, said: str) -> None:
-        """The information department tells the command group what has failed, and what it proposes."""
+        """Record the IT department's assessment for the command group."""
         self.note("proposed", seat, change=self.change if self.step is Step.DOWN else "", who=self.who(seat), said=said)
 
     def declare(self, seat: Seat, level: int, who: str, said: str) -> None:
-        """The command group declares level 2 or 1, or with 3 the end."""
+        """Declare emergency level 2 or 1, or with 3 the end of the emergency."""
         _require(self.step not in (Step.RETURNING, Step.BACK), "over")
         if level == 3:
             mended = self.step is Step.WORKING or (self.change == REPAIR and self.afternoon.of("served"))
@@ -134,23 +142,23 @@ class Course:
             self.switched(System.PAPER)
 
     def require_emergency(self) -> None:
-        """Before the desks are told to use the emergency server."""
+        """Raise BadInput unless level 2 is declared and the desks have not switched yet."""
         _require(self.step is Step.DECLARED and self.change == TO_EMERGENCY, "not_declared")
 
     # ---- what the session does
 
     def fault_comes(self) -> None:
-        """Just before it strikes."""
+        """Record the start of an outage, just before the fault is injected."""
         self.change, self.counting, self.due, self.step = self.next_outage, "", None, Step.DOWN
         self.note("outage", change=self.change)
 
     def fault_shows(self) -> None:
-        """From now on, a patient served by the main system proves that it was mended."""
+        """Start counting served patients as proof of a level 3 repair."""
         if self.change == REPAIR:
             self.counting = REPAIR
 
     def switched(self, system: System) -> None:
-        """The desks work with this system now, and are told so."""
+        """Record that the desks now use this system, notify them, and schedule any next fault."""
         self.note("switched", change=self.change)
         self.system, self.counting, self.notice = system, self.change, self.change
         self.level, self.step = (3, Step.BACK) if system is System.MAIN else (self.level, Step.WORKING)

@@ -26,7 +26,7 @@ FOLDER = Path(__file__).with_name("pages")
 
 @dataclass
 class Views:
-    """In the programme's language."""
+    """The renderer of the exercise's pages, in the programme's language."""
 
     hall: ExerciseHall
     _pages: Environment = field(init=False)
@@ -40,29 +40,33 @@ class Views:
             undefined=StrictUndefined,
             finalize=lambda value: local(value, language),
         )
-        known: dict[str, Any] = {"hall": self.hall, "course": self.hall.course, "programme": self.hall.programme}
-        known |= {"plan": read_catalogue(), "results": exercise_results.results, "feedback": exercise_results.feedback}
-        known |= {
+        context: dict[str, Any] = {"hall": self.hall, "course": self.hall.course, "programme": self.hall.programme}
+        context |= {
+            "plan": read_catalogue(),
+            "results": exercise_results.results,
+            "feedback": exercise_results.feedback,
+        }
+        context |= {
             "lines": role_cards,
             "injects": load_plugin(ExercisesPlugin).injects,
             "allowed": ALLOWED,
             "told": exercise_results.told,
         }
-        self._pages.globals |= known | {"Text": Text, "w": words, "cells": cells, "state": self.state}
+        self._pages.globals |= context | {"Text": Text, "w": words, "cells": cells, "state": self.state}
         self._pages.filters |= {"department": department_of, "line": item_text, "duration": duration}
 
     def page(self, seat: Seat) -> str:
-        """What this seat sees now. Call it in the web server's loop."""
+        """Render a seat's page. Call this in the web server's event loop."""
         if desk := self.hall.desks.get(seat):
             desk.attend()
         return self._pages.get_template(f"{seat.role}.html.j2").render(seat=seat, desk=desk)
 
     def silent(self) -> str:
-        """In the place of a desk's page that did not come."""
+        """Render the page shown when the hospital's application does not respond."""
         return self._pages.get_template("silent.html.j2").render()
 
     def state(self) -> str:
-        """What the whole room may know: that which was declared, and never that a fault has struck."""
+        """Return the public status line, which shows declarations but never reveals a fault."""
         course = self.hall.course
         if course.step in (Step.GATHERING, Step.DECLARED, Step.RETURNING, Step.BACK):
             return words(f"state.{course.step}")

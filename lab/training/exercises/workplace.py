@@ -28,8 +28,14 @@ class WaitingPatient:
 
 @dataclass(frozen=True)
 class Errand:
-    """What a patient needs at a desk. step: the title of the form on the desk's page. fields: its labels, and what the
-    patient's papers say. path, body: the request that serves the patient; a look-up has no body."""
+    """The task that a patient brings to a desk.
+
+    Attributes:
+        step: The title of the form on the desk's page.
+        fields: The form's labels, and the values to enter.
+        path: The path of the request that serves the patient.
+        body: That request's body; None for a look-up.
+    """
 
     step: str
     fields: Sequence[tuple[str, object]]
@@ -42,24 +48,24 @@ class Workplace(Protocol):
 
     @property
     def page(self) -> str:
-        """The path of its page."""
+        """The URL path of the desk's page."""
 
     @property
     def area(self) -> Area:
-        """Whose application server it uses."""
+        """The hospital area whose application server the desk uses."""
 
     @property
     def task(self) -> Text:
-        """What its patients come for."""
+        """A description of what patients come to this desk for."""
 
     def reads(self, path: str) -> bool:
-        """Whether its page loads or looks up this path."""
+        """Return whether the desk's page may GET this path."""
 
     def operation(self, path: str) -> str | None:
-        """The operation that its page posts to this path, if it does."""
+        """Return the operation that the desk's page posts to this path, or None."""
 
     def lists(self, url: str) -> Values:
-        """Staff, schedules and catalogues, from the application at this URL. Raises httpx.HTTPError."""
+        """Fetch staff, schedules and catalogues from the application. Raise httpx.HTTPError on failure."""
 
     async def errand(self, patient: WaitingPatient, lists: Values, carry: Carry) -> Errand:
         """Take the patient through the desks before this one. Raises StepFailed."""
@@ -75,7 +81,7 @@ class ExercisesPlugin(Plugin):
 
 
 def workplaces(site: Site) -> Mapping[str, Workplace]:
-    """By department. Raises BadInput for a hospital whose application has no pages that the lab knows."""
+    """Return the site's desks by department. Raise BadInput if it has none."""
     desks = site.plugin(ExercisesPlugin({}, {})).workplaces
     if not desks:
         what = Text("An exercise needs the sample hospital's desk pages", "全院演练需要使用示例医院的窗口页面")
