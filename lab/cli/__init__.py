@@ -65,17 +65,20 @@ HELP = Text(
 
 
 class LazyGroup(click.Group):
-    """Imports a command's module when it is called, so that `lab --help` and completion stay quick."""
+    """A group that imports each command on first use, so that `lab --help` and completion stay fast."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
+        """Return the names of the visible commands."""
         return LISTED
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """Write the help's command list in sections, without importing the commands."""
         for title, group in GROUPS.items():
             with formatter.section(local(title)):
                 formatter.write_dl([(f"{name:8}", local(line)) for name, line in group.items()])
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
+        """Import and translate a command. Return None for an unknown name."""
         if cmd_name not in COMMANDS:
             return None
         sys.path.append(str(Path(__file__).parents[2]))  # the checkout, for tests/
@@ -95,13 +98,16 @@ class LazyGroup(click.Group):
     ),
 )
 def cli(site: Path | None) -> None:
+    """Select the site for the subcommand."""
     if site is not None:
-        os.environ["LAB_SITE"] = str(site.resolve())  # for what this command starts, too
+        os.environ["LAB_SITE"] = str(site.resolve())  # child processes inherit it
 
 
 def main(argv: list[str] | None = None) -> int | Any:
-    """Entry point. Exit status: 0 done or passed; 1 a rehearsal failed or a host is unhealthy; 2 bad usage, bad input,
-    an unforeseen error or could not be judged; 130 interrupted."""
+    """Run the `lab` command and return its exit status.
+
+    0: success. 1: a failed rehearsal or an unhealthy host. 2: bad input, an error or no verdict. 130: interrupted.
+    """
     if argv is None:
         end_like_ctrl_c()
     with speaking(sys.argv[1:] if argv is None else argv):
@@ -116,7 +122,7 @@ def main(argv: list[str] | None = None) -> int | Any:
 
 
 def _drop_unwritable_output() -> None:
-    """Keep Python from trying again at its exit, with a second message and another exit status."""
+    """Discard output that cannot be flushed, so that Python does not fail on it again at exit."""
     for stream in (sys.stdout, sys.stderr):
         try:
             stream.flush()
@@ -131,7 +137,7 @@ def _run(argv: list[str] | None) -> int:
     except LabError as error:
         if error.log:
             echo(error.log, err=True)
-        echo(f"lab: {_in_its_language(argv, error.line())}", err=True)
+        echo(f"lab: {_translate(argv, error.line())}", err=True)
         return error.exit_status
     except click.exceptions.Abort:
         echo(Text("lab: interrupted", "lab: 已中断"), err=True)
@@ -144,8 +150,8 @@ def _run(argv: list[str] | None) -> int:
         return 130
 
 
-def _in_its_language(argv: list[str] | None, text: str) -> str:
-    """What went wrong, in the language of the command line."""
-    from lab.cli.options import language_of  # slow to import, as all that a command needs
+def _translate(argv: list[str] | None, text: str) -> str:
+    """Translate a message into the language that the command line selects."""
+    from lab.cli.options import language_of  # slow to import
 
     return local(text, language_of(sys.argv[1:] if argv is None else argv))

@@ -57,12 +57,13 @@ class Option(click.Option):
         self.text = help
 
     def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
+        """Return the option's help entry in the reader's language."""
         self.help = local(self.text)
         return super().get_help_record(ctx)
 
 
 option = functools.partial(click.option, cls=Option)
-lang_option = functools.partial(option, "--lang", type=click.Choice([str(one) for one in Language]), help=LANG_HELP)
+lang_option = functools.partial(option, "--lang", type=click.Choice([str(code) for code in Language]), help=LANG_HELP)
 
 
 def echo(text: str = "", *, err: bool = False) -> None:
@@ -71,26 +72,26 @@ def echo(text: str = "", *, err: bool = False) -> None:
 
 
 def localised(command: click.Command) -> click.Command:
-    """The command and its subcommands with `--lang`, and with their help in the reader's language."""
-    described, epilog = vars(command).setdefault("texts", (command.help or "", command.epilog or ""))
-    command.help, command.epilog = local(described), local(epilog).replace(EXAMPLE, local(EXAMPLE))
+    """Add `--lang` to a command and its subcommands, and translate their help."""
+    description, epilog = vars(command).setdefault("texts", (command.help or "", command.epilog or ""))
+    command.help, command.epilog = local(description), local(epilog).replace(EXAMPLE, local(EXAMPLE))
     command.short_help = re.split(r"\n\n|(?<=\.)\s|(?<=。)", command.help)[0]  # which click wraps, and never cuts off
     if not any("--lang" in parameter.opts for parameter in command.params):
         lang_option(expose_value=False)(command)
-    if made := command.get_help_option(click.Context(command, **{**HELP_OPTION, **command.context_settings})):
-        made.help = local(Text("Show this message and exit.", "显示本帮助。"))
-    for below in getattr(command, "commands", {}).values():
-        localised(below)
+    if help_option := command.get_help_option(click.Context(command, **{**HELP_OPTION, **command.context_settings})):
+        help_option.help = local(Text("Show this message and exit.", "显示本帮助。"))
+    for subcommand in getattr(command, "commands", {}).values():
+        localised(subcommand)
     return command
 
 
 @contextmanager
 def speaking(words: Sequence[str]) -> Iterator[None]:
-    """Meanwhile this process and those it starts speak the `--lang` of a command line, however wrong the rest is."""
+    """Apply a command line's `--lang` to this process and its children for the duration of the block."""
     before = os.environ.get(VARIABLE)
-    own = [part for word in takewhile("--".__ne__, words) for part in word.split("=", 1)]
-    if asked := dict(pairwise(own)).get("--lang"):
-        os.environ[VARIABLE] = asked
+    arguments = [part for word in takewhile("--".__ne__, words) for part in word.split("=", 1)]
+    if language := dict(pairwise(arguments)).get("--lang"):
+        os.environ[VARIABLE] = language
     _translate_click()
     try:
         yield
@@ -100,12 +101,12 @@ def speaking(words: Sequence[str]) -> Iterator[None]:
 
 
 def _translate_click() -> None:
-    """click has gettext's hooks but no catalogues, and gettext would follow the locale rather than `--lang`."""
+    """Replace click's gettext hooks, because it has no catalogues and gettext would ignore `--lang`."""
     chinese = translations(CLICK)
 
-    def ngettext(one: str, many: str, count: int) -> str:
-        english = one if count == 1 else many
-        return local(Text(english, chinese.get(one, english)))
+    def ngettext(singular: str, many: str, count: int) -> str:
+        english = singular if count == 1 else many
+        return local(Text(english, chinese.get(singular, english)))
 
     for name in ("core", "exceptions", "formatting", "parser", "types"):
         vars(sys.modules[f"click.{name}"]).update(_=lambda text: ngettext(text, text, 1), ngettext=ngettext)

@@ -29,7 +29,7 @@ PRINTED = re.compile(
 
 @dataclass(frozen=True)
 class Options:
-    """The options as given; None where one was left out, or is none of the command's."""
+    """The common command-line options. Those that were not given are None."""
 
     lab: str | None = None
     subnet: str | None = None
@@ -41,20 +41,19 @@ class Options:
 
     @property
     def language(self) -> Language:
-        """That of --lang or $LAB_LANG; else Chinese after a drill in Chinese; else the locale's. Raises BadInput."""
+        """The output language: from --lang or $LAB_LANG, else Chinese after a Chinese drill, else the locale's."""
         if self.lang:
             return Language(self.lang)
         drilled = not os.environ.get(VARIABLE) and Room.of(self.stored_settings()).language is Language.ZH
         return Language.ZH if drilled else reader_language()
 
     def new_settings(self) -> LabSettings:
-        """Settings for a lab that may not exist yet: options over what the hospital says, over what it was built
-        with. Raises BadInput."""
+        """Return the settings to build a lab with. Options override the site, which overrides stored settings."""
         settings = wanted_settings(self.lab, self.inventory)
         return replaced(settings, subnet=self.subnet, engine=self.engine, size=self.size)
 
     def stored_settings(self) -> LabSettings:
-        """Settings of the lab as it was built, or the defaults. Raises BadInput."""
+        """Return the settings that the lab was built with, or the defaults."""
         return stored_settings(self.lab)
 
     def show(self, answer: dict[str, Any], line: str) -> None:
@@ -62,7 +61,7 @@ class Options:
         echo(json.dumps(answer, indent=1) if self.json else self.pasteable(line))
 
     def pasteable(self, text: str) -> str:
-        """The text, with this lab's name or the site's folder added to every command in it, and the name to paths."""
+        """Add --lab and --site to the commands in a text, and the lab's name to its paths."""
         if isinstance(text, Text):
             return Text(self.pasteable(text.en), self.pasteable(text.zh))
         site, lab = chosen_site(), f" --lab {self.lab}" if self.lab else ""
@@ -108,31 +107,30 @@ OFFERED = {
 
 
 def lab_options(*offered: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
-    """Adds --lab and what is offered besides: `new` settings of a lab that may have to be built, `kind`
-    the same without its place, `inventory`, `lang`, `json`. The function gets them as its first argument."""
+    """Add --lab and the named option groups (keys of OFFERED) to a command, which gets `Options` first."""
 
     def decorate(function: Callable[..., Any]) -> Callable[..., Any]:
         @functools.wraps(function)
         def wrapped(**given: Any) -> Any:
-            names = [one.name for one in fields(Options) if one.name in given]
+            names = [field.name for field in fields(Options) if field.name in given]
             options = Options(**{name: given.pop(name) for name in names})
             recall_site(options.lab)
             try:
-                with speaking(_remembered(options)):
+                with speaking(_language_args(options)):
                     return function(options, **given)
             except LabError as error:
                 error.todo = options.pasteable(error.todo)
                 raise
 
-        for add in reversed([LAB, *(one for name in offered for one in OFFERED[name])]):
+        for add in reversed([LAB, *(decorator for name in offered for decorator in OFFERED[name])]):
             wrapped = add(wrapped)
         return wrapped
 
     return decorate
 
 
-def _remembered(options: Options) -> list[str]:
-    """`--lang` with the options' language, if the process does not speak it yet."""
+def _language_args(options: Options) -> list[str]:
+    """Return `--lang` arguments if the options' language differs from the current one."""
     with suppress(LabError):  # reported by whatever needs the settings
         if options.language is not reader_language():
             return ["--lang", options.language]
@@ -143,11 +141,11 @@ def _remembered(options: Options) -> list[str]:
 @LAB
 @LANG
 def _any_command(**_: object) -> None:
-    """Whatever was typed, as far as it chooses the language."""
+    """Accept any command line, to parse only --lab and --lang."""
 
 
 def language_of(words: Sequence[str]) -> Language:
-    """The language of a command line that may be wrong in every other way."""
+    """Return the language that a command line selects, even if the rest is invalid."""
     try:
         return Options(**_any_command.make_context("lab", list(words), resilient_parsing=True).params).language
     except LabError:

@@ -12,7 +12,7 @@ FORCE = option("--force", is_flag=True, help=Text("Replace the file if it exists
 
 
 def write_new(path: Path, content: bytes, *, force: bool = False) -> Text:
-    """Write a file, and say so. Raises BadInput if it cannot be written, or exists without `force`."""
+    """Write a file and return a confirmation. Raise BadInput on failure, or if it exists without `force`."""
     existed = path.exists()
     if existed and not force:
         todo = Text("Choose another name, or add --force", "请换一个文件名，或加 --force")

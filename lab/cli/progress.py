@@ -14,8 +14,7 @@ from lab.core.text import Language, Say, local
 
 @contextmanager
 def progress(*, quiet: bool = False, language: Language | None = None) -> Iterator[Say]:
-    """A callback for the library's progress texts; it writes to standard error. Warnings stay on the screen.
-    quiet: say nothing."""
+    """Yield a callback that shows progress on standard error, unless `quiet`. Warnings stay on the screen."""
     if quiet:
         yield lambda text: None
     elif sys.stderr.isatty():

@@ -1,4 +1,4 @@
-"""What is wrong with your hospital's plan: its folder `plan`, which is read as lab/plan is."""
+"""Validate the `plan` folder of a site."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from lab.training.drills.drill import OWN, drills_in
 
 
 def plan_problems(folder: Path) -> Iterator[str]:
-    """A line each, which begins with the file. folder: the hospital's."""
+    """Yield a `file: problem` line for each problem in the plan of a site's folder."""
     try:
         plan = read_catalogue(own=folder / "plan")
         for procedure in plan.procedures.values():
@@ -26,7 +26,7 @@ def plan_problems(folder: Path) -> Iterator[str]:
                 yield Text("plan/procedures/{}.yml: {}", "plan/procedures/{}.yml：{}").format(procedure.id, problem)
         read_letterhead(folder)
         deque(drills_in(folder / OWN, plan), maxlen=0)
-        for name, role in _writers(folder / "operations"):
+        for name, role in _paper_roles(folder / "operations"):
             if role not in plan.roles:
                 yield Text(
                     "operations/{}: paper: unknown role {!r}. Use one of {}",
@@ -37,16 +37,16 @@ def plan_problems(folder: Path) -> Iterator[str]:
         yield labelled(file, line) if file else line
 
 
-def _writers(operations: Path) -> Iterator[tuple[str, str]]:
-    """File and role of what is written down while there is no computer."""
+def _paper_roles(operations: Path) -> Iterator[tuple[str, str]]:
+    """Yield (file name, role) for each operation that has a paper form."""
     for path in sorted(operations.glob("*")):
-        with suppress(BadInput):  # what else is wrong with it is said elsewhere
+        with suppress(BadInput):  # reported by the other site checks
             if role := read_operation(path).paper:
                 yield path.name, role
 
 
 def _problems(procedure: Procedure) -> Iterator[str]:
-    """Steps that no play performs, and checkers that there are not."""
+    """Yield a message for each step without a play, and each unknown checker."""
     for clause in sorted({step.id for step in procedure.steps} - procedure.played):
         yield Text(
             "{} has no step: begin the name of a play in plan/playbooks/{}.yml with it",

@@ -55,6 +55,7 @@ TRUST = option(
 @click.argument("run", required=False)
 @option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
 def command(run: str | None, as_json: bool) -> int:
+    """Check a stored run's seal, and recompute its verdict."""
     path = find_run(run)
     seal = inspect(path)
     try:

@@ -59,6 +59,7 @@ GROUPS = ("dbservers", "emergency")  # whose servers have a database
 )
 @lab_options("new", "json")
 def command(options: Options, quick: bool, bug_report: bool) -> int:
+    """Check this machine and the database engine, or write a bug report."""
     lab = Lab(options.new_settings())
     wanted = engine(lab.settings.engine)
     if bug_report:
@@ -71,7 +72,7 @@ def command(options: Options, quick: bool, bug_report: bool) -> int:
         problems = [error.line() for error in list(_problems(lab, say)) or _abilities(lab, say)]
         report: dict[str, Any] = {"engine": wanted.name, "problems": problems, "warnings": lab.topology.warnings}
         if wanted.references and not quick and not problems:
-            _try(lab, say, report)
+            _test_engine(lab, say, report)
     report["ready"] = not report["problems"]
     lines = list(_lines(report))
     with suppress(PermissionError):  # the report already says that root is needed
@@ -109,8 +110,8 @@ def _lines(report: dict[str, Any]) -> Iterator[str]:
         yield Text("no: {} to put right", "暂不能运行：有 {} 个问题需要解决").format(len(report["problems"]))
 
 
-def _try(lab: Lab, say: Say, report: dict[str, Any]) -> None:
-    """What a trial finds goes into the report, also where its server cannot be built."""
+def _test_engine(lab: Lab, say: Say, report: dict[str, Any]) -> None:
+    """Test the engine on a temporary server, and add results and errors to the report."""
     if cleanup.containers_of(lab.client, lab.settings, "server"):
         raise BadInput(
             Text(
@@ -129,15 +130,15 @@ def _try(lab: Lab, say: Say, report: dict[str, Any]) -> None:
                 with golden.volume() as volume, golden.server(volume) as server:
                     trial = Trial(golden, server)
                     trial.run()
-                    _keep(lab, trial, report)
+                    _store_trial(lab, trial, report)
         except LabError as error:
             report["problems"].append(error.line())
         report["image"] = digest_of(engine(lab.settings.engine), lab.client)
 
 
-def _keep(lab: Lab, trial: Trial, report: dict[str, Any]) -> None:
-    """Findings go into the report, the engine's logs to the lab's, and time-outs into its settings."""
-    timeouts, known = trial.timeouts(), lab.settings.variables
+def _store_trial(lab: Lab, trial: Trial, report: dict[str, Any]) -> None:
+    """Store an engine test's results in the report, its log in a file, and its time-outs in the settings."""
+    timeouts, variables = trial.timeouts(), lab.settings.variables
     report["problems"] += trial.problems
     report["warnings"] += trial.warnings
     report.update(seconds=trial.seconds, skipped=trial.skipped, timeouts=timeouts, log=trial.log.splitlines()[-300:])
@@ -145,7 +146,7 @@ def _keep(lab: Lab, trial: Trial, report: dict[str, Any]) -> None:
     log.parent.mkdir(exist_ok=True)
     write_whole(log, trial.log)
     if timeouts:
-        lab.reconfigure({**known, **{group: {**known.get(group, {}), **timeouts} for group in GROUPS}})
+        lab.reconfigure({**variables, **{group: {**variables.get(group, {}), **timeouts} for group in GROUPS}})
 
 
 def _abilities(lab: Lab, say: Say) -> Iterator[LabError]:
@@ -157,14 +158,14 @@ def _abilities(lab: Lab, say: Say) -> Iterator[LabError]:
 
 
 def _problems(lab: Lab, say: Say) -> Iterator[LabError]:
-    """Everything that would stop `lab up`, not only the first."""
+    """Yield every problem that would stop `lab up`."""
     try:
         client = connect(say)
         preflight.prepare(say)
     except LabError as error:
         yield error
         return
-    running = sum(one.status == RUNNING for one in cleanup.containers_of(client, lab.settings, "server"))
+    running = sum(server.status == RUNNING for server in cleanup.containers_of(client, lab.settings, "server"))
     missing = len(lab.topology.manned) - running
     if missing:
         yield from preflight.shortages(preflight.look(client), lab.settings, missing)

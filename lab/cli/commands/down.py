@@ -31,6 +31,7 @@ from lab.replica.provision import Lab
 )
 @lab_options("json")
 def command(options: Options, purge: bool) -> None:
+    """Remove the lab, and any replicas left by `lab verify`."""
     lab = Lab(options.stored_settings())
     with progress(quiet=options.json) as say:
         removed: Counter[str] = Counter()
@@ -39,8 +40,8 @@ def command(options: Options, purge: bool) -> None:
                 for side in ("before", "after"):
                     removed.update(Lab(lab.settings.twin(side)).down(purge=purge))
         removed.update(lab.down(purge=purge, progress=say))
-    words = COMMA.join(f"{count} " + term(what) for what, count in removed.items())
+    counts = COMMA.join(f"{count} " + term(what) for what, count in removed.items())
     options.show(
         {"lab": lab.settings.name, "removed": removed},
-        Text("lab {}: removed {}", "环境 {}：已删除 {}").format(lab.settings.name, words),
+        Text("lab {}: removed {}", "环境 {}：已删除 {}").format(lab.settings.name, counts),
     )

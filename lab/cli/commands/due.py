@@ -44,6 +44,7 @@ from lab.training.dossier.words import LINES, day, listed, words
 @TRUST
 @lab_options("kind", "inventory", "json")
 def command(options: Options, days: int, metrics: bool, calendar: Path | None) -> int:
+    """List the overdue clauses. Return 1 if there are any."""
     fresh = due.Freshness(options.new_settings(), days)
     with file_errors():
         proofs = fresh.proofs()
@@ -53,11 +54,11 @@ def command(options: Options, days: int, metrics: bool, calendar: Path | None) -
         echo(due.metrics(proofs, fresh.settings.engine, fresh.now.date()))
     else:
         rows = {
-            one.clause.id: {"due": one.why or None, "run": one.run, "until": one.until and str(one.until)}
-            for one in proofs
+            proof.clause.id: {"due": proof.why or None, "run": proof.run, "until": proof.until and str(proof.until)}
+            for proof in proofs
         }
         options.show({"engine": fresh.settings.engine, "clauses": rows}, LINES.join(_lines(proofs, fresh)))
-    return 1 if any(one.why for one in proofs) else 0
+    return 1 if any(proof.why for proof in proofs) else 0
 
 
 def _write(path: Path, calendar: bytes) -> None:
@@ -69,16 +70,18 @@ def _write(path: Path, calendar: bytes) -> None:
 
 
 def _lines(proofs: Sequence[due.Proof], fresh: due.Freshness) -> Iterator[str]:
-    for name, some in due.by_procedure(proofs).items():
-        stale = [one for one in some if one.why]
+    for name, group in due.by_procedure(proofs).items():
+        stale = [proof for proof in group if proof.why]
         state = (
-            words("due.some", len(stale), len(some))
+            words("due.some", len(stale), len(group))
             if stale
-            else words("due.fresh", day(due.next_date(some, fresh.now.date())))
+            else words("due.fresh", day(due.next_date(group, fresh.now.date())))
         )
         yield f"{name:24}" + read_catalogue().title(name) + COLON + state
-        for why in dict.fromkeys(one.why for one in stale):
-            ids = [one.clause.id for one in stale if one.why == why]
-            yield "    " + words(f"due.{why}") + COLON + (Text("all", "全部") if len(ids) == len(some) else listed(ids))
-    count = sum(bool(one.why) for one in proofs)
+        for why in dict.fromkeys(proof.why for proof in stale):
+            ids = [proof.clause.id for proof in stale if proof.why == why]
+            yield (
+                "    " + words(f"due.{why}") + COLON + (Text("all", "全部") if len(ids) == len(group) else listed(ids))
+            )
+    count = sum(bool(proof.why) for proof in proofs)
     yield words("due.total" if count else "due.nothing", count, len(proofs), fresh.settings.engine)

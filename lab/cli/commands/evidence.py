@@ -33,6 +33,7 @@ class WritesByDefault(click.Group):
     """`lab evidence RUN` is `lab evidence write RUN`."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Parse the arguments, with `write` as the default subcommand."""
         chosen = {*self.commands, *ctx.help_option_names} & set(args)
         return super().parse_args(ctx, args if chosen else ["write", *args])
 
@@ -48,6 +49,7 @@ class WritesByDefault(click.Group):
     epilog="Example: lab evidence --day --lang zh",
 )
 def command() -> None:
+    """Group the dossier commands."""
     pass
 
 
@@ -82,6 +84,7 @@ def write(
     out: Path | None,
     forms: Path | None,
 ) -> int:
+    """Write a dossier of the selected runs."""
     if runs and (day or date):
         raise BadInput(
             Text("Name runs or a day, not both", "演练和日期只能指定其一"),
@@ -91,16 +94,16 @@ def write(
         chosen = selection.of_a_day(date.date() if date else None) if day or date else selection.named(runs)
         fresh = Freshness(replaced(options.new_settings(), engine=chosen[-1].run["engine"]))
         out = out or writer.free_folder(chosen)
-        made = writer.write_dossier(chosen, out, forms or own_forms(), fresh, say)
-    answer = {"folder": str(out), "pdf": str(out / writer.PDF), "fingerprint": made.signer, "digest": made.digest}
+        dossier = writer.write_dossier(chosen, out, forms or own_forms(), fresh, say)
+    answer = {"folder": str(out), "pdf": str(out / writer.PDF), "fingerprint": dossier.signer, "digest": dossier.digest}
     witness = Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
-        made.signer, made.digest
+        dossier.signer, dossier.digest
     )
     options.show(
         answer,
         LINES.join(
             [
-                made.result,
+                dossier.result,
                 witness,
                 LIMITS_OF_A_SEAL,
                 Text("folder: {}\nto print and sign: {}", "档案目录：{}\n请打印并签字：{}").format(
@@ -135,23 +138,24 @@ def write(
 )
 @option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
 def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> int:
+    """Verify a dossier. Return 1 if it is not intact."""
     with file_errors():
-        found = verify(folder.resolve(), witnessed)
-    known = bool(witnessed) or found.signer == own_fingerprint()
+        result = verify(folder.resolve(), witnessed)
+    trusted = bool(witnessed) or result.signer == own_fingerprint()
     if as_json:
-        answer = {"intact": not found.problems, "origin_confirmed": known and not found.problems, **vars(found)}
-        answer["verdicts"] = [one.as_dict() for one in found.verdicts]
+        answer = {"intact": not result.problems, "origin_confirmed": trusted and not result.problems, **vars(result)}
+        answer["verdicts"] = [verdict.as_dict() for verdict in result.verdicts]
         echo(json.dumps(answer, ensure_ascii=False, indent=1, default=sorted))
-    elif found.problems:
+    elif result.problems:
         echo(
             LINES.join(
-                [*found.problems, Text("NOT VERIFIED: this is not what was sealed.", "核验未通过：内容与封存时不符。")]
+                [*result.problems, Text("NOT VERIFIED: this is not what was sealed.", "核验未通过：内容与封存时不符。")]
             )
         )
     else:
-        print_verdicts(found.verdicts)
-        echo(LINES.join([*_particulars(found), words("verify.ok" if known else "verify.compare")]))
-    return 1 if found.problems else 0
+        print_verdicts(result.verdicts)
+        echo(LINES.join([*_detail_lines(result), words("verify.ok" if trusted else "verify.compare")]))
+    return 1 if result.problems else 0
 
 
 @command.command(
@@ -164,6 +168,7 @@ def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> i
 )
 @click.argument("folder", type=FOLDER, required=False)
 def init(folder: Path | None) -> int:
+    """Create the editable letterhead and details file."""
     with file_errors():
         for path, new in writer.start_forms(folder or own_forms()).items():
             echo((Text("written: ", "已生成：") if new else Text("kept as it is: ", "已存在，未改动：")) + str(path))
@@ -172,7 +177,7 @@ def init(folder: Path | None) -> int:
 
 @contextmanager
 def file_errors() -> Iterator[None]:
-    """A file that cannot be read or written is bad input."""
+    """Convert an OSError in the block to BadInput."""
     try:
         yield
     except OSError as error:
@@ -181,23 +186,23 @@ def file_errors() -> Iterator[None]:
 
 
 def own_forms() -> Path:
-    """Where the hospital keeps its details and its letterhead."""
+    """Return the folder of the hospital's details and letterhead."""
     return (chosen_site() or PROJECT) / "forms"
 
 
-def _particulars(found: Verification) -> Iterator[str]:
-    for one in found.drills:
+def _detail_lines(result: Verification) -> Iterator[str]:
+    for drill in result.drills:
         yield Text(
             "The table judges the data only. The drill of {}: {} points, {}", "上表只评判数据。{}的培训演练：{} 分，{}"
         ).format(
-            *(escaped(str(one[key])) for key in ("who", "points")),
-            words("outcome.pass" if one["passed"] else "outcome.fail"),
+            *(escaped(str(drill[key])) for key in ("who", "points")),
+            words("outcome.pass" if drill["passed"] else "outcome.fail"),
         )
     yield Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
-        found.signer, found.digest
+        result.signer, result.digest
     )
     yield from (
         Text("runs were first sealed with another key: {}", "有记录最初由另一把密钥封存：{}").format(key)
-        for key in sorted(found.first_signers - {found.signer})
+        for key in sorted(result.first_signers - {result.signer})
     )
     yield LIMITS_OF_A_SEAL

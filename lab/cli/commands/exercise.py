@@ -54,10 +54,11 @@ FOLDER = click.argument("folder", type=click.Path(file_okay=False, path_type=Pat
 )
 @lab_options("lang", "json")
 def command(options: Options) -> None:
+    """Show whether an exercise is open, or pass the options on to the subcommand."""
     context = click.get_current_context()
     for warning in training_warnings() if context.invoked_subcommand in (None, "new", "try", "open") else ():
         echo(warning, err=True)
-    if context.invoked_subcommand:  # options before its name count as if they were behind it
+    if context.invoked_subcommand:  # options given before the subcommand apply to it
         given = {"lab": options.lab, "json": options.json}
         context.default_map = {context.invoked_subcommand: {name: value for name, value in given.items() if value}}
         return
@@ -81,6 +82,7 @@ def command(options: Options) -> None:
 @option("--defaults", is_flag=True, help=Text("Ask nothing; take every default.", "不提问，全部采用默认值。"))
 @lab_options("lang", "json")
 def new(options: Options, folder: Path, defaults: bool) -> None:
+    """Create an exercise's folder and documents from the user's answers."""
     site = _site()
     if folder.exists() and any(folder.iterdir()):
         todo = Text(
@@ -104,6 +106,7 @@ def new(options: Options, folder: Path, defaults: bool) -> None:
 @FOLDER
 @lab_options("lang", "json")
 def print_command(options: Options, folder: Path) -> None:
+    """Regenerate an exercise's documents."""
     with file_errors():
         _print(options, Folder.read(folder, _site()), folder)
 
@@ -121,9 +124,10 @@ def print_command(options: Options, folder: Path) -> None:
 @FOLDER
 @lab_options("new", "lang", "json")
 def try_command(options: Options, folder: Path) -> int:
-    known, lab = Folder.read(folder, _site()), Lab(options.new_settings())
+    """Run an exercise with simulated participants."""
+    exercise, lab = Folder.read(folder, _site()), Lab(options.new_settings())
     with progress(quiet=options.json) as say:
-        open_exercise(lab, known, say, trial=True)
+        open_exercise(lab, exercise, say, trial=True)
         run = await_run(room_of(lab.settings), say)
     return _show(options, run)
 
@@ -140,20 +144,21 @@ def try_command(options: Options, folder: Path) -> int:
 @FOLDER
 @lab_options("new", "lang", "json")
 def open_command(options: Options, folder: Path) -> None:
-    known = Folder.read(folder, _site())
+    """Start an exercise in the background, and print its URL."""
+    exercise = Folder.read(folder, _site())
     with file_errors(), progress(quiet=options.json) as say:
-        open_exercise(Lab(options.new_settings()), known, say)
-    url, fingerprint = known.programme.url, known.fingerprint()
-    said = [
+        open_exercise(Lab(options.new_settings()), exercise, say)
+    url, fingerprint = exercise.programme.url, exercise.fingerprint()
+    lines = [
         Text(
             "The exercise is open at {}, for {} cards.\nCertificate (SHA-256): {}\nScan the instructor's card to "
             "start. `lab exercise close` ends it.",
             "演练已在 {} 开放，共 {} 张岗位卡。\n证书指纹（SHA-256）：{}\n请扫描导调员岗位卡开始"
             "演练；运行 `lab exercise close` 结束。",
-        ).format(url, len(known.programme.seats), fingerprint),
-        *_warnings(known),
+        ).format(url, len(exercise.programme.seats), fingerprint),
+        *_warnings(exercise),
     ]
-    options.show({"url": url, "certificate": fingerprint}, LINES.join(said))
+    options.show({"url": url, "certificate": fingerprint}, LINES.join(lines))
 
 
 @command.command(
@@ -166,13 +171,14 @@ def open_command(options: Options, folder: Path) -> None:
 )
 @lab_options("lang", "json")
 def close(options: Options) -> int:
+    """End the exercise, and print its results."""
     with progress(quiet=options.json) as say:
         run = close_exercise(room_of(options.stored_settings()), say)
     return _show(options, run)
 
 
 def _prompt(question: str, default: str, wrong: BadInput | None) -> str:
-    """Answers may also come from a pipe, a line each; where it ends, the defaults count."""
+    """Read an answer from the terminal or a pipe. At the end of a pipe, return the default."""
     if not sys.stdin.isatty():
         if wrong:
             raise wrong
@@ -189,7 +195,7 @@ def _site() -> Site:
 def _print(options: Options, folder: Folder, named: Path) -> None:
     with speaking(["--lang", folder.programme.language]), progress(quiet=options.json) as say:
         earlier = write_papers(folder, _site().forms, own_forms() / LETTERHEAD, say)
-    said = [
+    lines = [
         Text(
             "papers: {0}\nThe Word files can be edited; {1} has them all. The cards' codes open the seats, so keep"
             " them private.",
@@ -202,7 +208,7 @@ def _print(options: Options, folder: Folder, named: Path) -> None:
         answer,
         LINES.join(
             [
-                *said,
+                *lines,
                 *_warnings(folder),
                 Text(
                     "Next: `lab exercise try {0}`, and on the day `lab exercise open {0}`.",
@@ -233,9 +239,9 @@ def _show(options: Options, run: Path) -> int:
             if isinstance(block, Heading | FormTable):
                 echo(block.text if isinstance(block, Heading) else table(block.head, block.rows) + "\n")
         print_verdicts([verdict])
-    further = [text for one in verdict.findings if one.red for text in one.details[1:10]]
+    further = [text for finding in verdict.findings if finding.red for text in finding.details[1:10]]
     tried = words(f"tried.{Outcome.UNKNOWN if verdict.finding('completed') else verdict.verdict}")
-    said = [
+    lines = [
         *further,
         tried
         if setting.get("trial")
@@ -243,5 +249,5 @@ def _show(options: Options, run: Path) -> int:
             shlex.quote(str(run))
         ),
     ]
-    options.show({"run": str(run), **verdict.as_dict()}, LINES.join(said))
+    options.show({"run": str(run), **verdict.as_dict()}, LINES.join(lines))
     return EXIT[verdict.verdict]

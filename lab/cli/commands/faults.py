@@ -31,6 +31,7 @@ class ListByDefault(click.Group):
     """`lab faults power-loss` is `lab faults list power-loss`."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Parse the arguments, with `list` as the default subcommand."""
         named = {*self.commands, *ctx.help_option_names} & set(args)
         return super().parse_args(ctx, args if named else ["list", *args])
 
@@ -58,11 +59,12 @@ command = ListByDefault(
 @option("--present", is_flag=True, help=Text("List the faults that the replica has now.", "列出副本当前存在的故障。"))
 @lab_options("lang", "json")
 def list_(options: Options, names: tuple[str, ...], present: bool) -> None:
+    """List the available faults, or the active ones."""
     settings, language = options.stored_settings(), options.language
     faults = {name: fault_named(name, settings.site) for name in names} or read_faults(settings.site)
     if present:
         refuse_to_tell(settings)
-        present_now = [one for one in left(Lab(settings)) if one.split()[0] in faults]
+        present_now = [entry for entry in left(Lab(settings)) if entry.split()[0] in faults]
         options.show({"present": present_now}, NEWLINE.join(present_now) or NONE.in_(language))
         return
     topology = read_topology(settings)

@@ -34,6 +34,7 @@ from lab.replica.provision import Lab
 )
 @lab_options("json")
 def command(options: Options, fault: str | None, host: str | None, everything: bool) -> None:
+    """Heal one fault or all, and start the servers that are off."""
     lab = Lab(options.stored_settings())
     if everything == bool(fault) or bool(fault) != bool(host):
         raise BadInput(
@@ -41,16 +42,16 @@ def command(options: Options, fault: str | None, host: str | None, everything: b
             todo=Text("Give FAULT and HOST, or --all", "请给出 FAULT 和 HOST，或使用 --all"),
         )
     with lab_lock(lab.settings):
-        healed = registry.heal_all(lab) if everything else _one(lab, str(fault), str(host))
+        healed = registry.heal_all(lab) if everything else _heal_fault(lab, str(fault), str(host))
         started = registry.switch_on(lab)
         forget_failures(lab)
         if everything:
             _settle(lab, hold=SETTLING_SECONDS if healed or started else 0.0)
-    words = [Text("healed {}", "已清除 {}").format(item) for item in healed] + [
+    lines = [Text("healed {}", "已清除 {}").format(item) for item in healed] + [
         Text("switched on {}", "已开机：{}").format(name) for name in started
     ]
     options.show(
-        {"healed": healed, "switched_on": started}, NEWLINE.join(words) or Text("nothing to heal", "没有需要清除的故障")
+        {"healed": healed, "switched_on": started}, NEWLINE.join(lines) or Text("nothing to heal", "没有需要清除的故障")
     )
 
 
@@ -64,7 +65,7 @@ def _settle(lab: Lab, hold: float) -> None:
         )
 
 
-def _one(lab: Lab, fault: str, host: str) -> list[str]:
+def _heal_fault(lab: Lab, fault: str, host: str) -> list[str]:
     registry.fault_named(fault, lab.settings.site)
     lab.container(host)
     registry.heal(lab, fault, host)

@@ -25,24 +25,26 @@ from lab.replica.provision import Lab
 @click.argument("host")
 @lab_options("json")
 def command(options: Options, fault: str, host: str) -> None:
+    """Inject a fault, and print the command that heals it."""
     lab = Lab(options.stored_settings())
     registry.fault_named(fault, lab.settings.site)
     with lab_lock(lab.settings):
-        hosts = _struck(lab, Target(host)) if host in set(Target) else [host]
+        hosts = _target_hosts(lab, Target(host)) if host in set(Target) else [host]
         for name in hosts:
             lab.container(name)
         proof = {name: registry.inject(lab, fault, name) for name in hosts}
-    other = "" if lab.settings.name == DEFAULT_NAME else f" --lab {lab.settings.name}"
-    ends = " && ".join(f"lab faults heal {fault} {name}{other}" for name in hosts)
-    seen = Text("", "").join(
+    lab_option = "" if lab.settings.name == DEFAULT_NAME else f" --lab {lab.settings.name}"
+    heal_command = " && ".join(f"lab faults heal {fault} {name}{lab_option}" for name in hosts)
+    confirmation = Text("", "").join(
         Text("{} on {}: {}\n", "{1} 上的 {0}：{2}\n").format(fault, name, text) for name, text in proof.items()
     )
     options.show(
-        {"fault": fault, "hosts": hosts, "proof": proof}, Text("{}to heal it: {}", "{}清除方法：{}").format(seen, ends)
+        {"fault": fault, "hosts": hosts, "proof": proof},
+        Text("{}to heal it: {}", "{}清除方法：{}").format(confirmation, heal_command),
     )
 
 
-def _struck(lab: Lab, target: Target) -> list[str]:
+def _target_hosts(lab: Lab, target: Target) -> list[str]:
     active = lab.active()
     if active is None and target in (Target.ACTIVE, Target.PASSIVE):
         raise BadInput(

@@ -54,6 +54,7 @@ from lab.replica.site.loader import read_site
     help=Text("Folder to write to.", "输出目录。"),
 )
 def command(departments: tuple[str, ...], hours: int, first: int, lang: str, font: str, out: Path) -> None:
+    """Write a PDF of paper forms for each department."""
     from lab.plan.paper.pack import pack_pdf
 
     catalogue, site = read_catalogue(), read_site(chosen_site())

@@ -36,6 +36,7 @@ from lab.training.drills.state import Room
     epilog="Example: lab plan coverage",
 )
 def command() -> None:
+    """Group the commands that show the emergency plan."""
     pass
 
 
@@ -49,6 +50,7 @@ command.add_command(paper.command, "paper")
 )
 @lab_options("lang", "json")
 def list_(options: Options) -> None:
+    """List the plan's procedures and clauses."""
     catalogue = read_catalogue()
     if options.json:
         _print_json([clause.as_dict() for clause in catalogue.clauses.values()])
@@ -63,13 +65,14 @@ def list_(options: Options) -> None:
 @click.argument("name", metavar="ID")
 @lab_options("lang", "json")
 def show(options: Options, name: str) -> None:
+    """Print one clause or procedure."""
     catalogue = read_catalogue()
     if name in catalogue.procedures:
         procedure = catalogue.procedures[name]
-        own = [one for one in rehearsals() if one.procedure == name]
+        cases = [case for case in rehearsals() if case.procedure == name]
         answer: dict[str, Any] = procedure.as_dict()
-        answer["rehearsals"] = [{"trigger": one.trigger, "target": one.target, "test": one.test} for one in own]
-        lines = procedure_lines(catalogue, procedure, [one.label for one in own], options.language)
+        answer["rehearsals"] = [{"trigger": case.trigger, "target": case.target, "test": case.test} for case in cases]
+        lines = procedure_lines(catalogue, procedure, [case.label for case in cases], options.language)
     else:
         clause = catalogue.clause(name)
         answer, lines = clause.as_dict(), clause_lines(catalogue, clause, options.language)
@@ -89,6 +92,7 @@ def show(options: Options, name: str) -> None:
 )
 @lab_options("lang", "json")
 def coverage(options: Options, runs: bool) -> None:
+    """Print which clauses the rehearsals cover."""
     catalogue = read_catalogue()
     clauses = proved_coverage(catalogue, stored_runs()) if runs else defined_coverage(catalogue, rehearsals())
     if options.json:
@@ -140,6 +144,7 @@ def coverage(options: Options, runs: bool) -> None:
 def runbook_(
     options: Options, name: str, write: bool, measured: bool, on: str | None, out: Path | None, force: bool
 ) -> None:
+    """Print a procedure's runbook, or write it as Markdown or PDF."""
     catalogue = read_catalogue()
     procedure = catalogue.procedure(name)
     times = measured_times(catalogue, procedure, stored_runs(procedure.id)) if measured else ""

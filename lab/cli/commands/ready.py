@@ -44,9 +44,12 @@ from lab.replica.provision import Lab
 )
 @lab_options("inventory", "lang", "json")
 def command(options: Options, replica: bool, metrics: bool) -> int:
+    """Run the read-only readiness checks. Return 1 if a procedure would fail."""
     programs.require("docker" if replica or options.lab else "ssh")
     with nullcontext(_replica(options)) if replica or options.lab else targets.production(options.inventory) as servers:
-        readiness = Readiness(run_checks(servers), max(", ".join(one.holders) for one in servers), servers[0].rehearsed)
+        readiness = Readiness(
+            run_checks(servers), max(", ".join(host.holders) for host in servers), servers[0].rehearsed
+        )
     if metrics:
         echo(readiness.metrics())
     elif options.json:

@@ -26,7 +26,7 @@ from lab.replica.workload.config import Pace
 from lab.results.verdict import EXIT
 
 
-def _part(context: click.Context, parameter: click.Parameter, value: str | None) -> tuple[int, int]:
+def _parse_shard(context: click.Context, parameter: click.Parameter, value: str | None) -> tuple[int, int]:
     number, _, of = (value or "1/1").partition("/")
     if not (number.isdecimal() and of.isdecimal() and 0 < int(number) <= int(of)):
         raise click.BadParameter(
@@ -90,7 +90,7 @@ def _part(context: click.Context, parameter: click.Parameter, value: str | None)
 @option(
     "--shard",
     metavar="K/N",
-    callback=_part,
+    callback=_parse_shard,
     help=Text("Only the K-th of N parts, for N machines; e.g. 2/4.", "分给 N 台机器时只运行第 K 份，例如 2/4。"),
 )
 @option(
@@ -132,18 +132,19 @@ def command(
     seed: int,
     rate: float,
 ) -> int:
-    any_day = everything or procedures or trigger or target or keywords or last_failed
+    """Run or list the selected rehearsals."""
+    from_all_suites = everything or procedures or trigger or target or keywords or last_failed
 
-    def choose(one: Rehearsal) -> Rehearsal | None:
-        if (any_day or one.daily) and one.matches(procedures, trigger, target):
-            return replace(one, seed=seed, pace=Pace(visits_per_second=rate), checks=checks)
+    def choose(rehearsal: Rehearsal) -> Rehearsal | None:
+        if (from_all_suites or rehearsal.daily) and rehearsal.matches(procedures, trigger, target):
+            return replace(rehearsal, seed=seed, pace=Pace(visits_per_second=rate), checks=checks)
         return None
 
-    words = [f"--group={shard[0]}", f"--splits={shard[1]}", "--splitting-algorithm=least_duration"]
-    words += ["-k", keywords or "", *["--lf"] * last_failed]
+    pytest_args = [f"--group={shard[0]}", f"--splits={shard[1]}", "--splitting-algorithm=least_duration"]
+    pytest_args += ["-k", keywords or "", *["--lf"] * last_failed]
     session = Day(Lab(options.new_settings()), choose=choose)
-    run_pytest(session, "--collect-only", *words)
-    for name in sorted(set(procedures) - {one.procedure for one in session.rehearsals.values()}):
+    run_pytest(session, "--collect-only", *pytest_args)
+    for name in sorted(set(procedures) - {rehearsal.procedure for rehearsal in session.rehearsals.values()}):
         read_catalogue().procedure(name)
     if not session.planned:
         raise BadInput(
@@ -153,26 +154,26 @@ def command(
         )
     if listing:
         return _list(session.planned, options.json)
-    return _rehearse(Day(session.lab, choose=choose), words, options.json)
+    return _rehearse(Day(session.lab, choose=choose), pytest_args, options.json)
 
 
-def _rehearse(day: Day, words: list[str], as_json: bool) -> int:
-    """Show each verdict as it comes; the verdicts so far are summed up even if the day is interrupted."""
+def _rehearse(day: Day, pytest_args: list[str], as_json: bool) -> int:
+    """Run the rehearsals, printing each verdict, and a summary even after an interruption."""
     with progress(quiet=as_json) as day.say, lab_lock(day.lab.settings):
         reporter, junit = Reporter(day, quiet=as_json), f"--junitxml={runs_root() / 'junit.xml'}"
         try:
-            said = run_pytest(day, *words, junit, "--tb=short", plugins=[reporter])
-            (runs_root() / "pytest.log").write_text(said, encoding="utf-8")
+            output = run_pytest(day, *pytest_args, junit, "--tb=short", plugins=[reporter])
+            (runs_root() / "pytest.log").write_text(output, encoding="utf-8")
         finally:
             if day.runs or not day.error:
                 echo(NEWLINE.join(reporter.summary()), err=as_json)
     if as_json:
-        rows = [{"run": str(one.path), "report": str(one.report), **one.verdict.as_dict()} for one in reporter.done]
+        rows = [{"run": str(run.path), "report": str(run.report), **run.verdict.as_dict()} for run in reporter.done]
         echo(json.dumps(rows, ensure_ascii=False, indent=1, default=str))
     return EXIT[reporter.outcome]
 
 
 def _list(rehearsals: list[Rehearsal], as_json: bool) -> int:
-    rows = [{name: getattr(one, name) for name in ("procedure", "trigger", "target", "test")} for one in rehearsals]
-    echo(json.dumps(rows, indent=1) if as_json else NEWLINE.join(one.name for one in rehearsals))
+    rows = [{name: getattr(case, name) for name in ("procedure", "trigger", "target", "test")} for case in rehearsals]
+    echo(json.dumps(rows, indent=1) if as_json else NEWLINE.join(case.name for case in rehearsals))
     return 0

@@ -58,6 +58,7 @@ from lab.results.verdict import EXIT, Outcome, worst
 @option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
 @check.TRUST
 def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, merge: bool, as_json: bool) -> int:
+    """Rebuild a run's report, or check, list, compare or merge stored runs."""
     if checking + listing + trend + merge > 1:
         raise BadInput(
             Text("These options exclude each other", "这些选项不能同时使用"),
@@ -117,7 +118,8 @@ def _trend(runs: Sequence[StoredRun], as_json: bool) -> None:
     if as_json:
         names = ("procedure", "trigger", "target", "engine")
         rows = [
-            {**dict(zip(names, one, strict=True)), "runs": [p.as_dict() for p in own]} for one, own in trend.items()
+            {**dict(zip(names, key, strict=True)), "runs": [p.as_dict() for p in points]}
+            for key, points in trend.items()
         ]
         echo(json.dumps(rows, indent=1))
     else:

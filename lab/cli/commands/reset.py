@@ -19,6 +19,7 @@ from lab.replica.provision import Lab
 )
 @lab_options("json")
 def command(options: Options) -> None:
+    """Restore the replica's servers and initial data."""
     lab = Lab(options.stored_settings())
     with progress(quiet=options.json) as say:
         report = lab.reset(say)

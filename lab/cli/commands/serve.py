@@ -41,19 +41,20 @@ from lab.training.console.view import LabView
 )
 @lab_options("lang", "json")
 def command(options: Options, port: int, host: str) -> None:
+    """Serve the web console until interrupted."""
     view, tokens = LabView(Lab(options.stored_settings())), Tokens()
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    with socket.socket(family) as door:
-        door.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    with socket.socket(family) as listener:
+        listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:
-            door.bind((host, port))
+            listener.bind((host, port))
         except OSError as error:
             raise MachineNotReady(
                 Text("The console cannot use {}:{}", "无法监听 {}:{}").format(host, port),
                 where=str(error),
                 todo=Text("Use --port", "请用 --port 换一个端口"),
             ) from None
-        base = f"http://{f'[{host}]' if ':' in host else host}:{door.getsockname()[1]}/?"
+        base = f"http://{f'[{host}]' if ':' in host else host}:{listener.getsockname()[1]}/?"
         base += "lang=zh&" if options.language == "zh" else ""
         addresses = {"console": f"{base}token={tokens.viewer}", "instructor": f"{base}token={tokens.instructor}"}
         options.show(
@@ -61,4 +62,4 @@ def command(options: Options, port: int, host: str) -> None:
         )
         names = ["*"] if host in ("0.0.0.0", "::") else [host.strip("[]"), "localhost", "127.0.0.1"]
         server = uvicorn.Server(uvicorn.Config(make_app(view, tokens, names), log_level="warning"))
-        server.run(sockets=[door])
+        server.run(sockets=[listener])

@@ -18,12 +18,12 @@ from lab.training.drills.state import Room
 
 # What is typed is kept on the server, with its time, for the debriefing of a drill.
 KEPT = {"HISTFILE": HISTORY, "HISTTIMEFORMAT": "%T ", "PROMPT_COMMAND": "history -a"}
-# The same where there is no prompt: the time, what was typed (nothing where bash reads it from a pipe), and then the
+# Without a prompt, append the time and the command line (empty if bash reads a pipe) to the history, then run the
 # command. A full disk does not block the shell.
 NOTE = '{ printf "#%(%s)T\\n%s" -1 "$0" >>"$HISTFILE"; } 2>/dev/null; exec "$@"'
 
 
-# Options behind the server's name are those of the command there, `df -h` included.
+# Options after the server's name belong to the remote command, as in `df -h`.
 @click.command(
     context_settings={"ignore_unknown_options": True, "help_option_names": ["--help"]},
     help=Text(
@@ -36,6 +36,7 @@ NOTE = '{ printf "#%(%s)T\\n%s" -1 "$0" >>"$HISTFILE"; } 2>/dev/null; exec "$@"'
 @click.argument("words", metavar="[COMMAND]...", nargs=-1, type=click.UNPROCESSED)
 @lab_options()
 def command(options: Options, host: str, words: tuple[str, ...]) -> int:
+    """Run a shell or a command on a server, and return its exit status."""
     container = Lab(options.stored_settings()).container(host)
     if container.status != "running":
         raise LabNotRunning(
@@ -45,14 +46,13 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
     if (room := Room.of(options.stored_settings())).under_way():
         (room.shells / host).mkdir(parents=True, exist_ok=True)
     terminal = ["-t"] if sys.stdin.isatty() else []
-    kept = [word for name, value in KEPT.items() for word in ("-e", f"{name}={value}")]
-    inside = ["docker", "exec", "-i", *terminal, *kept, str(container.name)]
-    return subprocess.run([*inside, *noted(words, prompt=bool(terminal))]).returncode
+    env_args = [word for name, value in KEPT.items() for word in ("-e", f"{name}={value}")]
+    docker_exec = ["docker", "exec", "-i", *terminal, *env_args, str(container.name)]
+    return subprocess.run([*docker_exec, *noted(words, prompt=bool(terminal))]).returncode
 
 
 def noted(words: Sequence[str], *, prompt: bool) -> list[str]:
-    """What runs on the server, so that all that was typed is kept. words: the command; none for a shell, which reads
-    from a pipe where it has no prompt."""
+    """Wrap a command so that it is logged in the server's history. Empty `words` start a shell."""
     if words:
         return ["bash", "-c", NOTE, f"{shlex.join(words)}\n", *words]
     return ["bash"] if prompt else ["bash", "-c", NOTE, "", "bash", "-o", "history"]

@@ -26,6 +26,7 @@ from lab.replica.site.values import read_value
     epilog="\b\nExample:\n  lab site new our-hospital\n  lab --site our-hospital rehearse",
 )
 def command() -> None:
+    """Group the commands for a site's folder."""
     pass
 
 
@@ -40,6 +41,7 @@ def command() -> None:
 @click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
 @option("--yes", is_flag=True, help=Text("Accept every default without asking.", "不提问，全部使用默认值。"))
 def new(folder: Path, yes: bool) -> None:
+    """Create a site's folder from the example."""
     answers = proposals(folder)
     if not yes:
         answers = {name: _ask(name, proposal) for name, proposal in answers.items()}
@@ -59,7 +61,7 @@ def new(folder: Path, yes: bool) -> None:
 
 
 def _ask(name: str, proposal: str) -> str:
-    def good(answer: str) -> str:
+    def validate(answer: str) -> str:
         try:
             read_value("limits", {name: float(answer)}) if name == "rto_s" else read_value(name, answer)
         except BadInput as error:
@@ -68,7 +70,7 @@ def _ask(name: str, proposal: str) -> str:
             raise click.BadParameter(local(Text(f"{answer!r} is not a number", f"{answer!r} 不是数字"))) from None
         return answer
 
-    return str(click.prompt(local(QUESTIONS[name]), default=proposal, value_proc=good))
+    return str(click.prompt(local(QUESTIONS[name]), default=proposal, value_proc=validate))
 
 
 @command.command(
@@ -84,9 +86,10 @@ def _ask(name: str, proposal: str) -> str:
 )
 @click.argument("folder", type=click.Path(file_okay=False, exists=True, path_type=Path), required=False)
 def check(folder: Path | None) -> int:
+    """Validate a site's folder. Return 2 if it has problems."""
     place = folder or chosen_site() or Path()
-    if wrong := dict.fromkeys([*problems(place), *plan_problems(place.resolve())]):
-        echo(NEWLINE.join(wrong))
+    if errors := dict.fromkeys([*problems(place), *plan_problems(place.resolve())]):
+        echo(NEWLINE.join(errors))
         return 2
     site = read_site(place)
     site.review_playbooks()
@@ -97,10 +100,10 @@ def check(folder: Path | None) -> int:
         Text("tests of servers", "服务器测试"): site.tests,
         Text("rehearsals", "演练"): rehearsals(site.folder),
     }
-    there = COMMA.join(Text("{} {}", "{} 个{}").format(len(things), what) for what, things in counted.items())
+    summary = COMMA.join(Text("{} {}", "{} 个{}").format(len(things), what) for what, things in counted.items())
     echo(
         Text("{}: {}; no problems found (checked without a database)", "{}：{}；未发现问题（未连接数据库）").format(
-            site.name, there
+            site.name, summary
         )
     )
     return 0

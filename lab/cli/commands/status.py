@@ -40,6 +40,7 @@ from lab.training.drills.state import Room
 )
 @lab_options("lang", "json")
 def command(options: Options, metrics: bool) -> int:
+    """Print the replica's status. Return 1 if it is unhealthy."""
     lab = Lab(options.stored_settings())
     if Room.of(lab.settings).running() and not metrics:
         from lab.cli.commands.drill.display import show_lamps  # slow to import
@@ -99,7 +100,7 @@ def as_metrics(status: LabStatus, emergency: EmergencyStatus | None) -> str:
 
 
 def pages(topology: Topology) -> dict[str, str]:
-    """Where the desks' pages are: application server -> URL."""
+    """Map each application server to the URL of its web pages."""
     return {host.name: f"http://{host.addresses['lan']}/" for host in topology.hosts.values() if "serves" in host.vars}
 
 
@@ -111,12 +112,12 @@ def _table(status: LabStatus, emergency: EmergencyStatus | None, topology: Topol
     if status.problems:
         table.add_column(local(Text("problems", "问题")))
     for host in status.hosts:
-        known = topology.host(host.name)
-        address = next(iter(known.addresses.values()))
+        definition = topology.host(host.name)
+        address = next(iter(definition.addresses.values()))
         state = Text("cold spare", "冷备") if host.cold and host.as_expected else term(host.state)
-        serves = known.vars.get("serves", "") if known.server_class != "emergency" or in_use else ""
-        own = SEMICOLON.join(problem.text for problem in status.problems if problem.host == host.name)
-        problems = [own] if status.problems else []
+        serves = definition.vars.get("serves", "") if definition.server_class != "emergency" or in_use else ""
+        host_problems = SEMICOLON.join(problem.text for problem in status.problems if problem.host == host.name)
+        problems = [host_problems] if status.problems else []
         table.add_row(host.name, address, *map(local, (state, term(serves), *problems)))
     return table
 
@@ -137,7 +138,7 @@ def _summary(status: LabStatus, emergency: EmergencyStatus | None, topology: Top
 def _array(array: ArrayStatus) -> Text:
     disks = COMMA.join(Text("disk {} {}", "{} 号盘{}").format(disk.slot + 1, _disk(disk)) for disk in array.disks)
     head = SEMICOLON.join(filter(None, (term(array.health), _states(array.controllers), disks)))
-    paths = [labelled(server, _states(own)) for server, own in (array.paths or {}).items()]
+    paths = [labelled(server, _states(states)) for server, states in (array.paths or {}).items()]
     return (NEWLINE + "  ").join([head, *paths, *array.concerns])
 
 
@@ -148,8 +149,8 @@ def _states(parts: dict[str, str]) -> Text:
 def _disk(disk: ArrayDisk) -> Text:
     if disk.rebuilt is None:
         return term(disk.state) + (f" ({disk.why})" if disk.why else "")
-    left = [] if disk.left_s is None else [Text("{:.0f} s left", "还需 {:.0f} 秒").format(disk.left_s)]
-    return COMMA.join([term("rebuilding"), f"{disk.rebuilt:g} %", *left])
+    remaining = [] if disk.left_s is None else [Text("{:.0f} s left", "还需 {:.0f} 秒").format(disk.left_s)]
+    return COMMA.join([term("rebuilding"), f"{disk.rebuilt:g} %", *remaining])
 
 
 def _emergency(emergency: EmergencyStatus | None) -> Text:

@@ -19,6 +19,7 @@ from lab.replica.provision import Lab
 )
 @lab_options("new", "json")
 def command(options: Options) -> None:
+    """Build, start or repair the replica."""
     lab = Lab(options.new_settings())
     with progress(quiet=options.json, language=options.language) as say:
         report = lab.up(say)

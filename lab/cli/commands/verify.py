@@ -100,6 +100,7 @@ def command(
     keep: bool,
     undecided: int,
 ) -> int:
+    """Compare replicas with and without a change, and print the decision."""
     see = Text("See `lab verify --help`", "详见 `lab verify --help`")
     if (change is None) == (against is None):
         raise BadInput(

@@ -24,10 +24,11 @@ from lab.replica.site.sensitive import training_warnings
 @course.WHO
 @lab_options("lang", "json")
 def command(options: Options, who: str) -> None:
+    """Show the trainee's progress, or pass the options on to the subcommand."""
     context = click.get_current_context()
     for warning in training_warnings() if context.invoked_subcommand in (None, "start") else ():
         echo(warning, err=True)
-    if context.invoked_subcommand:  # options before its name count as if they were behind it
+    if context.invoked_subcommand:  # options given before the subcommand apply to it
         given = {"lab": options.lab, "who": who, "json": options.json}
         context.default_map = {context.invoked_subcommand: {name: value for name, value in given.items() if value}}
     else:

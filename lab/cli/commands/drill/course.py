@@ -52,17 +52,17 @@ MARKING = Text("checking that nothing was lost, and tidying up", "正在核对�
 
 
 def offered() -> list[Drill]:
-    """Those that the chosen hospital can have."""
+    """Return the drills that the selected site supports."""
     return drills_of(read_site(chosen_site()))
 
 
 def where_i_am(options: Options, who: str) -> None:
-    """The running drill's ticket and calls, or else the course."""
+    """Print the running drill's ticket and events, or else the trainee's course progress."""
     room, drills, trainee = Room.of(options.stored_settings()), offered(), _trainee(options, who)
     passed, course = _passed(trainee), [drill for drill in drills if drill.course]
-    lines: list[str] = [PROGRESS.format(trainee["who"], sum(one.id in passed for one in course), len(course)), ""]
+    lines: list[str] = [PROGRESS.format(trainee["who"], sum(drill.id in passed for drill in course), len(course)), ""]
     if room.under_way():
-        lines += _so_far(room, [drill for drill in drills if drill.id not in passed])
+        lines += _progress_lines(room, [drill for drill in drills if drill.id not in passed])
     else:
         lines += [_table(course, passed), "", LEVELS, what_next(drills, passed)]
     following = next_drill(drills, passed)
@@ -70,9 +70,9 @@ def where_i_am(options: Options, who: str) -> None:
     options.show(answer, words.LINES.join(lines))
 
 
-def _so_far(room: Room, to_do: Sequence[Drill]) -> list[str]:
+def _progress_lines(room: Room, to_do: Sequence[Drill]) -> list[str]:
     facts = room.require()
-    room.calls()  # they are in the timeline
+    room.calls()  # mark them as read; the timeline below shows them
     events = [words.told_after(facts["began"], event) for event in room.events() if event.kind not in SECRET]
     clock = Text("Time so far: {}", "已用时 {}").format(words.duration(time.time() - facts["began"]))
     following = next_drill(to_do, [facts["drill"]] if facts["announced"] else [])
@@ -88,6 +88,7 @@ def _so_far(room: Room, to_do: Sequence[Drill]) -> list[str]:
 @WHO
 @lab_options("lang", "json")
 def list_(options: Options, who: str) -> None:
+    """List all drills with the trainee's scores."""
     drills = offered()
     answer = {drill.id: drill.model_dump(include={"procedure", "difficulty", "course", "par"}) for drill in drills}
     options.show(answer, _table(drills, _passed(_trainee(options, who))))
@@ -116,8 +117,9 @@ def list_(options: Options, who: str) -> None:
 )
 @lab_options("new", "lang", "json")
 def start_(options: Options, name: str | None, who: str, unannounced: bool, **details: str) -> None:
+    """Start a drill and print its ticket."""
     trainee, drills = _trainee(options, who, **details), offered()
-    drill = drill_named(name, drills) if name else _chosen(drills, _passed(trainee), by_lot=unannounced)
+    drill = drill_named(name, drills) if name else _choose_drill(drills, _passed(trainee), at_random=unannounced)
     lab = Lab(options.new_settings())
     with progress(quiet=options.json) as say:
         began = start(lab, drill, trainee, options.language, say, announced=not unannounced)
@@ -125,8 +127,8 @@ def start_(options: Options, name: str | None, who: str, unannounced: bool, **de
     options.show(answer, words.ticket(drill, Room.of(lab.settings).facts()))
 
 
-def _chosen(drills: Sequence[Drill], passed: Mapping[str, int], *, by_lot: bool) -> Drill:
-    if not by_lot and (drill := next_drill(drills, passed)):
+def _choose_drill(drills: Sequence[Drill], passed: Mapping[str, int], *, at_random: bool) -> Drill:
+    if not at_random and (drill := next_drill(drills, passed)):
         return drill
     fair = [drill for drill in drills if not drill.steps] or drills  # the others need their ticket
     return random.choice([drill for drill in fair if drill.id not in passed] or fair)
@@ -141,6 +143,7 @@ def _chosen(drills: Sequence[Drill], passed: Mapping[str, int], *, by_lot: bool)
 )
 @lab_options("lang", "json")
 def done(options: Options) -> int:
+    """Score the drill if it is solved, or else list the remaining problems."""
     room = trainees_room(options)
     state = room.ask("done")
     return _end(options, room) if state["solved"] else show_concerns(options, state)
@@ -155,11 +158,12 @@ def done(options: Options) -> int:
 )
 @lab_options("lang", "json")
 def stop(options: Options, everybody: bool) -> int:
+    """Abort this lab's drill, or those of all labs."""
     if not everybody:
         room = trainees_room(options)
         room.ask("stop")
         return _end(options, room)
-    rooms = {one.parent.name: Room(one) for one in sorted(state_root().glob("*/drill")) if Room(one).running()}
+    rooms = {path.parent.name: Room(path) for path in sorted(state_root().glob("*/drill")) if Room(path).running()}
     for room in rooms.values():
         room.ask("stop")
     with progress(quiet=options.json) as say:
@@ -177,6 +181,7 @@ def stop(options: Options, everybody: bool) -> int:
 )
 @lab_options("lang", "json")
 def review(options: Options) -> None:
+    """Print the last drill's debriefing."""
     _debrief(options, _finished(options))
 
 
@@ -186,8 +191,9 @@ def review(options: Options) -> None:
 @click.argument("letters", nargs=-1, required=True)
 @lab_options("lang")
 def answer(options: Options, letters: tuple[str, ...]) -> None:
-    asked = questions(drill_named(_finished(options).facts()["drill"]))
-    options.show({}, words.LINES.join(corrected(asked, "".join(letters))))
+    """Check the trainee's quiz answers."""
+    quiz = questions(drill_named(_finished(options).facts()["drill"]))
+    options.show({}, words.LINES.join(corrected(quiz, "".join(letters))))
 
 
 def _finished(options: Options) -> Room:

@@ -1,4 +1,4 @@
-"""What the drill's commands share: the telephone, tables, and the lamps that stand in for `lab status`."""
+"""Output shared by the drill commands: notifications, tables and status lights."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ LAMPS_ONLY = Text(
 
 
 def trainees_room(options: Options) -> Room:
-    """Where this lab's drill is asked. Calls that have come in meanwhile are printed first."""
+    """Print the trainee's unread notifications, and return the lab's drill state."""
     room = Room.of(options.stored_settings())
     for call in room.calls() if room.running() else ():
         echo(options.pasteable(f"{words.clock(call.at, room.facts()['zone']):%H:%M}  " + words.told(call)), err=True)
@@ -31,25 +31,26 @@ def trainees_room(options: Options) -> Room:
 
 
 def table(heads: Iterable[str], rows: Iterable[Sequence[object]]) -> str:
-    """In the reader's language."""
-    made = Table(*map(local, heads), box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
+    """Render a text table in the reader's language."""
+    grid = Table(*map(local, heads), box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
     for row in rows:
-        made.add_row(*(local(str(cell)) for cell in row))
+        grid.add_row(*(local(str(cell)) for cell in row))
     console = Console(width=200, markup=False, highlight=False)
     with console.capture() as captured:
-        console.print(made)
+        console.print(grid)
     return "\n".join(line.rstrip() for line in captured.get().splitlines())
 
 
 def show_lamps(options: Options) -> int:
-    """`lab status` during a drill. Exit status: 0 no lamp or department reports a problem, 1 one does."""
+    """Print the status lights, as `lab status` does during a drill. Return 1 if there is a problem, else 0."""
     state = trainees_room(options).ask("check")
-    lamps = [one for one in state["lamps"] if not (one["well"] and one["host"].startswith("bmc-"))]
+    lamps = [light for light in state["lamps"] if not (light["well"] and light["host"].startswith("bmc-"))]
     rows = [
-        (one["host"], one["role"], one["lamp"] + (ACTIVE if one["host"] == state["active"] else "")) for one in lamps
+        (light["host"], light["role"], light["lamp"] + (ACTIVE if light["host"] == state["active"] else ""))
+        for light in lamps
     ]
     down = [words.DOWN.format(words.AREAS[area]) for area in state["desks"]]
-    healthy = not down and all(one["well"] for one in lamps)
+    healthy = not down and all(light["well"] for light in lamps)
     answer = {"healthy": healthy, "active": state["active"], "lamps": lamps, "down": state["desks"]}
     options.show(answer, words.LINES.join([table(HEADS, rows), "", *down, LAMPS_ONLY]))
     return 0 if healthy else 1

@@ -40,7 +40,8 @@ from lab.training.drills.state import Room
 @option("--heal", nargs=2, metavar="FAULT SERVER", help=Text("Heal a fault.", "消除一个故障。"))
 @lab_options("lang", "json")
 def look(options: Options, add: tuple[str, str] | None, heal: tuple[str, str] | None) -> None:
-    room = Room.of(options.stored_settings())  # whose calls are the trainee's to hear
+    """Show the drill's faults and events, after injecting or healing a fault if asked."""
+    room = Room.of(options.stored_settings())  # leaves the trainee's notifications unread
     if add:
         room.ask("add", fault=add[0], target=add[1])
     if heal and not room.ask("heal", fault=heal[0], host=heal[1]):
@@ -67,19 +68,20 @@ def look(options: Options, add: tuple[str, str] | None, heal: tuple[str, str] | 
 @FORCE
 @lab_options("lang", "json")
 def register_(options: Options, who: str, out: Path | None, hospital: str, force: bool) -> None:
+    """Print the training record, or write it as a PDF."""
     entries = register.entries(who)
     if not entries and (who or out):
         todo = Text("`lab drill register` lists all trainees", "`lab drill register` 可列出所有学员")
         raise BadInput(Text("No drill is on record", "没有演练记录"), where=who, todo=todo)
     rows = record.rows(entries)
     if out:
-        said: str = write_new(
+        output: str = write_new(
             out, record.record_pdf(entries, hospital or hospital_name(), options.language), force=force
         )
     else:
-        said = table([head for head, _ in record.COLUMNS.values()], [list(row.values()) for row in rows])
-        said += "\n" + record.LOOKED if any("*" in row["passed"] for row in rows) else ""
-    options.show({"record": rows}, said)
+        output = table([head for head, _ in record.COLUMNS.values()], [list(row.values()) for row in rows])
+        output += "\n" + record.LOOKED if any("*" in row["passed"] for row in rows) else ""
+    options.show({"record": rows}, output)
 
 
 @click.command(
@@ -94,6 +96,7 @@ def register_(options: Options, who: str, out: Path | None, hospital: str, force
 @click.argument("names", metavar="[DRILL]...", nargs=-1)
 @lab_options("new", "json")
 def selftest_(options: Options, names: tuple[str, ...]) -> int:
+    """Play drills automatically, and report their problems."""
     drills = [drill_named(name, offered()) for name in names] or offered()
     lab, results = Lab(options.new_settings()), {}
     with progress(quiet=options.json) as say:

@@ -27,6 +27,7 @@ IN_ORDER = Text(
 )
 @lab_options("lang", "json")
 def hint(options: Options) -> None:
+    """Print the drill's next hint."""
     room = trainees_room(options)
     text = room.ask("hint")
     heard = words.LINES.join(map(words.told, room.calls()))
@@ -46,14 +47,15 @@ def hint(options: Options) -> None:
 @click.argument("part", required=False)
 @lab_options("lang", "json")
 def call(options: Options, server: str, part: str | None) -> None:
+    """Call the simulated engineer to replace a part."""
     room = trainees_room(options)
     room.require()
-    part = part or _asked_for_the_part(options, server)
-    part = next((key for key, known in PARTS.items() if part in (known.name.en, known.name.zh)), part)
-    _answered(options, room.ask("call", host=server, part=part))
+    part = part or _prompt_for_part(options, server)
+    part = next((key for key, spare in PARTS.items() if part in (spare.name.en, spare.name.zh)), part)
+    _show_reply(options, room.ask("call", host=server, part=part))
 
 
-def _asked_for_the_part(options: Options, server: str) -> str:
+def _prompt_for_part(options: Options, server: str) -> str:
     echo(options.pasteable(words.WHICH_PART.format(host=server)), err=True)
     if not sys.stdin.isatty():
         todo = Text("Run `lab drill call {} PART`", "请运行 `lab drill call {} 部件`").format(server)
@@ -72,7 +74,8 @@ def _asked_for_the_part(options: Options, server: str) -> str:
 @click.argument("state", type=click.Choice(["on", "off"]))
 @lab_options("lang", "json")
 def power(options: Options, servers: tuple[str, ...], state: str) -> None:
-    _answered(options, trainees_room(options).ask("power", hosts=servers, on=state == "on"))
+    """Switch servers on or off during a drill."""
+    _show_reply(options, trainees_room(options).ask("power", hosts=servers, on=state == "on"))
 
 
 @click.command(
@@ -89,7 +92,8 @@ def power(options: Options, servers: tuple[str, ...], state: str) -> None:
 @click.argument("what")
 @lab_options("lang", "json")
 def tell(options: Options, whom: str, what: str) -> None:
-    _answered(options, trainees_room(options).ask("tell", whom=whom, message=what))
+    """Redirect a server's clients, or instruct a cashier."""
+    _show_reply(options, trainees_room(options).ask("tell", whom=whom, message=what))
 
 
 @click.command(
@@ -101,11 +105,12 @@ def tell(options: Options, whom: str, what: str) -> None:
 )
 @lab_options("lang", "json")
 def check(options: Options) -> int:
+    """Print the drill's remaining problems."""
     return show_concerns(options, trainees_room(options).ask("check"))
 
 
 def show_concerns(options: Options, state: Mapping[str, Any]) -> int:
-    """Print what is still wrong; the exit status."""
+    """Print the problems in a drill's state. Return 1 if there are any, else 0."""
     concerns = words.concerns(state)
     working = [] if state["desks"] or state.get("elsewhere") else [words.WORKING]
     lines = [*working, STILL_WRONG, *("  " + line for line in concerns)] if concerns else [IN_ORDER]
@@ -113,8 +118,8 @@ def show_concerns(options: Options, state: Mapping[str, Any]) -> int:
     return 1 if concerns else 0
 
 
-def _answered(options: Options, said: str) -> None:
-    options.show({"said": said}, said)
+def _show_reply(options: Options, reply: str) -> None:
+    options.show({"said": reply}, reply)
 
 
 COMMANDS = (hint, call, power, tell, check)
