@@ -30,10 +30,10 @@ GROUPS = {
             "Check, read-only, that the plan would work on your servers.", "只读检查预案在真实服务器上是否可行。"
         ),
         "evidence": Text("Write an exercise's papers for signing, or verify them.", "生成或核验供签字归档的演练材料。"),
-        "due": Text("List the clauses that have no fresh proof.", "列出缺少最新演练证明的条款。"),
+        "due": Text("List the plan clauses that are overdue for a rehearsal.", "列出缺少最新演练证明的条款。"),
     },
     Text("Practise", "练习"): {
-        "drill": Text("The hospital is down, and you put it right.", "医院系统故障了，由你来恢复。"),
+        "drill": Text("Practise recovering from a simulated outage.", "医院系统故障了，由你来恢复。"),
         "exercise": Text("Hold the yearly exercise with all departments.", "组织全院各科室参加年度应急演练。"),
         "faults": Text("List, inject or heal faults.", "列出、注入或清除故障。"),
         "shell": Text("Open a shell on a server.", "登录一台服务器。"),

@@ -186,7 +186,7 @@ def test_a_killed_exercise_opens_again_with_the_same_cards_and_closes_half_way(l
     os.kill(room.facts()["pid"], signal.SIGKILL)
     wait_until(lambda: not room.under_way() and not door(folder).close(), 60, "the process and its port to go")
     assert main(["exercise", "close", "--lang", "en"]) == 2
-    assert "broke off" in capsys.readouterr().err
+    assert "ended unexpectedly" in capsys.readouterr().err
     open_and_strike()
     assert findings(lab)[1].keys() == {"departments-served", "level-changes"}
     assert not check_replica(lab).errors

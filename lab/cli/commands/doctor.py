@@ -107,7 +107,7 @@ def _lines(report: dict[str, Any]) -> Iterator[str]:
             Text("engine's log: {}", "数据库日志：{}").format(line)
             for line in errors(NEWLINE.join(report.get("log", ())))[-5:]
         )
-        yield Text("no: {} to put right", "暂不能运行：有 {} 个问题需要解决").format(len(report["problems"]))
+        yield Text("no: {} to fix", "暂不能运行：有 {} 个问题需要解决").format(len(report["problems"]))
 
 
 def _test_engine(lab: Lab, say: Say, report: dict[str, Any]) -> None:

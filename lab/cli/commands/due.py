@@ -20,7 +20,7 @@ from lab.training.dossier.words import LINES, day, listed, words
 
 @click.command(
     help=Text(
-        "List the clauses that have no fresh proof.\n\nA proof is a sealed rehearsal that passed within the "
+        "List the plan clauses that are overdue for a rehearsal.\n\nEach needs a sealed run that passed within the "
         "last year, with this plan and this configuration. Exit status: 0 nothing is due, 1 something is, 2 "
         "bad input.",
         "列出没有有效证据的预案条款。\n\n有效证据指一年内按现行预案和配置通过并封存的演练。退出码：0 均有效"
@@ -33,7 +33,7 @@ from lab.training.dossier.words import LINES, day, listed, words
     type=click.IntRange(1, 3650),
     default=due.YEAR,
     show_default=True,
-    help=Text("For how many days a proof counts.", "证据的有效天数。"),
+    help=Text("Days until a rehearsed clause is due again.", "证据的有效天数。"),
 )
 @option("--metrics", is_flag=True, help=Text("Print Prometheus' text format.", "以 Prometheus 文本格式输出。"))
 @option(

@@ -163,7 +163,7 @@ def open_command(options: Options, folder: Path) -> None:
 
 @command.command(
     help=Text(
-        "End the exercise, wherever it stands, and show its result.\n\n"
+        "End the exercise at any stage, and show its result.\n\n"
         "The pages stop, the main system is restored, and the run is judged and sealed. Exit status: as for `try`.",
         "结束演练（可在任何阶段）并显示结果。\n\n关闭页面、恢复主系统，然后评判并封存记录。退出码同 `try`。",
     ),

@@ -19,8 +19,8 @@ from lab.replica.provision import Lab
 from lab.training.drills.state import refuse_to_tell
 
 MENDERS = {
-    Mender.ADMINISTRATOR: Text("mended by the administrator", "由管理员修复"),
-    Mender.ENGINEER: Text("mended by the engineer", "由硬件工程师修复"),
+    Mender.ADMINISTRATOR: Text("repaired by the administrator", "由管理员修复"),
+    Mender.ENGINEER: Text("repaired by the engineer", "由硬件工程师修复"),
     Mender.SYSTEM: Text("recovers by itself", "自动恢复"),
 }
 ON, ANYWHERE, PLAN = Text("on ", "适用于 "), Text("on any server", "适用于所有服务器"), Text("plan ", "预案 ")

@@ -16,7 +16,7 @@ from lab.replica.provision import Lab
 
 @click.command(
     help=Text(
-        "Inject a fault, and print the proof that it struck.\n\nHOST is a server's name or one of the targets below.",
+        "Inject a fault, and confirm that it took effect.\n\nHOST is a server's name or one of the targets below.",
         "向副本注入故障，并显示故障生效的证据。\n\nHOST 是服务器名或下列目标之一。",
     ),
     epilog="\b\n" + Target.explained() + "\n\nExample: lab faults inject freeze active",

@@ -68,7 +68,7 @@ def _parse_shard(context: click.Context, parameter: click.Parameter, value: str 
     type=click.Choice([str(target) for target in Target]),
     metavar="TARGET",
     help=Text(
-        "Only rehearsals whose first fault strikes this target; see below.",
+        "Only rehearsals whose first fault affects this target; see below.",
         "只运行首个故障发生在此目标上的演练，见下文。",
     ),
 )

@@ -20,7 +20,7 @@ from lab.training.console.view import LabView
     help=Text(
         "Show the hospital in a browser, until Ctrl-C.\n\n"
         "Two addresses are printed: the training room's screen, and the "
-        "instructor's desk for all labs of this machine.",
+        "instructor's page for all labs of this machine.",
         "在浏览器中实时显示医院系统，按 Ctrl-C 结束。\n\n"
         "会输出两个地址：培训室大屏，以及管理本机所有演练环境的教员台。",
     ),

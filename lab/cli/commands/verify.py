@@ -29,7 +29,7 @@ HELP = Text(
     """Tell whether a change is safe, and whether it slows failover.
 
     CHANGE is a file that says what changes (docs/verify.md). Two replicas, one with the change and one without, get the
-    same patients and the same faults at the same moment. The change is made and taken back while the desks are open.
+    same patients and the same faults at the same moment. The change is applied and rolled back under load.
 
     Exit status: 0 go, 1 no-go, 2 cannot tell or bad input.""",
     """判定一项变更是否安全、是否拖慢故障切换。

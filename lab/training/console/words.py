@@ -49,7 +49,7 @@ WORDS = {
     "pass": Text("pass", "通过"),
     "fail": Text("fail", "未通过"),
     "unknown": Text("unknown", "无法判定"),
-    "desk": Text("Instructor's desk", "教员台"),
+    "desk": Text("Instructor's page", "教员台"),
     "screen": Text("Screen", "大屏"),
     "who": Text("Trainee", "学员姓名"),
     "staff_number": Text("Staff number", "工号"),

@@ -90,7 +90,7 @@ def _finished() -> list[StoredRun]:
 
 
 def _require_seal(run: StoredRun) -> None:
-    seal, what = sealed.inspect(run.path), Text("This run is no evidence", "这次演练不能作为证据")
+    seal, what = sealed.inspect(run.path), Text("This run cannot be used as evidence", "这次演练不能作为证据")
     if not seal.trusted():
         raise BadInput(
             what, where=f"{run.path}: " + seal.line(), todo=sealed.TRUST_IT if seal.trusted([seal.signer]) else REHEARSE

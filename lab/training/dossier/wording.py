@@ -105,7 +105,7 @@ WORDING = {
     ),
     "script.note": Text(
         "Moments are as recorded, counted from the first fault. Commands are the runbook's examples for doing"
-        " a step by hand; the servers that were really struck are in the record.",
+        " a step by hand; the servers that were really affected are in the record.",
         "“时刻”为实际记录值，自首个故障起算。“动作”栏是操作手册中的手工操作示例，实际涉及的服务器以记录单为准。",
     ),
     "script.columns": Text(
@@ -117,7 +117,7 @@ WORDING = {
     "script.passes": Text("At least {} points", "不低于 {} 分"),
     "script.unaided": Text("Happens unaided", "自动完成"),
     "script.restorable": Text("The backup can be restored", "备份可恢复"),
-    "script.in_turn": Text("Done in turn", "按顺序完成"),
+    "script.in_turn": Text("Done in order", "按顺序完成"),
     "script.compare": Text("Compare the ledger with the database", "将业务台账与数据库核对"),
     "script.back": Text("Outage within {}; no loss", "中断不超过 {}，无丢失"),
     "sign_in.head": Text(
@@ -160,7 +160,7 @@ WORDING = {
     ),
     "item.9": Text("Cost and benefit|It stays within the budget", "演练的成本效益分析|费用不超预算"),
     "missed": Text("Step left out: {}", "遗漏步骤：{}"),
-    "early": Text("Step out of turn: {}", "步骤顺序有误：{}"),
+    "early": Text("Step out of order: {}", "步骤顺序有误：{}"),
     "actions.note": Text(
         "A finding is closed by a later sealed run of the same scenario that passes under limits that are no wider.",
         "同一场景在不放宽限值的条件下再次演练通过并封存，方视为整改完成。",
@@ -226,11 +226,10 @@ WORDING = {
     "due.some": Text("{} of {} clauses due", "{1} 项条款中 {0} 项待演练"),
     "due.fresh": Text("proved until {}", "有效期至{}"),
     "due.total": Text(
-        "{} of {} clauses have no fresh proof on {}. Run `lab rehearse`, with --all for what the default suite"
-        " leaves open",
+        "{} of {} clauses are overdue on {}. Run `lab rehearse`, with --all for what the default suite leaves open",
         "在 {2} 上，{1} 项条款中 {0} 项没有有效证据。请运行 `lab rehearse`；标准演练未覆盖的条款请加 --all",
     ),
-    "due.nothing": Text("All {1} clauses have a fresh proof on {2}.", "在 {2} 上，{1} 项条款均有有效证据。"),
+    "due.nothing": Text("All {1} clauses are up to date on {2}.", "在 {2} 上，{1} 项条款均有有效证据。"),
     "verify.ok": Text(
         "VERIFIED: unchanged since it was sealed, and judged again with the same result.",
         "核验通过：封存后未被改动，重新评判的结论一致。",

@@ -20,7 +20,7 @@ from lab.training.drills.words import LINES, duration, heading, told_after
 
 VERDICTS = {True: Text("passed", "合格"), False: Text("not passed", "不合格")}
 MARK = Text(
-    "Mark: {points}/100, {verdict} ({least} to pass) · operations lost: {lost} · engine: {engine}",
+    "Score: {points}/100, {verdict} ({least} to pass) · operations lost: {lost} · engine: {engine}",
     "得分：{points}/100，{verdict}（{least} 分合格）· 丢失业务 {lost} 笔 · 数据库引擎：{engine}",
 )
 HALVES = Text(
@@ -38,12 +38,12 @@ COSTS = {
     "late": Text("over time", "超时"),
 }
 UNSOLVED = Text(
-    "It was not solved: the drill was stopped, or ran out, before `lab drill done` had found everything well.",
+    "It was not solved: the drill was stopped, or ran out, before `lab drill done` confirmed the repair.",
     "故障没有解决：`lab drill done` 确认全部恢复之前，演练就被中止或超时了。",
 )
 STEPS = {
     "missed": Text("  Left out: {} {}", "  漏做：{} {}"),
-    "early": Text("  Out of turn: {} {}", "  顺序不对：{} {}"),
+    "early": Text("  Out of order: {} {}", "  顺序不对：{} {}"),
 }
 
 
@@ -114,7 +114,7 @@ def questions(drill: Drill) -> list[Question]:
 def _quiz(asked: Sequence[Question]) -> Iterator[str]:
     if asked:
         intro = Text(
-            "Test yourself (not marked). Give a letter for each question: {}", "自测（不计分）。每题答一个字母：{}"
+            "Test yourself (not scored). Give a letter for each question: {}", "自测（不计分）。每题答一个字母：{}"
         )
         yield intro.format(_answer_usage(asked))
     for number, question in enumerate(asked, 1):

@@ -21,7 +21,7 @@ COLUMNS = {
     "who": (Text("Name", "姓名"), 22),
     "drill": (Text("Drill", "演练科目"), 38),
     "clause": (Text("Clause", "预案条款"), 30),
-    "points": (Text("Mark", "得分"), 13),
+    "points": (Text("Score", "得分"), 13),
     "passed": (Text("Result", "结论"), 20),
     "hints": (Text("Hints", "提示次数"), 13),
     "attempts": (Text("Attempts", "演练次数"), 19),
@@ -31,7 +31,7 @@ LOOKED = Text(
     "* The instructor's view of the cause was opened during this attempt.", "* 该次演练期间曾在教员视图中查看故障原因。"
 )
 RULES = Text(
-    "Practised on a replica (database engine: {}). Each line gives the best attempt. Half of the mark is the patients' "
+    "Practised on a replica (database engine: {}). Each line is the best attempt. Half of the score is the patients' "
     "waiting and half the handling; {} of 100 pass, and any loss of data fails.",
     "演练在系统副本上进行（数据库引擎：{}）。每行为成绩最好的一次。"
     "患者等待和处置过程各占 50 分，{} 分合格；丢失数据即不合格。",

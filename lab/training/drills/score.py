@@ -14,7 +14,7 @@ from lab.training.drills.drill import Drill
 from lab.training.drills.state import Event
 
 FULL, HALF, PASS = 100, 50, 60
-# Points for each: hint; step left out or out of turn; needless visit; the drill's own fault healed by the instructor.
+# Points for each: hint; step skipped or out of order; needless visit; the drill's own fault healed by the instructor.
 COSTS = {"hint": 10, "step": 10, "wasted": 15, "rescued": HALF}
 WASTED_S = 300  # added to the clock for a needless visit
 LATE, MOST_LATE = 2, 20  # points for each minute beyond par, and in all

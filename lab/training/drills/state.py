@@ -145,7 +145,7 @@ class Room:
             raise LabNotRunning(Text("No drill is under way", "当前没有演练"), todo=todo)
         if not self.running():
             todo = Text("Try again in a minute", "请稍后再试")
-            raise LabBusy(Text("The drill is being prepared or marked", "演练正在准备或评分"), todo=todo)
+            raise LabBusy(Text("The drill is being prepared or scored", "演练正在准备或评分"), todo=todo)
         return self.facts()
 
     def ask(self, what: str, **detail: Any) -> Any:
@@ -173,7 +173,7 @@ class Room:
         return self.facts()[name]
 
     def _exit_error(self) -> StepFailed:
-        what, todo = Text("The drill has ended by itself", "演练意外中止"), Text("See {}", "请查看 {}").format(self.log)
+        what, todo = Text("The drill ended unexpectedly", "演练意外中止"), Text("See {}", "请查看 {}").format(self.log)
         return StepFailed(what, where=self.facts().get("problem", ""), todo=todo)
 
 

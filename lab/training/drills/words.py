@@ -17,12 +17,12 @@ from lab.training.drills.state import SECRET, Event
 LINES = Text("\n", "\n")
 DIFFICULTY = {1: Text("beginner", "入门"), 2: Text("intermediate", "进阶"), 3: Text("advanced", "高级")}
 TOOLS = Text(
-    """The clock is running. Half of your mark is how long the patients wait.
-  Look:   `lab status` shows the lamps; `lab shell SERVER` logs on; {runbook} says what to do.
+    """The clock is running. Half of your score is how long the patients wait.
+  Look:   `lab status` shows the status lights; `lab shell SERVER` logs on; {runbook} says what to do.
   Act:    `lab drill power SERVER on` presses the power button; `lab drill call SERVER [PART]` rings the engineer;
           `lab drill tell SERVER OTHER` tells a server's departments to use another one.
   Stuck:  `lab drill hint` costs 10 points; `lab drill` shows this again; `lab drill stop` gives up and explains.
-  Finish: `lab drill check` is free; `lab drill done` gives the mark.""",
+  Finish: `lab drill check` is free; `lab drill done` gives the score.""",
     """计时开始。得分的一半取决于患者等了多久。
   查看：`lab status` 看指示灯；`lab shell 服务器` 登录；{runbook} 查处置手册。
   处置：`lab drill power 服务器 on` 按电源键；`lab drill call 服务器 [部件]` 向硬件工程师报修；
@@ -36,12 +36,12 @@ GUIDED = Text(
 )
 ON_DUTY = Text("You are on duty. This drill is unannounced.", "您正在值班。本次是不预告演练。")
 LIMITS = Text(
-    "For full marks: done within {par:g} minutes, and desks down for {down:g} at most.",
+    "For the full score: done within {par:g} minutes, and desks down for {down:g} at most.",
     "满分要求：{par:g} 分钟内完成，窗口停办不超过 {down:g} 分钟。",
 )
 STEPS = Text("Required steps of the runbook, in this order: {}.", "处置手册中的下列步骤计分，须按顺序完成：{}。")
 NO_STEPS = Text(
-    "No step of the runbook is required here: put the fault right. In a real incident, follow the whole runbook.",
+    "No step of the runbook is required here: repair the fault. In a real incident, follow the whole runbook.",
     "本题不要求手册中的步骤，排除故障即可。真实故障时请按手册完整执行。",
 )
 LEAVES_OFF = Text("Today the engineer only repairs: you switch on.", "本题中工程师只负责维修，开机由您操作。")
@@ -53,7 +53,7 @@ WHICH_PART = LINES.join(
         ),
         *(f"  {key:14}" + Text("", part.name.zh + COLON.zh) + part.lamp for key, part in PARTS.items()),
         Text(
-            "`lab status` shows the lamps. A needless visit costs {} points and {} minutes.",
+            "`lab status` shows the status lights. A needless visit costs {} points and {} minutes.",
             "用 `lab status` 看指示灯。让工程师白跑一趟扣 {} 分，用时加 {} 分钟。",
         ).format(COSTS["wasted"], WASTED_S // 60),
     ]
@@ -90,13 +90,13 @@ AREAS = {
 }
 DOWN = Text("{}: the desks are down", "{}：窗口办不了业务")
 WORKING = Text("Every desk is working now.", "目前各窗口都能办理。")
-ASK_IT = Text("If it is still amber in a minute, ask it: {}", "一分钟后仍是黄灯的话，上去查一查：{}")
+ASK_IT = Text("If it is still amber in a minute, run: {}", "一分钟后仍是黄灯的话，上去查一查：{}")
 HARDWARE = Text("That is a hardware fault: `lab drill call {}`", "这是硬件故障，请报修：`lab drill call {}`")
 CRM_MON = Text(
-    "Both servers belong after `Online:`, and `database` should be `Started`. Both lamps are amber while one rejoins.",
+    "Both servers belong after `Online:`, and `database` should be `Started`. Both lights are amber while one rejoins.",
     "正常时 `Online:` 后有两台服务器，`database` 为 `Started`。一台重新加入集群期间，两台都亮黄灯。",
 )
-CAUSE = Text("The lamps are green, but the cause has not been removed.", "指示灯都正常，但故障原因还没有消除。")
+CAUSE = Text("The status lights are green, but the cause has not been removed.", "指示灯都正常，但故障原因还没有消除。")
 EVENTS = {
     "idle": Text("{where} call: the desks are down", "{where}来电：窗口办不了业务了"),
     "served": Text("{where} call: the desks work again", "{where}来电：窗口恢复办理了"),

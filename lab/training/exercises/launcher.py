@@ -83,5 +83,5 @@ def _follow(room: Room, fact: str, seconds: float, say: Say) -> None:
             "See {}; `lab exercise open` starts anew, with the same cards",
             "请查看 {}；运行 `lab exercise open` 可重新开始，岗位卡仍然有效",
         )
-        what = Text("The exercise broke off", "演练意外中止")
+        what = Text("The exercise ended unexpectedly", "演练意外中止")
         raise StepFailed(what, where=facts.get("problem", ""), todo=todo.format(room.log))

@@ -64,7 +64,7 @@ WORDING = wording.WORDING | {
     "declare.done": Text("Declared.", "已宣布。"),
     "step.gathering": Text("Start when every seat has signed in.", "各岗位签到后即可开始。"),
     "step.calm": Text("The desks are working normally.", "各窗口正常办理业务。"),
-    "step.down": Text("A fault has struck. The room has not been told.", "故障已注入，参演人员未获提示。"),
+    "step.down": Text("A fault was injected. The participants have not been told.", "故障已注入，参演人员未获提示。"),
     "step.declared": Text(
         "The information department is opening the emergency server.", "信息中心正在启用应急服务器。"
     ),
@@ -150,7 +150,7 @@ WORDING = wording.WORDING | {
     "part.1": Text("Level 1", "一级响应"),
     "part.back": Text("Recovery", "恢复"),
     "cue.calm": Text(
-        "Start the exercise. The fault strikes {} to {} minutes later, or when you press the button. The situation: {}",
+        "Start the exercise. The fault occurs {} to {} minutes later, or when you press the button. The situation: {}",
         "宣布演练开始。故障在 {} 至 {} 分钟后自动注入，也可随时手动注入。故障情景：{}",
     ),
     "cue.2": Text("Give the injects while the desks work.", "各窗口应急作业期间，适时下达突发情况。"),
@@ -203,7 +203,7 @@ WORDING = wording.WORDING | {
         "请在手机上逐项勾选，未观察到的留空。只有手机上的勾选会进入演练记录。",
     ),
     "card.instructor": Text(
-        "Start the exercise, give the injects, and close it. Your page shows when the faults strike; keep it "
+        "Start the exercise, give the injects, and close it. Your page shows when the faults occur; keep it "
         "to yourself.",
         "开始演练、下达突发情况、结束演练。您的页面会显示故障注入时间，请勿让参演人员看到。",
     ),

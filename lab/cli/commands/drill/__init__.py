@@ -15,7 +15,7 @@ from lab.replica.site.sensitive import training_warnings
     commands=[*course.COMMANDS, *trainee.COMMANDS, *instructor.COMMANDS],
     invoke_without_command=True,
     help=Text(
-        "Practise the emergency plan: patients are waiting, and you put the hospital right.\n\n"
+        "Practise the emergency plan: recover the replica from a simulated outage.\n\n"
         "Without a command, show where you are: the running drill, or your course and what comes next.",
         "演练应急预案：患者在等，由您恢复医院系统。\n\n不带子命令时显示当前进度：正在进行的演练，或您的课程和下一题。",
     ),

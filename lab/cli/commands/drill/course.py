@@ -37,7 +37,7 @@ WHO = option(
 )
 HEADS = (
     *(Text("no.", "序号"), Text("drill", "演练"), Text("title", "题目"), Text("difficulty", "难度")),
-    *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("mark", "我的得分")),
+    *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("score", "我的得分")),
 )
 LEVELS = Text(
     "Levels of the emergency plan: 3 (mildest) a spare part takes over, 2 the emergency server, 1 paper.\n"
@@ -113,7 +113,7 @@ def list_(options: Options, who: str) -> None:
 @option(
     "--unannounced",
     is_flag=True,
-    help=Text("No ticket; without DRILL, drawn by lot.", "不预告故障；未指定演练时随机抽题。"),
+    help=Text("No ticket; without DRILL, chosen at random.", "不预告故障；未指定演练时随机抽题。"),
 )
 @lab_options("new", "lang", "json")
 def start_(options: Options, name: str | None, who: str, unannounced: bool, **details: str) -> None:
@@ -136,7 +136,7 @@ def _choose_drill(drills: Sequence[Drill], passed: Mapping[str, int], *, at_rand
 
 @click.command(
     help=Text(
-        "Finish, and get the mark and the explanation.\n\nExit status: 0 passed, 1 not.",
+        "Finish, and get the score and the explanation.\n\nExit status: 0 passed, 1 not.",
         "结束演练，查看得分和讲解。\n\n退出码：0 合格，1 不合格。",
     ),
     epilog="Example: lab drill done",
@@ -176,7 +176,7 @@ def stop(options: Options, everybody: bool) -> int:
 
 
 @click.command(
-    help=Text("Show the last drill's mark and explanation again.", "重看上一题的得分和讲解。"),
+    help=Text("Show the last drill's score and explanation again.", "重看上一题的得分和讲解。"),
     epilog="Example: lab drill review",
 )
 @lab_options("lang", "json")

@@ -14,10 +14,10 @@ from lab.core.text import Text, local
 from lab.training.drills import words
 from lab.training.drills.state import Room
 
-HEADS = (Text("server", "服务器"), Text("role", "用途"), Text("lamp", "指示灯"))
+HEADS = (Text("server", "服务器"), Text("role", "用途"), Text("status light", "指示灯"))
 ACTIVE = Text(" (has the database)", "（数据库在此运行）")
 LAMPS_ONLY = Text(
-    "In a drill you see lamps only. `lab drill check` suggests where to look.",
+    "In a drill you see only status lights. `lab drill check` suggests where to look.",
     "演练中只显示指示灯。`lab drill check` 会建议从哪里查起。",
 )
 

@@ -24,7 +24,7 @@ from lab.training.drills.state import Room
 
 @click.command(
     help=Text(
-        "For the instructor: the cause, and what was typed.\n\nThe look is noted in the record.",
+        "For the instructor: the cause, and what was typed.\n\nThis access is noted in the training record.",
         "教员用：查看故障原因和学员输入的命令。\n\n查看会记入培训记录。",
     ),
     epilog="Example: lab drill look --instructor --add power-loss passive",
@@ -87,7 +87,7 @@ def register_(options: Options, who: str, out: Path | None, hospital: str, force
 @click.command(
     "selftest",
     help=Text(
-        "For authors: play drills through.\n\nThe solution must get full marks, and the wrong way must not solve it. "
+        "For authors: play drills through.\n\nThe solution must score 100, and the wrong actions must not solve it. "
         "Exit status: 0 all sound, 1 not.",
         "出题人用：自动试做演练。\n\n参考处置须得满分，错误做法不得算作解决。退出码：0 全部正常，1 有问题。",
     ),

@@ -166,7 +166,7 @@ def test_lab_faults_shows_the_faults_description(pair: Pair) -> None:
     def shown(*words: str) -> str:
         return CliRunner().invoke(command, ["--lab", "x", *words], env={"LAB_SITE": str(pair.folder)}).output
 
-    assert f"on {A}, {B}; mended by the engineer; plan 3.2.1-A" in shown(NAME)
+    assert f"on {A}, {B}; repaired by the engineer; plan 3.2.1-A" in shown(NAME)
     assert "升旗" in shown("--lang", "zh")
     assert json.loads(shown("--json"))["faults"][NAME]["hosts"] == [A, B]
 

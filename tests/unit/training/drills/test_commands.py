@@ -92,7 +92,7 @@ def test_a_session_goes_from_the_fault_to_the_steps_left_out(
     typed("drill call appserver-2 power-supply")
     wait_until(lambda: room.ask("done")["solved"], 60, "the repair")
     story.join()
-    assert session.work.solved and session.work.missed == ["3.1.2-B"] and "marked" in typed("drill hint", 2)
+    assert session.work.solved and session.work.missed == ["3.1.2-B"] and "scored" in typed("drill hint", 2)
 
 
 def test_help_disabled_in_a_drill_is_refused_with_the_reason(typed: Typed, begin: Begin) -> None:

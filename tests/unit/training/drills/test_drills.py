@@ -104,7 +104,7 @@ def test_a_long_standstill_does_not_pass(drill: Drill) -> None:
 )
 def test_mistakes_reduce_the_score(kinds: list[str], work: dict[str, Any], points: int) -> None:
     drill = drill_named("gone-quiet")
-    assert f"Mark: {points}/100" in debriefing(drill, marked(drill, *kinds, **work))
+    assert f"Score: {points}/100" in debriefing(drill, marked(drill, *kinds, **work))
 
 
 @pytest.mark.parametrize("outcome", [Outcome.FAIL, Outcome.UNKNOWN])
