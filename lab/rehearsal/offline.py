@@ -8,7 +8,7 @@ from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, Text
 from lab.rehearsal.context import Stage, Steps
 from lab.rehearsal.steady_state import STEADY_SECONDS, wait_steady
-from lab.results.checkers.declared import DECISION
+from lab.results.checkers.procedure import OFFLINE_DECISION
 
 PROCEDURE = "3.3.1-desktop"
 ANNOUNCER = "Zhao of the information centre"
@@ -37,7 +37,7 @@ class OfflineDay:
 
     def _decide(self) -> str:
         record, silence = self.stage.record, self.stage.silence()
-        record.mark("decision", record.now(), name=DECISION, who=ANNOUNCER, silent_s=round(silence, 1))
+        record.mark("decision", record.now(), name=OFFLINE_DECISION, who=ANNOUNCER, silent_s=round(silence, 1))
         return Text(
             f"no client has had an answer for {silence:.1f} s, and the repair will take long",
             f"各窗口已 {silence:.1f} 秒没有得到应答，且短时间内无法修复",

@@ -13,8 +13,8 @@ from lab.rehearsal.context import Steps
 from lab.rehearsal.emergency.day import EmergencyDay
 from lab.rehearsal.final_reads import Rows, connect
 from lab.rehearsal.targets import Target
-from lab.results.checkers.emergency_opened import MARK
-from lab.results.checkers.main_untouched import BEFORE
+from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE
+from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import read_history
 from lab.sample.orders import patients_of
 from lab.sample.outpatients import OutpatientActors, next_numbers
@@ -61,7 +61,7 @@ class OutpatientsDay(EmergencyDay):
     def note_marked(self) -> None:
         """Record which operations in the main database come from earlier emergencies. Raises oracledb.Error."""
         with connect(self.stage.lab) as connection, connection.cursor() as cursor:
-            keys = [key for (key,) in cursor.execute(EMERGENCY_OPERATIONS, mark=MARK)]
+            keys = [key for (key,) in cursor.execute(EMERGENCY_OPERATIONS, mark=EMERGENCY_SOURCE)]
         self.rows.append({"record": "before", "marked_before": keys})
 
     def _read(self) -> Rows:
@@ -69,7 +69,7 @@ class OutpatientsDay(EmergencyDay):
         rows = [*self.rows, *self.people.rows()]
         if any(row["record"] == "merged again" for row in rows):
             rows.append({"record": "takings", **self.server.command("takings", allowed=(0, 1))})
-        return {"emergency": rows, "spoiled_invoices": self.spoiled, BEFORE: self.main_rows}
+        return {"emergency": rows, "spoiled_invoices": self.spoiled, MAIN_BEFORE_MERGE: self.main_rows}
 
     def _register(self) -> str:
         if f"{self.server.url}/" not in (instruction := self.stage.asked["3.2.1-J"]):

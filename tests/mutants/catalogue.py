@@ -29,11 +29,10 @@ def read_live_mutants() -> tuple[LiveMutant, ...]:
 
 def _named(folder: str) -> Iterator[Any]:
     package = import_module(f"{__package__}.{folder}")
-    found = pkgutil.walk_packages(package.__path__, f"{package.__name__}.")
-    for path in sorted((one.name for one in found if not one.ispkg), key=_name):
-        module, name = import_module(path), _name(path)
-        yield replace(module.MUTANT, name=name.replace("_", "-"), what=" ".join((module.__doc__ or "").split()))
-
-
-def _name(path: str) -> str:
-    return path.rpartition(".")[2]
+    mutants = {
+        name.lower().replace("_", "-"): member
+        for module in pkgutil.iter_modules(package.__path__, f"{package.__name__}.")
+        for name, member in vars(import_module(module.name)).items()
+        if isinstance(member, Mutant | LiveMutant)
+    }
+    return (replace(mutants[name], name=name) for name in sorted(mutants))

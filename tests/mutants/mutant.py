@@ -29,3 +29,15 @@ class Mutant:
     exercise: bool = False
     name: str = ""
     what: str = ""
+
+
+def mutant(
+    checker: str,
+    procedure: str = Mutant.procedure,
+    *,
+    says: Outcome = Outcome.FAIL,
+    site: bool = False,
+    exercise: bool = False,
+) -> Callable[[Plant], Mutant]:
+    """Turn the decorated function into a `Mutant`, with its docstring as the description."""
+    return lambda plant: Mutant(checker, plant, procedure, says, site, exercise, what=plant.__doc__ or "")

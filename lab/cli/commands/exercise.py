@@ -22,7 +22,7 @@ from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
 from lab.replica.site.sensitive import training_warnings
 from lab.replica.site.site import Site
-from lab.results.checkers.afternoon import Afternoon
+from lab.results.checkers.exercise_timeline import Afternoon
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_evidence
 from lab.results.store import stored_verdict

@@ -20,8 +20,8 @@ from lab.rehearsal.steady_state import forget_failures
 from lab.replica.provision import Lab
 from lab.replica.workload.config import Orders
 from lab.replica.workload.process import Desks
-from lab.results.checkers.emergency_opened import DECISION
-from lab.results.checkers.main_untouched import BEFORE, rows_before
+from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, rows_before
+from lab.results.checkers.procedure import EMERGENCY_DECISION
 
 PROCEDURE = "3.2.1-emergency-server"
 DECLARER = "Zhao of the information centre"
@@ -108,7 +108,7 @@ class EmergencyDay:
         opening = self.server.status()["opening"]
         if opening and opening["merged"]:
             self._merge_again()
-        return {"emergency": self.rows, BEFORE: self.main_rows}
+        return {"emergency": self.rows, MAIN_BEFORE_MERGE: self.main_rows}
 
     def _compare_merged(self) -> Rows:
         opening = self.server.status()["opening"]
@@ -128,7 +128,7 @@ class EmergencyDay:
         self._before_opening = look(self.stage.lab, self.server.status()["current"]["schema"])
         record, status, silence = self.stage.record, self.server.status(), round(self.stage.silence(), 1)
         evidence = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
-        record.mark("decision", record.now(), name=DECISION, **evidence)
+        record.mark("decision", record.now(), name=EMERGENCY_DECISION, **evidence)
         return Text(
             "no client has had an answer for {} s; the copy is {:.0f} s old",
             "各窗口已 {} 秒没有得到应答；拷贝落后 {:.0f} 秒",

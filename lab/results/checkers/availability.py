@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from lab.plan.areas import PROBE_INTERVAL_S
 from lab.results.checkers.attempts import Attempt, attempts
-from lab.results.checkers.emergency_opened import SYSTEM as EMERGENCY_SERVER
+from lab.results.checkers.procedure import EMERGENCY_SERVER
 from lab.results.checkers.windows import workload_end
 from lab.results.history import PROBE, Phase
 from lab.results.run_data import Evidence

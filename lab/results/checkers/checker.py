@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from enum import Enum
 
 from lab.core.text import Text
 from lab.results.run_data import WITH_STATES, Evidence
@@ -15,22 +16,38 @@ DRILL, EXERCISE, SOAK, MISHAPS, CHANGE = "drill", "exercise", "soak", "mishaps",
 WITH_PEOPLE = (DRILL, EXERCISE)
 
 
+class Heading(Enum):
+    """The six groups of checkers, in the report's order. Each value is the group's title."""
+
+    DATA = Text("Data (RPO)", "数据（RPO）")
+    OUTAGE = Text("Outage (RTO)", "业务中断（RTO）")
+    CLUSTER_SAFETY = Text("Cluster safety", "集群安全")
+    PROCEDURE = Text("Procedure", "处置流程")
+    CLEANUP = Text("Clean-up", "清理与复原")
+    VALIDITY = Text("Validity of the run", "演练有效性")
+
+
 @dataclass(frozen=True)
 class Checker:
-    """A module in `lab/results/checkers/` that has one as CHECKER is found by the judge, and named after its file.
+    """A function that answers one question about a stored run. Define one with `@checker`.
 
-    asks: its question. clause: the section or clause of the plan that it serves; empty for the plan as a whole.
-    when: whether a run concerns it. Decide by what the run set out to do (`run.json`), not by the evidence that `check`
-    reads: missing evidence must give "unknown" instead of switching the checker off. drills: it also judges drills
-    and exercises, where people decide what is done and when. timed: a slow machine alone can make it fail. sample: it
-    comes from the default site's plug-in, and judges only that site."""
+    Attributes:
+        asks: The question, as the report shows it.
+        clause: The plan's section or clause that it checks; empty for the whole plan.
+        when: Whether it applies to a run. Decide by the run's intent (`run.json`), not by the data that `check` reads:
+            missing data must give "unknown", not switch the checker off.
+        drills: It also applies to drills and exercises, where people decide what is done and when.
+        timed: A slow machine alone can make it fail.
+        sample: It comes from the default site's plug-in, and applies only to that site.
+    """
 
     check: Check
+    heading: Heading
     asks: Text
-    clause: str = ""
-    when: Callable[[Evidence], bool] = lambda evidence: True
-    drills: bool = False
-    timed: bool = False
+    clause: str
+    when: Callable[[Evidence], bool]
+    drills: bool
+    timed: bool
     sample: bool = False
 
     def __call__(self, evidence: Evidence) -> Finding:
@@ -41,6 +58,19 @@ class Checker:
         if self.sample and evidence.run.get("site"):
             return False
         return (self.drills or purpose(evidence) not in WITH_PEOPLE) and self.when(evidence)
+
+
+def checker(
+    heading: Heading,
+    asks: Text,
+    clause: str = "",
+    when: Callable[[Evidence], bool] = lambda evidence: True,
+    *,
+    drills: bool = False,
+    timed: bool = False,
+) -> Callable[[Check], Checker]:
+    """Turn the decorated function into a `Checker`; `check_lost_operations` gets the id `lost-operations`."""
+    return lambda check: Checker(check, heading, asks, clause, when, drills, timed)
 
 
 def purpose(evidence: Evidence) -> str:

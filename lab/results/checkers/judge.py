@@ -11,8 +11,8 @@ from lab.core.errors import BadInput, CannotJudge, one_of
 from lab.core.plugins import load_plugin
 from lab.core.text import COMMA, Text
 from lab.plan.limits import Limits, read_limits
-from lab.results.checkers.checker import Check, has_states
-from lab.results.checkers.no_failures import given_up_early
+from lab.results.checkers.checker import Check, Heading, has_states
+from lab.results.checkers.outage import count_early_timeouts
 from lab.results.checkers.plugin import CheckersPlugin, checkers_in
 from lab.results.history import acknowledged
 from lab.results.run_data import Evidence
@@ -61,6 +61,18 @@ def judge(evidence: Evidence, limits: Limits | None = None, checkers: Sequence[s
     )
 
 
+def findings_by_heading(verdict: Verdict) -> dict[Heading, list[Finding]]:
+    """Group a verdict's findings under the headings that have any.
+
+    The test's own assertions go under procedure. Other findings without a checker, such as the seal, go under validity.
+    """
+    headings = {name: checker.heading for name, checker in CHECKERS.items()} | {"assertions": Heading.PROCEDURE}
+    groups: dict[Heading, list[Finding]] = {heading: [] for heading in Heading}
+    for finding in verdict.findings:
+        groups[headings.get(finding.checker, Heading.VALIDITY)].append(finding)
+    return {heading: findings for heading, findings in groups.items() if findings}
+
+
 def time_may_explain(verdict: Verdict) -> bool:
     """Whether a slow machine can be the only reason for a red verdict, so that a repetition may count instead. Lost or
     wrong data, two open nodes and a failed assertion are final."""
@@ -83,7 +95,7 @@ def _starved(evidence: Evidence, findings: Sequence[Finding], figures: Mapping[s
         return False
     longer = {name: getattr(evidence.limits, name) * SLOWER for name in STRETCHED}
     if "no-failures" in failed:
-        longer["failed_attempts"] = (evidence.limits.failed_attempts or 0) + given_up_early(evidence, SLOWER)
+        longer["failed_attempts"] = (evidence.limits.failed_attempts or 0) + count_early_timeouts(evidence, SLOWER)
     patient = replace(evidence, limits=replace(evidence.limits, **longer))
     return all(run_checker(name, CHECKERS[name], patient).verdict is not Outcome.FAIL for name in failed)
 

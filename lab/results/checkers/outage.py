@@ -1,26 +1,38 @@
-"""Whether each group of clients was served again in time (RTO), and each planned stop ended in time."""
+"""Outage (RTO): checkers for how long clients had no service, errors or slow answers."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
+from math import inf
+from statistics import quantiles
 from typing import Any
 
+from lab.core.errors import CannotJudge
+from lab.core.privacy import error_code
 from lab.core.terms import term
 from lab.core.text import COMMA, Text, labelled
-from lab.results.checkers.availability import ClientGroup, Period, ServiceClass, availability, planned_stops
-from lab.results.checkers.checker import Checker
-from lab.results.run_data import Evidence
+from lab.plan.areas import READ_ATTEMPTS
+from lab.plan.catalogue import read_catalogue
+from lab.results.checkers.attempts import Attempt, attempts, since_first
+from lab.results.checkers.availability import HANGING_S, ClientGroup, Period, ServiceClass, availability, planned_stops
+from lab.results.checkers.checker import EXERCISE, Heading, checker, follows, purpose
+from lab.results.checkers.exercise_timeline import Afternoon, Wait
+from lab.results.checkers.windows import windows
+from lab.results.history import Phase
+from lab.results.run_data import Evidence, Mark, Row
 from lab.results.verdict import Finding, Outcome
 
-SECONDS = Text("{:.2f} s", "{:.2f} 秒")
-NEVER = Text("never came back", "始终未恢复")
-LEFT_BEHIND = Text(
+SECONDS_TEXT = Text("{:.2f} s", "{:.2f} 秒")
+NEVER_RECOVERED = Text("never came back", "始终未恢复")
+STALLED_OPERATION = Text(
     "{}: an operation waited {:.2f} s while the others were served, limit {:g} s",
     "{}：其他业务正常时，有一笔业务等待了 {:.2f} 秒，时限 {:g} 秒",
 )
 
 
-def check(evidence: Evidence) -> Finding:
+@checker(Heading.OUTAGE, Text("Did the service come back in time?", "业务是否按时恢复？"), timed=True)
+def check_outage(evidence: Evidence) -> Finding:
     """Fail if an outage or a planned stop exceeds its limit, or a group is not served at the end.
 
     The figures are seconds, each for the group that fared worst: `outage_s` is the longest unplanned outage (None if
@@ -28,28 +40,28 @@ def check(evidence: Evidence) -> Finding:
     tells whether that outage includes lettered steps. Without a fault, the verdict is unknown.
     """
     first_fault, groups = evidence.faults[0], availability(evidence)
-    problems = [*_late(evidence, groups), *_long_stops(evidence)]
+    problems = [*_outage_problems(evidence, groups), *_planned_stop_problems(evidence)]
     group = max(groups, key=lambda group: group.longest_outage.seconds)
     longest = group.longest_outage if group.longest_outage.seconds else Period(first_fault.time, first_fault.time)
     steps = [step for step in evidence.marks("step") if step.detail.get("status") != "skipped"]
     figures: dict[str, Any] = {
         "outage_s": round(longest.seconds, 3) if all(group.recovered for group in groups) else None,
-        "outage_limit_s": _limit(evidence, groups, group, longest),
+        "outage_limit_s": _outage_limit(evidence, groups, group, longest),
         "planned_s": round(max(group.seconds(ServiceClass.PLANNED) for group in groups), 3),
         "simulated": any(longest.start < edge < longest.end for step in steps for edge in (step.time, step.end)),
     }
     summary = Text(
         "longest outage {}, limit {:g} s; planned stops {}", "最长中断 {}，时限 {:g} 秒；计划停机 {}"
     ).format(
-        NEVER if figures["outage_s"] is None else SECONDS.format(longest.seconds),
+        NEVER_RECOVERED if figures["outage_s"] is None else SECONDS_TEXT.format(longest.seconds),
         figures["outage_limit_s"],
-        SECONDS.format(figures["planned_s"]),
+        SECONDS_TEXT.format(figures["planned_s"]),
     )
-    details = (*problems, *map(_totals, groups))
+    details = (*problems, *map(_describe_totals, groups))
     return Finding("outage", Outcome.FAIL if problems else Outcome.PASS, summary, figures, details)
 
 
-def _limit(evidence: Evidence, groups: Sequence[ClientGroup], group: ClientGroup, outage: Period) -> float:
+def _outage_limit(evidence: Evidence, groups: Sequence[ClientGroup], group: ClientGroup, outage: Period) -> float:
     """Choose `wait_s` while only other groups have a fallback, `undisturbed_s` after a planned stop, else `rto_s`."""
     fallbacks = (period for other in groups for period in other.periods[ServiceClass.FALLBACK])
     if not group.periods[ServiceClass.FALLBACK] and any(
@@ -61,22 +73,22 @@ def _limit(evidence: Evidence, groups: Sequence[ClientGroup], group: ClientGroup
     return evidence.limits.undisturbed_s if after_a_stop else evidence.limits.rto_s
 
 
-def _late(evidence: Evidence, groups: Sequence[ClientGroup]) -> Iterator[Text]:
+def _outage_problems(evidence: Evidence, groups: Sequence[ClientGroup]) -> Iterator[Text]:
     late = Text(
         "{}: no service for {:.2f} s from second {:.1f}, limit {:g} s",
         "{0}：自第 {2:.1f} 秒起中断 {1:.2f} 秒，时限 {3:g} 秒",
     )
     for group in groups:
         if not group.recovered:
-            yield labelled(term(group.name), NEVER)
+            yield labelled(term(group.name), NEVER_RECOVERED)
         if group.left_behind_s > evidence.limits.rto_s:
-            yield LEFT_BEHIND.format(term(group.name), group.left_behind_s, evidence.limits.rto_s)
+            yield STALLED_OPERATION.format(term(group.name), group.left_behind_s, evidence.limits.rto_s)
         for outage in group.periods[ServiceClass.OUTAGE]:
-            if outage.seconds > (limit := _limit(evidence, groups, group, outage)):
+            if outage.seconds > (limit := _outage_limit(evidence, groups, group, outage)):
                 yield late.format(term(group.name), outage.seconds, outage.start, limit)
 
 
-def _long_stops(evidence: Evidence) -> Iterator[Text]:
+def _planned_stop_problems(evidence: Evidence) -> Iterator[Text]:
     limit = evidence.limits.planned_stop_s
     for mark in evidence.marks("planned_stop"):
         if mark.until is None:
@@ -91,9 +103,302 @@ def _long_stops(evidence: Evidence) -> Iterator[Text]:
             ).format(stop.start, stop.seconds, limit)
 
 
-def _totals(group: ClientGroup) -> Text:
-    totals = (term(service) + " " + SECONDS.format(group.seconds(service)) for service in ServiceClass)
+def _describe_totals(group: ClientGroup) -> Text:
+    totals = (term(service) + " " + SECONDS_TEXT.format(group.seconds(service)) for service in ServiceClass)
     return labelled(term(group.name), COMMA.join(totals))
 
 
-CHECKER = Checker(check, Text("Did the service come back in time?", "业务是否按时恢复？"), timed=True)
+@checker(Heading.OUTAGE, Text("Did no more requests fail than allowed?", "失败的请求是否未超过限额？"), timed=True)
+def check_no_failures(evidence: Evidence) -> Finding:
+    """Fails where more than `failed_attempts` of the attempts between a fault and the next planned stop failed."""
+    limit, hit = evidence.limits.failed_attempts, _failed_attempts(evidence)
+    figures = {"failed_attempts": len(hit)}
+    details = tuple(
+        f"{a.invoked:.3f} s {a.server} {a.operation} {a.key}: {error_code(a.error) or 'no answer'}" for a in hit[:20]
+    )
+    if limit is None:
+        return Finding(
+            "no-failures",
+            Outcome.NOT_CHECKED,
+            Text(
+                f"{len(hit)} attempts failed after the fault, no limit is set",
+                f"故障后有 {len(hit)} 次请求失败，未设上限",
+            ),
+            figures,
+        )
+    outcome = Outcome.PASS if len(hit) <= limit else Outcome.FAIL
+    return Finding(
+        "no-failures",
+        outcome,
+        Text(
+            f"{len(hit)} attempts failed after the fault, limit {limit}",
+            f"故障后有 {len(hit)} 次请求失败，上限 {limit} 次",
+        ),
+        figures,
+        details,
+    )
+
+
+def count_early_timeouts(evidence: Evidence, patience: float) -> int:
+    """How many of the failed attempts were merely slow: their request was served within `patience` times the time
+    after which they were given up. An error that came at once is never one of them."""
+    served = {one.key: one.ended for one in reversed(attempts(evidence.history)) if not one.bad}
+    return sum(
+        one.key in served and served[one.key] - one.invoked <= patience * one.seconds < inf
+        for one in _failed_attempts(evidence)
+    )
+
+
+def _failed_attempts(evidence: Evidence) -> list[Attempt]:
+    spans = windows(evidence)
+    return [
+        attempt
+        for attempt in attempts(evidence.history)
+        if attempt.bad and any(span.start <= attempt.ended and attempt.invoked < span.end for span in spans)
+    ]
+
+
+MIN_P99_ANSWERS = 20  # answers on either side; fewer have no 99th percentile
+LATENCY_WINDOW_S = 10.0  # after the fault
+
+
+@checker(
+    Heading.OUTAGE,
+    Text("Did answers stay fast after the fault?", "故障后应答是否依然及时？"),
+    "3.1.2-automatic",
+    lambda run: follows(run, "3.1.2-") and not run.owed.procedure,
+    timed=True,
+)
+def check_added_latency(evidence: Evidence) -> Finding:
+    """Fails where the 99th percentile of an operation's time, from its first attempt to its acknowledgement, grew by
+    more than `added_latency_s` in the SECONDS after a fault. Unknown with fewer than LEAST operations on a side."""
+    limit = evidence.limits.added_latency_s
+    took = [(begun, attempt.ended - begun) for begun, attempt in since_first(evidence.history) if not attempt.bad]
+    spans = windows(evidence)
+    before = _p99([seconds for begun, seconds in took if begun + seconds < spans[0].start])
+    after = [
+        _p99([s for begun, s in took if _overlaps(begun, begun + s, w.start, w.start + LATENCY_WINDOW_S)])
+        for w in spans
+    ]
+    added = round(max(after) - before, 3)
+    summary = Text(
+        "99 % of answers within {:.2f} s after the fault, {:.2f} s before, limit {:g} s more",
+        "99% 的应答用时：故障后 {:.2f} 秒以内，故障前 {:.2f} 秒以内，最多允许增加 {:g} 秒",
+    ).format(max(after), before, limit)
+    figures = {"before_p99_s": round(before, 3), "after_p99_s": round(max(after), 3), "added_s": added}
+    details = (
+        (
+            Text(
+                "99 % waited up to {:.2f} s after the fault, {:.2f} s before",
+                "99% 的请求在故障后最多等待 {:.2f} 秒，故障前为 {:.2f} 秒",
+            ).format(max(after), before),
+        )
+        if added > limit
+        else ()
+    )
+    return Finding("added-latency", Outcome.FAIL if added > limit else Outcome.PASS, summary, figures, details)
+
+
+def _overlaps(begun: float, ended: float, start: float, end: float) -> bool:
+    return ended >= start and begun < end
+
+
+def _p99(values: list[float]) -> float:
+    """Never more than the longest, beyond which `quantiles` estimates."""
+    if len(values) < MIN_P99_ANSWERS:
+        raise CannotJudge(
+            Text(
+                f"{len(values)} answers are too few for a 99th percentile",
+                f"只有 {len(values)} 次应答，不足以计算第 99 百分位数",
+            ),
+            todo=Text("At least {}", "至少需要 {} 次").format(MIN_P99_ANSWERS),
+        )
+    return min(quantiles(values, n=100)[98], max(values))
+
+
+REDIRECT_DELAY_S = 0.5  # until a notice has reached the desks' process
+
+
+@checker(
+    Heading.OUTAGE,
+    Text("Were the desks soon served at their new address?", "各窗口改用新地址后是否很快恢复业务？"),
+    "3.1.2",
+    lambda run: follows(run, "3.1.2-B", "3.1.2-C"),
+    timed=True,
+)
+def check_desks_moved(evidence: Evidence) -> Finding:
+    """How long each desk took, the slowest first. Fails where the new server acknowledged nothing to one of the moved
+    desks within `move_s` after the notice, though a patient was there. Unknown where no notice was given, or its server
+    has no desks, and where a desk that asked the new server in vain was moved again before that time was up."""
+    notices = evidence.marks("address_change")
+    if not notices:
+        raise CannotJudge(Text("No desk was moved to another server", "没有窗口改连其他服务器"))
+    limit = evidence.limits.move_s
+    moved = {
+        (notice.name, desk): since
+        for notice in notices
+        for desk, since in _redirect_durations(evidence, notice).items()
+    }
+    late = {move for move, since in moved.items() if since is None or since > limit}
+    cut_short = {(notice.name, desk) for notice in notices for desk in _redirected_again_early(evidence, notice)}
+    known = [since for since in moved.values() if since is not None]
+    last = round(max(known), 2) if known else None
+    return Finding(
+        "desks-moved",
+        Outcome.FAIL if late - cut_short else Outcome.UNKNOWN if late else Outcome.PASS,
+        Text(
+            "{} desks moved, the last one was served after {}, limit {:g} s",
+            "{} 个窗口已改连，最慢的恢复用时：{}，时限 {:g} 秒",
+        ).format(len(moved), _format_duration(last), limit),
+        {"moves": len(moved), "last_desk_s": last},
+        tuple(
+            f"{desk} {name}: {_format_duration(since)}"
+            for (name, desk), since in sorted(moved.items(), key=_slowest_first)
+        ),
+    )
+
+
+def _redirect_durations(evidence: Evidence, notice: Mark) -> dict[str, float | None]:
+    """Desk -> seconds from the notice to its first acknowledgement by the new server. One with no patient before
+    it was moved again does not count, nor one whose last patient the old server was just serving."""
+    home, server = f"{notice.detail['desks_of']} ", notice.detail["to"]
+    until = _next_redirect_time(evidence, notice)
+    latest = {r.desk: r for r in evidence.history if r.desk.startswith(home) and r.time < until}
+    desks = sorted(d for d, record in latest.items() if record.time > notice.time or record.phase is Phase.INVOKE)
+    if not desks:
+        raise CannotJudge(Text("The ledger has no desk of {}", "台账中没有 {} 的窗口").format(home.strip()))
+    good = [
+        record
+        for record in evidence.history
+        if record.phase is Phase.OK and record.server == server and record.time > notice.time
+    ]
+    first = {record.desk: record.time - notice.time for record in reversed(good)}
+    asked = {r.desk: r.time for r in evidence.history if r.phase is Phase.INVOKE and r.time < until}
+    finished = {d for d in desks if latest[d].phase is Phase.OK and asked.get(d, 0.0) < notice.time + REDIRECT_DELAY_S}
+    return {desk: first.get(desk) for desk in desks if desk in first or desk not in finished}
+
+
+def _redirected_again_early(evidence: Evidence, notice: Mark) -> set[str]:
+    """The desks that went to the new server, if the next notice called them away within `move_s`."""
+    until = _next_redirect_time(evidence, notice)
+    if until - notice.time >= evidence.limits.move_s:
+        return set()
+    return {r.desk for r in evidence.history if r.server == notice.detail["to"] and notice.time < r.time < until}
+
+
+def _next_redirect_time(evidence: Evidence, notice: Mark) -> float:
+    """When the same desks got the next notice; infinity if never."""
+    theirs = (one for one in evidence.marks("address_change") if one.detail["desks_of"] == notice.detail["desks_of"])
+    return min((one.time for one in theirs if one.time > notice.time), default=float("inf"))
+
+
+def _slowest_first(move: tuple[tuple[str, str], float | None]) -> float:
+    since = move[1]
+    return float("-inf") if since is None else -since
+
+
+def _format_duration(seconds: float | None) -> str:
+    return Text("never", "始终未恢复") if seconds is None else Text(f"{seconds:.2f} s", f"{seconds:.2f} 秒")
+
+
+@checker(
+    Heading.OUTAGE,
+    Text("Did every department serve patients again in time?", "各科室是否按时恢复接诊？"),
+    when=lambda run: purpose(run) == EXERCISE,
+    drills=True,
+    timed=True,
+)
+def check_departments_served(evidence: Evidence) -> Finding:
+    """Fails where a department of the programme served no patient after a fault, or later than `rto_s`; not where the
+    plan has it wait. Unknown for an exercise that was closed before its fault."""
+    afternoon, limit = Afternoon(evidence.timeline, evidence.run.get("exercise", {})), evidence.limits.rto_s
+    if not afternoon.of("outage"):
+        raise CannotJudge(Text("The exercise was closed before its fault", "演练在注入故障前就已结束"))
+    waits = [one for one in afternoon.waits() if not one.excused]
+    late = [one for one in waits if one.seconds is None or one.seconds > limit]
+    measured = [round(one.seconds, 1) for one in waits if one.seconds is not None]
+    return Finding(
+        "departments-served",
+        Outcome.FAIL if late else Outcome.PASS,
+        Text("{} of {} departments served patients again in time", "{1} 个科室中 {0} 个按时恢复接诊").format(
+            len({one.department for one in waits} - {one.department for one in late}),
+            len({one.department for one in waits}),
+        ),
+        {"outage_s": max(measured) if measured and len(measured) == len(waits) else None, "late": len(late)},
+        tuple(dict.fromkeys(_describe_wait(one, limit) for one in late)),
+    )
+
+
+def _describe_wait(wait: Wait, limit: float) -> Text:
+    name = read_catalogue().roles.get(wait.department, wait.department)
+    if wait.seconds is None:
+        return Text("{}: no patient was served after the fault", "{}：故障后没有再接诊患者").format(name)
+    late = Text("{}: first patient after {:.0f} s, limit {:g} s", "{}：{:.0f} 秒后才恢复接诊，时限 {:g} 秒")
+    return late.format(name, wait.seconds, limit)
+
+
+NOTHING_READ = Text("the clients looked up no record, list or page", "客户端没有查询任何记录、列表或页面")
+OUTAGE_MARGIN_S = 1.0  # a write that fails this close to a lookup shows that the service was down
+TEMPORARY_ERRORS = ("502", "503", "504", "timeout", "connection")
+
+
+@checker(Heading.OUTAGE, Text("Are lookups and pages answered?", "查询和页面是否得到应答？"), drills=True)
+def check_reads_answered(evidence: Evidence) -> Finding:
+    """Fail if a lookup got 404, or failed while its server served all writes; a temporary error counts when it comes
+    READ_ATTEMPTS times in a row. Without any answer: unknown if the clients had to read, else "not checked"."""
+    reads = finished_reads(evidence)
+    failures = list(_read_failures(evidence, reads))
+    answered = sum(attempt.phase is Phase.OK for attempt, _ in reads)
+    if not answered and not failures:
+        if evidence.run.get("reads"):
+            raise CannotJudge(NOTHING_READ)
+        return Finding("reads-answered", Outcome.NOT_CHECKED, NOTHING_READ)
+    return Finding(
+        "reads-answered",
+        Outcome.FAIL if failures else Outcome.PASS,
+        Text("{} lookups answered, {} failed outside an outage", "{} 次查询得到应答，{} 次在业务未中断时失败").format(
+            answered, len(failures)
+        ),
+        {"answered": answered, "failed": len(failures)},
+        tuple(failures[:50]),
+    )
+
+
+def finished_reads(evidence: Evidence) -> list[tuple[Attempt, Row]]:
+    """List the attempts to read that began and ended in this run, each with its request."""
+    requests = {record.key: record.request for record in evidence.reads if record.phase is Phase.INVOKE}
+    return [
+        (read, requests[read.key]) for read in attempts(evidence.reads) if read.key in requests and read.ended < inf
+    ]
+
+
+def describe_read(read: Attempt, request: Row, problem: str) -> Text:
+    """Say which lookup had this problem, where and when."""
+    return Text("{} on {} at {:.1f} s: {}", "{}（{}，第 {:.1f} 秒）：{}").format(
+        request["path"], read.server, read.invoked, problem
+    )
+
+
+def _read_failures(evidence: Evidence, reads: list[tuple[Attempt, Row]]) -> Iterator[str]:
+    writes = attempts((*evidence.history, *evidence.probes))
+    trouble = [write for write in writes if write.bad or write.seconds > HANGING_S]
+    in_a_row = Counter[tuple[str, str]]()
+    working = {request["view"] for read, request in reads if read.phase is Phase.OK}
+    for read, request in reads:
+        kind, temporary = (read.server, request["view"]), read.error.startswith(TEMPORARY_ERRORS)
+        # An outage explains neither a 404 nor a lasting error of a lookup that never works.
+        certain = read.error.startswith("404") or not (temporary or request["view"] in working)
+        if read.phase is Phase.OK:
+            in_a_row[kind] = 0
+        elif certain or not any(_coincide(read, write) for write in trouble):
+            in_a_row[kind] += 1
+            if in_a_row[kind] >= READ_ATTEMPTS or not temporary:
+                yield describe_read(read, request, read.error)
+
+
+def _coincide(read: Attempt, write: Attempt) -> bool:
+    return (
+        read.server == write.server
+        and write.invoked - OUTAGE_MARGIN_S < read.ended
+        and read.invoked < write.ended + OUTAGE_MARGIN_S
+    )

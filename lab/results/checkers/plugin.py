@@ -33,7 +33,11 @@ class CheckersPlugin(Plugin):
 
 
 def checkers_in(package: ModuleType) -> dict[str, Checker]:
-    """Collect the CHECKER of each module of a package, named after its file."""
-    names = (module.name for module in pkgutil.iter_modules(package.__path__) if not module.ispkg)
-    modules = {name.replace("_", "-"): import_module(f"{package.__name__}.{name}") for name in names}
-    return {name: module.CHECKER for name, module in modules.items() if hasattr(module, "CHECKER")}
+    """Collect the checkers of a package and its subpackages, keyed and sorted by id."""
+    checkers = {
+        name.removeprefix("check_").replace("_", "-"): member
+        for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}.")
+        for name, member in vars(import_module(module.name)).items()
+        if isinstance(member, Checker)
+    }
+    return dict(sorted(checkers.items()))

@@ -15,7 +15,7 @@ from lab.plan.catalogue import Catalogue, read_catalogue
 from lab.plan.engine_note import engine_note
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.availability import availability
-from lab.results.checkers.judge import CHECKERS
+from lab.results.checkers.judge import CHECKERS, findings_by_heading
 from lab.results.report.chart import draw
 from lab.results.report.phases import Milestone, phases
 from lab.results.report.span import Span
@@ -87,6 +87,7 @@ def render(
             evidence=evidence,
             verdict=verdict,
             checkers=CHECKERS,
+            headings=findings_by_heading(verdict),
             title=procedure.title if procedure else None,
             figures=_figures(evidence, verdict),
             groups=availability(evidence) if verdict.finding("outage") else [],

@@ -1,13 +1,14 @@
-"""The reference model's tables, and what its rules do with them."""
+"""The reference model's tables, the operations that its rules perform on them, and exact amounts of money."""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from decimal import ROUND_HALF_UP, Decimal
+from decimal import ROUND_HALF_UP, Decimal, InvalidOperation
 from typing import Any, NamedTuple
 
+from lab.core.errors import CannotJudge
 from lab.core.text import Text
 from lab.results.run_data import Row
 
@@ -159,3 +160,16 @@ def total(rows: Iterable[Row], column: str = "amount") -> str:
 def paper_key(form: str) -> str:
     """The key under which a handwritten form is entered after the recovery (docs/contracts.md)."""
     return f"PAPER-{form}"
+
+
+def amount(value: Any) -> Decimal:
+    """The exact amount in yuan. Raises CannotJudge for a float (already inexact) or anything that is no amount."""
+    if isinstance(value, float) or value is None:
+        raise CannotJudge(
+            Text(f"{value!r} is not an exact amount", f"{value!r} 不是精确金额"),
+            todo=Text("Money is stored as decimal strings", "金额应存为十进制字符串"),
+        )
+    try:
+        return Decimal(str(value))
+    except InvalidOperation:
+        raise CannotJudge(Text(f"{value!r} is not an amount", f"{value!r} 不是金额")) from None

@@ -7,11 +7,11 @@ from datetime import datetime, timedelta
 from functools import partial
 
 from lab.results.checkers.checker import WITH_PEOPLE, purpose
-from lab.results.checkers.emergency_opened import MARK
+from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import Phase, acknowledged
 from lab.results.run_data import Evidence, Row
 from lab.sample.checkers.books import BookedOperation, Tables, paper_key
-from lab.sample.checkers.invoice_numbers import OF_A_RUN
+from lab.sample.checkers.data.reconciliation import RUN_KEY_PREFIX
 from lab.sample.operations import OWN_TABLE
 
 DOUBT_SECONDS = 5.0  # between the clocks of the lab and of the database
@@ -38,7 +38,7 @@ def carried_out(evidence: Evidence, before: Tables, stored: Tables) -> list[Book
         found.append((max(sent.time, asked.get(paper_key(form), sent).time), bool(form), operation))
     for key in new.keys() - asked.keys():
         kind, time = new[key]["kind"], (datetime.fromisoformat(new[key]["created_at"]) - zero).total_seconds()
-        late = OF_A_RUN.match(key) and not key.startswith(states["run"]) and time < LATE_SECONDS
+        late = RUN_KEY_PREFIX.match(key) and not key.startswith(states["run"]) and time < LATE_SECONDS
         if (late or purpose(evidence) in WITH_PEOPLE) and (request := _request(kind, key, before, stored)):
             found.append(
                 (
@@ -68,7 +68,7 @@ def source_of(server: str) -> str:
     """Name the system to which a server of the ledger belongs, as the column `source` does."""
     if server.startswith("PC"):
         return f"DESKTOP-{server.removeprefix('PC')}"
-    return MARK if server.startswith("emergency") else "MAIN"
+    return EMERGENCY_SOURCE if server.startswith("emergency") else "MAIN"
 
 
 def _request(kind: str, key: str, before: Tables, stored: Tables) -> Row:

@@ -8,7 +8,7 @@ from typing import Any
 
 from lab.core.text import COLON, Text
 from lab.plan.catalogue import read_catalogue
-from lab.results.checkers.afternoon import Afternoon
+from lab.results.checkers.exercise_timeline import Afternoon
 from lab.results.verdict import Outcome
 from lab.training.dossier import exercise_results
 from lab.training.dossier.details import CorrectiveAction

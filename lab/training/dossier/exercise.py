@@ -10,7 +10,7 @@ from datetime import datetime
 from lab.core.text import Text, local
 from lab.plan.catalogue import read_catalogue
 from lab.plan.procedure import Procedure
-from lab.results.checkers.afternoon import Afternoon
+from lab.results.checkers.exercise_timeline import Afternoon
 from lab.results.report.trend import rehearsal_of
 from lab.results.seal.runs import inspect
 from lab.results.store import StoredRun

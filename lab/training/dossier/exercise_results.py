@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from lab.core.errors import CannotJudge
 from lab.core.text import COLON, Text
-from lab.results.checkers.afternoon import OF_PEOPLE, REPAIR, Afternoon, Wait
+from lab.results.checkers.exercise_timeline import OF_PEOPLE, REPAIR, Afternoon, Wait
 from lab.results.run_data import Mark, load_evidence
 from lab.results.store import StoredRun
 from lab.training.dossier.figures import change_of_level

@@ -10,9 +10,9 @@ from lab.core.plugins import load_plugin
 from lab.core.text import Text
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.availability import planned_stops
-from lab.results.checkers.level_changes import WORSE, phases_of
+from lab.results.checkers.data.operations import own_tables
 from lab.results.checkers.plugin import CheckersPlugin
-from lab.results.checkers.tables import own_tables
+from lab.results.checkers.procedure import ESCALATION_PHASES, phases_of
 from lab.results.history import acknowledged
 from lab.training.dossier.run_summary import Scene
 from lab.training.dossier.words import cells, name_of, words
@@ -38,7 +38,7 @@ def phases(scene: Scene) -> Iterator[Timed]:
         )
     if not limits.level_changes:
         reached = dict(_after_the_fault(scene))
-        yield from (Timed(phase, None, reached.get(phase)) for phase in (*WORSE, "return"))
+        yield from (Timed(phase, None, reached.get(phase)) for phase in (*ESCALATION_PHASES, "return"))
 
 
 def change_of_level(change: str) -> Text:

@@ -8,7 +8,7 @@ from datetime import datetime
 from lab.core.text import COLON, SEMICOLON, Text
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.attempts import attempts
-from lab.results.checkers.declared import DECISION
+from lab.results.checkers.procedure import OFFLINE_DECISION
 from lab.results.run_data import Mark
 from lab.results.seal.runs import LIMITS_OF_A_SEAL
 from lab.training.dossier import exercise_results
@@ -240,7 +240,7 @@ def _describe_mark(scene: Scene, mark: Mark) -> str:
     if mark.kind == "phase" and mark.name in ("declare", "return"):
         return change_of_level(mark.detail["change"]) + COLON + words(f"phase.{mark.name}")
     if mark.kind == "decision":
-        return words("decided.desktop" if mark.name == DECISION else "decided.emergency")
+        return words("decided.desktop" if mark.name == OFFLINE_DECISION else "decided.emergency")
     if mark.kind == "address_change":
         return words("mark.address_change", servers([mark.detail["desks_of"]]), servers([mark.detail["to"]]))
     if mark.kind == "night":

@@ -13,7 +13,7 @@ from lab.core.errors import BadInput
 from lab.core.text import COLON, SEMICOLON, Text
 from lab.plan.catalogue import read_catalogue
 from lab.replica.faults.catalogue import fault_title
-from lab.results.checkers.afternoon import Afternoon
+from lab.results.checkers.exercise_timeline import Afternoon
 from lab.results.run_data import Evidence, Mark
 from lab.results.seal.outline import parsed
 from lab.results.seal.runs import DRILL

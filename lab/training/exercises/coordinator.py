@@ -12,7 +12,7 @@ from pydantic import BaseModel, ConfigDict, Field
 
 from lab.core.errors import BadInput
 from lab.plan.paper.forms import Forms, numbers
-from lab.results.checkers.afternoon import Afternoon
+from lab.results.checkers.exercise_timeline import Afternoon
 from lab.training.dossier.form import UNPRINTABLE
 from lab.training.exercises import role_cards
 from lab.training.exercises.desk import StaffedDesk

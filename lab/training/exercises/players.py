@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from lab.core.text import local
 from lab.core.wait import pace_async, wait_until_async
-from lab.results.checkers.afternoon import REPAIR
+from lab.results.checkers.exercise_timeline import REPAIR
 from lab.training.exercises.coordinator import ExerciseHall
 from lab.training.exercises.desk import StaffedDesk
 from lab.training.exercises.programme import CENTRE, Role, Seat

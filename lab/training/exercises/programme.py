@@ -17,8 +17,8 @@ from lab.plan.areas import Area
 from lab.rehearsal.scenario import Scenario
 from lab.replica.site.site import Site
 from lab.replica.workload.config import Pace
-from lab.results.checkers.afternoon import REPAIR, TO_EMERGENCY, TO_PAPER
 from lab.results.checkers.checker import EXERCISE
+from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER
 from lab.training.dossier.words import department_of
 from lab.training.drills.drill import Drill, drill_named, read_drills, require
 from lab.training.drills.fallback import OF_DEPARTMENTS

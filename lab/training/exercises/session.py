@@ -22,7 +22,7 @@ from lab.rehearsal.people import People
 from lab.rehearsal.runner import Rehearsed, rehearse
 from lab.rehearsal.targets import Strike, Target
 from lab.replica.workload.ledger import Ledger
-from lab.results.checkers.afternoon import TO_PAPER
+from lab.results.checkers.exercise_timeline import TO_PAPER
 from lab.results.report.follower import Follower
 from lab.results.run_data import Mark
 from lab.results.store import private_runs

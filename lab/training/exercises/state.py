@@ -10,7 +10,7 @@ from enum import StrEnum
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.results.checkers.afternoon import REPAIR, TO_EMERGENCY, TO_PAPER, Afternoon
+from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER, Afternoon
 from lab.results.run_data import Mark
 from lab.training.exercises import role_cards
 from lab.training.exercises.programme import Programme, Seat

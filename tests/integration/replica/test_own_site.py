@@ -25,8 +25,8 @@ from lab.replica.site.scaffold import EXAMPLE, make_site, proposals
 from lab.replica.site.site import DATABASE
 from lab.replica.workload.config import Orders, Pace
 from lab.replica.workload.process import Desks
-from lab.results.checkers import data_kept
 from lab.results.checkers.attempts import Attempt, attempts
+from lab.results.checkers.data.operations import check_data_kept
 from lab.results.history import Phase, acknowledged, read_history
 from lab.results.run_data import Evidence
 from lab.verify.leftovers import differences, schema
@@ -220,7 +220,7 @@ CREATE TRIGGER moved AFTER INSERT ON postings BEGIN UPDATE moves SET total = tot
 
         def damaged() -> set[str]:
             state = {"tables": database.changes(before, database.snapshot(connection), [])}
-            return {text.partition(":")[0] for text in data_kept.check(Evidence({}, Limits(), state=state)).details}
+            return {text.partition(":")[0] for text in check_data_kept(Evidence({}, Limits(), state=state)).details}
 
         database.enter("hire", "one", {"name": "Chen Min", "department": 3})
         database.enter("transfer", "two", {"employee": 1000, "department": 2})

@@ -24,7 +24,7 @@ from lab.rehearsal.targets import Strike, Target
 from lab.replica.docker.execution import Completed
 from lab.replica.faults.processes import command_line, first_process, namespace_of, processes_in, signal_all, work_done
 from lab.replica.playbook import run_playbook
-from lab.results.checkers.mishaps import AGAIN, BROKEN_OFF, LISTED, REFUSED
+from lab.results.checkers.procedure import AGAIN, BROKEN_OFF, LISTED, REFUSED
 from lab.sample.emergency_day import OutpatientsDay
 from lab.services.emergency.business import CALL_SECONDS
 from tests.rehearsals.support.split import BATCH as SPLIT

@@ -21,7 +21,7 @@ from lab.replica.workload.client_pool import Hall, Station, Visit
 from lab.replica.workload.config import Pace
 from lab.results.history import Phase, Record
 from lab.results.run_data import Evidence
-from lab.sample.checkers import right_data
+from lab.sample.checkers.data.model_comparison import check_right_data
 from lab.sample.emergency.activation import open_emergency
 from lab.sample.emergency.merge import merge
 from lab.sample.his.audit import changes, final_rows
@@ -108,7 +108,7 @@ def judged(hospital: Hospital, before: Snapshot, history: list[Record], forged: 
     evidence = Evidence(
         {"started": "1970-01-01T00:00:00+00:00", **run}, Limits(), tuple(history), final=final, state=state
     )
-    return "\n".join(right_data.check(evidence).details)
+    return "\n".join(check_right_data(evidence).details)
 
 
 def test_the_application_and_the_reference_model_agree(

@@ -108,7 +108,7 @@ def independent_of_time(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lookups, "BUSY_S", 60.0)
     monkeypatch.setattr(lookups, "PAGE_INTERVAL_S", 600.0)
     monkeypatch.setattr(lookups, "LIST_WAIT_S", 60.0)
-    monkeypatch.setattr("lab.results.checkers.reads_answered.HANGING_S", 60.0)
+    monkeypatch.setattr("lab.results.checkers.outage.HANGING_S", 60.0)
 
 
 async def serve(

@@ -10,13 +10,19 @@ import pytest
 
 from lab.plan.limits import Limits
 from lab.replica.snapshot import read_snapshot
-from lab.results.checkers import emergency_opened, lost_operations, main_untouched, nothing_doubled
-from lab.results.checkers.emergency_opened import SYSTEM
+from lab.results.checkers.data.operations import (
+    MAIN_BEFORE_MERGE,
+    check_lost_operations,
+    check_main_untouched,
+    check_nothing_doubled,
+    rows_before,
+)
 from lab.results.checkers.judge import run_checker
+from lab.results.checkers.procedure import EMERGENCY_SERVER, _opened_copy_problems
 from lab.results.history import Phase, Record
 from lab.results.run_data import Evidence
 from lab.results.verdict import Outcome
-from lab.sample.checkers import emergency_marks
+from lab.sample.checkers.data.reconciliation import check_emergency_marks
 from lab.sample.emergency import activation, merge
 from lab.sample.emergency.activation import open_emergency
 from lab.sample.emergency.merge_undo import unmerge
@@ -26,10 +32,10 @@ from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
 from tests.integration.services.emergency.test_bad_merges import asked, changed, merged
 
 CHECKS = {
-    "emergency-marks": emergency_marks.check,
-    "lost-operations": lost_operations.check,
-    "nothing-doubled": nothing_doubled.check,
-    "main-untouched": main_untouched.check,
+    "emergency-marks": check_emergency_marks,
+    "lost-operations": check_lost_operations,
+    "nothing-doubled": check_nothing_doubled,
+    "main-untouched": check_main_untouched,
 }
 
 
@@ -43,12 +49,16 @@ class Day:
         emergency.dispense(script["id"])
         operations = asked(emergency, "SELECT kind, op_key FROM operations ORDER BY created_at")
         records = [
-            Record(10.0 + at, Phase.INVOKE, "desk", kind, key, 1, SYSTEM) for at, (kind, key) in enumerate(operations)
+            Record(10.0 + at, Phase.INVOKE, "desk", kind, key, 1, EMERGENCY_SERVER)
+            for at, (kind, key) in enumerate(operations)
         ]
-        answers = [Record(r.time + 0.5, Phase.OK, "desk", r.operation, r.key, 1, SYSTEM, response={}) for r in records]
+        answers = [
+            Record(r.time + 0.5, Phase.OK, "desk", r.operation, r.key, 1, EMERGENCY_SERVER, response={})
+            for r in records
+        ]
         self.history = tuple(records + answers)
         with main.connect() as connection:
-            self.before = main_untouched.rows_before(final_rows(read_snapshot(connection), {}))
+            self.before = rows_before(final_rows(read_snapshot(connection), {}))
 
     def red(self) -> set[str]:
         """Merge twice, judge, and undo the batch; return the failing checkers."""
@@ -61,7 +71,7 @@ class Day:
             final: dict[str, Any] = {
                 table: tuple(rows) for table, rows in final_rows(read_snapshot(connection), {}).items()
             }
-        final |= {"emergency": (again,), main_untouched.BEFORE: tuple(self.before)}
+        final |= {"emergency": (again,), MAIN_BEFORE_MERGE: tuple(self.before)}
         evidence = Evidence({}, Limits(), self.history, final=final)
         findings = [run_checker(name, check, evidence) for name, check in CHECKS.items()]
         assert all(finding.verdict is not Outcome.UNKNOWN for finding in findings), findings
@@ -172,9 +182,7 @@ def test_an_opening_that_skips_a_sequence_fails(
     with emergency.connect() as connection:
         open_emergency(connection, "Zhao", used=1)
     raised = {name: (number - before[name]) / step for name, number, step in asked(emergency, numbers)}
-    wrong = emergency_opened._opened({"business": 0, "raised": raised})
+    wrong = _opened_copy_problems({"business": 0, "raised": raised})
     assert "the sequence INVOICES_SEQ was raised by 0, not 100000" in wrong
     halved = {name: by / 2 for name, by in raised.items() if by}
-    assert (
-        set(halved.values()) == {float(RAISE_BY)} and emergency_opened._opened({"business": 0, "raised": halved}) == []
-    )
+    assert set(halved.values()) == {float(RAISE_BY)} and _opened_copy_problems({"business": 0, "raised": halved}) == []

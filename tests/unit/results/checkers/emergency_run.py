@@ -7,9 +7,16 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from lab.results.checkers.emergency_opened import MARK, SYSTEM
-from lab.results.checkers.main_untouched import BEFORE, rows_before
-from lab.results.checkers.mishaps import AGAIN, BROKEN_OFF, LISTED, REFUSED, TRIED
+from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, rows_before
+from lab.results.checkers.procedure import (
+    AGAIN,
+    BROKEN_OFF,
+    EMERGENCY_SERVER,
+    EMERGENCY_SOURCE,
+    LISTED,
+    REFUSED,
+    REQUIRED_MISHAPS,
+)
 from lab.results.history import Phase, Record
 from lab.results.run_data import Evidence, Mark
 from lab.results.verdict import Outcome
@@ -90,7 +97,7 @@ def sound_emergency_run() -> Evidence:
         replace(record, response={**(record.response or {}), "invoice_no": NUMBER})
         if record.operation == "charge" and record.phase is Phase.OK
         else record
-        for record in visit(NUMBER, OPENED_AT, SYSTEM)
+        for record in visit(NUMBER, OPENED_AT, EMERGENCY_SERVER)
     ]
     final = {
         name: tuple({**row, "source": "MAIN"} for row in rows) if rows and "op_key" in rows[0] else rows
@@ -103,21 +110,21 @@ def sound_emergency_run() -> Evidence:
         ("dispensings", "dispense"),
     ):
         main = tuple({**row, "id": number} for number, row in enumerate(final[table], 1))
-        final[table] = (*main, {"op_key": f"{RUN}-{operation}-{NUMBER}", "id": NUMBER, "source": MARK})
+        final[table] = (*main, {"op_key": f"{RUN}-{operation}-{NUMBER}", "id": NUMBER, "source": EMERGENCY_SOURCE})
     for table, operation in (("charges", "charge"), ("dispensing_lines", "dispense"), ("stock_movements", "dispense")):
-        line = {"op_key": f"{RUN}-{operation}-{NUMBER}", "id": NUMBER, "source": MARK}
+        line = {"op_key": f"{RUN}-{operation}-{NUMBER}", "id": NUMBER, "source": EMERGENCY_SOURCE}
         final[table] = (*final[table], line)
     late = {r.key for r in run.history if r.phase is Phase.INVOKE and r.time > DECIDED_AT}
     for table in ("invoices", "refunds"):
         final[table] = tuple(taken(row, late) for row in final.get(table, ()))
     final["emergency"] = (*DAY, reckoned_takings(final))
-    final[BEFORE] = tuple(rows_before(final))
+    final[MAIN_BEFORE_MERGE] = tuple(rows_before(final))
     decision = {"who": "Zhao", "silent_s": 5.5, "copy_age_s": 30.0}
     timeline = (
         *run.timeline,
         Mark(1.0, "night", "the last one", until=4.0, detail=GOOD),
         Mark(DECIDED_AT, "decision", "use the emergency system", detail=decision),
-        *(_attempted(name, time) for name, times in TRIED.items() for time in range(times)),
+        *(_attempted(name, time) for name, times in REQUIRED_MISHAPS.items() for time in range(times)),
     )
     return replace(run, history=(*run.history, *own), final=final, timeline=timeline)
 
@@ -160,7 +167,7 @@ def merged_row(table: str, **changed: Any) -> Spoil:
 def foreign_mark(run: Evidence) -> Evidence:
     """Put the emergency mark on a row of the main system."""
     first, *others = run.rows("registrations")
-    return replace(run, final={**(run.final or {}), "registrations": ({**first, "source": MARK}, *others)})
+    return replace(run, final={**(run.final or {}), "registrations": ({**first, "source": EMERGENCY_SOURCE}, *others)})
 
 
 def earlier_mark(run: Evidence) -> Evidence:
@@ -172,7 +179,7 @@ def earlier_mark(run: Evidence) -> Evidence:
 
 def without_visit(run: Evidence) -> Evidence:
     """Nothing was acknowledged by the emergency system."""
-    return replace(run, history=tuple(record for record in run.history if record.server != SYSTEM))
+    return replace(run, history=tuple(record for record in run.history if record.server != EMERGENCY_SERVER))
 
 
 def decision(time: float | None = DECIDED_AT, **detail: Any) -> Spoil:
@@ -218,7 +225,7 @@ def bad_night(time: float = 1.0, **changed: Any) -> Mark:
 def second_charge(run: Evidence) -> Evidence:
     """Another cashier charges on the emergency system."""
     answer = {"invoice_no": 5, "cashier_id": 8, "total": "1.00", "patient_share": "1.00"}
-    record = Record(OPENED_AT + 3, Phase.OK, "desk", "charge", "other", 1, SYSTEM, response=answer)
+    record = Record(OPENED_AT + 3, Phase.OK, "desk", "charge", "other", 1, EMERGENCY_SERVER, response=answer)
     return replace(run, history=(*run.history, record))
 
 

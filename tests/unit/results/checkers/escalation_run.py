@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from lab.results.checkers.level_changes import IN_SOMEBODYS_NAME, phases_of
+from lab.results.checkers.procedure import SIGNED_PHASES, phases_of
 from lab.results.run_data import Evidence, Mark
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.sound_run import FAULT_AT, limits, owing, sound_run
@@ -24,7 +24,7 @@ def sound_escalation() -> Evidence:
     marks, time = list[Mark](), FAULT_AT
     for change in CHANGES:
         for name in phases_of(change):
-            decisions = {"who": "Zhao", "evidence": "silence"} if name in IN_SOMEBODYS_NAME else {}
+            decisions = {"who": "Zhao", "evidence": "silence"} if name in SIGNED_PHASES else {}
             marks.append(Mark(time, "phase", name, until=time + 1, detail={"change": change, **decisions}))
             time += 1
     # 3.3.1 begins while a step of 3.2.1 is still under way

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cache
 
-from lab.results.checkers.afternoon import Afternoon
+from lab.results.checkers.exercise_timeline import Afternoon
 from lab.results.run_data import Evidence, Mark
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.escalation_run import Spoil

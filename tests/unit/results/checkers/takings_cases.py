@@ -6,7 +6,7 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Any
 
-from lab.results.checkers.main_untouched import BEFORE
+from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE
 from lab.results.run_data import Evidence
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.emergency_run import FAIL, UNKNOWN, Spoil, day, foreign_mark, without_record
@@ -49,7 +49,7 @@ def main_row(table: str, **changed: Any) -> Spoil:
 
 def nobody_looked(run: Evidence) -> Evidence:
     """The main database was not read before the merge."""
-    return replace(run, final={name: rows for name, rows in (run.final or {}).items() if name != BEFORE})
+    return replace(run, final={name: rows for name, rows in (run.final or {}).items() if name != MAIN_BEFORE_MERGE})
 
 
 TAKINGS_CASES: list[tuple[str, Outcome, str, Spoil]] = [

@@ -10,7 +10,7 @@ import pytest
 from lab.plan.limits import Limits
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.availability import ServiceClass, availability
-from lab.results.checkers.outage import check
+from lab.results.checkers.outage import check_outage
 from lab.results.history import PROBE, Phase, Record, business
 from lab.results.report.phases import phases
 from lab.results.run_data import Evidence, Mark
@@ -56,33 +56,33 @@ def run(records: list[Record], *marks: Mark, **limits: float) -> Evidence:
 
 
 def test_a_fault_without_effect_shows_no_outage() -> None:
-    assert check(run(served(OUT) + served(WARDS))).figures["outage_s"] == 0
+    assert check_outage(run(served(OUT) + served(WARDS))).figures["outage_s"] == 0
 
 
 def test_a_stall_between_two_patients_is_seen_by_the_probe() -> None:
     records = [record for record in served(OUT) if not 10.2 < record.time < 10.45]
-    assert check(run(records + served(WARDS))).figures["outage_s"] == pytest.approx(0.25, abs=0.05)
+    assert check_outage(run(records + served(WARDS))).figures["outage_s"] == pytest.approx(0.25, abs=0.05)
 
 
 @pytest.mark.parametrize("server", [WARDS, "appserver-3"])
 def test_the_outage_follows_clients_to_another_server(server: str) -> None:
-    finding = check(run(down(OUT, 10, 15.6, then=server) + served(WARDS), servers=(WARDS,)))
+    finding = check_outage(run(down(OUT, 10, 15.6, then=server) + served(WARDS), servers=(WARDS,)))
     assert finding.figures["outage_s"] == about(5.6)
 
 
 def test_a_probe_that_succeeds_while_the_business_fails_is_not_service() -> None:
-    finding = check(run(down(OUT, 10, 25) + requests(OUT, 10, 25, probe=True) + served(WARDS)))
+    finding = check_outage(run(down(OUT, 10, 25) + requests(OUT, 10, 25, probe=True) + served(WARDS)))
     assert finding.figures["outage_s"] == about(15) and finding.verdict is Outcome.FAIL
 
 
 def test_a_lone_answer_does_not_end_an_outage() -> None:
     records = down(OUT, 10, 18) + requests(OUT, 14.05, 14.1) + served(WARDS)
-    assert check(run(records)).figures["outage_s"] == about(8)
+    assert check_outage(run(records)).figures["outage_s"] == about(8)
 
 
 @pytest.mark.parametrize("wards", [[], served(WARDS, 0, 55), down(WARDS, 55, 60)], ids=["absent", "silent", "failing"])
 def test_a_group_that_is_not_served_at_the_end_fails_without_a_figure(wards: list[Record]) -> None:
-    finding = check(run(served(OUT) + wards))
+    finding = check_outage(run(served(OUT) + wards))
     assert finding.verdict is Outcome.FAIL and finding.figures["outage_s"] is None
 
 
@@ -97,7 +97,9 @@ def test_a_group_that_is_not_served_at_the_end_fails_without_a_figure(wards: lis
     ids=["as planned", "a loss in it", "a failed step in it", "the outage was under way"],
 )
 def test_a_planned_stop_is_an_outage_if_something_has_failed(since, mark, outage, planned) -> None:
-    figures = check(run(down(OUT, since, 48) + served(WARDS), Mark(19.5, "planned_stop", until=49), mark)).figures
+    figures = check_outage(
+        run(down(OUT, since, 48) + served(WARDS), Mark(19.5, "planned_stop", until=49), mark)
+    ).figures
     assert (figures["outage_s"], figures["planned_s"]) == about((outage, planned))
     assert figures["simulated"] == (outage > 0 and mark.kind == "step")
 
@@ -108,7 +110,7 @@ def test_wards_have_their_own_limit_while_outpatients_use_the_fallbacks() -> Non
     outpatients, wards = availability(run(records))
     assert [period.seconds for period in outpatients.periods[ServiceClass.OUTAGE]] == about([8, 5, 3])
     assert outpatients.seconds(ServiceClass.FALLBACK) == about(24) and wards.longest_outage.seconds == about(40)
-    verdicts = [check(run(records, **limits)).verdict for limits in ({}, {"wait_s": 39}, {"rto_s": 7})]
+    verdicts = [check_outage(run(records, **limits)).verdict for limits in ({}, {"wait_s": 39}, {"rto_s": 7})]
     assert verdicts == [Outcome.PASS, Outcome.FAIL, Outcome.FAIL]
 
 
@@ -126,13 +128,13 @@ def test_a_refusal_by_a_rule_is_no_failure_and_an_unanswered_attempt_is() -> Non
 
 def test_single_answers_between_hangs_are_not_service() -> None:
     trickle = [record for second in (19, 28, 37) for record in requests(OUT, second, second + 1)]
-    finding = check(run(served(OUT, 0, 10) + trickle + served(OUT, 46) + served(WARDS)))
+    finding = check_outage(run(served(OUT, 0, 10) + trickle + served(OUT, 46) + served(WARDS)))
     assert finding.figures["outage_s"] == about(36)
 
 
 def test_one_client_that_hangs_beside_working_ones_fails_the_run() -> None:
     sent, answered = requests(OUT, 10.5, 11)
-    assert check(run([*served(OUT), *served(WARDS), sent, replace(answered, time=30)])).verdict is Outcome.FAIL
+    assert check_outage(run([*served(OUT), *served(WARDS), sent, replace(answered, time=30)])).verdict is Outcome.FAIL
 
 
 def test_a_cashiers_pc_that_fails_is_no_fallback() -> None:
@@ -143,5 +145,5 @@ def test_a_cashiers_pc_that_fails_is_no_fallback() -> None:
 
 def test_two_stops_in_a_row_are_both_planned() -> None:
     stops = Mark(20, "planned_stop", until=30), Mark(31, "planned_stop", until=45)
-    figures = check(run(down(OUT, 20, 45) + served(WARDS), *stops)).figures
+    figures = check_outage(run(down(OUT, 20, 45) + served(WARDS), *stops)).figures
     assert (figures["outage_s"], figures["planned_s"]) == about((1, 24))

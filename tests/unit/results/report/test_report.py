@@ -140,3 +140,17 @@ def shown(verdict: Verdict) -> str:
     console = Console(width=200, record=True, file=io.StringIO())
     print_verdicts([verdict], console)
     return console.export_text()
+
+
+@pytest.mark.parametrize(("language", "title"), [("en", "Cluster safety"), ("zh", "集群安全")])
+def test_each_finding_is_listed_once_under_six_headings(
+    language: str, title: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("LAB_LANG", language)
+    run = sound_run()
+    verdict = judge(replace(run, run={**run.run, "assertion": "wrong node", "problem": "interrupted"}))
+    groups = re.findall(r'scope="rowgroup"[^>]*>(.*?)</th>(.*?)</tbody>', render(run, verdict), re.DOTALL)
+    listed = {heading: re.findall(r'scope="row">(.*?)<', rows) for heading, rows in groups}
+    assert len(listed) == 6
+    assert listed[title] == ["one-node-open", "storage-lock", "takeover"]
+    assert sorted(sum(listed.values(), [])) == sorted(finding.checker for finding in verdict.findings)

@@ -10,7 +10,7 @@ import pytest
 
 from lab.cli import main
 from lab.core.settings import runs_root
-from lab.results.checkers.afternoon import Afternoon
+from lab.results.checkers.exercise_timeline import Afternoon
 from lab.results.checkers.judge import judge
 from lab.results.run_data import Mark, load_evidence
 from lab.training.dossier.exercise_results import results

@@ -11,7 +11,7 @@ import pytest
 
 from lab.core.wait import pace_async, wait_until
 from lab.plan.limits import Limits
-from lab.results.checkers import whole_ledger
+from lab.results.checkers.validity import check_whole_ledger
 from lab.results.run_data import Evidence
 from lab.training.exercises.coordinator import ExerciseHall
 from lab.training.exercises.players import Players
@@ -27,7 +27,7 @@ def staff(room: Room) -> list[tuple[str, int]]:
 def assert_whole(room: Room) -> None:
     rows = tuple({"op_key": key} for system in room.systems.values() for key in system.rows)
     run = Evidence({"parameters": {"run": RUN[:8]}}, Limits(), tuple(room.ledger), final={"operations": rows})
-    assert whole_ledger.check(run).verdict == "pass"
+    assert check_whole_ledger(run).verdict == "pass"
 
 
 def test_an_operation_that_is_sent_again_is_done_once_and_serves_one_patient(room: Room) -> None:

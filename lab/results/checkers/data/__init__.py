@@ -1,0 +1,1 @@
+"""Data (RPO): checkers for the main database and its copies."""

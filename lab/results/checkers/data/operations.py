@@ -1,0 +1,301 @@
+"""Data (RPO): checkers for lost, duplicated and changed rows in the main database."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from typing import Any
+
+from lab.core.errors import CannotJudge
+from lab.core.plugins import load_plugin
+from lab.core.text import COMMA, Text
+from lab.results.checkers.attempts import attempts
+from lab.results.checkers.checker import (
+    CHANGE,
+    EXERCISE,
+    Heading,
+    checker,
+    has_states,
+    purpose,
+    uses_the_emergency_system,
+)
+from lab.results.checkers.exercise_timeline import TO_PAPER, Afternoon
+from lab.results.checkers.plugin import CheckersPlugin
+from lab.results.checkers.procedure import EMERGENCY_SOURCE
+from lab.results.history import Phase, acknowledged
+from lab.results.run_data import Evidence, Row
+from lab.results.verdict import Finding, Outcome
+
+
+def own_tables(evidence: Evidence) -> Mapping[str, str]:
+    """Operation -> that table; where the run is of your hospital, the lab's ledger, which has a row of each."""
+    if evidence.run.get("site"):
+        return dict.fromkeys(evidence.limits.operations, "operations")
+    return load_plugin(CheckersPlugin).tables
+
+
+@checker(Heading.DATA, Text("Is every acknowledged operation stored?", "已确认的业务是否都已保存？"), drills=True)
+def check_lost_operations(evidence: Evidence) -> Finding:
+    """Fails where the client was told "done" and the operation's row is missing. `info` counts as neither lost nor
+    kept. Unknown without final reads, or for an operation whose table is not known."""
+    confirmed = acknowledged(evidence.history)
+    tables = own_tables(evidence)
+    strange = sorted({record.operation for record in confirmed} - set(tables))
+    if strange:
+        raise CannotJudge(
+            Text("No table is known for the operations {}", "不知道业务 {} 对应哪张表").format(", ".join(strange))
+        )
+    kept = {op: {row["op_key"] for row in evidence.rows(table)} for op, table in tables.items()}
+    lost = [record for record in confirmed if record.key not in kept[record.operation]]
+    kinds = Counter(record.operation for record in lost)
+    return Finding(
+        "lost-operations",
+        Outcome.FAIL if lost or not confirmed else Outcome.PASS,
+        Text(
+            f"{len(lost)} of {len(confirmed)} acknowledged operations lost",
+            f"已确认的 {len(confirmed)} 笔业务中丢失 {len(lost)} 笔",
+        ),
+        {"lost": len(lost), "acknowledged": len(confirmed), **{f"lost {kind}": n for kind, n in kinds.items()}},
+        tuple(
+            Text(
+                "{} {} acknowledged at {:.3f} s by {} is missing",
+                "{0} {1} 已由 {3} 在第 {2:.3f} 秒确认，但数据库中没有",
+            ).format(r.operation, r.key, r.time, r.server)
+            for r in lost[:50]
+        ),
+    )
+
+
+@checker(Heading.DATA, Text("Was no operation done twice?", "是否没有重复办理的业务？"), drills=True)
+def check_nothing_doubled(evidence: Evidence) -> Finding:
+    """Fails where a key has two rows in its table; an operation was answered with two different results;
+    or a retry used another key. Unknown without final reads."""
+    doubled = [*_duplicate_rows(evidence), *_conflicting_answers(evidence)]
+    return Finding(
+        "nothing-doubled",
+        Outcome.FAIL if doubled else Outcome.PASS,
+        Text(f"{len(doubled)} operations doubled", f"{len(doubled)} 笔业务重复"),
+        {"doubled": len(doubled)},
+        tuple(doubled[:50]),
+    )
+
+
+def _duplicate_rows(evidence: Evidence) -> list[str]:
+    tables = dict.fromkeys(own_tables(evidence).values())
+    counts = {table: Counter(row["op_key"] for row in evidence.rows(table)) for table in tables}
+    return [
+        Text(f"{key} has {n} rows in {table}", f"{key} 在 {table} 中有 {n} 行")
+        for table, keys in counts.items()
+        for key, n in keys.items()
+        if n > 1
+    ]
+
+
+def _conflicting_answers(evidence: Evidence) -> list[str]:
+    answers: dict[str, set[tuple[object, ...]]] = {}
+    others, identity = [], load_plugin(CheckersPlugin).identity
+    for record in evidence.history:
+        if record.phase is Phase.OK:
+            answer = record.response or {}
+            answers.setdefault(record.key, set()).add(tuple(answer.get(name) for name in identity))
+            if answer.get("op_key", record.key) != record.key:
+                others.append(
+                    Text(
+                        "{} was answered as {}: a retry that is an operation of its own",
+                        "{} 被当作 {} 应答：重试变成了另一笔业务",
+                    ).format(record.key, answer["op_key"])
+                )
+    twice = [
+        Text(f"{key} was answered with {len(seen)} different results", f"{key} 得到了 {len(seen)} 种不同的结果")
+        for key, seen in answers.items()
+        if len(seen) > 1
+    ]
+    return [*twice, *others]
+
+
+@checker(Heading.DATA, Text("Did refused operations leave no trace?", "被拒绝的业务是否确未执行？"), drills=True)
+def check_refused_stayed_out(evidence: Evidence) -> Finding:
+    """Fails where every attempt of an operation ended in `fail` and yet its row exists: a person who is told "not done"
+    repeats the work by hand, and the patient pays twice. Unknown without final reads."""
+    phases: dict[str, set[Phase]] = {}
+    for attempt in attempts(evidence.history):
+        phases.setdefault(attempt.key, set()).add(attempt.phase)
+    refused = {key for key, seen in phases.items() if seen == {Phase.FAIL}}
+    stored = {row["op_key"] for table in own_tables(evidence).values() for row in evidence.rows(table)}
+    wrong = sorted(refused & stored)
+    return Finding(
+        "refused-stayed-out",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            f"{len(wrong)} of {len(refused)} refused operations were carried out",
+            f"被拒绝的 {len(refused)} 笔业务中有 {len(wrong)} 笔仍被执行",
+        ),
+        {"refused": len(refused), "done_all_the_same": len(wrong)},
+        tuple(Text(f"{key} was refused and is stored", f"{key} 已被拒绝，却存入了数据库") for key in wrong[:50]),
+    )
+
+
+ROW_CHANGE_TEXTS = {
+    "gone": Text("are gone or changed", "丢失或被改动"),
+    "new": Text("are new or changed", "新增或被改动"),
+}
+
+
+@checker(
+    Heading.DATA,
+    Text("Is everything that no operation touches unchanged?", "业务未涉及的数据是否保持原样？"),
+    when=lambda run: bool(run.run.get("site")) and has_states(run) and purpose(run) != CHANGE,
+    drills=True,
+)
+def check_data_kept(evidence: Evidence) -> Finding:
+    """Fails where a table has lost, changed or gained rows in a way that none of the site's statements can cause.
+    Unknown where the data were not compared. Where an application hides its statements, they are not checked."""
+    tables = evidence.states["tables"]
+    wrong = [
+        Text(
+            "{}: {} rows {}, which no operation explains; it had {}", "{}：{} 行{}，且没有对应的业务；原有 {} 行"
+        ).format(name, table[what], words, table["rows"])
+        for name, table in tables.items()
+        for what, words in ROW_CHANGE_TEXTS.items()
+        if table[what] and what not in table["explain"]
+    ]
+    if not tables:
+        return Finding(
+            "data-kept",
+            Outcome.NOT_CHECKED,
+            Text(
+                "not compared: the statements do not show what the operations touch",
+                "未比对：从语句看不出业务涉及哪些表",
+            ),
+        )
+    return Finding(
+        "data-kept",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            f"{len(tables)} tables compared, {len(wrong)} differences",
+            f"比对了 {len(tables)} 张表，{len(wrong)} 处不一致",
+        ),
+        {"tables": len(tables)},
+        tuple(wrong[:50]),
+    )
+
+
+@checker(
+    Heading.DATA,
+    Text("Do the site's own checks find nothing?", "贵院自己的检查是否全部通过？"),
+    when=lambda run: bool(run.run.get("site")),
+    drills=True,
+)
+def check_own_checks(evidence: Evidence) -> Finding:
+    """Fails where a statement of the site's `checks/` returned a row. A row that holds an operation's key tells which
+    one it was. Unknown without final reads."""
+    asked = evidence.rows("questions")
+    wrong = [
+        Text("{} returned {}{}", "{} 查出 {}{}").format(row["check"], row["first"], _more_rows_suffix(row["rows"] - 1))
+        for row in asked
+        if row["rows"]
+    ]
+    return Finding(
+        "own-checks",
+        Outcome.FAIL if wrong else Outcome.PASS if asked else Outcome.NOT_CHECKED,
+        Text(
+            f"{len(asked)} statements, {len(wrong)} returned a row", f"{len(asked)} 条检查语句，{len(wrong)} 条查出问题"
+        ),
+        {"statements": len(asked), "returned": len(wrong)},
+        tuple(wrong[:50]),
+    )
+
+
+def _more_rows_suffix(rows: int) -> str:
+    return Text(", and {} more", "，另有 {} 行").format(rows) if rows else ""
+
+
+@checker(
+    Heading.DATA,
+    Text("Was every paper form entered exactly once?", "手工单是否全部补录且没有重复？"),
+    "4.2",
+    lambda run: purpose(run) == EXERCISE and TO_PAPER in run.limits.level_changes,
+    drills=True,
+)
+def check_forms_entered(evidence: Evidence) -> Finding:
+    """Fails where a form was not entered after the recovery, or more than once. Unknown without final reads, and where
+    no desk worked on paper."""
+    afternoon = Afternoon(evidence.timeline, evidence.run.get("exercise", {}))
+    if not afternoon.of("served", TO_PAPER):
+        raise CannotJudge(Text("No desk worked on paper", "没有窗口转入手工作业"))
+    forms = afternoon.forms({row["op_key"] for row in evidence.rows("operations")})
+    wrong = [Text("form {} was not entered", "手工单 {} 没有补录").format(one) for one in forms.missing]
+    wrong += [Text("form {} was entered more than once", "手工单 {} 重复补录").format(one) for one in forms.twice]
+    counts = {name: len(numbers) for name, numbers in forms._asdict().items()}
+    return Finding(
+        "forms-entered",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            "{written} forms written, {missing} missing, {twice} entered twice",
+            "手工单共 {written} 张，漏录 {missing} 张，重录 {twice} 张",
+        ).format(**counts),
+        counts,
+        tuple(wrong),
+    )
+
+
+MAIN_BEFORE_MERGE = "main_before_merge"
+MUTABLE_COLUMNS = ("status",)  # what the main system's own business changes afterwards
+IDENTIFYING_COLUMNS = {"id", "kind"}  # a row without either cannot be told from the others of its operation
+
+
+@checker(
+    Heading.DATA,
+    Text("Did the merge leave the main system's rows alone?", "数据合并是否未改动主系统原有的记录？"),
+    "3.2.1-P",
+    uses_the_emergency_system,
+)
+def check_main_untouched(evidence: Evidence) -> Finding:
+    """Fails where a row that the main database had when it came back is gone, or has changed in a column that must stay
+    as it was. Business from before the run is left to `right-data`. Unknown where the database was not read before
+    the merge."""
+    looked = (evidence.final or {}).get(MAIN_BEFORE_MERGE)
+    if not looked:
+        raise CannotJudge(Text("The main database was not read before the merge", "回并前没有读取主数据库"))
+    now = {name: {_row_key(row): row for row in rows} for name, rows in (evidence.final or {}).items()}
+    wrong = []
+    for row in looked:
+        table = str(row["table"])
+        kept = now.get(table, {}).get(_row_key(row))
+        if kept is None:
+            wrong.append(Text("{} is no longer in {}", "{} 已不在 {} 中").format(row["op_key"], table))
+        elif changed := _changed_columns(row, kept):
+            wrong.append(Text("{} in {}: {}", "{1} 中的 {0}：{2}").format(row["op_key"], table, COMMA.join(changed)))
+    return Finding(
+        "main-untouched",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            f"{len(looked)} rows of the main system, {len(wrong)} changed",
+            f"主系统的 {len(looked)} 行数据中有 {len(wrong)} 行被改动",
+        ),
+        {"rows": len(looked), "faults": len(wrong)},
+        tuple(wrong[:50]),
+    )
+
+
+def rows_before(final: Any) -> list[dict[str, Any]]:
+    """The main system's own rows in the tables of the final reads, each with its table's name: what `check`
+    compares."""
+    return [
+        {"table": table, **row}
+        for table, rows in final.items()
+        for row in rows
+        if "op_key" in row and row.get("source") != EMERGENCY_SOURCE and IDENTIFYING_COLUMNS & row.keys()
+    ]
+
+
+def _row_key(row: Row) -> tuple[Any, ...]:
+    return row.get("op_key"), row.get("line_no"), row.get("id")
+
+
+def _changed_columns(before: Row, now: Row) -> list[str]:
+    return [
+        Text("{} was {}, is {}", "{} 原为 {}，现为 {}").format(name, value, now.get(name))
+        for name, value in before.items()
+        if name not in ("table", *MUTABLE_COLUMNS) and now.get(name) != value
+    ]

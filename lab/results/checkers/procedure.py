@@ -1,0 +1,409 @@
+"""Procedure: checkers for the plan's steps, decisions and safeguards."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable
+from itertools import groupby, pairwise
+from typing import Any
+
+from lab.core.errors import CannotJudge
+from lab.core.terms import term
+from lab.core.text import Text, labelled
+from lab.results.checkers.checker import (
+    MISHAPS,
+    Heading,
+    checker,
+    purpose,
+    uses_the_emergency_system,
+    works_offline,
+)
+from lab.results.history import acknowledged
+from lab.results.run_data import Evidence, Mark, Row
+from lab.results.verdict import Finding, Outcome
+
+
+@checker(Heading.PROCEDURE, Text("Was every step done, in order?", "各步骤是否按顺序完成？"))
+def check_steps_in_order(evidence: Evidence) -> Finding:
+    """Fails where a step of `owed.procedure` or `owed.inside` is missing, failed, was done twice, began before the
+    step ahead of it in its own procedure ended, is an unanswered human step, or reported a repair that came
+    later. Passes where the rehearsal has no procedure."""
+    owed = evidence.owed
+    wanted = (*owed.procedure, *owed.inside)
+    steps = {mark.clause: mark for mark in evidence.marks("step")}
+    wrong: list[str] = [
+        Text(f"{clause} was not performed", f"{clause} 未执行") for clause in wanted if clause not in steps
+    ]
+    done = [steps[clause] for clause in wanted if clause in steps]
+    every = [mark for mark in evidence.marks("step") if mark.clause in wanted]
+    wrong += [text for mark in every if (text := _step_problem(mark) or _late_repair_problem(mark, evidence))]
+    plays = Counter((mark.clause, mark.name) for mark in every)
+    wrong += [
+        Text(f"{clause} was done {times} times", f"{clause} 执行了 {times} 次")
+        for (clause, _), times in plays.items()
+        if times > wanted.count(clause)
+    ]
+    for _, inside in groupby(owed.inside, key=_plan_section):
+        wrong += _out_of_order([steps[clause] for clause in inside if clause in steps])
+    wrong += _out_of_order([steps[clause] for clause in owed.procedure if clause in steps])
+    return Finding(
+        "steps-in-order",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            f"{len(done)} of {len(wanted)} steps performed, {len(wrong)} problems",
+            f"{len(wanted)} 个步骤已执行 {len(done)} 个，{len(wrong)} 处问题",
+        )
+        if wanted
+        else Text("no procedure rehearsed", "未演练处置步骤"),
+        {"steps": len(done), "seconds": round(sum(mark.end - mark.time for mark in done), 1)},
+        tuple(wrong),
+    )
+
+
+def _plan_section(clause: str) -> str:
+    """The plan's section that a clause is in: 3.2.1 of 3.2.1-F."""
+    return clause.partition("-")[0]
+
+
+def _out_of_order(steps: Iterable[Mark]) -> list[Text]:
+    return [
+        Text("{} began before {} had ended", "{1} 尚未结束，{0} 就已开始").format(after.clause, before.clause)
+        for before, after in pairwise(steps)
+        if after.time < before.end
+    ]
+
+
+def _late_repair_problem(step: Mark, evidence: Evidence) -> str:
+    """The next steps switch the server on, so the cause of its failure must be gone when this one ends."""
+    if step.detail.get("said") != "repaired":
+        return ""
+    struck = {mark.name for mark in evidence.marks("fault") if mark.time < step.time}
+    healed = {mark.name for mark in evidence.marks("heal") if mark.time <= step.end}
+    later = (struck - healed) & {mark.name for mark in evidence.marks("heal")}
+    return (
+        Text("{} ended before {} was repaired", "{1} 尚未修复，{0} 就已结束").format(
+            step.clause, ", ".join(sorted(later))
+        )
+        if later
+        else ""
+    )
+
+
+def _step_problem(mark: Mark) -> str:
+    if mark.detail.get("status") != "ok":
+        return Text("{} ended {}", "{} 的结果：{}").format(
+            mark.clause, term(mark.detail.get("status", Text("without a result", "没有结果")))
+        )
+    if mark.until is None:
+        return Text("{} never ended", "{} 一直未结束").format(mark.clause)
+    if mark.detail.get("human") and not mark.detail.get("answered_by"):
+        return Text("{} is a manual step and was not confirmed", "{} 是人工步骤，但未经确认").format(mark.clause)
+    return ""
+
+
+ESCALATION_PHASES = ("detect", "decide", "declare", "switch", "verify", "announce")
+RECOVERY_PHASES = ("return", "verify", "announce")
+SIGNED_PHASES = ("decide", "declare")
+
+
+def phases_of(change: str) -> tuple[str, ...]:
+    """The phases of a change, `3 to 2`: level 1 is the worst. Raises ValueError for anything else."""
+    before, _, after = change.partition(" to ")
+    return ESCALATION_PHASES if int(after) < int(before) else RECOVERY_PHASES
+
+
+@checker(
+    Heading.PROCEDURE,
+    Text("Was each change of level decided and completed in time?", "每次级别变更是否有人决定并按时完成？"),
+    when=lambda run: bool(run.limits.level_changes),
+    drills=True,
+)
+def check_level_changes(evidence: Evidence) -> Finding:
+    """Fails where a change of `limits.level_changes` did not happen in its order, lacks a phase, exceeded a budget, or
+    was decided or declared without a name or without evidence. Unknown where the run has none."""
+    limits, phases = evidence.limits, evidence.marks("phase")
+    if not limits.level_changes:
+        raise CannotJudge(Text("This rehearsal has no change of level", "本次演练没有级别变更"))
+    wrong, seconds = [], {}
+    begun: list[float] = []
+    for change in limits.level_changes:
+        phase_of = {mark.name: mark for mark in phases if mark.detail.get("change") == change}
+        for name in phases_of(change):
+            mark = phase_of.get(name)
+            if mark is None or mark.until is None:
+                wrong.append(
+                    Text("{}: {} {}", "{}：{} {}").format(
+                        change,
+                        term(name),
+                        Text("did not happen", "未发生") if mark is None else Text("never ended", "一直未结束"),
+                    )
+                )
+                continue
+            seconds[f"{change}, {name}"] = round(mark.until - mark.time, 1)
+            wrong += [labelled(change, text) for text in _phase_problems(mark, getattr(limits, f"{name}_s"))]
+        begun += [min(mark.time for mark in phase_of.values())] if phase_of else []
+    wrong += [] if begun == sorted(begun) else [Text("the changes came in the wrong order", "级别变更的顺序不对")]
+    return Finding(
+        "level-changes",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text("{}: {} phases, {} problems", "{}：{} 个阶段，{} 处问题").format(
+            ", ".join(limits.level_changes), len(seconds), len(wrong)
+        ),
+        seconds,
+        tuple(wrong),
+    )
+
+
+def _phase_problems(mark: Mark, budget: float) -> list[Text]:
+    took = (mark.until or mark.time) - mark.time
+    problems = (
+        [
+            Text("{} took {:.1f} s, budget {:g} s", "{}用时 {:.1f} 秒，时限 {:g} 秒").format(
+                term(mark.name), took, budget
+            )
+        ]
+        if took > budget
+        else []
+    )
+    if mark.name in SIGNED_PHASES:
+        problems += (
+            []
+            if mark.detail.get("who")
+            else [Text("{}: does not say who did it", "{}：未注明执行人").format(term(mark.name))]
+        )
+        problems += (
+            []
+            if mark.detail.get("evidence")
+            else [Text("{}: gives no evidence", "{}：没有依据").format(term(mark.name))]
+        )
+    return problems
+
+
+MIN_OUTAGE_S = 5.0
+OFFLINE_SERVER_PREFIXES = ("PC", "paper")  # what the ledger calls them begins with this
+OFFLINE_DECISION = "use the desktop system"
+
+
+@checker(
+    Heading.PROCEDURE,
+    Text("Was offline work declared before it began?", "单机和手工作业是否先宣布、后开始？"),
+    "3.3.1-not-soon",
+    works_offline,
+)
+def check_declared(evidence: Evidence) -> Finding:
+    """Fails where no decision followed the fault, it came while desks were still being answered (less than
+    SILENCE_SECONDS of silence), or something was charged on a PC, or written on paper, before the decision. Unknown
+    where nothing was."""
+    fault = evidence.faults[0].time
+    charges = [
+        record.time for record in acknowledged(evidence.history) if record.server.startswith(OFFLINE_SERVER_PREFIXES)
+    ]
+    if not charges:
+        raise CannotJudge(Text("Nothing was charged on a PC or written on paper", "既没有单机收费，也没有手工单据"))
+    first = min(charges)
+    decisions = [mark for mark in evidence.marks("decision") if mark.time >= fault and mark.name == OFFLINE_DECISION]
+    wrong = [] if decisions else [Text("no decision to use the desktop system is on record", "没有启用单机系统的决定")]
+    for mark in decisions:
+        silence = float(mark.detail.get("silent_s", 0.0))
+        wrong += [] if mark.detail.get("who") else [Text("the decision does not say who made it", "决定未注明决定人")]
+        wrong += (
+            [Text(f"decided after only {silence:.1f} s of silence", f"系统无应答仅 {silence:.1f} 秒就作出了决定")]
+            if silence < MIN_OUTAGE_S
+            else []
+        )
+    if decisions and first < decisions[0].time:
+        wrong.append(
+            Text("charged at {:.1f} s, decided at {:.1f} s", "第 {:.1f} 秒已收费，第 {:.1f} 秒才作出决定").format(
+                first, decisions[0].time
+            )
+        )
+    decided = decisions[0].time - fault if decisions else None
+    return Finding(
+        "declared",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            "first charge on a PC {:.1f} s after the fault, {} problems",
+            "故障后 {:.1f} 秒完成第一笔单机收费，{} 处问题",
+        ).format(first - fault, len(wrong)),
+        {"decided_s": None if decided is None else round(decided, 1), "first_charge_s": round(first - fault, 1)},
+        tuple(wrong),
+    )
+
+
+EMERGENCY_SERVER = "emergency-server"
+EMERGENCY_SOURCE = "EMERGENCY"  # the `source` of its rows
+EMERGENCY_DECISION = "use the emergency system"
+SEQUENCE_OFFSET = 100_000
+REQUIRED_OPENING_FIELDS = ("who", "declared", "opened", "closed", "merged")
+
+
+@checker(
+    Heading.PROCEDURE,
+    Text("Was the emergency system opened properly and in time?", "应急系统是否按规定及时启用？"),
+    "3.2.1",
+    uses_the_emergency_system,
+)
+def check_emergency_opened(evidence: Evidence) -> Finding:
+    """Fails where no emergency was declared with the copy's age on record; the copy was opened with the main
+    system's business still in it, or with a sequence not raised by exactly RAISED increments; work began before the
+    declaration, or later than `opening_s` after it; or one of NOTED is not on record. Unknown if not observed."""
+    day = {str(row["record"]): row for row in evidence.rows("emergency")}
+    if missing := [name for name in ("opened copy", "opening") if name not in day]:
+        raise CannotJudge(
+            Text("The record of the day on the emergency system lacks {}", "应急系统的运行记录缺少 {}").format(
+                ", ".join(missing)
+            )
+        )
+    begin, figures = _check_declaration(evidence)
+    wrong = [
+        *begin,
+        *_opened_copy_problems(day["opened copy"]),
+        *(
+            Text("not on record: {}", "缺少记录：{}").format(name)
+            for name in REQUIRED_OPENING_FIELDS
+            if not day["opening"].get(name)
+        ),
+    ]
+    return Finding(
+        "emergency-opened",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            "first operation {} s after the declaration, copy {} s old (RPO), {} rules broken",
+            "宣布启用后 {} 秒办成第一笔业务，拷贝落后 {} 秒（RPO），违反 {} 条规定",
+        ).format(figures["opening_s"], figures["copy_age_s"], len(wrong)),
+        figures,
+        tuple(wrong),
+    )
+
+
+def _check_declaration(evidence: Evidence) -> tuple[list[Text], dict[str, Any]]:
+    fault = evidence.faults[0].time
+    decisions = [mark for mark in evidence.marks("decision") if mark.time >= fault and mark.name == EMERGENCY_DECISION]
+    works = [record.time for record in acknowledged(evidence.history) if record.server == EMERGENCY_SERVER]
+    figures: dict[str, Any] = {"opening_s": None, "copy_age_s": None}
+    if not decisions or not works:
+        return [
+            Text("the emergency was never declared", "未宣布启用应急系统")
+            if not decisions
+            else Text("nothing was done on the emergency system", "应急系统上没有办理业务")
+        ], figures
+    decision, first = decisions[0], min(works)
+    age = decision.detail.get("copy_age_s")
+    figures = {"opening_s": round(first - decision.time, 1), "copy_age_s": age}
+    wrong = (
+        [] if decision.detail.get("who") else [Text("the declaration does not say who made it", "启用通知未注明宣布人")]
+    )
+    wrong += (
+        []
+        if isinstance(age, int | float)
+        else [Text("the declaration does not give the age of the copy", "启用通知未注明拷贝的时间")]
+    )
+    wrong += [Text("work began before the declaration", "宣布启用前就已开始办理业务")] if first < decision.time else []
+    late, limit = first - decision.time, evidence.limits.opening_s
+    return wrong + (
+        [
+            Text(
+                f"work began {late:.1f} s after the declaration, limit {limit:g} s",
+                f"宣布启用后 {late:.1f} 秒才开始办理业务，时限 {limit:g} 秒",
+            )
+        ]
+        if late > limit
+        else []
+    ), figures
+
+
+def _opened_copy_problems(row: Row) -> list[Text]:
+    wrong = (
+        [
+            Text(
+                "it was opened with {} rows of the main system's business", "启用时仍留有主系统的 {} 行业务数据"
+            ).format(row["business"])
+        ]
+        if row["business"]
+        else []
+    )
+    wrong += [] if row["raised"] else [Text("no sequence is on record", "没有序列的记录")]
+    return wrong + [
+        Text("the sequence {} was raised by {:g}, not {}", "序列 {} 调高了 {:g}，应为 {}").format(
+            name, by, SEQUENCE_OFFSET
+        )
+        for name, by in row["raised"].items()
+        if by != SEQUENCE_OFFSET
+    ]
+
+
+REFUSED, LISTED, BROKEN_OFF, AGAIN = "refused", "listed", "broken off", "done again"
+ERROR_PREFIX = "lab-emergency: "
+# What a rehearsal of mishaps has to have tried, by the beginning of the name, and how often at least.
+REQUIRED_MISHAPS = {
+    "declared while the main system is up": 1,
+    "split business merged": 1,
+    "declared with a stale copy": 1,
+    "declared twice": 1,
+    "opened before the declaration": 1,
+    "the raising of the sequences killed": 3,
+    "opened twice": 1,
+    "sequences raised again": 1,
+    "tables emptied again": 1,
+    "a night while it is in use": 1,
+    "merged before it is closed": 1,
+    "the merge broken off in the middle": 2,
+    "the day gone on with": 1,
+    "merged with empty shelves": 1,
+}
+
+
+@checker(
+    Heading.PROCEDURE,
+    Text("Were operators' mistakes refused or reported?", "误操作是否被拒绝或报告？"),
+    "3.2.1",
+    lambda run: purpose(run) == MISHAPS or bool(run.marks("attempt")),
+)
+def check_mishaps(evidence: Evidence) -> Finding:
+    """Fails where one of TRIED was not tried; something that must be refused was done, or was refused without a
+    one-line message; a conflict was not listed; or an interrupted command reported success. Unknown where nothing was
+    tried."""
+    tried = evidence.marks("attempt")
+    if not tried:
+        raise CannotJudge(Text("No mishap was tried", "没有尝试任何误操作"))
+    wrong = [labelled(mark.name, text) for mark in tried if (text := _mishap_problem(mark))]
+    for name, least in REQUIRED_MISHAPS.items():
+        times = sum(mark.name.startswith(name) for mark in tried)
+        wrong += (
+            [Text("{}: tried {} times, not {}", "{}：尝试了 {} 次，应为 {} 次").format(name, times, least)]
+            if times < least
+            else []
+        )
+    return Finding(
+        "mishaps",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(f"{len(tried)} mishaps, {len(wrong)} handled wrongly", f"{len(tried)} 种误操作，{len(wrong)} 种处理不当"),
+        {"mishaps": len(tried)},
+        tuple(wrong),
+    )
+
+
+def _mishap_problem(mark: Mark) -> str:
+    status, said = mark.detail["status"], str(mark.detail["said"])
+    match mark.detail["wanted"]:
+        case "refused":
+            if status != 2:
+                return Text("it was not refused (exit status {})", "未被拒绝（退出码 {}）").format(status)
+            return (
+                ""
+                if said.startswith(ERROR_PREFIX)
+                else Text("it was refused without a clear message: {}", "已被拒绝，但提示不清楚：{}").format(said[:80])
+            )
+        case "listed":
+            return (
+                ""
+                if status == 1
+                else Text("nothing was listed (exit status {})", "没有列出任何内容（退出码 {}）").format(status)
+            )
+        case "broken off":
+            return "" if status else Text("it reported success", "误报成功")
+    return (
+        ""
+        if status == 0
+        else Text("it failed (exit status {}): {}", "执行失败（退出码 {}）：{}").format(status, said[:80])
+    )

@@ -1,0 +1,223 @@
+"""Validity of the run: checkers that the faults took effect, the workload ran and the records are complete."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from datetime import datetime
+from itertools import pairwise
+
+from lab.core.errors import CannotJudge
+from lab.core.text import Text, labelled
+from lab.results.checkers.checker import WITH_PEOPLE, Heading, checker, has_states, purpose
+from lab.results.history import Phase, Record
+from lab.results.run_data import Evidence, Mark
+from lab.results.verdict import Finding, Outcome
+
+
+@checker(Heading.VALIDITY, Text("Did every fault really strike?", "每个故障是否都确实发生了？"))
+def check_faults_proved(evidence: Evidence) -> Finding:
+    """Unknown without a fault, and where a struck server has no proof. It never fails: a fault that did not strike says
+    nothing about the hospital."""
+    marks = [*evidence.faults, *evidence.marks("loss"), *evidence.marks("change")]
+    proofs = [
+        (Text("{} on {}", "{1} 上的 {0}").format(mark.name, host), _fault_proof(mark, host))
+        for mark in marks
+        for host in _fault_hosts(mark)
+    ]
+    missing = [
+        Text("{}: no proof that it struck", "{}：没有故障生效的证据").format(struck)
+        for struck, proof in proofs
+        if not proof
+    ]
+    return Finding(
+        "faults-proved",
+        Outcome.UNKNOWN if missing else Outcome.PASS if proofs else Outcome.NOT_CHECKED,
+        Text(
+            "{} of {} injected faults were observed on their servers", "注入 {1} 个故障，其中 {0} 个已在服务器上观察到"
+        ).format(len(proofs) - len(missing), len(proofs)),
+        {"injected": len(proofs), "unproved": len(missing)},
+        tuple(missing or (labelled(struck, proof) for struck, proof in proofs)),
+    )
+
+
+def _fault_hosts(mark: Mark) -> list[str]:
+    """None if it has neither host nor role: `lab verify` and the benches mark work that takes a fault's place so."""
+    if mark.detail.get("host") == mark.detail.get("role") == "":
+        return []
+    return str(mark.detail.get("host") or Text("an unnamed server", "未注明的服务器")).split(", ")
+
+
+def _fault_proof(mark: Mark, host: str) -> str:
+    return str((mark.detail.get("proof") or {}).get(host) or "").strip()
+
+
+@checker(Heading.VALIDITY, Text("Did the desks really work?", "各窗口是否确实办理了业务？"), drills=True, timed=True)
+def check_workload_ran(evidence: Evidence) -> Finding:
+    """Fails where a kind of operation was acknowledged fewer than `min_operations` times, or so few by a server of
+    `limits.servers`, or where a server acknowledged nothing before the first fault, or nothing at all ran."""
+    limits = evidence.limits
+    done = [record for record in evidence.history if record.phase is Phase.OK]
+    counts = Counter((record.server, record.operation) for record in done)
+    kinds, servers = Counter(r.operation for r in done), Counter(r.server for r in done)
+    wrong = [
+        Text("{} {}, at least {} wanted", "{1} 只有 {0} 笔，至少需要 {2} 笔").format(
+            seen[name], name, limits.min_operations
+        )
+        for seen, names in ((kinds, limits.operations), (servers, limits.servers))
+        for name in names
+        if seen[name] < limits.min_operations
+    ]
+    first = evidence.faults[0].time
+    before = {record.server for record in done if record.time < first}
+    wrong += [
+        Text(f"{server} served nothing before the fault", f"{server} 在故障前没有办理业务")
+        for server in limits.servers
+        if server not in before
+    ]
+    return Finding(
+        "workload-ran",
+        Outcome.FAIL if wrong or not done else Outcome.PASS,
+        Text("{} answers from {} servers, {} too few", "{1} 台服务器共应答 {0} 次，{2} 项业务量不足").format(
+            len(done), len({record.server for record in done}), len(wrong)
+        ),
+        {f"{server} {operation}": n for (server, operation), n in sorted(counts.items())},
+        tuple(wrong),
+    )
+
+
+SCHEMA_WITH_END_RECORD = 2  # run.json's `schema` since which a ledger has an end
+
+
+@checker(Heading.VALIDITY, Text("Is the ledger complete?", "台账是否完整？"), drills=True)
+def check_whole_ledger(evidence: Evidence) -> Finding:
+    """Fails where the database has an operation whose key begins with `parameters.run`, but the ledger has no request
+    for it. Unknown without final reads or such a prefix, and where the ledger lacks records that were written,
+    or contradicts itself."""
+    run = str((evidence.run.get("parameters") or {}).get("run", ""))
+    if not run:
+        raise CannotJudge(Text("The run does not say what its keys begin with", "演练记录未注明业务编号的前缀"))
+    asked = {record.key for record in evidence.history}
+    stored = [str(row["op_key"]) for row in evidence.rows("operations") if str(row["op_key"]).startswith(f"{run}-")]
+    strange = [key for key in stored if key not in asked]
+    written, there = evidence.written, len(evidence.history) + len(evidence.probes) + len(evidence.reads)
+    if not strange and evidence.run.get("schema", 0) >= SCHEMA_WITH_END_RECORD and written != there:
+        raise CannotJudge(
+            Text("The ledger has {} records, its writers wrote {}", "台账有 {} 条记录，写入方登记的是：{}").format(
+                there, written or Text("no end", "没有结束标记")
+            )
+        )
+    if not strange and (damaged := next(_inconsistent_records(evidence), None)):
+        raise CannotJudge(
+            Text(
+                "The ledger's record of {} at {:.3f} s does not fit those before it",
+                "台账中 {} 在第 {:.3f} 秒的记录与之前的记录不衔接",
+            ).format(damaged.key, damaged.time)
+        )
+    return Finding(
+        "whole-ledger",
+        Outcome.FAIL if strange else Outcome.PASS,
+        Text(
+            "{} operations of this run in the database, {} unknown to the ledger",
+            "数据库中有本次演练的 {} 笔业务，其中 {} 笔台账中没有",
+        ).format(len(stored), len(strange)),
+        {"stored": len(stored), "unknown": len(strange)},
+        tuple(
+            Text(
+                f"{key} is in the database, but the ledger has no such request", f"数据库中有 {key}，台账中却没有该请求"
+            )
+            for key in strange[:50]
+        ),
+    )
+
+
+def _inconsistent_records(evidence: Evidence) -> Iterator[Record]:
+    """An outcome follows its own request, a retry repeats the request, and a desk's time goes forward. A late answer
+    to the rehearsal before has no request in this ledger."""
+    sent: dict[str, Record] = {}
+    clocks: dict[str, float] = {}
+    for record in evidence.history:
+        last, invoke = sent.get(record.key), record.phase is Phase.INVOKE
+        fits = record.time >= clocks.get(record.desk, 0.0) and (record.response is None or record.phase is Phase.OK)
+        fits = (
+            fits and (not record.error or record.phase in (Phase.FAIL, Phase.INFO)) and (invoke or not record.request)
+        )
+        clocks[record.desk] = record.time
+        if last is None:
+            fits = fits and (invoke or not record.key.startswith(evidence.run["parameters"]["run"]))
+        elif invoke:
+            fits = fits and record.time >= last.time and record.request == last.request
+        else:
+            same = all(
+                getattr(record, name) == getattr(last, name) for name in ("desk", "operation", "attempt", "server")
+            )
+            fits = fits and record.time >= last.time and same
+        if invoke:
+            sent[record.key] = record
+        if not fits:
+            yield record
+
+
+MAX_CLOCK_DRIFT_S = 30.0  # between the wall clock and the run's own
+MAX_IDLE_SHARE = 0.5  # of the workload's time, at most, after the ledger's last record
+
+
+@checker(
+    Heading.VALIDITY,
+    Text("Does all evidence belong to this run?", "所有记录是否都属于本次演练且未被改动？"),
+    when=has_states,
+    drills=True,
+)
+def check_own_evidence(evidence: Evidence) -> Finding:
+    """Fails where a file or a value of run.json was changed after the run, the data are those of another run, the
+    timeline has two runs, or ledger and samples do not fit the run's time. Unknown where the wall clock disagrees with
+    the run's own, as after the machine slept; in a drill, whose times are not judged, it may."""
+    states, run = evidence.states, evidence.run
+    wrong = [Text("{} was changed after the run", "{} 在演练结束后被改动").format(name) for name in evidence.altered]
+    wrong += (
+        []
+        if states["run"] == run["parameters"]["run"]
+        else [Text("state.json is of the run {}", "state.json 属于另一次演练 {}").format(states["run"])]
+    )
+    wrong += [*_timing_problems(evidence, states["time"]), *_sample_problems(evidence)]
+    lasted = states["unix"] - datetime.fromisoformat(run["started"]).timestamp()
+    if not wrong and purpose(evidence) not in WITH_PEOPLE and abs(lasted - states["time"]) > MAX_CLOCK_DRIFT_S:
+        raise CannotJudge(
+            Text(
+                "The run took {:.0f} s by the wall clock and {:.0f} s by its own",
+                "按系统时间演练用时 {:.0f} 秒，按其自身记录为 {:.0f} 秒",
+            ).format(lasted, states["time"])
+        )
+    return Finding(
+        "own-evidence",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            f"a run of {lasted:.0f} s, {len(wrong)} pieces of evidence do not belong to it",
+            f"演练历时 {lasted:.0f} 秒，{len(wrong)} 项证据不属于本次演练",
+        ),
+        {},
+        tuple(wrong),
+    )
+
+
+def _timing_problems(evidence: Evidence, end: float) -> Iterator[Text]:
+    workloads = evidence.marks("workload")
+    if len(workloads) != 1:
+        yield Text(f"the timeline has {len(workloads)} workloads", f"时间线上有 {len(workloads)} 段业务负载")
+    last = max((record.time for record in evidence.history), default=0.0)
+    idle = any(mark.end - last > MAX_IDLE_SHARE * mark.end for mark in workloads)
+    if last > end or (idle and not evidence.run.get("problem")):
+        yield Text(
+            f"the ledger ends at {last:.0f} s, the run at {end:.0f} s",
+            f"台账止于第 {last:.0f} 秒，演练止于第 {end:.0f} 秒",
+        )
+
+
+def _sample_problems(evidence: Evidence) -> Iterator[Text]:
+    """One thread looks at the nodes, and another one tries the lock."""
+    looks = [sample.time for sample in evidence.samples if sample.lock_refused is None]
+    if any(later <= earlier for earlier, later in pairwise(looks)):
+        yield Text("the samples do not follow each other in time", "采样的时间顺序不对")
+    servers = evidence.states["servers"]["before"]
+    if servers and (strange := {host for sample in evidence.samples for host in sample.open} - servers.keys()):
+        yield Text("the samples are of other servers: {}", "采样来自其他服务器：{}").format(", ".join(sorted(strange)))

@@ -1,0 +1,1 @@
+"""Data (RPO): checkers for the sample hospital's tables."""

@@ -1,0 +1,356 @@
+"""Data (RPO): checkers that compare the database and the answers to lookups with the reference model.
+
+An answer must reflect every operation that was acknowledged before the lookup was sent, and none that was sent after
+the answer came. It may or may not reflect the others: those under way, in doubt, or waiting to be merged or imported.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from decimal import Decimal, InvalidOperation
+from functools import partial
+from math import inf
+from typing import Any
+
+from lab.core.text import COMMA, Text, labelled
+from lab.results.checkers.attempts import Attempt
+from lab.results.checkers.checker import CHANGE, Heading, checker, has_states, purpose
+from lab.results.checkers.outage import NOTHING_READ, describe_read, finished_reads
+from lab.results.checkers.procedure import EMERGENCY_SOURCE
+from lab.results.history import Phase, acknowledged
+from lab.results.run_data import Evidence, Row
+from lab.results.verdict import Finding, Outcome
+from lab.sample.checkers.books import KEYS, BookEntry, Cells, Impossible, Tables
+from lab.sample.checkers.carried_out import carried_out, clock_window, source_of
+from lab.sample.checkers.rules import PAPER, RULES
+from lab.sample.checkers.views import FORMS, PAGE_FILES, ROW, VIEWS, ModelState, Sections
+from lab.sample.his.audit import checksum
+
+# New rows count in these, and in every table in which the model has rows. A table that a release adds for itself is
+# unknown to the model, but what it held before must stay.
+MASTER_DATA = ("drugs", "insurance_types", "insured_persons", "merged_operations", "emergency_openings")
+NOT_COMPARED = ("health_checks", PAPER)  # every health check rewrites its row
+
+
+@checker(
+    Heading.DATA,
+    Text("Is the whole database what it should be?", "整个数据库是否与应有的状态一致？"),
+    when=has_states,
+    drills=True,
+)
+def check_right_data(evidence: Evidence) -> Finding:
+    """Fails where a row or a cell differs from the reference model's (`rules.py`), a desk was told something else, or
+    an operation was carried out against the rules. While `lab verify` makes a change, which may alter master data and
+    rules at any moment, only earlier business is compared. Unknown where the data were not read before and after."""
+    tables = evidence.states["tables"]
+    before, books, stored = (
+        Tables({name: rows[side] for name, rows in tables.items()}) for side in ("before", "before", "after")
+    )
+    if purpose(evidence) == CHANGE:
+        wrong = list(_changes_to_earlier_rows(before, stored))
+    else:
+        refuted = [
+            text
+            for one in carried_out(evidence, before, stored)
+            for text in _apply_operation(BookEntry(books, stored, one))
+        ]
+        known = [
+            name for name in list(books.rows) if name not in NOT_COMPARED and (name in MASTER_DATA or books.rows[name])
+        ]
+        wrong = [
+            *refuted,
+            *(text for name in known for text in _table_differences(name, books, stored)),
+            *_stock_level_problems(before, stored),
+        ]
+        wrong += _final_read_problems(evidence)
+    rows = sum(len(table["after"]) + table["unchanged"] for table in tables.values())
+    return Finding(
+        "right-data",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(
+            "{} rows of {} tables compared with the model, {} differences",
+            "{1} 张表的 {0} 行数据与模型比对，{2} 处不一致",
+        ).format(rows, len(tables), len(wrong)),
+        {"rows": rows, "differences": len(wrong)},
+        tuple(wrong[:50]),
+    )
+
+
+def _apply_operation(entry: BookEntry) -> Iterator[str]:
+    operation = entry.operation
+    own = {"op_key": operation.key, "source": operation.source}
+    moment = entry.moment(entry.given("operations", "created_at"))
+    program = {"instance": operation.answer["instance"]} if "instance" in operation.answer else {}
+    entry.books.add("operations", {**own, **program, "kind": operation.kind, "created_at": moment})
+    if operation.source == EMERGENCY_SOURCE:
+        entry.books.add("merged_operations", own)
+    try:
+        due = RULES[operation.kind](entry, operation.request)
+    except Impossible as why:
+        yield Text("{} {} was carried out, but {}", "{} {} 已执行，但 {}").format(operation.kind, operation.key, why)
+        return
+    kept = json.loads(entry.given("operations", "answer") or "{}")
+    for who, right, told in (
+        (Text("the desk was", "窗口得到"), due, operation.answer),
+        (Text("a retry would be", "重试将得到"), operation.answer, kept),
+    ):
+        for text in () if told.items() <= right.items() else _cell_differences(right, told):
+            yield Text("{} {}{}: {} told {}", "{} {}{}：{}的应答是 {}").format(
+                operation.kind, operation.key, _patient_suffix(due, entry.books), who, text
+            )
+
+
+def _cell_differences(due: Row, found: Row) -> Iterator[str]:
+    """The differences in what both have."""
+    for name, value in due.items():
+        if name == "lines" and len(value) == len(found.get(name, ())):
+            yield from (text for pair in zip(value, found[name], strict=True) for text in _cell_differences(*pair))
+        elif found.get(name, value) != value:
+            yield Text("{} {} instead of {}", "{} 为 {}，应为 {}").format(name, found[name], value)
+
+
+def _table_differences(name: str, books: Tables, stored: Tables) -> Iterator[str]:
+    left = defaultdict(list)
+    for row in stored.rows[name]:
+        left[_primary_key(name, row)].append(row)
+    for due in books.rows[name]:
+        rows = left[_primary_key(name, due)]
+        if not rows:
+            yield Text("{} is missing", "缺少 {}").format(_row_label(name, due, books))
+        elif not due.items() <= (found := rows.pop()).items():
+            yield labelled(
+                _row_label(name, due, books),
+                COMMA.join(_cell_differences(due, found)) or Text("a column is gone", "少了一列"),
+            )
+    yield from (
+        Text("{} was made by no operation", "{} 没有对应的业务").format(_row_label(name, row, books))
+        for rows in left.values()
+        for row in rows
+    )
+
+
+def _primary_key(table: str, row: Row) -> tuple[Any, ...]:
+    return tuple(map(row.get, KEYS.get(table, ("id",))))
+
+
+def _row_label(table: str, row: Row, books: Tables) -> str:
+    """`registration 7788 of 李娜`."""
+    number = "/".join(str(part or row.get("op_key")) for part in _primary_key(table, row))
+    whose = _patient_suffix({"patient_id": row["id"]} if table == "patients" else row, books)
+    return f"{table.removesuffix('s').replace('_', ' ')} {row.get('invoice_no', number)}{whose}"
+
+
+def _patient_suffix(row: Row, books: Tables) -> str:
+    for parent in ("patient", "registration", "prescription", "examination", "invoice", "dispensing", "admission"):
+        if number := row.get(f"{parent}_id"):
+            for found in books.all(f"{parent}s", id=number):
+                return (
+                    Text(" of {}", "（{}）").format(found["name"])
+                    if parent == "patient"
+                    else _patient_suffix(found, books)
+                )
+    return ""
+
+
+def _stock_level_problems(before: Tables, stored: Tables) -> Iterator[str]:
+    """In whatever order the pharmacists worked, each movement begins at a level at which another one ended. A merge
+    may have waited for a stocktaking in between."""
+    for old in before.rows["stock"]:
+        shelf = {name: old[name] for name in KEYS["stock"]}
+        moves = stored.all("stock_movements", **shelf)
+        begins = [move["on_hand_after"] - move["quantity"] for move in moves]
+        begins.append(old["on_hand"] + sum(move["quantity"] for move in moves))
+        ends = [old["on_hand"], *(move["on_hand_after"] for move in moves)]
+        if sorted(begins) != sorted(ends) and all(move["source"] != EMERGENCY_SOURCE for move in moves):
+            yield Text(
+                "{}: the levels of its movements do not follow from each other", "{}：各次出入库的结存前后不衔接"
+            ).format(_row_label("stock", old, before))
+
+
+def _final_read_problems(evidence: Evidence) -> Iterator[str]:
+    """The other checkers read final.json, which must be of the same database at the same moment."""
+    for name, table in evidence.states["tables"].items():
+        if name not in (evidence.final or {}):
+            continue
+        if "checksum" in table and table["checksum"] != checksum(evidence.rows(name), but=table["after"]):
+            yield Text(
+                "earlier rows in the final reads of {} are not as they were", "{} 的最终数据中，以前的记录与原来不同"
+            ).format(name)
+        if name != "daily_charges":  # of which it has only the first lines
+            rows = {_primary_key(name, row): row for row in evidence.rows(name)}
+            whole = len(evidence.rows(name)) == len(table["after"]) + table["unchanged"]  # money, and in older runs
+            earlier = {_primary_key(name, row): row for row in table["before"]}
+            due = [row for row in table["after"] if whole or earlier.get(_primary_key(name, row)) != row]
+            same = whole or len(evidence.rows(name)) == len(due)
+            pairs = ((row, rows.get(_primary_key(name, row))) for row in due)
+            if not same or any(final is None or any(_cell_differences(final, row)) for row, final in pairs):
+                yield Text(
+                    "the final reads of {} are not of this run's end", "{} 的最终数据不是本次演练结束时读取的"
+                ).format(name)
+
+
+def _changes_to_earlier_rows(before: Tables, stored: Tables) -> Iterator[str]:
+    for name, rows in list(before.rows.items()):
+        now = {_primary_key(name, row): row for row in stored.rows[name]}
+        for row in (one for one in rows if "op_key" in one):
+            lasting = {column: value for column, value in row.items() if column != "status" and value is not None}
+            found = now.get(_primary_key(name, row))
+            yield from (
+                labelled(_row_label(name, row, before), text)
+                for text in (_cell_differences(lasting, found) if found else ["gone"])
+            )
+
+
+LONG_LIST = 100  # rows, after which the application may cut a list off
+
+
+@checker(
+    Heading.DATA,
+    Text("Do records, work lists and pages show what they should?", "病历、工作列表和页面显示的内容是否正确？"),
+)
+def check_right_answers(evidence: Evidence) -> Finding:
+    """Fail if an answer has a wrong, missing or surplus row, or a page lacks what its users need.
+
+    Report "not checked" if nothing was read, and while `lab verify` makes a change, which may alter data and rules.
+    """
+    reads = [(read, request) for read, request in finished_reads(evidence) if read.phase is Phase.OK]
+    if not reads or purpose(evidence) == CHANGE:
+        why = Text("the change may alter the answers", "变更可能改变查询结果") if reads else NOTHING_READ
+        return Finding("right-answers", Outcome.NOT_CHECKED, why)
+    model = ModelHistory(evidence)
+    answers = {record.key: record.response or {} for record in acknowledged(evidence.reads)}
+    problems = [
+        [describe_read(read, request, problem) for problem in _answer_problems(model, read, request, answers[read.key])]
+        for read, request in reads
+    ]
+    figures = {
+        "answers": len(reads),
+        "across_faults": _count_reads_across_faults(evidence),
+        "wrong": sum(map(bool, problems)),
+    }
+    return Finding(
+        "right-answers",
+        Outcome.FAIL if figures["wrong"] else Outcome.PASS,
+        Text(
+            "{} answers compared with the model ({} lookups from before a fault repeated after it), {} wrong",
+            "{} 个查询结果与模型比对（{} 项故障前的查询在故障后重做），{} 个有误",
+        ).format(*figures.values()),
+        figures,
+        tuple(line for lines in problems for line in lines[:3])[:50],
+    )
+
+
+class ModelHistory:
+    """The reference model with all of a run's operations entered, and the times at which each took effect."""
+
+    def __init__(self, evidence: Evidence) -> None:
+        self._evidence, tables = evidence, evidence.states["tables"]
+        self._books, stored = (
+            Tables({name: rows[side] for name, rows in tables.items()}) for side in ("before", "after")
+        )
+        operations = carried_out(evidence, self._books, stored)
+        for operation in operations:
+            with suppress(Impossible):  # `right-data` reports it
+                RULES[operation.kind](BookEntry(self._books, stored, operation), operation.request)
+        self._operations = {operation.key: (place, operation.source) for place, operation in enumerate(operations)}
+        self._sent = {record.key: record.time for record in reversed(evidence.history) if record.phase is Phase.INVOKE}
+        self._acknowledged = {record.key: record.time for record in acknowledged(evidence.history)}
+
+    def allowed(self, read: Attempt, request: Row) -> list[Sections]:
+        """Compute the right answer before and after each undecided operation that concerns it. Raises Impossible."""
+        system, undecided = source_of(read.server), set[int]()
+
+        def done(last: float, key: str) -> bool:
+            if key not in self._operations:
+                return system != EMERGENCY_SOURCE  # the emergency server opens without earlier business
+            place, source = self._operations[key]
+            if self._sent.get(key, -inf) > read.ended or system == EMERGENCY_SOURCE != source:
+                return False
+            if source == system and self._acknowledged.get(key, inf) < read.invoked:
+                return True
+            undecided.add(place)
+            return place <= last
+
+        def answers(last: float) -> list[Sections]:
+            states = (ModelState(self._books, partial(done, last), day, system == EMERGENCY_SOURCE) for day in days)
+            return [VIEWS[request["view"]](state, request) for state in states]
+
+        days = sorted({moment[:10] for moment in clock_window(self._evidence, read.invoked, read.ended)})
+        latest = answers(inf)  # also fills `undecided`
+        return [*(answer for place in sorted(undecided) for answer in answers(place - 1)), *latest]
+
+
+def _count_reads_across_faults(evidence: Evidence) -> int:
+    first = {record.request["path"]: record.time for record in reversed(evidence.reads) if record.request}
+    faults = evidence.marks("fault")
+    return sum(
+        any(first[request["path"]] < fault.time <= fault.end < read.invoked for fault in faults)
+        for read, request in finished_reads(evidence)
+        if read.phase is Phase.OK and request["view"] in VIEWS
+    )
+
+
+def _answer_problems(model: ModelHistory, read: Attempt, request: Row, answer: Row) -> Iterator[str]:
+    if request["view"] not in VIEWS:
+        yield from _page_problems(request["view"], answer)
+        return
+    try:
+        allowed, body = model.allowed(read, request), answer.get("json")
+    except Impossible as why:
+        yield why.args[0]
+        return
+    for section in allowed[0]:
+        part = body.get(section) if section != ROW and isinstance(body, dict) else body
+        rows: list[Any] = part if isinstance(part, list) else [part]
+        if all(isinstance(row, dict) for row in rows):
+            yield from _row_problems(section, rows, [sections[section] for sections in allowed])
+        else:
+            yield Text("{}: the answer has the wrong format", "{}：应答的格式有误").format(section)
+
+
+def _row_problems(section: str, rows: Sequence[Row], allowed: Sequence[list[Cells]]) -> Iterator[str]:
+    """Compare cell by cell: an answer comes from several queries, and a merge brings rows in their final state."""
+    column = next((name for version in (*allowed, rows) for row in version for name in row), "id")
+    versions = [{str(row[column]): row for row in version} for version in allowed]
+    shown = {str(row.get(column)): row for row in rows}
+    if len(shown) < len(rows):
+        yield Text("{}: an entry is shown more than once", "{}：同一条记录重复显示").format(section)
+    for key, row in shown.items():
+        right = [version[key] for version in versions if key in version]
+        if not right:
+            yield Text("{} {} must not be shown here", "{} {} 不应在此显示").format(section, key)
+        for name in right[0] if right else ():
+            if not any(_equal(row.get(name), version[name]) for version in right):
+                yield Text("{} {}: {} {} instead of {}", "{} {}：{} 为 {}，应为 {}").format(
+                    section, key, name, row.get(name), right[0][name]
+                )
+    for key in versions[0] if len(rows) < LONG_LIST else ():
+        if key not in shown and all(key in version for version in versions):
+            yield Text("{} {} is missing", "缺少 {} {}").format(section, key)
+    if [key for key in shown if key in versions[0]] != [key for key in versions[0] if key in shown]:
+        yield Text("{}: wrong order", "{}：顺序有误").format(section)
+
+
+def _equal(shown: Any, right: Any) -> bool:
+    """Compare decimal fractions, which the model has as text, by their value."""
+    if "." in str(right):
+        with suppress(InvalidOperation):
+            return Decimal(str(shown)) == Decimal(str(right))
+    return bool(shown == right)
+
+
+def _page_problems(path: str, page: Row) -> Iterator[str]:
+    media_type = PAGE_FILES.get(path, "html")
+    if media_type not in page.get("type", "") or not page["bytes"]:
+        yield Text("the answer is empty, or is not {}", "应答为空，或不是 {}").format(media_type)
+    elif path not in PAGE_FILES:
+        for link in (f"/desks/{desk}" for desk in FORMS) if path == "/" else PAGE_FILES:
+            if link not in page["links"]:
+                yield Text("the page does not refer to {}", "页面没有引用 {}").format(link)
+        for form in FORMS.get(path.removeprefix("/desks/"), ()):
+            target, *inputs = f"/api/{form} submit".split()
+            if not any({target, *inputs} <= set(offered) for offered in page["forms"]):
+                yield Text("no form for {} with {}", "没有用于 {} 且含 {} 的表单").format(target, ", ".join(inputs))

@@ -1,0 +1,322 @@
+"""Procedure: checkers for the departments' rules on the emergency system and on paper."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from decimal import Decimal
+
+from lab.core.errors import CannotJudge
+from lab.core.terms import term
+from lab.core.text import COMMA, Text
+from lab.results.checkers.checker import Heading, checker, uses_the_emergency_system, works_offline
+from lab.results.checkers.procedure import EMERGENCY_DECISION, EMERGENCY_SERVER, EMERGENCY_SOURCE
+from lab.results.history import Phase, acknowledged
+from lab.results.run_data import Evidence, Row
+from lab.results.verdict import Finding, Outcome
+from lab.sample.checkers.books import amount
+from lab.sample.paper_rules import broken_rules
+from lab.sample.sheets import PaperDay, read_day
+
+INPATIENT_REFUSAL = "emergency_outpatients_only"
+REQUIRED_RECORDS = ("opening", "queue", "free", "by-hand", "reconciliation", "inpatient", "banner", "cashier")
+
+
+@checker(
+    Heading.PROCEDURE,
+    Text("Did the departments keep the emergency system's rules?", "各科室是否遵守应急系统的使用规定？"),
+    "3.2.1",
+    uses_the_emergency_system,
+)
+def check_emergency_day(evidence: Evidence) -> Finding:
+    """Fails where a patient was called out of the order of the slips; a cashier's first invoice does not have the
+    number that was set; a registration was not free, or under another card; an inpatient was served; a page does not
+    give the date of its data; or drugs dispensed by hand were not settled piece by piece and signed for. Unknown where
+    the day was not recorded."""
+    day: dict[str, list[Row]] = {}
+    for row in evidence.rows("emergency"):
+        day.setdefault(str(row["record"]), []).append(row)
+    missing = [name for name in REQUIRED_RECORDS if name not in day]
+    if missing:
+        raise CannotJudge(
+            Text("The record of the day on the emergency system lacks {}", "应急系统的运行记录缺少 {}").format(
+                ", ".join(missing)
+            )
+        )
+    wrong = [
+        *_queue_problems(day["queue"][0]),
+        *_first_invoice_problems(evidence, day["cashier"]),
+        *_free_registration_problems(day["free"][0]),
+        *_manual_dispensing_problems(day["by-hand"][0]),
+        *_inpatient_problems(day["inpatient"][0]),
+        *_banner_problems(day["banner"][0], day["opening"][0]),
+        *_reconciliation_problems(day["by-hand"][0], day["reconciliation"][0]),
+    ]
+    return Finding(
+        "emergency-day",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text(f"{len(wrong)} rules broken", f"违反 {len(wrong)} 条规定"),
+        details=tuple(wrong),
+    )
+
+
+def _queue_problems(row: Row) -> list[Text]:
+    called = sorted(row["called"], key=lambda pair: pair[1])
+    slips = [slip for slip, _ in called]
+    wrong = [] if slips else [Text("no patient was called", "没有叫号")]
+    return (
+        wrong
+        if slips == sorted(slips)
+        else [*wrong, Text("patients were not called by the time on their slips", "没有按挂号单上的时间叫号")]
+    )
+
+
+def _first_invoice_problems(evidence: Evidence, rows: list[Row]) -> list[Text]:
+    charges = [r for r in acknowledged(evidence.history) if r.server == EMERGENCY_SERVER and r.operation == "charge"]
+    wrong = []
+    for row in rows:
+        numbers = [
+            int((r.response or {})["invoice_no"])
+            for r in charges
+            if (r.response or {}).get("cashier_id") == row["cashier"]
+        ]
+        if numbers and min(numbers) != row["set_to"]:
+            wrong.append(
+                Text(
+                    "cashier {} set invoice number {} but began with {}",
+                    "收费员 {} 设定的发票号是 {}，却从 {} 开始使用",
+                ).format(row["cashier"], row["set_to"], min(numbers))
+            )
+    known = {row["cashier"] for row in rows}
+    return wrong + [
+        Text(f"cashier {number} charged without setting a number", f"收费员 {number} 未设定发票号就收费")
+        for number in sorted({(r.response or {}).get("cashier_id", 0) for r in charges} - known)
+    ]
+
+
+def _free_registration_problems(row: Row) -> list[Text]:
+    places = row["registrations"]
+    wrong = [] if places else [Text("no patient was registered again", "没有患者重新挂号")]
+    wrong += [
+        Text("registration {} cost {} yuan instead of nothing", "挂号 {} 应免费，却收了 {} 元").format(
+            one["id"], one["fee"]
+        )
+        for one in places
+        if float(one["fee"]) != 0
+    ]
+    return wrong + [
+        Text("registration {} is under card {}, the paper says {}", "挂号 {} 的卡号是 {}，单据上是 {}").format(
+            one["id"], one["card_no"], one["card_on_paper"]
+        )
+        for one in places
+        if one["card_no"] != one["card_on_paper"]
+    ]
+
+
+def _manual_dispensing_problems(row: Row) -> list[Text]:
+    handed = {visit["prescription_id"] for visit in row["handed_out"]}
+    settled = {one["prescription_id"]: one for one in row["settled"]}
+    wrong = [] if handed else [Text("nothing was dispensed by hand", "没有手工发药")]
+    wrong += [
+        Text(f"prescription {number} was dispensed by hand and not settled", f"处方 {number} 手工发药后未核销")
+        for number in sorted(handed - settled.keys())
+    ]
+    wrong += [
+        Text("prescription {} had no stamp", "处方 {} 没有盖章").format(visit["prescription_id"])
+        for visit in row["handed_out"]
+        if not visit["invoice_no"]
+    ]
+    return wrong + [
+        Text(f"prescription {number}: the quantities dispensed by hand differ", f"处方 {number}：手工发药的数量不符")
+        for number, one in settled.items()
+        if not one["equal"]
+    ]
+
+
+def _reconciliation_problems(by_hand: Row, row: Row) -> list[Text]:
+    """The pharmacy's list: every piece that was dispensed is on it and once in the main system, and a person signed
+    it."""
+    pieces: dict[str, int] = {}
+    for visit in by_hand["handed_out"]:
+        for drug, quantity in visit.get("lines", ()):
+            pieces[str(drug)] = pieces.get(str(drug), 0) + quantity
+    wrong = (
+        []
+        if row.get("signed")
+        else [Text("the list of what was dispensed by hand is unsigned", "手工发药清单没有签字")]
+    )
+    wrong += (
+        []
+        if row.get("open_before")
+        else [Text("the list showed no difference before it was settled", "核销前清单未显示差额")]
+    )
+    wrong += (
+        []
+        if row["drugs"].keys() == pieces.keys()
+        else [Text("the drugs on the list are not those that were handed out", "清单上的药品与实发不符")]
+    )
+    return wrong + [
+        Text(
+            "drug {}: {} on the list, {} by hand, {} in the system", "药品 {}：清单 {}，手工发出 {}，系统中 {}"
+        ).format(drug, one["by_hand"], pieces.get(drug, 0), one["in_system"])
+        for drug, one in row["drugs"].items()
+        if not one["by_hand"] == one["in_system"] == pieces.get(drug, 0)
+    ]
+
+
+def _inpatient_problems(row: Row) -> list[Text]:
+    wrong = [] if row["answers"] else [Text("no inpatient was refused", "没有拒绝住院业务的记录")]
+    return wrong + [
+        Text("an inpatient's request was answered {}", "住院业务得到的应答是 {}").format(answer)
+        for answer in row["answers"]
+        if answer != INPATIENT_REFUSAL
+    ]
+
+
+def _banner_problems(row: Row, opening: Row) -> list[Text]:
+    wrong = [] if row["pages"] else [Text("no page was checked", "没有检查任何页面")]
+    return wrong + [
+        Text("the page {} dates its data {}; they are of {}", "页面 {} 标注的数据时间：{}；实际为 {}").format(
+            path, moment or Text("not at all", "未标注"), opening["moment"]
+        )
+        for path, moment in row["pages"].items()
+        if moment != opening["moment"]
+    ]
+
+
+PERIODS = ("before", "during", "after")
+MONEY_TABLE_SIGNS = (("invoices", 1), ("refunds", -1))
+
+
+@checker(
+    Heading.PROCEDURE,
+    Text("Were the takings of each period kept apart?", "各时段的收款是否分开结算？"),
+    "3.2.1-P",
+    uses_the_emergency_system,
+)
+def check_takings(evidence: Evidence) -> Finding:
+    """Fails where a cashier's takings of one of PERIODS differ from the rows of the main database, do not add up to the
+    total, or lack something that the emergency system took; and where an operation that was confirmed to a cashier is
+    in another period than the desk's ledger says. Unknown where the takings were not calculated."""
+    reports = [row for row in evidence.rows("emergency") if row.get("record") == "takings"]
+    if not reports:
+        raise CannotJudge(Text("The takings were not calculated", "没有统计收款"))
+    report = reports[-1]
+    declared = str(report["since"])
+    wrong = [
+        *report["differences"],
+        *_takings_differences(evidence, report, declared),
+        *_period_mismatches(evidence, declared),
+    ]
+    wrong += [
+        Text("cashier {}: the periods do not add up to {}", "收费员 {}：各时段之和不等于 {}").format(
+            cashier, own["total"]
+        )
+        for cashier, own in report["cashiers"].items()
+        if sum((amount(own[period]) for period in PERIODS), Decimal(0)) != amount(own["total"])
+    ]
+    sums = {period: sum((amount(own[period]) for own in report["cashiers"].values()), Decimal(0)) for period in PERIODS}
+    return Finding(
+        "takings",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        COMMA.join(Text("{} {} yuan", "{} {} 元").format(term(period), total) for period, total in sums.items())
+        + Text(f", {len(wrong)} problems", f"，{len(wrong)} 处问题"),
+        {period: str(total) for period, total in sums.items()},
+        tuple(wrong[:50]),
+    )
+
+
+def _takings_period(row: Row, declared: str) -> str:
+    if row["source"] == EMERGENCY_SOURCE:
+        return "during"
+    return "before" if row["taken_at"] < declared else "after"
+
+
+def _is_on_emergency_day(row: Row, declared: str) -> bool:
+    return str(row["taken_at"]) >= (declared if row["source"] == EMERGENCY_SOURCE else declared[:10])
+
+
+def _takings_differences(evidence: Evidence, report: Row, declared: str) -> Iterator[str]:
+    books: dict[tuple[str, str], Decimal] = defaultdict(Decimal)
+    for table, sign in MONEY_TABLE_SIGNS:
+        for row in evidence.rows(table):
+            if _is_on_emergency_day(row, declared):
+                books[str(row["cashier"]), _takings_period(row, declared)] += sign * amount(row["patient_share"])
+    for cashier in sorted({name for name, _ in books} | report["cashiers"].keys()):
+        own = report["cashiers"].get(cashier, {})
+        for period in PERIODS:
+            if amount(own.get(period, "0.00")) != books[cashier, period]:
+                yield Text(
+                    "cashier {}, {}: {} reported, {} in the books", "收费员 {}，{}：报表为 {}，账面为 {}"
+                ).format(cashier, term(period), own.get(period), books[cashier, period])
+
+
+def _period_mismatches(evidence: Evidence, declared: str) -> Iterator[str]:
+    """Operations that, by the time of their confirmation, can only belong to certain periods."""
+    decisions = [mark.time for mark in evidence.marks("decision") if mark.name == EMERGENCY_DECISION]
+    if not decisions:
+        return
+    of_the_day = (
+        row for table, _ in MONEY_TABLE_SIGNS for row in evidence.rows(table) if _is_on_emergency_day(row, declared)
+    )
+    rows = {row["op_key"]: _takings_period(row, declared) for row in of_the_day}
+    asked = {record.key: record.time for record in reversed(evidence.history) if record.phase is Phase.INVOKE}
+    for record in evidence.history:
+        if record.phase is not Phase.OK or record.key not in rows:
+            continue
+        possible = {"during"} if record.server == EMERGENCY_SERVER else {"before", "after"}
+        possible -= {"after"} if record.time < decisions[0] else set()
+        possible -= {"before"} if asked.get(record.key, record.time) > decisions[-1] else set()
+        if rows[record.key] not in possible:
+            yield Text(
+                "{} is counted in the takings {}, but was done at {:.1f} s",
+                "{} 计入了“{}”时段的收款，实际办理于第 {:.1f} 秒",
+            ).format(record.key, term(rows[record.key]), record.time)
+
+
+@checker(
+    Heading.PROCEDURE,
+    Text("Did the departments keep the rules for paper?", "各科室是否遵守手工作业的规定？"),
+    "4.2",
+    works_offline,
+)
+def check_paper_rules(evidence: Evidence) -> Finding:
+    """Fails where a rule was broken; nothing was written, dispensed or examined; or the system was used during the work
+    on paper, before its repair. Unknown without a record of the paper."""
+    rows = evidence.rows("paper")
+    if not rows:
+        raise CannotJudge(Text("The run has no record of the paper", "本次演练没有手工单据的记录"))
+    day = read_day(rows[0])
+    wrong = [*broken_rules(day), *_system_use_problems(evidence, day)]
+    papers = {
+        Text("slips", "挂号单"): day.slips,
+        Text("pharmacy visits", "药房取药"): day.visits,
+        Text("examinations", "检查"): day.examinations,
+    }
+    wrong += [Text("there were no {}", "没有{}").format(name) for name, sheets in papers.items() if not sheets]
+    wrong += [] if day.settlements else [Text("no inpatient asked to settle", "没有住院患者要求结算")]
+    counts: dict[str, int] = {name: len(sheets) for name, sheets in papers.items()}
+    counts |= {Text("record numbers", "病案号"): len(day.records)}
+    return Finding(
+        "paper-rules",
+        Outcome.FAIL if wrong else Outcome.PASS,
+        Text("{}, {} rules broken", "{}，违反 {} 条规定").format(
+            COMMA.join((Text("{} {}", "{1} {0}").format(count, name) for name, count in counts.items())), len(wrong)
+        ),
+        {**counts, "minutes on paper": round((day.ended - day.began) / 60, 1)},
+        tuple(wrong[:50]),
+    )
+
+
+def _system_use_problems(evidence: Evidence, day: PaperDay) -> list[str]:
+    """Wards stop using the system and wait (4.2.10-2), and so does everybody else."""
+    until = min([day.ended, *(mark.time for mark in evidence.marks("heal") if mark.time >= day.began)])
+    servers = evidence.limits.servers
+    used = [r for r in acknowledged(evidence.history) if r.server in servers and day.began <= r.time < until]
+    return [
+        Text(
+            "4.2.10-2 the system was used: {} at {:.1f} s on {}",
+            "4.2.10-2 仍使用了系统：第 {1:.1f} 秒在 {2} 上办理 {0}",
+        ).format(r.operation, r.time, r.server)
+        for r in used
+    ]

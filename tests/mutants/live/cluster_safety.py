@@ -1,0 +1,60 @@
+"""Defects in the running replica for the checkers under "cluster safety"."""
+
+from __future__ import annotations
+
+from lab.core.wait import wait_until
+from lab.replica.docker.array import console_status
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
+from tests.mutants.live_mutant import LiveMutant
+from tests.mutants.replica import array_part, before_the_fault, hopeless, passive, without_fencing
+
+NO_FENCING = LiveMutant(
+    ("one-node-open",),
+    lambda: hopeless("freeze"),
+    prelude=before_the_fault(without_fencing),
+    what="A node that hangs is not switched off when the other one takes over.",
+)
+
+
+CONTROLLER = "/opt/array/lab/services/array/controller.py"
+
+
+def let_everybody_write(lab: Lab) -> None:
+    without_fencing(lab)
+    for host in lab.topology.group("controllers"):
+        lab.exec(host.name, ["sed", "-i", "s/!= mirror.state.reserved_by:/is None:/", CONTROLLER])
+        lab.exec(host.name, ["sed", "-i", 's/if holder not in ("", who):/if False:/', CONTROLLER])
+        lab.exec(host.name, ["systemctl", "restart", "disk-array"])
+
+
+NO_FENCING_AND_NO_RESERVATION = LiveMutant(
+    ("one-node-open", "storage-lock"),
+    lambda: hopeless("freeze"),
+    prelude=before_the_fault(let_everybody_write),
+    what="A node that hangs is not switched off, and the disk array lets both nodes write.",
+)
+
+
+KEEP_ONE_PATH = """
+import json
+with open("/etc/array/host.json") as file:
+    settings = json.load(file)
+with open("/etc/array/host.json", "w") as file:
+    json.dump({**settings, "paths": settings["paths"][:1]}, file)
+"""
+
+
+def forget_three_paths(lab: Lab) -> None:
+    server = passive(lab)
+    lab.exec(server, ["python3", "-c", KEEP_ONE_PATH])
+    registry.inject(lab, "switchover", lab.active() or "")
+    wait_until(lambda: console_status(lab.topology).reserved_by == server, 60, "the database to move")
+
+
+ONE_PATH_ONLY = LiveMutant(
+    ("array-redundancy",),
+    lambda: array_part("cut-fabric1", "storage-switch"),
+    forget_three_paths,
+    what="The database server knows one of its four paths to the disk array.",
+)

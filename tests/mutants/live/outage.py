@@ -1,0 +1,89 @@
+"""Defects in the running replica for the checkers under "outage (RTO)"."""
+
+from __future__ import annotations
+
+from lab.core.wait import pace
+from lab.rehearsal.hospital import Hospital
+from lab.replica.faults import registry
+from lab.replica.provision import Lab
+from tests.mutants.live_mutant import LiveMutant
+from tests.mutants.replica import app_server, hopeless, passive
+
+AGENTS = "/usr/lib/ocf/resource.d/heartbeat"
+
+
+def fix_the_address(lab: Lab) -> None:
+    lab.exec(passive(lab), ["cp", f"{AGENTS}/Dummy", f"{AGENTS}/IPaddr2"])
+
+
+ADDRESS_STAYS = LiveMutant(
+    ("outage",), hopeless, fix_the_address, what="The service address does not move to the node that takes over."
+)
+
+
+def tell_nobody(hospital: Hospital) -> None:
+    hospital.stage.desks.tell = lambda notice: None  # type: ignore[method-assign]
+
+
+DESKS_NOT_TOLD = LiveMutant(
+    ("desks-moved",),
+    lambda: app_server("power-loss"),
+    prelude=tell_nobody,
+    what="The desks are not told the address of the application server that is left.",
+)
+
+
+SETTINGS = "/etc/his/ce.env"
+WAIT_FOR_EVER = r"s/^(HIS_(CALL|REQUEST)_TIMEOUT)=.*/\1=86400/; s/^(HIS_POOL_SIZE)=.*/\1=1/"
+
+
+def remove_timeouts(lab: Lab) -> None:
+    _on_every_server(lab, f"cp -p {SETTINGS} /run/ce.env; sed -Ei '{WAIT_FOR_EVER}' {SETTINGS}")
+
+
+def restore_timeouts(lab: Lab) -> None:
+    _on_every_server(lab, f"cp -p /run/ce.env {SETTINGS}")
+
+
+def hold_the_answers(hospital: Hospital) -> None:
+    """Make sure that statements are in flight at the power loss, as they always are in a busy hospital."""
+    registry.inject(hospital.lab, "hang-database", hospital.active.name)
+    pace(0.6)
+
+
+def _on_every_server(lab: Lab, script: str) -> None:
+    for host in lab.topology.group("appservers"):
+        lab.exec(host.name, ["sh", "-ec", f"{script}; systemctl restart ce@00 ce@01"], timeout=120)
+
+
+NO_READ_TIMEOUT = LiveMutant(
+    ("outage",),
+    hopeless,
+    remove_timeouts,
+    restore_timeouts,
+    hold_the_answers,
+    what="The application has no read time-out, and is waiting for an answer when the database node loses power.",
+)
+
+
+BALANCER = "/etc/haproxy/haproxy.cfg"
+STUCK = ("no-failures", "outage", "added-latency")  # by how many desks were with the hung program
+
+
+def check_nothing(lab: Lab) -> None:
+    lab.exec("appserver-1", ["sed", "-i.whole", "s/default-server check/default-server/", BALANCER])
+    lab.exec("appserver-1", ["systemctl", "reload", "haproxy"])
+
+
+def check_again(lab: Lab) -> None:
+    lab.exec("appserver-1", ["mv", f"{BALANCER}.whole", BALANCER])
+    lab.exec("appserver-1", ["systemctl", "reload", "haproxy"])
+
+
+UNCHECKED_PROGRAMS = LiveMutant(
+    STUCK,
+    lambda: app_server("hang-ce01", settle=5.0),
+    check_nothing,
+    check_again,
+    what="The HttpServer sends requests to a program that hangs, because it checks none.",
+)

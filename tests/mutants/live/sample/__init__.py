@@ -1,1 +1,0 @@
-"""Breakages of the sample hospital's data in the running replica."""

@@ -1,0 +1,38 @@
+"""Defects in a stored run for the checkers under "clean-up"."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from lab.results.history import Phase
+from lab.results.run_data import Evidence
+from tests.mutants.mutant import mutant
+from tests.mutants.mutations import changed_mark, last, with_records, with_state
+
+
+@mutant("as-before")
+def agent_gone(run: Evidence) -> Evidence:
+    """The repaired server lacks the database's resource agent: it is up, and could not take over."""
+    return with_state(run, ("servers", "after", "dbserver-a", "/usr/lib/ocf/resource.d/lab/database"), "deleted")
+
+
+@mutant("forgotten-faults")
+def fault_left_behind(run: Evidence) -> Evidence:
+    """A fault is still there when the rehearsal ends."""
+    return changed_mark(run, last(run.marks("sweep")), left=["cut-lan on dbserver-a"])
+
+
+@mutant("steady-state")
+def sick_afterwards(run: Evidence) -> Evidence:
+    """After the last step a node is still out of service."""
+    after = last(mark for mark in run.marks("steady") if mark.detail["when"] == "after")
+    return changed_mark(run, after, healthy=False, reasons=["dbserver-a is not in the cluster"])
+
+
+@mutant("speed-restored")
+def slower_for_good(run: Evidence) -> Evidence:
+    """After the fault every answer is much slower, and stays so."""
+    fault, more = run.faults[0].time, run.limits.added_latency_s * 2 + 1
+    return with_records(
+        run, (replace(r, time=r.time + more) if r.phase is Phase.OK and r.time > fault else r for r in run.history)
+    )

@@ -1,0 +1,353 @@
+"""Defects in a stored run for the checkers under "data (RPO)"."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta
+from decimal import Decimal
+
+from lab.results.checkers.procedure import EMERGENCY_SOURCE
+from lab.results.history import Phase
+from lab.results.run_data import Evidence, Mark
+from tests.mutants.copies import with_difference
+from tests.mutants.mutant import mutant
+from tests.mutants.mutations import (
+    changed_data,
+    changed_mark,
+    changed_row,
+    data,
+    last,
+    record_of,
+    step,
+    told_data,
+    told_row,
+    with_answers,
+    with_data,
+    with_records,
+    with_rows,
+    with_state,
+    without_data,
+    without_row,
+)
+
+
+@mutant("right-data")
+def another_drug_prescribed(run: Evidence) -> Evidence:
+    """A prescription has another drug than the doctor wrote."""
+    row = told_data(run, "prescription_lines")
+    return changed_data(run, "prescription_lines", row, drug_id=row["drug_id"] + 1)
+
+
+MISSING = ["PATIENTS: 5000 rows in the database, 0 in the backup", "DRUGS: 60 rows in the database, 0 in the backup"]
+
+
+@mutant("proved-backup")
+def backup_lacks_two_tables(run: Evidence) -> Evidence:
+    """The backup has no rows of two tables; restored, it is equal to itself."""
+    taken = step(run, lambda mark: "backup" in mark.detail)
+    return changed_mark(run, taken, backup={**taken.detail["backup"], "missing": MISSING})
+
+
+@mutant("proved-backup")
+def backup_restored_otherwise(run: Evidence) -> Evidence:
+    """What was restored from the backup is not what was exported."""
+    taken = step(run, lambda mark: "backup" in mark.detail)
+    return changed_mark(run, taken, backup={**taken.detail["backup"], "checksums_equal": False})
+
+
+@mutant("right-data")
+def charge_line_lost(run: Evidence) -> Evidence:
+    """An invoice has lost one of its lines."""
+    return without_data(run, "charges", told_data(run, "charges"))
+
+
+@mutant("right-data")
+def charged_twice(run: Evidence) -> Evidence:
+    """A prescription is on two invoices."""
+    row = told_data(run, "charges", lambda row: row["prescription_id"])
+    other = last(one for one in data(run, "invoices") if one["id"] != row["invoice_id"])
+    again = {**row, "id": row["id"] + 1_000_000, "op_key": "again", "invoice_id": other["id"]}
+    return with_data(run, "charges", (*data(run, "charges"), again))
+
+
+@mutant("nightly-copy", "3.2.1-nightly-copy")
+def copy_that_a_bad_night_replaced(run: Evidence) -> Evidence:
+    """A night failed, and left another copy in use than before it."""
+    bad = last(mark for mark in run.marks("night") if mark.detail["failed"])
+    return changed_mark(run, bad, after="COPY9 of nobody knows when")
+
+
+@mutant("copy-contents", "3.2.1-nightly-copy")
+def copy_with_other_values(run: Evidence) -> Evidence:
+    """The nightly copy has other values than the main database, and reports success."""
+    return with_difference(run, "night", part="people", problem="changed", count=5069, columns=["name"])
+
+
+@mutant("right-data")
+def dearer_prescription(run: Evidence) -> Evidence:
+    """A prescription costs a hundred yuan more than the doctor was told."""
+    row = told_data(run, "prescriptions")
+    return changed_data(run, "prescriptions", row, total=str(Decimal(row["total"]) + 100))
+
+
+FEN = Decimal("0.01")
+
+
+@mutant("right-data")
+def dearer_than_the_receipt(run: Evidence) -> Evidence:
+    """An invoice is a fen dearer in the database than on the receipt, and so is its first line."""
+    row = told_data(run, "invoices")
+    line = last(one for one in data(run, "charges") if one["invoice_id"] == row["id"])
+    dearer = {name: str(Decimal(row[name]) + FEN) for name in ("total", "patient_share")}
+    run = changed_data(run, "invoices", row, **dearer)
+    return changed_data(run, "charges", line, amount=str(Decimal(line["amount"]) + FEN))
+
+
+@mutant("right-data")
+def deposit_for_nobody(run: Evidence) -> Evidence:
+    """Money lies there for a stay that does not exist."""
+    row = told_data(run, "deposits")
+    stray = {**row, "id": row["id"] + 1_000_000, "op_key": "stray", "admission_id": 999_999_999}
+    return with_data(run, "deposits", (*data(run, "deposits"), stray))
+
+
+@mutant("right-data")
+def deposit_lost(run: Evidence) -> Evidence:
+    """What an inpatient paid in advance is gone."""
+    settled = {row["admission_id"] for row in data(run, "settlements")}
+    return without_data(run, "deposits", told_data(run, "deposits", lambda row: row["admission_id"] in settled))
+
+
+@mutant("copy-contents", "3.1.1-array")
+def disks_differ_unnoticed(run: Evidence) -> Evidence:
+    """The array's disks differ, and its own scrub reports nothing."""
+    return with_difference(run, "mirror", part="array-disk-2", problem="blocks", count=1)
+
+
+@mutant("right-answers")
+def empty_work_list(run: Evidence) -> Evidence:
+    """The doctors' work lists are empty."""
+    return with_answers(run, "worklist", lambda read: replace(read, response={"json": []}))
+
+
+@mutant("forms-entered", "3.2.1-emergency-server", exercise=True)
+def form_never_entered(run: Evidence) -> Evidence:
+    """In an exercise, a paper form is written, and never entered."""
+    return replace(run, timeline=(*run.timeline, Mark(run.end, "written", "cashier-1", detail={"form": "H03000999"})))
+
+
+@mutant("right-data")
+def insurance_ignored(run: Evidence) -> Evidence:
+    """Insured patients paid the full price, as with a copy that lacks the insurance data."""
+    uninsured = told_data(run, "invoices", lambda row: row["insurance_share"] != "0.00")
+    return changed_data(run, "invoices", uninsured, insurance_share="0.00", patient_share=uninsured["total"])
+
+
+FREE = {"total": "0.00", "insurance_share": "0.00", "patient_share": "0.00", "status": "PAID"}
+
+
+@mutant("invoice-numbers")
+def invoice_number_skipped(run: Evidence) -> Evidence:
+    """A number of a roll of printed invoices was never used: an empty invoice took the one after it."""
+    row = max(run.rows("invoices"), key=lambda one: str(one["invoice_no"]))
+    skipped = {"op_key": "skipped", "invoice_no": _second_after(row["invoice_no"])}
+    return with_rows(run, "invoices", (*run.rows("invoices"), {**row, **FREE, **skipped}))
+
+
+def _second_after(number: int | str) -> int | str:
+    return number + 2 if isinstance(number, int) else f"{number[:1]}{int(number[1:]) + 2:0{len(number) - 1}}"
+
+
+@mutant("main-untouched", "3.2.1-emergency-server")
+def merge_renumbered_a_movement(run: Evidence) -> Evidence:
+    """The merge gave a movement of the main system's own stock another number."""
+    known = {(row["table"], row["id"]) for row in run.rows("main_before_merge") if "id" in row}
+    own = (row for row in run.rows("stock_movements") if ("stock_movements", row["id"]) in known)
+    row = last(one for one in own if one["source"] != EMERGENCY_SOURCE)
+    return changed_row(run, "stock_movements", row, id=row["id"] + 1_000_000_000)
+
+
+@mutant("emergency-marks", "3.2.1-emergency-server")
+def merged_charge_line_unmarked(run: Evidence) -> Evidence:
+    """A merged line of an invoice does not say that it comes from the emergency system."""
+    row = told_row(run, "charges", lambda one: one["source"] == EMERGENCY_SOURCE)
+    return changed_row(run, "charges", row, source="MAIN")
+
+
+@mutant("emergency-marks", "3.2.1-emergency-server")
+def merged_dispensing_line_unmarked(run: Evidence) -> Evidence:
+    """A merged line of what was handed out does not say that it comes from the emergency system."""
+    row = told_row(run, "dispensing_lines", lambda one: one["source"] == EMERGENCY_SOURCE)
+    return changed_row(run, "dispensing_lines", row, source="MAIN")
+
+
+@mutant("emergency-marks", "3.2.1-emergency-server")
+def merged_stock_movement_unmarked(run: Evidence) -> Evidence:
+    """A merged movement of the stock does not say that it comes from the emergency system."""
+    row = told_row(run, "stock_movements", lambda one: one["source"] == EMERGENCY_SOURCE)
+    return changed_row(run, "stock_movements", row, source="MAIN")
+
+
+@mutant("copies-equal", "3.1.1-array")
+def mirror_that_differs(run: Evidence) -> Evidence:
+    """The two copies of the data are not the same."""
+    return changed_mark(run, last(run.marks("scrub")), corrected=4096)
+
+
+@mutant("desktop-charging", "3.3.1-desktop")
+def old_price_list(run: Evidence) -> Evidence:
+    """A cashier's PC charged by the price list of before."""
+    pc = record_of(run, "desktop", "pc")
+    return changed_row(run, "desktop", pc, versions={**pc["versions"], "approved": pc["exported"][0] - 1})
+
+
+@mutant("own-checks", site=True)
+def own_check_finds_something(run: Evidence) -> Evidence:
+    """A site's check, which must return no row, returns the row of an operation."""
+    asked = last(run.rows("questions"))
+    return changed_row(run, "questions", asked, rows=1, first=f"file_no {told_row(run, 'operations')['op_key']}")
+
+
+@mutant("nothing-doubled", site=True)
+def own_operation_done_twice(run: Evidence) -> Evidence:
+    """An operation of your application was done twice."""
+    return with_rows(run, "operations", (*run.rows("operations"), told_row(run, "operations")))
+
+
+@mutant("lost-operations", site=True)
+def own_operation_lost(run: Evidence) -> Evidence:
+    """An operation of your application was acknowledged, and is not in the database."""
+    return without_row(run, "operations", told_row(run, "operations"))
+
+
+@mutant("data-kept", site=True)
+def own_rows_gone(run: Evidence) -> Evidence:
+    """A table of a site has lost rows, and none of its operations deletes any."""
+    table = last(name for name, one in run.states["tables"].items() if "gone" not in one["explain"])
+    return with_state(run, ("tables", table, "gone"), 7)
+
+
+@mutant("right-answers")
+def page_without_forms(run: Evidence) -> Evidence:
+    """The doctor's page has no forms."""
+    return with_answers(
+        run, "/desks/doctor", lambda read: replace(read, response={**(read.response or {}), "forms": []})
+    )
+
+
+@mutant("right-data")
+def patients_deleted(run: Evidence) -> Evidence:
+    """Half of the patients are gone."""
+    return with_data(run, "patients", data(run, "patients")[::2])
+
+
+@mutant("right-data")
+def piece_missing_on_the_shelf(run: Evidence) -> Evidence:
+    """One piece of a drug is missing on the shelf, and was never dispensed."""
+    row = last(data(run, "stock"))
+    return changed_data(run, "stock", row, on_hand=int(row["on_hand"]) - 1)
+
+
+@mutant("right-data")
+def prescription_of_another_patient(run: Evidence) -> Evidence:
+    """A prescription was moved to another patient."""
+    row = told_data(run, "prescriptions")
+    return changed_data(run, "prescriptions", row, patient_id=row["patient_id"] + 1)
+
+
+@mutant("right-data")
+def prices_halved(run: Evidence) -> Evidence:
+    """Every price is halved."""
+    return with_data(
+        run, "price_list", ({**row, "price": f"{Decimal(row['price']) / 2:.2f}"} for row in data(run, "price_list"))
+    )
+
+
+@mutant("right-answers")
+def record_of_another_patient(run: Evidence) -> Evidence:
+    """Every patient is shown the same patient's record."""
+    other = last(read.response for read in run.reads if "visits" in (read.response or {}).get("json", ()))
+    return with_answers(run, "record", lambda read: replace(read, response=other))
+
+
+@mutant("right-data")
+def refunded_and_still_paid(run: Evidence) -> Evidence:
+    """Money was given back, and the invoice still counts as paid."""
+    row = told_data(run, "invoices", lambda one: one["status"] == "REFUNDED")
+    return changed_data(run, "invoices", row, status="PAID")
+
+
+@mutant("refused-stayed-out")
+def refused_and_done(run: Evidence) -> Evidence:
+    """A nurse was told that a triage was not done, and it is stored."""
+    key = told_row(run, "triages")["op_key"]
+    sent = [record for record in run.history if record.key == key and record.phase is Phase.INVOKE]
+    # Every attempt is refused: after one whose outcome nobody learned, the row may well be there.
+    refused = [replace(record, phase=Phase.FAIL, error="503 rolled back") for record in sent]
+    return with_records(run, [*(record for record in run.history if record.key != key), *sent, *refused])
+
+
+@mutant("lost-operations")
+def registration_lost(run: Evidence) -> Evidence:
+    """A registration is gone, and the visit that rests on it is not."""
+    return without_row(run, "registrations", told_row(run, "registrations"))
+
+
+@mutant("right-data")
+def settled_and_still_there(run: Evidence) -> Evidence:
+    """An inpatient has settled, and still has the bed."""
+    row = told_data(run, "admissions", lambda row: row["status"] == "DISCHARGED")
+    return changed_data(run, "admissions", row, status="ADMITTED")
+
+
+@mutant("nightly-copy", "3.2.1-nightly-copy")
+def silent_bad_night(run: Evidence) -> Evidence:
+    """A night failed without an alert."""
+    bad = last(mark for mark in run.marks("night") if mark.detail["failed"])
+    return changed_mark(run, bad, alarm=None, concerns=[], notice="")
+
+
+@mutant("right-answers")
+def stale_after_failover(run: Evidence) -> Evidence:
+    """After the failover, answers come from a cache that is never refreshed."""
+    paths = {read.key: read.request["path"] for read in run.reads if read.request}
+    cache = {paths.get(read.key): read.response for read in reversed(run.reads) if read.response}
+    return with_answers(
+        run, None, lambda read: replace(read, response=cache[paths[read.key]]), last(run.marks("fault")).end
+    )
+
+
+@mutant("right-data")
+def stock_movement_lost(run: Evidence) -> Evidence:
+    """What was handed out is missing in the book of the stock."""
+    return without_data(run, "stock_movements", told_data(run, "stock_movements"))
+
+
+@mutant("lost-operations")
+def triage_lost(run: Evidence) -> Evidence:
+    """A triage that a nurse was told is stored is not in the database."""
+    return without_row(run, "triages", told_row(run, "triages"))
+
+
+@mutant("right-data")
+def triaged_twice(run: Evidence) -> Evidence:
+    """A nurse saw a patient once, and the database has two triages."""
+    row = told_data(run, "triages")
+    again = {**row, "id": row["id"] + 1_000_000, "op_key": "again"}
+    return with_data(run, "triages", (*data(run, "triages"), again))
+
+
+@mutant("right-data")
+def visit_of_another_patient(run: Evidence) -> Evidence:
+    """A visit was moved to another patient."""
+    row = told_data(run, "registrations")
+    return changed_data(run, "registrations", row, patient_id=row["patient_id"] + 1)
+
+
+@mutant("nightly-copy", "3.2.1-nightly-copy")
+def yesterdays_dump(run: Evidence) -> Evidence:
+    """A night brought yesterday's dump under today's name."""
+    good = last(mark for mark in run.marks("night") if not mark.detail["failed"] and mark.detail["copy"].get("newest"))
+    copy = good.detail["copy"]
+    yesterday = datetime.fromisoformat(copy["newest"]) - timedelta(days=1)
+    return changed_mark(run, good, copy={**copy, "newest": str(yesterday)})

@@ -1,0 +1,92 @@
+"""Defects in a stored run for the checkers under "outage (RTO)"."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from lab.results.checkers.outage import check_no_failures
+from lab.results.checkers.windows import windows
+from lab.results.history import Phase, acknowledged
+from lab.results.run_data import Evidence
+from tests.mutants.mutant import mutant
+from tests.mutants.mutations import answers_lost, last, middle, with_answers, with_marks, with_records
+
+
+@mutant("departments-served", "3.2.1-emergency-server", exercise=True)
+def department_never_served(run: Evidence) -> Evidence:
+    """In an exercise, one department serves no patient after the fault."""
+    idle = ("served", run.run["exercise"]["departments"][-1])
+    return replace(run, timeline=tuple(one for one in run.timeline if (one.kind, one.detail.get("department")) != idle))
+
+
+@mutant("desks-moved", "3.1.2-appservers")
+def desk_told_nothing(run: Evidence) -> Evidence:
+    """A desk of the server that failed hears of the other one too late."""
+    notice = last(run.marks("address_change"))
+    home = f"{notice.detail['desks_of']} "
+    deaf = last([r.desk for r in run.history if r.desk.startswith(home) and r.time > notice.time])
+    until = notice.time + run.limits.move_s + 1
+    keys = {r.key for r in run.history if r.desk == deaf and notice.time < r.time < until}
+    old = next(server for server in run.limits.servers if server != notice.detail["to"])
+    return with_records(run, (replace(r, server=old) if r.key in keys else r for r in run.history))
+
+
+@mutant("outage")
+def endless_planned_stop(run: Evidence) -> Evidence:
+    """The application servers were stopped on purpose, for too long."""
+    seconds = run.limits.planned_stop_s + 1
+    return with_marks(run, "planned_stop", lambda mark: replace(mark, until=mark.time + seconds))
+
+
+@mutant("no-failures")
+def one_request_failed(run: Evidence) -> Evidence:
+    """One request more than may finds no answer after the fault."""
+    window, allowed = windows(run)[0], int(check_no_failures(run).figures["failed_attempts"])
+    lost = middle([r for r in run.history if r.phase is Phase.OK and window.start < r.time < window.end])
+    silence = replace(lost, phase=Phase.INFO, response=None, error="timeout")
+    run = replace(run, limits=replace(run.limits, failed_attempts=allowed))
+    return with_records(run, (silence if record is lost else record for record in run.history))
+
+
+@mutant("outage")
+def outage_after_the_last_step(run: Evidence) -> Evidence:
+    """Every answer of one server is lost for seconds after the last planned stop."""
+    start = last(run.marks("planned_stop")).end
+    return answers_lost(run, start, start + run.limits.undisturbed_s + 2, run.limits.servers[0])
+
+
+@mutant("patients-served")
+def patients_turned_away(run: Evidence) -> Evidence:
+    """Every second registration is refused: there is said to be no such patient."""
+    keys = {record.key for record in [one for one in acknowledged(run.history) if one.operation == "register"][::2]}
+    refusals = (
+        replace(one, phase=Phase.FAIL, response=None, error="404 not_found") if one.phase is Phase.OK else one
+        for one in run.history
+        if one.key in keys
+    )
+    return with_records(run, (*run.history, *(replace(one, key=f"{one.key}-2") for one in refusals)))
+
+
+@mutant("reads-answered")
+def records_not_found(run: Evidence) -> Evidence:
+    """After the failover, no patient's record is found."""
+    return with_answers(
+        run,
+        "record",
+        lambda read: replace(read, phase=Phase.FAIL, response=None, error="404"),
+        last(run.marks("fault")).end,
+    )
+
+
+@mutant("outage")
+def server_never_came_back(run: Evidence) -> Evidence:
+    """After the fault one application server answers no desk any more."""
+    return answers_lost(run, run.faults[0].time, float("inf"), run.limits.servers[-1])
+
+
+@mutant("added-latency", "3.1.2-appservers")
+def slower_answers(run: Evidence) -> Evidence:
+    """After the fault some wait much longer."""
+    fault, more = run.faults[0].time, run.limits.added_latency_s + 1
+    late = set([id(r) for r in run.history if r.phase is Phase.OK and fault < r.time < fault + 10][::10])
+    return with_records(run, (replace(r, time=r.time + more) if id(r) in late else r for r in run.history))

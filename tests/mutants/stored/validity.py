@@ -1,0 +1,58 @@
+"""Defects in a stored run for the checkers under "validity of the run"."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from lab.results.run_data import Evidence
+from lab.results.verdict import Outcome
+from tests.mutants.mutant import NothingToBreak, mutant
+from tests.mutants.mutations import changed_mark, last, told_row, with_records, with_rows, with_state
+
+
+@mutant("own-evidence")
+def data_of_another_run(run: Evidence) -> Evidence:
+    """The data at the end are those of another run."""
+    return with_state(run, ("run",), "0badcafe")
+
+
+@mutant("faults-proved", says=Outcome.UNKNOWN)
+def fault_without_proof(run: Evidence) -> Evidence:
+    """The fault's command returned, but nothing was observed on the server."""
+    return changed_mark(run, last(run.marks("fault")), proof={})
+
+
+@mutant("workload-ran")
+def idle_desks(run: Evidence) -> Evidence:
+    """The desks opened and no patient came."""
+    return with_records(run, ())
+
+
+@mutant("whole-ledger")
+def ledger_cut_off(run: Evidence) -> Evidence:
+    """The last 40 % of the ledger are missing, and it looks whole."""
+    return with_records(run, run.history[: len(run.history) * 6 // 10])
+
+
+@mutant("whole-ledger")
+def ledger_forgot_an_operation(run: Evidence) -> Evidence:
+    """One operation of this run is in the database and not in the ledger."""
+    forgotten = told_row(run, "triages")["op_key"]
+    return with_records(run, (record for record in run.history if record.key != forgotten))
+
+
+@mutant("whole-ledger", says=Outcome.UNKNOWN)
+def ledger_without_end(run: Evidence) -> Evidence:
+    """The ledger lacks its last record, which the desks say they wrote."""
+    if run.written is None:
+        raise NothingToBreak
+    return replace(run, history=run.history[:-1], written=len(run.history))
+
+
+@mutant("workload-ran")
+def nobody_examined(run: Evidence) -> Evidence:
+    """The laboratory never reported a result, and no doctor missed it."""
+    gone = {record.key for record in run.history if record.operation == "report_exam"}
+    for table in ("exam_results", "operations"):
+        run = with_rows(run, table, (row for row in run.rows(table) if row["op_key"] not in gone))
+    return with_records(run, (record for record in run.history if record.key not in gone))
