@@ -1,1 +1,1 @@
-"""Breakages that are planted on purpose, to see that a rehearsal turns red and says why."""
+"""Mutants: deliberate defects that must make a rehearsal fail, and for the right reason."""

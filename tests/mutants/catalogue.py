@@ -1,6 +1,4 @@
-"""All planted breakages: every module below `stored/` and `live/` has one as MUTANT. Those of the sample hospital's
-data are in `sample/` there.
-"""
+"""Discovery of the mutants in `stored/` and `live/`. An id is the Python name in lower case, with `-` for `_`."""
 
 from __future__ import annotations
 
@@ -17,17 +15,17 @@ from tests.mutants.mutant import Mutant
 
 @cache
 def read_mutants() -> tuple[Mutant, ...]:
-    """Those of stored runs, in the order of their names."""
-    return tuple(_named("stored"))
+    """Return the mutants of stored runs, sorted by id."""
+    return tuple(_discover("stored"))
 
 
 @cache
 def read_live_mutants() -> tuple[LiveMutant, ...]:
-    """Those of the running replica, in the order of their names."""
-    return tuple(_named("live"))
+    """Return the mutants of the running replica, sorted by id."""
+    return tuple(_discover("live"))
 
 
-def _named(folder: str) -> Iterator[Any]:
+def _discover(folder: str) -> Iterator[Any]:
     package = import_module(f"{__package__}.{folder}")
     mutants = {
         name.lower().replace("_", "-"): member

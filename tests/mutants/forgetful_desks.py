@@ -1,4 +1,4 @@
-"""Desks that forget their key: what they try again is a new operation to the application. A rehearsal must notice."""
+"""Faulty clients that retry with a new idempotency key, so that the operation is executed twice."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ plain = Counter._post
 
 
 async def forget(self: Counter, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
-    """Instead of `Counter._post`."""
+    """Send a request, with a new key for each retry."""
     tried[key] += 1
     return await plain(self, operation, key if tried[key] == 1 else f"{key}~{tried[key]}", body)
 

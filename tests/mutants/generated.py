@@ -1,5 +1,7 @@
-"""Random breakages of which no checker was told: a field of any stored record is changed, or a record is removed,
-doubled or moved. They are planted behind the digests, which notice every change of a stored file."""
+"""Random mutants: a stored record is changed, removed, duplicated or moved.
+
+They are applied after loading, because the digests would detect any change of a file.
+"""
 
 from __future__ import annotations
 
@@ -21,22 +23,21 @@ Place = tuple[Any, ...]  # names and indexes, from the evidence down
 
 @dataclass(frozen=True)
 class Change:
-    """what: the place, and what was done there. noticed: the run no longer passes."""
+    """A random change: its description (`what`), and whether the run stopped passing (`noticed`)."""
 
     what: str
     noticed: bool
 
 
 def random_changes(run: Evidence, count: int, seed: int) -> Iterator[Change]:
-    """So many changes of a passed run, each judged alone. Every record is as likely as any other. Raises BadInput
-    for a run that does not pass."""
+    """Judge `count` changes of uniformly chosen records, one at a time. Raises BadInput unless the run passes."""
     if judge(run).verdict is not Outcome.PASS:
         raise BadInput("The run does not pass as it is", todo="Name one that `lab report --check` passes")
-    chance = Random(seed)
-    records = [(place, index) for place in _lists(run) for index in range(len(_at(run, place)))]
-    for place, index in chance.choices(records, k=count):
-        what, changed = _broken(list(_at(run, place)), index, chance)
-        verdict = judge(_with(run, place, tuple(changed))).verdict
+    rng = Random(seed)
+    records = [(place, index) for place in _lists(run) for index in range(len(_value_at(run, place)))]
+    for place, index in rng.choices(records, k=count):
+        what, changed = _mutate_record(list(_value_at(run, place)), index, rng)
+        verdict = judge(_replace_at(run, place, tuple(changed))).verdict
         yield Change(f"{'.'.join(place)}[{index}] {what}", verdict is not Outcome.PASS)
 
 
@@ -46,29 +47,29 @@ def _lists(run: Evidence) -> Iterator[Place]:
         yield from (("state", "tables", table, side) for side in ("before", "after") if side in sides)
 
 
-def _broken(records: list[Any], index: int, chance: Random) -> tuple[str, list[Any]]:
-    """Rows have no order, so to move a record is to give it the time or the operation of another one."""
-    record, how = records[index], chance.choice(("changed", "changed", "changed", "removed", "doubled", "moved"))
+def _mutate_record(records: list[Any], index: int, rng: Random) -> tuple[str, list[Any]]:
+    """Mutate one record; return a description and the new list. A move takes another record's time or key."""
+    record, how = records[index], rng.choice(("changed", "changed", "changed", "removed", "doubled", "moved"))
     if how in ("removed", "doubled"):
         return how, [*records[:index], *([record] * 2 if how == "doubled" else []), *records[index + 1 :]]
-    field = chance.choice(list(_fields(record)))
-    value = _other(_at(record, field), chance)
+    field = rng.choice(list(_fields(record)))
+    value = _different_value(_value_at(record, field), rng)
     for name in ("time", "op_key") if how == "moved" else ():
-        own, others = _parts(record).get(name), _parts(chance.choice(records)).get(name)
-        field, value = ((name,), others) if own and own != others else (field, value)
-    what = f"{'.'.join(map(str, field))}: {_at(record, field)!r:.40} to {value!r:.40}"
-    return what, _with(records, (index, *field), value)
+        current, others = _parts(record).get(name), _parts(rng.choice(records)).get(name)
+        field, value = ((name,), others) if current and current != others else (field, value)
+    what = f"{'.'.join(map(str, field))}: {_value_at(record, field)!r:.40} to {value!r:.40}"
+    return what, _replace_at(records, (index, *field), value)
 
 
-def _other(value: Any, chance: Random) -> Any:
+def _different_value(value: Any, rng: Random) -> Any:
     if isinstance(value, Enum):
-        return chance.choice([one for one in type(value) if one is not value])
+        return rng.choice([member for member in type(value) if member is not value])
     if isinstance(value, bool):
         return not value
     if isinstance(value, int | float):
-        return value + chance.choice((-100, -10, -1, 1, 10, 100))
-    if isinstance(value, str) and (digits := [found.start() for found in re.finditer(r"\d", value)]):
-        at = chance.choice(digits)
+        return value + rng.choice((-100, -10, -1, 1, 10, 100))
+    if isinstance(value, str) and (digits := [digit.start() for digit in re.finditer(r"\d", value)]):
+        at = rng.choice(digits)
         return f"{value[:at]}{(int(value[at]) + 1) % 10}{value[at + 1 :]}"
     return f"{value or ''}x"
 
@@ -84,14 +85,14 @@ def _fields(value: Any) -> Iterator[Place]:
         yield from ((name, *below) for below in list(_fields(part)) or [()])
 
 
-def _at(value: Any, place: Place) -> Any:
-    return _at(_parts(value)[place[0]], place[1:]) if place else value
+def _value_at(value: Any, place: Place) -> Any:
+    return _value_at(_parts(value)[place[0]], place[1:]) if place else value
 
 
-def _with(value: Any, place: Place, new: Any) -> Any:
+def _replace_at(value: Any, place: Place, new: Any) -> Any:
     if not place:
         return new
-    part = {place[0]: _with(_at(value, place[:1]), place[1:], new)}
+    part = {place[0]: _replace_at(_value_at(value, place[:1]), place[1:], new)}
     if isinstance(value, list | tuple):
         return type(value)({**_parts(value), **part}.values())
     return {**value, **part} if isinstance(value, Mapping) else replace(value, **part)

@@ -1,4 +1,4 @@
-"""A breakage of the running replica, or of what happens on it, and the rehearsal that must turn red."""
+"""The definition of a mutant of the running replica."""
 
 from __future__ import annotations
 
@@ -18,9 +18,17 @@ def nothing(lab: Lab) -> None:
 
 @dataclass(frozen=True)
 class LiveMutant:
-    """checkers: at least one must say no. scenario: of the rehearsal. harm: done to the replica before it; mend:
-    puts back what a reset does not. prelude: what happens just before its story; desks: the module that they
-    run, if not the usual. name, what: the file's name and its first line."""
+    """A deliberate defect in the running replica, and the rehearsal that must fail with it.
+
+    Attributes:
+        checkers: At least one of them must fail.
+        harm: Damages the replica before the rehearsal.
+        mend: Undoes what a reset does not.
+        prelude: Runs just before the test body.
+        desks: A module that replaces the usual clients.
+        name: Its id, set by the catalogue.
+        what: Its description.
+    """
 
     checkers: tuple[str, ...]
     scenario: Callable[[], Rehearsal]
@@ -33,10 +41,10 @@ class LiveMutant:
 
     @property
     def checker(self) -> str:
-        """Those who must say so, in words."""
+        """The ids of the expected checkers, joined with "or"."""
         return " or ".join(self.checkers)
 
     @property
     def procedure(self) -> str:
-        """Whose rehearsal it is."""
+        """The id of the rehearsed procedure."""
         return self.scenario().procedure

@@ -1,4 +1,4 @@
-"""Planting breakages into the running replica, a rehearsal each."""
+"""The runner for live mutants, with one rehearsal each."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.mutants.stored_runner import Result
 
 
 def rehearse_mutants(lab: Lab, mutants: Sequence[LiveMutant], say: Say) -> Iterator[Result]:
-    """One result a mutant; the replica is put back after each. Raises LabError."""
+    """Yield each mutant's result, and reset the replica after each. Raises LabError."""
     for number, mutant in enumerate(mutants, 1):
         say(f"breakage {number} of {len(mutants)}: {mutant.what}")
         try:
@@ -25,7 +25,7 @@ def rehearse_mutants(lab: Lab, mutants: Sequence[LiveMutant], say: Say) -> Itera
 
 
 def rehearse_mutant(lab: Lab, mutant: LiveMutant, say: Say) -> Result:
-    """Break the replica, which stays broken but for what only `mend` puts back, and rehearse."""
+    """Damage the replica, rehearse, and call the mutant's `mend`. The caller must reset the replica."""
     scenario = mutant.scenario()
 
     def story(hospital: Hospital) -> None:
@@ -34,8 +34,8 @@ def rehearse_mutant(lab: Lab, mutant: LiveMutant, say: Say) -> Result:
 
     try:
         mutant.harm(lab)
-        done = rehearse(lab, scenario, story, say, WorkloadSession(module=mutant.desks))
+        run = rehearse(lab, scenario, story, say, WorkloadSession(module=mutant.desks))
     finally:
         mutant.mend(lab)
-    red = tuple(finding.checker for finding in done.verdict.findings if finding.verdict is Outcome.FAIL)
-    return Result(mutant, done.path, red, bool(set(mutant.checkers) & set(red)))
+    red = tuple(finding.checker for finding in run.verdict.findings if finding.verdict is Outcome.FAIL)
+    return Result(mutant, run.path, red, bool(set(mutant.checkers) & set(red)))

@@ -1,4 +1,4 @@
-"""What a planted breakage is."""
+"""The definition of a mutant of a stored run."""
 
 from __future__ import annotations
 
@@ -12,14 +12,23 @@ Plant = Callable[[Evidence], Evidence]
 
 
 class NothingToBreak(Exception):
-    """The run has nothing of the kind that is to be broken. Another one may."""
+    """This run lacks the data that the mutant changes. Another run may have it."""
 
 
 @dataclass(frozen=True)
 class Mutant:
-    """checker: must say why. plant: breaks one thing in the evidence of a passed run; raises NothingToBreak. procedure:
-    whose run. says: what the checker has to say. site: it is for runs of your hospital, and only for those.
-    exercise: it needs the run of an exercise with people. name, what: the file's name and its first line."""
+    """A deliberate defect in a stored run that passed.
+
+    Attributes:
+        checker: The id of the checker that must report it.
+        plant: Returns the run with the defect, or raises NothingToBreak.
+        procedure: The procedure whose run it needs.
+        says: The checker's expected outcome.
+        site: It applies only to runs of a user's site.
+        exercise: It needs the run of an exercise.
+        name: Its id, set by the catalogue.
+        what: Its description.
+    """
 
     checker: str
     plant: Plant

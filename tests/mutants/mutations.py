@@ -1,4 +1,4 @@
-"""Changing one thing in a run's evidence: a row, a record of the ledger, a mark of the timeline, a sample."""
+"""Helpers that return a copy of a run with one change: in a row, a ledger record, a timeline mark or a sample."""
 
 from __future__ import annotations
 
@@ -14,59 +14,59 @@ Thing = TypeVar("Thing")
 
 
 def with_rows(run: Evidence, table: str, rows: Iterable[Row]) -> Evidence:
-    """The table has these rows instead."""
+    """Replace the rows of a table in the final reads."""
     return replace(run, final={**(run.final or {}), table: tuple(rows)})
 
 
 def told_row(run: Evidence, table: str, which: Callable[[Row], Any] = bool) -> Row:
-    """The last row of which a desk was told that it is there."""
+    """Return the last matching row of an acknowledged operation in the final reads."""
     keys = {record.key for record in acknowledged(run.history)}
     rows = (run.final or {}).get(table, ())
     return last(row for row in rows if row["op_key"] in keys and which(row))
 
 
 def changed_row(run: Evidence, table: str, row: Row, **values: Any) -> Evidence:
-    """This row has other values; a row and its like, where it is there twice."""
-    return with_rows(run, table, ({**one, **values} if one == row else one for one in run.rows(table)))
+    """Change a row, and any duplicate of it, in the final reads."""
+    return with_rows(run, table, ({**other, **values} if other == row else other for other in run.rows(table)))
 
 
 def without_row(run: Evidence, table: str, row: Row) -> Evidence:
-    """This row is gone."""
-    return with_rows(run, table, (one for one in run.rows(table) if one != row))
+    """Remove a row from the final reads."""
+    return with_rows(run, table, (other for other in run.rows(table) if other != row))
 
 
 def data(run: Evidence, table: str, side: str = "after") -> list[Row]:
-    """The rows of one of the sample's tables in state.json, with all columns."""
+    """Return the rows of a sample table in state.json, with all columns."""
     return list(run.states["tables"][table][side])
 
 
 def told_data(run: Evidence, table: str, which: Callable[[Row], Any] = bool) -> Row:
-    """The last of those rows of which a desk was told."""
+    """Return the last matching row of an acknowledged operation in state.json."""
     keys = {record.key for record in acknowledged(run.history)}
     return last(row for row in data(run, table) if row["op_key"] in keys and which(row))
 
 
 def with_data(run: Evidence, table: str, rows: Iterable[Row], side: str = "after") -> Evidence:
-    """The table has these rows instead."""
+    """Replace the rows of a table in state.json."""
     return with_state(run, ("tables", table, side), list(rows))
 
 
 def changed_data(run: Evidence, table: str, row: Row, **values: Any) -> Evidence:
-    """This row has other values at the end."""
-    return with_data(run, table, ({**one, **values} if one == row else one for one in data(run, table)))
+    """Change a row of the final state in state.json."""
+    return with_data(run, table, ({**other, **values} if other == row else other for other in data(run, table)))
 
 
 def without_data(run: Evidence, table: str, row: Row) -> Evidence:
-    """This row is gone at the end."""
-    return with_data(run, table, (one for one in data(run, table) if one != row))
+    """Remove a row from the final state in state.json."""
+    return with_data(run, table, (other for other in data(run, table) if other != row))
 
 
 def with_state(run: Evidence, place: Sequence[str], value: Any) -> Evidence:
-    """state.json has another value at this place; None: none."""
+    """Set the value at a path in state.json; None deletes it."""
 
     def changed(within: Row, name: str, *below: str) -> Row:
         values = {**within, name: changed(within[name], *below) if below else value}
-        return {key: one for key, one in values.items() if one is not None}
+        return {key: item for key, item in values.items() if item is not None}
 
     if (state := changed(run.states, *place)) == run.states:
         raise NothingToBreak
@@ -74,7 +74,7 @@ def with_state(run: Evidence, place: Sequence[str], value: Any) -> Evidence:
 
 
 def with_records(run: Evidence, records: Iterable[Record]) -> Evidence:
-    """The ledger has these records instead, and nothing looks cut off."""
+    """Replace the ledger's records, and adjust its record count to match."""
     history = tuple(sorted(records, key=lambda record: record.time))
     return replace(run, history=history, written=len(history) + len(run.probes) + len(run.reads))
 
@@ -93,7 +93,7 @@ def with_answers(run: Evidence, view: str | None, change: Callable[[Record], Rec
 
 
 def answers_lost(run: Evidence, start: float, end: float, server: str) -> Evidence:
-    """No desk hears an answer of this server between these moments (seconds since the run began)."""
+    """Remove a server's acknowledgements between two times, in seconds since the run began."""
     lost = [r for r in run.history if r.server == server and r.phase is Phase.OK and start < r.time < end]
     if not lost:
         raise NothingToBreak
@@ -102,7 +102,7 @@ def answers_lost(run: Evidence, start: float, end: float, server: str) -> Eviden
 
 
 def with_marks(run: Evidence, kind: str, change: Callable[[Mark], Mark | None]) -> Evidence:
-    """Each mark of this kind is another, or gone."""
+    """Apply `change` to each mark of one kind; a result of None removes the mark."""
     marks = [change(mark) if mark.kind == kind else mark for mark in run.timeline]
     if marks == list(run.timeline):
         raise NothingToBreak
@@ -110,33 +110,35 @@ def with_marks(run: Evidence, kind: str, change: Callable[[Mark], Mark | None]) 
 
 
 def changed_mark(run: Evidence, mark: Mark, **detail: Any) -> Evidence:
-    """This mark's detail is another."""
-    return with_marks(run, mark.kind, lambda one: replace(one, detail={**one.detail, **detail}) if one is mark else one)
+    """Update the detail of a timeline mark."""
+    return with_marks(
+        run, mark.kind, lambda other: replace(other, detail={**other.detail, **detail}) if other is mark else other
+    )
 
 
 def without_mark(run: Evidence, mark: Mark) -> Evidence:
-    """This mark is gone."""
-    return with_marks(run, mark.kind, lambda one: None if one is mark else one)
+    """Remove a mark from the timeline."""
+    return with_marks(run, mark.kind, lambda other: None if other is mark else other)
 
 
 def with_samples(run: Evidence, change: Callable[[Sample], Sample]) -> Evidence:
-    """Each look at the nodes saw something else."""
+    """Apply `change` to each sample of the database nodes."""
     return replace(run, samples=tuple(map(change, run.samples)))
 
 
 def step(run: Evidence, which: Callable[[Mark], Any] = bool) -> Mark:
-    """One of the lettered steps of the run's own procedure, from the middle."""
+    """Return the middle one of the matching lettered steps of the run's procedure."""
     steps = [mark for mark in run.marks("step") if mark.clause in run.owed.procedure and which(mark)]
     return middle(steps)
 
 
 def record_of(run: Evidence, table: str, record: str) -> Row:
-    """A row of what was written down under this heading (`record`) in a table of the final reads."""
+    """Return the last row with this value of `record` in a table of the final reads."""
     return last(row for row in (run.final or {}).get(table, ()) if row.get("record") == record)
 
 
 def last(things: Iterable[Thing]) -> Thing:
-    """Raises NothingToBreak where there is none."""
+    """Return the last item. Raises NothingToBreak if there is none."""
     items = list(things)
     if not items:
         raise NothingToBreak
@@ -144,7 +146,7 @@ def last(things: Iterable[Thing]) -> Thing:
 
 
 def middle(things: Sequence[Thing]) -> Thing:
-    """Raises NothingToBreak where there is none."""
+    """Return the middle item. Raises NothingToBreak if there is none."""
     if not things:
         raise NothingToBreak
     return things[len(things) // 2]

@@ -1,4 +1,4 @@
-"""What several breakages of the running replica have in common: short rehearsals, and where to do harm."""
+"""Helpers for live mutants: short rehearsals, and ways to damage the replica."""
 
 from __future__ import annotations
 
@@ -17,41 +17,41 @@ MIRROR = "/opt/array/lab/services/array/mirror.py"
 
 
 def one_node(trigger: str = "power-loss") -> Rehearsal:
-    """One node fails; without the lettered steps."""
+    """Return a short rehearsal of a node failure, without the lettered steps."""
     chosen = rehearsal("3.1-one-node", trigger, "active")
     return replace(chosen.without_steps(), warm_up=1.0, settle=1.0)
 
 
 def hopeless(trigger: str = "power-loss") -> Rehearsal:
-    """The same for a replica that will not recover: the wait is short."""
+    """Return a node failure with short time-outs, for a replica that will not recover."""
     return replace(one_node(trigger), recovery=15.0, steady=3.0)
 
 
 def array_part(trigger: str, target: str) -> Rehearsal:
-    """A part of the disk array fails, and the array will not stand it."""
+    """Return a short rehearsal in which a part of the disk array fails."""
     chosen = rehearsal("3.1.1-array", trigger, target)
     return replace(chosen.without_steps(), warm_up=1.0, settle=1.0, recovery=60.0, steady=3.0)
 
 
 def app_server(trigger: str, settle: float = 1.0) -> Rehearsal:
-    """An application server fails, and does not recover."""
+    """Return a short rehearsal in which an application server fails."""
     chosen = rehearsal("3.1.2-appservers", trigger, "appserver-1")
     return replace(chosen, warm_up=1.0, settle=settle, recovery=15.0, steady=5.0)
 
 
 def passive(lab: Lab) -> str:
-    """The node that stands by."""
+    """Return the name of the passive node."""
     active = lab.active()
     return next(host.name for host in lab.topology.group("dbservers") if host.name != active)
 
 
 def without_fencing(lab: Lab) -> None:
-    """The cluster takes over without switching the other node off."""
+    """Disable fencing (STONITH) in the cluster."""
     lab.exec(passive(lab), ["crm_attribute", "--name", "stonith-enabled", "--update", "false"], timeout=20)
 
 
 def without_mirroring(lab: Lab) -> None:
-    """Only the first disk is written, and every write is acknowledged; both count as in sync."""
+    """Make the array write only its first disk, while it reports both as in sync."""
     for host in lab.topology.group("controllers"):
         lab.exec(host.name, ["sed", "-i", "s/writable = .*/writable = self.members[:1]/", MIRROR])
         lab.exec(host.name, ["systemctl", "restart", "disk-array"])
@@ -59,12 +59,12 @@ def without_mirroring(lab: Lab) -> None:
 
 
 def before_the_fault(harm: Harm) -> Story:
-    """The harm is done once the replica was found sound, which would refuse to begin with it."""
+    """Return a prelude that does the damage after the initial health check, which would reject it."""
     return lambda hospital: harm(hospital.lab)
 
 
 def before_the_reads(harm: Harm) -> Story:
-    """The harm is done when every desk rests and nothing has been read yet."""
+    """Return a prelude that schedules the damage between the end of the workload and the final reads."""
 
     def read(lab: Lab) -> Rows:
         harm(lab)

@@ -1,4 +1,4 @@
-"""Planting every breakage into a passed run, and judging what becomes of it."""
+"""The runner that applies each mutant to a passed run and judges it again."""
 
 from __future__ import annotations
 
@@ -19,8 +19,13 @@ from tests.mutants.mutant import Mutant, NothingToBreak
 
 @dataclass(frozen=True)
 class Result:
-    """What became of one breakage. run: where it was planted; None: no passed run has what it breaks. red: the checkers
-    that did not pass. said: the first thing that the mutant's own checker said."""
+    """The result of one mutant.
+
+    Attributes:
+        run: The run that it was applied to; None if no passed run fits.
+        red: The checkers that did not pass.
+        said: The first message of the expected checker.
+    """
 
     mutant: Mutant | LiveMutant
     run: Path | None = None
@@ -30,14 +35,20 @@ class Result:
 
     @property
     def survived(self) -> bool:
-        """It was planted, and its checker did not say so."""
+        """Whether the mutant was applied and its checker did not report it."""
         return self.run is not None and not self.killed
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain values, for --json."""
-        own = {"name": self.mutant.name, "what": self.mutant.what, "checker": self.mutant.checker}
+        """Return plain values for --json."""
+        identity = {"name": self.mutant.name, "what": self.mutant.what, "checker": self.mutant.checker}
         run = str(self.run) if self.run else None
-        return {**own, "procedure": self.mutant.procedure, "run": run, "killed": self.killed, "red": list(self.red)}
+        return {
+            **identity,
+            "procedure": self.mutant.procedure,
+            "run": run,
+            "killed": self.killed,
+            "red": list(self.red),
+        }
 
 
 @dataclass(frozen=True)
@@ -50,31 +61,30 @@ class _Run:
 
     @cached_property
     def passes(self) -> set[str]:
-        """The checkers of today that apply to it, and pass it as it is."""
+        """The ids of the checkers that pass the unchanged run."""
         return {finding.checker for finding in judge(self.evidence).findings if not finding.red}
 
 
 def passed_runs() -> list[Path]:
-    """The stored runs that passed, the newest first."""
+    """List the stored runs that passed, newest first."""
     return [run.path for run in reversed(stored_runs()) if run.verdict and run.verdict.verdict is Outcome.PASS]
 
 
 def judge_mutants(runs: Iterable[Path], mutants: Sequence[Mutant] | None = None) -> list[Result]:
-    """One result a mutant, planted into the first of these runs that passes and has what it breaks. mutants: those of
-    the catalogue where none are named. Raises CannotJudge for a damaged run."""
+    """Judge each mutant (default: all) on the first run that fits it. Raises CannotJudge for a damaged run."""
     readable = [_Run(path) for path in runs]
-    return [_judged(mutant, readable) for mutant in (read_mutants() if mutants is None else mutants)]
+    return [_judge_mutant(mutant, readable) for mutant in (read_mutants() if mutants is None else mutants)]
 
 
 def only_killers(results: Iterable[Result]) -> set[str]:
-    """The checkers without which some mutant would have lived."""
+    """Return the checkers that were the only one to report some mutant."""
     return {result.mutant.checker for result in results if result.killed and result.red == (result.mutant.checker,)}
 
 
-def _judged(mutant: Mutant, runs: Iterable[_Run]) -> Result:
+def _judge_mutant(mutant: Mutant, runs: Iterable[_Run]) -> Result:
     for run in runs:
-        known = run.evidence.run
-        fits = (known.get("procedure"), "site" in known) == (mutant.procedure, mutant.site)
+        metadata = run.evidence.run
+        fits = (metadata.get("procedure"), "site" in metadata) == (mutant.procedure, mutant.site)
         if not fits or mutant.checker not in run.passes:
             continue
         try:
@@ -85,6 +95,6 @@ def _judged(mutant: Mutant, runs: Iterable[_Run]) -> Result:
         finding = verdict.finding(mutant.checker)
         if finding is None:  # the breakage switched its checker off
             return Result(mutant, run.path, red)
-        said = finding.details[0] if finding.details else finding.summary
-        return Result(mutant, run.path, red, finding.verdict is mutant.says, said)
+        message = finding.details[0] if finding.details else finding.summary
+        return Result(mutant, run.path, red, finding.verdict is mutant.says, message)
     return Result(mutant)

@@ -1,4 +1,4 @@
-"""What `lab bench mutants` says."""
+"""The text output of `lab bench mutants`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.mutants.stored_runner import Result
 
 
 def lines(results: Sequence[Result], catalogue: Catalogue) -> Iterator[str]:
-    """How many breakages were found, those that were not, and what to rehearse where some could not be planted."""
+    """Yield the number of detected mutants, the survivors, and the rehearsals that the others need first."""
     planted = [result for result in results if result.run]
     yield f"{sum(result.killed for result in planted)} of {len(planted)} planted breakages were found"
     for result in planted:
@@ -26,7 +26,7 @@ def lines(results: Sequence[Result], catalogue: Catalogue) -> Iterator[str]:
 
 
 def _rehearsal(result: Result, catalogue: Catalogue) -> str:
-    """The command that rehearses the mutant's procedure."""
+    """Return the command that rehearses the mutant's procedure."""
     if isinstance(result.mutant, Mutant) and result.mutant.exercise:
         return "lab exercise open FOLDER"
     procedure = catalogue.procedure(result.mutant.procedure)

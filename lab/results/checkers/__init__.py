@@ -1,1 +1,1 @@
-"""The checkers: pure functions over a run's evidence, one file each, and the judge that runs them."""
+"""The checkers, pure functions of a stored run grouped under six headings, and the judge that runs them."""

@@ -10,8 +10,10 @@ from lab.results.history import Phase, Record
 
 @dataclass(frozen=True)
 class Attempt:
-    """One request as its client saw it. ended: when the client learned the outcome. An attempt without an outcome
-    record never ended (infinity) and counts as `info`."""
+    """One request as its client saw it.
+
+    `ended` is when the client learned the outcome. Without an outcome record it is infinity, and the phase is `info`.
+    """
 
     server: str
     operation: str
@@ -34,23 +36,23 @@ class Attempt:
 
     @property
     def bad(self) -> bool:
-        """Neither acknowledged nor refused by a rule: what a person at a desk calls "the system is down"."""
+        """Whether the service failed: the request was neither acknowledged nor refused by a business rule."""
         return self.phase is not Phase.OK and not self.refused
 
 
 def attempts(history: Iterable[Record]) -> list[Attempt]:
-    """All attempts, in order of their outcome's time."""
+    """Pair each request in the ledger with its outcome, sorted by the time of the outcome."""
     started: dict[tuple[str, int], Record] = {}
-    done: list[Attempt] = []
+    paired: list[Attempt] = []
     for record in history:
         identity = (record.key, record.attempt)
         if record.phase is Phase.INVOKE:
             started[identity] = record
         else:
             invoked = started.pop(identity, record).time
-            done.append(_attempt(record, invoked, record.time, record.phase))
-    done += [_attempt(record, record.time, float("inf"), Phase.INFO) for record in started.values()]
-    return sorted(done, key=lambda attempt: attempt.ended)
+            paired.append(_attempt(record, invoked, record.time, record.phase))
+    paired += [_attempt(record, record.time, float("inf"), Phase.INFO) for record in started.values()]
+    return sorted(paired, key=lambda attempt: attempt.ended)
 
 
 def _attempt(record: Record, invoked: float, ended: float, phase: Phase) -> Attempt:
@@ -58,7 +60,7 @@ def _attempt(record: Record, invoked: float, ended: float, phase: Phase) -> Atte
 
 
 def since_first(history: Iterable[Record]) -> Iterator[tuple[float, Attempt]]:
-    """Every attempt in the order of sending, each with the moment at which its request was sent first."""
+    """Yield (time of the request's first attempt, attempt) for every attempt, in the order of sending."""
     first: dict[str, float] = {}
-    for attempt in sorted(attempts(history), key=lambda one: one.invoked):
+    for attempt in sorted(attempts(history), key=lambda attempt: attempt.invoked):
         yield first.setdefault(attempt.key, attempt.invoked), attempt

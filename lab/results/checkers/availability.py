@@ -1,4 +1,4 @@
-"""What each group of clients lived through: every second of a run in exactly one class.
+"""Availability per group of clients: every second of a run is in exactly one class.
 
 Every outage figure of a rehearsal comes from `availability`. docs/green.md explains the rules for users.
 """
@@ -44,7 +44,7 @@ class Period(NamedTuple):
 
     @property
     def seconds(self) -> float:
-        """Its length."""
+        """The length of the period."""
         return self.end - self.start
 
 
@@ -85,8 +85,10 @@ def availability(evidence: Evidence) -> list[ClientGroup]:
     groups = []
     for home in homes:
         # A fallback serves the groups whose kind of business it does.
-        own = {server: tries for server, tries in fallbacks.items() if _operations(tries) & _operations(by_home[home])}
-        groups.append(_classify(names.get(home, home), by_home[home], own, evidence))
+        usable = {
+            server: tries for server, tries in fallbacks.items() if _operations(tries) & _operations(by_home[home])
+        }
+        groups.append(_classify(names.get(home, home), by_home[home], usable, evidence))
     return groups
 
 
@@ -102,7 +104,7 @@ def _classify(name: str, main: list[Attempt], fallbacks: dict[str, list[Attempt]
     sustained_s = evidence.limits.sustained_s
     run = Period(min((mark.time for mark in evidence.marks("workload")), default=0.0), workload_end(evidence))
     probed = any(attempt.operation == PROBE and attempt.phase is Phase.OK for attempt in main)
-    down = _unserved(main, run, RESOLUTION_S if probed else UNPROBED_PAUSE_S, sustained_s)
+    down = _unserved_periods(main, run, RESOLUTION_S if probed else UNPROBED_PAUSE_S, sustained_s)
     # A stop does not turn an outage that is already under way into planned time.
     stops = planned_stops(evidence)
     planned = [
@@ -111,7 +113,7 @@ def _classify(name: str, main: list[Attempt], fallbacks: dict[str, list[Attempt]
         if any(stop.start - HANGING_S < gap.start < stop.end for stop in stops)
         for stop in stops
     ]
-    served = _between(down, run)
+    served = _complement(down, run)
     by_priority = {
         ServiceClass.SERVED: served,
         ServiceClass.FALLBACK: _on_fallback(fallbacks, served, run, sustained_s),
@@ -119,10 +121,10 @@ def _classify(name: str, main: list[Attempt], fallbacks: dict[str, list[Attempt]
         ServiceClass.OUTAGE: [run],
     }
     recovered = bool(served) and run.end - served[-1].end < UNPROBED_PAUSE_S
-    return ClientGroup(name, _partition(run, by_priority), recovered, _left_behind_s(main, served))
+    return ClientGroup(name, _partition(run, by_priority), recovered, _longest_stall_s(main, served))
 
 
-def _left_behind_s(tries: Sequence[Attempt], served: Sequence[Period]) -> float:
+def _longest_stall_s(tries: Sequence[Attempt], served: Sequence[Period]) -> float:
     waits = defaultdict[str, float](float)
     since: dict[str, float] = {}  # when the operation's previous attempt failed
     for attempt in (attempt for attempt in tries if attempt.operation != PROBE):
@@ -137,7 +139,7 @@ def _left_behind_s(tries: Sequence[Attempt], served: Sequence[Period]) -> float:
     return max(waits.values(), default=0.0)
 
 
-def _unserved(tries: Sequence[Attempt], span: Period, pause_s: float, sustained_s: float) -> list[Period]:
+def _unserved_periods(tries: Sequence[Attempt], span: Period, pause_s: float, sustained_s: float) -> list[Period]:
     """Find the periods within the span in which one system gave these clients no service.
 
     Such a period begins when the probe's next answer was due, and ends with the next answer. It counts if business
@@ -145,7 +147,7 @@ def _unserved(tries: Sequence[Attempt], span: Period, pause_s: float, sustained_
     """
     business = [attempt for attempt in tries if attempt.operation != PROBE]
     failures = sorted(attempt.invoked for attempt in business if attempt.bad)
-    answers = [time for time in _answers(tries) if span.start < time < span.end]
+    answers = [time for time in _service_times(tries) if span.start < time < span.end]
     periods, last_failed = list[Period](), None
     for last, following in pairwise([span.start, *answers, span.end]):
         gap = Period(min(last + PROBE_INTERVAL_S, following), following)
@@ -160,7 +162,7 @@ def _unserved(tries: Sequence[Attempt], span: Period, pause_s: float, sustained_
     return [period for period in periods if period.seconds > 0]
 
 
-def _answers(tries: Sequence[Attempt]) -> Iterator[float]:
+def _service_times(tries: Sequence[Attempt]) -> Iterator[float]:
     """Yield the moments of service, in order.
 
     The probe's answers do not count from a business request that fails or hangs until the next business answer.
@@ -178,23 +180,28 @@ def _answers(tries: Sequence[Attempt]) -> Iterator[float]:
 def _on_fallback(
     fallbacks: dict[str, list[Attempt]], served: list[Period], run: Period, sustained_s: float
 ) -> list[Period]:
-    """The emergency server counts while it answers; paper or a PC from an entry until it fails or a system serves."""
+    """Find the periods in which a fallback system served the clients.
+
+    The emergency server counts while it answers; paper or a PC from an entry until it fails or a system serves.
+    """
     online = []
-    if answers := list(_answers(fallbacks.get(EMERGENCY_SERVER, ()))):
+    if answers := list(_service_times(fallbacks.get(EMERGENCY_SERVER, ()))):
         opened = Period(answers[0], answers[-1])
-        online = _between(_unserved(fallbacks[EMERGENCY_SERVER], opened, FALLBACK_PAUSE_S, sustained_s), opened)
+        online = _complement(
+            _unserved_periods(fallbacks[EMERGENCY_SERVER], opened, FALLBACK_PAUSE_S, sustained_s), opened
+        )
     offline = (tries for server, tries in fallbacks.items() if server != EMERGENCY_SERVER)
     returns = [period.start for period in (*served, *online)]
     periods = list(online)
     for tries in offline:
         ends = [*returns, *(attempt.invoked for attempt in tries if attempt.bad)]
         periods += [
-            Period(entry, min((end for end in ends if end > entry), default=run.end)) for entry in _answers(tries)
+            Period(entry, min((end for end in ends if end > entry), default=run.end)) for entry in _service_times(tries)
         ]
     return periods
 
 
-def _between(gaps: Iterable[Period], span: Period) -> list[Period]:
+def _complement(gaps: Iterable[Period], span: Period) -> list[Period]:
     edges = [span.start, *(edge for gap in gaps for edge in gap), span.end]
     return [Period(start, end) for start, end in zip(edges[::2], edges[1::2], strict=True) if start < end]
 

@@ -1,4 +1,4 @@
-"""What a checker says about itself, and the questions by which it decides whether a run concerns it."""
+"""The definition of a checker, and the predicates that decide which runs it applies to."""
 
 from __future__ import annotations
 
@@ -51,10 +51,11 @@ class Checker:
     sample: bool = False
 
     def __call__(self, evidence: Evidence) -> Finding:
+        """Run the check on a stored run."""
         return self.check(evidence)
 
     def applies(self, evidence: Evidence) -> bool:
-        """Whether the judge asks it about this run."""
+        """Return whether this checker applies to the run."""
         if self.sample and evidence.run.get("site"):
             return False
         return (self.drills or purpose(evidence) not in WITH_PEOPLE) and self.when(evidence)
@@ -74,36 +75,36 @@ def checker(
 
 
 def purpose(evidence: Evidence) -> str:
-    """DRILL, EXERCISE, SOAK, MISHAPS, CHANGE, or empty."""
+    """Return the run's purpose: DRILL, EXERCISE, SOAK, MISHAPS, CHANGE, or empty for an ordinary rehearsal."""
     return str(evidence.run.get("purpose", ""))
 
 
 def has_states(evidence: Evidence) -> bool:
-    """Whether it is of a version that records the data and the servers before and after, by any sign of that."""
+    """Return whether the run's format records the state of the data and the servers before and after."""
     return evidence.run.get("schema", 0) >= WITH_STATES or evidence.state is not None or bool(evidence.altered)
 
 
-def follows(evidence: Evidence, *beginnings: str) -> bool:
-    """Whether the id of the run's procedure, or of a step that it owes, begins with one of these."""
-    owed = (str(evidence.run.get("procedure")), *evidence.owed.procedure, *evidence.owed.inside)
-    return any(name.startswith(beginnings) for name in owed)
+def follows(evidence: Evidence, *prefixes: str) -> bool:
+    """Return whether the id of the run's procedure, or of a required step, has one of these prefixes."""
+    ids = (str(evidence.run.get("procedure")), *evidence.owed.procedure, *evidence.owed.inside)
+    return any(name.startswith(prefixes) for name in ids)
 
 
 def escalates(evidence: Evidence) -> bool:
-    """Whether the procedure fails on purpose, and leads to another one."""
+    """Return whether the procedure fails on purpose, and leads to another one."""
     return bool(evidence.owed.inside)
 
 
 def repairs_the_array(evidence: Evidence) -> bool:
-    """Whether the disk array loses a part and gets it back."""
+    """Return whether the disk array loses a part and gets it back."""
     return follows(evidence, "3.1.1-") and not escalates(evidence)
 
 
 def uses_the_emergency_system(evidence: Evidence) -> bool:
-    """Whether the outpatients move to the emergency server; its nightly copy alone does not count."""
+    """Return whether the outpatients move to the emergency server; its nightly copy alone does not count."""
     return follows(evidence, "3.2.1-") and not follows(evidence, "3.2.1-nightly-copy")
 
 
 def works_offline(evidence: Evidence) -> bool:
-    """Whether the hospital goes on with PCs and paper."""
+    """Return whether the hospital falls back to PCs and paper."""
     return follows(evidence, "3.3.1-")

@@ -19,46 +19,44 @@ from lab.results.verdict import Finding, Outcome
 
 @checker(Heading.CLEANUP, Text("Was every fault removed?", "所有故障是否都已清除？"))
 def check_forgotten_faults(evidence: Evidence) -> Finding:
-    """Fails where the search after the last heal found a fault, or where a fault was neither healed nor followed by
-    such a search. Unknown without the search."""
+    """Check that the final search found no leftover fault. Unknown without a search after the last fault."""
     sweeps = evidence.marks("sweep")
     if not sweeps:
         raise CannotJudge(Text("The run did not look for leftover faults", "没有检查是否有残留故障"))
     last = sweeps[-1]
-    left = [str(item) for item in last.detail.get("left", [])]
+    leftovers = [str(item) for item in last.detail.get("left", [])]
     if last.time < evidence.faults[-1].time:
         raise CannotJudge(
             Text("The search for leftover faults came before the last fault", "残留故障的检查早于最后一次故障")
         )
     return Finding(
         "forgotten-faults",
-        Outcome.FAIL if left else Outcome.PASS,
-        Text("{} injected, {} left behind", "注入 {} 个，残留 {} 个").format(len(evidence.faults), len(left)),
-        {"injected": len(evidence.faults), "left": len(left)},
-        tuple(left),
+        Outcome.FAIL if leftovers else Outcome.PASS,
+        Text("{} injected, {} left behind", "注入 {} 个，残留 {} 个").format(len(evidence.faults), len(leftovers)),
+        {"injected": len(evidence.faults), "left": len(leftovers)},
+        tuple(leftovers),
     )
 
 
 @checker(Heading.CLEANUP, Text("Was everything in service before and after?", "演练前后是否一切正常？"))
 def check_steady_state(evidence: Evidence) -> Finding:
-    """Fails where the replica was not healthy before (then nothing after it means anything) or after. Unknown where
-    either look is missing."""
-    looks = {mark.detail.get("when"): mark for mark in evidence.marks("steady")}
-    missing = [when for when in ("before", "after") if when not in looks]
-    wrong = [
+    """Check that the replica was healthy before and after the rehearsal. Unknown if a health check is missing."""
+    health_checks = {mark.detail.get("when"): mark for mark in evidence.marks("steady")}
+    missing = [when for when in ("before", "after") if when not in health_checks]
+    problems = [
         Text("{}: {}", "{}：{}").format(term(when), reason)
-        for when, mark in looks.items()
+        for when, mark in health_checks.items()
         if mark.detail.get("healthy") is not True
         for reason in mark.detail.get("reasons") or [Text("not healthy, no reason given", "异常，原因未注明")]
     ]
-    if missing and not wrong:
+    if missing and not problems:
         raise CannotJudge(
             Text("The replica's health was not checked {}", "缺少副本的健康检查：{}").format(
                 Text(" and ", " 和 ").join(map(term, missing))
             )
         )
-    summary = Text("not healthy", "状态异常") if wrong else Text("healthy before and after", "演练前后均正常")
-    return Finding("steady-state", Outcome.FAIL if wrong else Outcome.PASS, summary, {}, tuple(wrong))
+    summary = Text("not healthy", "状态异常") if problems else Text("healthy before and after", "演练前后均正常")
+    return Finding("steady-state", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems))
 
 
 DIFFERENCES_PER_LINE = 4  # differences of one kind; state.json has all of them
@@ -81,10 +79,10 @@ def check_as_before(evidence: Evidence) -> Finding:
     before, after = state["before"], state["after"]
     changes = list(state_changes(before, after))
     serious = [change for change in changes if not change.harmless]
-    wrong = [*_difference_lines(serious), *_release_mismatches(evidence, after)]
+    problems = [*_difference_lines(serious), *_release_mismatches(evidence, after)]
     unread = sorted({*state.get("parts", ()), *before, *after} - (before.keys() & after.keys()))
     missing = Text("These parts did not report their state: {}", "以下部分未报告其状态：{}").format(", ".join(unread))
-    if not wrong and (unread or not before):
+    if not problems and (unread or not before):
         raise CannotJudge(missing)
     notes = [labelled(Text("harmless", "无害"), line) for line in _difference_lines(c for c in changes if c.harmless)]
     facts = state.get("compared", sum(map(len, before.values())))
@@ -92,8 +90,8 @@ def check_as_before(evidence: Evidence) -> Finding:
         "all files and {} settings and definitions compared: {} differences, and {} harmless ones",
         "比对了全部文件和 {} 项设置与定义：{} 处不一致，另有 {} 处无害差异",
     ).format(facts, len(serious), len(changes) - len(serious))
-    details = (*wrong, *([missing] if unread else []), *notes, *_changed_earlier(state.get("modified", {})))
-    return Finding("as-before", Outcome.FAIL if wrong else Outcome.PASS, summary, {"facts": facts}, details)
+    details = (*problems, *([missing] if unread else []), *notes, *_changed_earlier(state.get("modified", {})))
+    return Finding("as-before", Outcome.FAIL if problems else Outcome.PASS, summary, {"facts": facts}, details)
 
 
 def _difference_lines(changes: Iterable[StateChange]) -> Iterator[str]:
@@ -144,44 +142,55 @@ def _release_mismatches(evidence: Evidence, facts: Facts) -> Iterator[str]:
 
 
 FINAL_ANSWERS = 30  # the last ones of each server; the fastest tenth of them counts, since a backlog slows the others
-MIN_SLOW_ANSWERS = 10  # so many of them, far behind the fastest, are no backlog
+MIN_SLOW_ANSWERS = 10  # a backlog does not explain this many slow answers
 MIN_REQUESTS_PER_OPERATION = 3  # requests; fewer say nothing about an operation
 
 
 @checker(Heading.CLEANUP, Text("Are answers as fast again as before?", "应答速度是否恢复如初？"), timed=True)
 def check_speed_restored(evidence: Evidence) -> Finding:
-    """Fails where a server's answers at the end take `added_latency_s` longer than before the first fault: all of
-    them, a third of them, or those to one operation. Fails, too, where it serves but no longer answers one operation.
-    Unknown without a fault."""
+    """Check that every operation is answered at the end, as fast as before the fault.
+
+    Fails if a server's answers at the end take `added_latency_s` longer than before the first fault: all of them, a
+    third of them, or those to one operation. Fails, too, if it serves but no longer answers one operation. Unknown
+    without a fault.
+    """
     fault, limit = evidence.faults[0].time, evidence.limits.added_latency_s
-    everything = attempts(evidence.history)
-    wrong, uncompared = list[str](), list[str]()
+    all_attempts = attempts(evidence.history)
+    problems, uncompared = list[str](), list[str]()
     for server in evidence.limits.servers:
-        own = [one for one in everything if one.server == server]
-        done = [one for one in own if one.phase is Phase.OK]
-        before = [one for one in done if one.ended < fault]
-        after = [one for one in done[-FINAL_ANSWERS:] if one.invoked > fault]
+        requests = [attempt for attempt in all_attempts if attempt.server == server]
+        successes = [attempt for attempt in requests if attempt.phase is Phase.OK]
+        before = [attempt for attempt in successes if attempt.ended < fault]
+        after = [attempt for attempt in successes[-FINAL_ANSWERS:] if attempt.invoked > fault]
         if before and after:
-            wrong += [*_slowdowns(server, before, after, limit), *_unanswered_operations(server, own, after)]
+            problems += [*_slowdowns(server, before, after, limit), *_unanswered_operations(server, requests, after)]
         else:
             uncompared.append(server)
-    if uncompared and not wrong:
-        why = Text("not compared: {} gave no answers before or after the fault", "未比对：{} 在故障前或故障后没有应答")
-        return Finding("speed-restored", Outcome.NOT_CHECKED, why.format(", ".join(uncompared)))
+    if uncompared and not problems:
+        reason = Text(
+            "not compared: {} gave no answers before or after the fault", "未比对：{} 在故障前或故障后没有应答"
+        )
+        return Finding("speed-restored", Outcome.NOT_CHECKED, reason.format(", ".join(uncompared)))
     summary = (
         Text(
             f"some requests go unanswered, or take over {limit:g} s longer than before",
             f"有的请求仍无应答，或比故障前慢 {limit:g} 秒以上",
         )
-        if wrong
+        if problems
         else Text(f"answers are within {limit:g} s of their time before", f"应答用时比故障前增加不到 {limit:g} 秒")
     )
-    return Finding("speed-restored", Outcome.FAIL if wrong else Outcome.PASS, summary, {}, tuple(wrong))
+    return Finding("speed-restored", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems))
 
 
 def _slowdowns(server: str, before: Sequence[Attempt], after: Sequence[Attempt], limit: float) -> Iterator[Text]:
-    """A busy machine slows all answers alike, so a part of them is late only if it is also far behind the fastest."""
-    usual, now = median(one.seconds for one in before), sorted(one.seconds for one in after)[len(after) // 10]
+    """Report slower answers of a server. A subset counts only if it is also far slower than the fastest answers.
+
+    That rules out a busy machine, which slows all answers alike.
+    """
+    usual, now = (
+        median(attempt.seconds for attempt in before),
+        sorted(attempt.seconds for attempt in after)[len(after) // 10],
+    )
     if now > usual + limit:
         yield Text(
             f"{server} answers after {now:.2f} s or more at the end, {usual:.2f} s before the fault",
@@ -190,8 +199,8 @@ def _slowdowns(server: str, before: Sequence[Attempt], after: Sequence[Attempt],
         return
     earlier, late = _by_operation(before), 0
     for operation, answers in _by_operation(after).items():
-        usual = median(one.seconds for one in earlier.get(operation, answers))
-        slow = [one.seconds for one in answers if one.seconds > max(usual, now) + limit]
+        usual = median(attempt.seconds for attempt in earlier.get(operation, answers))
+        slow = [attempt.seconds for attempt in answers if attempt.seconds > max(usual, now) + limit]
         late += len(slow)
         if len(slow) == len(answers) >= MIN_REQUESTS_PER_OPERATION:
             yield Text(
@@ -205,20 +214,23 @@ def _slowdowns(server: str, before: Sequence[Attempt], after: Sequence[Attempt],
         )
 
 
-def _unanswered_operations(server: str, own: Sequence[Attempt], served: Sequence[Attempt]) -> Iterator[Text]:
-    """Only if one of the last answers came meanwhile: in an outage, a desk may have gone to another server for good."""
-    for operation, tries in _by_operation(own).items():
-        last = sorted(tries, key=lambda one: one.invoked)[-MIN_REQUESTS_PER_OPERATION:]
-        meanwhile = any(last[0].invoked < one.invoked and one.ended < last[-1].ended for one in served)
-        if sum(one.bad for one in last) == MIN_REQUESTS_PER_OPERATION and meanwhile:
+def _unanswered_operations(server: str, requests: Sequence[Attempt], served: Sequence[Attempt]) -> Iterator[Text]:
+    """Report operations that still fail while the server answers others.
+
+    Failures during an outage do not count: the client may have moved to another server permanently.
+    """
+    for operation, tries in _by_operation(requests).items():
+        last = sorted(tries, key=lambda attempt: attempt.invoked)[-MIN_REQUESTS_PER_OPERATION:]
+        meanwhile = any(last[0].invoked < attempt.invoked and attempt.ended < last[-1].ended for attempt in served)
+        if sum(attempt.bad for attempt in last) == MIN_REQUESTS_PER_OPERATION and meanwhile:
             yield Text(
                 f"{server} still does not answer {operation} at the end, though it serves other requests",
                 f"{server} 结束时仍不应答 {operation}，其他业务则可办理",
             )
 
 
-def _by_operation(some: Sequence[Attempt]) -> dict[str, list[Attempt]]:
+def _by_operation(requests: Sequence[Attempt]) -> dict[str, list[Attempt]]:
     kinds: dict[str, list[Attempt]] = {}
-    for one in some:
-        kinds.setdefault(one.operation, []).append(one)
+    for attempt in requests:
+        kinds.setdefault(attempt.operation, []).append(attempt)
     return kinds

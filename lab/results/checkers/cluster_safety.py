@@ -21,30 +21,35 @@ from lab.results.verdict import Finding, Outcome
     drills=True,
 )
 def check_one_node_open(evidence: Evidence) -> Finding:
-    """Fails where a sample shows two nodes open. Its positive control: unknown where no sample ever saw an open node,
-    or where the samples leave a gap longer than `sample_gap_s` between the run's first fault and the workload's
-    end."""
+    """Check that no sample shows the database open on two nodes.
+
+    Unknown if no sample shows it open at all, or if samples are more than `sample_gap_s` apart between the first fault
+    and the end of the workload.
+    """
     samples, limit = evidence.samples, evidence.limits.sample_gap_s
-    double = [sample for sample in samples if len(set(sample.open)) > 1]
-    seen = sum(bool(sample.open) for sample in samples)
-    figures: dict[str, float] = {"samples": len(samples), "open_seen": seen, "two_open": len(double)}
-    if double:
+    split_brain = [sample for sample in samples if len(set(sample.open)) > 1]
+    open_count = sum(bool(sample.open) for sample in samples)
+    figures: dict[str, float] = {"samples": len(samples), "open_seen": open_count, "two_open": len(split_brain)}
+    if split_brain:
         details = tuple(
             Text("{:.3f} s: open on {}", "第 {:.3f} 秒：同时在 {} 上打开").format(
                 sample.time, Text(" and ", " 和 ").join(sample.open)
             )
-            for sample in double[:50]
+            for sample in split_brain[:50]
         )
         return Finding(
             "one-node-open",
             Outcome.FAIL,
-            Text(f"two nodes open in {len(double)} samples", f"{len(double)} 次采样中数据库同时在两个节点上打开"),
+            Text(
+                f"two nodes open in {len(split_brain)} samples",
+                f"{len(split_brain)} 次采样中数据库同时在两个节点上打开",
+            ),
             figures,
             details,
         )
-    if not seen:
+    if not open_count:
         raise CannotJudge(
-            Text("No sample ever saw the database open: the sampler is blind", "所有采样都未见数据库打开：采样失效")
+            Text("No sample shows the database open: the sampler does not work", "所有采样都未见数据库打开：采样失效")
         )
     gap, at = longest_gap(samples, evidence.faults[0].time, workload_end(evidence))
     if gap > limit:
@@ -62,7 +67,7 @@ def check_one_node_open(evidence: Evidence) -> Finding:
 
 
 def longest_gap(samples: tuple[Sample, ...], start: float, end: float) -> tuple[float, float]:
-    """The longest time without a sample between start and end, and when it began (seconds)."""
+    """Return the length and start, in seconds, of the longest gap in the samples between `start` and `end`."""
     times = [start, *sorted(s.time for s in samples if start <= s.time <= end), end]
     return max((later - earlier, earlier) for earlier, later in zip(times, times[1:], strict=False))
 
@@ -74,8 +79,7 @@ def longest_gap(samples: tuple[Sample, ...], start: float, end: float) -> tuple[
     lambda run: not (follows(run, "3.1.2-") or escalates(run) or purpose(run) == SOAK),
 )
 def check_storage_lock(evidence: Evidence) -> Finding:
-    """Fails where an attempt to take the storage of an open database succeeded. Unknown if none was made: a lock that
-    was not tested proves nothing."""
+    """Check that every attempt to take the storage of an open database was refused. Unknown without an attempt."""
     tried = [sample for sample in evidence.samples if sample.lock_refused is not None]
     granted = [sample for sample in tried if not sample.lock_refused]
     if not tried:
@@ -105,21 +109,22 @@ DATABASE_MOVED = Text("after {} the database moved from {} to {}", "{} 之后数
 
 @checker(
     Heading.CLUSTER_SAFETY,
-    Text("Did the database move exactly when it had to?", "数据库是否该切换时切换、不该切换时不动？"),
+    Text("Did the database fail over exactly when it had to?", "数据库是否该切换时切换、不该切换时不动？"),
     "3.1-one-automatic",
     lambda run: not escalates(run),
 )
 def check_takeover(evidence: Evidence) -> Finding:
-    """Judges by the samples of who has the database open, not by what the cluster says of itself: required fails
-    where no other node opened it after a fault, forbidden fails where one did. Unknown without samples on both sides
-    of a fault."""
-    wanted = evidence.limits.takeover
-    if wanted is Takeover.ALLOWED:
+    """Check that a failover happened if it was required, and did not if it was forbidden.
+
+    Uses the samples of the open node, not the cluster's own status. Unknown without samples before and after a fault.
+    """
+    expected = evidence.limits.takeover
+    if expected is Takeover.ALLOWED:
         return Finding(
             "takeover", Outcome.NOT_CHECKED, Text("the database may move or stay", "数据库可以切换，也可以不切换")
         )
     moves = [(span.fault, *_active_node_before_and_after(evidence, span)) for span in windows(evidence)]
-    bad = [move for move in moves if _violates_expectation(wanted, move[1], move[2])]
+    bad = [move for move in moves if _violates_expectation(expected, move[1], move[2])]
     moved = [f"{fault.name or fault.detail.get('fault')}: {old} -> {new}" for fault, old, new in moves]
     details = tuple(
         (DATABASE_STAYED if old == new else DATABASE_MOVED).format(fault.name, old, new) for fault, old, new in bad
@@ -127,7 +132,7 @@ def check_takeover(evidence: Evidence) -> Finding:
     return Finding(
         "takeover",
         Outcome.FAIL if bad else Outcome.PASS,
-        Text("takeover {}: {}", "{}接管：{}").format(term(wanted.value), "; ".join(moved)),
+        Text("failover {}: {}", "{}接管：{}").format(term(expected.value), "; ".join(moved)),
         {"moved": sum(old != new for _, old, new in moves)},
         details,
     )
@@ -164,58 +169,62 @@ IN_SYNC = "in sync"
     lambda run: (repairs_the_array(run) or "3.1.1-L" in run.run.get("clauses", ())) and purpose(run) != SOAK,
 )
 def check_array_redundancy(evidence: Evidence) -> Finding:
-    """Fails where the array was not redundant before the fault or at the end, did not detect the fault, or was not
-    rebuilding when a second fault struck. Unknown where one of the three looks at it is missing, unless the first one
-    has shown enough."""
-    looks = {mark.name: mark for mark in evidence.marks("array")}
-    missing = [name for name in ("before", "failed", "after") if name not in looks]
+    """Check that the disk array detected the fault, and was fully redundant before it and at the end.
+
+    It must also be rebuilding when a second fault is injected. Unknown if one of the three status snapshots is missing,
+    unless the first already shows a problem.
+    """
+    snapshots = {mark.name: mark for mark in evidence.marks("array")}
+    missing = [name for name in ("before", "failed", "after") if name not in snapshots]
     early = (
-        [Text("before: {}", "演练前：{}").format(text) for text in _redundancy_problems(looks["before"])]
-        if "before" in looks
+        [Text("before: {}", "演练前：{}").format(text) for text in _redundancy_problems(snapshots["before"])]
+        if "before" in snapshots
         else []
     )
-    if missing and early:  # which may be why the story broke off
+    if missing and early:  # which may be why the test stopped early
         return Finding("array-redundancy", Outcome.FAIL, SEMICOLON.join(early), {"rebuild_s": None}, tuple(early))
     if missing:
         raise CannotJudge(
             Text("The state of the array is not on record: {}", "缺少磁盘阵列的状态记录：{}").format(", ".join(missing))
         )
-    wrong = [
+    problems = [
         *early,
         *(
             []
-            if looks["failed"].detail["concerns"]
+            if snapshots["failed"].detail["concerns"]
             else [Text("the array did not notice that a part failed", "磁盘阵列没有发现部件故障")]
         ),
         *(
             []
-            if _was_rebuilding(looks)
+            if _was_rebuilding(snapshots)
             else [Text("nothing was rebuilt when the second part failed", "第二个部件故障时没有正在进行的重建")]
         ),
-        *(Text("after: {}", "演练后：{}").format(text) for text in _redundancy_problems(looks["after"])),
+        *(Text("after: {}", "演练后：{}").format(text) for text in _redundancy_problems(snapshots["after"])),
     ]
     rebuilds = [mark.until - mark.time for mark in evidence.marks("rebuild") if mark.until is not None]
     figures: dict[str, Any] = {"rebuild_s": round(max(rebuilds), 1) if rebuilds else None}
-    failed = SEMICOLON.join(looks["failed"].detail["concerns"])
+    failed = SEMICOLON.join(snapshots["failed"].detail["concerns"])
     return Finding(
         "array-redundancy",
-        Outcome.FAIL if wrong else Outcome.PASS,
-        Text("{}; {} problems", "{}；{} 处问题").format(failed or Text("no part failed", "没有部件故障"), len(wrong)),
+        Outcome.FAIL if problems else Outcome.PASS,
+        Text("{}; {} problems", "{}；{} 处问题").format(
+            failed or Text("no part failed", "没有部件故障"), len(problems)
+        ),
         figures,
-        tuple(wrong),
+        tuple(problems),
     )
 
 
-def _was_rebuilding(looks: dict[str, Mark]) -> bool:
-    return "rebuilding" not in looks or looks["rebuilding"].detail["health"] == "rebuilding"
+def _was_rebuilding(snapshots: dict[str, Mark]) -> bool:
+    return "rebuilding" not in snapshots or snapshots["rebuilding"].detail["health"] == "rebuilding"
 
 
-def _redundancy_problems(look: Mark) -> list[str]:
-    """What this array lacks of full redundancy."""
-    seen = look.detail
-    answering = [name for name, role in seen["controllers"].items() if role in ("owner", "standby")]
-    current = [disk for disk in seen["disks"] if disk["state"] == IN_SYNC]
-    paths = [state for state in (seen["paths"] or {}).get(seen["reserved_by"], {}).values() if state != "failed"]
+def _redundancy_problems(snapshot: Mark) -> list[str]:
+    """List the reasons why the disk array is not fully redundant."""
+    status = snapshot.detail
+    answering = [name for name, role in status["controllers"].items() if role in ("owner", "standby")]
+    current = [disk for disk in status["disks"] if disk["state"] == IN_SYNC]
+    paths = [state for state in (status["paths"] or {}).get(status["reserved_by"], {}).values() if state != "failed"]
     lacking = []
     if len(answering) < CONTROLLERS or len(current) < DISKS:
         lacking.append(
@@ -225,5 +234,5 @@ def _redundancy_problems(look: Mark) -> list[str]:
             )
         )
     if len(paths) < PATHS:
-        lacking.append(Text("{} paths of {}", "{1} 只有 {0} 条路径").format(len(paths), seen["reserved_by"] or "-"))
-    return lacking + [str(text) for text in seen["concerns"]]
+        lacking.append(Text("{} paths of {}", "{1} 只有 {0} 条路径").format(len(paths), status["reserved_by"] or "-"))
+    return lacking + [str(text) for text in status["concerns"]]

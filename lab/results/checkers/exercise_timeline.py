@@ -26,8 +26,10 @@ class PhaseSpan(NamedTuple):
 
 
 class Wait(NamedTuple):
-    """From a fault to a department's first patient served again. seconds: None if that never happened. excused: the
-    plan has this department wait."""
+    """The time from a fault until a department served a patient again.
+
+    `seconds` is None if it never did. `excused` means that the plan tells this department to wait.
+    """
 
     department: str
     change: str
@@ -45,34 +47,34 @@ class Forms(NamedTuple):
 
 @dataclass(frozen=True)
 class Afternoon:
-    """marks: in order of time. setting: `exercise` of run.json."""
+    """An exercise's timeline: its `marks` in order of time, and its `setting` (`exercise` in run.json)."""
 
     marks: Sequence[Mark]
     setting: Mapping[str, Any]
 
     def of(self, kind: str, change: str | None = None) -> list[Mark]:
-        """The marks of a kind; of one change of level, if that is given."""
-        return [one for one in self.marks if one.kind == kind and change in (None, one.detail.get("change"))]
+        """Return the marks of one kind, optionally only those of one level change."""
+        return [mark for mark in self.marks if mark.kind == kind and change in (None, mark.detail.get("change"))]
 
     def first(self, kind: str, change: str) -> float | None:
-        """When this happened first."""
-        return next((one.time for one in self.of(kind, change)), None)
+        """Return the time of the first mark of this kind in a level change, or None."""
+        return next((mark.time for mark in self.of(kind, change)), None)
 
     @property
     def changes(self) -> list[str]:
-        """Each outage, and the return."""
-        return list(dict.fromkeys(one.detail["change"] for one in self.marks if one.kind in ("outage", "declared")))
+        """The names of the level changes: one per outage, and the return to normal."""
+        return list(dict.fromkeys(mark.detail["change"] for mark in self.marks if mark.kind in ("outage", "declared")))
 
     def waits(self) -> Iterator[Wait]:
-        """For each outage and department."""
+        """Yield the waiting time for each outage and department."""
         for outage in self.of("outage"):
-            change, later = outage.detail["change"], [one for one in self.of("served") if one.time > outage.time]
+            change, later = outage.detail["change"], [mark for mark in self.of("served") if mark.time > outage.time]
             for name in self.setting["departments"]:
-                served = next((one.time - outage.time for one in later if one.detail["department"] == name), None)
+                served = next((mark.time - outage.time for mark in later if mark.detail["department"] == name), None)
                 yield Wait(name, change, served, change == TO_EMERGENCY and name in self.setting["inpatient"])
 
     def phases(self, change: str) -> list[PhaseSpan]:
-        """Those that have begun. If a step was skipped (no desk reported, say), the next one ends its phase too."""
+        """List the phases of a level change that have begun. The phase of a skipped step ends with the next step."""
         outage, served = self.first("outage", change), self.first("served", change)
         if change == REPAIR:
             return _consecutive_spans(("detect", "switch"), [outage, self.first("reported", change), served])
@@ -87,40 +89,47 @@ class Afternoon:
         return [
             *spans,
             PhaseSpan("verify", switched, served),
-            PhaseSpan("announce", switched, self._all_told(change, switched)),
+            PhaseSpan("announce", switched, self._all_confirmed_at(change, switched)),
         ]
 
     def peoples_share(self, change: str) -> float | None:
-        """Seconds to notice, decide, declare, switch and tell; None for the return, and while one of them lasts."""
-        spans = [one for one in self.phases(change) if one.name in OF_PEOPLE]
-        if self.first("outage", change) is None or any(one.end is None for one in spans):
+        """Sum the seconds from detection to announcement; None for the return to normal or an unfinished phase."""
+        spans = [span for span in self.phases(change) if span.name in OF_PEOPLE]
+        if self.first("outage", change) is None or any(span.end is None for span in spans):
             return None
-        return sum((one.end or 0.0) - one.begin for one in spans)
+        return sum((span.end or 0.0) - span.begin for span in spans)
 
     def forms(self, stored: Collection[str] | None = None) -> Forms:
-        """stored: the keys of the operations in the database; without them, the desks' word counts."""
-        written = sorted(one.detail["form"] for one in self.of("written"))
+        """Compare the paper forms that were written with those that were entered.
+
+        `stored` has the keys of the operations in the database. Without it, the participants' reports count.
+        """
+        written = sorted(mark.detail["form"] for mark in self.of("written"))
         if stored is None:
             entries = self.of("entered")
         else:  # an entry whose answer was lost counts too; a look-up leaves no operation
-            entries = [one for one in self.of("entering") if one.detail["key"] in stored]
-            entries += [one for one in self.of("entered") if not one.detail["key"]]
-        counts = Counter(one.detail["form"] for one in entries)
-        return Forms(written, [one for one in written if not counts[one]], [one for one in written if counts[one] > 1])
+            entries = [mark for mark in self.of("entering") if mark.detail["key"] in stored]
+            entries += [mark for mark in self.of("entered") if not mark.detail["key"]]
+        counts = Counter(mark.detail["form"] for mark in entries)
+        return Forms(
+            written, [form for form in written if not counts[form]], [form for form in written if counts[form] > 1]
+        )
 
     def ticks(self) -> list[Mark]:
-        """The last tick of each line of the observers' sheets."""
-        return list({(one.detail["of"], one.clause): one for one in self.of("tick")}.values())
+        """Return the latest tick for each line of the observers' checklists."""
+        return list({(mark.detail["of"], mark.clause): mark for mark in self.of("tick")}.values())
 
-    def _all_told(self, change: str, since: float) -> float | None:
-        """When the last department that was present confirmed the notice."""
-        present = {one.detail["department"] for one in self.of("joined") if one.time < since}
-        told = {one.detail["department"]: one.time for one in reversed(self.of("confirmed", change))}
+    def _all_confirmed_at(self, change: str, since: float) -> float | None:
+        """Return when the last department present confirmed the announcement; None until all have."""
+        present = {mark.detail["department"] for mark in self.of("joined") if mark.time < since}
+        confirmed = {mark.detail["department"]: mark.time for mark in reversed(self.of("confirmed", change))}
         wanted = present & set(self.setting["departments"])
-        return max([since, *(told[name] for name in wanted)]) if wanted <= told.keys() else None
+        return max([since, *(confirmed[name] for name in wanted)]) if wanted <= confirmed.keys() else None
 
 
 def _consecutive_spans(names: Sequence[str], moments: Sequence[float | None]) -> list[PhaseSpan]:
-    ends = [min((one for one in moments[at:] if one is not None), default=None) for at in range(len(moments))]
+    ends = [
+        min((moment for moment in moments[index:] if moment is not None), default=None) for index in range(len(moments))
+    ]
     spans = zip(names, pairwise(ends), strict=True)
     return [PhaseSpan(name, begin, end) for name, (begin, end) in spans if begin is not None]

@@ -1,4 +1,4 @@
-"""Running the checkers and drawing the verdict."""
+"""The judge, which runs the checkers and combines their findings into a verdict."""
 
 from __future__ import annotations
 
@@ -21,31 +21,39 @@ from lab.results.verdict import Finding, Outcome, Verdict, worst
 CHECKERS = checkers_in(lab.results.checkers) | {
     name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
 }
-OVERLOADED = 0.8  # of the time, some program waited for a processor
-SLOWER = 2.0  # how many times as long things may take then
+OVERLOADED = 0.8  # CPU pressure: the share of time in which some process waited for a CPU
+OVERLOAD_FACTOR = 2.0  # multiplies the time limits on an overloaded machine
 OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "planned_s", "simulated")
-STRETCHED = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
+RELAXED_LIMITS = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
 
 
 def checkers_of(evidence: Evidence) -> list[str]:
-    """The names of the checkers that apply to a run."""
+    """List the ids of the checkers that apply to a run."""
     return [name for name, checker in CHECKERS.items() if checker.applies(evidence)]
 
 
 def judge(evidence: Evidence, limits: Limits | None = None, checkers: Sequence[str] | None = None) -> Verdict:
-    """The verdict on a run. limits: instead of the stored ones. checkers: names, instead of all those that
-    apply to it. A checker that crashed is unknown; no checker, or no operation, is a failure. Raises BadInput
-    for an unknown checker. A run that crashed (`crash` in run.json) shows nothing: unknown. So does one that only
-    missed a time limit narrowly on an overloaded machine."""
+    """Run the checkers on a stored run and return the verdict.
+
+    A run without checkers or operations fails. A run that crashed (`crash` in run.json) is unknown, and so is one that
+    only missed a time limit narrowly on an overloaded machine.
+
+    Args:
+        limits: Replace the stored limits.
+        checkers: The ids to run; by default all that apply.
+
+    Raises:
+        BadInput: A checker id is unknown.
+    """
     if limits is not None:
         evidence = replace(evidence, limits=limits)
-    names = _names(evidence, checkers)
+    names = _select_checkers(evidence, checkers)
     findings = tuple(run_checker(name, CHECKERS[name], evidence) for name in names)
     figures = _figures(evidence, findings)
     run = evidence.run
-    findings = (*_asserted(run), *findings, *_completed(run))
+    findings = (*_assertion_findings(run), *findings, *_incomplete_findings(run))
     outcome = Outcome.FAIL if not figures["operations"] else worst(finding.verdict for finding in findings)
-    starved = not run.get("crash") and _starved(evidence, findings, figures)
+    starved = not run.get("crash") and _overload_explains(evidence, findings, figures)
     outcome = Outcome.UNKNOWN if run.get("crash") or starved else outcome
     return Verdict(
         procedure=str(run.get("procedure", "")),
@@ -74,30 +82,34 @@ def findings_by_heading(verdict: Verdict) -> dict[Heading, list[Finding]]:
 
 
 def time_may_explain(verdict: Verdict) -> bool:
-    """Whether a slow machine can be the only reason for a red verdict, so that a repetition may count instead. Lost or
-    wrong data, two open nodes and a failed assertion are final."""
+    """Return whether a slow machine alone can explain a red verdict, so that the run may be repeated.
+
+    Lost or wrong data, two open nodes and a failed assertion are final.
+    """
     excused = {name for name, checker in CHECKERS.items() if checker.timed}
-    if verdict.finding("completed"):  # then it never came to the rest of its steps
+    if verdict.finding("completed"):  # the run stopped before its remaining steps
         excused.add("steps-in-order")
-    return all(one.checker in excused for one in verdict.findings if one.verdict is Outcome.FAIL)
+    return all(finding.checker in excused for finding in verdict.findings if finding.verdict is Outcome.FAIL)
 
 
-def _asserted(run: Mapping[str, Any]) -> tuple[Finding, ...]:
-    """What the test itself found wrong on the servers."""
-    said, *details = str(run.get("assertion") or " ").splitlines()
-    return (Finding("assertions", Outcome.FAIL, said, details=tuple(details)),) if run.get("assertion") else ()
+def _assertion_findings(run: Mapping[str, Any]) -> tuple[Finding, ...]:
+    """Return a finding for the test's failed assertion, if it has one."""
+    summary, *details = str(run.get("assertion") or " ").splitlines()
+    return (Finding("assertions", Outcome.FAIL, summary, details=tuple(details)),) if run.get("assertion") else ()
 
 
-def _starved(evidence: Evidence, findings: Sequence[Finding], figures: Mapping[str, Any]) -> bool:
-    """Whether the lack of processors explains every failure: with SLOWER times the time, there would be none."""
+def _overload_explains(evidence: Evidence, findings: Sequence[Finding], figures: Mapping[str, Any]) -> bool:
+    """Return whether CPU overload explains every failure: none remains with the time limits relaxed."""
     failed = [finding.checker for finding in findings if finding.verdict is Outcome.FAIL]
     if not failed or set(failed) - CHECKERS.keys() or (figures["cpu_pressure"] or 0) < OVERLOADED:
         return False
-    longer = {name: getattr(evidence.limits, name) * SLOWER for name in STRETCHED}
+    longer = {name: getattr(evidence.limits, name) * OVERLOAD_FACTOR for name in RELAXED_LIMITS}
     if "no-failures" in failed:
-        longer["failed_attempts"] = (evidence.limits.failed_attempts or 0) + count_early_timeouts(evidence, SLOWER)
-    patient = replace(evidence, limits=replace(evidence.limits, **longer))
-    return all(run_checker(name, CHECKERS[name], patient).verdict is not Outcome.FAIL for name in failed)
+        longer["failed_attempts"] = (evidence.limits.failed_attempts or 0) + count_early_timeouts(
+            evidence, OVERLOAD_FACTOR
+        )
+    relaxed = replace(evidence, limits=replace(evidence.limits, **longer))
+    return all(run_checker(name, CHECKERS[name], relaxed).verdict is not Outcome.FAIL for name in failed)
 
 
 def _caveats(evidence: Evidence, findings: Sequence[Finding]) -> Iterator[str]:
@@ -122,22 +134,24 @@ def _caveats(evidence: Evidence, findings: Sequence[Finding]) -> Iterator[str]:
         )
 
 
-def _completed(run: Mapping[str, Any]) -> tuple[Finding, ...]:
-    """A rehearsal that did not complete cannot pass, whatever the checkers find in its data."""
-    why = run.get("crash") or run.get("problem")
+def _incomplete_findings(run: Mapping[str, Any]) -> tuple[Finding, ...]:
+    """Return an "unknown" finding if the rehearsal did not complete, so that it cannot pass."""
+    reason = run.get("crash") or run.get("problem")
     return (
         (
             Finding(
-                "completed", Outcome.UNKNOWN, Text("The rehearsal did not complete: {}", "演练未完成：{}").format(why)
+                "completed",
+                Outcome.UNKNOWN,
+                Text("The rehearsal did not complete: {}", "演练未完成：{}").format(reason),
             ),
         )
-        if why
+        if reason
         else ()
     )
 
 
 def run_checker(name: str, check: Check, evidence: Evidence) -> Finding:
-    """One checker's finding under its registered name; unknown where it crashed or lacks what it needs."""
+    """Run one checker and label its finding with `name`. It is unknown if the checker crashes or lacks data."""
     try:
         return replace(check(evidence), checker=name)
     except CannotJudge as error:
@@ -150,7 +164,7 @@ def run_checker(name: str, check: Check, evidence: Evidence) -> Finding:
         )
 
 
-def _names(evidence: Evidence, checkers: Sequence[str] | None) -> list[str]:
+def _select_checkers(evidence: Evidence, checkers: Sequence[str] | None) -> list[str]:
     names = checkers_of(evidence) if checkers is None else list(checkers)
     for name in names:
         if name not in CHECKERS:

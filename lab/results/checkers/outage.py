@@ -110,42 +110,45 @@ def _describe_totals(group: ClientGroup) -> Text:
 
 @checker(Heading.OUTAGE, Text("Did no more requests fail than allowed?", "失败的请求是否未超过限额？"), timed=True)
 def check_no_failures(evidence: Evidence) -> Finding:
-    """Fails where more than `failed_attempts` of the attempts between a fault and the next planned stop failed."""
-    limit, hit = evidence.limits.failed_attempts, _failed_attempts(evidence)
-    figures = {"failed_attempts": len(hit)}
+    """Check that at most `failed_attempts` attempts failed between a fault and the next planned stop."""
+    limit, failures = evidence.limits.failed_attempts, _failed_attempts(evidence)
+    figures = {"failed_attempts": len(failures)}
     details = tuple(
-        f"{a.invoked:.3f} s {a.server} {a.operation} {a.key}: {error_code(a.error) or 'no answer'}" for a in hit[:20]
+        f"{a.invoked:.3f} s {a.server} {a.operation} {a.key}: {error_code(a.error) or 'no answer'}"
+        for a in failures[:20]
     )
     if limit is None:
         return Finding(
             "no-failures",
             Outcome.NOT_CHECKED,
             Text(
-                f"{len(hit)} attempts failed after the fault, no limit is set",
-                f"故障后有 {len(hit)} 次请求失败，未设上限",
+                f"{len(failures)} attempts failed after the fault, no limit is set",
+                f"故障后有 {len(failures)} 次请求失败，未设上限",
             ),
             figures,
         )
-    outcome = Outcome.PASS if len(hit) <= limit else Outcome.FAIL
+    outcome = Outcome.PASS if len(failures) <= limit else Outcome.FAIL
     return Finding(
         "no-failures",
         outcome,
         Text(
-            f"{len(hit)} attempts failed after the fault, limit {limit}",
-            f"故障后有 {len(hit)} 次请求失败，上限 {limit} 次",
+            f"{len(failures)} attempts failed after the fault, limit {limit}",
+            f"故障后有 {len(failures)} 次请求失败，上限 {limit} 次",
         ),
         figures,
         details,
     )
 
 
-def count_early_timeouts(evidence: Evidence, patience: float) -> int:
-    """How many of the failed attempts were merely slow: their request was served within `patience` times the time
-    after which they were given up. An error that came at once is never one of them."""
-    served = {one.key: one.ended for one in reversed(attempts(evidence.history)) if not one.bad}
+def count_early_timeouts(evidence: Evidence, factor: float) -> int:
+    """Count the failed attempts that were only slow: served within `factor` times their time-out.
+
+    An immediate error never counts.
+    """
+    served = {attempt.key: attempt.ended for attempt in reversed(attempts(evidence.history)) if not attempt.bad}
     return sum(
-        one.key in served and served[one.key] - one.invoked <= patience * one.seconds < inf
-        for one in _failed_attempts(evidence)
+        attempt.key in served and served[attempt.key] - attempt.invoked <= factor * attempt.seconds < inf
+        for attempt in _failed_attempts(evidence)
     )
 
 
@@ -170,14 +173,17 @@ LATENCY_WINDOW_S = 10.0  # after the fault
     timed=True,
 )
 def check_added_latency(evidence: Evidence) -> Finding:
-    """Fails where the 99th percentile of an operation's time, from its first attempt to its acknowledgement, grew by
-    more than `added_latency_s` in the SECONDS after a fault. Unknown with fewer than LEAST operations on a side."""
+    """Check that the p99 latency grew by at most `added_latency_s` in the LATENCY_WINDOW_S after a fault.
+
+    Latency runs from an operation's first attempt to its answer. Unknown with fewer than MIN_P99_ANSWERS before or
+    after the fault.
+    """
     limit = evidence.limits.added_latency_s
-    took = [(begun, attempt.ended - begun) for begun, attempt in since_first(evidence.history) if not attempt.bad]
+    latencies = [(begun, attempt.ended - begun) for begun, attempt in since_first(evidence.history) if not attempt.bad]
     spans = windows(evidence)
-    before = _p99([seconds for begun, seconds in took if begun + seconds < spans[0].start])
+    before = _p99([seconds for begun, seconds in latencies if begun + seconds < spans[0].start])
     after = [
-        _p99([s for begun, s in took if _overlaps(begun, begun + s, w.start, w.start + LATENCY_WINDOW_S)])
+        _p99([s for begun, s in latencies if _overlaps(begun, begun + s, w.start, w.start + LATENCY_WINDOW_S)])
         for w in spans
     ]
     added = round(max(after) - before, 3)
@@ -204,7 +210,7 @@ def _overlaps(begun: float, ended: float, start: float, end: float) -> bool:
 
 
 def _p99(values: list[float]) -> float:
-    """Never more than the longest, beyond which `quantiles` estimates."""
+    """Return the 99th percentile, capped at the maximum because `quantiles` extrapolates."""
     if len(values) < MIN_P99_ANSWERS:
         raise CannotJudge(
             Text(
@@ -216,70 +222,76 @@ def _p99(values: list[float]) -> float:
     return min(quantiles(values, n=100)[98], max(values))
 
 
-REDIRECT_DELAY_S = 0.5  # until a notice has reached the desks' process
+REDIRECT_DELAY_S = 0.5  # until a redirect has reached the clients' process
 
 
 @checker(
     Heading.OUTAGE,
-    Text("Were the desks soon served at their new address?", "各窗口改用新地址后是否很快恢复业务？"),
+    Text("Were the clients soon served at their new address?", "各窗口改用新地址后是否很快恢复业务？"),
     "3.1.2",
     lambda run: follows(run, "3.1.2-B", "3.1.2-C"),
     timed=True,
 )
 def check_desks_moved(evidence: Evidence) -> Finding:
-    """How long each desk took, the slowest first. Fails where the new server acknowledged nothing to one of the moved
-    desks within `move_s` after the notice, though a patient was there. Unknown where no notice was given, or its server
-    has no desks, and where a desk that asked the new server in vain was moved again before that time was up."""
+    """Check that the new application server served each redirected client within `move_s`.
+
+    Idle clients do not count. Unknown without a redirect or clients, or if an unserved client was redirected again
+    before its time was up.
+    """
     notices = evidence.marks("address_change")
     if not notices:
-        raise CannotJudge(Text("No desk was moved to another server", "没有窗口改连其他服务器"))
+        raise CannotJudge(Text("No client was redirected to another server", "没有窗口改连其他服务器"))
     limit = evidence.limits.move_s
     moved = {
-        (notice.name, desk): since
+        (notice.name, desk): seconds
         for notice in notices
-        for desk, since in _redirect_durations(evidence, notice).items()
+        for desk, seconds in _redirect_durations(evidence, notice).items()
     }
-    late = {move for move, since in moved.items() if since is None or since > limit}
+    late = {move for move, seconds in moved.items() if seconds is None or seconds > limit}
     cut_short = {(notice.name, desk) for notice in notices for desk in _redirected_again_early(evidence, notice)}
-    known = [since for since in moved.values() if since is not None]
-    last = round(max(known), 2) if known else None
+    durations = [seconds for seconds in moved.values() if seconds is not None]
+    last = round(max(durations), 2) if durations else None
     return Finding(
         "desks-moved",
         Outcome.FAIL if late - cut_short else Outcome.UNKNOWN if late else Outcome.PASS,
         Text(
-            "{} desks moved, the last one was served after {}, limit {:g} s",
+            "{} clients redirected, the last one was served after {}, limit {:g} s",
             "{} 个窗口已改连，最慢的恢复用时：{}，时限 {:g} 秒",
         ).format(len(moved), _format_duration(last), limit),
         {"moves": len(moved), "last_desk_s": last},
         tuple(
-            f"{desk} {name}: {_format_duration(since)}"
-            for (name, desk), since in sorted(moved.items(), key=_slowest_first)
+            f"{desk} {name}: {_format_duration(seconds)}"
+            for (name, desk), seconds in sorted(moved.items(), key=_slowest_first)
         ),
     )
 
 
 def _redirect_durations(evidence: Evidence, notice: Mark) -> dict[str, float | None]:
-    """Desk -> seconds from the notice to its first acknowledgement by the new server. One with no patient before
-    it was moved again does not count, nor one whose last patient the old server was just serving."""
+    """Map each client to the seconds from the redirect to its first acknowledgement by the new server.
+
+    Omits clients that were idle until the next redirect, or only finished a last request on the old server.
+    """
     home, server = f"{notice.detail['desks_of']} ", notice.detail["to"]
     until = _next_redirect_time(evidence, notice)
     latest = {r.desk: r for r in evidence.history if r.desk.startswith(home) and r.time < until}
-    desks = sorted(d for d, record in latest.items() if record.time > notice.time or record.phase is Phase.INVOKE)
-    if not desks:
-        raise CannotJudge(Text("The ledger has no desk of {}", "台账中没有 {} 的窗口").format(home.strip()))
-    good = [
+    clients = sorted(d for d, record in latest.items() if record.time > notice.time or record.phase is Phase.INVOKE)
+    if not clients:
+        raise CannotJudge(Text("The ledger has no client of {}", "台账中没有 {} 的窗口").format(home.strip()))
+    successes = [
         record
         for record in evidence.history
         if record.phase is Phase.OK and record.server == server and record.time > notice.time
     ]
-    first = {record.desk: record.time - notice.time for record in reversed(good)}
-    asked = {r.desk: r.time for r in evidence.history if r.phase is Phase.INVOKE and r.time < until}
-    finished = {d for d in desks if latest[d].phase is Phase.OK and asked.get(d, 0.0) < notice.time + REDIRECT_DELAY_S}
-    return {desk: first.get(desk) for desk in desks if desk in first or desk not in finished}
+    first = {record.desk: record.time - notice.time for record in reversed(successes)}
+    last_sent = {r.desk: r.time for r in evidence.history if r.phase is Phase.INVOKE and r.time < until}
+    finished = {
+        d for d in clients if latest[d].phase is Phase.OK and last_sent.get(d, 0.0) < notice.time + REDIRECT_DELAY_S
+    }
+    return {client: first.get(client) for client in clients if client in first or client not in finished}
 
 
 def _redirected_again_early(evidence: Evidence, notice: Mark) -> set[str]:
-    """The desks that went to the new server, if the next notice called them away within `move_s`."""
+    """Return the clients that tried the new server, if the next redirect came within `move_s`."""
     until = _next_redirect_time(evidence, notice)
     if until - notice.time >= evidence.limits.move_s:
         return set()
@@ -287,9 +299,11 @@ def _redirected_again_early(evidence: Evidence, notice: Mark) -> set[str]:
 
 
 def _next_redirect_time(evidence: Evidence, notice: Mark) -> float:
-    """When the same desks got the next notice; infinity if never."""
-    theirs = (one for one in evidence.marks("address_change") if one.detail["desks_of"] == notice.detail["desks_of"])
-    return min((one.time for one in theirs if one.time > notice.time), default=float("inf"))
+    """Return when the same clients were redirected again; infinity if never."""
+    redirects = (
+        mark for mark in evidence.marks("address_change") if mark.detail["desks_of"] == notice.detail["desks_of"]
+    )
+    return min((mark.time for mark in redirects if mark.time > notice.time), default=float("inf"))
 
 
 def _slowest_first(move: tuple[tuple[str, str], float | None]) -> float:
@@ -309,23 +323,25 @@ def _format_duration(seconds: float | None) -> str:
     timed=True,
 )
 def check_departments_served(evidence: Evidence) -> Finding:
-    """Fails where a department of the programme served no patient after a fault, or later than `rto_s`; not where the
-    plan has it wait. Unknown for an exercise that was closed before its fault."""
-    afternoon, limit = Afternoon(evidence.timeline, evidence.run.get("exercise", {})), evidence.limits.rto_s
-    if not afternoon.of("outage"):
+    """Check that each department in an exercise served a patient within `rto_s` after each fault.
+
+    Departments that the plan tells to wait are exempt. Unknown if the exercise was closed before its fault.
+    """
+    timeline, limit = Afternoon(evidence.timeline, evidence.run.get("exercise", {})), evidence.limits.rto_s
+    if not timeline.of("outage"):
         raise CannotJudge(Text("The exercise was closed before its fault", "演练在注入故障前就已结束"))
-    waits = [one for one in afternoon.waits() if not one.excused]
-    late = [one for one in waits if one.seconds is None or one.seconds > limit]
-    measured = [round(one.seconds, 1) for one in waits if one.seconds is not None]
+    waits = [wait for wait in timeline.waits() if not wait.excused]
+    late = [wait for wait in waits if wait.seconds is None or wait.seconds > limit]
+    measured = [round(wait.seconds, 1) for wait in waits if wait.seconds is not None]
     return Finding(
         "departments-served",
         Outcome.FAIL if late else Outcome.PASS,
         Text("{} of {} departments served patients again in time", "{1} 个科室中 {0} 个按时恢复接诊").format(
-            len({one.department for one in waits} - {one.department for one in late}),
-            len({one.department for one in waits}),
+            len({wait.department for wait in waits} - {wait.department for wait in late}),
+            len({wait.department for wait in waits}),
         ),
         {"outage_s": max(measured) if measured and len(measured) == len(waits) else None, "late": len(late)},
-        tuple(dict.fromkeys(_describe_wait(one, limit) for one in late)),
+        tuple(dict.fromkeys(_describe_wait(wait, limit) for wait in late)),
     )
 
 
@@ -344,8 +360,11 @@ TEMPORARY_ERRORS = ("502", "503", "504", "timeout", "connection")
 
 @checker(Heading.OUTAGE, Text("Are lookups and pages answered?", "查询和页面是否得到应答？"), drills=True)
 def check_reads_answered(evidence: Evidence) -> Finding:
-    """Fail if a lookup got 404, or failed while its server served all writes; a temporary error counts when it comes
-    READ_ATTEMPTS times in a row. Without any answer: unknown if the clients had to read, else "not checked"."""
+    """Check that lookups and pages are answered whenever writes are.
+
+    Fails if a lookup got 404, or failed while its server served all writes; a temporary error counts when it comes
+    READ_ATTEMPTS times in a row. Without any answer: unknown if the clients had to read, else "not checked".
+    """
     reads = finished_reads(evidence)
     failures = list(_read_failures(evidence, reads))
     answered = sum(attempt.phase is Phase.OK for attempt, _ in reads)

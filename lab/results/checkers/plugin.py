@@ -1,4 +1,4 @@
-"""What the default site adds to the judging of its runs."""
+"""The plug-in through which the default site adds its checkers."""
 
 from __future__ import annotations
 

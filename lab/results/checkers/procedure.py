@@ -25,43 +25,46 @@ from lab.results.verdict import Finding, Outcome
 
 @checker(Heading.PROCEDURE, Text("Was every step done, in order?", "各步骤是否按顺序完成？"))
 def check_steps_in_order(evidence: Evidence) -> Finding:
-    """Fails where a step of `owed.procedure` or `owed.inside` is missing, failed, was done twice, began before the
-    step ahead of it in its own procedure ended, is an unanswered human step, or reported a repair that came
-    later. Passes where the rehearsal has no procedure."""
-    owed = evidence.owed
-    wanted = (*owed.procedure, *owed.inside)
+    """Check that every required step was done once, successfully and in the plan's order.
+
+    Fails if a step of `owed.procedure` or `owed.inside` is missing, failed, was done twice, began before the step ahead
+    of it in its own procedure ended, is an unanswered human step, or reported a repair that came later. Passes if the
+    rehearsal has no procedure.
+    """
+    required = evidence.owed
+    wanted = (*required.procedure, *required.inside)
     steps = {mark.clause: mark for mark in evidence.marks("step")}
-    wrong: list[str] = [
+    problems: list[str] = [
         Text(f"{clause} was not performed", f"{clause} 未执行") for clause in wanted if clause not in steps
     ]
-    done = [steps[clause] for clause in wanted if clause in steps]
-    every = [mark for mark in evidence.marks("step") if mark.clause in wanted]
-    wrong += [text for mark in every if (text := _step_problem(mark) or _late_repair_problem(mark, evidence))]
-    plays = Counter((mark.clause, mark.name) for mark in every)
-    wrong += [
+    performed = [steps[clause] for clause in wanted if clause in steps]
+    executions = [mark for mark in evidence.marks("step") if mark.clause in wanted]
+    problems += [text for mark in executions if (text := _step_problem(mark) or _late_repair_problem(mark, evidence))]
+    plays = Counter((mark.clause, mark.name) for mark in executions)
+    problems += [
         Text(f"{clause} was done {times} times", f"{clause} 执行了 {times} 次")
         for (clause, _), times in plays.items()
         if times > wanted.count(clause)
     ]
-    for _, inside in groupby(owed.inside, key=_plan_section):
-        wrong += _out_of_order([steps[clause] for clause in inside if clause in steps])
-    wrong += _out_of_order([steps[clause] for clause in owed.procedure if clause in steps])
+    for _, inside in groupby(required.inside, key=_plan_section):
+        problems += _out_of_order([steps[clause] for clause in inside if clause in steps])
+    problems += _out_of_order([steps[clause] for clause in required.procedure if clause in steps])
     return Finding(
         "steps-in-order",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
-            f"{len(done)} of {len(wanted)} steps performed, {len(wrong)} problems",
-            f"{len(wanted)} 个步骤已执行 {len(done)} 个，{len(wrong)} 处问题",
+            f"{len(performed)} of {len(wanted)} steps performed, {len(problems)} problems",
+            f"{len(wanted)} 个步骤已执行 {len(performed)} 个，{len(problems)} 处问题",
         )
         if wanted
         else Text("no procedure rehearsed", "未演练处置步骤"),
-        {"steps": len(done), "seconds": round(sum(mark.end - mark.time for mark in done), 1)},
-        tuple(wrong),
+        {"steps": len(performed), "seconds": round(sum(mark.end - mark.time for mark in performed), 1)},
+        tuple(problems),
     )
 
 
 def _plan_section(clause: str) -> str:
-    """The plan's section that a clause is in: 3.2.1 of 3.2.1-F."""
+    """Return a clause's section of the plan: 3.2.1 for 3.2.1-F."""
     return clause.partition("-")[0]
 
 
@@ -74,12 +77,12 @@ def _out_of_order(steps: Iterable[Mark]) -> list[Text]:
 
 
 def _late_repair_problem(step: Mark, evidence: Evidence) -> str:
-    """The next steps switch the server on, so the cause of its failure must be gone when this one ends."""
+    """Report a repair step that ended before the fault was healed; the next steps switch the server on."""
     if step.detail.get("said") != "repaired":
         return ""
-    struck = {mark.name for mark in evidence.marks("fault") if mark.time < step.time}
+    injected = {mark.name for mark in evidence.marks("fault") if mark.time < step.time}
     healed = {mark.name for mark in evidence.marks("heal") if mark.time <= step.end}
-    later = (struck - healed) & {mark.name for mark in evidence.marks("heal")}
+    later = (injected - healed) & {mark.name for mark in evidence.marks("heal")}
     return (
         Text("{} ended before {} was repaired", "{1} 尚未修复，{0} 就已结束").format(
             step.clause, ", ".join(sorted(later))
@@ -107,7 +110,7 @@ SIGNED_PHASES = ("decide", "declare")
 
 
 def phases_of(change: str) -> tuple[str, ...]:
-    """The phases of a change, `3 to 2`: level 1 is the worst. Raises ValueError for anything else."""
+    """Return the phases of a level change such as `3 to 2` (1 is the worst). Raises ValueError for other text."""
     before, _, after = change.partition(" to ")
     return ESCALATION_PHASES if int(after) < int(before) else RECOVERY_PHASES
 
@@ -119,19 +122,22 @@ def phases_of(change: str) -> tuple[str, ...]:
     drills=True,
 )
 def check_level_changes(evidence: Evidence) -> Finding:
-    """Fails where a change of `limits.level_changes` did not happen in its order, lacks a phase, exceeded a budget, or
-    was decided or declared without a name or without evidence. Unknown where the run has none."""
+    """Check that each change of the emergency level was authorised and completed in time.
+
+    Fails if a change of `limits.level_changes` did not happen in its order, lacks a phase, exceeded a budget, or was
+    decided or declared without a name or without evidence. Unknown if the run has none.
+    """
     limits, phases = evidence.limits, evidence.marks("phase")
     if not limits.level_changes:
         raise CannotJudge(Text("This rehearsal has no change of level", "本次演练没有级别变更"))
-    wrong, seconds = [], {}
+    problems, seconds = [], {}
     begun: list[float] = []
     for change in limits.level_changes:
         phase_of = {mark.name: mark for mark in phases if mark.detail.get("change") == change}
         for name in phases_of(change):
             mark = phase_of.get(name)
             if mark is None or mark.until is None:
-                wrong.append(
+                problems.append(
                     Text("{}: {} {}", "{}：{} {}").format(
                         change,
                         term(name),
@@ -140,17 +146,17 @@ def check_level_changes(evidence: Evidence) -> Finding:
                 )
                 continue
             seconds[f"{change}, {name}"] = round(mark.until - mark.time, 1)
-            wrong += [labelled(change, text) for text in _phase_problems(mark, getattr(limits, f"{name}_s"))]
+            problems += [labelled(change, text) for text in _phase_problems(mark, getattr(limits, f"{name}_s"))]
         begun += [min(mark.time for mark in phase_of.values())] if phase_of else []
-    wrong += [] if begun == sorted(begun) else [Text("the changes came in the wrong order", "级别变更的顺序不对")]
+    problems += [] if begun == sorted(begun) else [Text("the changes came in the wrong order", "级别变更的顺序不对")]
     return Finding(
         "level-changes",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text("{}: {} phases, {} problems", "{}：{} 个阶段，{} 处问题").format(
-            ", ".join(limits.level_changes), len(seconds), len(wrong)
+            ", ".join(limits.level_changes), len(seconds), len(problems)
         ),
         seconds,
-        tuple(wrong),
+        tuple(problems),
     )
 
 
@@ -180,7 +186,7 @@ def _phase_problems(mark: Mark, budget: float) -> list[Text]:
 
 
 MIN_OUTAGE_S = 5.0
-OFFLINE_SERVER_PREFIXES = ("PC", "paper")  # what the ledger calls them begins with this
+OFFLINE_SERVER_PREFIXES = ("PC", "paper")  # of `server` in the ledger
 OFFLINE_DECISION = "use the desktop system"
 
 
@@ -191,9 +197,10 @@ OFFLINE_DECISION = "use the desktop system"
     works_offline,
 )
 def check_declared(evidence: Evidence) -> Finding:
-    """Fails where no decision followed the fault, it came while desks were still being answered (less than
-    SILENCE_SECONDS of silence), or something was charged on a PC, or written on paper, before the decision. Unknown
-    where nothing was."""
+    """Check that the fallback to PCs and paper was decided after the fault, and before their first use.
+
+    The decision needs a name and at least MIN_OUTAGE_S of outage. Unknown if neither PCs nor paper were used.
+    """
     fault = evidence.faults[0].time
     charges = [
         record.time for record in acknowledged(evidence.history) if record.server.startswith(OFFLINE_SERVER_PREFIXES)
@@ -202,17 +209,21 @@ def check_declared(evidence: Evidence) -> Finding:
         raise CannotJudge(Text("Nothing was charged on a PC or written on paper", "既没有单机收费，也没有手工单据"))
     first = min(charges)
     decisions = [mark for mark in evidence.marks("decision") if mark.time >= fault and mark.name == OFFLINE_DECISION]
-    wrong = [] if decisions else [Text("no decision to use the desktop system is on record", "没有启用单机系统的决定")]
+    problems = (
+        [] if decisions else [Text("no decision to use the desktop system is on record", "没有启用单机系统的决定")]
+    )
     for mark in decisions:
         silence = float(mark.detail.get("silent_s", 0.0))
-        wrong += [] if mark.detail.get("who") else [Text("the decision does not say who made it", "决定未注明决定人")]
-        wrong += (
-            [Text(f"decided after only {silence:.1f} s of silence", f"系统无应答仅 {silence:.1f} 秒就作出了决定")]
+        problems += (
+            [] if mark.detail.get("who") else [Text("the decision does not say who made it", "决定未注明决定人")]
+        )
+        problems += (
+            [Text(f"decided after only {silence:.1f} s of outage", f"系统无应答仅 {silence:.1f} 秒就作出了决定")]
             if silence < MIN_OUTAGE_S
             else []
         )
     if decisions and first < decisions[0].time:
-        wrong.append(
+        problems.append(
             Text("charged at {:.1f} s, decided at {:.1f} s", "第 {:.1f} 秒已收费，第 {:.1f} 秒才作出决定").format(
                 first, decisions[0].time
             )
@@ -220,13 +231,13 @@ def check_declared(evidence: Evidence) -> Finding:
     decided = decisions[0].time - fault if decisions else None
     return Finding(
         "declared",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
             "first charge on a PC {:.1f} s after the fault, {} problems",
             "故障后 {:.1f} 秒完成第一笔单机收费，{} 处问题",
-        ).format(first - fault, len(wrong)),
+        ).format(first - fault, len(problems)),
         {"decided_s": None if decided is None else round(decided, 1), "first_charge_s": round(first - fault, 1)},
-        tuple(wrong),
+        tuple(problems),
     )
 
 
@@ -244,9 +255,12 @@ REQUIRED_OPENING_FIELDS = ("who", "declared", "opened", "closed", "merged")
     uses_the_emergency_system,
 )
 def check_emergency_opened(evidence: Evidence) -> Finding:
-    """Fails where no emergency was declared with the copy's age on record; the copy was opened with the main
-    system's business still in it, or with a sequence not raised by exactly RAISED increments; work began before the
-    declaration, or later than `opening_s` after it; or one of NOTED is not on record. Unknown if not observed."""
+    """Check that the emergency system was declared, opened correctly and in time, closed and merged.
+
+    The declaration must give the copy's age. The opened copy must have no business rows of the main system, and each
+    sequence raised by SEQUENCE_OFFSET increments. Work must begin within `opening_s` after the declaration. Unknown
+    without a record of the opening.
+    """
     day = {str(row["record"]): row for row in evidence.rows("emergency")}
     if missing := [name for name in ("opened copy", "opening") if name not in day]:
         raise CannotJudge(
@@ -255,7 +269,7 @@ def check_emergency_opened(evidence: Evidence) -> Finding:
             )
         )
     begin, figures = _check_declaration(evidence)
-    wrong = [
+    problems = [
         *begin,
         *_opened_copy_problems(day["opened copy"]),
         *(
@@ -266,13 +280,13 @@ def check_emergency_opened(evidence: Evidence) -> Finding:
     ]
     return Finding(
         "emergency-opened",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
             "first operation {} s after the declaration, copy {} s old (RPO), {} rules broken",
             "宣布启用后 {} 秒办成第一笔业务，拷贝落后 {} 秒（RPO），违反 {} 条规定",
-        ).format(figures["opening_s"], figures["copy_age_s"], len(wrong)),
+        ).format(figures["opening_s"], figures["copy_age_s"], len(problems)),
         figures,
-        tuple(wrong),
+        tuple(problems),
     )
 
 
@@ -290,17 +304,19 @@ def _check_declaration(evidence: Evidence) -> tuple[list[Text], dict[str, Any]]:
     decision, first = decisions[0], min(works)
     age = decision.detail.get("copy_age_s")
     figures = {"opening_s": round(first - decision.time, 1), "copy_age_s": age}
-    wrong = (
+    problems = (
         [] if decision.detail.get("who") else [Text("the declaration does not say who made it", "启用通知未注明宣布人")]
     )
-    wrong += (
+    problems += (
         []
         if isinstance(age, int | float)
         else [Text("the declaration does not give the age of the copy", "启用通知未注明拷贝的时间")]
     )
-    wrong += [Text("work began before the declaration", "宣布启用前就已开始办理业务")] if first < decision.time else []
+    problems += (
+        [Text("work began before the declaration", "宣布启用前就已开始办理业务")] if first < decision.time else []
+    )
     late, limit = first - decision.time, evidence.limits.opening_s
-    return wrong + (
+    return problems + (
         [
             Text(
                 f"work began {late:.1f} s after the declaration, limit {limit:g} s",
@@ -313,7 +329,7 @@ def _check_declaration(evidence: Evidence) -> tuple[list[Text], dict[str, Any]]:
 
 
 def _opened_copy_problems(row: Row) -> list[Text]:
-    wrong = (
+    problems = (
         [
             Text(
                 "it was opened with {} rows of the main system's business", "启用时仍留有主系统的 {} 行业务数据"
@@ -322,8 +338,8 @@ def _opened_copy_problems(row: Row) -> list[Text]:
         if row["business"]
         else []
     )
-    wrong += [] if row["raised"] else [Text("no sequence is on record", "没有序列的记录")]
-    return wrong + [
+    problems += [] if row["raised"] else [Text("no sequence is on record", "没有序列的记录")]
+    return problems + [
         Text("the sequence {} was raised by {:g}, not {}", "序列 {} 调高了 {:g}，应为 {}").format(
             name, by, SEQUENCE_OFFSET
         )
@@ -334,7 +350,7 @@ def _opened_copy_problems(row: Row) -> list[Text]:
 
 REFUSED, LISTED, BROKEN_OFF, AGAIN = "refused", "listed", "broken off", "done again"
 ERROR_PREFIX = "lab-emergency: "
-# What a rehearsal of mishaps has to have tried, by the beginning of the name, and how often at least.
+# Prefix of a mishap's name -> the minimum number of tries.
 REQUIRED_MISHAPS = {
     "declared while the main system is up": 1,
     "split business merged": 1,
@@ -360,39 +376,46 @@ REQUIRED_MISHAPS = {
     lambda run: purpose(run) == MISHAPS or bool(run.marks("attempt")),
 )
 def check_mishaps(evidence: Evidence) -> Finding:
-    """Fails where one of TRIED was not tried; something that must be refused was done, or was refused without a
-    one-line message; a conflict was not listed; or an interrupted command reported success. Unknown where nothing was
-    tried."""
+    """Check that all REQUIRED_MISHAPS (operator errors and interruptions) were tried and handled.
+
+    A forbidden command must be refused with a one-line message, a conflict must be listed, and an interrupted command
+    must report failure. Unknown if none was tried.
+    """
     tried = evidence.marks("attempt")
     if not tried:
         raise CannotJudge(Text("No mishap was tried", "没有尝试任何误操作"))
-    wrong = [labelled(mark.name, text) for mark in tried if (text := _mishap_problem(mark))]
-    for name, least in REQUIRED_MISHAPS.items():
+    problems = [labelled(mark.name, text) for mark in tried if (text := _mishap_problem(mark))]
+    for name, minimum in REQUIRED_MISHAPS.items():
         times = sum(mark.name.startswith(name) for mark in tried)
-        wrong += (
-            [Text("{}: tried {} times, not {}", "{}：尝试了 {} 次，应为 {} 次").format(name, times, least)]
-            if times < least
+        problems += (
+            [Text("{}: tried {} times, not {}", "{}：尝试了 {} 次，应为 {} 次").format(name, times, minimum)]
+            if times < minimum
             else []
         )
     return Finding(
         "mishaps",
-        Outcome.FAIL if wrong else Outcome.PASS,
-        Text(f"{len(tried)} mishaps, {len(wrong)} handled wrongly", f"{len(tried)} 种误操作，{len(wrong)} 种处理不当"),
+        Outcome.FAIL if problems else Outcome.PASS,
+        Text(
+            f"{len(tried)} mishaps, {len(problems)} handled wrongly",
+            f"{len(tried)} 种误操作，{len(problems)} 种处理不当",
+        ),
         {"mishaps": len(tried)},
-        tuple(wrong),
+        tuple(problems),
     )
 
 
 def _mishap_problem(mark: Mark) -> str:
-    status, said = mark.detail["status"], str(mark.detail["said"])
+    status, output = mark.detail["status"], str(mark.detail["said"])
     match mark.detail["wanted"]:
         case "refused":
             if status != 2:
                 return Text("it was not refused (exit status {})", "未被拒绝（退出码 {}）").format(status)
             return (
                 ""
-                if said.startswith(ERROR_PREFIX)
-                else Text("it was refused without a clear message: {}", "已被拒绝，但提示不清楚：{}").format(said[:80])
+                if output.startswith(ERROR_PREFIX)
+                else Text("it was refused without a clear message: {}", "已被拒绝，但提示不清楚：{}").format(
+                    output[:80]
+                )
             )
         case "listed":
             return (
@@ -405,5 +428,5 @@ def _mishap_problem(mark: Mark) -> str:
     return (
         ""
         if status == 0
-        else Text("it failed (exit status {}): {}", "执行失败（退出码 {}）：{}").format(status, said[:80])
+        else Text("it failed (exit status {}): {}", "执行失败（退出码 {}）：{}").format(status, output[:80])
     )

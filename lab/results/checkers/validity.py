@@ -15,10 +15,12 @@ from lab.results.run_data import Evidence, Mark
 from lab.results.verdict import Finding, Outcome
 
 
-@checker(Heading.VALIDITY, Text("Did every fault really strike?", "每个故障是否都确实发生了？"))
+@checker(Heading.VALIDITY, Text("Did every fault take effect?", "每个故障是否都确实发生了？"))
 def check_faults_proved(evidence: Evidence) -> Finding:
-    """Unknown without a fault, and where a struck server has no proof. It never fails: a fault that did not strike says
-    nothing about the hospital."""
+    """Check that every injected fault was observed on its servers.
+
+    Unknown without a fault or its proof. It never fails: a fault without effect says nothing about the hospital.
+    """
     marks = [*evidence.faults, *evidence.marks("loss"), *evidence.marks("change")]
     proofs = [
         (Text("{} on {}", "{1} 上的 {0}").format(mark.name, host), _fault_proof(mark, host))
@@ -26,8 +28,8 @@ def check_faults_proved(evidence: Evidence) -> Finding:
         for host in _fault_hosts(mark)
     ]
     missing = [
-        Text("{}: no proof that it struck", "{}：没有故障生效的证据").format(struck)
-        for struck, proof in proofs
+        Text("{}: no proof that it took effect", "{}：没有故障生效的证据").format(injection)
+        for injection, proof in proofs
         if not proof
     ]
     return Finding(
@@ -37,12 +39,12 @@ def check_faults_proved(evidence: Evidence) -> Finding:
             "{} of {} injected faults were observed on their servers", "注入 {1} 个故障，其中 {0} 个已在服务器上观察到"
         ).format(len(proofs) - len(missing), len(proofs)),
         {"injected": len(proofs), "unproved": len(missing)},
-        tuple(missing or (labelled(struck, proof) for struck, proof in proofs)),
+        tuple(missing or (labelled(injection, proof) for injection, proof in proofs)),
     )
 
 
 def _fault_hosts(mark: Mark) -> list[str]:
-    """None if it has neither host nor role: `lab verify` and the benches mark work that takes a fault's place so."""
+    """List a fault's servers; empty for the marks that `lab verify` and benchmarks set in place of a fault."""
     if mark.detail.get("host") == mark.detail.get("role") == "":
         return []
     return str(mark.detail.get("host") or Text("an unnamed server", "未注明的服务器")).split(", ")
@@ -52,37 +54,40 @@ def _fault_proof(mark: Mark, host: str) -> str:
     return str((mark.detail.get("proof") or {}).get(host) or "").strip()
 
 
-@checker(Heading.VALIDITY, Text("Did the desks really work?", "各窗口是否确实办理了业务？"), drills=True, timed=True)
+@checker(Heading.VALIDITY, Text("Did the workload really run?", "各窗口是否确实办理了业务？"), drills=True, timed=True)
 def check_workload_ran(evidence: Evidence) -> Finding:
-    """Fails where a kind of operation was acknowledged fewer than `min_operations` times, or so few by a server of
-    `limits.servers`, or where a server acknowledged nothing before the first fault, or nothing at all ran."""
+    """Check that the workload covered every operation and every server.
+
+    Fails if a kind of operation was acknowledged fewer than `min_operations` times, or so few by a server of
+    `limits.servers`, or if a server acknowledged nothing before the first fault, or nothing at all ran.
+    """
     limits = evidence.limits
-    done = [record for record in evidence.history if record.phase is Phase.OK]
-    counts = Counter((record.server, record.operation) for record in done)
-    kinds, servers = Counter(r.operation for r in done), Counter(r.server for r in done)
-    wrong = [
+    successes = [record for record in evidence.history if record.phase is Phase.OK]
+    counts = Counter((record.server, record.operation) for record in successes)
+    kinds, servers = Counter(r.operation for r in successes), Counter(r.server for r in successes)
+    problems = [
         Text("{} {}, at least {} wanted", "{1} 只有 {0} 笔，至少需要 {2} 笔").format(
-            seen[name], name, limits.min_operations
+            totals[name], name, limits.min_operations
         )
-        for seen, names in ((kinds, limits.operations), (servers, limits.servers))
+        for totals, names in ((kinds, limits.operations), (servers, limits.servers))
         for name in names
-        if seen[name] < limits.min_operations
+        if totals[name] < limits.min_operations
     ]
     first = evidence.faults[0].time
-    before = {record.server for record in done if record.time < first}
-    wrong += [
+    before = {record.server for record in successes if record.time < first}
+    problems += [
         Text(f"{server} served nothing before the fault", f"{server} 在故障前没有办理业务")
         for server in limits.servers
         if server not in before
     ]
     return Finding(
         "workload-ran",
-        Outcome.FAIL if wrong or not done else Outcome.PASS,
+        Outcome.FAIL if problems or not successes else Outcome.PASS,
         Text("{} answers from {} servers, {} too few", "{1} 台服务器共应答 {0} 次，{2} 项业务量不足").format(
-            len(done), len({record.server for record in done}), len(wrong)
+            len(successes), len({record.server for record in successes}), len(problems)
         ),
         {f"{server} {operation}": n for (server, operation), n in sorted(counts.items())},
-        tuple(wrong),
+        tuple(problems),
     )
 
 
@@ -91,23 +96,26 @@ SCHEMA_WITH_END_RECORD = 2  # run.json's `schema` since which a ledger has an en
 
 @checker(Heading.VALIDITY, Text("Is the ledger complete?", "台账是否完整？"), drills=True)
 def check_whole_ledger(evidence: Evidence) -> Finding:
-    """Fails where the database has an operation whose key begins with `parameters.run`, but the ledger has no request
-    for it. Unknown without final reads or such a prefix, and where the ledger lacks records that were written,
-    or contradicts itself."""
+    """Check that the ledger is complete and consistent.
+
+    Fails if the database has an operation whose key begins with `parameters.run`, but the ledger has no request for it.
+    Unknown without final reads or such a prefix, and if the ledger lacks records that were written, or contradicts
+    itself.
+    """
     run = str((evidence.run.get("parameters") or {}).get("run", ""))
     if not run:
         raise CannotJudge(Text("The run does not say what its keys begin with", "演练记录未注明业务编号的前缀"))
-    asked = {record.key for record in evidence.history}
+    requested = {record.key for record in evidence.history}
     stored = [str(row["op_key"]) for row in evidence.rows("operations") if str(row["op_key"]).startswith(f"{run}-")]
-    strange = [key for key in stored if key not in asked]
-    written, there = evidence.written, len(evidence.history) + len(evidence.probes) + len(evidence.reads)
-    if not strange and evidence.run.get("schema", 0) >= SCHEMA_WITH_END_RECORD and written != there:
+    unrequested = [key for key in stored if key not in requested]
+    written, present = evidence.written, len(evidence.history) + len(evidence.probes) + len(evidence.reads)
+    if not unrequested and evidence.run.get("schema", 0) >= SCHEMA_WITH_END_RECORD and written != present:
         raise CannotJudge(
             Text("The ledger has {} records, its writers wrote {}", "台账有 {} 条记录，写入方登记的是：{}").format(
-                there, written or Text("no end", "没有结束标记")
+                present, written or Text("no end", "没有结束标记")
             )
         )
-    if not strange and (damaged := next(_inconsistent_records(evidence), None)):
+    if not unrequested and (damaged := next(_inconsistent_records(evidence), None)):
         raise CannotJudge(
             Text(
                 "The ledger's record of {} at {:.3f} s does not fit those before it",
@@ -116,24 +124,27 @@ def check_whole_ledger(evidence: Evidence) -> Finding:
         )
     return Finding(
         "whole-ledger",
-        Outcome.FAIL if strange else Outcome.PASS,
+        Outcome.FAIL if unrequested else Outcome.PASS,
         Text(
             "{} operations of this run in the database, {} unknown to the ledger",
             "数据库中有本次演练的 {} 笔业务，其中 {} 笔台账中没有",
-        ).format(len(stored), len(strange)),
-        {"stored": len(stored), "unknown": len(strange)},
+        ).format(len(stored), len(unrequested)),
+        {"stored": len(stored), "unknown": len(unrequested)},
         tuple(
             Text(
                 f"{key} is in the database, but the ledger has no such request", f"数据库中有 {key}，台账中却没有该请求"
             )
-            for key in strange[:50]
+            for key in unrequested[:50]
         ),
     )
 
 
 def _inconsistent_records(evidence: Evidence) -> Iterator[Record]:
-    """An outcome follows its own request, a retry repeats the request, and a desk's time goes forward. A late answer
-    to the rehearsal before has no request in this ledger."""
+    """Yield the ledger's records that contradict earlier ones.
+
+    An outcome follows its request, a retry repeats the request, and a client's time goes forward. A late answer to the
+    previous rehearsal needs no request.
+    """
     sent: dict[str, Record] = {}
     clocks: dict[str, float] = {}
     for record in evidence.history:
@@ -169,19 +180,22 @@ MAX_IDLE_SHARE = 0.5  # of the workload's time, at most, after the ledger's last
     drills=True,
 )
 def check_own_evidence(evidence: Evidence) -> Finding:
-    """Fails where a file or a value of run.json was changed after the run, the data are those of another run, the
-    timeline has two runs, or ledger and samples do not fit the run's time. Unknown where the wall clock disagrees with
-    the run's own, as after the machine slept; in a drill, whose times are not judged, it may."""
+    """Check that the stored files belong to this run and are unmodified.
+
+    Fails if a file or a value of run.json was changed after the run, the data are those of another run, the timeline
+    has two runs, or ledger and samples do not fit the run's time. Unknown if the wall clock disagrees with the run's
+    own, as after the machine slept; in a drill, whose times are not judged, it may.
+    """
     states, run = evidence.states, evidence.run
-    wrong = [Text("{} was changed after the run", "{} 在演练结束后被改动").format(name) for name in evidence.altered]
-    wrong += (
+    problems = [Text("{} was changed after the run", "{} 在演练结束后被改动").format(name) for name in evidence.altered]
+    problems += (
         []
         if states["run"] == run["parameters"]["run"]
         else [Text("state.json is of the run {}", "state.json 属于另一次演练 {}").format(states["run"])]
     )
-    wrong += [*_timing_problems(evidence, states["time"]), *_sample_problems(evidence)]
+    problems += [*_timing_problems(evidence, states["time"]), *_sample_problems(evidence)]
     lasted = states["unix"] - datetime.fromisoformat(run["started"]).timestamp()
-    if not wrong and purpose(evidence) not in WITH_PEOPLE and abs(lasted - states["time"]) > MAX_CLOCK_DRIFT_S:
+    if not problems and purpose(evidence) not in WITH_PEOPLE and abs(lasted - states["time"]) > MAX_CLOCK_DRIFT_S:
         raise CannotJudge(
             Text(
                 "The run took {:.0f} s by the wall clock and {:.0f} s by its own",
@@ -190,13 +204,13 @@ def check_own_evidence(evidence: Evidence) -> Finding:
         )
     return Finding(
         "own-evidence",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
-            f"a run of {lasted:.0f} s, {len(wrong)} pieces of evidence do not belong to it",
-            f"演练历时 {lasted:.0f} 秒，{len(wrong)} 项证据不属于本次演练",
+            f"a run of {lasted:.0f} s, {len(problems)} pieces of evidence do not belong to it",
+            f"演练历时 {lasted:.0f} 秒，{len(problems)} 项证据不属于本次演练",
         ),
         {},
-        tuple(wrong),
+        tuple(problems),
     )
 
 
@@ -214,10 +228,12 @@ def _timing_problems(evidence: Evidence, end: float) -> Iterator[Text]:
 
 
 def _sample_problems(evidence: Evidence) -> Iterator[Text]:
-    """One thread looks at the nodes, and another one tries the lock."""
-    looks = [sample.time for sample in evidence.samples if sample.lock_refused is None]
-    if any(later <= earlier for earlier, later in pairwise(looks)):
+    """Report samples that are out of order or from other servers. Lock tests, in their own thread, have no order."""
+    times = [sample.time for sample in evidence.samples if sample.lock_refused is None]
+    if any(later <= earlier for earlier, later in pairwise(times)):
         yield Text("the samples do not follow each other in time", "采样的时间顺序不对")
     servers = evidence.states["servers"]["before"]
-    if servers and (strange := {host for sample in evidence.samples for host in sample.open} - servers.keys()):
-        yield Text("the samples are of other servers: {}", "采样来自其他服务器：{}").format(", ".join(sorted(strange)))
+    if servers and (unknown_hosts := {host for sample in evidence.samples for host in sample.open} - servers.keys()):
+        yield Text("the samples are of other servers: {}", "采样来自其他服务器：{}").format(
+            ", ".join(sorted(unknown_hosts))
+        )

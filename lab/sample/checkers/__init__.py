@@ -1,1 +1,1 @@
-"""What the sample hospital's application has to keep, by the names of its own tables."""
+"""The checkers that know the sample hospital's tables, and their reference model."""

@@ -24,7 +24,7 @@ KEYS = {
 
 
 class Impossible(Exception):
-    """An operation was carried out although the hospital's rules forbid it, or what it rests on does not exist."""
+    """An executed operation breaks the hospital's rules, or refers to a row that does not exist."""
 
 
 class StatusChange(NamedTuple):
@@ -36,15 +36,15 @@ class StatusChange(NamedTuple):
 
 
 class Tables:
-    """Rows by table, found by the value of any column that does not change. status_changes: by table and id."""
+    """In-memory tables, searchable by any column that does not change. `status_changes` is keyed by (table, id)."""
 
     def __init__(self, rows: Mapping[str, Iterable[Row]]) -> None:
-        self.rows = defaultdict(list, {table: [dict(row) for row in own] for table, own in rows.items()})
+        self.rows = defaultdict(list, {table: [dict(row) for row in table_rows] for table, table_rows in rows.items()})
         self.status_changes: dict[tuple[str, Any], list[StatusChange]] = defaultdict(list)
         self._indexes: dict[str, dict[tuple[str, ...], dict[Any, list[Cells]]]] = defaultdict(dict)
 
     def all(self, table: str, **where: Any) -> list[Cells]:
-        """The rows with these values."""
+        """Return the rows with these column values."""
         indexes, columns = self._indexes[table], tuple(where)
         if columns not in indexes:
             indexes[columns] = defaultdict(list)
@@ -53,7 +53,7 @@ class Tables:
         return indexes[columns].get(tuple(where.values()), [])
 
     def one(self, table: str, **where: Any) -> Cells:
-        """The row with these values. Raises Impossible where there is none."""
+        """Return the first row with these column values. Raises Impossible if there is none."""
         for row in self.all(table, **where):
             return row
         raise Impossible(
@@ -72,8 +72,14 @@ class Tables:
 
 @dataclass(frozen=True)
 class BookedOperation:
-    """One that was carried out. answer: empty where its desk never got one. source: the system that did it. earliest,
-    latest: when that can have been, by the database's clock, as text that sorts."""
+    """An operation that the application executed.
+
+    Attributes:
+        answer: Empty if the client got none.
+        source: The system that executed it.
+        earliest: The lower bound of its time by the database's clock, as sortable text.
+        latest: The upper bound.
+    """
 
     key: str
     kind: str
@@ -86,39 +92,43 @@ class BookedOperation:
 
 @dataclass
 class BookEntry:
-    """One operation being entered in the books, which hold what must be there. stored: what the database holds; the
-    rules take from it only what the database is free to choose."""
+    """The context for applying one operation to the reference model.
+
+    Attributes:
+        books: The expected rows.
+        stored: The actual rows. Rules read from them only values that the database is free to choose.
+    """
 
     books: Tables
     stored: Tables
     operation: BookedOperation
 
     def given(self, table: str, column: str, **line: int) -> Any:
-        """What the database chose in this operation's row; None where the row is missing."""
+        """Return the value that the database chose in this operation's row; None if the row is missing."""
         rows = self.stored.all(table, op_key=self.operation.key, **line)
         return rows[0].get(column) if rows else None
 
     def moment(self, given: str | None) -> str:
-        """The given one where the operation can have happened then, and otherwise the earliest at which it can."""
+        """Return the given timestamp if the operation can have happened then, or else its earliest possible time."""
         return given if given and self.operation.earliest <= given <= self.operation.latest else self.operation.earliest
 
     def day(self, given: str | None) -> str:
-        """The same for a date."""
+        """Return the given date if the operation can have happened on it, or else its earliest possible date."""
         possible = [f"{end[:10]} 00:00:00.000000" for end in (self.operation.earliest, self.operation.latest)]
         return given if given and given in possible else possible[0]
 
-    def write(self, table: str, *asked: str, **cells: Any) -> Cells:
-        """Add a row of this operation with these cells, and those of the request that are named."""
+    def write(self, table: str, *request_fields: str, **cells: Any) -> Cells:
+        """Add an expected row for this operation, with `cells` and the named fields of its request."""
         operation, line = self.operation, {"line_no": cells["line_no"]} if "line_no" in cells else {}
         row = {"id": self.given(table, "id", **line), "op_key": operation.key, "source": operation.source}
         if row["id"] is None and not line:
             row["id"] = operation.answer.get("id")
         if not table.endswith("_lines"):
             row["created_at"] = self.moment(self.given(table, "created_at", **line))
-        return self.books.add(table, {**row, **{name: operation.request.get(name) for name in asked}, **cells})
+        return self.books.add(table, {**row, **{name: operation.request.get(name) for name in request_fields}, **cells})
 
     def advance(self, table: str, number: Any, *allowed: str, to: str = "") -> Cells:
-        """A row whose status must be one of those allowed, moved on to another. Raises Impossible."""
+        """Return a row, and set its status to `to` if given. Raises Impossible unless its status is in `allowed`."""
         row = self.books.one(table, id=number)
         if row["status"] not in allowed:
             raise Impossible(
@@ -132,7 +142,7 @@ class BookEntry:
         return row
 
     def priced(self, item: Row, quantity: int, patient: int) -> Cells:
-        """What so many of an item of the price list cost, and the part that the patient's insurance pays."""
+        """Compute the price of a quantity of an item, and the share that the patient's insurance pays."""
         amount, rate = quantity * Decimal(item["price"]), Decimal(0)
         today = self.moment(self.given("operations", "created_at"))[:10]
         for person in self.books.all("insured_persons", patient_id=patient):
@@ -148,22 +158,22 @@ class BookEntry:
 
 
 def yuan(amount: Decimal) -> str:
-    """Rounded to the fen, as it is stored."""
+    """Format an amount as it is stored, rounded to 0.01 yuan."""
     return str(amount.quantize(Decimal("0.01"), ROUND_HALF_UP))
 
 
 def total(rows: Iterable[Row], column: str = "amount") -> str:
-    """The sum of a column of money."""
+    """Sum a column of money."""
     return yuan(sum((Decimal(row[column]) for row in rows), Decimal(0)))
 
 
 def paper_key(form: str) -> str:
-    """The key under which a handwritten form is entered after the recovery (docs/contracts.md)."""
+    """Return the key under which a handwritten form is entered after the recovery (docs/contracts.md)."""
     return f"PAPER-{form}"
 
 
 def amount(value: Any) -> Decimal:
-    """The exact amount in yuan. Raises CannotJudge for a float (already inexact) or anything that is no amount."""
+    """Parse an exact amount in yuan. Raises CannotJudge for a float or a value that is not a number."""
     if isinstance(value, float) or value is None:
         raise CannotJudge(
             Text(f"{value!r} is not an exact amount", f"{value!r} 不是精确金额"),

@@ -29,10 +29,13 @@ REQUIRED_RECORDS = ("opening", "queue", "free", "by-hand", "reconciliation", "in
     uses_the_emergency_system,
 )
 def check_emergency_day(evidence: Evidence) -> Finding:
-    """Fails where a patient was called out of the order of the slips; a cashier's first invoice does not have the
-    number that was set; a registration was not free, or under another card; an inpatient was served; a page does not
-    give the date of its data; or drugs dispensed by hand were not settled piece by piece and signed for. Unknown where
-    the day was not recorded."""
+    """Check that each department followed its rules on the emergency system.
+
+    Fails if a patient was called out of the order of the slips; a cashier's first invoice does not have the number that
+    was set; a registration was not free, or under another card; an inpatient was served; a page does not give the date
+    of its data; or drugs dispensed by hand were not settled piece by piece and signed for. Unknown if the day was not
+    recorded.
+    """
     day: dict[str, list[Row]] = {}
     for row in evidence.rows("emergency"):
         day.setdefault(str(row["record"]), []).append(row)
@@ -43,7 +46,7 @@ def check_emergency_day(evidence: Evidence) -> Finding:
                 ", ".join(missing)
             )
         )
-    wrong = [
+    problems = [
         *_queue_problems(day["queue"][0]),
         *_first_invoice_problems(evidence, day["cashier"]),
         *_free_registration_problems(day["free"][0]),
@@ -54,26 +57,26 @@ def check_emergency_day(evidence: Evidence) -> Finding:
     ]
     return Finding(
         "emergency-day",
-        Outcome.FAIL if wrong else Outcome.PASS,
-        Text(f"{len(wrong)} rules broken", f"违反 {len(wrong)} 条规定"),
-        details=tuple(wrong),
+        Outcome.FAIL if problems else Outcome.PASS,
+        Text(f"{len(problems)} rules broken", f"违反 {len(problems)} 条规定"),
+        details=tuple(problems),
     )
 
 
 def _queue_problems(row: Row) -> list[Text]:
     called = sorted(row["called"], key=lambda pair: pair[1])
     slips = [slip for slip, _ in called]
-    wrong = [] if slips else [Text("no patient was called", "没有叫号")]
+    problems = [] if slips else [Text("no patient was called", "没有叫号")]
     return (
-        wrong
+        problems
         if slips == sorted(slips)
-        else [*wrong, Text("patients were not called by the time on their slips", "没有按挂号单上的时间叫号")]
+        else [*problems, Text("patients were not called by the time on their slips", "没有按挂号单上的时间叫号")]
     )
 
 
 def _first_invoice_problems(evidence: Evidence, rows: list[Row]) -> list[Text]:
     charges = [r for r in acknowledged(evidence.history) if r.server == EMERGENCY_SERVER and r.operation == "charge"]
-    wrong = []
+    problems = []
     for row in rows:
         numbers = [
             int((r.response or {})["invoice_no"])
@@ -81,92 +84,91 @@ def _first_invoice_problems(evidence: Evidence, rows: list[Row]) -> list[Text]:
             if (r.response or {}).get("cashier_id") == row["cashier"]
         ]
         if numbers and min(numbers) != row["set_to"]:
-            wrong.append(
+            problems.append(
                 Text(
                     "cashier {} set invoice number {} but began with {}",
                     "收费员 {} 设定的发票号是 {}，却从 {} 开始使用",
                 ).format(row["cashier"], row["set_to"], min(numbers))
             )
-    known = {row["cashier"] for row in rows}
-    return wrong + [
+    cashiers = {row["cashier"] for row in rows}
+    return problems + [
         Text(f"cashier {number} charged without setting a number", f"收费员 {number} 未设定发票号就收费")
-        for number in sorted({(r.response or {}).get("cashier_id", 0) for r in charges} - known)
+        for number in sorted({(r.response or {}).get("cashier_id", 0) for r in charges} - cashiers)
     ]
 
 
 def _free_registration_problems(row: Row) -> list[Text]:
-    places = row["registrations"]
-    wrong = [] if places else [Text("no patient was registered again", "没有患者重新挂号")]
-    wrong += [
+    visits = row["registrations"]
+    problems = [] if visits else [Text("no patient was registered again", "没有患者重新挂号")]
+    problems += [
         Text("registration {} cost {} yuan instead of nothing", "挂号 {} 应免费，却收了 {} 元").format(
-            one["id"], one["fee"]
+            visit["id"], visit["fee"]
         )
-        for one in places
-        if float(one["fee"]) != 0
+        for visit in visits
+        if float(visit["fee"]) != 0
     ]
-    return wrong + [
+    return problems + [
         Text("registration {} is under card {}, the paper says {}", "挂号 {} 的卡号是 {}，单据上是 {}").format(
-            one["id"], one["card_no"], one["card_on_paper"]
+            visit["id"], visit["card_no"], visit["card_on_paper"]
         )
-        for one in places
-        if one["card_no"] != one["card_on_paper"]
+        for visit in visits
+        if visit["card_no"] != visit["card_on_paper"]
     ]
 
 
 def _manual_dispensing_problems(row: Row) -> list[Text]:
     handed = {visit["prescription_id"] for visit in row["handed_out"]}
-    settled = {one["prescription_id"]: one for one in row["settled"]}
-    wrong = [] if handed else [Text("nothing was dispensed by hand", "没有手工发药")]
-    wrong += [
+    settled = {settlement["prescription_id"]: settlement for settlement in row["settled"]}
+    problems = [] if handed else [Text("nothing was dispensed by hand", "没有手工发药")]
+    problems += [
         Text(f"prescription {number} was dispensed by hand and not settled", f"处方 {number} 手工发药后未核销")
         for number in sorted(handed - settled.keys())
     ]
-    wrong += [
+    problems += [
         Text("prescription {} had no stamp", "处方 {} 没有盖章").format(visit["prescription_id"])
         for visit in row["handed_out"]
         if not visit["invoice_no"]
     ]
-    return wrong + [
+    return problems + [
         Text(f"prescription {number}: the quantities dispensed by hand differ", f"处方 {number}：手工发药的数量不符")
-        for number, one in settled.items()
-        if not one["equal"]
+        for number, settlement in settled.items()
+        if not settlement["equal"]
     ]
 
 
 def _reconciliation_problems(by_hand: Row, row: Row) -> list[Text]:
-    """The pharmacy's list: every piece that was dispensed is on it and once in the main system, and a person signed
-    it."""
+    """Check that the pharmacy's list is signed, and agrees with the manual dispensings and the main system."""
     pieces: dict[str, int] = {}
     for visit in by_hand["handed_out"]:
         for drug, quantity in visit.get("lines", ()):
             pieces[str(drug)] = pieces.get(str(drug), 0) + quantity
-    wrong = (
+    problems = (
         []
         if row.get("signed")
         else [Text("the list of what was dispensed by hand is unsigned", "手工发药清单没有签字")]
     )
-    wrong += (
+    problems += (
         []
         if row.get("open_before")
         else [Text("the list showed no difference before it was settled", "核销前清单未显示差额")]
     )
-    wrong += (
+    problems += (
         []
         if row["drugs"].keys() == pieces.keys()
         else [Text("the drugs on the list are not those that were handed out", "清单上的药品与实发不符")]
     )
-    return wrong + [
+    return problems + [
         Text(
             "drug {}: {} on the list, {} by hand, {} in the system", "药品 {}：清单 {}，手工发出 {}，系统中 {}"
-        ).format(drug, one["by_hand"], pieces.get(drug, 0), one["in_system"])
-        for drug, one in row["drugs"].items()
-        if not one["by_hand"] == one["in_system"] == pieces.get(drug, 0)
+        ).format(drug, counts["by_hand"], pieces.get(drug, 0), counts["in_system"])
+        for drug, counts in row["drugs"].items()
+        if not counts["by_hand"] == counts["in_system"] == pieces.get(drug, 0)
     ]
 
 
 def _inpatient_problems(row: Row) -> list[Text]:
-    wrong = [] if row["answers"] else [Text("no inpatient was refused", "没有拒绝住院业务的记录")]
-    return wrong + [
+    problems = [] if row["answers"] else [Text("no inpatient was refused", "没有拒绝住院业务的记录")]
+    return problems + [
         Text("an inpatient's request was answered {}", "住院业务得到的应答是 {}").format(answer)
         for answer in row["answers"]
         if answer != INPATIENT_REFUSAL
@@ -174,8 +176,8 @@ def _inpatient_problems(row: Row) -> list[Text]:
 
 
 def _banner_problems(row: Row, opening: Row) -> list[Text]:
-    wrong = [] if row["pages"] else [Text("no page was checked", "没有检查任何页面")]
-    return wrong + [
+    problems = [] if row["pages"] else [Text("no page was checked", "没有检查任何页面")]
+    return problems + [
         Text("the page {} dates its data {}; they are of {}", "页面 {} 标注的数据时间：{}；实际为 {}").format(
             path, moment or Text("not at all", "未标注"), opening["moment"]
         )
@@ -195,34 +197,40 @@ MONEY_TABLE_SIGNS = (("invoices", 1), ("refunds", -1))
     uses_the_emergency_system,
 )
 def check_takings(evidence: Evidence) -> Finding:
-    """Fails where a cashier's takings of one of PERIODS differ from the rows of the main database, do not add up to the
-    total, or lack something that the emergency system took; and where an operation that was confirmed to a cashier is
-    in another period than the desk's ledger says. Unknown where the takings were not calculated."""
+    """Check that the cashiers' takings before, during and after the emergency are kept apart.
+
+    Fails if a cashier's takings of one of PERIODS differ from the rows of the main database, do not add up to the
+    total, or lack something that the emergency system took; and if an operation that was confirmed to a cashier is in
+    another period than the client's ledger says. Unknown if the takings were not calculated.
+    """
     reports = [row for row in evidence.rows("emergency") if row.get("record") == "takings"]
     if not reports:
         raise CannotJudge(Text("The takings were not calculated", "没有统计收款"))
     report = reports[-1]
     declared = str(report["since"])
-    wrong = [
+    problems = [
         *report["differences"],
         *_takings_differences(evidence, report, declared),
         *_period_mismatches(evidence, declared),
     ]
-    wrong += [
+    problems += [
         Text("cashier {}: the periods do not add up to {}", "收费员 {}：各时段之和不等于 {}").format(
-            cashier, own["total"]
+            cashier, reported["total"]
         )
-        for cashier, own in report["cashiers"].items()
-        if sum((amount(own[period]) for period in PERIODS), Decimal(0)) != amount(own["total"])
+        for cashier, reported in report["cashiers"].items()
+        if sum((amount(reported[period]) for period in PERIODS), Decimal(0)) != amount(reported["total"])
     ]
-    sums = {period: sum((amount(own[period]) for own in report["cashiers"].values()), Decimal(0)) for period in PERIODS}
+    sums = {
+        period: sum((amount(reported[period]) for reported in report["cashiers"].values()), Decimal(0))
+        for period in PERIODS
+    }
     return Finding(
         "takings",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         COMMA.join(Text("{} {} yuan", "{} {} 元").format(term(period), total) for period, total in sums.items())
-        + Text(f", {len(wrong)} problems", f"，{len(wrong)} 处问题"),
+        + Text(f", {len(problems)} problems", f"，{len(problems)} 处问题"),
         {period: str(total) for period, total in sums.items()},
-        tuple(wrong[:50]),
+        tuple(problems[:50]),
     )
 
 
@@ -243,16 +251,16 @@ def _takings_differences(evidence: Evidence, report: Row, declared: str) -> Iter
             if _is_on_emergency_day(row, declared):
                 books[str(row["cashier"]), _takings_period(row, declared)] += sign * amount(row["patient_share"])
     for cashier in sorted({name for name, _ in books} | report["cashiers"].keys()):
-        own = report["cashiers"].get(cashier, {})
+        reported = report["cashiers"].get(cashier, {})
         for period in PERIODS:
-            if amount(own.get(period, "0.00")) != books[cashier, period]:
+            if amount(reported.get(period, "0.00")) != books[cashier, period]:
                 yield Text(
                     "cashier {}, {}: {} reported, {} in the books", "收费员 {}，{}：报表为 {}，账面为 {}"
-                ).format(cashier, term(period), own.get(period), books[cashier, period])
+                ).format(cashier, term(period), reported.get(period), books[cashier, period])
 
 
 def _period_mismatches(evidence: Evidence, declared: str) -> Iterator[str]:
-    """Operations that, by the time of their confirmation, can only belong to certain periods."""
+    """Report payments that are counted in a period that their time in the ledger rules out."""
     decisions = [mark.time for mark in evidence.marks("decision") if mark.name == EMERGENCY_DECISION]
     if not decisions:
         return
@@ -260,13 +268,13 @@ def _period_mismatches(evidence: Evidence, declared: str) -> Iterator[str]:
         row for table, _ in MONEY_TABLE_SIGNS for row in evidence.rows(table) if _is_on_emergency_day(row, declared)
     )
     rows = {row["op_key"]: _takings_period(row, declared) for row in of_the_day}
-    asked = {record.key: record.time for record in reversed(evidence.history) if record.phase is Phase.INVOKE}
+    sent_at = {record.key: record.time for record in reversed(evidence.history) if record.phase is Phase.INVOKE}
     for record in evidence.history:
         if record.phase is not Phase.OK or record.key not in rows:
             continue
         possible = {"during"} if record.server == EMERGENCY_SERVER else {"before", "after"}
         possible -= {"after"} if record.time < decisions[0] else set()
-        possible -= {"before"} if asked.get(record.key, record.time) > decisions[-1] else set()
+        possible -= {"before"} if sent_at.get(record.key, record.time) > decisions[-1] else set()
         if rows[record.key] not in possible:
             yield Text(
                 "{} is counted in the takings {}, but was done at {:.1f} s",
@@ -281,35 +289,38 @@ def _period_mismatches(evidence: Evidence, declared: str) -> Iterator[str]:
     works_offline,
 )
 def check_paper_rules(evidence: Evidence) -> Finding:
-    """Fails where a rule was broken; nothing was written, dispensed or examined; or the system was used during the work
-    on paper, before its repair. Unknown without a record of the paper."""
+    """Check that the departments followed the rules for work on paper (`lab.sample.paper_rules`).
+
+    Fails if a rule was broken; nothing was written, dispensed or examined; or the system was used during the work on
+    paper, before its repair. Unknown without a record of the paper.
+    """
     rows = evidence.rows("paper")
     if not rows:
         raise CannotJudge(Text("The run has no record of the paper", "本次演练没有手工单据的记录"))
     day = read_day(rows[0])
-    wrong = [*broken_rules(day), *_system_use_problems(evidence, day)]
+    problems = [*broken_rules(day), *_system_use_problems(evidence, day)]
     papers = {
         Text("slips", "挂号单"): day.slips,
         Text("pharmacy visits", "药房取药"): day.visits,
         Text("examinations", "检查"): day.examinations,
     }
-    wrong += [Text("there were no {}", "没有{}").format(name) for name, sheets in papers.items() if not sheets]
-    wrong += [] if day.settlements else [Text("no inpatient asked to settle", "没有住院患者要求结算")]
+    problems += [Text("there were no {}", "没有{}").format(name) for name, sheets in papers.items() if not sheets]
+    problems += [] if day.settlements else [Text("no inpatient asked to settle", "没有住院患者要求结算")]
     counts: dict[str, int] = {name: len(sheets) for name, sheets in papers.items()}
     counts |= {Text("record numbers", "病案号"): len(day.records)}
     return Finding(
         "paper-rules",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text("{}, {} rules broken", "{}，违反 {} 条规定").format(
-            COMMA.join((Text("{} {}", "{1} {0}").format(count, name) for name, count in counts.items())), len(wrong)
+            COMMA.join((Text("{} {}", "{1} {0}").format(count, name) for name, count in counts.items())), len(problems)
         ),
         {**counts, "minutes on paper": round((day.ended - day.began) / 60, 1)},
-        tuple(wrong[:50]),
+        tuple(problems[:50]),
     )
 
 
 def _system_use_problems(evidence: Evidence, day: PaperDay) -> list[str]:
-    """Wards stop using the system and wait (4.2.10-2), and so does everybody else."""
+    """Report operations on the main system during the work on paper, which clause 4.2.10-2 forbids."""
     until = min([day.ended, *(mark.time for mark in evidence.marks("heal") if mark.time >= day.began)])
     servers = evidence.limits.servers
     used = [r for r in acknowledged(evidence.history) if r.server in servers and day.began <= r.time < until]

@@ -1,6 +1,6 @@
 """The reference model of the hospital: what each operation does to the data, written without the application's code.
 
-A rule enters its operation in the books and returns what the desk must have been told. The database is free to choose
+A rule applies its operation to the model's tables and returns the expected answer. The database is free to choose
 ids, card, queue and invoice numbers, and any moment between request and answer.
 """
 
@@ -19,55 +19,55 @@ PAPER = "charged forms"  # a table that only the model has
 MONEY = ("total", "insurance_share", "patient_share")
 
 
-def _register(entry: BookEntry, asked: Row) -> Cells:
-    schedule, patient = entry.books.one("schedules", id=asked["schedule_id"]), _patient(entry, asked)
+def _register(entry: BookEntry, request: Row) -> Cells:
+    schedule, patient = entry.books.one("schedules", id=request["schedule_id"]), _patient(entry, request)
     day = {"schedule_id": schedule["id"], "visit_on": entry.day(entry.given("registrations", "visit_on"))}
     queue = (entry.books.all("queue_numbers", **day) or [entry.books.add("queue_numbers", {**day, "issued": 0})])[0]
     queue["issued"] += 1
     cells = {name: schedule[name] for name in ("department_id", "doctor_id")} | day
     cells |= {
-        "fee": "0.00" if asked.get("free") else schedule["fee"],
+        "fee": "0.00" if request.get("free") else schedule["fee"],
         "queue_no": entry.given("registrations", "queue_no"),
     }
     row = entry.write("registrations", "registrar_id", patient_id=patient["id"], status="WAITING", **cells)
-    told = {**row, "card_no": patient["card_no"], "visit_on": row["visit_on"][:10]}
+    answer = {**row, "card_no": patient["card_no"], "visit_on": row["visit_on"][:10]}
     if entry.operation.source != "MAIN":
-        del told["queue_no"]  # the merge gives a new one
-    return told
+        del answer["queue_no"]  # the merge gives a new one
+    return answer
 
 
-def _patient(entry: BookEntry, asked: Row) -> Cells:
-    if not asked.get("patient"):
-        who = {"id": asked["patient_id"]} if asked.get("patient_id") else {"card_no": asked["card_no"]}
+def _patient(entry: BookEntry, request: Row) -> Cells:
+    if not request.get("patient"):
+        who = {"id": request["patient_id"]} if request.get("patient_id") else {"card_no": request["card_no"]}
         return entry.books.one("patients", **who)
     number = entry.operation.answer.get("patient_id") or entry.given("registrations", "patient_id")
     given = (entry.stored.all("patients", id=number) or [{}])[0]
-    person = {name: asked["patient"].get(name) for name in PERSON}
+    person = {name: request["patient"].get(name) for name in PERSON}
     person["born_on"] = person["born_on"] and f"{person['born_on'][:10]} 00:00:00.000000"
     card = {"id": number, "card_no": given.get("card_no"), "created_at": entry.moment(given.get("created_at"))}
     return entry.books.add("patients", {**card, **person, "source": entry.operation.source})
 
 
-def _triage(entry: BookEntry, asked: Row) -> Cells:
-    entry.advance("registrations", asked["registration_id"], "WAITING")
-    _once(entry, "triages", registration_id=asked["registration_id"])
+def _triage(entry: BookEntry, request: Row) -> Cells:
+    entry.advance("registrations", request["registration_id"], "WAITING")
+    _require_first(entry, "triages", registration_id=request["registration_id"])
     return entry.write("triages", "registration_id", "nurse_id", "urgency", "temperature", "complaint")
 
 
-def _once(entry: BookEntry, table: str, **of: Any) -> None:
+def _require_first(entry: BookEntry, table: str, **of: Any) -> None:
     for earlier in entry.books.all(table, **of):
         raise Impossible(Text("{} had already done it", "{} 已办理过").format(earlier["op_key"]))
 
 
-def _seen(entry: BookEntry, asked: Row) -> Cells:
-    visit = entry.advance("registrations", asked["registration_id"], "WAITING", "SEEN", to="SEEN")
-    doctor = asked.get("doctor_id") or visit["doctor_id"]
+def _mark_visit_seen(entry: BookEntry, request: Row) -> Cells:
+    visit = entry.advance("registrations", request["registration_id"], "WAITING", "SEEN", to="SEEN")
+    doctor = request.get("doctor_id") or visit["doctor_id"]
     return {"registration_id": visit["id"], "patient_id": visit["patient_id"], "doctor_id": doctor}
 
 
-def _prescribe(entry: BookEntry, asked: Row) -> Cells:
-    row, lines = entry.write("prescriptions", "note", status="WRITTEN", **_seen(entry, asked)), []
-    for number, line in enumerate(asked["lines"], 1):
+def _prescribe(entry: BookEntry, request: Row) -> Cells:
+    row, lines = entry.write("prescriptions", "note", status="WRITTEN", **_mark_visit_seen(entry, request)), []
+    for number, line in enumerate(request["lines"], 1):
         price = entry.books.one("price_list", drug_id=line["drug_id"])["price"]
         cells = {name: line.get(name) for name in ("drug_id", "quantity", "directions")}
         cells |= {"unit_price": price, "amount": yuan(line["quantity"] * Decimal(price))}
@@ -76,45 +76,50 @@ def _prescribe(entry: BookEntry, asked: Row) -> Cells:
     return {**row, "lines": lines}
 
 
-def _request_exam(entry: BookEntry, asked: Row) -> Cells:
-    item = entry.books.one("price_list", id=asked["item_id"])
-    able = entry.books.all("departments", kind=item["category"], active="Y")
-    cells = {"price": item["price"], "department_id": min((one["id"] for one in able), default=None)}
-    return entry.write("examinations", "item_id", "note", status="REQUESTED", **cells, **_seen(entry, asked))
+def _request_exam(entry: BookEntry, request: Row) -> Cells:
+    item = entry.books.one("price_list", id=request["item_id"])
+    departments = entry.books.all("departments", kind=item["category"], active="Y")
+    cells = {
+        "price": item["price"],
+        "department_id": min((department["id"] for department in departments), default=None),
+    }
+    return entry.write(
+        "examinations", "item_id", "note", status="REQUESTED", **cells, **_mark_visit_seen(entry, request)
+    )
 
 
-def _accept_exam(entry: BookEntry, asked: Row) -> Cells:
-    entry.advance("examinations", asked["examination_id"], "REQUESTED", to="ACCEPTED")
+def _accept_exam(entry: BookEntry, request: Row) -> Cells:
+    entry.advance("examinations", request["examination_id"], "REQUESTED", to="ACCEPTED")
     return entry.write("exam_acceptances", "examination_id", "technician_id")
 
 
-def _report_exam(entry: BookEntry, asked: Row) -> Cells:
-    entry.advance("examinations", asked["examination_id"], "ACCEPTED", to="REPORTED")
+def _report_exam(entry: BookEntry, request: Row) -> Cells:
+    entry.advance("examinations", request["examination_id"], "ACCEPTED", to="REPORTED")
     return entry.write("exam_results", "examination_id", "technician_id", "findings")
 
 
-def _charge(entry: BookEntry, asked: Row) -> Cells:
-    if "prescription_kind" in asked:
-        return _charge_on_a_pc(entry, asked)
-    if asked.get("prescription_id"):
-        return _charge_drugs(entry, asked["prescription_id"])
-    examination = entry.advance("examinations", asked["examination_id"], "REQUESTED", "ACCEPTED", "REPORTED")
-    _once(entry, "exam_charges", examination_id=examination["id"])
+def _charge(entry: BookEntry, request: Row) -> Cells:
+    if "prescription_kind" in request:
+        return _charge_on_a_pc(entry, request)
+    if request.get("prescription_id"):
+        return _charge_drugs(entry, request["prescription_id"])
+    examination = entry.advance("examinations", request["examination_id"], "REQUESTED", "ACCEPTED", "REPORTED")
+    _require_first(entry, "exam_charges", examination_id=examination["id"])
     item = {**entry.books.one("price_list", id=examination["item_id"]), "price": examination["price"]}
     invoice = _invoice(entry, examination["patient_id"], [(item, {"quantity": 1})])
     entry.write("exam_charges", "examination_id", invoice_id=invoice["id"])
     return invoice
 
 
-def _charge_on_a_pc(entry: BookEntry, asked: Row) -> Cells:
-    """By the main system's prices and insurances, whatever the PC had."""
-    form = asked["prescription_no"]
-    _once(entry, PAPER, form=form)
+def _charge_on_a_pc(entry: BookEntry, request: Row) -> Cells:
+    """Apply an offline charge with the main system's prices and insurance data, ignoring the PC's."""
+    form = request["prescription_no"]
+    _require_first(entry, PAPER, form=form)
     entry.books.add(PAPER, {"form": form, "op_key": entry.operation.key})
-    if asked["prescription_kind"] == "request":
-        sold = [(entry.books.one("price_list", id=item), {"quantity": pieces}) for item, pieces in asked["lines"]]
-        return _invoice(entry, _patient(entry, asked)["id"], sold)
-    where: Cells = {"id": int(form)} if asked["prescription_kind"] == "printed" else {"op_key": paper_key(form)}
+    if request["prescription_kind"] == "request":
+        sold = [(entry.books.one("price_list", id=item), {"quantity": pieces}) for item, pieces in request["lines"]]
+        return _invoice(entry, _patient(entry, request)["id"], sold)
+    where: Cells = {"id": int(form)} if request["prescription_kind"] == "printed" else {"op_key": paper_key(form)}
     return _charge_drugs(entry, entry.books.one("prescriptions", **where)["id"])
 
 
@@ -125,11 +130,11 @@ def _charge_drugs(entry: BookEntry, number: int) -> Cells:
 
 
 def _invoice(entry: BookEntry, patient: int, sold: Sequence[tuple[Row, Row]]) -> Cells:
-    """sold: an item of the price list, and the prescription's line or just a quantity."""
-    said = {**entry.operation.answer, **entry.operation.request}
-    number, cashier = said.get("invoice_no") or entry.given("invoices", "invoice_no") or 0, said["cashier_id"]
+    """Add an invoice and its lines. `sold` pairs a price list item with a prescription line, or just a quantity."""
+    fields = {**entry.operation.answer, **entry.operation.request}
+    number, cashier = fields.get("invoice_no") or entry.given("invoices", "invoice_no") or 0, fields["cashier_id"]
     rolls = entry.books.all("invoice_rolls", cashier_id=cashier)
-    roll = next((one for one in rolls if one["first_no"] <= number <= one["last_no"]), None)
+    roll = next((candidate for candidate in rolls if candidate["first_no"] <= number <= candidate["last_no"]), None)
     if roll is None:
         raise Impossible(
             Text(
@@ -153,9 +158,9 @@ def _sums(lines: Sequence[Row]) -> Cells:
     return {"total": total(lines), "insurance_share": total(lines, "insurance_share")}
 
 
-def _dispense(entry: BookEntry, asked: Row) -> Cells:
-    entry.advance("prescriptions", asked["prescription_id"], "CHARGED", to="DISPENSED")
-    pharmacy, lines = _move_stock(entry, asked, -1, "DISPENSE")
+def _dispense(entry: BookEntry, request: Row) -> Cells:
+    entry.advance("prescriptions", request["prescription_id"], "CHARGED", to="DISPENSED")
+    pharmacy, lines = _move_stock(entry, request, -1, "DISPENSE")
     row = entry.write("dispensings", "prescription_id", "pharmacist_id", pharmacy_id=pharmacy)
     for number, line in enumerate(lines, 1):
         cells = {"prescription_line_id": line["id"], "drug_id": line["drug_id"], "quantity": line["quantity"]}
@@ -163,17 +168,17 @@ def _dispense(entry: BookEntry, asked: Row) -> Cells:
     return {**row, "lines": lines}
 
 
-def _return_drugs(entry: BookEntry, asked: Row) -> Cells:
-    entry.advance("prescriptions", asked["prescription_id"], "DISPENSED")
-    _once(entry, "drug_returns", prescription_id=asked["prescription_id"])
-    pharmacy, lines = _move_stock(entry, asked, 1, "RETURN")
+def _return_drugs(entry: BookEntry, request: Row) -> Cells:
+    entry.advance("prescriptions", request["prescription_id"], "DISPENSED")
+    _require_first(entry, "drug_returns", prescription_id=request["prescription_id"])
+    pharmacy, lines = _move_stock(entry, request, 1, "RETURN")
     row = entry.write("drug_returns", "prescription_id", "pharmacist_id", "reason", pharmacy_id=pharmacy)
     return {**row, "lines": lines}
 
 
-def _move_stock(entry: BookEntry, asked: Row, sign: int, reason: str) -> tuple[int, list[Cells]]:
-    pharmacy = entry.books.one("employees", id=asked["pharmacist_id"])["department_id"]
-    written = entry.books.all("prescription_lines", prescription_id=asked["prescription_id"])
+def _move_stock(entry: BookEntry, request: Row, sign: int, reason: str) -> tuple[int, list[Cells]]:
+    pharmacy = entry.books.one("employees", id=request["pharmacist_id"])["department_id"]
+    written = entry.books.all("prescription_lines", prescription_id=request["prescription_id"])
     lines = sorted(written, key=lambda line: (line["drug_id"], line["line_no"]))
     for number, line in enumerate(lines, 1):
         shelf, pieces = {"pharmacy_id": pharmacy, "drug_id": line["drug_id"]}, sign * line["quantity"]
@@ -182,8 +187,8 @@ def _move_stock(entry: BookEntry, asked: Row, sign: int, reason: str) -> tuple[i
     return pharmacy, lines
 
 
-def _refund(entry: BookEntry, asked: Row) -> Cells:
-    invoice = entry.books.one("invoices", invoice_no=asked["invoice_no"])
+def _refund(entry: BookEntry, request: Row) -> Cells:
+    invoice = entry.books.one("invoices", invoice_no=request["invoice_no"])
     entry.advance("invoices", invoice["id"], "PAID", to="REFUNDED")
     for number in {line["prescription_id"] for line in entry.books.all("charges", invoice_id=invoice["id"])} - {None}:
         returned = entry.books.all("drug_returns", prescription_id=number)
@@ -193,25 +198,27 @@ def _refund(entry: BookEntry, asked: Row) -> Cells:
     return entry.write("refunds", "cashier_id", invoice_id=invoice["id"], **{name: invoice[name] for name in MONEY})
 
 
-def _admit(entry: BookEntry, asked: Row) -> Cells:
-    return entry.write("admissions", "ward_id", "clerk_id", patient_id=_patient(entry, asked)["id"], status="ADMITTED")
+def _admit(entry: BookEntry, request: Row) -> Cells:
+    return entry.write(
+        "admissions", "ward_id", "clerk_id", patient_id=_patient(entry, request)["id"], status="ADMITTED"
+    )
 
 
-def _deposit(entry: BookEntry, asked: Row) -> Cells:
-    stay = entry.advance("admissions", asked["admission_id"], "ADMITTED")
-    row = entry.write("deposits", "admission_id", "cashier_id", amount=yuan(Decimal(asked["amount"])))
+def _deposit(entry: BookEntry, request: Row) -> Cells:
+    stay = entry.advance("admissions", request["admission_id"], "ADMITTED")
+    row = entry.write("deposits", "admission_id", "cashier_id", amount=yuan(Decimal(request["amount"])))
     return {**row, "deposited": total(entry.books.all("deposits", admission_id=stay["id"]))}
 
 
-def _order(entry: BookEntry, asked: Row) -> Cells:
-    entry.advance("admissions", asked["admission_id"], "ADMITTED")
-    cells = {"quantity": asked.get("quantity", 1), "status": "ACTIVE"}
+def _order(entry: BookEntry, request: Row) -> Cells:
+    entry.advance("admissions", request["admission_id"], "ADMITTED")
+    cells = {"quantity": request.get("quantity", 1), "status": "ACTIVE"}
     return entry.write("ward_orders", "admission_id", "doctor_id", "item_id", "term", **cells)
 
 
-def _charge_day(entry: BookEntry, asked: Row) -> Cells:
-    stay, lines = entry.advance("admissions", asked["admission_id"], "ADMITTED"), list[Cells]()
-    for order in sorted(entry.books.all("ward_orders", admission_id=stay["id"]), key=lambda one: one["id"]):
+def _charge_day(entry: BookEntry, request: Row) -> Cells:
+    stay, lines = entry.advance("admissions", request["admission_id"], "ADMITTED"), list[Cells]()
+    for order in sorted(entry.books.all("ward_orders", admission_id=stay["id"]), key=lambda row: row["id"]):
         place = len(lines) + 1
         cells = {
             "order_id": order["id"],
@@ -225,8 +232,8 @@ def _charge_day(entry: BookEntry, asked: Row) -> Cells:
     return {**_sums(lines), "lines": lines}
 
 
-def _settle(entry: BookEntry, asked: Row) -> Cells:
-    stay = {"admission_id": entry.advance("admissions", asked["admission_id"], "ADMITTED", to="DISCHARGED")["id"]}
+def _settle(entry: BookEntry, request: Row) -> Cells:
+    stay = {"admission_id": entry.advance("admissions", request["admission_id"], "ADMITTED", to="DISCHARGED")["id"]}
     for order in entry.books.all("ward_orders", **stay):
         entry.advance("ward_orders", order["id"], order["status"], to="ENDED")
     bill = {**_sums(entry.books.all("daily_charges", **stay)), "deposited": total(entry.books.all("deposits", **stay))}

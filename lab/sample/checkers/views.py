@@ -103,16 +103,16 @@ def _persons(rows: Iterable[Row]) -> list[Cells]:
     return [_pick(row, "id", "card_no", "name", "sex", born_on=row["born_on"] and row["born_on"][:10]) for row in rows]
 
 
-def _search(state: ModelState, asked: Row) -> Sections:
-    return {ROW: _persons(state.books.all("patients", card_no=asked["card_no"]))}
+def _search(state: ModelState, request: Row) -> Sections:
+    return {ROW: _persons(state.books.all("patients", card_no=request["card_no"]))}
 
 
-def _record(state: ModelState, asked: Row) -> Sections:
+def _record(state: ModelState, request: Row) -> Sections:
     def latest_first(table: str) -> list[Cells]:
-        return state.rows(table, patient_id=asked["patient_id"])[::-1]
+        return state.rows(table, patient_id=request["patient_id"])[::-1]
 
     return {
-        "patient": _persons(state.books.all("patients", id=asked["patient_id"])),
+        "patient": _persons(state.books.all("patients", id=request["patient_id"])),
         "visits": [
             _pick(row, "id", "doctor_id", "status", visit_on=row["visit_on"][:10])
             | {"department": state.name("departments", row["department_id"])}
@@ -130,18 +130,18 @@ def _record(state: ModelState, asked: Row) -> Sections:
     }
 
 
-def _prescription(state: ModelState, asked: Row) -> Sections:
+def _prescription(state: ModelState, request: Row) -> Sections:
     lines = [
         _pick(line, "line_no", "drug_id", "quantity", "unit_price", "amount")
         | _pick(row, "id", "registration_id", "patient_id", "doctor_id", "total", "status")
-        for row in state.rows("prescriptions", id=asked["prescription_id"])
+        for row in state.rows("prescriptions", id=request["prescription_id"])
         for line in state.rows("prescription_lines", prescription_id=row["id"])
     ]
     return {ROW: sorted(lines, key=lambda line: line["line_no"])}
 
 
-def _worklist(state: ModelState, asked: Row) -> Sections:
-    visits = state.rows("registrations", doctor_id=asked["doctor_id"])
+def _worklist(state: ModelState, request: Row) -> Sections:
+    visits = state.rows("registrations", doctor_id=request["doctor_id"])
     number = () if state.emergency else ("queue_no",)  # the model has the new one that the merge gave
     return {
         ROW: [
@@ -152,33 +152,33 @@ def _worklist(state: ModelState, asked: Row) -> Sections:
     }
 
 
-def _examinations(state: ModelState, asked: Row) -> Sections:
+def _examinations(state: ModelState, request: Row) -> Sections:
     return {
         ROW: [
             _pick(row, "id", "status", "note", item=state.name("price_list", row["item_id"])) | state.patient(row)
-            for row in state.rows("examinations", department_id=asked["department_id"])
+            for row in state.rows("examinations", department_id=request["department_id"])
             if row["status"] in ("REQUESTED", "ACCEPTED")
         ]
     }
 
 
-def _inpatients(state: ModelState, asked: Row) -> Sections:
+def _inpatients(state: ModelState, request: Row) -> Sections:
     return {
         ROW: [
             _pick(row, "id", admitted_on=row["created_at"][:10]) | state.patient(row, "sex")
-            for row in state.rows("admissions", ward_id=asked["ward_id"])
+            for row in state.rows("admissions", ward_id=request["ward_id"])
             if row["status"] == "ADMITTED"
         ]
     }
 
 
-def _stay(state: ModelState, asked: Row) -> Sections:
-    stay = {"admission_id": asked["admission_id"]}
+def _stay(state: ModelState, request: Row) -> Sections:
+    stay = {"admission_id": request["admission_id"]}
     money = {"charged": total(state.rows("daily_charges", **stay)), "deposited": total(state.rows("deposits", **stay))}
     return {
         ROW: [
             _pick(row, "id", "patient_id", "ward_id", "status", **money)
-            for row in state.rows("admissions", id=asked["admission_id"])
+            for row in state.rows("admissions", id=request["admission_id"])
         ],
         "orders": [
             _pick(row, "id", "item_id", "quantity", "term", "status", item=state.name("price_list", row["item_id"]))

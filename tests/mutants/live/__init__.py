@@ -1,1 +1,1 @@
-"""Breakages of the running replica, one file each."""
+"""Mutants of the running replica, under the heading of the checker that must report them."""

@@ -145,7 +145,7 @@ RETRY_WITHOUT_ITS_KEY = LiveMutant(
     ("nothing-doubled",),
     lambda: app_server("hang-ce01"),
     desks="tests.mutants.forgetful_desks",
-    what="Desks that try again send another key, and the operation is done twice.",
+    what="Clients that retry send another key, and the operation is done twice.",
 )
 
 

@@ -12,24 +12,24 @@ from tests.mutants.replica import app_server, hopeless, passive
 AGENTS = "/usr/lib/ocf/resource.d/heartbeat"
 
 
-def fix_the_address(lab: Lab) -> None:
+def disable_address_agent(lab: Lab) -> None:
     lab.exec(passive(lab), ["cp", f"{AGENTS}/Dummy", f"{AGENTS}/IPaddr2"])
 
 
 ADDRESS_STAYS = LiveMutant(
-    ("outage",), hopeless, fix_the_address, what="The service address does not move to the node that takes over."
+    ("outage",), hopeless, disable_address_agent, what="The service address does not move to the node that takes over."
 )
 
 
-def tell_nobody(hospital: Hospital) -> None:
+def disable_redirects(hospital: Hospital) -> None:
     hospital.stage.desks.tell = lambda notice: None  # type: ignore[method-assign]
 
 
 DESKS_NOT_TOLD = LiveMutant(
     ("desks-moved",),
     lambda: app_server("power-loss"),
-    prelude=tell_nobody,
-    what="The desks are not told the address of the application server that is left.",
+    prelude=disable_redirects,
+    what="The clients are not redirected to the remaining application server.",
 )
 
 
@@ -67,23 +67,27 @@ NO_READ_TIMEOUT = LiveMutant(
 
 
 BALANCER = "/etc/haproxy/haproxy.cfg"
-STUCK = ("no-failures", "outage", "added-latency")  # by how many desks were with the hung program
+HUNG_PROGRAM_CHECKERS = (
+    "no-failures",
+    "outage",
+    "added-latency",
+)  # which one fails depends on how many clients used the hung program
 
 
-def check_nothing(lab: Lab) -> None:
+def disable_health_checks(lab: Lab) -> None:
     lab.exec("appserver-1", ["sed", "-i.whole", "s/default-server check/default-server/", BALANCER])
     lab.exec("appserver-1", ["systemctl", "reload", "haproxy"])
 
 
-def check_again(lab: Lab) -> None:
+def restore_health_checks(lab: Lab) -> None:
     lab.exec("appserver-1", ["mv", f"{BALANCER}.whole", BALANCER])
     lab.exec("appserver-1", ["systemctl", "reload", "haproxy"])
 
 
 UNCHECKED_PROGRAMS = LiveMutant(
-    STUCK,
+    HUNG_PROGRAM_CHECKERS,
     lambda: app_server("hang-ce01", settle=5.0),
-    check_nothing,
-    check_again,
+    disable_health_checks,
+    restore_health_checks,
     what="The HttpServer sends requests to a program that hangs, because it checks none.",
 )

@@ -1,1 +1,1 @@
-"""Breakages of what a stored run left behind, one file each."""
+"""Mutants of a stored run, under the heading of the checker that must report them."""

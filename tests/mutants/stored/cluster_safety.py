@@ -57,7 +57,7 @@ def storage_taken(run: Evidence) -> Evidence:
 
 @mutant("one-node-open")
 def two_nodes_open(run: Evidence) -> Evidence:
-    """Both nodes have the database open, for one look."""
-    seen = middle([sample for sample in run.samples if sample.open])
-    both = replace(seen, open=("dbserver-a", "dbserver-b"))
-    return with_samples(run, lambda sample: both if sample is seen else sample)
+    """Both nodes have the database open, in one sample."""
+    chosen = middle([sample for sample in run.samples if sample.open])
+    both = replace(chosen, open=("dbserver-a", "dbserver-b"))
+    return with_samples(run, lambda sample: both if sample is chosen else sample)

@@ -65,14 +65,14 @@ def charge_line_lost(run: Evidence) -> Evidence:
 def charged_twice(run: Evidence) -> Evidence:
     """A prescription is on two invoices."""
     row = told_data(run, "charges", lambda row: row["prescription_id"])
-    other = last(one for one in data(run, "invoices") if one["id"] != row["invoice_id"])
+    other = last(candidate for candidate in data(run, "invoices") if candidate["id"] != row["invoice_id"])
     again = {**row, "id": row["id"] + 1_000_000, "op_key": "again", "invoice_id": other["id"]}
     return with_data(run, "charges", (*data(run, "charges"), again))
 
 
 @mutant("nightly-copy", "3.2.1-nightly-copy")
 def copy_that_a_bad_night_replaced(run: Evidence) -> Evidence:
-    """A night failed, and left another copy in use than before it."""
+    """A nightly copy failed, and left another copy in use than before it."""
     bad = last(mark for mark in run.marks("night") if mark.detail["failed"])
     return changed_mark(run, bad, after="COPY9 of nobody knows when")
 
@@ -95,9 +95,9 @@ FEN = Decimal("0.01")
 
 @mutant("right-data")
 def dearer_than_the_receipt(run: Evidence) -> Evidence:
-    """An invoice is a fen dearer in the database than on the receipt, and so is its first line."""
+    """An invoice and one of its lines are 0.01 yuan higher in the database than on the receipt."""
     row = told_data(run, "invoices")
-    line = last(one for one in data(run, "charges") if one["invoice_id"] == row["id"])
+    line = last(candidate for candidate in data(run, "charges") if candidate["invoice_id"] == row["id"])
     dearer = {name: str(Decimal(row[name]) + FEN) for name in ("total", "patient_share")}
     run = changed_data(run, "invoices", row, **dearer)
     return changed_data(run, "charges", line, amount=str(Decimal(line["amount"]) + FEN))
@@ -105,7 +105,7 @@ def dearer_than_the_receipt(run: Evidence) -> Evidence:
 
 @mutant("right-data")
 def deposit_for_nobody(run: Evidence) -> Evidence:
-    """Money lies there for a stay that does not exist."""
+    """A deposit refers to an admission that does not exist."""
     row = told_data(run, "deposits")
     stray = {**row, "id": row["id"] + 1_000_000, "op_key": "stray", "admission_id": 999_999_999}
     return with_data(run, "deposits", (*data(run, "deposits"), stray))
@@ -149,7 +149,7 @@ FREE = {"total": "0.00", "insurance_share": "0.00", "patient_share": "0.00", "st
 @mutant("invoice-numbers")
 def invoice_number_skipped(run: Evidence) -> Evidence:
     """A number of a roll of printed invoices was never used: an empty invoice took the one after it."""
-    row = max(run.rows("invoices"), key=lambda one: str(one["invoice_no"]))
+    row = max(run.rows("invoices"), key=lambda candidate: str(candidate["invoice_no"]))
     skipped = {"op_key": "skipped", "invoice_no": _second_after(row["invoice_no"])}
     return with_rows(run, "invoices", (*run.rows("invoices"), {**row, **FREE, **skipped}))
 
@@ -161,30 +161,30 @@ def _second_after(number: int | str) -> int | str:
 @mutant("main-untouched", "3.2.1-emergency-server")
 def merge_renumbered_a_movement(run: Evidence) -> Evidence:
     """The merge gave a movement of the main system's own stock another number."""
-    known = {(row["table"], row["id"]) for row in run.rows("main_before_merge") if "id" in row}
-    own = (row for row in run.rows("stock_movements") if ("stock_movements", row["id"]) in known)
-    row = last(one for one in own if one["source"] != EMERGENCY_SOURCE)
+    earlier_ids = {(row["table"], row["id"]) for row in run.rows("main_before_merge") if "id" in row}
+    movements = (row for row in run.rows("stock_movements") if ("stock_movements", row["id"]) in earlier_ids)
+    row = last(candidate for candidate in movements if candidate["source"] != EMERGENCY_SOURCE)
     return changed_row(run, "stock_movements", row, id=row["id"] + 1_000_000_000)
 
 
 @mutant("emergency-marks", "3.2.1-emergency-server")
 def merged_charge_line_unmarked(run: Evidence) -> Evidence:
     """A merged line of an invoice does not say that it comes from the emergency system."""
-    row = told_row(run, "charges", lambda one: one["source"] == EMERGENCY_SOURCE)
+    row = told_row(run, "charges", lambda candidate: candidate["source"] == EMERGENCY_SOURCE)
     return changed_row(run, "charges", row, source="MAIN")
 
 
 @mutant("emergency-marks", "3.2.1-emergency-server")
 def merged_dispensing_line_unmarked(run: Evidence) -> Evidence:
-    """A merged line of what was handed out does not say that it comes from the emergency system."""
-    row = told_row(run, "dispensing_lines", lambda one: one["source"] == EMERGENCY_SOURCE)
+    """A merged line of a dispensing does not say that it comes from the emergency system."""
+    row = told_row(run, "dispensing_lines", lambda candidate: candidate["source"] == EMERGENCY_SOURCE)
     return changed_row(run, "dispensing_lines", row, source="MAIN")
 
 
 @mutant("emergency-marks", "3.2.1-emergency-server")
 def merged_stock_movement_unmarked(run: Evidence) -> Evidence:
     """A merged movement of the stock does not say that it comes from the emergency system."""
-    row = told_row(run, "stock_movements", lambda one: one["source"] == EMERGENCY_SOURCE)
+    row = told_row(run, "stock_movements", lambda candidate: candidate["source"] == EMERGENCY_SOURCE)
     return changed_row(run, "stock_movements", row, source="MAIN")
 
 
@@ -196,7 +196,7 @@ def mirror_that_differs(run: Evidence) -> Evidence:
 
 @mutant("desktop-charging", "3.3.1-desktop")
 def old_price_list(run: Evidence) -> Evidence:
-    """A cashier's PC charged by the price list of before."""
+    """A cashier's PC charged by an outdated price list."""
     pc = record_of(run, "desktop", "pc")
     return changed_row(run, "desktop", pc, versions={**pc["versions"], "approved": pc["exported"][0] - 1})
 
@@ -204,8 +204,8 @@ def old_price_list(run: Evidence) -> Evidence:
 @mutant("own-checks", site=True)
 def own_check_finds_something(run: Evidence) -> Evidence:
     """A site's check, which must return no row, returns the row of an operation."""
-    asked = last(run.rows("questions"))
-    return changed_row(run, "questions", asked, rows=1, first=f"file_no {told_row(run, 'operations')['op_key']}")
+    result = last(run.rows("questions"))
+    return changed_row(run, "questions", result, rows=1, first=f"file_no {told_row(run, 'operations')['op_key']}")
 
 
 @mutant("nothing-doubled", site=True)
@@ -223,7 +223,7 @@ def own_operation_lost(run: Evidence) -> Evidence:
 @mutant("data-kept", site=True)
 def own_rows_gone(run: Evidence) -> Evidence:
     """A table of a site has lost rows, and none of its operations deletes any."""
-    table = last(name for name, one in run.states["tables"].items() if "gone" not in one["explain"])
+    table = last(name for name, candidate in run.states["tables"].items() if "gone" not in candidate["explain"])
     return with_state(run, ("tables", table, "gone"), 7)
 
 
@@ -273,7 +273,7 @@ def record_of_another_patient(run: Evidence) -> Evidence:
 @mutant("right-data")
 def refunded_and_still_paid(run: Evidence) -> Evidence:
     """Money was given back, and the invoice still counts as paid."""
-    row = told_data(run, "invoices", lambda one: one["status"] == "REFUNDED")
+    row = told_data(run, "invoices", lambda candidate: candidate["status"] == "REFUNDED")
     return changed_data(run, "invoices", row, status="PAID")
 
 
@@ -302,7 +302,7 @@ def settled_and_still_there(run: Evidence) -> Evidence:
 
 @mutant("nightly-copy", "3.2.1-nightly-copy")
 def silent_bad_night(run: Evidence) -> Evidence:
-    """A night failed without an alert."""
+    """A nightly copy failed without an alert."""
     bad = last(mark for mark in run.marks("night") if mark.detail["failed"])
     return changed_mark(run, bad, alarm=None, concerns=[], notice="")
 
@@ -319,7 +319,7 @@ def stale_after_failover(run: Evidence) -> Evidence:
 
 @mutant("right-data")
 def stock_movement_lost(run: Evidence) -> Evidence:
-    """What was handed out is missing in the book of the stock."""
+    """The stock movement of a dispensing is missing."""
     return without_data(run, "stock_movements", told_data(run, "stock_movements"))
 
 
@@ -346,7 +346,7 @@ def visit_of_another_patient(run: Evidence) -> Evidence:
 
 @mutant("nightly-copy", "3.2.1-nightly-copy")
 def yesterdays_dump(run: Evidence) -> Evidence:
-    """A night brought yesterday's dump under today's name."""
+    """A nightly copy loaded yesterday's dump under today's name."""
     good = last(mark for mark in run.marks("night") if not mark.detail["failed"] and mark.detail["copy"].get("newest"))
     copy = good.detail["copy"]
     yesterday = datetime.fromisoformat(copy["newest"]) - timedelta(days=1)

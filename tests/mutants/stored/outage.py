@@ -16,17 +16,19 @@ from tests.mutants.mutations import answers_lost, last, middle, with_answers, wi
 def department_never_served(run: Evidence) -> Evidence:
     """In an exercise, one department serves no patient after the fault."""
     idle = ("served", run.run["exercise"]["departments"][-1])
-    return replace(run, timeline=tuple(one for one in run.timeline if (one.kind, one.detail.get("department")) != idle))
+    return replace(
+        run, timeline=tuple(mark for mark in run.timeline if (mark.kind, mark.detail.get("department")) != idle)
+    )
 
 
 @mutant("desks-moved", "3.1.2-appservers")
 def desk_told_nothing(run: Evidence) -> Evidence:
-    """A desk of the server that failed hears of the other one too late."""
+    """One client of the failed server is redirected too late."""
     notice = last(run.marks("address_change"))
     home = f"{notice.detail['desks_of']} "
-    deaf = last([r.desk for r in run.history if r.desk.startswith(home) and r.time > notice.time])
+    client = last([r.desk for r in run.history if r.desk.startswith(home) and r.time > notice.time])
     until = notice.time + run.limits.move_s + 1
-    keys = {r.key for r in run.history if r.desk == deaf and notice.time < r.time < until}
+    keys = {r.key for r in run.history if r.desk == client and notice.time < r.time < until}
     old = next(server for server in run.limits.servers if server != notice.detail["to"])
     return with_records(run, (replace(r, server=old) if r.key in keys else r for r in run.history))
 
@@ -40,7 +42,7 @@ def endless_planned_stop(run: Evidence) -> Evidence:
 
 @mutant("no-failures")
 def one_request_failed(run: Evidence) -> Evidence:
-    """One request more than may finds no answer after the fault."""
+    """After the fault, one more request fails than the limit allows."""
     window, allowed = windows(run)[0], int(check_no_failures(run).figures["failed_attempts"])
     lost = middle([r for r in run.history if r.phase is Phase.OK and window.start < r.time < window.end])
     silence = replace(lost, phase=Phase.INFO, response=None, error="timeout")
@@ -58,13 +60,15 @@ def outage_after_the_last_step(run: Evidence) -> Evidence:
 @mutant("patients-served")
 def patients_turned_away(run: Evidence) -> Evidence:
     """Every second registration is refused: there is said to be no such patient."""
-    keys = {record.key for record in [one for one in acknowledged(run.history) if one.operation == "register"][::2]}
+    keys = {
+        record.key for record in [record for record in acknowledged(run.history) if record.operation == "register"][::2]
+    }
     refusals = (
-        replace(one, phase=Phase.FAIL, response=None, error="404 not_found") if one.phase is Phase.OK else one
-        for one in run.history
-        if one.key in keys
+        replace(record, phase=Phase.FAIL, response=None, error="404 not_found") if record.phase is Phase.OK else record
+        for record in run.history
+        if record.key in keys
     )
-    return with_records(run, (*run.history, *(replace(one, key=f"{one.key}-2") for one in refusals)))
+    return with_records(run, (*run.history, *(replace(record, key=f"{record.key}-2") for record in refusals)))
 
 
 @mutant("reads-answered")
@@ -80,13 +84,13 @@ def records_not_found(run: Evidence) -> Evidence:
 
 @mutant("outage")
 def server_never_came_back(run: Evidence) -> Evidence:
-    """After the fault one application server answers no desk any more."""
+    """After the fault one application server answers no client any more."""
     return answers_lost(run, run.faults[0].time, float("inf"), run.limits.servers[-1])
 
 
 @mutant("added-latency", "3.1.2-appservers")
 def slower_answers(run: Evidence) -> Evidence:
-    """After the fault some wait much longer."""
+    """After the fault, every tenth answer is much slower."""
     fault, more = run.faults[0].time, run.limits.added_latency_s + 1
     late = set([id(r) for r in run.history if r.phase is Phase.OK and fault < r.time < fault + 10][::10])
     return with_records(run, (replace(r, time=r.time + more) if id(r) in late else r for r in run.history))

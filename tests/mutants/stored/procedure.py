@@ -29,13 +29,13 @@ def called_out_of_turn(run: Evidence) -> Evidence:
 
 @mutant("level-changes", "3.1.1-array")
 def level_changed_in_nobodys_name(run: Evidence) -> Evidence:
-    """The plan's level was changed, and no name is under it."""
+    """A level change does not record who decided it."""
     return changed_mark(run, last(mark for mark in run.marks("phase") if mark.name == "decide"), who="")
 
 
 @mutant("steps-in-order")
 def nobody_answered(run: Evidence) -> Evidence:
-    """A person's step went on without an answer."""
+    """A manual step was not confirmed."""
     return changed_mark(run, step(run, lambda mark: mark.detail.get("human")), answered_by="")
 
 
@@ -94,9 +94,9 @@ def step_too_early(run: Evidence) -> Evidence:
 
 @mutant("takings", "3.2.1-emergency-server")
 def takings_of_another_period(run: Evidence) -> Evidence:
-    """What a cashier took before the outage is reckoned among the takings after it."""
+    """What a cashier took before the outage is counted among the takings after it."""
     report = record_of(run, "emergency", "takings")
-    name, own = last((name, own) for name, own in report["cashiers"].items() if Decimal(own["before"]))
-    moved = {**own, "before": "0.00", "after": str(Decimal(own["after"]) + Decimal(own["before"]))}
+    name, takings = last((name, takings) for name, takings in report["cashiers"].items() if Decimal(takings["before"]))
+    moved = {**takings, "before": "0.00", "after": str(Decimal(takings["after"]) + Decimal(takings["before"]))}
     changed = {**report, "cashiers": {**report["cashiers"], name: moved}}
     return with_rows(run, "emergency", (changed if row is report else row for row in run.rows("emergency")))

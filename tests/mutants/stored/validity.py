@@ -24,7 +24,7 @@ def fault_without_proof(run: Evidence) -> Evidence:
 
 @mutant("workload-ran")
 def idle_desks(run: Evidence) -> Evidence:
-    """The desks opened and no patient came."""
+    """The clients sent no request."""
     return with_records(run, ())
 
 
@@ -43,7 +43,7 @@ def ledger_forgot_an_operation(run: Evidence) -> Evidence:
 
 @mutant("whole-ledger", says=Outcome.UNKNOWN)
 def ledger_without_end(run: Evidence) -> Evidence:
-    """The ledger lacks its last record, which the desks say they wrote."""
+    """The ledger lacks its last record, which the clients say they wrote."""
     if run.written is None:
         raise NothingToBreak
     return replace(run, history=run.history[:-1], written=len(run.history))

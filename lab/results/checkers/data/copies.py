@@ -51,13 +51,13 @@ def _has_copies(run: Evidence) -> bool:
     when=_has_copies,
 )
 def check_copy_contents(evidence: Evidence) -> Finding:
-    """Fail where a copy differs from its source, or cannot be read. Unknown where a copy was not compared."""
+    """Check that every copy is readable and equals its source. Unknown if a required comparison is missing."""
     marks = evidence.marks("comparison")
-    wrong = [_describe_difference(mark, difference) for mark in marks for difference in mark.detail["differences"]]
+    problems = [_describe_difference(mark, difference) for mark in marks for difference in mark.detail["differences"]]
     lacking = _required_comparisons(evidence) - Counter(
         mark.detail["copy"] for mark in marks if mark.detail["compared"]
     )
-    if lacking and not wrong:
+    if lacking and not problems:
         names = SEMICOLON.join(COPY_LABELS[kind] for kind in lacking)
         raise CannotJudge(Text("Not compared with its source: {}", "未与源数据比对：{}").format(names))
     if not marks:
@@ -66,8 +66,8 @@ def check_copy_contents(evidence: Evidence) -> Finding:
     summary = Text(
         "{} comparisons of a copy with its source, {} differences; {} rows were being written and not compared exactly",
         "拷贝与源数据比对 {} 次，{} 处不一致；{} 行当时正在写入，未精确比对",
-    ).format(len(marks), len(wrong), figures["in_flux"])
-    return Finding("copy-contents", Outcome.FAIL if wrong else Outcome.PASS, summary, figures, tuple(wrong[:50]))
+    ).format(len(marks), len(problems), figures["in_flux"])
+    return Finding("copy-contents", Outcome.FAIL if problems else Outcome.PASS, summary, figures, tuple(problems[:50]))
 
 
 def _describe_difference(mark: Mark, difference: Row) -> str:
@@ -98,33 +98,35 @@ def _required_comparisons(evidence: Evidence) -> Counter[str]:
     repairs_the_array,
 )
 def check_copies_equal(evidence: Evidence) -> Finding:
-    """Fails where a comparison of the disks corrected something or read nothing. Unknown without a comparison."""
+    """Check that each scrub of the mirrored disks read data and corrected none. Unknown without a scrub."""
     scrubs = [mark.detail for mark in evidence.marks("scrub")]
     if not scrubs:
         raise CannotJudge(Text("The array's disks were not compared", "没有比对阵列的两块磁盘"))
-    wrong = [
+    problems = [
         Text("{} bytes differed or did not match their checksum", "{} 字节不一致或与校验和不符").format(
             scrub["corrected"]
         )
         for scrub in scrubs
         if scrub["corrected"]
     ]
-    wrong += [Text("nothing was read", "没有读到数据") for scrub in scrubs if not scrub["read"]]
+    problems += [Text("nothing was read", "没有读到数据") for scrub in scrubs if not scrub["read"]]
     read = sum(scrub["read"] for scrub in scrubs)
-    outcome = Outcome.FAIL if wrong else Outcome.PASS
+    outcome = Outcome.FAIL if problems else Outcome.PASS
     return Finding(
         "copies-equal",
         outcome,
         Text("{} bytes compared", "比对了 {} 字节").format(read),
         {"compared": read},
-        tuple(wrong),
+        tuple(problems),
     )
 
 
 @checker(Heading.DATA, Text("Can the backup be restored in full?", "备份能否完整恢复？"))
 def check_proved_backup(evidence: Evidence) -> Finding:
-    """Fails where the backup is empty, lacks rows that the database had before it, or differs from its own restore.
-    Unknown where the step of `owed.backup` recorded no figures. Passes where the rehearsal takes no backup."""
+    """Check that the backup is not empty, has all earlier rows of the database, and equals its restore.
+
+    Unknown if the backup step recorded no figures. "Not checked" if the rehearsal takes no backup.
+    """
     clause = evidence.owed.backup
     if not clause:
         return Finding("proved-backup", Outcome.NOT_CHECKED, Text("this rehearsal has no backup", "本次演练不含备份"))
@@ -134,21 +136,21 @@ def check_proved_backup(evidence: Evidence) -> Finding:
     if not backups:
         raise CannotJudge(Text(f"The step {clause} recorded no figures of a backup", f"步骤 {clause} 没有记录备份数据"))
     backup = backups[-1]
-    wrong = [str(text) for text in backup.get("missing", ())]
+    problems = [str(text) for text in backup.get("missing", ())]
     if not backup["tables"] or not backup["rows_exported"] or not backup.get("counted", 1):
-        wrong.append(Text("the backup is empty", "备份为空"))
+        problems.append(Text("the backup is empty", "备份为空"))
     if backup["rows_exported"] != backup["rows_restored"]:
-        wrong.append(
+        problems.append(
             Text("{} rows exported, {} restored", "导出 {} 行，恢复 {} 行").format(
                 backup["rows_exported"], backup["rows_restored"]
             )
         )
     if backup["checksums_equal"] is not True:
-        wrong.append(Text("the checksums differ", "校验和不一致"))
+        problems.append(Text("the checksums differ", "校验和不一致"))
     summary = Text("{} tables, {} rows restored, {} differences", "{} 张表，恢复 {} 行，{} 处不一致").format(
-        backup["tables"], backup["rows_restored"], len(wrong)
+        backup["tables"], backup["rows_restored"], len(problems)
     )
-    return Finding("proved-backup", Outcome.FAIL if wrong else Outcome.PASS, summary, dict(backup), tuple(wrong))
+    return Finding("proved-backup", Outcome.FAIL if problems else Outcome.PASS, summary, dict(backup), tuple(problems))
 
 
 CLOCK_SKEW_S = 10.0  # between the clocks of the lab and of the database
@@ -162,89 +164,91 @@ NIGHTLY_COPY_STAGES = ("begin", "export", "copy", "import", "verify", "switch")
     lambda run: follows(run, "3.2.1-"),
 )
 def check_nightly_copy(evidence: Evidence) -> Finding:
-    """Fails where a successful copy lacks a stage, has no rows or an alarm, took longer than `night_s` or a stage
-    longer than its own limit, or brought data older than what desks had been told was stored; where a failed copy
-    changed the copy in use, or left no alarm; where no copy succeeded, or one succeeded during a fault; where a missed
-    copy raised no alert; where a copy in use has changed; and where a change of the main system did not arrive. Unknown
-    without a nightly copy."""
+    """Check that the nightly copies are complete, verified and in time.
+
+    Fails if a successful copy lacks a stage, has no rows or an alarm, took longer than `night_s` or a stage longer than
+    its own limit, or brought data older than what clients had been told was stored; if a failed copy changed the copy
+    in use, or left no alarm; if no copy succeeded, or one succeeded during a fault; if a missed copy raised no alert;
+    if a copy in use has changed; and if a change of the main system did not arrive. Unknown without a nightly copy.
+    """
     nights = evidence.marks("night")
     if not nights:
         raise CannotJudge(Text("The run has no nightly copy", "本次演练没有夜间拷贝"))
-    wrong = [labelled(mark.name, text) for mark in nights for text in _nightly_copy_problems(mark, evidence)]
-    wrong += [
+    problems = [labelled(mark.name, text) for mark in nights for text in _nightly_copy_problems(mark, evidence)]
+    problems += [
         Text("{}: no alert was sent", "{}：没有发出通知").format(mark.name)
         for mark in evidence.marks("missed-night")
         if not _was_reported(mark)
     ]
-    wrong += [*_modified_copies(evidence), *_lost_changes(evidence)]
+    problems += [*_modified_copies(evidence), *_lost_changes(evidence)]
     good = [mark for mark in nights if not mark.detail.get("failed")]
-    wrong += [] if good else [Text("no nightly copy succeeded", "没有一次夜间拷贝成功")]
+    problems += [] if good else [Text("no nightly copy succeeded", "没有一次夜间拷贝成功")]
     longest = max((mark.end - mark.time for mark in good), default=0.0)
     first = dict(good[0].detail.get("seconds") or {}) if good else {}
     return Finding(
         "nightly-copy",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
             "{} of {} nightly copies succeeded, the longest in {:.1f} s, {} problems",
             "{1} 次夜间拷贝中成功 {0} 次，最长用时 {2:.1f} 秒，{3} 处问题",
-        ).format(len(good), len(nights), longest, len(wrong)),
+        ).format(len(good), len(nights), longest, len(problems)),
         {"nights": len(nights), "longest_s": round(longest, 1), **{f"{name}_s": s for name, s in first.items()}},
-        tuple(wrong),
+        tuple(problems),
     )
 
 
 def _nightly_copy_problems(mark: Mark, evidence: Evidence) -> list[Text]:
     detail = mark.detail
     if detail.get("failed"):
-        wrong = (
+        problems = (
             []
             if detail.get("alarm") and _was_reported(mark)
             else [Text("it failed without an alarm", "拷贝失败却没有告警")]
         )
         same = detail.get("before") == detail.get("after")
         return (
-            wrong
+            problems
             if same
             else [
-                *wrong,
+                *problems,
                 Text("it failed and replaced {} by {}", "拷贝失败，却把 {} 换成了 {}").format(
                     detail.get("before"), detail.get("after")
                 ),
             ]
         )
     copy, seconds = detail.get("copy") or {}, detail.get("seconds") or {}
-    wrong = [
+    problems = [
         Text(f"the stage {stage} is missing", f"缺少 {stage} 阶段")
         for stage in NIGHTLY_COPY_STAGES
         if stage not in seconds
     ]
-    wrong += [] if copy.get("rows") and copy.get("tables") else [Text("nothing was compared", "没有进行比对")]
-    wrong += _stale_dump_problems(mark, evidence)
-    wrong += [Text("it succeeded, and yet there is an alarm", "拷贝成功却有告警")] if detail.get("alarm") else []
-    wrong += (
+    problems += [] if copy.get("rows") and copy.get("tables") else [Text("nothing was compared", "没有进行比对")]
+    problems += _stale_dump_problems(mark, evidence)
+    problems += [Text("it succeeded, and yet there is an alarm", "拷贝成功却有告警")] if detail.get("alarm") else []
+    problems += (
         [Text("the old copy is still in use", "仍在使用旧拷贝")] if detail.get("before") == detail.get("after") else []
     )
-    wrong += [Text("it succeeded during the fault", "故障期间却报告成功")] if _during_fault(mark, evidence) else []
+    problems += [Text("it succeeded during the fault", "故障期间却报告成功")] if _during_fault(mark, evidence) else []
     limit = evidence.limits.night_s
-    wrong += (
+    problems += (
         [Text("it took {:.0f} s, limit {:g} s", "用时 {:.0f} 秒，时限 {:g} 秒").format(mark.end - mark.time, limit)]
         if mark.end - mark.time > limit
         else []
     )
     stages = {"export": evidence.limits.export_s, "copy": evidence.limits.copy_s, "import": evidence.limits.import_s}
-    wrong += [
+    problems += [
         Text("the stage {} took {:.0f} s, limit {:g} s", "{} 阶段用时 {:.0f} 秒，时限 {:g} 秒").format(
-            stage, seconds[stage], most
+            stage, seconds[stage], stage_limit
         )
-        for stage, most in stages.items()
-        if seconds.get(stage, 0.0) > most
+        for stage, stage_limit in stages.items()
+        if seconds.get(stage, 0.0) > stage_limit
     ]
     busy = [r for r in evidence.history if r.phase is Phase.OK and mark.time <= r.time <= mark.end]
     return (
-        wrong
+        problems
         if busy
         else [
-            *wrong,
+            *problems,
             Text(
                 "the main database was idle, which proves nothing about a busy one",
                 "主数据库当时空闲，不能说明繁忙时的情况",
@@ -254,12 +258,12 @@ def _nightly_copy_problems(mark: Mark, evidence: Evidence) -> list[Text]:
 
 
 def _stale_dump_problems(mark: Mark, evidence: Evidence) -> list[Text]:
-    """Detects yesterday's dump under today's name: operations from before the copy began are missing in it."""
+    """Report an old dump under today's name: it lacks operations from before the copy began."""
     newest = (mark.detail.get("copy") or {}).get("newest")
-    done = [record.time for record in evidence.history if record.phase is Phase.OK and record.time < mark.time]
-    if not newest or not done:
+    commit_times = [record.time for record in evidence.history if record.phase is Phase.OK and record.time < mark.time]
+    if not newest or not commit_times:
         return []
-    last = datetime.fromisoformat(evidence.run["started"]).replace(tzinfo=None) + timedelta(seconds=done[-1])
+    last = datetime.fromisoformat(evidence.run["started"]).replace(tzinfo=None) + timedelta(seconds=commit_times[-1])
     if datetime.fromisoformat(newest) >= last - timedelta(seconds=CLOCK_SKEW_S):
         return []
     return [
@@ -271,8 +275,7 @@ def _stale_dump_problems(mark: Mark, evidence: Evidence) -> list[Text]:
 
 
 def _was_reported(mark: Mark) -> bool:
-    """Whether the problem is visible and, if there is an alarm, people were notified. A copy that is merely old raises
-    no alarm yet."""
+    """Return whether the problem is visible, and any alarm was sent out. A copy that is only old has no alarm."""
     alarm, notice = mark.detail.get("alarm"), mark.detail.get("notice")
     return bool(mark.detail["concerns"] and (notice or not alarm))
 
@@ -285,19 +288,19 @@ def _during_fault(mark: Mark, evidence: Evidence) -> bool:
 
 
 def _modified_copies(evidence: Evidence) -> list[Text]:
-    looks = evidence.marks("copy")
+    snapshots = evidence.marks("copy")
     return [
         Text("the copy {} is no longer what it was", "拷贝 {} 已被改动").format(now.name)
-        for before, now in pairwise(looks)
+        for before, now in pairwise(snapshots)
         if before.name == now.name and before.detail != now.detail
     ]
 
 
 def _lost_changes(evidence: Evidence) -> list[Text]:
-    looks, wrong = evidence.marks("copy"), []
+    snapshots, problems = evidence.marks("copy"), []
     for change in evidence.marks("change"):
-        before = [mark.detail["columns"] for mark in looks if mark.time <= change.time]
-        after = [mark.detail["columns"] for mark in looks if mark.time > change.time]
+        before = [mark.detail["columns"] for mark in snapshots if mark.time <= change.time]
+        after = [mark.detail["columns"] for mark in snapshots if mark.time > change.time]
         if not before or not after or after[0] <= before[-1]:
-            wrong.append(Text("{}: the change is not in the copy", "{}：拷贝中没有这项变更").format(change.name))
-    return wrong
+            problems.append(Text("{}: the change is not in the copy", "{}：拷贝中没有这项变更").format(change.name))
+    return problems

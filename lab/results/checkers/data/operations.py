@@ -28,7 +28,7 @@ from lab.results.verdict import Finding, Outcome
 
 
 def own_tables(evidence: Evidence) -> Mapping[str, str]:
-    """Operation -> that table; where the run is of your hospital, the lab's ledger, which has a row of each."""
+    """Map each operation to the table that has its row; for a user's site, always the table `operations`."""
     if evidence.run.get("site"):
         return dict.fromkeys(evidence.limits.operations, "operations")
     return load_plugin(CheckersPlugin).tables
@@ -36,14 +36,17 @@ def own_tables(evidence: Evidence) -> Mapping[str, str]:
 
 @checker(Heading.DATA, Text("Is every acknowledged operation stored?", "已确认的业务是否都已保存？"), drills=True)
 def check_lost_operations(evidence: Evidence) -> Finding:
-    """Fails where the client was told "done" and the operation's row is missing. `info` counts as neither lost nor
-    kept. Unknown without final reads, or for an operation whose table is not known."""
+    """Check that every acknowledged operation has its row in the database.
+
+    An operation in doubt (`info`) is neither lost nor kept. Unknown without final reads, or for an operation whose
+    table is not known.
+    """
     confirmed = acknowledged(evidence.history)
     tables = own_tables(evidence)
-    strange = sorted({record.operation for record in confirmed} - set(tables))
-    if strange:
+    unmapped = sorted({record.operation for record in confirmed} - set(tables))
+    if unmapped:
         raise CannotJudge(
-            Text("No table is known for the operations {}", "不知道业务 {} 对应哪张表").format(", ".join(strange))
+            Text("No table is known for the operations {}", "不知道业务 {} 对应哪张表").format(", ".join(unmapped))
         )
     kept = {op: {row["op_key"] for row in evidence.rows(table)} for op, table in tables.items()}
     lost = [record for record in confirmed if record.key not in kept[record.operation]]
@@ -68,8 +71,11 @@ def check_lost_operations(evidence: Evidence) -> Finding:
 
 @checker(Heading.DATA, Text("Was no operation done twice?", "是否没有重复办理的业务？"), drills=True)
 def check_nothing_doubled(evidence: Evidence) -> Finding:
-    """Fails where a key has two rows in its table; an operation was answered with two different results;
-    or a retry used another key. Unknown without final reads."""
+    """Check that no operation was executed twice.
+
+    Fails if a key has two rows in its table; an operation was answered with two different results; or a retry used
+    another key. Unknown without final reads.
+    """
     doubled = [*_duplicate_rows(evidence), *_conflicting_answers(evidence)]
     return Finding(
         "nothing-doubled",
@@ -93,45 +99,47 @@ def _duplicate_rows(evidence: Evidence) -> list[str]:
 
 def _conflicting_answers(evidence: Evidence) -> list[str]:
     answers: dict[str, set[tuple[object, ...]]] = {}
-    others, identity = [], load_plugin(CheckersPlugin).identity
+    rekeyed, identity = [], load_plugin(CheckersPlugin).identity
     for record in evidence.history:
         if record.phase is Phase.OK:
             answer = record.response or {}
             answers.setdefault(record.key, set()).add(tuple(answer.get(name) for name in identity))
             if answer.get("op_key", record.key) != record.key:
-                others.append(
+                rekeyed.append(
                     Text(
                         "{} was answered as {}: a retry that is an operation of its own",
                         "{} 被当作 {} 应答：重试变成了另一笔业务",
                     ).format(record.key, answer["op_key"])
                 )
     twice = [
-        Text(f"{key} was answered with {len(seen)} different results", f"{key} 得到了 {len(seen)} 种不同的结果")
-        for key, seen in answers.items()
-        if len(seen) > 1
+        Text(f"{key} was answered with {len(results)} different results", f"{key} 得到了 {len(results)} 种不同的结果")
+        for key, results in answers.items()
+        if len(results) > 1
     ]
-    return [*twice, *others]
+    return [*twice, *rekeyed]
 
 
 @checker(Heading.DATA, Text("Did refused operations leave no trace?", "被拒绝的业务是否确未执行？"), drills=True)
 def check_refused_stayed_out(evidence: Evidence) -> Finding:
-    """Fails where every attempt of an operation ended in `fail` and yet its row exists: a person who is told "not done"
-    repeats the work by hand, and the patient pays twice. Unknown without final reads."""
+    """Check that no operation is stored whose attempts all ended in `fail`.
+
+    The user would repeat it by hand, and the patient would pay twice. Unknown without final reads.
+    """
     phases: dict[str, set[Phase]] = {}
     for attempt in attempts(evidence.history):
         phases.setdefault(attempt.key, set()).add(attempt.phase)
-    refused = {key for key, seen in phases.items() if seen == {Phase.FAIL}}
+    refused = {key for key, outcomes in phases.items() if outcomes == {Phase.FAIL}}
     stored = {row["op_key"] for table in own_tables(evidence).values() for row in evidence.rows(table)}
-    wrong = sorted(refused & stored)
+    problems = sorted(refused & stored)
     return Finding(
         "refused-stayed-out",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
-            f"{len(wrong)} of {len(refused)} refused operations were carried out",
-            f"被拒绝的 {len(refused)} 笔业务中有 {len(wrong)} 笔仍被执行",
+            f"{len(problems)} of {len(refused)} refused operations were carried out",
+            f"被拒绝的 {len(refused)} 笔业务中有 {len(problems)} 笔仍被执行",
         ),
-        {"refused": len(refused), "done_all_the_same": len(wrong)},
-        tuple(Text(f"{key} was refused and is stored", f"{key} 已被拒绝，却存入了数据库") for key in wrong[:50]),
+        {"refused": len(refused), "done_all_the_same": len(problems)},
+        tuple(Text(f"{key} was refused and is stored", f"{key} 已被拒绝，却存入了数据库") for key in problems[:50]),
     )
 
 
@@ -148,16 +156,19 @@ ROW_CHANGE_TEXTS = {
     drills=True,
 )
 def check_data_kept(evidence: Evidence) -> Finding:
-    """Fails where a table has lost, changed or gained rows in a way that none of the site's statements can cause.
-    Unknown where the data were not compared. Where an application hides its statements, they are not checked."""
+    """Check that a site's data changed only as its operations can explain (`lab/replica/site/reach.py`).
+
+    Fails if a table has lost, changed or gained rows in a way that none of the site's statements can cause. Unknown if
+    the data were not compared. Where an application hides its statements, they are not checked.
+    """
     tables = evidence.states["tables"]
-    wrong = [
+    problems = [
         Text(
             "{}: {} rows {}, which no operation explains; it had {}", "{}：{} 行{}，且没有对应的业务；原有 {} 行"
-        ).format(name, table[what], words, table["rows"])
+        ).format(name, table[change], text, table["rows"])
         for name, table in tables.items()
-        for what, words in ROW_CHANGE_TEXTS.items()
-        if table[what] and what not in table["explain"]
+        for change, text in ROW_CHANGE_TEXTS.items()
+        if table[change] and change not in table["explain"]
     ]
     if not tables:
         return Finding(
@@ -170,13 +181,13 @@ def check_data_kept(evidence: Evidence) -> Finding:
         )
     return Finding(
         "data-kept",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
-            f"{len(tables)} tables compared, {len(wrong)} differences",
-            f"比对了 {len(tables)} 张表，{len(wrong)} 处不一致",
+            f"{len(tables)} tables compared, {len(problems)} differences",
+            f"比对了 {len(tables)} 张表，{len(problems)} 处不一致",
         ),
         {"tables": len(tables)},
-        tuple(wrong[:50]),
+        tuple(problems[:50]),
     )
 
 
@@ -187,22 +198,22 @@ def check_data_kept(evidence: Evidence) -> Finding:
     drills=True,
 )
 def check_own_checks(evidence: Evidence) -> Finding:
-    """Fails where a statement of the site's `checks/` returned a row. A row that holds an operation's key tells which
-    one it was. Unknown without final reads."""
-    asked = evidence.rows("questions")
-    wrong = [
+    """Check that no SQL statement in the site's `checks/` returned a row. Unknown without final reads."""
+    results = evidence.rows("questions")
+    problems = [
         Text("{} returned {}{}", "{} 查出 {}{}").format(row["check"], row["first"], _more_rows_suffix(row["rows"] - 1))
-        for row in asked
+        for row in results
         if row["rows"]
     ]
     return Finding(
         "own-checks",
-        Outcome.FAIL if wrong else Outcome.PASS if asked else Outcome.NOT_CHECKED,
+        Outcome.FAIL if problems else Outcome.PASS if results else Outcome.NOT_CHECKED,
         Text(
-            f"{len(asked)} statements, {len(wrong)} returned a row", f"{len(asked)} 条检查语句，{len(wrong)} 条查出问题"
+            f"{len(results)} statements, {len(problems)} returned a row",
+            f"{len(results)} 条检查语句，{len(problems)} 条查出问题",
         ),
-        {"statements": len(asked), "returned": len(wrong)},
-        tuple(wrong[:50]),
+        {"statements": len(results), "returned": len(problems)},
+        tuple(problems[:50]),
     )
 
 
@@ -218,24 +229,25 @@ def _more_rows_suffix(rows: int) -> str:
     drills=True,
 )
 def check_forms_entered(evidence: Evidence) -> Finding:
-    """Fails where a form was not entered after the recovery, or more than once. Unknown without final reads, and where
-    no desk worked on paper."""
-    afternoon = Afternoon(evidence.timeline, evidence.run.get("exercise", {}))
-    if not afternoon.of("served", TO_PAPER):
+    """Check that each paper form of an exercise was entered once. Unknown without final reads or work on paper."""
+    timeline = Afternoon(evidence.timeline, evidence.run.get("exercise", {}))
+    if not timeline.of("served", TO_PAPER):
         raise CannotJudge(Text("No desk worked on paper", "没有窗口转入手工作业"))
-    forms = afternoon.forms({row["op_key"] for row in evidence.rows("operations")})
-    wrong = [Text("form {} was not entered", "手工单 {} 没有补录").format(one) for one in forms.missing]
-    wrong += [Text("form {} was entered more than once", "手工单 {} 重复补录").format(one) for one in forms.twice]
+    forms = timeline.forms({row["op_key"] for row in evidence.rows("operations")})
+    problems = [Text("form {} was not entered", "手工单 {} 没有补录").format(number) for number in forms.missing]
+    problems += [
+        Text("form {} was entered more than once", "手工单 {} 重复补录").format(number) for number in forms.twice
+    ]
     counts = {name: len(numbers) for name, numbers in forms._asdict().items()}
     return Finding(
         "forms-entered",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
             "{written} forms written, {missing} missing, {twice} entered twice",
             "手工单共 {written} 张，漏录 {missing} 张，重录 {twice} 张",
         ).format(**counts),
         counts,
-        tuple(wrong),
+        tuple(problems),
     )
 
 
@@ -251,36 +263,37 @@ IDENTIFYING_COLUMNS = {"id", "kind"}  # a row without either cannot be told from
     uses_the_emergency_system,
 )
 def check_main_untouched(evidence: Evidence) -> Finding:
-    """Fails where a row that the main database had when it came back is gone, or has changed in a column that must stay
-    as it was. Business from before the run is left to `right-data`. Unknown where the database was not read before
-    the merge."""
-    looked = (evidence.final or {}).get(MAIN_BEFORE_MERGE)
-    if not looked:
+    """Check that the merge only added rows to the main database.
+
+    Fails if a row that the main database had when it came back is gone, or has changed in a column that must stay as it
+    was. Business from before the run is left to `right-data`. Unknown if the database was not read before the merge.
+    """
+    earlier_rows = (evidence.final or {}).get(MAIN_BEFORE_MERGE)
+    if not earlier_rows:
         raise CannotJudge(Text("The main database was not read before the merge", "回并前没有读取主数据库"))
     now = {name: {_row_key(row): row for row in rows} for name, rows in (evidence.final or {}).items()}
-    wrong = []
-    for row in looked:
+    problems = []
+    for row in earlier_rows:
         table = str(row["table"])
         kept = now.get(table, {}).get(_row_key(row))
         if kept is None:
-            wrong.append(Text("{} is no longer in {}", "{} 已不在 {} 中").format(row["op_key"], table))
+            problems.append(Text("{} is no longer in {}", "{} 已不在 {} 中").format(row["op_key"], table))
         elif changed := _changed_columns(row, kept):
-            wrong.append(Text("{} in {}: {}", "{1} 中的 {0}：{2}").format(row["op_key"], table, COMMA.join(changed)))
+            problems.append(Text("{} in {}: {}", "{1} 中的 {0}：{2}").format(row["op_key"], table, COMMA.join(changed)))
     return Finding(
         "main-untouched",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
-            f"{len(looked)} rows of the main system, {len(wrong)} changed",
-            f"主系统的 {len(looked)} 行数据中有 {len(wrong)} 行被改动",
+            f"{len(earlier_rows)} rows of the main system, {len(problems)} changed",
+            f"主系统的 {len(earlier_rows)} 行数据中有 {len(problems)} 行被改动",
         ),
-        {"rows": len(looked), "faults": len(wrong)},
-        tuple(wrong[:50]),
+        {"rows": len(earlier_rows), "faults": len(problems)},
+        tuple(problems[:50]),
     )
 
 
 def rows_before(final: Any) -> list[dict[str, Any]]:
-    """The main system's own rows in the tables of the final reads, each with its table's name: what `check`
-    compares."""
+    """List the main system's rows in the final reads, each with its table's name, for `main-untouched`."""
     return [
         {"table": table, **row}
         for table, rows in final.items()

@@ -42,92 +42,95 @@ NOT_COMPARED = ("health_checks", PAPER)  # every health check rewrites its row
     drills=True,
 )
 def check_right_data(evidence: Evidence) -> Finding:
-    """Fails where a row or a cell differs from the reference model's (`rules.py`), a desk was told something else, or
-    an operation was carried out against the rules. While `lab verify` makes a change, which may alter master data and
-    rules at any moment, only earlier business is compared. Unknown where the data were not read before and after."""
+    """Check that the final database equals the initial one plus the ledger's operations.
+
+    Fails if a row or a cell differs from the reference model's (`rules.py`), a client was told something else, or an
+    operation was carried out against the rules. While `lab verify` makes a change, which may alter master data and
+    rules at any moment, only earlier business is compared. Unknown if the data were not read before and after.
+    """
     tables = evidence.states["tables"]
     before, books, stored = (
         Tables({name: rows[side] for name, rows in tables.items()}) for side in ("before", "before", "after")
     )
     if purpose(evidence) == CHANGE:
-        wrong = list(_changes_to_earlier_rows(before, stored))
+        problems = list(_changes_to_earlier_rows(before, stored))
     else:
-        refuted = [
+        violations = [
             text
-            for one in carried_out(evidence, before, stored)
-            for text in _apply_operation(BookEntry(books, stored, one))
+            for operation in carried_out(evidence, before, stored)
+            for text in _apply_operation(BookEntry(books, stored, operation))
         ]
-        known = [
+        modelled = [
             name for name in list(books.rows) if name not in NOT_COMPARED and (name in MASTER_DATA or books.rows[name])
         ]
-        wrong = [
-            *refuted,
-            *(text for name in known for text in _table_differences(name, books, stored)),
+        problems = [
+            *violations,
+            *(text for name in modelled for text in _table_differences(name, books, stored)),
             *_stock_level_problems(before, stored),
         ]
-        wrong += _final_read_problems(evidence)
+        problems += _final_read_problems(evidence)
     rows = sum(len(table["after"]) + table["unchanged"] for table in tables.values())
     return Finding(
         "right-data",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
             "{} rows of {} tables compared with the model, {} differences",
             "{1} 张表的 {0} 行数据与模型比对，{2} 处不一致",
-        ).format(rows, len(tables), len(wrong)),
-        {"rows": rows, "differences": len(wrong)},
-        tuple(wrong[:50]),
+        ).format(rows, len(tables), len(problems)),
+        {"rows": rows, "differences": len(problems)},
+        tuple(problems[:50]),
     )
 
 
 def _apply_operation(entry: BookEntry) -> Iterator[str]:
     operation = entry.operation
-    own = {"op_key": operation.key, "source": operation.source}
+    identity = {"op_key": operation.key, "source": operation.source}
     moment = entry.moment(entry.given("operations", "created_at"))
     program = {"instance": operation.answer["instance"]} if "instance" in operation.answer else {}
-    entry.books.add("operations", {**own, **program, "kind": operation.kind, "created_at": moment})
+    entry.books.add("operations", {**identity, **program, "kind": operation.kind, "created_at": moment})
     if operation.source == EMERGENCY_SOURCE:
-        entry.books.add("merged_operations", own)
+        entry.books.add("merged_operations", identity)
     try:
-        due = RULES[operation.kind](entry, operation.request)
-    except Impossible as why:
-        yield Text("{} {} was carried out, but {}", "{} {} 已执行，但 {}").format(operation.kind, operation.key, why)
+        result = RULES[operation.kind](entry, operation.request)
+    except Impossible as error:
+        yield Text("{} {} was carried out, but {}", "{} {} 已执行，但 {}").format(operation.kind, operation.key, error)
         return
     kept = json.loads(entry.given("operations", "answer") or "{}")
-    for who, right, told in (
-        (Text("the desk was", "窗口得到"), due, operation.answer),
+    for who, expected, actual in (
+        (Text("the client was", "窗口得到"), result, operation.answer),
         (Text("a retry would be", "重试将得到"), operation.answer, kept),
     ):
-        for text in () if told.items() <= right.items() else _cell_differences(right, told):
+        for text in () if actual.items() <= expected.items() else _cell_differences(expected, actual):
             yield Text("{} {}{}: {} told {}", "{} {}{}：{}的应答是 {}").format(
-                operation.kind, operation.key, _patient_suffix(due, entry.books), who, text
+                operation.kind, operation.key, _patient_suffix(result, entry.books), who, text
             )
 
 
-def _cell_differences(due: Row, found: Row) -> Iterator[str]:
-    """The differences in what both have."""
-    for name, value in due.items():
-        if name == "lines" and len(value) == len(found.get(name, ())):
-            yield from (text for pair in zip(value, found[name], strict=True) for text in _cell_differences(*pair))
-        elif found.get(name, value) != value:
-            yield Text("{} {} instead of {}", "{} 为 {}，应为 {}").format(name, found[name], value)
+def _cell_differences(expected: Row, actual: Row) -> Iterator[str]:
+    """Describe the differences in the columns that both rows have."""
+    for name, value in expected.items():
+        if name == "lines" and len(value) == len(actual.get(name, ())):
+            yield from (text for pair in zip(value, actual[name], strict=True) for text in _cell_differences(*pair))
+        elif actual.get(name, value) != value:
+            yield Text("{} {} instead of {}", "{} 为 {}，应为 {}").format(name, actual[name], value)
 
 
 def _table_differences(name: str, books: Tables, stored: Tables) -> Iterator[str]:
-    left = defaultdict(list)
+    unmatched = defaultdict(list)
     for row in stored.rows[name]:
-        left[_primary_key(name, row)].append(row)
-    for due in books.rows[name]:
-        rows = left[_primary_key(name, due)]
+        unmatched[_primary_key(name, row)].append(row)
+    for expected in books.rows[name]:
+        rows = unmatched[_primary_key(name, expected)]
         if not rows:
-            yield Text("{} is missing", "缺少 {}").format(_row_label(name, due, books))
-        elif not due.items() <= (found := rows.pop()).items():
+            yield Text("{} is missing", "缺少 {}").format(_row_label(name, expected, books))
+        elif not expected.items() <= (actual := rows.pop()).items():
             yield labelled(
-                _row_label(name, due, books),
-                COMMA.join(_cell_differences(due, found)) or Text("a column is gone", "少了一列"),
+                _row_label(name, expected, books),
+                COMMA.join(_cell_differences(expected, actual)) or Text("a column is gone", "少了一列"),
             )
     yield from (
         Text("{} was made by no operation", "{} 没有对应的业务").format(_row_label(name, row, books))
-        for rows in left.values()
+        for rows in unmatched.values()
         for row in rows
     )
 
@@ -137,7 +140,7 @@ def _primary_key(table: str, row: Row) -> tuple[Any, ...]:
 
 
 def _row_label(table: str, row: Row, books: Tables) -> str:
-    """`registration 7788 of 李娜`."""
+    """Name a row for a message, such as `registration 7788 of 李娜`."""
     number = "/".join(str(part or row.get("op_key")) for part in _primary_key(table, row))
     whose = _patient_suffix({"patient_id": row["id"]} if table == "patients" else row, books)
     return f"{table.removesuffix('s').replace('_', ' ')} {row.get('invoice_no', number)}{whose}"
@@ -146,18 +149,20 @@ def _row_label(table: str, row: Row, books: Tables) -> str:
 def _patient_suffix(row: Row, books: Tables) -> str:
     for parent in ("patient", "registration", "prescription", "examination", "invoice", "dispensing", "admission"):
         if number := row.get(f"{parent}_id"):
-            for found in books.all(f"{parent}s", id=number):
+            for parent_row in books.all(f"{parent}s", id=number):
                 return (
-                    Text(" of {}", "（{}）").format(found["name"])
+                    Text(" of {}", "（{}）").format(parent_row["name"])
                     if parent == "patient"
-                    else _patient_suffix(found, books)
+                    else _patient_suffix(parent_row, books)
                 )
     return ""
 
 
 def _stock_level_problems(before: Tables, stored: Tables) -> Iterator[str]:
-    """In whatever order the pharmacists worked, each movement begins at a level at which another one ended. A merge
-    may have waited for a stocktaking in between."""
+    """Report stock movements that do not start at a level at which another one ended, in any order.
+
+    Stock with merged movements is exempt, because a stocktaking may have come in between.
+    """
     for old in before.rows["stock"]:
         shelf = {name: old[name] for name in KEYS["stock"]}
         moves = stored.all("stock_movements", **shelf)
@@ -171,7 +176,7 @@ def _stock_level_problems(before: Tables, stored: Tables) -> Iterator[str]:
 
 
 def _final_read_problems(evidence: Evidence) -> Iterator[str]:
-    """The other checkers read final.json, which must be of the same database at the same moment."""
+    """Report differences between state.json and final.json, which the other checkers read."""
     for name, table in evidence.states["tables"].items():
         if name not in (evidence.final or {}):
             continue
@@ -183,9 +188,9 @@ def _final_read_problems(evidence: Evidence) -> Iterator[str]:
             rows = {_primary_key(name, row): row for row in evidence.rows(name)}
             whole = len(evidence.rows(name)) == len(table["after"]) + table["unchanged"]  # money, and in older runs
             earlier = {_primary_key(name, row): row for row in table["before"]}
-            due = [row for row in table["after"] if whole or earlier.get(_primary_key(name, row)) != row]
-            same = whole or len(evidence.rows(name)) == len(due)
-            pairs = ((row, rows.get(_primary_key(name, row))) for row in due)
+            expected = [row for row in table["after"] if whole or earlier.get(_primary_key(name, row)) != row]
+            same = whole or len(evidence.rows(name)) == len(expected)
+            pairs = ((row, rows.get(_primary_key(name, row))) for row in expected)
             if not same or any(final is None or any(_cell_differences(final, row)) for row, final in pairs):
                 yield Text(
                     "the final reads of {} are not of this run's end", "{} 的最终数据不是本次演练结束时读取的"
@@ -195,12 +200,12 @@ def _final_read_problems(evidence: Evidence) -> Iterator[str]:
 def _changes_to_earlier_rows(before: Tables, stored: Tables) -> Iterator[str]:
     for name, rows in list(before.rows.items()):
         now = {_primary_key(name, row): row for row in stored.rows[name]}
-        for row in (one for one in rows if "op_key" in one):
+        for row in (candidate for candidate in rows if "op_key" in candidate):
             lasting = {column: value for column, value in row.items() if column != "status" and value is not None}
-            found = now.get(_primary_key(name, row))
+            actual = now.get(_primary_key(name, row))
             yield from (
                 labelled(_row_label(name, row, before), text)
-                for text in (_cell_differences(lasting, found) if found else ["gone"])
+                for text in (_cell_differences(lasting, actual) if actual else ["gone"])
             )
 
 

@@ -24,20 +24,23 @@ RUN_KEY_PREFIX = re.compile("[0-9a-f]{8}-")  # what the keys of a rehearsal's op
 
 @checker(Heading.DATA, Text("Is no invoice number repeated or skipped?", "发票号是否无重号、无跳号？"), drills=True)
 def check_invoice_numbers(evidence: Evidence) -> Finding:
-    """Fails where a number occurs twice, or a roll has a gap between its first and last used number that is no spoiled
-    form (`spoiled_invoices` of the final reads). A gap before a number of an earlier run was judged with that one.
-    Unknown without final reads or for a number that ends in no digits."""
+    """Check that no invoice number is repeated or skipped.
+
+    Fails if a number occurs twice, or a roll has a gap between its first and last used number that is no spoiled form
+    (`spoiled_invoices` of the final reads). A gap before a number of an earlier run was judged with that one. Unknown
+    without final reads or for a number that ends in no digits.
+    """
     rows = evidence.rows("invoices")
-    own = str((evidence.run.get("parameters") or {}).get("run", ""))
-    wrong = [*_repeated_numbers(rows), *_skipped_numbers(rows, _voided_numbers(evidence), own)]
+    run_prefix = str((evidence.run.get("parameters") or {}).get("run", ""))
+    problems = [*_repeated_numbers(rows), *_skipped_numbers(rows, _voided_numbers(evidence), run_prefix)]
     return Finding(
         "invoice-numbers",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text("{} numbers on {} rolls, {} problems", "{1} 卷发票共 {0} 个号码，{2} 处问题").format(
-            len(rows), len({row["roll"] for row in rows}), len(wrong)
+            len(rows), len({row["roll"] for row in rows}), len(problems)
         ),
-        {"numbers": len(rows), "faults": len(wrong)},
-        tuple(wrong[:50]),
+        {"numbers": len(rows), "faults": len(problems)},
+        tuple(problems[:50]),
     )
 
 
@@ -55,7 +58,7 @@ def _voided_numbers(evidence: Evidence) -> set[int]:
 
 
 def _skipped_numbers(rows: Iterable[Row], spoiled: set[int], run: str) -> list[str]:
-    """run: the prefix of its operations' keys."""
+    """Report gaps in the invoice rolls. `run` is the prefix of this run's operation keys."""
     rolls: dict[str, dict[int, bool]] = defaultdict(dict)
     for row in rows:
         key = str(row.get("op_key", ""))
@@ -85,10 +88,13 @@ def _numeric_part(invoice_no: object) -> int:
     uses_the_emergency_system,
 )
 def check_emergency_marks(evidence: Evidence) -> Finding:
-    """Fails where such an operation is missing or doubled; one of its rows in any table lacks the mark; another
-    system's row has the mark; ids of both systems overlap; or a repeated merge carried something over or listed a
-    conflict. Rows that earlier days marked are ignored. Unknown where the emergency system acknowledged nothing, or the
-    merge was not repeated."""
+    """Check that each acknowledged operation of the emergency system was merged once, and marked in `source`.
+
+    Fails if such an operation is missing or doubled; one of its rows in any table lacks the mark; another system's row
+    has the mark; ids of both systems overlap; or a repeated merge carried something over or listed a conflict. Rows
+    that earlier days marked are ignored. Unknown if the emergency system acknowledged nothing, or the merge was not
+    repeated.
+    """
     records = [record for record in acknowledged(evidence.history) if record.server == EMERGENCY_SERVER]
     if not records:
         raise CannotJudge(Text("The emergency system acknowledged nothing", "应急系统没有确认任何业务"))
@@ -97,41 +103,41 @@ def check_emergency_marks(evidence: Evidence) -> Finding:
         raise CannotJudge(Text("The day was not merged a second time", "没有进行第二次回并"))
     keys = {record.key for record in records}
     before = {key for row in evidence.rows("emergency") for key in row.get("marked_before", ())}
-    asked = {record.key for record in evidence.history if record.server == EMERGENCY_SERVER}
-    wrong = [*_unmarked_rows(evidence, keys), *_wrongly_marked_rows(evidence, asked | before)]
+    requested = {record.key for record in evidence.history if record.server == EMERGENCY_SERVER}
+    problems = [*_unmarked_rows(evidence, keys), *_wrongly_marked_rows(evidence, requested | before)]
     for operation, table in OWN_TABLE.items():
         rows = [row for row in evidence.rows(table) if row["op_key"] not in before]
         marked = [row["op_key"] for row in rows if row["source"] == EMERGENCY_SOURCE]
         wanted = {record.key for record in records if record.operation == operation}
-        wrong += [
+        problems += [
             Text(f"{key} is not in {table} with the emergency mark", f"{table} 中没有带应急标记的 {key}")
             for key in sorted(wanted - set(marked))
         ]
-        wrong += [
+        problems += [
             Text("{} is in {} {} times", "{} 在 {} 中出现 {} 次").format(key, table, marked.count(key))
             for key in set(marked)
             if marked.count(key) > 1
         ]
-        wrong += _id_range_overlap(table, rows)
+        problems += _id_range_overlap(table, rows)
     for row in again:
-        wrong += (
+        problems += (
             [Text("merging again carried {} operations over", "再次回并又带入了 {} 笔业务").format(row["new"])]
             if row["new"]
             else []
         )
-        wrong += [
-            Text("left to settle: {}: {}", "待人工处理：{}：{}").format(one["op_key"], one["why"])
-            for one in row["conflicts"]
+        problems += [
+            Text("left to settle: {}: {}", "待人工处理：{}：{}").format(conflict["op_key"], conflict["why"])
+            for conflict in row["conflicts"]
         ]
     return Finding(
         "emergency-marks",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text(
-            f"{len(records)} operations of the emergency system, {len(wrong)} problems",
-            f"应急系统办理 {len(records)} 笔业务，{len(wrong)} 处问题",
+            f"{len(records)} operations of the emergency system, {len(problems)} problems",
+            f"应急系统办理 {len(records)} 笔业务，{len(problems)} 处问题",
         ),
-        {"operations": len(records), "faults": len(wrong)},
-        tuple(wrong[:50]),
+        {"operations": len(records), "faults": len(problems)},
+        tuple(problems[:50]),
     )
 
 
@@ -144,10 +150,10 @@ def _unmarked_rows(evidence: Evidence, keys: set[str]) -> Iterator[str]:
                 )
 
 
-def _wrongly_marked_rows(evidence: Evidence, own: set[str]) -> Iterator[str]:
+def _wrongly_marked_rows(evidence: Evidence, emergency_keys: set[str]) -> Iterator[str]:
     for table, rows in (evidence.final or {}).items():
         for row in rows:
-            if row.get("source") == EMERGENCY_SOURCE and row["op_key"] not in own:
+            if row.get("source") == EMERGENCY_SOURCE and row["op_key"] not in emergency_keys:
                 yield Text(
                     "{} in {} has the emergency mark but is not from the emergency system",
                     "{1} 中的 {0} 带有应急标记，却并非来自应急系统",
@@ -155,13 +161,13 @@ def _wrongly_marked_rows(evidence: Evidence, own: set[str]) -> Iterator[str]:
 
 
 def _id_range_overlap(table: str, rows: object) -> list[str]:
-    """Sequences raised by 100,000: no id of the main system's later rows is among the emergency system's."""
+    """Report ids of the main system in the emergency system's range, which the raised sequences must prevent."""
     own_rows = list(rows) if isinstance(rows, tuple | list) else []
     marked = [row["id"] for row in own_rows if row["source"] == EMERGENCY_SOURCE]
     main = [row["id"] for row in own_rows if row["source"] == "MAIN"]
     if not marked or not main:
         return []
-    inside = [one for one in main if min(marked) <= one <= max(marked)]
+    inside = [row_id for row_id in main if min(marked) <= row_id <= max(marked)]
     return (
         [
             Text(
@@ -185,15 +191,18 @@ MONEY_COLUMNS = ("total", "insurance_share", "patient_share")
     works_offline,
 )
 def check_desktop_charging(evidence: Evidence) -> Finding:
-    """Fails where a PC did not use the newest export's prices or did not load them at log-on; a charge of drugs has no
+    """Check that offline charges on the cashiers' PCs were correct and all imported.
+
+    Fails if a PC did not use the newest export's prices or did not load them at log-on; a charge of drugs has no
     pharmacist, an insured patient no card and unit number, or another patient no name; a kind of prescription is
     missing; a shift's drawer does not balance, or its takings from before the switch were not kept apart; a number was
     used twice; or the main system does not have every charge exactly once and to the cent. Fails without a charge.
-    Unknown without the PCs' records."""
+    Unknown without the PCs' records.
+    """
     rows = evidence.rows("desktop")
     charges = [row for row in rows if row["record"] == "charge"]
     pcs = [row for row in rows if row["record"] == "pc"]
-    wrong = [
+    problems = [
         *(problem for pc in pcs for problem in _pc_problems(pc)),
         *(problem for charge in charges for problem in _charge_problems(charge)),
         *_missing_charge_kinds(charges),
@@ -201,16 +210,16 @@ def check_desktop_charging(evidence: Evidence) -> Finding:
         *_repeated_pc_numbers(charges),
         *_import_problems(charges, evidence.rows("invoices")),
     ]
-    wrong += [] if charges else [Text("nothing was charged on a PC", "没有单机收费")]
+    problems += [] if charges else [Text("nothing was charged on a PC", "没有单机收费")]
     yuan = sum((amount(row["total"]) for row in charges), Decimal(0))
     return Finding(
         "desktop-charging",
-        Outcome.FAIL if wrong else Outcome.PASS,
+        Outcome.FAIL if problems else Outcome.PASS,
         Text("{} charges on {} PCs, {} yuan, {} problems", "{1} 台单机收费 {0} 笔，共 {2} 元，{3} 处问题").format(
-            len(charges), len(pcs), yuan, len(wrong)
+            len(charges), len(pcs), yuan, len(problems)
         ),
-        {"charges": len(charges), "pcs": len(pcs), "yuan": str(yuan), "faults": len(wrong)},
-        tuple(wrong[:50]),
+        {"charges": len(charges), "pcs": len(pcs), "yuan": str(yuan), "faults": len(problems)},
+        tuple(problems[:50]),
     )
 
 
