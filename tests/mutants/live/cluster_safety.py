@@ -24,7 +24,7 @@ def let_everybody_write(lab: Lab) -> None:
     without_fencing(lab)
     for host in lab.topology.group("controllers"):
         lab.exec(host.name, ["sed", "-i", "s/!= mirror.state.reserved_by:/is None:/", CONTROLLER])
-        lab.exec(host.name, ["sed", "-i", 's/if holder not in ("", who):/if False:/', CONTROLLER])
+        lab.exec(host.name, ["sed", "-i", 's/if holder not in ("", initiator):/if False:/', CONTROLLER])
         lab.exec(host.name, ["systemctl", "restart", "disk-array"])
 
 

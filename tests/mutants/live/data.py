@@ -85,7 +85,7 @@ def disable_mirror_and_scrub(lab: Lab) -> None:
     for host in lab.topology.group("controllers"):
         lab.exec(
             host.name,
-            ["sed", "-i", "s/elif crc != sound:/elif False:/", "/opt/array/lab/services/array/maintenance.py"],
+            ["sed", "-i", "s/elif crc != reference_crc:/elif False:/", "/opt/array/lab/services/array/maintenance.py"],
         )
     without_mirroring(lab)
 
