@@ -23,7 +23,8 @@ NIGHTLY_TIMER = "emergency-nightly.timer"  # stopped during every rehearsal, but
 UNITS = rf"""cd /etc/systemd/system
 systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID,NRestarts,InactiveExitTimestampMonotonic \
   -- $({{ find multi-user.target.wants sockets.target.wants timers.target.wants -type l -printf '%f\n'
-  ls {NIGHTLY_TIMER}; systemctl list-units --state=running,exited,failed --plain --no-legend | cut -d' ' -f1
+  ls {NIGHTLY_TIMER}; systemctl list-units --state=running,exited,failed --plain --no-legend |
+    awk '$3 == "failed" || $1 !~ /^(systemd-|dbus[.]|init[.])/ {{ print $1 }}'
   }} 2>/dev/null | sort -u) || exit
 echo; echo "Uptime=$(cut -d' ' -f1 /proc/uptime)"; echo Stopped=$(ps -eo s,pid | sed -n 's/^T//p')"""
 # systemd restarts these, so nothing else shows a crash. It is reported for a while, or until `systemctl reset-failed`.
