@@ -11,9 +11,9 @@ SIMULATED = Text(
 NO_RAC = Text(
     "It has no RAC: the pair was an active/passive cluster over shared storage. It is limited to 2 CPU threads, 2 GB "
     "of memory and 12 GB of data, so its times are not those of the hospital's server, and the limits on outages are "
-    "30 seconds longer than the plan's.",
+    "35 seconds longer than the plan's.",
     "它没有 RAC：两个节点是共享存储上的主备集群；且限用 2 个 CPU 线程、2 GB 内存和 12 GB 数据，"
-    "所以时间不等于医院服务器的时间，中断时限也比预案放宽 30 秒。",
+    "所以时间不等于医院服务器的时间，中断时限也比预案放宽 35 秒。",
 )
 NOTES = {
     "standin": Text(

@@ -118,9 +118,9 @@ def write(
 @command.command(
     "verify",
     help=Text(
-        "Check the seals and judge the runs again, offline.\n\nFOLDER is a dossier or a single run. Exit "
+        "Check the seals and judge the runs again, offline.\n\nFOLDER is a dossier. Exit "
         "status: 0 intact, whatever the verdicts; 1 changed or not sealed; 2 bad input.",
-        "离线核验封存并重新评判。\n\nFOLDER 为演练档案或单次演练的目录。退出码：0 内容完整（无论结论"
+        "离线核验封存并重新评判。\n\nFOLDER 为演练档案的目录。退出码：0 内容完整（无论结论"
         "如何）；1 被改动或未封存；2 输入有误。",
     ),
     epilog="Example: lab evidence verify dossier --fingerprint SHA256:…",

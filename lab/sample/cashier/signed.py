@@ -58,7 +58,9 @@ def unseal(data: bytes, kind: str, key: Ed25519PublicKey, where: str = "") -> Si
             raise ValueError("rows are missing")
     except (ValueError, KeyError, InvalidSignature, EOFError, OSError) as error:
         raise BadSignature(
-            f"A {kind} file is not what was signed: {error or 'wrong signature'}", where=where, todo="Fetch it again"
+            f"A {kind} file is not what was signed: {str(error) or 'wrong signature'}",
+            where=where,
+            todo="Fetch it again",
         ) from None
     return Signed(head, rows, hashlib.sha256(first).hexdigest())
 

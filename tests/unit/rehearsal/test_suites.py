@@ -91,7 +91,10 @@ def test_plain_pytest_chooses_by_keywords_and_finds_a_tests_site(site: Path) -> 
 
 
 def test_claimed_steps_are_required_unless_a_comparison_omits_them() -> None:
-    one_node, escalation = rehearsal("3.1-one-node", "power-loss", "active"), rehearsal("3.1.1-array", "full escalation")
+    one_node, escalation = (
+        rehearsal("3.1-one-node", "power-loss", "active"),
+        rehearsal("3.1.1-array", "full escalation"),
+    )
     assert owed_steps(one_node) == ([f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A")
     assert owed_steps(one_node.without_steps()) == ([], [], "")
     assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(owed_steps(escalation.without_steps()).inside)
