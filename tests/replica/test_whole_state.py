@@ -9,13 +9,13 @@ import httpx
 import pytest
 
 from lab import Hospital
-from lab.plan.areas import PATHS
 from lab.rehearsal.final_reads import administer, connect
 from lab.rehearsal.runner import rehearse
 from lab.replica.docker.changes import changed_files
 from lab.replica.health.runner import check_replica
 from lab.replica.provision import Lab
 from lab.results.verdict import Finding, Outcome, Verdict
+from lab.sample.operations import PATHS
 from tests.mutants.replica import one_node, passive
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]

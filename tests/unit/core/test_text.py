@@ -27,7 +27,7 @@ EXEMPT = (
     "services/emergency/",
     "sample/emergency/",
     "rehearsal/pytest_plugin",
-    "replica/health/ready/suite/conf",
+    "replica/health/suite/conf",
 )
 # Function -> the position of the argument that a user reads.
 READ = dict.fromkeys(("say", "_say", "progress", "echo", "CheckFailed", "assert_none", "LabError"), 0)
@@ -129,7 +129,7 @@ def test_every_message_has_both_languages() -> None:
             name.startswith(
                 (
                     "results/checkers/",
-                    "replica/health/ready/suite/",
+                    "replica/health/suite/",
                     "replica/site",
                     "cli/site_check",
                     "sample/checkers/",
