@@ -9,13 +9,16 @@ from standin.datapump.session import Connection
 
 
 def ensure_user(connection: Connection, source: str, target: str, dictionary: dict[str, list[dict[str, Any]]]) -> None:
-    """Make the target user (Oracle's spelling) unless it exists: with the source's password where the name is the same,
-    else with a random one."""
+    """Make the target user (Oracle's spelling) unless it exists: with the source's password and no further
+    privileges where the name is the same, else with a random password."""
     if connection.execute("SELECT 1 FROM sys.user$ WHERE name = %s", (target,)).fetchone():
         return
     from standin.pg.bootstrap import create_user  # loads the whole server
 
     if create_user(connection, target, secrets.token_hex(16)) and source == target:
+        grants = [item["row"] for item in dictionary.get("sysauth$", [])]
+        held = [grant["privilege"] for grant in grants if grant["grantee"] == source]
+        connection.execute("DELETE FROM sys.sysauth$ WHERE grantee = %s AND privilege <> ALL(%s)", (target, held))
         for item in dictionary.get("user$", []):
             if item["row"]["name"] == source:
                 salt, digest = (item["row"][key] for key in ("salt", "hash"))
