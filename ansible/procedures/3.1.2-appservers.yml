@@ -47,20 +47,17 @@
     # Ours, not the plan's. A server without power closes no connection, so its open transactions keep their row locks.
     - name: End its sessions in the database
       ansible.builtin.shell: # no module reaches the database as its administrator
-        cmd: if lab-engine status; then sqlplus -s / as sysdba; fi
+        cmd: if lab-engine status; then kills=$(sqlplus -s / as sysdba) && echo "$kills" | sqlplus -s / as sysdba; fi
         stdin: |
           WHENEVER SQLERROR EXIT FAILURE
-          BEGIN
-            FOR s IN (SELECT sid, serial# FROM v$session WHERE machine IN ('{{ ansible_play_hosts | join("', '") }}')) LOOP
-              BEGIN
-                EXECUTE IMMEDIATE 'ALTER SYSTEM KILL SESSION ''' || s.sid || ',' || s.serial# || ''' IMMEDIATE';
-              EXCEPTION WHEN OTHERS THEN
-                IF SQLCODE NOT IN (-30, -31) THEN RAISE; END IF; -- it has ended already, or is marked for kill
-              END;
-            END LOOP;
-          END;
-          /
+          SET HEADING OFF
+          SET FEEDBACK OFF
+          SELECT 'ALTER SYSTEM KILL SESSION ''' || sid || ',' || serial# || ''' IMMEDIATE;' AS command
+          FROM v$session WHERE machine IN ('{{ ansible_play_hosts | join("', '") }}');
+      register: sessions_ended
       changed_when: true
+      # ORA-00030 and ORA-00031: the session has ended already, or is marked for kill.
+      failed_when: sessions_ended.rc != 0 or sessions_ended.stdout is search('SP2-|ORA-(?!0003[01])')
       delegate_to: "{{ item }}"
       loop: "{{ groups['dbservers'] }}"
       ignore_unreachable: true
