@@ -44,14 +44,17 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             atexit.register(self._print_summary, os.getpid())
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
+        """Record which step has started."""
         names = [step.name for step in self._steps]
         if play.name in names:
             self._started_steps = names.index(play.name) + 1
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
+        """Record that a task has started, so the procedure may be left half done."""
         self._unfinished = True
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
+        """Record whether any host failed or was unreachable."""
         self._unfinished = bool(stats.failures or stats.dark)
 
     def _print_summary(self, main_pid: int) -> None:

@@ -24,4 +24,5 @@ class VarsModule(BaseVarsPlugin):  # type: ignore[misc]
     is_stateless = True
 
     def get_vars(self, loader: Any, path: str, entities: Any) -> dict[str, Any]:
+        """Return no variables: loading this plug-in is its only purpose."""
         return {}
