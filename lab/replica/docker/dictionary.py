@@ -112,6 +112,8 @@ def read_dictionary(connection: oracledb.Connection) -> dict[str, str]:
     for name, definitions in rows.items():
         exact = "\n".join([*sorted(definitions), code[name]])
         plain = COMMENT.sub(lambda match: match[1] or " ", exact).strip()
+        if name.startswith(("CONSTRAINT", "INDEX")):  # the stand-in sets other parentheses after an import
+            plain = re.sub("[()]", "", plain)
         hashed = len(plain) > LONGEST_SHOWN or "'" in plain
         facts[name] = fingerprint(plain.encode()) if hashed else plain
         if code[name]:
