@@ -5,9 +5,14 @@ from __future__ import annotations
 import select
 import socket
 
+import oracledb
 import pytest
+import yaml
+from jinja2 import Template
 
 from lab.core.errors import FinalFailure
+from lab.core.settings import ANSIBLE
+from lab.core.wait import wait_until
 from lab.replica.faults import registry
 from lab.replica.provision import Lab
 from tests.hosts.pair import find_pair
@@ -42,3 +47,15 @@ def test_a_storage_that_starts_nowhere_is_reported_with_its_log(lab: Lab) -> Non
         assert "storage failed on dbserver-a" in caught.value.line() and "no superblock" in caught.value.log
     finally:
         lab.reset()
+
+
+def test_step_a_releases_the_locks_of_a_failed_application_server(lab: Lab) -> None:
+    plays = yaml.safe_load((ANSIBLE / "procedures/3.1.2-appservers.yml").read_text())
+    (task,) = (task["ansible.builtin.shell"] for play in plays for task in play.get("post_tasks", ()))
+    (user, password), lock = lab.hospital.account, "SELECT id FROM departments FOR UPDATE NOWAIT"
+    orphan = oracledb.connect(user=user, password=password, dsn=lab.hospital.dsn, machine="failed")
+    orphan.cursor().execute(lock).fetchall()
+    script = Template(task["stdin"]).render(ansible_play_hosts=["failed"])
+    lab.exec(str(lab.active()), ["sh", "-c", task["cmd"]], stdin=script)
+    with oracledb.connect(user=user, password=password, dsn=lab.hospital.dsn) as session:
+        wait_until(lambda: session.cursor().execute(lock).fetchall(), 20, "the rows to be free")

@@ -24,13 +24,13 @@ def looks_at_sessions(sql: str) -> bool:
     return _LOOKS.search(sql) is not None
 
 
-async def publish(sessions: Iterable[PgSession]) -> None:
-    """Replace what this server published before."""
+async def publish(sessions: Iterable[PgSession], *, complete: bool = True) -> None:
+    """Replace what this server published before; unless `complete`, only the row of the one session given."""
     listed = list(sessions)
     if listed:
         admin = await listed[0].database.housekeeping()
         rows = json.dumps([_row(session) for session in listed]).replace("\\u0000", "")
-        await admin.text(f"SELECT sys.publish_sessions({literal(rows)})")
+        await admin.text(f"SELECT sys.publish_sessions({literal(rows)}, {complete})")
 
 
 def _row(session: PgSession) -> dict[str, object]:

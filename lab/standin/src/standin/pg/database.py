@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 
 from standin.identity import DatabaseNames, SessionIdentity
 from standin.interface import OraError, Verifier
+from standin.pg.activity import publish
 from standin.pg.backends import Backends
 from standin.pg.binds import BindTable
 from standin.pg.columns import OWN, ColumnTable
@@ -158,6 +159,9 @@ class PgDatabase:
     async def open_session(self, identity: SessionIdentity) -> PgSession:
         identity = await admitted(self, identity)
         session = PgSession(self, await self.connect(identity, first=True), identity)
+        if identity.sid:  # sqlplus is another process, and sees only what the listener has published
+            with suppress(OraError):
+                await publish([session], complete=False)
         self._sessions.add(session)
         return session
 

@@ -1,15 +1,16 @@
--- Sessions as V$SESSION and V$SESSTAT show them: a server publishes its own when somebody looks (standin/pg/activity.py).
+-- Sessions as V$SESSION and V$SESSTAT show them: a server publishes its own at their logon, and when somebody looks (standin/pg/activity.py).
 SET search_path TO sys, pg_catalog;
 CREATE UNLOGGED TABLE session$ (server int NOT NULL, sid numeric, serial numeric, username varchar(128), schemaname varchar(128), status varchar(8),
   osuser varchar(128), process varchar(24), machine varchar(64), terminal varchar(30), program varchar(84), module varchar(64), action varchar(64),
   client_info varchar(64), client_identifier varchar(64), dbop varchar(64), service_name varchar(64), driver varchar(64), logged_on timestamptz, idle numeric,
   figures jsonb NOT NULL);
-CREATE FUNCTION sys.publish_sessions(sessions jsonb) RETURNS void LANGUAGE sql AS $$
-DELETE FROM sys.session$ WHERE server = pg_backend_pid() OR server NOT IN (SELECT pid FROM pg_stat_activity);
+CREATE FUNCTION sys.publish_sessions(sessions jsonb, complete boolean) RETURNS void LANGUAGE sql AS $$
+DELETE FROM sys.session$ WHERE CASE WHEN complete THEN server = pg_backend_pid() OR server NOT IN (SELECT pid FROM pg_stat_activity)
+  ELSE server = pg_backend_pid() AND sid = (sessions -> 0 ->> 'sid')::numeric END;
 INSERT INTO sys.session$ SELECT pg_backend_pid(), r.* FROM jsonb_to_recordset(sessions) AS r(sid numeric, serial numeric, username varchar(128), schemaname varchar(128),
   status varchar(8), osuser varchar(128), process varchar(24), machine varchar(64), terminal varchar(30), program varchar(84), module varchar(64), action varchar(64),
   client_info varchar(64), client_identifier varchar(64), dbop varchar(64), service_name varchar(64), driver varchar(64), logged_on timestamptz, idle numeric, figures jsonb)$$;
-REVOKE ALL ON FUNCTION publish_sessions(jsonb) FROM PUBLIC;
+REVOKE ALL ON FUNCTION publish_sessions(jsonb, boolean) FROM PUBLIC;
 CREATE VIEW "v$session_connect_info" AS SELECT sid, serial AS "serial#", 'DATABASE'::varchar(26) AS authentication_type, osuser, driver AS client_driver FROM session$;
 CREATE VIEW "v$sql_monitor" AS SELECT dbop AS dbop_name, sid, serial AS session_serial, 'EXECUTING'::varchar(19) AS status, username FROM session$ WHERE dbop IS NOT NULL;
 CREATE VIEW "v$statname" AS SELECT number::numeric AS "statistic#", name::varchar(64) AS name, class::numeric AS class FROM (VALUES (0, 'logons cumulative', 1), (5, 'user commits', 1), (6, 'user rollbacks', 1),
