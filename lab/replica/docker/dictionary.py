@@ -11,6 +11,7 @@ import oracledb
 from lab.replica.docker.changes import fingerprint
 from lab.results.state_diff import COUNTER, INVALID, NOTE
 
+IGNORED = re.compile(r"\.BIN\$|^DIRECTORY SYS\.LAB_STRAIGHT$")  # the recycle bin; what each nightly copy creates
 USERS = "SELECT username FROM dba_users WHERE oracle_maintained = 'N'"
 OBJECTS = "dba_objects WHERE oracle_maintained = 'N' AND subobject_name IS NULL AND generated = 'N'"
 # Kind, view, the columns that name a row, the columns that are compared. Statistics, sizes, ids and times are left out.
@@ -118,7 +119,7 @@ def read_dictionary(connection: oracledb.Connection) -> dict[str, str]:
         facts[name] = fingerprint(plain.encode()) if hashed else plain
         if code[name]:
             facts[NOTE + name] = fingerprint(exact.encode())
-    return {name: value for name, value in facts.items() if ".BIN$" not in name}  # the recycle bin
+    return {name: value for name, value in facts.items() if not IGNORED.search(name)}
 
 
 def _name(kind: str, *parts: Any) -> str:
