@@ -11,9 +11,9 @@ from typing import Any
 
 import click
 
-from lab.cli.bilingual import HELP_OPTION, Option, echo, localised, option, speaking
-from lab.core.errors import LabError, unforeseen
-from lab.core.interruption import end_like_ctrl_c
+from lab.cli.bilingual import HELP_OPTION, Option, echo, localise_command, option, use_language
+from lab.core.errors import LabError, wrap_unexpected_error
+from lab.core.interruption import handle_sigterm_as_sigint
 from lab.core.text import Text, local
 
 # Each command is the `command` of the module of its name in lab/cli/commands, which is imported only when it is used.
@@ -83,7 +83,7 @@ class LazyGroup(click.Group):
             return None
         sys.path.append(str(Path(__file__).parents[2]))  # the checkout, for tests/
         module = importlib.import_module(COMMANDS[cmd_name])
-        return localised(module.command)
+        return localise_command(module.command)
 
 
 @click.group(cls=LazyGroup, help=HELP, context_settings={**HELP_OPTION, "max_content_width": 110})
@@ -109,13 +109,13 @@ def main(argv: list[str] | None = None) -> int | Any:
     0: success. 1: a failed rehearsal or an unhealthy host. 2: bad input, an error or no verdict. 130: interrupted.
     """
     if argv is None:
-        end_like_ctrl_c()
-    with speaking(sys.argv[1:] if argv is None else argv):
+        handle_sigterm_as_sigint()
+    with use_language(sys.argv[1:] if argv is None else argv):
         try:
             return _run(argv)
         except Exception as error:
             with suppress(OSError):  # standard error may be on the full disk too
-                echo("lab: " + unforeseen(error).line(), err=True)
+                echo("lab: " + wrap_unexpected_error(error).line(), err=True)
             return 2
         finally:
             _drop_unwritable_output()
@@ -132,7 +132,7 @@ def _drop_unwritable_output() -> None:
 
 def _run(argv: list[str] | None) -> int:
     try:
-        result = localised(cli).main(args=argv, standalone_mode=False)
+        result = localise_command(cli).main(args=argv, standalone_mode=False)
         return result if isinstance(result, int) else 0
     except LabError as error:
         if error.log:

@@ -19,7 +19,7 @@ HELP_OPTION = {"help_option_names": ["-h", "--help"]}
 EXAMPLE = Text("Example:", "示例：")
 LANG_HELP = Text("Language. [default: $LAB_LANG, or the locale's]", "语言。[默认：$LAB_LANG，或系统语言]")
 # click's own messages, spelled as its gettext message ids.
-CLICK = (
+CLICK_MESSAGES = (
     Text("Usage:", "用法："),
     Text("Options", "选项"),
     Text("Commands", "命令"),
@@ -71,7 +71,7 @@ def echo(text: str = "", *, err: bool = False) -> None:
     click.echo(local(text), err=err)
 
 
-def localised(command: click.Command) -> click.Command:
+def localise_command(command: click.Command) -> click.Command:
     """Add `--lang` to a command and its subcommands, and translate their help."""
     description, epilog = vars(command).setdefault("texts", (command.help or "", command.epilog or ""))
     command.help, command.epilog = local(description), local(epilog).replace(EXAMPLE, local(EXAMPLE))
@@ -81,12 +81,12 @@ def localised(command: click.Command) -> click.Command:
     if help_option := command.get_help_option(click.Context(command, **{**HELP_OPTION, **command.context_settings})):
         help_option.help = local(Text("Show this message and exit.", "显示本帮助。"))
     for subcommand in getattr(command, "commands", {}).values():
-        localised(subcommand)
+        localise_command(subcommand)
     return command
 
 
 @contextmanager
-def speaking(words: Sequence[str]) -> Iterator[None]:
+def use_language(words: Sequence[str]) -> Iterator[None]:
     """Apply a command line's `--lang` to this process and its children for the duration of the block."""
     before = os.environ.get(VARIABLE)
     arguments = [part for word in takewhile("--".__ne__, words) for part in word.split("=", 1)]
@@ -102,7 +102,7 @@ def speaking(words: Sequence[str]) -> Iterator[None]:
 
 def _translate_click() -> None:
     """Replace click's gettext hooks, because it has no catalogues and gettext would ignore `--lang`."""
-    chinese = translations(CLICK)
+    chinese = translations(CLICK_MESSAGES)
 
     def ngettext(singular: str, many: str, count: int) -> str:
         english = singular if count == 1 else many

@@ -14,15 +14,23 @@ from typing import Any
 
 import click
 
-from lab.cli.bilingual import echo, lang_option, option, speaking
+from lab.cli.bilingual import echo, lang_option, option, use_language
 from lab.core.errors import LabError
-from lab.core.settings import DEFAULT_NAME, ENGINES, SIZES, LabSettings, chosen_site, recall_site, replaced
+from lab.core.settings import (
+    DEFAULT_NAME,
+    ENGINES,
+    SIZES,
+    LabSettings,
+    override_settings,
+    restore_site_selection,
+    selected_site,
+)
 from lab.core.text import VARIABLE, Language, Text, reader_language
 from lab.replica.site.loader import stored_settings, wanted_settings
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 
 # A command that a text tells the reader to type, if it is one of those that take --lab.
-PRINTED = re.compile(
+QUOTED_COMMAND = re.compile(
     r"`lab ((?:up|down|reset|status|rehearse|faults|inject|heal|bench|drill|exercise|shell|serve|plan runbook)\b[^`]*)`"
 )
 
@@ -44,13 +52,13 @@ class Options:
         """The output language: from --lang or $LAB_LANG, else Chinese after a Chinese drill, else the locale's."""
         if self.lang:
             return Language(self.lang)
-        drilled = not os.environ.get(VARIABLE) and Room.of(self.stored_settings()).language is Language.ZH
+        drilled = not os.environ.get(VARIABLE) and DrillState.of(self.stored_settings()).language is Language.ZH
         return Language.ZH if drilled else reader_language()
 
     def new_settings(self) -> LabSettings:
         """Return the settings to build a lab with. Options override the site, which overrides stored settings."""
         settings = wanted_settings(self.lab, self.inventory)
-        return replaced(settings, subnet=self.subnet, engine=self.engine, size=self.size)
+        return override_settings(settings, subnet=self.subnet, engine=self.engine, size=self.size)
 
     def stored_settings(self) -> LabSettings:
         """Return the settings that the lab was built with, or the defaults."""
@@ -58,14 +66,14 @@ class Options:
 
     def show(self, answer: dict[str, Any], line: str) -> None:
         """Print the answer as JSON or as text."""
-        echo(json.dumps(answer, indent=1) if self.json else self.pasteable(line))
+        echo(json.dumps(answer, indent=1) if self.json else self.with_lab_options(line))
 
-    def pasteable(self, text: str) -> str:
+    def with_lab_options(self, text: str) -> str:
         """Add --lab and --site to the commands in a text, and the lab's name to its paths."""
         if isinstance(text, Text):
-            return Text(self.pasteable(text.en), self.pasteable(text.zh))
-        site, lab = chosen_site(), f" --lab {self.lab}" if self.lab else ""
-        typed = PRINTED.sub(lambda printed: f"`lab {f'--site {site} ' if site else ''}{printed[1]}{lab}`", text)
+            return Text(self.with_lab_options(text.en), self.with_lab_options(text.zh))
+        site, lab = selected_site(), f" --lab {self.lab}" if self.lab else ""
+        typed = QUOTED_COMMAND.sub(lambda printed: f"`lab {f'--site {site} ' if site else ''}{printed[1]}{lab}`", text)
         return typed.replace(f".lab/{DEFAULT_NAME}/", f".lab/{self.lab}/") if self.lab else typed
 
 
@@ -77,7 +85,7 @@ LAB = option(
     ).format(DEFAULT_NAME),
 )
 LANG = lang_option()
-KIND = (
+ENGINE_AND_SIZE_OPTIONS = (
     option("--engine", type=click.Choice(ENGINES), help=Text("Database engine.", "数据库引擎。")),
     option("--size", type=click.Choice(SIZES), help=Text("Amount of hospital data.", "医院的数据量。")),
 )
@@ -89,7 +97,7 @@ INVENTORY = option(
         "真实服务器的描述文件。[默认：贵院目录或 ansible/inventory 下的 production/]",
     ),
 )
-OFFERED = {
+OPTION_GROUPS = {
     "inventory": (INVENTORY,),
     "new": (
         option(
@@ -97,32 +105,32 @@ OFFERED = {
             metavar="CIDR",
             help=Text("Private subnet for the lab's networks, /20 or larger.", "环境使用的私有网段，/20 或更大。"),
         ),
-        *KIND,
+        *ENGINE_AND_SIZE_OPTIONS,
         INVENTORY,
     ),
-    "kind": KIND,
+    "kind": ENGINE_AND_SIZE_OPTIONS,
     "lang": (LANG,),
     "json": (option("--json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。")),),
 }
 
 
 def lab_options(*offered: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
-    """Add --lab and the named option groups (keys of OFFERED) to a command, which gets `Options` first."""
+    """Add --lab and the named option groups (keys of OPTION_GROUPS) to a command, which gets `Options` first."""
 
     def decorate(function: Callable[..., Any]) -> Callable[..., Any]:
         @functools.wraps(function)
         def wrapped(**given: Any) -> Any:
             names = [field.name for field in fields(Options) if field.name in given]
             options = Options(**{name: given.pop(name) for name in names})
-            recall_site(options.lab)
+            restore_site_selection(options.lab)
             try:
-                with speaking(_language_args(options)):
+                with use_language(_language_args(options)):
                     return function(options, **given)
             except LabError as error:
-                error.todo = options.pasteable(error.todo)
+                error.todo = options.with_lab_options(error.todo)
                 raise
 
-        for add in reversed([LAB, *(decorator for name in offered for decorator in OFFERED[name])]):
+        for add in reversed([LAB, *(decorator for name in offered for decorator in OPTION_GROUPS[name])]):
             wrapped = add(wrapped)
         return wrapped
 

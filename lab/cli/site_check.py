@@ -14,7 +14,7 @@ from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
 from lab.replica.site.operation import read_operation
 from lab.results.checkers.judge import CHECKERS
-from lab.training.drills.drill import OWN, drills_in
+from lab.training.drills.drill import SITE_DRILLS_FOLDER, drills_in
 
 
 def plan_problems(folder: Path) -> Iterator[str]:
@@ -25,7 +25,7 @@ def plan_problems(folder: Path) -> Iterator[str]:
             for problem in _problems(procedure):
                 yield Text("plan/procedures/{}.yml: {}", "plan/procedures/{}.yml：{}").format(procedure.id, problem)
         read_letterhead(folder)
-        deque(drills_in(folder / OWN, plan), maxlen=0)
+        deque(drills_in(folder / SITE_DRILLS_FOLDER, plan), maxlen=0)
         for name, role in _paper_roles(folder / "operations"):
             if role not in plan.roles:
                 yield Text(
@@ -47,7 +47,7 @@ def _paper_roles(operations: Path) -> Iterator[tuple[str, str]]:
 
 def _problems(procedure: Procedure) -> Iterator[str]:
     """Yield a message for each step without a play, and each unknown checker."""
-    for clause in sorted({step.id for step in procedure.steps} - procedure.played):
+    for clause in sorted({step.id for step in procedure.steps} - procedure.playbook_clause_ids):
         yield Text(
             "{} has no step: begin the name of a play in plan/playbooks/{}.yml with it",
             "{} 没有对应的步骤：plan/playbooks/{}.yml 中应有名称以它开头的 play",

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from lab.core.text import Text
 
-PLAIN_DUMPS = Text(
+UNENCRYPTED_DUMPS_WARNING = Text(
     "this engine cannot encrypt dumps: the nightly dump and the backups are stored unencrypted",
     "此数据库引擎无法加密导出文件：夜间导出文件和备份均以明文存放",
 )
@@ -35,7 +35,7 @@ class Capabilities:
     @property
     def warnings(self) -> list[str]:
         """The warnings to show before data is loaded into this engine."""
-        return [] if self.encrypts_dumps else [PLAIN_DUMPS]
+        return [] if self.encrypts_dumps else [UNENCRYPTED_DUMPS_WARNING]
 
 
 # Both free editions answer an encrypted export with ORA-00439, and are reported to open in 15 to 35 s after a crash.

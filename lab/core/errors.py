@@ -63,12 +63,12 @@ class CannotJudge(LabError):
     """A stored run lacks what a verdict needs (history, timeline, final reads). Rehearse again."""
 
 
-def one_of(choices: Iterable[object]) -> Text:
+def choices_hint(choices: Iterable[object]) -> Text:
     """Return the hint "Use one of ..." for an error about an invalid choice."""
     return Text("Use one of {}", "可选：{}").format(", ".join(map(str, choices)))
 
 
-def unforeseen(error: Exception) -> LabError:
+def wrap_unexpected_error(error: Exception) -> LabError:
     """Convert an unexpected exception to a LabError, and write its traceback to a private temporary file."""
     try:
         with tempfile.NamedTemporaryFile(

@@ -15,7 +15,7 @@ from reportlab.pdfbase.ttfonts import TTFError, TTFont
 from lab.core.text import Text, local
 
 log = logging.getLogger(__name__)
-PLACES = (
+FONT_PATHS = (
     "C:/Windows/Fonts/simsun.ttc",
     "C:/Windows/Fonts/msyh.ttc",
     "/usr/share/fonts/truetype/wqy/wqy-microhei.ttc",
@@ -32,7 +32,7 @@ NO_FONT = Text(
 
 
 @cache
-def typeface(font: str = "", places: Sequence[str] = PLACES) -> str:
+def register_font(font: str = "", places: Sequence[str] = FONT_PATHS) -> str:
     """Register a font with ReportLab and return its name. Warn if there is none to embed.
 
     Args:
@@ -55,4 +55,4 @@ def typeface(font: str = "", places: Sequence[str] = PLACES) -> str:
 
 
 if __name__ == "__main__":
-    sys.exit(typeface() != EMBEDDED)
+    sys.exit(register_font() != EMBEDDED)

@@ -14,7 +14,7 @@ _cancelled = threading.Event()
 
 
 @contextmanager
-def others_broken_off() -> Iterator[None]:
+def cancel_other_threads() -> Iterator[None]:
     """Cancel the playbooks and waits of other threads during the block. The main thread uses this after Ctrl-C."""
     _cancelled.set()
     try:
@@ -23,7 +23,7 @@ def others_broken_off() -> Iterator[None]:
         _cancelled.clear()
 
 
-def broken_off(seconds: float) -> bool:
+def sleep_or_cancelled(seconds: float) -> bool:
     """Sleep, and return True early if this thread is cancelled. The main thread is never cancelled."""
     if threading.current_thread() is threading.main_thread():
         time.sleep(seconds)
@@ -36,7 +36,7 @@ def interruptible() -> Iterator[Callable[[], bool]]:
     """Delay KeyboardInterrupt until the block ends, and yield a function that tells whether Ctrl-C was pressed.
 
     This is for libraries with a cancel callback, such as ansible-runner, which would otherwise keep the signal handler.
-    Outside the main thread, the function returns True during `others_broken_off`.
+    Outside the main thread, the function returns True during `cancel_other_threads`.
     """
     interrupted = threading.Event()
     if threading.current_thread() is not threading.main_thread():
@@ -51,7 +51,7 @@ def interruptible() -> Iterator[Callable[[], bool]]:
         raise KeyboardInterrupt
 
 
-def end_like_ctrl_c() -> None:
+def handle_sigterm_as_sigint() -> None:
     """Handle SIGTERM like Ctrl-C, even if SIGINT is ignored (as in a background job). Call from the main thread."""
 
     def on_sigterm(*_: object) -> None:
@@ -61,7 +61,7 @@ def end_like_ctrl_c() -> None:
     signal.signal(signal.SIGTERM, on_sigterm)
 
 
-def work_of(state: Path) -> str:
+def process_marker(state: Path) -> str:
     """Return the `NAME=value` environment entry that marks all processes of the lab with this state directory."""
     return f"LAB_WORK_OF={state.resolve()}"
 

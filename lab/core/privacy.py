@@ -10,15 +10,15 @@ from lab.core.text import Language, Text, local
 
 HIDDEN = "***"
 # Columns that identify a person even where a schema makes them a key, in English, pinyin and Chinese.
-PERSONAL = re.compile(
+PERSONAL_COLUMN = re.compile(
     r"name|card|ident|(^|_)id_?(no|num)|national|citizen|resident|passport|ssn|social|insur|phone|mobile|(^|_)tel|mail"
     r"|addr|birth|born|dob|sfz|zjh|sjh|lxdh|ybh|csrq|xm$|姓名|证|卡|电话|手机|址|生日"
 )
 SERIAL = re.compile(r"[A-Z]{0,4}-?\d{1,14}")
 OPERATION_KEY = re.compile(r"[0-9a-f]{8}-[a-z0-9-]+-\d+-[a-z0-9_-]+")
 # A resident's identity number (GB 11643), a mobile or landline number, a social security number, an e-mail address.
-NUMBERS = r"\d{17}[\dXx]|\d{15}|(?:86)?1[3-9]\d{9}|0\d{2,3}-\d{7,8}|\d{3}-\d{2,3}-\d{4}"
-IDENTIFIER = re.compile(rf"(?<![\w.])(?:{NUMBERS}|[\w.+]+@[a-z][\w-]*\.[a-z.]{{2,}})(?!\w)", re.ASCII)
+PERSONAL_NUMBERS = r"\d{17}[\dXx]|\d{15}|(?:86)?1[3-9]\d{9}|0\d{2,3}-\d{7,8}|\d{3}-\d{2,3}-\d{4}"
+IDENTIFIER = re.compile(rf"(?<![\w.])(?:{PERSONAL_NUMBERS}|[\w.+]+@[a-z][\w-]*\.[a-z.]{{2,}})(?!\w)", re.ASCII)
 DATABASE_ERROR = re.compile(r"\b(?:ORA|DPY)-\d+")
 # The whole message of stored code, or the details of an error; a row's values; a text; a quoted word that is no name.
 QUOTED_DATA = re.compile(
@@ -31,7 +31,7 @@ PASSWORD = re.compile(
 )
 
 
-def keys_only(row: Mapping[str, Any], keys: Collection[str]) -> str:
+def format_masked_row(row: Mapping[str, Any], keys: Collection[str]) -> str:
     """Format a row with only its key values visible, such as `id 7, name ***`.
 
     Operation keys are shown, and so are serial numbers in `id`, `*_id` and `keys` (the schema's primary and foreign key
@@ -41,7 +41,7 @@ def keys_only(row: Mapping[str, Any], keys: Collection[str]) -> str:
     return ", ".join(f"{name} {shown.get(name, HIDDEN)}" for name in {**shown, **row})
 
 
-def masked(text: str) -> str:
+def mask_identifiers(text: str) -> str:
     """Mask identity numbers, telephone numbers and e-mail addresses in a text. Names cannot be recognised."""
     return IDENTIFIER.sub(HIDDEN, text)
 
@@ -52,7 +52,9 @@ def masked_error(text: str) -> str:
     def mask(message: str) -> str:
         start = DATABASE_ERROR.search(message)
         return (
-            message[: start.start()] + masked(QUOTED_DATA.sub(HIDDEN, message[start.start() :])) if start else message
+            message[: start.start()] + mask_identifiers(QUOTED_DATA.sub(HIDDEN, message[start.start() :]))
+            if start
+            else message
         )
 
     return Text(*(mask(local(text, language)) for language in Language))
@@ -69,5 +71,7 @@ def error_code(error: str) -> str:
 
 
 def _is_key(column: str, value: str, keys: Collection[str]) -> bool:
-    key_column = (column in keys or column.rpartition("_")[2] == "id") and not PERSONAL.search(column)
-    return bool(OPERATION_KEY.fullmatch(value) or (key_column and SERIAL.fullmatch(value) and masked(value) == value))
+    key_column = (column in keys or column.rpartition("_")[2] == "id") and not PERSONAL_COLUMN.search(column)
+    return bool(
+        OPERATION_KEY.fullmatch(value) or (key_column and SERIAL.fullmatch(value) and mask_identifiers(value) == value)
+    )

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import Enum, StrEnum, unique
 from fnmatch import fnmatchcase
 
-from lab.core.errors import BadInput, one_of
+from lab.core.errors import BadInput, choices_hint
 from lab.core.text import Text, labelled
 
 
@@ -188,7 +188,9 @@ def parse_symptom(symptom: str) -> list[tuple[Code, str]]:
     alternatives = [part.partition(":")[::2] for part in symptom.split("|") if part]
     for name, _subject in alternatives:
         if name not in CODES:
-            raise BadInput(Text("Unknown problem code {!r}", "没有问题代码 {!r}").format(name), todo=one_of(CODES))
+            raise BadInput(
+                Text("Unknown problem code {!r}", "没有问题代码 {!r}").format(name), todo=choices_hint(CODES)
+            )
     return [(CODES[name], subject or "*") for name, subject in alternatives]
 
 

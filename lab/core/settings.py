@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from lab.core.errors import BadInput, one_of
+from lab.core.errors import BadInput, choices_hint
 from lab.core.text import Text
 
 PROJECT = Path(__file__).resolve().parents[2]
@@ -72,7 +72,7 @@ class LabSettings:
         return replace(self, name=name, subnet=default_subnet(name))
 
 
-def merged(base: Variables, other: Variables) -> Variables:
+def merge_variables(base: Variables, other: Variables) -> Variables:
     """Merge two sets of group variables; `other` wins on a conflict."""
     return {group: {**base.get(group, {}), **other.get(group, {})} for group in {**base, **other}}
 
@@ -82,22 +82,22 @@ def state_root() -> Path:
     return Path(os.environ.get("LAB_STATE") or PROJECT / ".lab")
 
 
-def chosen_site() -> Path | None:
+def selected_site() -> Path | None:
     """Return the site folder selected by $LAB_SITE or `lab --site`; None for the sample."""
     folder = os.environ.get("LAB_SITE")
     return Path(folder).resolve() if folder else None
 
 
-def recall_site(name: str | None) -> None:
+def restore_site_selection(name: str | None) -> None:
     """Select the site that this lab was built for, unless one is already selected or its folder is gone."""
     with suppress(BadInput):  # reported later, by the code that needs the settings
-        if not chosen_site() and (site := load(name).site) and Path(site).is_dir():
+        if not selected_site() and (site := load(name).site) and Path(site).is_dir():
             os.environ["LAB_SITE"] = site
 
 
 def runs_root() -> Path:
     """Return the folder of stored runs: $LAB_RUNS, or `runs` in the site's folder or else in the project."""
-    return Path(os.environ.get("LAB_RUNS") or (chosen_site() or PROJECT) / "runs")
+    return Path(os.environ.get("LAB_RUNS") or (selected_site() or PROJECT) / "runs")
 
 
 def default_subnet(name: str) -> str:
@@ -116,16 +116,16 @@ def make_settings(
     subnet = subnet or os.environ.get("LAB_SUBNET") or default_subnet(name)
     engine = engine or os.environ.get("LAB_ENGINE") or "standin"
     size = size or os.environ.get("LAB_SIZE") or "small"
-    return checked(LabSettings(name, subnet, engine, size))
+    return validate_settings(LabSettings(name, subnet, engine, size))
 
 
-def replaced(settings: LabSettings, **changes: str | None) -> LabSettings:
+def override_settings(settings: LabSettings, **changes: str | None) -> LabSettings:
     """Return a copy of the settings with the non-empty changes applied. Raises BadInput."""
     overrides: dict[str, Any] = {key: value for key, value in changes.items() if value}
-    return checked(replace(settings, **overrides))
+    return validate_settings(replace(settings, **overrides))
 
 
-def checked(settings: LabSettings) -> LabSettings:
+def validate_settings(settings: LabSettings) -> LabSettings:
     """Validate and normalise the settings. Raises BadInput."""
     if not re.fullmatch(r"[a-z][a-z0-9-]{0,19}", settings.name):
         raise BadInput(
@@ -134,10 +134,13 @@ def checked(settings: LabSettings) -> LabSettings:
         )
     if settings.engine not in ENGINES:
         raise BadInput(
-            Text(f"Unknown engine {settings.engine!r}", f"没有数据库引擎 {settings.engine!r}"), todo=one_of(ENGINES)
+            Text(f"Unknown engine {settings.engine!r}", f"没有数据库引擎 {settings.engine!r}"),
+            todo=choices_hint(ENGINES),
         )
     if settings.size not in SIZES:
-        raise BadInput(Text(f"Unknown size {settings.size!r}", f"没有数据量 {settings.size!r}"), todo=one_of(SIZES))
+        raise BadInput(
+            Text(f"Unknown size {settings.size!r}", f"没有数据量 {settings.size!r}"), todo=choices_hint(SIZES)
+        )
     try:
         network = ipaddress.IPv4Network(settings.subnet)
     except ValueError as error:
@@ -165,7 +168,7 @@ def load(name: str | None = None) -> LabSettings:
     fallback = make_settings(name)
     path = fallback.state / "lab.json"
     try:
-        return checked(LabSettings(**json.loads(path.read_text())))
+        return validate_settings(LabSettings(**json.loads(path.read_text())))
     except FileNotFoundError:
         return fallback
     except (ValueError, TypeError) as error:

@@ -40,7 +40,7 @@ READINESS = {
     Text("not checked", "未检查"),
 }
 TIMES = {Text("before", "之前"), Text("during", "期间"), Text("after", "之后")}
-TAKEOVER = {Text("required", "必须"), Text("forbidden", "不得"), Text("allowed", "可以")}
+FAILOVER = {Text("required", "必须"), Text("forbidden", "不得"), Text("allowed", "可以")}
 PHASES = {
     Text("detect", "发现"),
     Text("decide", "决策"),
@@ -61,7 +61,7 @@ BUSINESS = {
     Text("outage", "中断"),
 }
 DOCKER = {Text("containers", "个容器"), Text("networks", "个网络"), Text("volumes", "个卷"), Text("images", "个镜像")}
-TERMS = VERDICTS | STEPS | SERVERS | NODES | ARRAY | HEALTH | READINESS | TIMES | TAKEOVER | PHASES | BUSINESS | DOCKER
+TERMS = VERDICTS | STEPS | SERVERS | NODES | ARRAY | HEALTH | READINESS | TIMES | FAILOVER | PHASES | BUSINESS | DOCKER
 BY_ENGLISH = {text.en: text for text in TERMS}
 
 

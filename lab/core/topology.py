@@ -12,11 +12,11 @@ from typing import Any
 import yaml
 
 from lab.core.capabilities import CAPABILITIES
-from lab.core.errors import BadInput, one_of
+from lab.core.errors import BadInput, choices_hint
 from lab.core.settings import ANSIBLE, LabSettings
 from lab.core.text import Text
 
-SOURCE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
+INVENTORY_FILE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
 LAN = "lan"
 EXT4_FEATURES = Path("/sys/fs/ext4/features")  # exists once the kernel has loaded ext4
 NO_ENCRYPTION = Text(
@@ -62,7 +62,7 @@ class Host:
         return bool(self.vars.get("cold"))
 
     @property
-    def sealed_in(self) -> str:
+    def encrypted_image(self) -> str:
         """Path of the image in which its database's files are encrypted; empty if they are not."""
         return str(self.vars["sealed_storage_place"]) if self.vars.get("emergency_server_sealed") else ""
 
@@ -81,18 +81,22 @@ class Topology:
         """Return the hosts of an inventory group, in inventory order. Raises BadInput for an unknown group."""
         hosts = [host for host in self.hosts.values() if name in host.groups]
         if not hosts:
-            raise BadInput(Text(f"No host group {name!r}", f"没有主机组 {name!r}"), where=str(SOURCE))
+            raise BadInput(Text(f"No host group {name!r}", f"没有主机组 {name!r}"), where=str(INVENTORY_FILE))
         return hosts
 
     @property
-    def manned(self) -> list[Host]:
+    def started_hosts(self) -> list[Host]:
         """The hosts that run from the start: all but the cold spares."""
         return [host for host in self.hosts.values() if not host.cold]
 
     def host(self, name: str) -> Host:
         """Return the host with this name. Raises BadInput."""
         if name not in self.hosts:
-            raise BadInput(Text(f"No host {name!r}", f"没有主机 {name!r}"), where=str(SOURCE), todo=one_of(self.hosts))
+            raise BadInput(
+                Text(f"No host {name!r}", f"没有主机 {name!r}"),
+                where=str(INVENTORY_FILE),
+                todo=choices_hint(self.hosts),
+            )
         return self.hosts[name]
 
     @property
@@ -157,7 +161,7 @@ class Topology:
         return directory
 
 
-def read_topology(settings: LabSettings, source: Path = SOURCE) -> Topology:
+def read_topology(settings: LabSettings, source: Path = INVENTORY_FILE) -> Topology:
     """Resolve the inventory for this lab. Raises BadInput if it is invalid."""
     raw = _parse(source)
     for group, values in settings.variables.items():
@@ -207,7 +211,7 @@ def _renumber(raw: dict[str, Any], numbers: Mapping[str, int]) -> None:
         else:
             raise BadInput(
                 Text(f"No server {name!r} on the LAN", f"局域网中没有服务器 {name!r}"),
-                todo=one_of([*services, *host_octets]),
+                todo=choices_hint([*services, *host_octets]),
             )
 
 

@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 from lab.core.errors import FinalFailure, StepFailed, TimedOut
-from lab.core.interruption import broken_off
+from lab.core.interruption import sleep_or_cancelled
 from lab.core.text import SEMICOLON, Text, labelled
 
 T = TypeVar("T")
@@ -76,7 +76,7 @@ async def pace_async(seconds: float) -> None:
 
 
 def _sleep(seconds: float, what: str) -> None:
-    if broken_off(seconds):
+    if sleep_or_cancelled(seconds):
         raise StepFailed("Interrupted", where=Text("while waiting for {}", "正在等待：{}").format(what))
 
 

@@ -23,7 +23,7 @@ from pydantic import (
     model_validator,
 )
 
-from lab.core.errors import BadInput, one_of
+from lab.core.errors import BadInput, choices_hint
 from lab.core.text import COLON, COMMA, Text
 
 T = TypeVar("T")
@@ -47,7 +47,7 @@ BOUNDS = {
 }
 NOT_BLANK = r"\S"
 
-Prose = Annotated[str, Field(pattern=NOT_BLANK), AfterValidator(lambda text: " ".join(text.split()))]
+NonBlankText = Annotated[str, Field(pattern=NOT_BLANK), AfterValidator(lambda text: " ".join(text.split()))]
 Seconds = Annotated[float, Field(strict=True, json_schema_extra={"unit": "seconds"})]
 Count = Annotated[int, Field(strict=True, ge=0)]
 
@@ -61,8 +61,8 @@ class Model(BaseModel):
 class Bilingual(Model):
     """A text in English, in Chinese, or in both."""
 
-    en: Prose = ""
-    zh: Prose = ""
+    en: NonBlankText = ""
+    zh: NonBlankText = ""
 
     @model_validator(mode="after")
     def _require_text(self) -> Self:
@@ -77,12 +77,12 @@ class Bilingual(Model):
 
 
 # Written as a `Bilingual`, and read as its `Text`.
-Words = Annotated[
+BilingualText = Annotated[
     Text, GetPydanticSchema(lambda _, schema: schema(Bilingual)), AfterValidator(lambda entry: entry.text)
 ]
 
 
-def rule(check: Callable[[Any], Any]) -> AfterValidator:
+def make_validator(check: Callable[[Any], Any]) -> AfterValidator:
     """Make a pydantic validator from a function that returns the normalised value or raises BadInput."""
 
     def validate(value: Any) -> Any:
@@ -125,10 +125,10 @@ def validated(shape: type[T], values: object, where: str = "", context: object =
     try:
         return cast(T, _adapter(cast(Any, shape)).validate_python(values, context=context))
     except ValidationError:
-        raise mistakes(shape, values, where, context)[0] from None
+        raise validation_errors(shape, values, where, context)[0] from None
 
 
-def mistakes(shape: Any, values: object, where: str = "", context: object = None) -> list[BadInput]:
+def validation_errors(shape: Any, values: object, where: str = "", context: object = None) -> list[BadInput]:
     """Return all validation errors. Unknown keys come first, because a misspelt key is also a missing one."""
     try:
         _adapter(shape).validate_python(values, context=context)
@@ -160,7 +160,7 @@ def _explain_error(error: Mapping[str, Any], root: Schema, values: object) -> tu
     todo = Text("Write e.g. {}", "例如：{}").format(examples[0]) if examples else ""
     if error["type"] in ("extra_forbidden", "invalid_key"):
         valid_keys = [name for choice in choices for name in choice.get("properties", ())]
-        return prefix + Text("unknown key {!r}", "未知的键 {!r}").format(error["loc"][-1]), one_of(valid_keys)
+        return prefix + Text("unknown key {!r}", "未知的键 {!r}").format(error["loc"][-1]), choices_hint(valid_keys)
     if error["type"] == "missing":
         return Text(f"`{path}` is missing", f"缺少 `{path}`"), todo or Text("Add it", "请补上")
     if error["type"] == "value_error":

@@ -11,16 +11,16 @@ from functools import cache
 from pathlib import Path
 
 from lab.core.digest import digest
-from lab.core.errors import BadInput, one_of
-from lab.core.settings import chosen_site
+from lab.core.errors import BadInput, choices_hint
+from lab.core.settings import selected_site
 from lab.core.text import Text
 from lab.core.yamlfile import read_yaml
 from lab.plan.clause import Clause
-from lab.plan.files import ClausesFile, ProcedureFile, RolesFile, StruckFile
+from lab.plan.files import ClausesFile, ExclusionsFile, ProcedureFile, RolesFile
 from lab.plan.limits import Limits, read_limits
-from lab.plan.procedure import NOTHING, Procedure
+from lab.plan.procedure import EMPTY_TEXT, Procedure
 
-SOURCE = Path(__file__).parent
+PLAN_FOLDER = Path(__file__).parent
 
 
 @dataclass(frozen=True)
@@ -65,17 +65,18 @@ class Catalogue:
         """Return the procedure with this id. Raises BadInput."""
         if name not in self.procedures:
             raise BadInput(
-                Text(f"No procedure {name!r} in the plan", f"预案中没有流程 {name!r}"), todo=one_of(self.procedures)
+                Text(f"No procedure {name!r} in the plan", f"预案中没有流程 {name!r}"),
+                todo=choices_hint(self.procedures),
             )
         return self.procedures[name]
 
 
-def read_catalogue(source: Path = SOURCE, own: Path | None = None) -> Catalogue:
+def read_catalogue(source: Path = PLAN_FOLDER, own: Path | None = None) -> Catalogue:
     """Read the plan from `source`, with a site's overrides. Raises BadInput for an invalid file.
 
     `own` is the folder of overrides; the default is `plan` in the selected site.
     """
-    site = chosen_site()
+    site = selected_site()
     folder = own or (site / "plan" if site else None)
     return _read(source, folder if folder and folder.is_dir() else None)
 
@@ -134,7 +135,7 @@ def _read_exclusions(site_plan: Path, clauses: Mapping[str, Clause]) -> dict[str
     if not path.is_file():
         return {}
     exclusions: dict[str, str] = {}
-    for name, reason in read_yaml(path, StruckFile).items():
+    for name, reason in read_yaml(path, ExclusionsFile).items():
         clause_ids = [clause.id for clause in clauses.values() if name in (clause.id, clause.procedure)]
         if not clause_ids:
             raise BadInput(
@@ -167,8 +168,8 @@ def _read_procedure(path: Path, clauses: dict[str, Clause], site_plan: Path | No
         id=file.id,
         order=file.order,
         title=file.title.text,
-        first=file.first.text if file.first else NOTHING,
-        back_out=file.back_out.text if file.back_out else NOTHING,
+        first=file.first.text if file.first else EMPTY_TEXT,
+        back_out=file.back_out.text if file.back_out else EMPTY_TEXT,
         clauses=procedure_clauses,
         checks=file.checks,
         proofs=file.proofs,

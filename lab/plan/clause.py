@@ -24,7 +24,7 @@ class Kind(StrEnum):
 
 
 @dataclass(frozen=True)
-class Hand:
+class ManualCommand:
     """A command that performs a step by hand, without Ansible.
 
     Attributes:
@@ -69,7 +69,7 @@ class Clause:
     order: int
     who: str
     text: Text
-    hand: tuple[Hand, ...] = ()
+    hand: tuple[ManualCommand, ...] = ()
     person: SimulatedAction | None = None
     struck: str = ""
 

@@ -12,9 +12,9 @@ import yaml
 
 from lab.core.settings import DEFAULT_NAME, LabSettings
 from lab.core.topology import read_topology
-from lab.plan.clause import Clause, Hand
-from lab.plan.procedure import Procedure, shown
-from lab.plan.production import Description, read_production
+from lab.plan.clause import Clause, ManualCommand
+from lab.plan.procedure import Procedure, display_path
+from lab.plan.production import ServerDescription, read_production
 
 HEADER = re.compile(r"^#   (ansible-playbook .*)$", re.MULTILINE)
 RESET = {"On": "On", "Off": "ForceOff"}
@@ -28,30 +28,30 @@ class Container:
     bmc: str
     authority: str
 
-    def does(self, hand: Hand) -> str:
+    def command_line(self, manual: ManualCommand) -> str:
         """Return the docker or curl command line that runs a manual command on this container."""
-        if not hand.power:
-            return f"docker exec {'' if hand.user == 'root' else f'-u {hand.user} '}{self.name} {hand.run}"
+        if not manual.power:
+            return f"docker exec {'' if manual.user == 'root' else f'-u {manual.user} '}{self.name} {manual.run}"
         if not self.bmc:
-            return f"docker {'start' if hand.power == 'On' else 'stop'} {self.name}"
-        return _power_command(self.bmc, "admin", self.authority, hand.power)
+            return f"docker {'start' if manual.power == 'On' else 'stop'} {self.name}"
+        return _power_command(self.bmc, "admin", self.authority, manual.power)
 
 
 @dataclass(frozen=True)
 class RealServer:
     """A server that people reach over SSH."""
 
-    described: Description
+    described: ServerDescription
 
-    def does(self, hand: Hand) -> str:
+    def command_line(self, manual: ManualCommand) -> str:
         """Return the ssh or curl command line for a manual command on this server; empty if the site has none."""
-        server, command = self.described, self.described.own(hand)
-        if hand.power:
-            authority = str(shown(server.bmc_authority)) if server.bmc_authority else ""
-            return server.bmc and _power_command(server.bmc, server.bmc_user, authority, hand.power)
+        server, command = self.described, self.described.own(manual)
+        if manual.power:
+            authority = str(display_path(server.bmc_authority)) if server.bmc_authority else ""
+            return server.bmc and _power_command(server.bmc, server.bmc_user, authority, manual.power)
         port = f"-p {server.ansible_port} " if server.ansible_port else ""
         ssh = f"ssh {'-t ' if command.run.startswith('sudo ') else ''}{port}{command.user}@{server.ansible_host}"
-        if hand.user != "root":  # only a login shell sets ORACLE_HOME and ORACLE_SID
+        if manual.user != "root":  # only a login shell sets ORACLE_HOME and ORACLE_SID
             return command.run and f"{ssh} bash -l <<'END'\n{command.run}\nEND"
         escaped = re.sub(r'(["$`\\])', r"\\\1", command.run)  # for the shell on this side of SSH
         return command.run and f'{ssh} "{escaped}"'
@@ -64,24 +64,24 @@ class DrillServer:
     name: str
     option: str
 
-    def does(self, hand: Hand) -> str:
+    def command_line(self, manual: ManualCommand) -> str:
         """Return the `lab` command line that runs a manual command in a drill."""
-        if hand.power:
-            return f"lab drill power{self.option} {self.name} {hand.power.lower()}"
-        account = "" if hand.user == "root" else f"-- runuser -u {hand.user} -- "
-        return f"lab shell{self.option} {self.name} {account}{hand.run}"
+        if manual.power:
+            return f"lab drill power{self.option} {self.name} {manual.power.lower()}"
+        account = "" if manual.user == "root" else f"-- runuser -u {manual.user} -- "
+        return f"lab shell{self.option} {self.name} {account}{manual.run}"
 
 
 Servers = Mapping[str, Container | RealServer | DrillServer]
 
 
-def in_a_drill(settings: LabSettings) -> Servers:
+def drill_servers(settings: LabSettings) -> Servers:
     """Return a lab's servers by name, for formatting a trainee's commands."""
     option = "" if settings.name == DEFAULT_NAME else f" --lab {settings.name}"
     return {name: DrillServer(name, option) for name in read_topology(settings).hosts}
 
 
-def replica(settings: LabSettings) -> Mapping[str, Container]:
+def replica_servers(settings: LabSettings) -> Mapping[str, Container]:
     """Return a lab's containers by server name, for formatting commands."""
     topology, servers, authority = read_topology(settings), {}, f".lab/{settings.name}/{settings.bmc_authority.name}"
     for host in topology.hosts.values():
@@ -102,7 +102,7 @@ def playbook_command(procedure: Procedure, lab: str) -> str:
         return ""
     text = procedure.playbook.read_text(encoding="utf-8")
     failed = " -e failed_server=dbserver-a" if "failed_server" in text else ""
-    plain = f"ansible-playbook -i .lab/hospital/inventory {shown(procedure.playbook)}{failed}"
+    plain = f"ansible-playbook -i .lab/hospital/inventory {display_path(procedure.playbook)}{failed}"
     return (header[1] if (header := HEADER.search(text)) else plain).replace(".lab/hospital/", f".lab/{lab}/")
 
 
@@ -116,7 +116,7 @@ def step_tag(procedure: Procedure, clause: Clause) -> str:
     return ""
 
 
-def tags_without_struck(procedure: Procedure) -> tuple[str, ...]:
+def tags_without_excluded(procedure: Procedure) -> tuple[str, ...]:
     """Return the tags that run a playbook without the site's excluded steps; empty if none is excluded.
 
     Tasks of an excluded step that a later step needs also have the later step's tag.

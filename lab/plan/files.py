@@ -7,25 +7,25 @@ from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, StrictInt, ValidationInfo, field_validator, model_validator
 
-from lab.core.errors import BadInput, one_of
+from lab.core.errors import BadInput, choices_hint
 from lab.core.text import Text
-from lab.core.yamlfile import Bilingual, Model, Prose
-from lab.plan.clause import Clause, Hand, Kind, SimulatedAction
+from lab.core.yamlfile import Bilingual, Model, NonBlankText
+from lab.plan.clause import Clause, Kind, ManualCommand, SimulatedAction
 from lab.plan.limits import LimitValues
 from lab.plan.runbook_words import WHERE
 
 RolesFile = dict[str, Bilingual]
-StruckFile = dict[str, Prose]
+ExclusionsFile = dict[str, NonBlankText]
 
 
-class HandEntry(Model):
+class ManualCommandEntry(Model):
     """A command that performs the step by hand."""
 
     at: tuple[str, ...] = Field((), description="The servers on which it is typed.")
-    run: Prose = Field("", description="The command line.")
+    run: NonBlankText = Field("", description="The command line.")
     power: Literal["", "On", "Off"] = Field("", description="Or a BMC power action.", examples=['power: "On"'])
     where: str = Field("pc", description="The place, if not a server.", json_schema_extra={"enum": [*WHERE]})
-    user: Prose = Field("root", description="The account that types it.")
+    user: NonBlankText = Field("root", description="The account that types it.")
 
     @model_validator(mode="after")
     def _is_one_command(self) -> Self:
@@ -33,25 +33,29 @@ class HandEntry(Model):
             raise ValueError(Text("write either `run` or `power`", "`run` 和 `power` 须写且只写一个"))
         if self.where not in WHERE:
             what = Text(f"unknown place {self.where!r}", f"没有地点 {self.where!r}")
-            raise ValueError(BadInput(what, todo=one_of(WHERE)))
+            raise ValueError(BadInput(what, todo=choices_hint(WHERE)))
         return self
 
 
 class ClauseEntry(Bilingual):
     """One clause of the plan."""
 
-    id: Prose = Field(description="Begins with the section; a step's ends in its letter.", examples=["id: 3.1-one-A"])
+    id: NonBlankText = Field(
+        description="Begins with the section; a step's ends in its letter.", examples=["id: 3.1-one-A"]
+    )
     kind: Kind
     letter: str = Field("", description="The letter of a clause that is not a step.")
-    who: Prose = Field(description="A role from roles.yml.")
-    hand: tuple[HandEntry, ...] = ()
+    who: NonBlankText = Field(description="A role from roles.yml.")
+    hand: tuple[ManualCommandEntry, ...] = ()
     person: SimulatedAction | None = None
 
     @field_validator("who")
     @classmethod
     def _is_a_role(cls, who: str, info: ValidationInfo) -> str:
         if info.context and who not in info.context:
-            raise ValueError(BadInput(Text(f"unknown role {who!r}", f"没有岗位 {who!r}"), todo=one_of(info.context)))
+            raise ValueError(
+                BadInput(Text(f"unknown role {who!r}", f"没有岗位 {who!r}"), todo=choices_hint(info.context))
+            )
         return who
 
     @model_validator(mode="after")
@@ -66,8 +70,8 @@ class ClauseEntry(Bilingual):
 class ClausesFile(Model):
     """The clauses of one procedure."""
 
-    section: Prose = Field(description="The number in the plan, in quotes.")
-    procedure: Prose = Field(description="The id of a file in procedures/.")
+    section: NonBlankText = Field(description="The number in the plan, in quotes.")
+    procedure: NonBlankText = Field(description="The id of a file in procedures/.")
     level: Literal[1, 2, 3] = Field(description="3 is the mildest, 1 the worst.")
     clauses: Annotated[list[ClauseEntry], Field(min_length=1)]
 
@@ -86,7 +90,7 @@ class ClausesFile(Model):
     def _clause(self, entry: ClauseEntry, order: int) -> Clause:
         letter = entry.id[-1] if entry.kind is Kind.STEP else entry.letter
         commands, head = (
-            tuple(Hand(**dict(command)) for command in entry.hand),
+            tuple(ManualCommand(**dict(command)) for command in entry.hand),
             (self.section, self.level, self.procedure),
         )
         return Clause(entry.id, *head, entry.kind, letter, order, entry.who, entry.text, commands, entry.person)
@@ -103,7 +107,7 @@ class ProofEntry(Model):
 class ProcedureFile(Model):
     """One procedure of the plan."""
 
-    id: Prose
+    id: NonBlankText
     order: StrictInt = Field(description="Its place in the plan.")
     title: Bilingual
     first: Bilingual | None = Field(None, description="What to do before the first step.")

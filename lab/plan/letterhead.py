@@ -6,8 +6,8 @@ import datetime
 from pathlib import Path
 
 from lab.core.plugins import DEFAULT_SITE_FOLDER
-from lab.core.settings import chosen_site
-from lab.core.yamlfile import Model, Words, load_yaml, read_yaml
+from lab.core.settings import selected_site
+from lab.core.yamlfile import BilingualText, Model, load_yaml, read_yaml
 
 FILE = "letterhead.yml"  # beside the plan, so that a new telephone number does not change the plan's hash
 
@@ -17,17 +17,17 @@ class Letterhead(Model):
 
     version: str = ""
     date: datetime.date | None = None
-    approved_by: Words | None = None
-    call: Words | None = None
+    approved_by: BilingualText | None = None
+    call: BilingualText | None = None
 
 
 def read_letterhead(site: Path | None = None) -> Letterhead:
     """Read a site's letterhead.yml, by default the selected site's. Raises BadInput."""
-    path = (site or chosen_site() or DEFAULT_SITE_FOLDER) / FILE
+    path = (site or selected_site() or DEFAULT_SITE_FOLDER) / FILE
     return read_yaml(path, Letterhead) if path.is_file() else Letterhead()
 
 
 def hospital_name() -> str:
     """Return the selected site's `title` for forms and records; empty if it has none. Raises BadInput."""
-    site = chosen_site()
+    site = selected_site()
     return str(load_yaml(site / "site.yml").get("title") or "") if site else ""

@@ -14,7 +14,7 @@ from lab.core.yamlfile import Count, Model, Seconds, validated
 from lab.plan.areas import OperationsPlugin
 
 
-class Takeover(StrEnum):
+class FailoverRule(StrEnum):
     """Whether a fault must, may or must not cause a database failover."""
 
     REQUIRED = "required"
@@ -52,7 +52,7 @@ class Limits:
     planned_stop_s: float = 60.0
     sustained_s: float = 1.0
     failed_attempts: int | None = None
-    takeover: Takeover = Takeover.ALLOWED
+    takeover: FailoverRule = FailoverRule.ALLOWED
     min_operations: int = 3
     operations: tuple[str, ...] = tuple(load_plugin(OperationsPlugin).paths)
     servers: tuple[str, ...] = ("appserver-1", "appserver-2")
@@ -82,7 +82,7 @@ class Limits:
         special = {
             "sustained_s": self.sustained_s < plan.sustained_s,
             "min_operations": self.min_operations < plan.min_operations,
-            "takeover": plan.takeover not in (Takeover.ALLOWED, self.takeover),
+            "takeover": plan.takeover not in (FailoverRule.ALLOWED, self.takeover),
             "failed_attempts": plan.failed_attempts is not None
             and (self.failed_attempts is None or self.failed_attempts > plan.failed_attempts),
             "operations": not set(self.operations) >= set(plan.operations),

@@ -16,7 +16,7 @@ from lab.plan.clause import Clause, Kind
 from lab.plan.files import ProofEntry
 from lab.plan.limits import Limits
 
-NOTHING = Text("", "")
+EMPTY_TEXT = Text("", "")
 
 
 @dataclass(frozen=True)
@@ -35,10 +35,10 @@ class Procedure:
     order: int
     title: Text
     clauses: tuple[Clause, ...]
-    back_out: Text = NOTHING
+    back_out: Text = EMPTY_TEXT
     checks: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     limits: Limits = field(default_factory=Limits)
-    first: Text = NOTHING
+    first: Text = EMPTY_TEXT
     own: Path | None = None
     proofs: Mapping[str, ProofEntry] = field(default_factory=dict)
 
@@ -64,7 +64,7 @@ class Procedure:
         return all(clause.struck for clause in self.clauses)
 
     @cached_property
-    def played(self) -> frozenset[str]:
+    def playbook_clause_ids(self) -> frozenset[str]:
         """The ids of the clauses that have a play in the procedure's playbook. Raises BadInput."""
         plays = (load_yaml(self.playbook) or []) if self.playbook.is_file() else []
         names = [str(play.get("name", "")) for play in validated(list[dict[str, Any]], plays, str(self.playbook))]
@@ -81,12 +81,12 @@ class Procedure:
             "id": self.id,
             "title": self.title.as_dict(),
             "level": self.level,
-            "playbook": shown(self.playbook),
-            "runbook": shown(self.runbook(Language.EN)),
+            "playbook": display_path(self.playbook),
+            "runbook": display_path(self.runbook(Language.EN)),
             "clauses": [clause.id for clause in self.clauses],
         }
 
 
-def shown(path: Path) -> str:
+def display_path(path: Path) -> str:
     """Format a path for display, relative to the project if it is inside it."""
     return str(path.relative_to(PROJECT) if path.is_relative_to(PROJECT) else path)

@@ -12,15 +12,15 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, Field, SecretStr, ValidationInfo
 
 from lab.core.errors import BadInput
-from lab.core.settings import ANSIBLE, LabSettings, chosen_site
+from lab.core.settings import ANSIBLE, LabSettings, selected_site
 from lab.core.text import COLON, Text
 from lab.core.topology import read_topology
 from lab.core.yamlfile import Model, load_yaml, read_yaml, validated
 from lab.plan.catalogue import read_catalogue
-from lab.plan.clause import Hand
+from lab.plan.clause import ManualCommand
 
 EXAMPLE = ANSIBLE / "inventory" / "production.example"
-TIMES = ("_timing", "_timing_overrides", "_timeout", "_interval", "_every", "_looks")
+TIMEOUT_SUFFIXES = ("_timing", "_timing_overrides", "_timeout", "_interval", "_every", "_looks")
 SEE_EXAMPLE = Text(
     "See ansible/inventory/production.example/hosts.yml", "请参考 ansible/inventory/production.example/hosts.yml"
 )
@@ -36,7 +36,7 @@ def _check_quoting(command: str) -> str:
 
 
 LocalFile = Annotated[Path, AfterValidator(_relative_to_inventory)]
-Words = Annotated[str, AfterValidator(_check_quoting)]
+ShellText = Annotated[str, AfterValidator(_check_quoting)]
 
 
 class NightlyJob(Model):
@@ -64,7 +64,7 @@ class DatabaseAccess(Model):
     accounts: tuple[str, ...] = ()
 
 
-class Description(Model):
+class ServerDescription(Model):
     """One server of a production inventory. `timeouts` are role variables; only a replica sets `passwords`."""
 
     name: str
@@ -75,16 +75,16 @@ class Description(Model):
     ansible_port: int | None = None
     ansible_user: str = ""
     ansible_ssh_private_key_file: LocalFile | None = None
-    ansible_ssh_common_args: Words = ""
+    ansible_ssh_common_args: ShellText = ""
     sudo: bool = False
     accounts: dict[str, str] = {}
-    commands: dict[str, Words] = {}
+    commands: dict[str, ShellText] = {}
     path: tuple[str, ...] = ()
     bmc: str = Field(default="", pattern=r"^https://[^/@\s]+/\S+$")
     bmc_user: str = "admin"
     bmc_password_file: LocalFile | None = None
     bmc_authority: LocalFile | None = None
-    fence_test: Words = "/usr/local/sbin/test-fencing"
+    fence_test: ShellText = "/usr/local/sbin/test-fencing"
     units: tuple[str, ...] = ("pacemaker", "corosync-qdevice", "corosync-qnetd")
     same_files: tuple[str, ...] = ()
     certificates: tuple[str, ...] = ()
@@ -98,12 +98,12 @@ class Description(Model):
     nightly_copy: NightlyJob | None = None
     base_data: NightlyJob | None = None
 
-    def own(self, hand: Hand) -> Hand:
+    def own(self, manual: ManualCommand) -> ManualCommand:
         """Adapt a manual command to this server's commands and accounts. `run` is empty if it has no equivalent."""
-        start = max((start for start in self.commands if _has_prefix(hand.run, start)), key=len, default="")
-        run, user = self.commands.get(start, hand.run), self.accounts.get(hand.user, hand.user)
-        needs_sudo = run and hand.user == "root" != user and not _has_prefix(run, "sudo")
-        return replace(hand, run=f"sudo {run}" if needs_sudo else run, user=user)
+        start = max((start for start in self.commands if _has_prefix(manual.run, start)), key=len, default="")
+        run, user = self.commands.get(start, manual.run), self.accounts.get(manual.user, manual.user)
+        needs_sudo = run and manual.user == "root" != user and not _has_prefix(run, "sudo")
+        return replace(manual, run=f"sudo {run}" if needs_sudo else run, user=user)
 
     def password(self, of: str, file: Path | None) -> str:
         """Return the password of the `bmc` or the `database`. Raises BadInput if its file is missing or not private."""
@@ -122,7 +122,7 @@ class Description(Model):
 def _server_keys(schema: dict[str, Any]) -> None:
     """Add a server's keys to a JSON schema, all optional, since they may be set at three inventory levels."""
     derived = {"name", "group", "timeouts", "passwords"}
-    schema["properties"] = {name: {} for name in Description.model_fields if name not in derived}
+    schema["properties"] = {name: {} for name in ServerDescription.model_fields if name not in derived}
 
 
 ServerValues = Annotated[dict[str, Any], Field(json_schema_extra=_server_keys)] | None
@@ -148,13 +148,13 @@ class InventoryFile(Model):
     all: AllGroups
 
 
-def own_inventory() -> Path | None:
+def default_production_inventory() -> Path | None:
     """Return the default folder of the production inventory, or None if it does not exist."""
-    folder = (chosen_site() or EXAMPLE.parent) / "production"
+    folder = (selected_site() or EXAMPLE.parent) / "production"
     return folder if folder.is_dir() else None
 
 
-def read_production(inventory: Path) -> list[Description]:
+def read_production(inventory: Path) -> list[ServerDescription]:
     """Read the servers from a YAML inventory, or from a folder's hosts.yml. Raises BadInput."""
     path = inventory / "hosts.yml" if inventory.is_dir() else inventory
     hosts = list(_hosts(read_yaml(path, InventoryFile).all))
@@ -171,21 +171,21 @@ def _hosts(root: AllGroups) -> Iterator[dict[str, Any]]:
             yield {**values, "name": name, "group": group, "timeouts": timeouts, "passwords": {}}
 
 
-def _parse_server(values: dict[str, Any], path: Path) -> Description:
+def _parse_server(values: dict[str, Any], path: Path) -> ServerDescription:
     try:
-        return validated(Description, values, context=path.parent)
+        return validated(ServerDescription, values, context=path.parent)
     except BadInput as error:
         raise BadInput(COLON.join([values["name"], error.what]), where=str(path), todo=SEE_EXAMPLE) from None
 
 
-def _check_against_plan(server: Description, path: Path) -> Description:
+def _check_against_plan(server: ServerDescription, path: Path) -> ServerDescription:
     if plan_groups().get(server.name) != server.group:
         raise BadInput(
             Text("The plan has no server {} in {}", "预案的 {1} 组中没有服务器 {0}").format(server.name, server.group),
             where=str(path),
             todo=SEE_EXAMPLE,
         )
-    commands = [hand.run for clause in read_catalogue().clauses.values() for hand in clause.hand]
+    commands = [manual.run for clause in read_catalogue().clauses.values() for manual in clause.hand]
     for start in server.commands:
         if not any(_has_prefix(command, start) for command in commands):
             raise BadInput(
@@ -209,4 +209,4 @@ def plan_groups() -> dict[str, str]:
 @cache
 def _timeouts() -> set[str]:
     defaults = (load_yaml(path) for path in ANSIBLE.glob("roles/*/defaults/main.yml"))
-    return {name for names in defaults for name in names if name.endswith(TIMES)}
+    return {name for names in defaults for name in names if name.endswith(TIMEOUT_SUFFIXES)}

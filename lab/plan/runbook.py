@@ -11,10 +11,10 @@ from lab.core.settings import LabSettings
 from lab.core.text import COMMA
 from lab.plan import runbook_words as words
 from lab.plan.catalogue import Catalogue
-from lab.plan.clause import Clause, Hand, Kind, Language, SimulatedAction, Text
-from lab.plan.commands import Servers, in_a_drill, playbook_command, real_servers, replica, step_tag
+from lab.plan.clause import Clause, Kind, Language, ManualCommand, SimulatedAction, Text
+from lab.plan.commands import Servers, drill_servers, playbook_command, real_servers, replica_servers, step_tag
 from lab.plan.letterhead import read_letterhead
-from lab.plan.procedure import Procedure, shown
+from lab.plan.procedure import Procedure, display_path
 from lab.plan.production import EXAMPLE
 
 
@@ -74,11 +74,15 @@ class Runbook:
         servers, commands = self._servers(), [command for clause in clauses for command in clause.hand if command.at]
         notes = [
             self.procedure.first,
-            *([words.PLACES[self.on].format(lab=self.lab.name, inventory=shown(self.inventory))] if commands else []),
+            *(
+                [words.TARGET_NOTES[self.on].format(lab=self.lab.name, inventory=display_path(self.inventory))]
+                if commands
+                else []
+            ),
         ]
         notes += [words.EXAMPLES] if "failed_server" in playbook_command(self.procedure, self.lab.name) else []
         notes += [words.BMC] if self.on != "drill" and any(command.power for command in commands) else []
-        playbook_section = [self._translate(words.WHOLE), _code_block([playbook])] if playbook else []
+        playbook_section = [self._translate(words.RUN_PLAYBOOK_NOTE), _code_block([playbook])] if playbook else []
         return "\n\n".join(
             [
                 *map(self._translate, filter(None, notes)),
@@ -90,12 +94,12 @@ class Runbook:
     def _servers(self) -> Servers:
         if self.on == "servers":
             return real_servers(self.inventory)
-        return replica(self.lab) if self.on == "replica" else in_a_drill(self.lab)
+        return replica_servers(self.lab) if self.on == "replica" else drill_servers(self.lab)
 
     def _step(self, clause: Clause, playbook: str, servers: Servers) -> str:
         heading = self._translate(words.STEP.format(clause.id, clause.text, self.catalogue.roles[clause.who]))
         if clause.struck:
-            return f"{heading}\n\n{self._translate(words.STRUCK).format(why=clause.struck)}"
+            return f"{heading}\n\n{self._translate(words.EXCLUDED_NOTE).format(why=clause.struck)}"
         lines = [line for command in clause.hand for line in self._command_lines(command, servers) if line]
         if self.on == "drill" and clause.person is SimulatedAction.REPAIR:
             lines.append(self._translate(words.CALL))
@@ -105,10 +109,10 @@ class Runbook:
             heading += f"\n\n{self._translate(words.EXPORT)}"
         return f"{heading}\n\n{_code_block(lines)}" if lines else heading
 
-    def _command_lines(self, command: Hand, servers: Servers) -> list[str]:
+    def _command_lines(self, command: ManualCommand, servers: Servers) -> list[str]:
         if not command.at:
             return [f"# {self._translate(words.WHERE[command.where])}", command.run]
-        return [servers[name].does(command) for name in command.at if name in servers]
+        return [servers[name].command_line(command) for name in command.at if name in servers]
 
     def _check(self) -> str:
         return "\n".join([*self._bullets((Kind.AUTOMATIC,)), f"- {self._translate(words.CONFIRM)}"])
@@ -122,7 +126,7 @@ class Runbook:
         times = measured or _stored_times(self.procedure.runbook(Language.EN))
         for name, title in self.fault_titles.items() if self.language is Language.ZH else ():
             times = re.sub(rf"(?<= ){name}(?= )", title, times)
-        return words.in_language(times, self.language) if times else self._translate(words.NOT_MEASURED)
+        return words.translate_measurements(times, self.language) if times else self._translate(words.NOT_MEASURED)
 
 
 def _code_block(lines: Iterable[str]) -> str:

@@ -23,13 +23,13 @@ NO_TRIGGER = Text(
     "预案没有为它单列触发条件：由前面的处置流程升级而来。",
 )
 UNATTENDED = Text("It runs unattended.", "无需人员：自动完成。")
-WHOLE = Text(
+RUN_PLAYBOOK_NOTE = Text(
     "To run the whole procedure, type this in the project's directory. It changes nothing until its checks pass, "
     "waits for `done` where a person must act, and says how to continue if it stops half-way.",
     "在项目目录中输入下面的命令，可执行整个流程。检查全部通过之前不做任何改动；轮到人操作时等待输入 `done`；"
     "中途停下时会说明如何继续。",
 )
-PLACES = {
+TARGET_NOTES = {
     "servers": Text(
         "Type the commands by hand; they are for the servers of `{inventory}`. "
         "To practise: `lab plan runbook PROCEDURE --on replica`.",
@@ -72,7 +72,7 @@ WHERE = {
     "centre": Text("at the information centre, where the secret stays", "在信息中心（密钥不得带出）"),
     "main": Text("on a server that reaches the main database", "在能连接主数据库的服务器上"),
 }
-STRUCK = Text("Not in this hospital's plan: {why}", "本院预案不含此条：{why}")
+EXCLUDED_NOTE = Text("Not in this hospital's plan: {why}", "本院预案不含此条：{why}")
 CONFIRM = Text(
     "Confirm that the departments can work and that their last entries are there. Note the time of each step.",
     "确认各科室能办理业务、最后几笔数据都在，并记下每一步的时间。",
@@ -106,7 +106,7 @@ MEASURED = (
 )
 
 
-def in_language(measured: str, language: Language) -> str:
+def translate_measurements(measured: str, language: Language) -> str:
     """Translate a runbook's "Measured times" section, which is stored in English."""
     for phrase in MEASURED:
         measured = measured.replace(phrase.en, phrase.in_(language))

@@ -17,7 +17,7 @@ KINDS = {
     "limit": Text("limit", "限制"),
 }
 WHO = Text("who", "执行者")
-STRUCK = Text("struck out", "已删去")
+EXCLUDED = Text("struck out", "已删去")
 LEVEL = Text("level", "级别")
 CHECKED = Text("procedure {procedure}; checkers: {checkers}", "流程 {procedure}；检查项：{checkers}")
 NO_CHECKERS = Text("none", "无")
@@ -62,7 +62,7 @@ def _heading(procedure: Procedure, language: Language) -> str:
 
 
 def _text(clause: Clause, language: Language) -> str:
-    return clause.text.in_(language) + (f" ({STRUCK.in_(language)}: {clause.struck})" if clause.struck else "")
+    return clause.text.in_(language) + (f" ({EXCLUDED.in_(language)}: {clause.struck})" if clause.struck else "")
 
 
 def _kind(clause: Clause, language: Language) -> str:

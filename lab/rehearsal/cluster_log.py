@@ -31,7 +31,7 @@ class ClusterEvent:
     resource: str = ""
 
 
-def moments(lines: Iterator[str] | list[str]) -> list[ClusterEvent]:
+def parse_cluster_log(lines: Iterator[str] | list[str]) -> list[ClusterEvent]:
     """Parse the cluster's events from the output of `journalctl -o short-unix`."""
     events = []
     for line in lines:
@@ -51,7 +51,7 @@ def _parse_event(time: float, text: str) -> ClusterEvent | None:
     return None
 
 
-def mark_cluster(lab: Lab, record: RunRecord, reader: str, fault_time: float, old: str | None) -> None:
+def record_cluster_events(lab: Lab, record: RunRecord, reader: str, fault_time: float, old: str | None) -> None:
     """Add the cluster's events since the fault to the timeline, from the log of the node `reader`."""
     command = ["journalctl", "--no-pager", "-o", "short-unix", "-u", "pacemaker", "-u", "corosync", "--since", "-5min"]
     try:
@@ -60,7 +60,7 @@ def mark_cluster(lab: Lab, record: RunRecord, reader: str, fault_time: float, ol
         return
     (record.folder.logs / f"cluster-{reader}.log").write_text(text)
     recorded: set[str] = set()
-    for event in moments(text.splitlines()):
+    for event in parse_cluster_log(text.splitlines()):
         time, kind = record.from_unix(event.time), event.kind
         if kind == "started" and event.resource == "vip":
             kind = "takeover"

@@ -21,74 +21,74 @@ from lab.core.text import COMMA, SEMICOLON, Text
 from lab.core.wait import pace, wait_until
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import SimulatedAction
-from lab.plan.commands import tags_without_struck
+from lab.plan.commands import tags_without_excluded
 from lab.plan.procedure import Procedure
 from lab.rehearsal.copies.audit import CopyAudit
 from lab.rehearsal.copies.backup import BackupAudit
 from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import Rows
 from lab.rehearsal.host_checks import failed_checks
-from lab.rehearsal.ledger import PeoplesLedger
+from lab.rehearsal.ledger import StaffLedger
 from lab.rehearsal.people import People
 from lab.rehearsal.record import RunRecord
 from lab.rehearsal.sampler import Sampler
 from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.states import States
-from lab.rehearsal.steady_state import SETTLING_SECONDS, STEADY_SECONDS, forget_failures, wait_steady
-from lab.rehearsal.steps import StepWatch
-from lab.rehearsal.targets import Target, hosts_of
+from lab.rehearsal.states import StateRecorder
+from lab.rehearsal.steady_state import SETTLING_SECONDS, STEADY_SECONDS, clear_cluster_failures, wait_steady
+from lab.rehearsal.steps import StepRecorder
+from lab.rehearsal.targets import Target, resolve_target
 from lab.rehearsal.workload_session import WorkloadSession
 from lab.replica.faults import registry
 from lab.replica.playbook import run_playbook
 from lab.replica.provision import Lab
-from lab.replica.workload.config import Notice, Orders
-from lab.replica.workload.process import Desks
+from lab.replica.workload.config import Redirect, WorkloadConfig
+from lab.replica.workload.process import Clients
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.history import HistoryWriter
 
-SILENCE_SECONDS = 5.0  # without any answer, before staff make a decision
-SERVED = 2  # times for each operation at each server, which makes answers enough for a 99th percentile
-RARE_SECONDS = 30.0  # time-out for the rarest operation to occur a few times
+MIN_OUTAGE_S = 5.0  # without any answer, before staff make a decision
+MIN_ACKNOWLEDGED = 2  # times for each operation at each server, which makes answers enough for a 99th percentile
+RARE_OPERATION_TIMEOUT_S = 30.0  # time-out for the rarest operation to occur a few times
 
 Step = Callable[[], str]
 Steps = Mapping[str, Step]
 
 
 @dataclass
-class Stage:
+class RunContext:
     """The state of one scenario while it runs on a replica.
 
     Attributes:
-        hours: The workload, which several rehearsals may share.
+        workload: The workload, which several rehearsals may share.
         variables: Extra variables for the procedures' playbooks.
-        struck: (fault, host) of each fault that is not yet healed.
+        active_faults: (fault, host) of each fault that is not yet healed.
         reads: Functions that read the final data for the checkers, called in order.
         afterwards: Clean-up that runs after healing, however the rehearsal ends.
         asked: Clause id -> the playbook's instruction for that manual step.
         endings: Functions to call after a test body that did not fail.
-        struck_at: When the last fault began, in seconds of the run.
+        injected_at: When the last fault began, in seconds of the run.
         disturbed: Whether anything has happened since all clients were last served.
     """
 
     lab: Lab
     scenario: Scenario
     record: RunRecord
-    hours: WorkloadSession = field(default_factory=WorkloadSession)
+    workload: WorkloadSession = field(default_factory=WorkloadSession)
     variables: dict[str, str] = field(default_factory=dict)
-    struck: list[tuple[str, str]] = field(default_factory=list)
+    active_faults: list[tuple[str, str]] = field(default_factory=list)
     reads: list[Callable[[], Rows]] = field(default_factory=list)
     afterwards: ExitStack = field(default_factory=ExitStack)
     asked: dict[str, str] = field(default_factory=dict)
     endings: list[Callable[[], None]] = field(default_factory=list)
-    struck_at: float = 0.0
+    injected_at: float = 0.0
     disturbed: bool = False
     _calm_until: float = 0.0
     sampler: Sampler = field(init=False)
-    desks: Desks = field(init=False)
+    clients: Clients = field(init=False)
 
     def __post_init__(self) -> None:
         self.sampler = Sampler(self.lab, self.record.now, self.record.sample)
-        self.states = States(self.lab, self.record)
+        self.states = StateRecorder(self.lab, self.record)
         self.reads.append(self.states.end)
 
     @property
@@ -102,13 +102,13 @@ class Stage:
         return CopyAudit(self.lab, self.record)
 
     @cached_property
-    def ledger(self) -> PeoplesLedger:
+    def ledger(self) -> StaffLedger:
         """The ledger writer for the simulated staff's manual operations."""
         history = HistoryWriter(self.record.folder.history)
         self.afterwards.callback(history.close)
-        return PeoplesLedger(history, self.record.now)
+        return StaffLedger(history, self.record.now)
 
-    def further_keys(self) -> str:
+    def new_key_prefix(self) -> str:
         """Return a new, unique prefix for idempotency keys of this run."""
         return f"{self.record.folder.run['parameters']['run']}-{uuid.uuid4().hex[:4]}"
 
@@ -123,25 +123,25 @@ class Stage:
 
         `when` is "before", "between" or "after" the faults. Raises StepFailed if the replica is unhealthy "before".
         """
-        if when == "before" and self.hours.settled:
-            self.hours.settled = False
+        if when == "before" and self.workload.settled:
+            self.workload.settled = False
             self._note_steady(when, [])
-            self.states.begin(self.hours.states)
+            self.states.begin(self.workload.states)
             return
         self.record.say(Text("steady state {}", "正在检查稳态（{}）").format(term(when)))
         healed = registry.heal_all(self.lab) if when == "before" else []
         started = registry.switch_on(self.lab)
-        forget_failures(self.lab)
+        clear_cluster_failures(self.lab)
         if when == "before":
             with suppress(LabError):  # it may still be starting
-                self.emergency.forget_failures()
+                self.emergency.reset_failed_units()
         deadline = self.scenario.steady if when == "after" else STEADY_SECONDS
         reasons = wait_steady(self.lab, deadline, SETTLING_SECONDS if healed or started else 0.0, power=True)
         if when != "between" and (checks := self.scenario.checks or self.lab.hospital.site.checks):
             self.record.say(Text("your own checks {}", "正在运行贵院的检查（{}）").format(term(when)))
             reasons += failed_checks(self.lab, checks)
         self._note_steady(when, reasons)
-        self.hours.settled = when == "after" and not reasons
+        self.workload.settled = when == "after" and not reasons
         if when == "before" and reasons:
             raise StepFailed(
                 Text("The replica does not reach its steady state", "副本未能达到稳态"),
@@ -149,7 +149,7 @@ class Stage:
             )
         if when == "before":
             self.states.begin()
-        self.hours.states = self.states
+        self.workload.states = self.states
 
     def _note_steady(self, when: str, reasons: list[str]) -> None:
         active = self.lab.active()
@@ -159,11 +159,11 @@ class Stage:
 
     # ---- clients
 
-    def open_desks(self) -> bool:
+    def start_clients(self) -> bool:
         """Start the scenario's clients. Return True if those of the previous rehearsal were reused."""
         folder, run = self.record.folder, uuid.uuid4().hex[:8]
         module, options = self.lab.hospital.clients(self.scenario.desks_of)
-        config = Orders(
+        config = WorkloadConfig(
             epoch=self.record.epoch,
             history=str(folder.history),
             run=run,
@@ -174,32 +174,32 @@ class Stage:
         )
         folder.update(parameters={"run": run, "pace": vars(self.scenario.pace), "groups": dict(config.areas)})
         folder.update(reads=config.probed and not config.own)
-        clients = Desks(config, folder.logs / "desks.log", module=self.hours.module or module)
-        self.desks = self.hours.open(clients)
-        return self.desks is not clients
+        clients = Clients(config, folder.logs / "desks.log", module=self.workload.module or module)
+        self.clients = self.workload.open(clients)
+        return self.clients is not clients
 
-    def await_service(
+    def wait_for_service(
         self,
         *servers: str,
-        desks: Desks | None = None,
+        for_clients: Clients | None = None,
         settle: float | None = None,
-        patience: float | None = None,
+        timeout: float | None = None,
         meanwhile: bool = False,
     ) -> None:
         """Wait until each server has clients and has acknowledged each of their usual operations.
 
         Args:
             servers: By default, the servers in use.
-            desks: By default, the main system's clients.
+            for_clients: By default, the main system's clients.
             settle: Further seconds of undisturbed service; by default, the scenario's `settle`.
-            patience: The time-out in seconds; by default, the scenario's `recovery`.
-            meanwhile: Return without waiting for `settle`; the next `disturb()` waits for the rest.
+            timeout: The time-out in seconds; by default, the scenario's `recovery`.
+            meanwhile: Return without waiting for `settle`; the next `begin_disturbance()` waits for the rest.
 
         Raises:
             TimedOut: The service did not come back.
         """
-        since, clients = self.record.now(), desks or self.desks
-        required, minimum = set(servers or clients.used.values()), min(SERVED, self.scenario.served)
+        since, clients = self.record.now(), for_clients or self.clients
+        required, minimum = set(servers or clients.used.values()), min(MIN_ACKNOWLEDGED, self.scenario.served)
 
         def missing() -> list[str]:
             counts, expected = clients.acknowledged(since), clients.expected(required)
@@ -213,22 +213,22 @@ class Stage:
 
         wait_until(
             lambda: not missing(),
-            self.scenario.recovery if patience is None else patience,
+            self.scenario.recovery if timeout is None else timeout,
             Text("every client to be served on every server", "各服务器的所有窗口都办成业务"),
             interval=0.3,
             context=lambda: Text("still not: {}", "尚缺：{}").format(COMMA.join(missing())),
         )
         self._calm_until = self.record.now() + (self.scenario.settle if settle is None else settle)
         if not meanwhile:
-            self.disturb()
+            self.begin_disturbance()
         self.disturbed = False
 
-    def disturb(self) -> None:
+    def begin_disturbance(self) -> None:
         """Wait until the settling time is over. Call this before any action that may affect the service."""
         pace(self._calm_until - self.record.now())
         self.disturbed = True
 
-    def await_every_kind(self) -> None:
+    def wait_for_every_operation(self) -> None:
         """Wait until each kind of operation, even a rare one, was acknowledged often enough to check the run.
 
         A time-out is ignored here; the verdict reports it.
@@ -237,53 +237,55 @@ class Stage:
 
         def enough() -> bool:
             counts: Counter[str] = Counter()
-            for (_, kind), count in self.desks.acknowledged().items():
+            for (_, kind), count in self.clients.acknowledged().items():
                 counts[kind] += count
             return all(counts[kind] >= self.scenario.served for kind in kinds)
 
         with suppress(LabError):
-            wait_until(enough, RARE_SECONDS, Text("every kind of operation", "各类业务都办成"), interval=0.3)
+            wait_until(
+                enough, RARE_OPERATION_TIMEOUT_S, Text("every kind of operation", "各类业务都办成"), interval=0.3
+            )
 
-    def silence(self) -> float:
+    def outage_seconds(self) -> float:
         """Return the seconds since the last acknowledged operation of any client."""
-        return self.record.now() - self.desks.last_acknowledged()
+        return self.record.now() - self.clients.last_acknowledged()
 
-    def await_silence(self) -> None:
+    def wait_for_outage(self) -> None:
         """Wait until the outage is long enough to call for a decision. Raises TimedOut."""
         wait_until(
-            lambda: self.silence() >= SILENCE_SECONDS,
+            lambda: self.outage_seconds() >= MIN_OUTAGE_S,
             60,
             Text("the clients to lose service", "各窗口得不到应答"),
             interval=0.5,
         )
 
-    def tell(self, desks_of: str, server: str) -> str:
+    def redirect_clients(self, desks_of: str, server: str) -> str:
         """Redirect the clients of the application server `desks_of` to `server`, and return a message."""
-        self.disturb()
+        self.begin_disturbance()
         begin = self.record.now()
-        self.desks.tell(Notice(desks_of, server, self.url_of(server)))
+        self.clients.redirect(Redirect(desks_of, server, self.url_of(server)))
         self.record.mark("address_change", begin, name=f"{desks_of} to {server}", desks_of=desks_of, to=server)
         return Text("the clients of {} now use {}", "{} 的窗口已改连 {}").format(desks_of, server)
 
     # ---- inject and heal
 
-    def strike(self, fault: str, target: str, hosts: Sequence[str] = (), *, kind: str = "fault") -> float:
+    def inject(self, fault: str, target: str, hosts: Sequence[str] = (), *, kind: str = "fault") -> float:
         """Inject a fault into the target or the given hosts, confirm its effect, and return its start time.
 
         `kind` is "fault" if the RTO applies, "loss" for a further failure during an outage, or "change".
         """
-        self.disturb()
+        self.begin_disturbance()
         targets = hosts or self.hosts_of(target)
         detail = {"fault": fault, "host": ", ".join(targets), "role": str(target)}
         self.record.say(Text("{} on {}", "{1} 上的 {0}").format(fault, detail["host"]))
         self.scenario.cue()
-        self.struck_at, proof = self.record.now(), {}
+        self.injected_at, proof = self.record.now(), {}
         registry.begin(self.lab, fault, targets)
         for host in targets:
-            self.struck.append((registry.fault_named(fault, self.lab.settings.site).name, host))
+            self.active_faults.append((registry.fault_named(fault, self.lab.settings.site).name, host))
             proof[host] = registry.inject(self.lab, fault, host, desks_open=True)
-        self.record.mark(kind, self.struck_at, name=fault, until=self.record.now(), proof=proof, **detail)
-        return self.struck_at
+        self.record.mark(kind, self.injected_at, name=fault, until=self.record.now(), proof=proof, **detail)
+        return self.injected_at
 
     def hosts_of(self, target: str) -> list[str]:
         """Resolve a target to host names. Raises TimedOut if that needs the active node, and there is none."""
@@ -295,18 +297,20 @@ class Stage:
             if needs_active
             else None
         )
-        return hosts_of(self.lab.topology, target, active or "")
+        return resolve_target(self.lab.topology, target, active or "")
 
     def repair(self, *only: str, host: str = "") -> str:
         """Heal the active faults without powering anything on. `only` and `host` filter by fault and server."""
-        chosen = [(name, server) for name, server in self.struck if (not only or name in only) and host in ("", server)]
+        chosen = [
+            (name, server) for name, server in self.active_faults if (not only or name in only) and host in ("", server)
+        ]
         for fault in dict.fromkeys(name for name, _ in chosen):
             self.scenario.cue()  # a server that boots would slow down the other replica's failover
             pace(self._calm_until - self.record.now())
             begin, hosts = self.record.now(), [server for name, server in chosen if name == fault]
             for server in hosts:
                 registry.heal(self.lab, fault, server)
-                self.struck.remove((fault, server))
+                self.active_faults.remove((fault, server))
             self.record.mark("heal", begin, name=fault, until=self.record.now(), fault=fault, host=", ".join(hosts))
         return "repaired"
 
@@ -351,14 +355,14 @@ class Stage:
             return actions[clause]()
 
         on_backup = self._audit_backup(definition)
-        self.disturb()
+        self.begin_disturbance()
         places = {"human_step_desk": str(request_folder), "evidence_directory": str(folder)}
         variables = {"failed_server": self._failed_server(), **places, **self.variables}
         with (
             People(request_folder, work) as people,
-            closing(StepWatch(self.record, definition, people, on_backup)) as watch,
+            closing(StepRecorder(self.record, definition, people, on_backup)) as watch,
         ):
-            play_tags, name = tags or tags_without_struck(definition), f"{folder.name}-{definition.id}"
+            play_tags, name = tags or tags_without_excluded(definition), f"{folder.name}-{definition.id}"
             run_playbook(self.lab, definition.playbook, variables, watch, tags=play_tags, log_name=name)
         self.disturbed = True
 
@@ -373,6 +377,6 @@ class Stage:
 
     def _failed_server(self) -> str:
         """Return the host of the first fault or, if that host is still active, its fenced partner."""
-        faulty, active = self.struck[0][1] if self.struck else "", self.sampler.active
+        faulty, active = self.active_faults[0][1] if self.active_faults else "", self.sampler.active
         others = [host.name for host in self.lab.topology.group("dbservers") if host.name != active]
         return others[0] if faulty and faulty == active else faulty

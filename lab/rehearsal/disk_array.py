@@ -14,7 +14,7 @@ from lab.core.errors import StepFailed
 from lab.core.text import Text
 from lab.core.wait import pace, wait_until
 from lab.rehearsal import array_power
-from lab.rehearsal.context import Stage, Steps
+from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.copies.mirror import compare_disks
 from lab.rehearsal.targets import Target
 from lab.replica.docker.array import (
@@ -27,7 +27,7 @@ from lab.replica.docker.array import (
     scrub,
     set_rebuild_rate,
 )
-from lab.replica.docker.servers import PLATTERS
+from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults import registry
 
 NOTICE_SECONDS = 30.0
@@ -40,7 +40,7 @@ CORRUPT = "corrupt-disk"
 class DiskArray:
     """The disk array in a test; records its states on the timeline for the checkers."""
 
-    stage: Stage
+    context: RunContext
     _before: ArrayStatus | None = None
     _target: str = ""
 
@@ -48,64 +48,67 @@ class DiskArray:
         """Inject a fault and wait until the array detects it. With `serves`, also wait until all clients are served."""
         if self._before is None:
             self.look("before")
-            self.stage.endings.append(self._finish)
+            self.context.endings.append(self._finish)
         self._target = target
-        self.stage.strike(fault, target)
+        self.context.inject(fault, target)
         wait_until(
             lambda: self._problems(fault), NOTICE_SECONDS, Text("the array to detect its fault", "磁盘阵列发现故障")
         )
         if serves:
-            self.stage.await_service()
+            self.context.wait_for_service()
         self.look("failed", self._problems(fault))
 
     def begin_rebuild(self) -> None:
         """Insert a blank disk and start a rebuild that is slow enough for another part to fail during it."""
         self._replace_part()
-        registry.switch_on(self.stage.lab)
-        set_rebuild_rate(self.stage.lab.topology, SLOW_REBUILD)
+        registry.switch_on(self.context.lab)
+        set_rebuild_rate(self.context.lab.topology, SLOW_REBUILD)
         wait_until(self._try_rebuild, NOTICE_SECONDS, Text("the rebuild to begin", "重建开始"), interval=0.2)
         self.look("rebuilding")
 
-    def stand_still(self, seconds: float) -> None:
+    def hold_outage(self, seconds: float) -> None:
         """Hold the outage for `seconds`, then heal all faults and wait until all clients are served."""
         pace(seconds)
-        self.stage.repair_and_start()
-        self.stage.await_service()
+        self.context.repair_and_start()
+        self.context.wait_for_service()
 
     def _finish(self) -> None:
         """Repair online what the test has not replaced, and compare the disks."""
-        completed = {mark.clause for mark in self.stage.record.folder.timeline if mark.detail.get("status") == "ok"}
+        completed = {mark.clause for mark in self.context.record.folder.timeline if mark.detail.get("status") == "ok"}
         if "3.1.1-K" not in completed:
-            self.stage.repair_and_start()
-            self.until_healthy()
+            self.context.repair_and_start()
+            self.wait_until_healthy()
         if "3.1.1-L" not in completed:  # with step L, the clients used a fallback system
-            self.stage.await_service(meanwhile=True)
-        self.stage.copies.note("mirror", "LUN", lambda: compare_disks(self.stage.lab))  # before a scrub repairs them
+            self.context.wait_for_service(meanwhile=True)
+        # before a scrub repairs them
+        self.context.copies.note("mirror", "LUN", lambda: compare_disks(self.context.lab))
         if "3.1.1-L" not in completed:
-            self.stage.record.mark("scrub", self.stage.record.now(), name="scrub", **scrub(self.stage.lab.topology))
+            self.context.record.mark(
+                "scrub", self.context.record.now(), name="scrub", **scrub(self.context.lab.topology)
+            )
         self.look("after")
 
     def look(self, when: str, concerns: list[str] | None = None) -> None:
         """Record the array's status on the timeline. `concerns` overrides the problems that it reports now."""
-        status = array_status(self.stage.lab.topology)
+        status = array_status(self.context.lab.topology)
         self._before = self._before or status
         detail = {**status.as_dict(), "concerns": status.concerns if concerns is None else concerns}
-        self.stage.record.mark("array", self.stage.record.now(), name=when, **detail)
+        self.context.record.mark("array", self.context.record.now(), name=when, **detail)
 
     def steps(self) -> Steps:
         """Return the simulated actions of the array's administrators, by clause id."""
         return {
             "3.1.1-A": lambda: Text("the spare part has arrived", "备件已到"),
             "3.1.1-B": lambda: "tonight",
-            "3.1.1-F": lambda: array_power.shut_down(self.stage.lab),
+            "3.1.1-F": lambda: array_power.shut_down(self.context.lab),
             "3.1.1-G": self._replace_part,
-            "3.1.1-H": lambda: array_power.start(self.stage.lab),
-            "3.1.1-K": self.until_healthy,
+            "3.1.1-H": lambda: array_power.start(self.context.lab),
+            "3.1.1-K": self.wait_until_healthy,
         }
 
-    def until_healthy(self) -> str:
+    def wait_until_healthy(self) -> str:
         """Add failed disks to the mirror again, and wait until the rebuild is complete. Raises TimedOut."""
-        record, topology = self.stage.record, self.stage.lab.topology
+        record, topology = self.context.record, self.context.lab.topology
         begin = record.now()
 
         def healthy() -> bool:
@@ -122,24 +125,24 @@ class DiskArray:
 
     def _replace_part(self) -> str:
         """Heal the faults. A failed disk is replaced by a blank one with a new serial number."""
-        self.stage.repair()
+        self.context.repair()
         if self._target != Target.DISK:
             return Text("the part has been replaced", "部件已更换")
         serial = f"D{secrets.token_hex(4).upper()}"
-        disk = self.stage.lab.topology.group("disks")[0].name
-        self.stage.lab.container(disk).put_archive(PLATTERS, _json_archive("disk.json", {"serial": serial}))
+        disk = self.context.lab.topology.group("disks")[0].name
+        self.context.lab.container(disk).put_archive(DISK_DIRECTORY, _json_archive("disk.json", {"serial": serial}))
         return Text("disk 1 has been replaced by {}", "1 号盘已更换为 {}").format(serial)
 
     def _try_rebuild(self) -> bool:
         with suppress(StepFailed):  # the disk may still be starting
-            replace_failed(self.stage.lab.topology)
-        return console_status(self.stage.lab.topology).health == REBUILDING
+            replace_failed(self.context.lab.topology)
+        return console_status(self.context.lab.topology).health == REBUILDING
 
     def _problems(self, fault: str) -> list[str]:
         """List the array's problems, and its failovers and corrections since the first recorded status."""
         if fault == CORRUPT:  # undetected until the disks are compared
-            scrub(self.stage.lab.topology)
-        status, before = array_status(self.stage.lab.topology), self._before
+            scrub(self.context.lab.topology)
+        status, before = array_status(self.context.lab.topology), self._before
         problems = status.concerns
         if before is not None and status.epoch > before.epoch:
             problems.append(Text("array: {} has taken it over", "磁盘阵列：已由 {} 接管").format(status.owner))

@@ -18,7 +18,7 @@ def connect(lab: Lab) -> oracledb.Connection:
     return oracledb.connect(user=owner, password=password, dsn=lab.hospital.dsn, tcp_connect_timeout=3)
 
 
-def administer(lab: Lab) -> oracledb.Connection:
+def connect_as_system(lab: Lab) -> oracledb.Connection:
     """Connect to the main database as SYSTEM."""
     password = lab.secrets["oracle_password"]
     return oracledb.connect(user="system", password=password, dsn=lab.hospital.dsn, tcp_connect_timeout=3)

@@ -16,16 +16,16 @@ from lab.core.plugins import Plugin
 from lab.core.problems import Problem, parse_symptom, problem_lines
 from lab.core.text import SEMICOLON, Text
 from lab.core.wait import pace, wait_until
-from lab.rehearsal.cluster_log import mark_cluster
-from lab.rehearsal.context import Stage, Steps
+from lab.rehearsal.cluster_log import record_cluster_events
+from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.disk_array import DiskArray
 from lab.rehearsal.emergency.day import EmergencyDay
 from lab.rehearsal.final_reads import connect
 from lab.rehearsal.offline import OfflineDay
-from lab.rehearsal.own_paper import OwnPaperDay
-from lab.rehearsal.targets import Target, hosts_of
+from lab.rehearsal.own_paper import SitePaperDay
+from lab.rehearsal.targets import Target, resolve_target
 from lab.replica.docker.backend import LabBackend
-from lab.replica.docker.status import commits
+from lab.replica.docker.status import can_commit
 from lab.replica.health.runner import check_replica
 from lab.replica.provision import Lab
 
@@ -38,11 +38,11 @@ class RehearsalPlugin(Plugin):
 
     module = "rehearsal"
     emergency_day: type[EmergencyDay] = EmergencyDay
-    offline_day: type[OfflineDay] = OwnPaperDay
+    offline_day: type[OfflineDay] = SitePaperDay
 
 
-class StepsLeftOut(Exception):
-    """Raised to end the test body of a `brief` scenario before its runbook."""
+class RunbookSkipped(Exception):
+    """Raised to end the test body of a `skip_runbook` scenario before its runbook."""
 
 
 class Server(Host):  # type: ignore[misc]
@@ -71,23 +71,23 @@ class Server(Host):  # type: ignore[misc]
         """Return testinfra's mount point after resolving symbolic links, such as /opt/oracle in Oracle's images."""
         return MountPoint.get_module(self)(self.check_output("realpath -m %s", path))
 
-    def strike(self, fault: str, *, kind: str = "fault") -> None:
-        """Inject one of `lab faults`; see `Stage.strike` for `kind`. Raises LabError if it does not take effect."""
-        self._hospital.stage.strike(fault, self._role, [self.name], kind=kind)
+    def inject(self, fault: str, *, kind: str = "fault") -> None:
+        """Inject one of `lab faults`; see `RunContext.inject` for `kind`. Raises LabError if it has no effect."""
+        self._hospital.context.inject(fault, self._role, [self.name], kind=kind)
 
-    def mend(self) -> None:
+    def heal(self) -> None:
         """Heal the server's faults, power it on, and wait until it has booted."""
-        self._hospital.stage.repair(host=self.name)
+        self._hospital.context.repair(host=self.name)
         self._hospital.lab.container(self.name).start()
-        self.await_boot()
+        self.wait_for_boot()
 
-    def await_boot(self) -> None:
+    def wait_for_boot(self) -> None:
         """Wait until the server has booted and, on an application server, a test transaction succeeds."""
         lab = self._hospital.lab
-        lab.await_boot(self.name)
+        lab.wait_for_boot(self.name)
         if lab.topology.host(self.name).server_class == "appserver":
             wait_until(
-                lambda: commits(lab.topology, self.name),
+                lambda: can_commit(lab.topology, self.name),
                 START_SECONDS,
                 Text(f"{self.name} to commit", f"{self.name} 恢复业务"),
             )
@@ -103,7 +103,7 @@ class Hospital:
         return f"<lab {self.lab.settings.name}>"
 
     @cached_property
-    def stage(self) -> Stage:
+    def context(self) -> RunContext:
         """The context of the current run, set by the runner."""
         raise BadInput(
             Text("The rehearsal has not begun", "演练尚未开始"),
@@ -131,7 +131,7 @@ class Hospital:
         if others:
             raise BadInput(
                 Text("{} is more than one server", "{} 不止一台服务器").format(target),
-                todo=Text("Use hospital.servers or hospital.strike", "请使用 hospital.servers 或 hospital.strike"),
+                todo=Text("Use hospital.servers or hospital.inject", "请使用 hospital.servers 或 hospital.inject"),
             )
         return first
 
@@ -143,12 +143,12 @@ class Hospital:
             if needs_active
             else ""
         )
-        return [Server(self, name, target) for name in hosts_of(self.lab.topology, target, active or "")]
+        return [Server(self, name, target) for name in resolve_target(self.lab.topology, target, active or "")]
 
     @cached_property
     def array(self) -> DiskArray:
         """The disk array. If a test fails one of its parts, the disks are rebuilt and compared at the end."""
-        return DiskArray(self.stage)
+        return DiskArray(self.context)
 
     def connect(self) -> oracledb.Connection:
         """Connect to the main database as the schema's owner. Raises oracledb.Error."""
@@ -160,43 +160,45 @@ class Hospital:
 
     # ---- faults
 
-    def strike(self, fault: str, target: str, *, kind: str = "fault") -> None:
+    def inject(self, fault: str, target: str, *, kind: str = "fault") -> None:
         """Inject a fault into all servers of a target at once."""
-        self.stage.strike(fault, target, kind=kind)
+        self.context.inject(fault, target, kind=kind)
 
     @contextmanager
     def disturbance(self, name: str) -> Iterator[None]:
         """Treat the block as a fault, and measure the outage from its start. The test must undo its effects."""
-        self.stage.disturb()
-        self.stage.scenario.cue()
-        begin = self.stage.record.now()
+        self.context.begin_disturbance()
+        self.context.scenario.cue()
+        begin = self.context.record.now()
         yield
-        self.stage.record.mark("fault", begin, name=name, until=self.stage.record.now(), fault=name, host="", role="")
+        self.context.record.mark(
+            "fault", begin, name=name, until=self.context.record.now(), fault=name, host="", role=""
+        )
 
     # ---- automatic reactions
 
-    def taken_over(self, from_: Server) -> Server:
+    def wait_for_failover(self, from_: Server) -> Server:
         """Wait for a failover and until all clients are served. Return the new active node."""
-        stage, old = self.stage, from_.name
+        context, old = self.context, from_.name
         wait_until(
-            lambda: stage.sampler.active not in (None, old),
-            stage.scenario.recovery,
+            lambda: context.sampler.active not in (None, old),
+            context.scenario.recovery,
             Text("the database to leave {}", "数据库离开 {}").format(old),
         )
-        self.await_service()
+        self.wait_for_service()
         successor = self.active
-        mark_cluster(self.lab, stage.record, successor.name, stage.struck_at, old)
+        record_cluster_events(self.lab, context.record, successor.name, context.injected_at, old)
         return successor
 
-    def await_service(self) -> None:
+    def wait_for_service(self) -> None:
         """Wait until all clients are served by the servers that they use now."""
-        self.stage.await_service(meanwhile=True)
+        self.context.wait_for_service(meanwhile=True)
 
-    def await_silence(self) -> None:
+    def wait_for_outage(self) -> None:
         """Wait until the outage has lasted long enough for staff to act."""
-        self.stage.await_silence()
+        self.context.wait_for_outage()
 
-    def await_status(self, symptom: str, on: Server | None = None) -> None:
+    def wait_for_status(self, symptom: str, on: Server | None = None) -> None:
         """Wait until `lab status` reports a problem such as `unit-stopped:haproxy.*`, on this server or on any."""
         parse_symptom(symptom)
         problems: list[Problem] = []
@@ -207,44 +209,44 @@ class Hospital:
 
         what, seconds = (
             Text("`lab status` to report {}", "`lab status` 报告 {}").format(symptom),
-            self.stage.scenario.recovery,
+            self.context.scenario.recovery,
         )
         wait_until(reported, seconds, what, interval=1, context=lambda: SEMICOLON.join(problem_lines(problems)))
 
-    def carry_on(self, seconds: float = 10.0) -> None:
+    def hold_fault(self, seconds: float = 10.0) -> None:
         """Keep the fault active for `seconds`, so that the cluster can react; then wait until clients are served."""
-        stage, before = self.stage, self.stage.sampler.active
+        context, before = self.context, self.context.sampler.active
         pace(seconds)
-        stage.await_service(settle=0)
-        mark_cluster(self.lab, stage.record, self.active.name, stage.struck_at, before)
+        context.wait_for_service(settle=0)
+        record_cluster_events(self.lab, context.record, self.active.name, context.injected_at, before)
 
     # ---- manual actions
 
-    def follow(self, procedure: str, steps: Steps | None = None, **variables: str) -> None:
-        """Run a procedure's playbook with these variables; see `Stage.play` for `steps`. Raises StepFailed."""
-        if self.stage.scenario.brief:
-            raise StepsLeftOut
-        self.stage.variables |= variables
-        self.stage.play(procedure, steps)
+    def run_runbook(self, procedure: str, steps: Steps | None = None, **variables: str) -> None:
+        """Run a procedure's playbook with these variables; see `RunContext.play` for `steps`. Raises StepFailed."""
+        if self.context.scenario.skip_runbook:
+            raise RunbookSkipped
+        self.context.variables |= variables
+        self.context.play(procedure, steps)
 
-    def tell(self, *desks_of: Server, use: Server) -> str:
+    def redirect_clients(self, *desks_of: Server, use: Server) -> str:
         """Redirect the clients of these application servers to the server `use`, and return a message."""
-        return SEMICOLON.join(self.stage.tell(home.name, use.name) for home in desks_of)
+        return SEMICOLON.join(self.context.redirect_clients(home.name, use.name) for home in desks_of)
 
     def repair(self) -> None:
         """Heal every fault, switch everything on, and wait for the steady state."""
-        self.stage.repair()
-        self.stage.steady("between")
+        self.context.repair()
+        self.context.steady("between")
 
     def emergency_day(self) -> EmergencyDay:
         """Return a context manager for plan 3.2.1 that first makes a nightly copy. Enter it before the fault."""
-        return self.lab.hospital.site.plugin(RehearsalPlugin()).emergency_day(self.stage)
+        return self.lab.hospital.site.plugin(RehearsalPlugin()).emergency_day(self.context)
 
     def offline_day(self) -> OfflineDay:
         """Prepare the PCs and forms for offline work (plan 3.3.1). Call this before the fault."""
-        day = self.lab.hospital.site.plugin(RehearsalPlugin()).offline_day(self.stage)
+        day = self.lab.hospital.site.plugin(RehearsalPlugin()).offline_day(self.context)
         day.prepare()
         return day
 
 
-Story = Callable[[Hospital], object]
+RehearsalBody = Callable[[Hospital], object]

@@ -10,7 +10,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from lab.core.errors import BadInput
-from lab.core.privacy import masked
+from lab.core.privacy import mask_identifiers
 from lab.core.text import Text, labelled
 from lab.replica.provision import Lab
 
@@ -24,7 +24,7 @@ def failed_checks(lab: Lab, files: Path) -> list[str]:
     Checks run on all servers unless a file sets `testinfra_hosts`. Raises BadInput if there is no check, or they cannot
     run.
     """
-    hosts = ",".join(f"ansible://{host.name}" for host in lab.topology.manned)
+    hosts = ",".join(f"ansible://{host.name}" for host in lab.topology.started_hosts)
     with tempfile.TemporaryDirectory(prefix="lab-checks-") as folder:
         result = Path(folder) / "result.xml"
         pytest = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-c", os.devnull]
@@ -57,7 +57,7 @@ def failed_checks(lab: Lab, files: Path) -> list[str]:
                 todo=Text("Try them with pytest (docs/rehearse.md)", "请先用 pytest 试运行（docs/rehearse.md）"),
             )
         return [
-            f"{case.get('name')}: {masked(' '.join((problem.get('message') or '').split()))[:200]}"
+            f"{case.get('name')}: {mask_identifiers(' '.join((problem.get('message') or '').split()))[:200]}"
             for case in ElementTree.parse(result).iter("testcase")
             for problem in (*case.iter("failure"), *case.iter("error"))
         ]

@@ -11,14 +11,14 @@ import httpx
 from lab.core.errors import StepFailed
 from lab.core.text import Text
 from lab.core.wait import wait_until
-from lab.replica.workload.outcome import RequestOutcome, of_answer, of_error
+from lab.replica.workload.outcome import RequestOutcome, classify_error, classify_response
 from lab.results.history import HistoryWriter, Phase, Record
 
-PATIENCE = 60.0  # seconds for which one operation is tried with the same key
+RETRY_TIMEOUT_S = 60.0  # seconds for which one operation is tried with the same key
 
 
 @dataclass
-class PeoplesLedger:
+class StaffLedger:
     """A recorder of every attempt at a manual operation. `now` returns the seconds since the run began."""
 
     history: HistoryWriter
@@ -43,7 +43,7 @@ class PeoplesLedger:
             return None if answer.again else answer
 
         outcome = wait_until(
-            attempted, PATIENCE, Text("{} at {}", "{1} 办理 {0}").format(operation, desk), interval=0.2
+            attempted, RETRY_TIMEOUT_S, Text("{} at {}", "{1} 办理 {0}").format(operation, desk), interval=0.2
         )
         if outcome is None or outcome.response is None:
             raise StepFailed(
@@ -58,9 +58,9 @@ class PeoplesLedger:
         def ask() -> RequestOutcome:
             try:
                 answer = httpx.post(url, json=body, headers={"Idempotency-Key": key}, timeout=10, trust_env=False)
-                return of_answer(answer.status_code, answer.json())
+                return classify_response(answer.status_code, answer.json())
             except (httpx.HTTPError, ValueError) as error:
-                return of_error(error)
+                return classify_error(error)
 
         return self.carry_out(desk, operation, key, server, body, ask)
 

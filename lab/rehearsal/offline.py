@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, Text
-from lab.rehearsal.context import Stage, Steps
+from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.steady_state import STEADY_SECONDS, wait_steady
 from lab.results.checkers.procedure import OFFLINE_DECISION
 
@@ -18,7 +18,7 @@ ANNOUNCER = "Zhao of the information centre"
 class OfflineDay:
     """A period of work without any server, in one rehearsal."""
 
-    stage: Stage
+    context: RunContext
 
     def prepare(self) -> None:
         """Prepare for offline work before the fault. Raises StepFailed."""
@@ -29,14 +29,14 @@ class OfflineDay:
 
     def play(self, otherwise: Steps | None = None) -> str:
         """Run procedure 3.3.1. `otherwise` overrides entries of `steps()`."""
-        self.stage.play(PROCEDURE, {**self.steps(), **(otherwise or {})})
+        self.context.play(PROCEDURE, {**self.steps(), **(otherwise or {})})
         return Text(
             "the hospital worked with the cashiers' PCs and on paper until the system was back",
             "系统恢复前，医院以单机收费和手工单据维持业务",
         )
 
     def _decide(self) -> str:
-        record, silence = self.stage.record, self.stage.silence()
+        record, silence = self.context.record, self.context.outage_seconds()
         record.mark("decision", record.now(), name=OFFLINE_DECISION, who=ANNOUNCER, silent_s=round(silence, 1))
         return Text(
             f"no client has had an answer for {silence:.1f} s, and the repair will take long",
@@ -45,7 +45,7 @@ class OfflineDay:
 
     def repair(self) -> str:
         """Bring the main system back. Raises StepFailed."""
-        self.stage.repair_and_start()
-        if reasons := wait_steady(self.stage.lab, STEADY_SECONDS, power=True):
+        self.context.repair_and_start()
+        if reasons := wait_steady(self.context.lab, STEADY_SECONDS, power=True):
             raise StepFailed(Text("The system does not come back", "系统未能恢复"), where=SEMICOLON.join(reasons[:3]))
         return Text("repaired, started and steady", "已修复、启动并稳定运行")

@@ -12,19 +12,19 @@ from typing import Any
 
 from lab.core.errors import StepFailed
 from lab.core.text import Text
-from lab.plan.paper.forms import numbers
+from lab.plan.paper.forms import serial_numbers
 from lab.rehearsal.context import Steps
 from lab.rehearsal.offline import OfflineDay
 from lab.replica.site.database import SiteDatabase
 from lab.replica.workload.outcome import RequestOutcome
 from lab.results.history import Phase
 
-EACH = 5  # forms that are filled in of each kind
+FORMS_PER_KIND = 5  # forms that are filled in of each kind
 PAPER = "paper"
 
 
 @dataclass
-class OwnPaperDay(OfflineDay):
+class SitePaperDay(OfflineDay):
     """Offline work with a site's own paper forms.
 
     Attributes:
@@ -38,7 +38,7 @@ class OwnPaperDay(OfflineDay):
     @property
     def hospital(self) -> SiteDatabase:
         """The site's database. Raises StepFailed for the sample."""
-        if not isinstance(database := self.stage.lab.hospital, SiteDatabase):
+        if not isinstance(database := self.context.lab.hospital, SiteDatabase):
             raise StepFailed(Text("The sample hospital has forms of its own", "示例医院使用自带的单据"))
         return database
 
@@ -51,11 +51,11 @@ class OwnPaperDay(OfflineDay):
         return {**super().steps(), "3.3.1-B": self._write, "3.3.1-H": self._enter}
 
     def _write(self) -> str:
-        random, run = Random(self.stage.scenario.seed), self.stage.further_keys()
+        random, run = Random(self.context.scenario.seed), self.context.new_key_prefix()
         for operation, number in self._forms():
             values = {name: random.choice(choices) for name, choices in self.values[operation].items()}
             key = f"{run}-{number}-{operation}"
-            self.stage.ledger.carry_out(
+            self.context.ledger.carry_out(
                 PAPER, operation, key, PAPER, values, lambda: RequestOutcome(Phase.OK, again=False, response={})
             )
             self.written.append((operation, key, values))
@@ -66,7 +66,7 @@ class OwnPaperDay(OfflineDay):
         site = self.hospital.site
         for role, forms in site.forms.items():
             for form in forms:
-                for number in numbers(form, role, 1, forms=site.forms)[:EACH]:
+                for number in serial_numbers(form, role, 1, forms=site.forms)[:FORMS_PER_KIND]:
                     yield form.title.en, number
 
     def _enter(self) -> str:

@@ -12,11 +12,11 @@ from types import TracebackType
 from typing import Any
 
 from lab.core.errors import StepFailed
-from lab.core.interruption import others_broken_off
+from lab.core.interruption import cancel_other_threads
 from lab.core.text import Text
-from lab.results.store import write_whole
+from lab.results.store import write_atomically
 
-Work = Callable[[dict[str, Any]], str]
+StepHandler = Callable[[dict[str, Any]], str]
 
 
 @dataclass
@@ -27,7 +27,7 @@ class People:
     """
 
     desk: Path
-    work: Work
+    work: StepHandler
     answers: dict[str, dict[str, Any]] = field(default_factory=dict)
     _asserted: AssertionError | None = None
     _stop: threading.Event = field(default_factory=threading.Event)
@@ -44,7 +44,7 @@ class People:
     ) -> None:
         self._stop.set()
         if self._thread:
-            with others_broken_off() if isinstance(error, KeyboardInterrupt) else nullcontext():
+            with cancel_other_threads() if isinstance(error, KeyboardInterrupt) else nullcontext():
                 self._thread.join(timeout=30)
         if self._asserted and isinstance(error, StepFailed):  # the playbook only knows that the step failed
             raise self._asserted from None
@@ -68,4 +68,4 @@ class People:
             reply = {"status": "failed", "said": str(error)}
         reply["answered_by"] = Text("simulated {}", "模拟人员（{}）").format(request.get("who", "person"))
         self.answers[str(request.get("clause", path.name))] = reply
-        write_whole(answer, json.dumps(reply, ensure_ascii=False) + "\n")
+        write_atomically(answer, json.dumps(reply, ensure_ascii=False) + "\n")

@@ -12,25 +12,25 @@ from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Kind
 from lab.replica.faults.catalogue import read_faults
 from lab.replica.site.site import Site
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 
 LOOSER_LIMITS = Text("the limits were looser than the plan's", "所用限值比预案宽松")
 NOT_TRIGGERED = Text("no matching fault was injected", "没有注入相应的故障")
 
 
-def objections(plan: Catalogue, site: Site, evidence: Evidence) -> dict[str, Text]:
+def unproved_clauses(plan: Catalogue, site: Site, run_data: RunData) -> dict[str, Text]:
     """Return clause id -> reason, for each claimed or performed clause that this run cannot prove."""
-    claimed = {*evidence.run.get("clauses", ()), *evidence.owed.procedure, *evidence.owed.inside}
+    claimed = {*run_data.run.get("clauses", ()), *run_data.required_steps.procedure, *run_data.required_steps.inside}
     clauses = [clause for clause in plan.clauses.values() if clause.id in claimed]
-    injected = [mark for mark in evidence.timeline if mark.kind in ("fault", "loss") and mark.detail.get("proof")]
-    opening_s = CAPABILITIES[evidence.run["engine"]].opening_s
+    injected = [mark for mark in run_data.timeline if mark.kind in ("fault", "loss") and mark.detail.get("proof")]
+    opening_s = CAPABILITIES[run_data.run["engine"]].opening_s
     reasons = {}
     for clause in clauses:
         limits = plan.limits(clause.procedure, [other.id for other in clauses])
         if clause.kind is Kind.AUTOMATIC:  # it does not get the time that the plan allows for people's steps
             clause_limits = plan.limits(clause.procedure, [clause.id])
             limits = replace(limits, rto_s=clause_limits.rto_s, failed_attempts=clause_limits.failed_attempts)
-        if evidence.limits.looser_than(site.limits_for(limits).slower_by(opening_s)):
+        if run_data.limits.looser_than(site.limits_for(limits).slower_by(opening_s)):
             reasons[clause.id] = LOOSER_LIMITS
         elif not _was_called_for(plan, clause, injected):
             reasons[clause.id] = NOT_TRIGGERED

@@ -16,9 +16,9 @@ from lab.core.errors import LabError
 
 if TYPE_CHECKING:
     from lab.rehearsal.hospital import Hospital, Server
-    from lab.rehearsal.suites.day import Day
+    from lab.rehearsal.suites.day import Suite
 
-DAY = "lab-day"  # the name under which a session's `Day` is registered
+SUITE_PLUGIN = "lab-day"  # the name under which a session's `Suite` is registered
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -39,7 +39,7 @@ def pytest_read_marks(config: pytest.Config, items: list[pytest.Function]) -> No
     """Read the `rehearses` marks early, so that -k and -m can select by label and by `daily`."""
     if marked := [item for item in items if item.get_closest_marker("rehearses")]:
         try:
-            (config.pluginmanager.get_plugin(DAY) or _new_suite(config, marked)).read(marked)
+            (config.pluginmanager.get_plugin(SUITE_PLUGIN) or _new_suite(config, marked)).read(marked)
         except LabError as error:
             raise pytest.UsageError(error.line()) from None
 
@@ -47,12 +47,12 @@ def pytest_read_marks(config: pytest.Config, items: list[pytest.Function]) -> No
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Filter and sort the rehearsals, after -k and -m and before pytest-split."""
-    if suite := config.pluginmanager.get_plugin(DAY):
+    if suite := config.pluginmanager.get_plugin(SUITE_PLUGIN):
         suite.arrange(config, items)
 
 
-def _new_suite(config: pytest.Config, items: list[pytest.Function]) -> Day:
-    from lab.rehearsal.suites.day import Day
+def _new_suite(config: pytest.Config, items: list[pytest.Function]) -> Suite:
+    from lab.rehearsal.suites.day import Suite
     from lab.replica.provision import Lab
     from lab.replica.site.loader import SITE, wanted_settings
 
@@ -61,15 +61,15 @@ def _new_suite(config: pytest.Config, items: list[pytest.Function]) -> Day:
         os.environ["LAB_SITE"] = str(Path(site).resolve())
     settings = wanted_settings(config.getoption("lab"))
     worker = os.environ.get("PYTEST_XDIST_WORKER", "gw0")  # with -n, each further worker has a replica of its own
-    suite = Day(Lab(settings)) if worker == "gw0" else Day(Lab(settings.twin(worker)), keep=False)
-    config.pluginmanager.register(suite, DAY)
+    suite = Suite(Lab(settings)) if worker == "gw0" else Suite(Lab(settings.twin(worker)), keep=False)
+    config.pluginmanager.register(suite, SUITE_PLUGIN)
     return suite
 
 
 @pytest.fixture
 def hospital(request: pytest.FixtureRequest) -> Hospital:
     """Provide the replica under workload."""
-    suite: Day | None = request.config.pluginmanager.get_plugin(DAY)
+    suite: Suite | None = request.config.pluginmanager.get_plugin(SUITE_PLUGIN)
     if suite is None or request.node not in suite.rehearsals:
         pytest.fail("Only a rehearsal has a hospital. Mark this test with @rehearses()", pytrace=False)
     return suite.hospital(request.node)
@@ -97,7 +97,7 @@ def server(hospital: Hospital, target: str) -> Server:
 def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> bool | None:
     """Run a rehearsal's test function inside the life cycle; leave other tests to pytest."""
     __tracebackhide__ = True
-    suite: Day | None = pyfuncitem.config.pluginmanager.get_plugin(DAY)
+    suite: Suite | None = pyfuncitem.config.pluginmanager.get_plugin(SUITE_PLUGIN)
     if suite is None or pyfuncitem not in suite.rehearsals:
         return None
     parameters = inspect.signature(pyfuncitem.obj).parameters

@@ -15,13 +15,13 @@ from lab.core.text import Say, Text
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Kind
 from lab.plan.limits import read_limits
-from lab.rehearsal.context import Stage
-from lab.rehearsal.hospital import Hospital, Story
-from lab.rehearsal.lifecycle import perform
-from lab.rehearsal.proof import objections
+from lab.rehearsal.context import RunContext
+from lab.rehearsal.hospital import Hospital, RehearsalBody
+from lab.rehearsal.lifecycle import run_lifecycle
+from lab.rehearsal.proof import unproved_clauses
 from lab.rehearsal.record import RunRecord
 from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.versions import git_state, machine, versions
+from lab.rehearsal.versions import describe_machine, git_state, package_versions
 from lab.rehearsal.workload_session import WorkloadSession
 from lab.replica.configuration import configuration
 from lab.replica.docker.lock import lab_lock
@@ -30,13 +30,13 @@ from lab.replica.images.engines.registry import engine
 from lab.replica.provision import Lab
 from lab.results.checkers.judge import judge
 from lab.results.report.page import write_report
-from lab.results.run_data import Evidence, Owed, load_evidence
+from lab.results.run_data import RequiredSteps, RunData, load_run_data
 from lab.results.store import RunFolder, new_run
 from lab.results.verdict import Verdict
 
 
 @dataclass(frozen=True)
-class Rehearsed:
+class RunResult:
     """A finished rehearsal: its folder, verdict and report, and the error that aborted its test body, if any."""
 
     path: Path
@@ -45,27 +45,29 @@ class Rehearsed:
     error: BaseException | None = None
 
 
-def rehearse(lab: Lab, scenario: Scenario, story: Story, say: Say, hours: WorkloadSession | None = None) -> Rehearsed:
+def rehearse(
+    lab: Lab, scenario: Scenario, body: RehearsalBody, say: Say, workload: WorkloadSession | None = None
+) -> RunResult:
     """Run a test body on a running replica, then check and store the run.
 
-    Pass `hours` to share a workload between rehearsals. A failed assertion gives `fail`; a crash gives `unknown`, with
-    a traceback in the run's logs. Raises LabBusy while another rehearsal runs.
+    Pass `workload` to share a workload between rehearsals. A failed assertion gives `fail`; a crash gives `unknown`,
+    with a traceback in the run's logs. Raises LabBusy while another rehearsal runs.
     """
-    return rehearse_in(Hospital(lab), scenario, story, say, hours)
+    return rehearse_in(Hospital(lab), scenario, body, say, workload)
 
 
 def rehearse_in(
-    hospital: Hospital, scenario: Scenario, story: Story, say: Say, hours: WorkloadSession | None
-) -> Rehearsed:
+    hospital: Hospital, scenario: Scenario, body: RehearsalBody, say: Say, workload: WorkloadSession | None
+) -> RunResult:
     """Run, check and store a rehearsal like `rehearse`, with an existing `Hospital` from a fixture."""
     __tracebackhide__ = True
     lab, problem = hospital.lab, None
     with lab_lock(lab.settings):
         folder = _new_run(lab, scenario)
         folder.write("plan.json", read_catalogue().wording(), indent=None)
-        hospital.stage = Stage(lab, scenario, RunRecord(folder, say), hours or WorkloadSession())
+        hospital.context = RunContext(lab, scenario, RunRecord(folder, say), workload or WorkloadSession())
         try:
-            perform(hospital.stage, partial(story, hospital))
+            run_lifecycle(hospital.context, partial(body, hospital))
         except (Exception, pytest.fail.Exception) as error:
             problem = error
             _record_error(folder, error, say)
@@ -73,36 +75,36 @@ def rehearse_in(
         performed = [
             mark.clause for mark in folder.timeline if mark.kind == "step" and mark.detail["status"] != "skipped"
         ]
-        folder.update(owed=owed_steps(scenario, *performed)._asdict())
+        folder.update(owed=required_steps(scenario, *performed)._asdict())
     folder.update(unproved=_unproved(lab, folder))  # also adds the Chinese of the whole timeline
     folder.history.touch()
-    verdict = judge(load_evidence(folder.path))
+    verdict = judge(load_run_data(folder.path))
     folder.finish(verdict)
     if reason := folder.run.get("unsealed"):
         say(Text("the run is not sealed: ", "本次演练未能封存：") + reason)
-    return Rehearsed(folder.path, verdict, write_report(folder.path), problem)
+    return RunResult(folder.path, verdict, write_report(folder.path), problem)
 
 
-def owed_steps(scenario: Scenario, *more: str) -> Owed:
+def required_steps(scenario: Scenario, *more: str) -> RequiredSteps:
     """Return the steps that a run must perform, from the scenario's clauses and the clause ids in `more`."""
-    plan, claimed = read_catalogue(), () if scenario.brief else (*scenario.clauses, *more)
+    plan, claimed = read_catalogue(), () if scenario.skip_runbook else (*scenario.clauses, *more)
     clauses = [clause for clause in plan.clauses.values() if clause.id in claimed and not clause.struck]
     steps = [
         clause
         for clause in clauses
-        if clause.kind is Kind.STEP or clause.id in plan.procedures[clause.procedure].played
+        if clause.kind is Kind.STEP or clause.id in plan.procedures[clause.procedure].playbook_clause_ids
     ]
     backups = (
         clause.id for clause in steps if "proved-backup" in plan.procedures[clause.procedure].checks.get(clause.id, ())
     )
     own_steps = [clause.id for clause in steps if clause.procedure == scenario.procedure]
-    return Owed(own_steps, [clause.id for clause in steps if clause.id not in own_steps], next(backups, ""))
+    return RequiredSteps(own_steps, [clause.id for clause in steps if clause.id not in own_steps], next(backups, ""))
 
 
 def _unproved(lab: Lab, folder: RunFolder) -> list[tuple[str, list[str]]]:
     """List the reasons why the run proves less than it claims, each with its clauses."""
-    evidence = Evidence(folder.run, read_limits(folder.run["limits"]), timeline=tuple(folder.timeline))
-    reasons = objections(read_catalogue(), lab.hospital.site, evidence)
+    run_data = RunData(folder.run, read_limits(folder.run["limits"]), timeline=tuple(folder.timeline))
+    reasons = unproved_clauses(read_catalogue(), lab.hospital.site, run_data)
     return [(why, [name for name in reasons if reasons[name] == why]) for why in dict.fromkeys(reasons.values())]
 
 
@@ -120,11 +122,11 @@ def _new_run(lab: Lab, scenario: Scenario) -> RunFolder:
         limits=limits.slower_by(database.can.opening_s).as_dict(),
         plan_limits=scenario.plan_limits.as_dict() if scenario.plan_limits else {},
         clauses=scenario.clauses,
-        owed=owed_steps(scenario)._asdict(),
-        versions=versions(),
+        owed=required_steps(scenario)._asdict(),
+        versions=package_versions(),
         image=digest_of(database, lab.client),
         git=git_state(),
-        machine=machine(),
+        machine=describe_machine(),
         plan_hash=read_catalogue().hash,
         configuration=configuration(lab.settings),
         seed=scenario.seed,

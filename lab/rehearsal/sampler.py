@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from types import TracebackType
 
 from lab.core.errors import LabError
-from lab.replica.docker.containers import find
+from lab.replica.docker.containers import find_container
 from lab.replica.docker.execution import container_of
 from lab.replica.faults.fault import Replica
 from lab.replica.faults.processes import PROC, command_line, database_pattern
@@ -19,14 +19,14 @@ PERIOD = 0.2
 LOCK_PERIOD = 5.0
 
 
-class Look:
+class ProcessScanner:
     """A scanner of this machine's /proc for the nodes that run database processes.
 
     It avoids Docker, which does not answer about a starting container. Each process's container is cached.
     """
 
     def __init__(self, lab: Replica) -> None:
-        servers = {host.name: find(lab.client, host.container) for host in lab.topology.group("dbservers")}
+        servers = {host.name: find_container(lab.client, host.container) for host in lab.topology.group("dbservers")}
         self._hosts = {container.id: name for name, container in servers.items() if container is not None}
         self._pattern = database_pattern(lab.settings.engine)
         self._containers: dict[int, str] = {}  # of every process of the machine at the last sample
@@ -46,7 +46,7 @@ class Look:
 
 def open_nodes(lab: Replica) -> tuple[str, ...]:
     """Return the nodes that have a database process now, even a stopped or frozen one."""
-    return Look(lab).open_nodes()
+    return ProcessScanner(lab).open_nodes()
 
 
 @dataclass
@@ -65,7 +65,7 @@ class Sampler:
     _threads: list[threading.Thread] = field(default_factory=list)
 
     def __enter__(self) -> Sampler:
-        for work, arguments in ((self._sample_nodes, (Look(self.lab),)), (self._try_lock, ())):
+        for work, arguments in ((self._sample_nodes, (ProcessScanner(self.lab),)), (self._try_lock, ())):
             thread = threading.Thread(target=work, args=arguments, daemon=True, name=f"sampler {work.__name__}")
             thread.start()
             self._threads.append(thread)
@@ -83,7 +83,7 @@ class Sampler:
         """The one node that had the database open at the last sample."""
         return self.last.open[0] if self.last and len(self.last.open) == 1 else None
 
-    def _sample_nodes(self, scanner: Look) -> None:
+    def _sample_nodes(self, scanner: ProcessScanner) -> None:
         while not self._stop.is_set():
             begin = self.now()
             try:

@@ -19,7 +19,7 @@ class Scenario:
         procedure: The id under which runs are stored.
         trigger: With `target`, the label in tables.
         clauses: The clauses that it claims to rehearse; the steps among them must be performed.
-        brief: Whether the test ends before the runbook.
+        skip_runbook: Whether the test ends before the runbook.
         purpose: See `lab.results.checkers.checker`.
         desks_of: The application servers whose clients run; None for all.
         served: How many acknowledgements of each kind of operation to wait for.
@@ -40,7 +40,7 @@ class Scenario:
     target: str = ""
     limits: Limits = field(default_factory=Limits)
     clauses: tuple[str, ...] = ()
-    brief: bool = False
+    skip_runbook: bool = False
     purpose: str = ""
     desks_of: tuple[str, ...] | None = None
     pace: Pace = field(default_factory=Pace)
@@ -67,7 +67,7 @@ class Scenario:
         """The procedure and label, such as `3.1-one-node: power-loss, active`."""
         return f"{self.procedure}: {self.label}"
 
-    def unhurried(self) -> Self:
+    def without_time_limits(self) -> Self:
         """Return a copy for a busy machine: no time limits, and time-outs five times as long."""
         times = {name: 86_400.0 for name in self.limits.as_dict() if name.endswith("_s") and name != "sustained_s"}
         limits = self.limits.with_({**times, "failed_attempts": None, "min_operations": 1})

@@ -14,17 +14,17 @@ import oracledb
 from lab.core.errors import TimedOut
 from lab.core.text import Text
 from lab.core.wait import wait_until
-from lab.rehearsal.final_reads import Rows, administer, connect
+from lab.rehearsal.final_reads import Rows, connect, connect_as_system
 from lab.rehearsal.record import RunRecord
 from lab.replica.docker.dictionary import read_dictionary
 from lab.replica.docker.facts import all_parts, read_facts
 from lab.replica.provision import Lab
 from lab.replica.snapshot import Snapshot
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
-from lab.results.history import Phase, business, read_ledger
+from lab.results.history import Phase, business_records, read_ledger
 from lab.results.state_diff import UP, Facts, state_changes
 
-PATIENCE = 60.0  # seconds for the database to answer, or for a program or a ring that is still coming back
+TIMEOUT_S = 60.0  # seconds for the database to answer, or for a program or a ring that is still coming back
 CLOCK = "SELECT SYSDATE FROM dual"
 EPOCH = datetime(1970, 1, 1)
 
@@ -42,7 +42,7 @@ class ReplicaState:
 
 
 @dataclass
-class States:
+class StateRecorder:
     """The snapshots of the replica before and after one rehearsal."""
 
     lab: Lab
@@ -50,7 +50,7 @@ class States:
     before: ReplicaState | None = None
     after: ReplicaState | None = None
 
-    def begin(self, earlier: States | None = None) -> None:
+    def begin(self, earlier: StateRecorder | None = None) -> None:
         """Take the first snapshot, or reuse the last one of `earlier` if nothing has happened since.
 
         Raises TimedOut.
@@ -68,7 +68,7 @@ class States:
         compared = {} if folder.run.get("purpose") in (CHANGE, *WITH_PEOPLE) else before.servers
         self.after = after = self._snapshot(compared)
         now, wall = self.record.now(), time.time()
-        history = business(ledger := read_ledger(folder.history))
+        history = business_records(ledger := read_ledger(folder.history))
         state = {
             "run": folder.run["parameters"]["run"],
             "time": round(now, 3),
@@ -82,19 +82,19 @@ class States:
         late = {record.key for record in history} - {record.key for record in history if record.phase is Phase.INVOKE}
         return hospital.final_rows({} if late else before.data, after.data)
 
-    def so_far(self) -> Rows:
+    def current_rows(self) -> Rows:
         """Return the final reads as they would be now. Raises TimedOut, StepFailed."""
         before = self.before
         assert before is not None, "begin() comes first"
         what = Text("the final reads", "读取最终数据")
         return wait_until(
-            lambda: self.lab.hospital.final_rows(before.data, self._data()[0]), PATIENCE, what, interval=1
+            lambda: self.lab.hospital.final_rows(before.data, self._data()[0]), TIMEOUT_S, what, interval=1
         )
 
     def _snapshot(self, expected: Facts) -> ReplicaState:
         with ThreadPoolExecutor(max_workers=1) as pool:
             servers = pool.submit(self._servers, expected)
-            data, zone = wait_until(self._data, PATIENCE, Text("the final reads", "读取最终数据"), interval=1)
+            data, zone = wait_until(self._data, TIMEOUT_S, Text("the final reads", "读取最终数据"), interval=1)
             return ReplicaState(data, servers.result(), zone)
 
     def _data(self) -> tuple[Snapshot, int]:
@@ -109,15 +109,15 @@ class States:
         def complete() -> bool:
             with ThreadPoolExecutor(1) as pool:
                 servers = pool.submit(read_facts, self.lab.client, self.lab.topology)
-                with suppress(oracledb.Error, OSError), administer(self.lab) as connection:
-                    connection.call_timeout = int(PATIENCE * 1000)
+                with suppress(oracledb.Error, OSError), connect_as_system(self.lab) as connection:
+                    connection.call_timeout = int(TIMEOUT_S * 1000)
                     facts["database"] = read_dictionary(connection)
             facts.update(servers.result())
             starting = any(change.before == UP for change in state_changes(expected, facts))
             return not starting and facts.keys() >= set(self._parts)
 
         with suppress(TimedOut):  # the checker says what is missing
-            wait_until(complete, PATIENCE, Text("the steady state", "达到稳态"), interval=1)
+            wait_until(complete, TIMEOUT_S, Text("the steady state", "达到稳态"), interval=1)
         return facts
 
     @property

@@ -17,8 +17,8 @@ from lab.replica.provision import Lab
 
 STEADY_SECONDS = 120.0
 SETTLING_SECONDS = 5.0  # a lost token, a vote and a fencing together
-SECOND_LOOK = 1.0  # seconds after the first good one
-PERMANENT = {  # waiting does not help
+RECHECK_S = 1.0  # seconds after the first good one
+PERMANENT_ERRORS = {  # waiting does not help
     *(Code.FENCING_OFF, Code.QUORUM_IGNORED, Code.MONITOR_OFF, Code.RESOURCE_PINNED, Code.AGENT_MISSING),
     *(Code.ENGINE_MISSING, Code.UNIT_DISABLED, Code.SERVERS_DIFFER, Code.HTTP_CONFIGURATION, Code.SEQUENCE_EXHAUSTED),
 }
@@ -52,19 +52,19 @@ def wait_steady(lab: Lab, seconds: float = STEADY_SECONDS, hold: float = 0.0, *,
     def settled() -> bool:
         nonlocal errors, healthy_since, hold
         if power and registry.switch_on(lab):
-            forget_failures(lab)
+            clear_cluster_failures(lab)
         errors = _quick_errors(lab)
         if power and any(error.code is Code.ARRAY_DISK for error in errors):
             with suppress(StepFailed):  # the disk may still be starting
                 replace_failed(lab.topology)
-        if any(error.code not in PERMANENT for error in errors):
-            healthy_since, hold = None, min(hold, SECOND_LOOK)
+        if any(error.code not in PERMANENT_ERRORS for error in errors):
+            healthy_since, hold = None, min(hold, RECHECK_S)
             return False
         healthy_since = time.monotonic() if healthy_since is None else healthy_since
         if time.monotonic() - healthy_since < hold:
             return False
         errors = check_replica(lab, measure=False).errors
-        return all(error.code in PERMANENT for error in errors)
+        return all(error.code in PERMANENT_ERRORS for error in errors)
 
     try:
         wait_until(settled, seconds, Text("the steady state", "达到稳态"), interval=1)
@@ -75,7 +75,7 @@ def wait_steady(lab: Lab, seconds: float = STEADY_SECONDS, hold: float = 0.0, *,
     return problem_lines(errors)
 
 
-def forget_failures(lab: Lab) -> None:
+def clear_cluster_failures(lab: Lab) -> None:
     """Clear Pacemaker's failure and fencing history after a repair, on the first node that answers."""
     for host in lab.topology.group("dbservers"):
         try:

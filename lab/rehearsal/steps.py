@@ -20,7 +20,7 @@ ARGUMENTS = "validate_argument_spec"
 
 
 @dataclass
-class StepWatch:
+class StepRecorder:
     """A handler of ansible-runner's events that records `step` and `planned_stop` entries on the timeline.
 
     A step begins with its first task, except argument validation, which Ansible runs even in unselected plays. If all

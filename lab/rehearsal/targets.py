@@ -47,12 +47,12 @@ class Target(StrEnum):
         return target
 
     @classmethod
-    def explained(cls) -> str:
+    def help_text(cls) -> str:
         """Return every target with its meaning, a line each."""
         return NEWLINE.join([Text("Targets:", "目标："), *(f"  {target:<18} " + target.meaning for target in cls)])
 
 
-class Strike(NamedTuple):
+class Injection(NamedTuple):
     """A fault, and the target or server to inject it into."""
 
     fault: str
@@ -67,7 +67,7 @@ CLASSES = {
 }
 
 
-def hosts_of(topology: Topology, target: str, active: str = "") -> list[str]:
+def resolve_target(topology: Topology, target: str, active: str = "") -> list[str]:
     """Resolve a target or host name to host names, given the `active` database node. Raises BadInput."""
     if target in topology.hosts:
         return [str(target)]
@@ -79,7 +79,7 @@ def hosts_of(topology: Topology, target: str, active: str = "") -> list[str]:
         )
     target = Target(target)
     if target in CLASSES:
-        return [host.name for host in topology.manned if host.server_class in CLASSES[target]]
+        return [host.name for host in topology.started_hosts if host.server_class in CLASSES[target]]
     if target in (Target.ACTIVE, Target.PASSIVE):
         pair = [host.name for host in topology.group("dbservers")]
         return [name for name in pair if (name == active) == (target is Target.ACTIVE)]
@@ -99,9 +99,9 @@ def switch_in_use(topology: Topology) -> str:
     return active.rsplit(" ", 1)[-1]
 
 
-def plugged_into(topology: Topology, network: str) -> list[str]:
+def hosts_on_network(topology: Topology, network: str) -> list[str]:
     """Return the servers that are connected to a network."""
-    return [host.name for host in topology.manned if network in host.addresses]
+    return [host.name for host in topology.started_hosts if network in host.addresses]
 
 
 def _storage_hosts(topology: Topology, target: Target) -> list[str]:
@@ -115,6 +115,6 @@ def _storage_hosts(topology: Topology, target: Target) -> list[str]:
         Target.STANDBY: [name for name in controllers if name != status.owner],
         Target.CONTROLLERS: controllers,
         Target.ARRAY: controllers + disks,
-        Target.SWITCH: plugged_into(topology, SWITCHES[0]),
+        Target.SWITCH: hosts_on_network(topology, SWITCHES[0]),
         Target.PATH: [status.reserved_by],
     }[target]

@@ -13,7 +13,7 @@ from lab.core.text import Text
 PACKAGES = ("lab", "ansible-core", "oracledb", "docker")
 
 
-def versions() -> dict[str, str]:
+def package_versions() -> dict[str, str]:
     """Return the versions of Python and the main packages, by name."""
     numbers = {"python": platform.python_version()}
     for name in PACKAGES:
@@ -24,7 +24,7 @@ def versions() -> dict[str, str]:
     return numbers
 
 
-def machine() -> str:
+def describe_machine() -> str:
     """Describe this machine, such as `2 processors, 24 GiB`."""
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
     return Text("{} processors, {:.0f} GiB", "{} 个处理器，{:.0f} GiB").format(os.cpu_count(), memory)

@@ -6,9 +6,9 @@ from dataclasses import dataclass, replace
 from types import TracebackType
 from typing import Self
 
-from lab.rehearsal.states import States
-from lab.replica.workload.config import Orders, Page
-from lab.replica.workload.process import Desks
+from lab.rehearsal.states import StateRecorder
+from lab.replica.workload.config import Resume, WorkloadConfig
+from lab.replica.workload.process import Clients
 
 
 @dataclass
@@ -25,8 +25,8 @@ class WorkloadSession:
     all_day: bool = False
     module: str = ""
     settled: bool = False
-    states: States | None = None
-    _open: Desks | None = None
+    states: StateRecorder | None = None
+    _open: Clients | None = None
 
     def __enter__(self) -> Self:
         return self
@@ -37,17 +37,17 @@ class WorkloadSession:
         if error is not None:
             self.close()
 
-    def open(self, wanted: Desks) -> Desks:
+    def open(self, wanted: Clients) -> Clients:
         """Start and return these clients, or reuse the running ones if their configuration is the same."""
         self._open = self._reuse(wanted) or wanted.__enter__()
         return self._open
 
-    def rest(self, desks: Desks) -> None:
+    def rest(self, clients: Clients) -> None:
         """Complete the ledger: pause the clients if the next rehearsal can reuse them, or else stop them."""
-        if self.all_day and desks.open and all(home == server for home, server in desks.used.items()):
-            desks.rest()
+        if self.all_day and clients.open and all(home == server for home, server in clients.used.items()):
+            clients.rest()
         else:
-            desks.close()
+            clients.close()
 
     def close(self) -> None:
         """Stop the clients; a second call does nothing."""
@@ -55,15 +55,15 @@ class WorkloadSession:
             self._open.close()
         self._open, self.settled = None, False
 
-    def _reuse(self, wanted: Desks) -> Desks | None:
+    def _reuse(self, wanted: Clients) -> Clients | None:
         running = self._open
         if running is None or not running.open or _configuration(running) != _configuration(wanted):
             self.close()
             return None
-        running.go_on(Page(wanted.orders.history, wanted.orders.epoch, wanted.orders.run, wanted.orders.seed))
+        running.resume(Resume(wanted.config.history, wanted.config.epoch, wanted.config.run, wanted.config.seed))
         return running
 
 
-def _configuration(clients: Desks) -> tuple[str, Orders]:
+def _configuration(clients: Clients) -> tuple[str, WorkloadConfig]:
     """Return the clients' configuration without the values that differ from run to run."""
-    return clients.module, replace(clients.orders, history="", epoch=0.0, run="", seed=0)
+    return clients.module, replace(clients.config, history="", epoch=0.0, run="", seed=0)

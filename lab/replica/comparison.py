@@ -17,9 +17,10 @@ import oracledb
 from lab.replica.snapshot import TABLES, Values, describe, read_rows
 
 Row = Mapping[str, Any]
-MOST_ROWS = 200_000  # a larger table is kept in memory as one checksum for each of so many groups of rows
+MAX_ROWS = 200_000  # a larger table is kept in memory as one checksum for each of so many groups of rows
 GROUPED = ("(checksum of a group of rows)",)
-CHANGED_BACK = 10  # rows of a table that clients may change and change back, beyond as many as they visibly changed
+# rows of a table that clients may change and change back, beyond as many as they visibly changed
+MAX_REVERTED_ROWS = 10
 SEQUENCES = "(sequences)"
 LAST_NUMBERS = """
 SELECT sequence_name, last_number * SIGN(increment_by) FROM user_sequences
@@ -148,15 +149,15 @@ def _primary_keys(cursor: oracledb.Cursor) -> dict[str, tuple[str, ...]]:
 def _table(cursor: oracledb.Cursor, name: str, key: tuple[str, ...], like: KeyedTable | None) -> KeyedTable:
     columns = describe(cursor, name)
     names, rows = [column.name.lower() for column in columns], read_rows(cursor, name, columns, decimals=True)
-    first = list(islice(rows, MOST_ROWS + 1))
-    large = len(first) > MOST_ROWS
+    first = list(islice(rows, MAX_ROWS + 1))
+    large = len(first) > MAX_ROWS
     every = chain(first, rows if large else ())
     if not (like.columns == GROUPED if like else large):
         return KeyedTable.of(names, key, every)
     places = [place for place, column in enumerate(names) if column in key]
     sums: Counter[int] = Counter()
     for row in every:
-        sums[hash(repr([row[place] for place in places] or row)) % MOST_ROWS] += hash(repr(row))
+        sums[hash(repr([row[place] for place in places] or row)) % MAX_ROWS] += hash(repr(row))
     return KeyedTable(GROUPED, key, {group: (total,) for group, total in sums.items()})
 
 
@@ -240,7 +241,7 @@ def _compare_rows(
             suspects.append(("changed", wrong, wrong <= set(updated)))
         else:
             result.in_flux += 1
-    if (doubtful := sum(possible for *_, possible in suspects)) <= visible + CHANGED_BACK:
+    if (doubtful := sum(possible for *_, possible in suspects)) <= visible + MAX_REVERTED_ROWS:
         result.in_flux += doubtful
         suspects = [suspect for suspect in suspects if not suspect[-1]]
     for problem, count in Counter(problem for problem, *_ in suspects).items():

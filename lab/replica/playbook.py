@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from lab.core.errors import StepFailed
-from lab.core.interruption import interruptible, kill_processes_with_env, work_of
+from lab.core.interruption import interruptible, kill_processes_with_env, process_marker
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings
 from lab.core.text import Text
 
@@ -186,7 +186,7 @@ def _options(
 
 
 def _environment(settings: LabSettings) -> dict[str, str]:
-    binaries, (mark, _, lab) = str(Path(sys.executable).parent), work_of(settings.state).partition("=")
+    binaries, (mark, _, lab) = str(Path(sys.executable).parent), process_marker(settings.state).partition("=")
     return {
         mark: lab,
         "PATH": f"{binaries}:{os.environ.get('PATH', '/usr/bin:/bin')}",

@@ -24,17 +24,17 @@ from lab.core.topology import Topology, read_topology
 from lab.replica.docker import cleanup, preflight
 from lab.replica.docker.array import console_status, replace_failed
 from lab.replica.docker.boot import start_services
-from lab.replica.docker.containers import RUNNING, ensure_all, find, remove_all
+from lab.replica.docker.containers import RUNNING, ensure_containers, find_container, remove_containers
 from lab.replica.docker.engine import connect
 from lab.replica.docker.execution import Completed, run_in_container
-from lab.replica.docker.lock import lab_lock, others_at_work
+from lab.replica.docker.lock import lab_lock, other_busy_labs
 from lab.replica.docker.networks import check_subnet, ensure_networks, used_subnets
 from lab.replica.docker.orphans import remove_orphans
 from lab.replica.docker.secrets import ensure_secrets, read_secrets
-from lab.replica.docker.servers import Rack, volumes_of_class
+from lab.replica.docker.servers import ContainerSpecFactory, volumes_of_class
 from lab.replica.docker.startup import StartupWatch
-from lab.replica.docker.status import EmergencyStatus, LabStatus, active_node, commits, emergency_status, status
-from lab.replica.docker.volume import ensure_disks, ensure_volume, filled_from, forget_fill
+from lab.replica.docker.status import EmergencyStatus, LabStatus, active_node, can_commit, emergency_status, status
+from lab.replica.docker.volume import ensure_disks, ensure_volume, filled_from, mark_for_refill
 from lab.replica.faults import registry
 from lab.replica.images.cleanup import prune
 from lab.replica.images.engines.registry import engine
@@ -110,7 +110,7 @@ class Lab:
     def _prepare(self, progress: Say) -> None:
         running = sum(c.status == RUNNING for c in cleanup.containers_of(self.client, self.settings, "server"))
         preflight.prepare(progress)
-        if missing := len(self.topology.manned) - running:
+        if missing := len(self.topology.started_hosts) - running:
             read_site(self.settings.site).review_playbooks()
             self._look_at_the_machine(progress, missing)
         cleanup.remove_leftovers(self.client, self.settings)
@@ -127,9 +127,9 @@ class Lab:
         progress(Text("checking this machine", "正在检查本机"))
         if orphan_count := remove_orphans(self.client, self.settings):
             progress(Text("removed {} leftovers of deleted checkouts", "已清理残留 {} 项").format(orphan_count))
-        preflight.check_no_namesake(self.client, self.settings)
+        preflight.check_name_unused(self.client, self.settings)
         check_subnet(self.settings, used_subnets(self.client, self.settings))
-        preflight.check(preflight.look(self.client), self.settings, missing)
+        preflight.check(preflight.measure_machine(self.client), self.settings, missing)
 
     def images(self, progress: Say = silent) -> ImageStore:
         """Write the lab's secrets and inventory, and return its image store."""
@@ -169,7 +169,7 @@ class Lab:
             progress(
                 Text("filling the disk array with the hospital's initial data", "正在向磁盘阵列写入医院的初始数据")
             )
-            remove_all(self.client, self._servers_on_the_array())
+            remove_containers(self.client, self._servers_on_the_array())
             ensure_disks(self.client, self.settings, disks, golden)
         elif current_image != golden:
             progress(
@@ -183,9 +183,9 @@ class Lab:
 
     def _start(self, images: Mapping[str, str]) -> list[str]:
         """Switch everything on; returns the servers that were off. images: host -> image."""
-        rack = Rack(self.client, self.topology, dict(images))
-        ensure_all(self.client, [rack.engine_proxy()])
-        return ensure_all(self.client, rack.specs())
+        rack = ContainerSpecFactory(self.client, self.topology, dict(images))
+        ensure_containers(self.client, [rack.engine_proxy()])
+        return ensure_containers(self.client, rack.specs())
 
     def _servers_on_the_array(self) -> list[Container]:
         classes = ("dbserver", "controller", "disk")
@@ -193,7 +193,7 @@ class Lab:
         servers = cleanup.containers_of(self.client, self.settings, "server")
         return [c for c in servers if c.name in names]
 
-    def await_boot(self, *hosts: str) -> None:
+    def wait_for_boot(self, *hosts: str) -> None:
         """Wait for the servers to boot, and start their enabled services. Raises TimedOut."""
         containers = (self.topology.host(host).container for host in hosts)
         start_services(containers, engine(self.settings.engine).seconds["start"])
@@ -201,7 +201,7 @@ class Lab:
     def _wait_ready(self, watch: StartupWatch, *, new_data: bool = True) -> None:
         progress = watch.say
         progress(Text("waiting for the servers to boot", "正在等待服务器启动"))
-        self.await_boot(*(host.name for host in self.topology.manned))
+        self.wait_for_boot(*(host.name for host in self.topology.started_hosts))
         watch.wait(
             lambda: console_status(self.topology).owner,
             60,
@@ -219,11 +219,11 @@ class Lab:
         self.hospital.prepare(progress, anew=new_data)
         for name in self._should_serve():
             progress(Text("waiting for a commit through {}", "正在等待 {} 恢复业务").format(name))
-            watch.wait(partial(commits, self.topology, name), 120, Text("{} to commit", "{} 恢复业务").format(name))
+            watch.wait(partial(can_commit, self.topology, name), 120, Text("{} to commit", "{} 恢复业务").format(name))
         self.hospital.try_out(progress)
 
     def _should_serve(self) -> tuple[str, ...]:
-        return tuple(host.name for host in self.topology.manned if host.server_class == "appserver")
+        return tuple(host.name for host in self.topology.started_hosts if host.server_class == "appserver")
 
     def reset(self, progress: Say = silent) -> UpReport:
         """Recreate every server from its image, with the initial data. Raises LabNotRunning, LabError."""
@@ -232,10 +232,10 @@ class Lab:
             images, golden = self._recorded()
             with self._phase("refill"):
                 progress(Text("restoring all servers and the initial data", "正在恢复所有服务器和初始数据"))
-                remove_all(self.client, cleanup.containers_of(self.client, self.settings, "server"))
+                remove_containers(self.client, cleanup.containers_of(self.client, self.settings, "server"))
                 for volume in volumes_of_class(self.topology, "emergency"):
                     self.client.api.remove_volume(volume, force=True)
-                forget_fill(self.settings)
+                mark_for_refill(self.settings)
                 self._storage(golden, progress)
             watch = StartupWatch(self.topology, progress)
             with self._phase("start"):
@@ -279,10 +279,10 @@ class Lab:
         with lab_lock(self.settings), engine_errors():
             progress(Text("removing the servers", "正在删除服务器"))
             removed = cleanup.remove_lab(self.client, self.settings, progress)
-            forget_fill(self.settings)
+            mark_for_refill(self.settings)
             self._record.unlink(missing_ok=True)
             if purge:
-                if others := others_at_work(self.settings):
+                if others := other_busy_labs(self.settings):
                     progress(
                         Text("leaving the images that {} may be about to use", "保留 {} 可能要用的镜像").format(
                             ", ".join(others)
@@ -296,7 +296,7 @@ class Lab:
     def container(self, host: str) -> Container:
         """Return a host's container in any state. Raises BadInput, LabNotRunning."""
         with engine_errors():
-            container = find(self.client, self.topology.host(host).container)
+            container = find_container(self.client, self.topology.host(host).container)
         if container is None:
             raise LabNotRunning(
                 Text(f"Lab {self.settings.name!r} has no {host}", f"环境 {self.settings.name!r} 中没有 {host}"),

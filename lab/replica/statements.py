@@ -38,7 +38,7 @@ def excerpt(script: Path, statement: str) -> str:
     return f"{script.name}: {' '.join(statement.split())[:60]}"
 
 
-def uncompiled(connection: oracledb.Connection, scripts: Iterable[Path]) -> dict[str, str]:
+def compile_errors(connection: oracledb.Connection, scripts: Iterable[Path]) -> dict[str, str]:
     """Return name -> first error and file, for the scripts' stored programs that do not compile.
 
     Oracle only warns about them. Each is recompiled first, as it may use later objects. Raises oracledb.Error.

@@ -89,7 +89,7 @@ class HistoryWriter:
                 self._file.close()
 
 
-def broken_link(ledger: bytes) -> int | None:
+def first_broken_link(ledger: bytes) -> int | None:
     """Return the number of the first line that breaks the hash chain, or None. A partial last line is ignored."""
     links: dict[str, str] = {}
     lines = ledger.decode(errors="replace").split("\n")[:-1]
@@ -106,7 +106,7 @@ def _next_link(link: str, body: str) -> str:
     return f"{link.partition(':')[0]}:{hashlib.sha256((link + body).encode()).hexdigest()[:32]}"
 
 
-class GrowingHistory:
+class LedgerTail:
     """A thread-safe, incremental reader of a ledger that is still being written."""
 
     def __init__(self, path: Path) -> None:
@@ -120,19 +120,19 @@ class GrowingHistory:
             file.seek(self._read)
             text = file.read()
             complete = text[: text.rfind(b"\n") + 1]
-            self._records += business(_parse(_split(complete), self.path))  # all of them or none
+            self._records += business_records(_parse(_split(complete), self.path))  # all of them or none
             self._read += len(complete)
         return self._records
 
 
-def business(records: Iterable[Record]) -> list[Record]:
+def business_records(records: Iterable[Record]) -> list[Record]:
     """Return the records without probes and lookups."""
     return [record for record in records if record.operation not in (PROBE, READ)]
 
 
 def read_history(path: Path) -> list[Record]:
     """Read the business records of a stored run. Raises CannotJudge."""
-    return business(read_ledger(path))
+    return business_records(read_ledger(path))
 
 
 def read_ledger(path: Path) -> list[Record]:

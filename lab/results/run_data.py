@@ -13,11 +13,11 @@ from typing import Any, NamedTuple
 from lab.core.errors import CannotJudge
 from lab.core.text import Text, restored
 from lab.plan.limits import Limits, read_limits
-from lab.results.history import PROBE, READ, Record, business, read_ledger, records_written
+from lab.results.history import PROBE, READ, Record, business_records, read_ledger, records_written
 
 Row = Mapping[str, Any]
-WITH_STATES = 3  # run.json's `schema` since which a run has state.json and digests
-WITH_COMPARISONS = 4  # and since which it compares every copy of the data with its source
+SCHEMA_WITH_STATES = 3  # run.json's `schema` since which a run has state.json and digests
+SCHEMA_WITH_COMPARISONS = 4  # and since which it compares every copy of the data with its source
 FILES = ("history.jsonl", "timeline.json", "samples.jsonl", "final.json", "state.json")
 
 
@@ -52,7 +52,7 @@ class Sample:
     lock_refused: bool | None = None
 
 
-class Owed(NamedTuple):
+class RequiredSteps(NamedTuple):
     """The steps that a run must perform, as clause ids in plan order.
 
     Attributes:
@@ -67,7 +67,7 @@ class Owed(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Evidence:
+class RunData:
     """All stored data of one run.
 
     Attributes:
@@ -98,9 +98,9 @@ class Evidence:
         return self.state
 
     @property
-    def owed(self) -> Owed:
+    def required_steps(self) -> RequiredSteps:
         """The steps that the run had to perform."""
-        return Owed(**self.run.get("owed", {}))
+        return RequiredSteps(**self.run.get("owed", {}))
 
     def marks(self, kind: str) -> list[Mark]:
         """Return the timeline's entries of one kind, in order of time."""
@@ -129,7 +129,7 @@ class Evidence:
         return max(times + [sample.time for sample in self.samples[-1:]], default=0.0)
 
 
-def load_evidence(directory: Path) -> Evidence:
+def load_run_data(directory: Path) -> RunData:
     """Read a run's folder. Raises CannotJudge without run.json or the ledger; other files may be missing."""
     run = _json(directory / "run.json")
     if not isinstance(run, dict):
@@ -140,10 +140,10 @@ def load_evidence(directory: Path) -> Evidence:
         )
     final, chinese = _json(directory / "final.json"), run.get("zh") or {}
     ledger = read_ledger(directory / "history.jsonl")
-    return Evidence(
+    return RunData(
         run=restored(run, chinese),
         limits=read_limits(run.get("limits") or {}, str(directory / "run.json")),
-        history=tuple(business(ledger)),
+        history=tuple(business_records(ledger)),
         probes=tuple(record for record in ledger if record.operation == PROBE),
         reads=tuple(record for record in ledger if record.operation == READ),
         timeline=_marks(directory / "timeline.json", chinese),
@@ -167,7 +167,7 @@ def digests(directory: Path, run: Mapping[str, Any]) -> dict[str, str]:
 
 def _altered(directory: Path, run: Mapping[str, Any]) -> tuple[str, ...]:
     if "digests" not in run:
-        return ("run.json",) if "finished" in run and run.get("schema", 0) >= WITH_STATES else ()
+        return ("run.json",) if "finished" in run and run.get("schema", 0) >= SCHEMA_WITH_STATES else ()
     return tuple(sorted({name for name, _ in run["digests"].items() ^ digests(directory, run).items()}))
 
 

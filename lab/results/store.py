@@ -15,7 +15,7 @@ from lab.core.errors import BadInput, CannotJudge
 from lab.core.settings import runs_root
 from lab.core.text import Text, translations
 from lab.results.run_data import Mark, Sample, digests
-from lab.results.seal.runs import Seal, inspect, seal
+from lab.results.seal.runs import Seal, check_seal, seal
 from lab.results.seal.signature import fingerprint, signing_key
 from lab.results.verdict import Verdict, read_verdict
 
@@ -93,11 +93,11 @@ class RunFolder:
         self.run["digests"] = digests(self.path, self.run)
         text = json.dumps(self.run, ensure_ascii=False, indent=1, default=str) + "\n"
         seal(self.path, key, text)
-        write_whole(self.path / "run.json", text)
+        write_atomically(self.path / "run.json", text)
 
     def write(self, name: str, value: Any, indent: int | None = 1) -> None:
         """Replace one JSON file of the run atomically. `indent=None` is much faster for large values."""
-        write_whole(self.path / name, json.dumps(value, ensure_ascii=False, indent=indent, default=str) + "\n")
+        write_atomically(self.path / name, json.dumps(value, ensure_ascii=False, indent=indent, default=str) + "\n")
 
 
 @dataclass(frozen=True)
@@ -191,7 +191,7 @@ def find_run(name: str | None) -> Path:
 def stored_verdict(path: Path) -> Verdict | None:
     """Read a run's verdict and apply its seal; None where it has no verdict. Raises CannotJudge."""
     verdict = unchecked_verdict(path)
-    return verdict and inspect(path, quick=True).applied_to(verdict)
+    return verdict and check_seal(path, quick=True).applied_to(verdict)
 
 
 def unchecked_verdict(path: Path) -> Verdict | None:
@@ -208,12 +208,14 @@ def unchecked_verdict(path: Path) -> Verdict | None:
         ) from None
 
 
-def rejudge(path: Path, verdict: Verdict) -> None:
+def replace_verdict(path: Path, verdict: Verdict) -> None:
     """Replace a stored run's verdict."""
-    write_whole(path / "verdict.json", json.dumps(verdict.as_dict(), ensure_ascii=False, indent=1, default=str) + "\n")
+    write_atomically(
+        path / "verdict.json", json.dumps(verdict.as_dict(), ensure_ascii=False, indent=1, default=str) + "\n"
+    )
 
 
-def write_whole(path: Path, text: str) -> None:
+def write_atomically(path: Path, text: str) -> None:
     """Replace a file at once: a reader sees the old text or the new one, never half of it."""
     part = path.with_name(f".{path.name}.part")
     part.write_text(text, encoding="utf-8")
@@ -223,7 +225,7 @@ def write_whole(path: Path, text: str) -> None:
 def _read_run(path: Path) -> StoredRun | None:
     if path.is_symlink() or not (path / "run.json").is_file():
         return None
-    sealed = inspect(path, quick=True)
+    sealed = check_seal(path, quick=True)
     try:
         run, verdict = dict(json.loads((path / "run.json").read_text(encoding="utf-8"))), unchecked_verdict(path)
         if sealed.changes:  # anything may stand there, and the lists must still be able to name the run

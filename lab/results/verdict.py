@@ -25,7 +25,7 @@ class Outcome(StrEnum):
     NOT_CHECKED = "not checked"
 
 
-EXIT = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}  # a command's exit status
+EXIT_STATUS = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}  # a command's exit status
 SEVERITY = {Outcome.PASS: 0, Outcome.UNKNOWN: 1, Outcome.FAIL: 2}
 
 

@@ -8,7 +8,7 @@ import oracledb
 
 from lab.rehearsal.copies.audit import UnreadableCopy
 from lab.replica.comparison import Contents, CopyComparison, KeyedTable, compare_copy
-from lab.sample.cashier.download import data_of_batch
+from lab.sample.cashier.download import read_base_data_version
 from lab.sample.pc import CashierPc
 from lab.sample.writes import SampleWrites
 
@@ -49,7 +49,7 @@ def read_source(connection: oracledb.Connection) -> Contents:
 
 def compare_base_data(before: Contents, pc: CashierPc, after: Contents) -> CopyComparison:
     """Compare the approved version on a PC's disk with readings from around its export. Raises UnreadableCopy."""
-    data, problem = data_of_batch(pc.directory, pc.identity, pc.versions["approved"])
+    data, problem = read_base_data_version(pc.directory, pc.identity, pc.versions["approved"])
     if data is None:
         raise UnreadableCopy(problem)
     parts = {name: [asdict(row) for row in getattr(data, name)] for name in PARTS}

@@ -15,16 +15,16 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.text import SEMICOLON, Text, labelled
 from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import connect
-from lab.rehearsal.ledger import PeoplesLedger
+from lab.rehearsal.ledger import StaffLedger
 from lab.rehearsal.offline import ANNOUNCER
 from lab.replica.provision import Lab
 from lab.sample.cashier.approval import approval_code, pc_secret
 from lab.sample.cashier.audit import utc_now
 from lab.sample.cashier.basedata import BaseData, read_base_data
-from lab.sample.cashier.collection import read_collected
+from lab.sample.cashier.collection import read_transaction_file
 from lab.sample.cashier.export import export
 from lab.sample.cashier.identity import FIRST_ID, IDS_PER_PC, PcIdentity
-from lab.sample.cashier.importer import Imported, Papers, import_collected
+from lab.sample.cashier.importer import ImportResult, PaperEvidence, import_transactions
 from lab.sample.cashier.keys import private_key, public_text, read_key_text, write_new_key
 from lab.sample.pc import CashierPc
 
@@ -32,7 +32,7 @@ Row = dict[str, Any]
 
 
 @dataclass
-class Centre:
+class InformationCentre:
     """The simulated information centre. `directory` holds its files and all PCs; `rows` are for the checkers."""
 
     lab: Lab
@@ -76,7 +76,7 @@ class Centre:
             raise StepFailed(Text("The nightly export failed", "夜间导出失败"), where=str(error)) from None
         return read_base_data(self.base_file.read_bytes(), key.public_key())
 
-    def set_up_pcs(self, count: int, data: BaseData, ledger: PeoplesLedger) -> None:
+    def set_up_pcs(self, count: int, data: BaseData, ledger: StaffLedger) -> None:
         """Set up and log on `count` PCs, with numbers that no earlier rehearsal has left in the main database."""
         key = public_text(private_key(read_key_text(self.directory / "centre.key")).public_key())
         cashiers = sorted({roll.cashier_id for roll in data.rolls})[:count]
@@ -125,15 +125,15 @@ class Centre:
             sum(result.new for result in results), len(results)
         )
 
-    def _import(self, pc: CashierPc) -> Imported:
+    def _import(self, pc: CashierPc) -> ImportResult:
         path = self.directory / f"{pc.name}.transactions"
-        path.write_bytes(pc.hand_over())
+        path.write_bytes(pc.close_and_collect())
         try:
-            collected = read_collected(path.read_bytes(), pc.public, str(path))
-            prices, papers = {pc.data.version: pc.data}, Papers(tuple(pc.reports), invoices=pc.copies)
+            collected = read_transaction_file(path.read_bytes(), pc.public, str(path))
+            prices, papers = {pc.data.version: pc.data}, PaperEvidence(tuple(pc.reports), invoices=pc.copies)
             with connect(self.lab) as connection:
-                result = import_collected(connection, collected, prices, papers)
-                again = import_collected(connection, collected, prices, papers)
+                result = import_transactions(connection, collected, prices, papers)
+                again = import_transactions(connection, collected, prices, papers)
         except (BadInput, oracledb.Error) as error:
             raise StepFailed(
                 Text("{} could not be imported", "{} 无法导入").format(pc.name), where=str(error)

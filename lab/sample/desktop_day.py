@@ -18,9 +18,9 @@ from lab.rehearsal.offline import OfflineDay
 from lab.rehearsal.targets import Target
 from lab.replica.comparison import Contents
 from lab.sample.base_data import compare_base_data, read_source
-from lab.sample.centre import Centre
+from lab.sample.centre import InformationCentre
 from lab.sample.hospital_on_paper import HospitalOnPaper
-from lab.sample.orders import patients_of
+from lab.sample.orders import read_patients
 
 PCS = 2
 INSURED, OTHERS = 6, 3
@@ -29,43 +29,45 @@ FORM_NUMBERS = 900_000
 
 @dataclass
 class DesktopDay(OfflineDay):
-    """Simulated work with cashiers' PCs and paper. `passed_over` is the `skip` of `patients_of`."""
+    """Simulated work with cashiers' PCs and paper. `passed_over` is the `skip` of `read_patients`."""
 
     passed_over: int = 0
-    centre: Centre = field(init=False)
+    centre: InformationCentre = field(init=False)
     paper: HospitalOnPaper = field(init=False)
     _before: Contents = field(init=False)
     _after: Contents = field(init=False)
 
     def prepare(self) -> None:
         """Set up the PCs, one with outdated base data, and an unpaid prescription. Raises StepFailed."""
-        stage = self.stage
-        stage.record.say(
+        context = self.context
+        context.record.say(
             Text("the night before: base data for the cashiers' PCs", "前一天夜间：为收费单机准备基础数据")
         )
-        self.centre = centre = Centre(stage.lab, stage.lab.settings.state / "desktop")
-        stage.afterwards.callback(centre.close)
+        self.centre = centre = InformationCentre(context.lab, context.lab.settings.state / "desktop")
+        context.afterwards.callback(centre.close)
         centre.prepare()
         data = centre.export()
-        centre.set_up_pcs(PCS, data, stage.ledger)
+        centre.set_up_pcs(PCS, data, context.ledger)
         self._before = self._read_source()
         newer = centre.export()
         self._after = self._read_source()
         for pc in centre.pcs[1:]:  # the first one was off that night, and no cashier has logged on since
-            pc.next_morning()
+            pc.download_and_log_on()
         for pc in centre.pcs:
             pc.data = newer
         try:
-            with connect(stage.lab) as connection:
-                patients = patients_of(connection, INSURED, OTHERS, self.passed_over)
+            with connect(context.lab) as connection:
+                patients = read_patients(connection, INSURED, OTHERS, self.passed_over)
         except oracledb.Error as error:
             raise StepFailed(
                 Text("The main system's patients cannot be read", "无法读取主系统的患者"), where=str(error)
             ) from None
         first = int(time.time()) % FORM_NUMBERS + 1
         main = str(Target.OUTPATIENT)
-        self.paper = HospitalOnPaper(stage.url_of(main), main, stage.ledger, newer, patients, first, stage.record.now)
-        stage.reads.append(self._read)
+        self.paper = HospitalOnPaper(
+            context.url_of(main), main, context.ledger, newer, patients, first, context.record.now
+        )
+        context.reads.append(self._read)
         self.paper.before()
 
     def steps(self) -> Steps:
@@ -78,14 +80,16 @@ class DesktopDay(OfflineDay):
             "3.3.1-C": paper.prescribe,
             "3.3.1-D": lambda: paper.send_pharmacists(centre.pcs),
             "3.3.1-E": lambda: paper.pay(centre.pcs),
-            "3.3.1-F": lambda: paper.hand_out(centre.pcs),
+            "3.3.1-F": lambda: paper.dispense(centre.pcs),
             "3.3.1-G": paper.examine,
-            "3.3.1-H": lambda: SEMICOLON.join((paper.enter_again(), centre.collect_and_import(), paper.settle_stock())),
+            "3.3.1-H": lambda: SEMICOLON.join(
+                (paper.enter_paper_records(), centre.collect_and_import(), paper.settle_stock())
+            ),
         }
 
     def _read_source(self) -> Contents:
         def read() -> Contents:
-            with connect(self.stage.lab) as connection:
+            with connect(self.context.lab) as connection:
                 return read_source(connection)
 
         return wait_until(read, TIMEOUT_S, Text("the data to compare", "读取待比对的数据"), interval=1)
@@ -93,7 +97,7 @@ class DesktopDay(OfflineDay):
     def _approve(self) -> str:
         answer = self.centre.approve()
         for pc in self.centre.pcs:
-            self.stage.copies.note("base-data", pc.name, partial(compare_base_data, self._before, pc, self._after))
+            self.context.copies.note("base-data", pc.name, partial(compare_base_data, self._before, pc, self._after))
         return answer
 
     def _read(self) -> Rows:

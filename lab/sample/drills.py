@@ -11,49 +11,49 @@ from typing import Any
 from lab.core.errors import BadInput, LabError
 from lab.core.text import Text
 from lab.core.wait import wait_until
-from lab.plan.paper.pack import numbers_in
-from lab.rehearsal.context import Stage, Steps
+from lab.plan.paper.pack import read_serial_numbers
+from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.emergency import day as emergency
 from lab.rehearsal.emergency.server import PROGRAMS
 from lab.rehearsal.offline import ANNOUNCER
 from lab.rehearsal.targets import Target
-from lab.results.report.follower import QUIET
+from lab.results.report.follower import OUTAGE_AFTER_S
 from lab.sample.desktop_day import DesktopDay
 from lab.sample.emergency_day import OutpatientsDay
 from lab.sample.forms import FORMS
-from lab.training.drills.fallback import ON_PAPER, Elsewhere
+from lab.training.drills.fallback import PAPER_PROCEDURE, FallbackSystem
 
-ANSWER_SECONDS = 15.0  # how long the clients wait for the emergency server
+RESPONSE_TIMEOUT_S = 15.0  # how long the clients wait for the emergency server
 PRICES = "prices"  # the instruction to a cashier to load the newest price list
-HOURS = 6  # for which the paper must last
+PAPER_SUPPLY_HOURS = 6  # for which the paper must last
 
 
 @contextmanager
-def departments(procedure: str, stage: Stage) -> Iterator[Elsewhere]:
+def prepare_fallback(procedure: str, context: RunContext) -> Iterator[FallbackSystem]:
     """Prepare the fallback system for a drill of this procedure, before the outage. Raises LabError."""
     if procedure == emergency.PROCEDURE:
-        with OutpatientsDay(stage) as day:
+        with OutpatientsDay(context) as day:
             try:
-                yield OnEmergencyServer(stage, day)
+                yield EmergencyServerFallback(context, day)
             finally:  # a trainee who gives up may have stopped them
-                _switch_programs(stage, "start")
+                _switch_programs(context, "start")
     else:
-        on_paper = DesktopDay(stage)
+        on_paper = DesktopDay(context)
         on_paper.prepare()
-        yield WithPaper(on_paper) if procedure == ON_PAPER else WithCashiersPcs(on_paper)
+        yield PaperFallback(on_paper) if procedure == PAPER_PROCEDURE else CashierPcFallback(on_paper)
 
 
 @dataclass
-class OnEmergencyServer:
+class EmergencyServerFallback:
     """Plan 3.2.1: the outpatients' desks work with the emergency server."""
 
-    stage: Stage
+    context: RunContext
     day: OutpatientsDay
 
     def lacking(self) -> dict[str, Any]:
         """Report whether the outpatient clients still lack service."""
-        desks = self.day.desks
-        served = desks is not None and desks.acknowledged(self.stage.record.now() - QUIET)
+        clients = self.day.clients
+        served = clients is not None and clients.acknowledged(self.context.record.now() - OUTAGE_AFTER_S)
         return {"desks": [] if served else ["outpatient"]}
 
     def tell(self, whom: str, what: str) -> Any:
@@ -70,26 +70,26 @@ class OnEmergencyServer:
             )
         wait_until(
             server.answers,
-            ANSWER_SECONDS,
+            RESPONSE_TIMEOUT_S,
             Text("the clients to get a response from {}", "窗口从 {} 得到应答").format(server.url),
         )
-        if self.day.desks is None:
+        if self.day.clients is None:
             steps = self.day.steps()
             for clause in ("3.2.1-K", "3.2.1-L", "3.2.1-M"):
-                self.stage.record.say(steps[clause]())
+                self.context.record.say(steps[clause]())
         return Text("the clients of {} now use {}", "{} 的窗口已改连 {}").format(whom, what)
 
     def finish(self) -> None:
         """Run the rest of the procedure, including the merge into the main database."""
         steps = self.day.steps()
         for clause in ("3.2.1-N", "3.2.1-O"):
-            self.stage.record.say(steps[clause]())
-        _switch_programs(self.stage, "stop")  # no cashier works with both systems
-        self.stage.play(emergency.PROCEDURE, steps, tags=("repair", "P", "main", "takings", "Q"))
+            self.context.record.say(steps[clause]())
+        _switch_programs(self.context, "stop")  # no cashier works with both systems
+        self.context.play(emergency.PROCEDURE, steps, tags=("repair", "P", "main", "takings", "Q"))
 
 
 @dataclass
-class WithCashiersPcs:
+class CashierPcFallback:
     """Plan 3.3.1: the newest price list is approved on every cashier's PC."""
 
     day: DesktopDay
@@ -110,7 +110,7 @@ class WithCashiersPcs:
         if whom not in pcs:
             return None
         if what == PRICES:
-            pcs[whom].begin_again()
+            pcs[whom].reset_approval()
         else:
             pcs[whom].approve(what, ANNOUNCER)
         versions = pcs[whom].versions
@@ -123,14 +123,19 @@ class WithCashiersPcs:
 
 
 @dataclass
-class WithPaper:
+class PaperFallback:
     """Plan 4.2: every department has its pack, with enough unused forms for the whole outage."""
 
     day: DesktopDay
 
     def lacking(self) -> dict[str, Any]:
         """Report the departments that lack enough unused forms."""
-        wanted = {"what": "pack", "folder": str(self.folder), "hours": HOURS, "used": self.day.paper.first - 1}
+        wanted = {
+            "what": "pack",
+            "folder": str(self.folder),
+            "hours": PAPER_SUPPLY_HOURS,
+            "used": self.day.paper.first - 1,
+        }
         return {"missing": [{**wanted, "name": name} for name in FORMS if not self._has_enough_forms(name)]}
 
     def tell(self, whom: str, what: str) -> Any:
@@ -152,20 +157,21 @@ class WithPaper:
     def _has_enough_forms(self, department: str) -> bool:
         given, used = self._printed_numbers(department), self.day.paper.first - 1
         return (self.folder / f"{department}.pdf").exists() and all(
-            len(numbers := given.get(form.prefix, [])) >= form.per_hour * HOURS and int(numbers[0][3:]) > used
+            len(numbers := given.get(form.prefix, [])) >= form.per_hour * PAPER_SUPPLY_HOURS
+            and int(numbers[0][3:]) > used
             for form in FORMS[department]
         )
 
     def _printed_numbers(self, department: str) -> dict[str, list[str]]:
         path = self.folder / f"{department}.pdf"
-        return numbers_in(path.read_bytes()) if path.exists() else {}
+        return read_serial_numbers(path.read_bytes()) if path.exists() else {}
 
 
-def _switch_programs(stage: Stage, to: str) -> None:
+def _switch_programs(context: RunContext, to: str) -> None:
     """Start or stop the programs on all reachable application servers."""
-    for host in stage.lab.topology.group("appservers"):
+    for host in context.lab.topology.group("appservers"):
         with suppress(LabError):
-            stage.lab.exec(host.name, ["systemctl", to, *PROGRAMS], timeout=60)
+            context.lab.exec(host.name, ["systemctl", to, *PROGRAMS], timeout=60)
 
 
 def _run_steps(day: DesktopDay, steps: Steps) -> None:
@@ -173,4 +179,4 @@ def _run_steps(day: DesktopDay, steps: Steps) -> None:
     for pc in day.centre.pcs:
         pc.log_on()
     for step in steps.values():
-        day.stage.record.say(step())
+        day.context.record.say(step())

@@ -16,12 +16,12 @@ from lab.rehearsal.targets import Target
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import read_history
-from lab.sample.orders import patients_of
-from lab.sample.outpatients import OutpatientActors, next_numbers
+from lab.sample.orders import read_patients
+from lab.sample.outpatients import OutpatientActors, next_invoice_numbers
 
 PHARMACIST = "Qian, head of the pharmacy"
 EMERGENCY_OPERATIONS = "SELECT op_key FROM operations WHERE source = :mark"
-KNOWN = 8  # existing patients to use: this many insured, and as many uninsured
+PATIENT_COUNT = 8  # existing patients to use: this many insured, and as many uninsured
 
 
 @dataclass
@@ -39,28 +39,28 @@ class OutpatientsDay(EmergencyDay):
             "3.2.1-K": self._set_invoice_numbers,
             "3.2.1-L": self.people.call,
             "3.2.1-N": self.people.enter,
-            "3.2.1-O": self.people.hand_out,
+            "3.2.1-O": self.people.dispense_by_hand,
             "3.2.1-Q": self._settle,
         }
 
     def _prepare(self) -> None:
-        stage = self.stage
+        context = self.context
         try:
-            with connect(stage.lab) as connection:
-                patients = patients_of(connection, KNOWN, KNOWN)
+            with connect(context.lab) as connection:
+                patients = read_patients(connection, PATIENT_COUNT, PATIENT_COUNT)
             self.note_marked()
         except oracledb.Error as error:
             raise StepFailed(
                 Text("The main system's patients cannot be read", "无法读取主系统的患者"), where=str(error)
             ) from None
         main = str(Target.OUTPATIENT)
-        places = (main, stage.url_of(main)), (self.server.name, self.server.url)
-        self.people = OutpatientActors(*places, stage.further_keys(), stage.ledger, patients, stage.record.now)
-        stage.record.say(self.people.before())
+        places = (main, context.url_of(main)), (self.server.name, self.server.url)
+        self.people = OutpatientActors(*places, context.new_key_prefix(), context.ledger, patients, context.record.now)
+        context.record.say(self.people.before())
 
     def note_marked(self) -> None:
         """Record which operations in the main database come from earlier emergencies. Raises oracledb.Error."""
-        with connect(self.stage.lab) as connection, connection.cursor() as cursor:
+        with connect(self.context.lab) as connection, connection.cursor() as cursor:
             keys = [key for (key,) in cursor.execute(EMERGENCY_OPERATIONS, mark=EMERGENCY_SOURCE)]
         self.rows.append({"record": "before", "marked_before": keys})
 
@@ -72,7 +72,7 @@ class OutpatientsDay(EmergencyDay):
         return {"emergency": rows, "spoiled_invoices": self.spoiled, MAIN_BEFORE_MERGE: self.main_rows}
 
     def _register(self) -> str:
-        if f"{self.server.url}/" not in (instruction := self.stage.asked["3.2.1-J"]):
+        if f"{self.server.url}/" not in (instruction := self.context.asked["3.2.1-J"]):
             raise StepFailed(
                 Text("The desks were not given the emergency system's address", "没有把应急系统的地址通知各窗口"),
                 where=instruction,
@@ -82,9 +82,9 @@ class OutpatientsDay(EmergencyDay):
 
     def _set_invoice_numbers(self) -> str:
         cashiers = self.people.desks["cashiers"]
-        history = read_history(self.stage.record.folder.history)
+        history = read_history(self.context.record.folder.history)
         worked = {(r.response or {}).get("cashier_id") for r in history if r.phase == "ok" and r.operation == "charge"}
-        numbers = next_numbers(history, [cashier for cashier in cashiers if cashier in worked])
+        numbers = next_invoice_numbers(history, [cashier for cashier in cashiers if cashier in worked])
         for cashier, (number, spoiled) in numbers.items():
             self.server.command("invoice-number", "--cashier", str(cashier), "--number", str(number))
             self.spoiled += [{"cashier": cashier, "invoice_no": invoice_no} for invoice_no in spoiled]
@@ -94,8 +94,8 @@ class OutpatientsDay(EmergencyDay):
         )
 
     def _work(self) -> str:
-        summaries = [self.people.prescribe(), self.people.inpatient(), self.people.look_at_pages()]
-        self._open_desks()
+        summaries = [self.people.prescribe(), self.people.try_admission(), self.people.record_banners()]
+        self._start_clients()
         return SEMICOLON.join(summaries)
 
     def _settle(self) -> str:
@@ -107,4 +107,4 @@ class OutpatientsDay(EmergencyDay):
 
     def _reconcile(self, *options: str) -> dict[str, Any]:
         """Compare the prescriptions dispensed by hand with the main system."""
-        return self.server.command("reconcile", *options, allowed=(0, 1), stdin=self.people.originals())
+        return self.server.command("reconcile", *options, allowed=(0, 1), stdin=self.people.manual_dispensing_csv())

@@ -6,7 +6,7 @@ from lab.core.text import Text
 from lab.plan.paper.forms import Forms, Grid, PaperForm
 
 PATIENT = (Text("Name", "姓名"), Text("Card number", "卡号"))
-SLIP = PaperForm(
+REGISTRATION_SLIP = PaperForm(
     "G",
     Text("Registration slip", "手工挂号单"),
     (*PATIENT, Text("Clinic", "科别"), Text("Doctor", "医生"), Text("Time", "时间"), Text("Invoice number", "发票号")),
@@ -99,7 +99,7 @@ DISPENSING = PaperForm(
     ),
     40,
 )
-LATER = PaperForm(
+REENTRY_LOG = PaperForm(
     "B",
     Text("To be entered again after recovery", "恢复后补录登记"),
     (
@@ -112,14 +112,14 @@ LATER = PaperForm(
 )
 
 FORMS: Forms = {
-    "registration": (SLIP,),
-    "records": (LATER,),
+    "registration": (REGISTRATION_SLIP,),
+    "records": (REENTRY_LOG,),
     "cashier": (PRICING,),
     "doctor": (PRESCRIPTION, REQUEST),
     "nurse": (),
     "pharmacy": (DISPENSING,),
-    "laboratory": (LATER,),
-    "imaging": (LATER,),
-    "function-examination": (LATER,),
+    "laboratory": (REENTRY_LOG,),
+    "imaging": (REENTRY_LOG,),
+    "function-examination": (REENTRY_LOG,),
     "inpatient": (ORDERS,),
 }

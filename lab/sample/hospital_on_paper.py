@@ -10,30 +10,30 @@ from typing import Any
 import httpx
 
 from lab.core.text import COMMA, Text
-from lab.plan.paper.forms import PaperForm, numbers
-from lab.rehearsal.ledger import PeoplesLedger
+from lab.plan.paper.forms import PaperForm, serial_numbers
+from lab.rehearsal.ledger import StaffLedger
 from lab.sample.cashier.basedata import BaseData
 from lab.sample.cashier.posting import paper_key
-from lab.sample.forms import DISPENSING, FORMS, LATER, PRESCRIPTION, REQUEST, SLIP
+from lab.sample.forms import DISPENSING, FORMS, PRESCRIPTION, REENTRY_LOG, REGISTRATION_SLIP, REQUEST
 from lab.sample.operations import PATHS
 from lab.sample.orders import PaperOrder, Patient
 from lab.sample.pc import CashierPc
 from lab.sample.sheets import (
     DutyNotice,
     Invoice,
-    PaperDay,
+    OrderSheet,
     PaperExamination,
+    PaperRecords,
     PaperSettlement,
     PharmacyVisit,
     RecordCard,
     RecordNumber,
-    Script,
-    Slip,
+    RegistrationSlip,
 )
 
-HOURS = 1  # of forms in a pack of the rehearsal
+PAPER_SUPPLY_HOURS = 1  # of forms in a pack of the rehearsal
 BED = "ward 1, bed 3"
-EXAMINED = ("laboratory", "imaging", "function-examination")
+EXAMINING_DEPARTMENTS = ("laboratory", "imaging", "function-examination")
 CATEGORY = {"laboratory": "LAB", "imaging": "IMAGING", "function-examination": "FUNCTION"}
 
 
@@ -52,7 +52,7 @@ class HospitalOnPaper:
 
     url: str
     server: str
-    ledger: PeoplesLedger
+    ledger: StaffLedger
     data: BaseData
     patients: list[Patient]
     first: int
@@ -61,7 +61,7 @@ class HospitalOnPaper:
     ended: float = 0.0
     orders: list[PaperOrder] = field(default_factory=list)
     paid: dict[str, dict[str, Any]] = field(default_factory=dict)
-    slips: list[Slip] = field(default_factory=list)
+    slips: list[RegistrationSlip] = field(default_factory=list)
     visits: list[PharmacyVisit] = field(default_factory=list)
     examinations: list[PaperExamination] = field(default_factory=list)
     records: list[RecordNumber] = field(default_factory=list)
@@ -91,8 +91,10 @@ class HospitalOnPaper:
         """Start the work on paper, and write a registration slip for each patient (step B)."""
         self.began = self.now()
         for patient in self.patients[:-1]:
-            self.slips.append(Slip(self._next_form_number(SLIP, "registration"), patient.card_no, self.now()))
-            number = self._next_form_number(LATER, "records")
+            self.slips.append(
+                RegistrationSlip(self._next_form_number(REGISTRATION_SLIP, "registration"), patient.card_no, self.now())
+            )
+            number = self._next_form_number(REENTRY_LOG, "records")
             self._written[number] = self.now()
             self.cards.append(RecordCard(patient.card_no, self.now(), self.now()))
         self._record_notice("4.2.5-1", "nurse", "everybody who waits")
@@ -100,7 +102,7 @@ class HospitalOnPaper:
 
     def prescribe(self) -> str:
         """Write prescriptions and examination requests by hand (step C)."""
-        examined = cycle(EXAMINED)
+        examined = cycle(EXAMINING_DEPARTMENTS)
         for position, patient in enumerate(self.patients[:-1]):
             self._record_notice("4.2.4-2", "doctor", patient.card_no)
             if position % 2 == 0:
@@ -132,7 +134,7 @@ class HospitalOnPaper:
                 self.paid[order.written_no] = pc.charge(order)
         return Text("{} invoices printed", "已打印 {} 张发票").format(len(self.paid))
 
-    def hand_out(self, pcs: list[CashierPc]) -> str:
+    def dispense(self, pcs: list[CashierPc]) -> str:
         """Dispense drugs for stamped papers, sending unpaid patients to the cashier first (step F)."""
         for order in (order for order in self.orders if order.drugs):
             if order.written_no not in self.paid:
@@ -161,7 +163,7 @@ class HospitalOnPaper:
             self._record_notice("4.2.3-1", "cashier", "the information centre: the time on paper is over")
             self.ended = self.now()
 
-    def enter_again(self) -> str:
+    def enter_paper_records(self) -> str:
         """Enter the paper registrations and prescriptions into the recovered main system (start of step H)."""
         self.end()
         self.settlements = [PaperSettlement(self.now(), self._settlement_requested_at, BED)]
@@ -189,11 +191,11 @@ class HospitalOnPaper:
             self._post("dispense", paper_key(number), body)
         return Text("{} lines of the dispensing log entered", "已补录 {} 条发药记录").format(len(self.dispensed))
 
-    def day(self) -> PaperDay:
+    def day(self) -> PaperRecords:
         """Return all paper records of the outage."""
         papers = tuple(self.slips), tuple(self.visits), tuple(self.examinations), tuple(self.records)
         others = tuple(self.settlements), tuple(self.cards), tuple(self.notices)
-        return PaperDay(self.began, self.ended, *papers, *others)
+        return PaperRecords(self.began, self.ended, *papers, *others)
 
     def _record_notice(self, clause: str, who: str, to: str) -> None:
         self.notices.append(DutyNotice(clause, who, to, self.now()))
@@ -213,9 +215,9 @@ class HospitalOnPaper:
     def _visit(self, order: PaperOrder, outcome: str) -> PharmacyVisit:
         return PharmacyVisit(self.now(), self._script(order), self._invoice(order), outcome)
 
-    def _script(self, order: PaperOrder) -> Script:
+    def _script(self, order: PaperOrder) -> OrderSheet:
         stamped = order.written_no in self.paid and not order.printed
-        return Script(order.written_no, order.printed, stamped, order.patient.card_no, order.written_at)
+        return OrderSheet(order.written_no, order.printed, stamped, order.patient.card_no, order.written_at)
 
     def _invoice(self, order: PaperOrder) -> Invoice | None:
         record = self.paid.get(order.written_no)
@@ -224,7 +226,7 @@ class HospitalOnPaper:
     def _next_form_number(self, form: PaperForm, department: str) -> str:
         name = f"{form.prefix} {department}"
         if name not in self.packs:
-            self.packs[name] = iter(numbers(form, department, HOURS, self.first, forms=FORMS))
+            self.packs[name] = iter(serial_numbers(form, department, PAPER_SUPPLY_HOURS, self.first, forms=FORMS))
         return next(self.packs[name])
 
     def _post(self, operation: str, key: str, body: dict[str, Any]) -> dict[str, Any]:

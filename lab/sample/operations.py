@@ -20,7 +20,7 @@ PATHS = {
     "settle": "/api/settlements",
 }
 # Operation -> the table of its main row.
-OWN_TABLE = {
+OPERATION_TABLES = {
     "register": "registrations",
     "prescribe": "prescriptions",
     "charge": "invoices",
@@ -38,7 +38,7 @@ OWN_TABLE = {
     "settle": "settlements",
 }
 # What every patient of the area goes through; the other operations only concern some of them.
-EVERYBODY = {
+COMMON_OPERATIONS = {
     Area.OUTPATIENT: ("register", "triage", "prescribe", "charge", "dispense"),
     Area.INPATIENT: ("admit", "deposit", "order", "charge_day", "settle"),
 }

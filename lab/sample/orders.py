@@ -63,7 +63,7 @@ class PaperOrder:
         return str(self.prescription_id) if self.printed else self.number
 
 
-def patients_of(connection: oracledb.Connection, insured: int, others: int, skip: int = 0) -> list[Patient]:
+def read_patients(connection: oracledb.Connection, insured: int, others: int, skip: int = 0) -> list[Patient]:
     """Read insured and then uninsured patients, skipping the first `skip` of each. Raises oracledb.Error."""
     rows: list[tuple[Any, ...]] = []
     with connection.cursor() as cursor:

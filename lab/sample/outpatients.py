@@ -13,7 +13,7 @@ import httpx
 from lab.core.errors import StepFailed
 from lab.core.text import Text
 from lab.core.wait import wait_until
-from lab.rehearsal.ledger import PATIENCE, PeoplesLedger
+from lab.rehearsal.ledger import RETRY_TIMEOUT_S, StaffLedger
 from lab.results.history import Phase, Record, acknowledged
 from lab.sample.operations import PATHS
 from lab.sample.orders import Patient
@@ -58,7 +58,7 @@ class OutpatientActors:
     main: tuple[str, str]
     emergency: tuple[str, str]
     run: str
-    ledger: PeoplesLedger
+    ledger: StaffLedger
     patients: list[Patient]
     now: Callable[[], float]
     desks: Answer = field(default_factory=dict)
@@ -79,7 +79,7 @@ class OutpatientActors:
         """Create waiting, prescribed and paid visits on the main system before the outage."""
         self.desks = wait_until(
             self._fetch_lists,
-            PATIENCE,
+            RETRY_TIMEOUT_S,
             Text("the main system to return the staff list", "主系统返回窗口人员名单"),
         )
         patients = iter(self.patients)
@@ -104,7 +104,7 @@ class OutpatientActors:
             self.registered.append(self._post(self.emergency, "register", body))
         return Text("{} cards issued and patients registered", "已为 {} 名患者发卡并挂号").format(len(self.registered))
 
-    def come(self, system: tuple[str, str], **who: Any) -> Answer:
+    def register_on(self, system: tuple[str, str], **who: Any) -> Answer:
         """Register an existing or new patient on the given system."""
         return self._post(system, "register", {**self._schedule_fields(), **who})
 
@@ -125,7 +125,7 @@ class OutpatientActors:
             len(self.handwritten), len(self.registered)
         )
 
-    def inpatient(self) -> str:
+    def try_admission(self) -> str:
         """Try an admission on the emergency system, which should refuse it, and record the result."""
         body = {"ward_id": 1, "clerk_id": self.desks["registrars"][0], "patient_id": self.desks["patients"][0]}
         headers = {"Idempotency-Key": f"{self.run}-ward"}
@@ -136,7 +136,7 @@ class OutpatientActors:
         self.refused.append(code)
         return Text("an admission: {}", "试办入院：{}").format(code)
 
-    def look_at_pages(self) -> str:
+    def record_banners(self) -> str:
         """Record the copy time in the banner of each page of the emergency system; "" if there is no banner."""
         with httpx.Client(base_url=self.emergency[1], timeout=10, trust_env=False) as client:
             paths = PAGE.findall(client.get("/").raise_for_status().text)
@@ -159,7 +159,7 @@ class OutpatientActors:
             "免费挂号 {} 次，其处方已录入、收费并发药",
         ).format(len(self.free))
 
-    def hand_out(self) -> str:
+    def dispense_by_hand(self) -> str:
         """Dispense by hand the prescriptions paid before the outage, keeping the originals (step O)."""
         self.by_hand = list(self.paid)
         return Text(
@@ -167,7 +167,7 @@ class OutpatientActors:
             "{} 张已盖章的处方已手工发药，原件已留存并标记",
         ).format(len(self.by_hand))
 
-    def originals(self) -> str:
+    def manual_dispensing_csv(self) -> str:
         """Return the drugs dispensed by hand as CSV: prescription, drug, quantity."""
         return "".join(
             f"{visit.prescription_id},{drug},{quantity}\n" for visit in self.by_hand for drug, quantity in visit.lines
@@ -236,7 +236,7 @@ class OutpatientActors:
         return self.ledger.post(url + PATHS[operation], "people of the day", operation, key, name, body)
 
 
-def next_numbers(history: Iterable[Record], cashiers: Iterable[int]) -> dict[int, tuple[int, list[int]]]:
+def next_invoice_numbers(history: Iterable[Record], cashiers: Iterable[int]) -> dict[int, tuple[int, list[int]]]:
     """Return cashier -> (next invoice number, the numbers of spoiled forms before it).
 
     One form is spoiled for each unacknowledged charge, because its invoice may have been printed.

@@ -6,18 +6,18 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 
 from lab.core.text import Text
-from lab.sample.sheets import DutyNotice, Invoice, PaperDay, PaperExamination, PharmacyVisit, Script
+from lab.sample.sheets import DutyNotice, Invoice, OrderSheet, PaperExamination, PaperRecords, PharmacyVisit
 
 ENTERS_CARD = {"laboratory": "4.2.7-2", "imaging": "4.2.8-2"}
 CHECKS_STAMP = {"laboratory": "4.2.7-1", "imaging": "4.2.8-1", "function-examination": "4.2.9-1"}
 
 
-def may_dispense(script: Script, invoice: Invoice | None) -> bool:
+def may_dispense(script: OrderSheet, invoice: Invoice | None) -> bool:
     """Return whether there is a stamped invoice, and a printed or stamped prescription (4.2.6)."""
     return invoice is not None and invoice.stamped and (script.printed or script.stamped)
 
 
-def pharmacy(day: PaperDay) -> Iterator[str]:
+def check_pharmacy(day: PaperRecords) -> Iterator[str]:
     """Check that the pharmacy dispensed exactly the stamped prescriptions, once each, and kept them."""
     for visit in day.visits:
         yield from _check_visit(visit)
@@ -49,7 +49,7 @@ def _check_visit(visit: PharmacyVisit) -> Iterator[str]:
         yield Text("4.2.6-3 prescription {} was not kept", "4.2.6-3 处方 {} 未留存").format(name)
 
 
-def examinations(day: PaperDay) -> Iterator[str]:
+def check_examinations(day: PaperRecords) -> Iterator[str]:
     """Check that examinations had a stamped invoice (3.3.1-G), and that the right card number was entered."""
     for exam in day.examinations:
         yield from _check_examination(exam)
@@ -77,7 +77,7 @@ def _check_examination(exam: PaperExamination) -> Iterator[str]:
         )
 
 
-def slips(day: PaperDay) -> Iterator[str]:
+def check_slips(day: PaperRecords) -> Iterator[str]:
     """Check that each registration slip has a card number, a unique number, and a time within the outage."""
     yield from (
         Text("4.2.1-3 slip {} has no card number", "4.2.1-3 挂号单 {} 没有卡号").format(slip.number)
@@ -99,7 +99,7 @@ def slips(day: PaperDay) -> Iterator[str]:
     )
 
 
-def doctors(day: PaperDay) -> Iterator[str]:
+def check_doctors(day: PaperRecords) -> Iterator[str]:
     """Check that no prescription or request was printed during the work on paper."""
     scripts = [visit.script for visit in day.visits] + [exam.request for exam in day.examinations]
     for script in scripts:
@@ -110,7 +110,7 @@ def doctors(day: PaperDay) -> Iterator[str]:
             ).format(script.number)
 
 
-def records(day: PaperDay) -> Iterator[str]:
+def check_record_numbers(day: PaperRecords) -> Iterator[str]:
     """Check that each handwritten record number is unique and was entered after recovery."""
     for record in day.records:
         if record.entered_at is None:
@@ -127,7 +127,7 @@ def records(day: PaperDay) -> Iterator[str]:
     )
 
 
-def inpatient(day: PaperDay) -> Iterator[str]:
+def check_settlements(day: PaperRecords) -> Iterator[str]:
     """Check that inpatient settlements were postponed, and that the patients were told."""
     informed = {notice.to for notice in day.notices if notice.clause == "4.2.10-1"}
     for settlement in day.settlements:
@@ -143,7 +143,7 @@ def inpatient(day: PaperDay) -> Iterator[str]:
             ).format(settlement.patient)
 
 
-def record_cards(day: PaperDay) -> Iterator[str]:
+def check_record_cards(day: PaperRecords) -> Iterator[str]:
     """Check that a record card was delivered for each patient registered on paper."""
     carried = {card.card_no: card for card in day.cards}
     for slip in day.slips:
@@ -158,7 +158,7 @@ def record_cards(day: PaperDay) -> Iterator[str]:
             ).format(slip.card_no)
 
 
-def explanations(day: PaperDay) -> Iterator[str]:
+def check_notices(day: PaperRecords) -> Iterator[str]:
     """Check that the staff gave the required notices.
 
     Doctors explain the pricing of handwritten orders, and nurses explain the outage. Cashiers talk to the information
@@ -184,19 +184,19 @@ def explanations(day: PaperDay) -> Iterator[str]:
         )
 
 
-RULES: dict[str, Callable[[PaperDay], Iterator[str]]] = {
-    "pharmacy": pharmacy,
-    "examinations": examinations,
-    "slips": slips,
-    "doctors": doctors,
-    "records": records,
-    "inpatient": inpatient,
-    "record cards": record_cards,
-    "explanations": explanations,
+RULES: dict[str, Callable[[PaperRecords], Iterator[str]]] = {
+    "pharmacy": check_pharmacy,
+    "examinations": check_examinations,
+    "slips": check_slips,
+    "doctors": check_doctors,
+    "records": check_record_numbers,
+    "inpatient": check_settlements,
+    "record cards": check_record_cards,
+    "explanations": check_notices,
 }
 
 
-def broken_rules(day: PaperDay) -> list[str]:
+def broken_rules(day: PaperRecords) -> list[str]:
     """List all violations of the paper rules. Using no paper at all is one, because it proves nothing."""
     problems = [problem for rule in RULES.values() for problem in rule(day)]
     if not (day.slips or day.visits or day.examinations):

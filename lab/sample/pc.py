@@ -9,12 +9,12 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from lab.rehearsal.ledger import PeoplesLedger
+from lab.rehearsal.ledger import StaffLedger
 from lab.replica.workload.outcome import RequestOutcome
 from lab.results.history import Phase
 from lab.sample.cashier.audit import invoice_code
 from lab.sample.cashier.basedata import BaseData, PriceItem
-from lab.sample.cashier.download import fetch
+from lab.sample.cashier.download import fetch_base_data
 from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.installation import set_up
 from lab.sample.cashier.users import PcUser
@@ -39,7 +39,7 @@ class CashierPc:
     directory: Path
     identity: PcIdentity
     cashier_id: int
-    ledger: PeoplesLedger
+    ledger: StaffLedger
     data: BaseData
     pharmacist: str = ""
     versions: dict[str, int] = field(default_factory=dict)
@@ -64,16 +64,16 @@ class CashierPc:
         self._post("users", user)
         self.versions["log-on"] = self.versions["on the screen"] = self._log_on("cashier")
 
-    def next_morning(self) -> None:
+    def download_and_log_on(self) -> None:
         """Simulate the nightly download of base data and the cashier's next logon."""
-        fetch(self.directory, self.identity)
+        fetch_base_data(self.directory, self.identity)
         self.log_on()
 
     def log_on(self) -> None:
         """Log the cashier on, which loads the newest base data unless a batch is open."""
         self.versions["on the screen"] = self._log_on("cashier")
 
-    def begin_again(self) -> None:
+    def reset_approval(self) -> None:
         """Unlock the PC, close any open batch, and log the cashier on again."""
         self._log_on(CENTRE)
         self._post("unlock")
@@ -114,7 +114,7 @@ class CashierPc:
         self.copies[record["invoice_no"]] = invoice_code(record)
         return record
 
-    def hand_over(self) -> bytes:
+    def close_and_collect(self) -> bytes:
         """Close the shift and the batch, and return the signed transaction file."""
         report = self._shift_report()
         closed = self._post("shift/close", {"counted": report["cash"]})

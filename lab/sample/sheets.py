@@ -16,7 +16,7 @@ class Invoice:
 
 
 @dataclass(frozen=True)
-class Script:
+class OrderSheet:
     """A prescription or examination request: printed before the outage, or handwritten."""
 
     number: str
@@ -27,7 +27,7 @@ class Script:
 
 
 @dataclass(frozen=True)
-class Slip:
+class RegistrationSlip:
     """A handwritten registration slip with the number that the pack pre-assigned."""
 
     number: str
@@ -40,7 +40,7 @@ class PharmacyVisit:
     """A visit to the pharmacy. `outcome` is `dispensed` or `to-cashier`; `kept`: it kept the prescription."""
 
     at: float
-    script: Script
+    script: OrderSheet
     invoice: Invoice | None
     outcome: str
     kept: bool = True
@@ -55,7 +55,7 @@ class PaperExamination:
 
     at: float
     department: str
-    request: Script
+    request: OrderSheet
     invoice: Invoice | None
     outcome: str
     entered_card: str = ""
@@ -99,12 +99,12 @@ class DutyNotice:
 
 
 @dataclass(frozen=True)
-class PaperDay:
+class PaperRecords:
     """All paper records of one rehearsal. `began` and `ended` delimit the work on paper."""
 
     began: float
     ended: float
-    slips: tuple[Slip, ...] = ()
+    slips: tuple[RegistrationSlip, ...] = ()
     visits: tuple[PharmacyVisit, ...] = ()
     examinations: tuple[PaperExamination, ...] = ()
     records: tuple[RecordNumber, ...] = ()
@@ -113,18 +113,18 @@ class PaperDay:
     notices: tuple[DutyNotice, ...] = ()
 
 
-def read_day(values: Mapping[str, Any]) -> PaperDay:
-    """Rebuild a PaperDay from `dataclasses.asdict` output. Raises KeyError or TypeError if it is malformed."""
-    return PaperDay(
+def read_paper_records(values: Mapping[str, Any]) -> PaperRecords:
+    """Rebuild a PaperRecords from `dataclasses.asdict` output. Raises KeyError or TypeError if it is malformed."""
+    return PaperRecords(
         began=values["began"],
         ended=values["ended"],
-        slips=tuple(Slip(**row) for row in values["slips"]),
+        slips=tuple(RegistrationSlip(**row) for row in values["slips"]),
         visits=tuple(
-            PharmacyVisit(**{**row, "script": Script(**row["script"]), "invoice": _invoice(row["invoice"])})
+            PharmacyVisit(**{**row, "script": OrderSheet(**row["script"]), "invoice": _invoice(row["invoice"])})
             for row in values["visits"]
         ),
         examinations=tuple(
-            PaperExamination(**{**row, "request": Script(**row["request"]), "invoice": _invoice(row["invoice"])})
+            PaperExamination(**{**row, "request": OrderSheet(**row["request"]), "invoice": _invoice(row["invoice"])})
             for row in values["examinations"]
         ),
         records=tuple(RecordNumber(**row) for row in values["records"]),

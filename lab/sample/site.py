@@ -9,7 +9,7 @@ from typing import Any
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME, PROJECT
 from lab.core.text import Text
-from lab.replica.site.operation import LONGEST, Operation
+from lab.replica.site.operation import MAX_INTERVAL_S, Operation
 from lab.replica.site.request import HttpRequest
 from lab.replica.site.site import Site
 from lab.sample.forms import FORMS
@@ -53,7 +53,7 @@ SAMPLE = Site(
     title=Text("Sample Hospital", "示例医院"),
     # Its own clients decide when each is sent, and with which body.
     operations=tuple(
-        Operation(name, every=LONGEST, binds={}, request=HttpRequest("POST", path, {}, ""))
+        Operation(name, every=MAX_INTERVAL_S, binds={}, request=HttpRequest("POST", path, {}, ""))
         for name, path in PATHS.items()
     ),
     package="lab.sample",

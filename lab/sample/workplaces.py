@@ -16,8 +16,8 @@ from lab.plan.areas import Area
 from lab.sample.his.pages import desks
 from lab.sample.his.pages.form import Desk, DeskForm, FormField
 from lab.sample.operations import PATHS
-from lab.sample.workload.patients import Patients
-from lab.training.exercises.workplace import Carry, Errand, Values, WaitingPatient
+from lab.sample.workload.patients import PatientRequests
+from lab.training.exercises.workplace import PatientTask, RunOperation, Values, WaitingPatient
 
 FILES = ("/pages/desk.js", "/pages/desk.css")
 OPERATIONS = {path: name for name, path in PATHS.items()}
@@ -28,8 +28,8 @@ class PatientJourney:
     """The steps before a patient reaches a desk. Each method runs them and returns the values for that desk's form."""
 
     patient: WaitingPatient
-    requests: Patients
-    carry: Carry
+    requests: PatientRequests
+    carry: RunOperation
 
     async def registration(self) -> Values:
         """Return the form values for a new patient's registration."""
@@ -76,7 +76,7 @@ class PatientJourney:
     @property
     def _cashier(self) -> int:
         """The workload's first cashier, whose invoice number is always set when the emergency system opens."""
-        return self.requests.one_of("cashiers", 1)
+        return self.requests.staff_at_window("cashiers", 1)
 
 
 @dataclass(frozen=True)
@@ -109,12 +109,12 @@ class SampleWorkplace:
             items = client.get("/api/examination-items").raise_for_status().json()
             return {**client.get("/api/desks").raise_for_status().json(), "items": items}
 
-    async def errand(self, patient: WaitingPatient, lists: Values, carry: Carry) -> Errand:
+    async def errand(self, patient: WaitingPatient, lists: Values, carry: RunOperation) -> PatientTask:
         """Prepare a patient and return the task that the participant must do."""
-        values = await self.way(PatientJourney(patient, Patients(lists, Random(), known_share=0), carry))
+        values = await self.way(PatientJourney(patient, PatientRequests(lists, Random(), known_share=0), carry))
         fields = [(field.label, _display_value(field, values)) for field in self.form.fields if field.required]
         step = f"{self._desk.forms.index(self.form) + 1} " + self.form.title
-        return Errand(step, fields, self.form.path.format(**values), None if self.form.reads else values)
+        return PatientTask(step, fields, self.form.path.format(**values), None if self.form.reads else values)
 
     @property
     def _desk(self) -> Desk:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 from lab.replica.comparison import GROUPED, Contents, Row, Writes
-from lab.sample.emergency.states import STATES
+from lab.sample.emergency.states import STATUS_ORDER
 
 OPENING_TABLES = ("queue_numbers", "emergency_openings", "emergency_sequences", "health_checks")
 RECOMPUTED = {"queue_no", "on_hand_after", "status"}  # by a merge or after it; the checker `right-data` judges them
 COUNTERS = ("next_no", "issued")
-STATUSES = {**STATES, "ADMISSIONS": ("ADMITTED", "DISCHARGED"), "WARD_ORDERS": ("ACTIVE", "ENDED")}
+STATUSES = {**STATUS_ORDER, "ADMISSIONS": ("ADMITTED", "DISCHARGED"), "WARD_ORDERS": ("ACTIVE", "ENDED")}
 
 
 class SampleWrites(Writes):

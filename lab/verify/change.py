@@ -9,10 +9,10 @@ from typing import Annotated, Any, cast
 
 from pydantic import AfterValidator, Field, ValidationInfo
 
-from lab.core.errors import BadInput, one_of
-from lab.core.settings import ANSIBLE, Variables, merged
+from lab.core.errors import BadInput, choices_hint
+from lab.core.settings import ANSIBLE, Variables, merge_variables
 from lab.core.text import Text
-from lab.core.yamlfile import Model, load_yaml, read_yaml, rule, validated
+from lab.core.yamlfile import Model, load_yaml, make_validator, read_yaml, validated
 from lab.replica.images.content import roles_of
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import statements_of
@@ -59,7 +59,7 @@ class Change:
         steps += [
             Text("On {}, restore {}", "在 {} 上恢复 {} 的原值").format(group, name) for group, name, _ in self._settings
         ]
-        return [*steps, *map(Text("Its {} has no rollback", "其 {} 没有回退方法").format, self.lacks)]
+        return [*steps, *map(Text("Its {} has no rollback", "其 {} 没有回退方法").format, self.missing_rollbacks)]
 
     @property
     def _settings(self) -> list[tuple[str, str, Any]]:
@@ -70,7 +70,7 @@ class Change:
         ]
 
     @property
-    def lacks(self) -> list[str]:
+    def missing_rollbacks(self) -> list[str]:
         """The parts ("playbook", "sql") that have no rollback."""
         ways = {"playbook": self.back_playbook, "sql": self.back_sql}
         return [name for name, back in ways.items() if getattr(self, name) and not back]
@@ -96,35 +96,37 @@ def _validate_variables(variables: Variables) -> Variables:
     for group, values in variables.items():
         if group not in groups:
             raise BadInput(
-                Text("no group of servers is called {!r}", "没有服务器组 {!r}").format(group), todo=one_of(groups)
+                Text("no group of servers is called {!r}", "没有服务器组 {!r}").format(group), todo=choices_hint(groups)
             )
         specs = (load_yaml(ANSIBLE / "roles" / role / "meta" / "argument_specs.yml") for role in roles_of(SITE, group))
         allowed = [name for spec in specs for name in spec["argument_specs"]["main"].get("options", {})]
         for name in sorted(values.keys() - set(allowed)):
             message = Text("no role of {} has {!r}", "{} 的角色都没有变量 {!r}").format(group, name)
-            raise BadInput(message, todo=one_of(get_close_matches(name, allowed) or allowed))
+            raise BadInput(message, todo=choices_hint(get_close_matches(name, allowed) or allowed))
         validated(ClusterTimings, values.get("db_cluster_timing_overrides", {}))
     return variables
 
 
-Beside = Annotated[Path, AfterValidator(_resolve_path)]
+RelativePath = Annotated[Path, AfterValidator(_resolve_path)]
 
 
 class Scripts(Model):
     """A playbook and an SQL script, with paths relative to the change file."""
 
-    playbook: Beside | None = Field(None, description="An Ansible playbook.")
-    sql: Annotated[Beside, rule(_validate_sql)] | None = Field(None, description="Run as the hospital's schema.")
+    playbook: RelativePath | None = Field(None, description="An Ansible playbook.")
+    sql: Annotated[RelativePath, make_validator(_validate_sql)] | None = Field(
+        None, description="Run as the hospital's schema."
+    )
 
 
 class ChangeFile(Scripts):
     """A change for `lab verify`."""
 
     title: str = Field("", coerce_numbers_to_str=True)
-    variables: Annotated[dict[str, dict[str, Any]], rule(_validate_variables)] = Field(
+    variables: Annotated[dict[str, dict[str, Any]], make_validator(_validate_variables)] = Field(
         {}, description="Of roles, by group."
     )
-    release: Beside | None = Field(None, description="A folder with the application's next release.")
+    release: RelativePath | None = Field(None, description="A folder with the application's next release.")
     back: Scripts = Field(default_factory=lambda: Scripts.model_validate({}), description="What takes the change back.")
 
 
@@ -136,11 +138,11 @@ def read_change(path: Path, site: Site | None = None) -> Change:
     file = read_yaml(path, ChangeFile, path.parent)
     if not (file.variables or file.playbook or file.sql or file.release):
         what = Text("The change changes nothing", "变更没有任何内容")
-        raise BadInput(what, where=str(path), todo=one_of(["variables", "playbook", "sql", "release"]))
+        raise BadInput(what, where=str(path), todo=choices_hint(["variables", "playbook", "sql", "release"]))
     running = (site or read_site(None)).running(file.release) if file.release else {}
     return Change(
         title=file.title or path.stem,
-        variables=merged(file.variables, {"appservers": running} if running else {}),
+        variables=merge_variables(file.variables, {"appservers": running} if running else {}),
         playbook=file.playbook,
         sql=file.sql,
         release=None if running else file.release,

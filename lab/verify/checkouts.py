@@ -16,12 +16,12 @@ from typing import Any
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings, state_root
 from lab.core.text import COLON, Say, Text
-from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.docker import programs
 from lab.results.checkers.judge import judge
-from lab.results.run_data import load_evidence
-from lab.verify.sides import SIDES, saying
+from lab.results.run_data import load_run_data
+from lab.verify.sides import SIDES, prefixed_progress
 
 PERFORMER = "lab/verify/performer.py"  # each checkout's own
 REMOVAL_TIMEOUT_S = 300  # s for the replica's removal
@@ -60,11 +60,11 @@ class Checkout:
         options = {"engine": settings.engine, "size": settings.size, "variables": settings.variables, "keep": keep}
         self._request({"name": settings.twin(self.name).name, **options})
 
-    def rehearse(self, scenario: Rehearsal) -> Rehearsed:
+    def rehearse(self, scenario: Rehearsal) -> RunResult:
         """Run the checkout's own rehearsal of the same name, and check it. Raises StepFailed."""
         request = {"procedure": scenario.procedure, "trigger": scenario.trigger, "target": scenario.target}
         path = Path(self._request({**request, "seed": scenario.seed}, scenario.cue)["run"])
-        return Rehearsed(path, judge(load_evidence(path)), path / "report.html")
+        return RunResult(path, judge(load_run_data(path)), path / "report.html")
 
     def close(self) -> None:
         """Have the replica removed, and wait for it."""
@@ -120,7 +120,7 @@ def two_commits(commit: str, settings: LabSettings, runs: Path, say: Say, *, kee
         _check_git(_git("checkout", "-q", "--detach", resolved.stdout.strip(), folder=folder))
         sides = []
         for name, path in zip(SIDES, (folder, PROJECT), strict=True):
-            side = Checkout(name, path, saying(name, say), runs / f"{name}.log", runs / name.en)
+            side = Checkout(name, path, prefixed_progress(name, say), runs / f"{name}.log", runs / name.en)
             stack.callback(side.close)
             side.open(settings, keep=keep)
             sides.append(side)

@@ -12,9 +12,9 @@ from itertools import combinations_with_replacement
 from statistics import median
 from typing import Any
 
-PAIRS = 5  # with fewer, a signed-rank test cannot reach ALARM
-ALARM = 0.05  # significance level for "slower" and "faster"
-OVERSIGHT = 0.1  # the same for "not slower by twice the margin"
+MIN_PAIRS = 5  # with fewer, a signed-rank test cannot reach ALARM
+SIGNIFICANCE = 0.05  # significance level for "slower" and "faster"
+EQUIVALENCE_SIGNIFICANCE = 0.1  # the same for "not slower by twice the margin"
 MARGIN = (0.1, 0.5)  # share of the median before, and seconds: a difference below either does not matter
 
 
@@ -49,15 +49,19 @@ class Comparison:
     def shift(self) -> Difference:
         """The conclusion from the pairs so far: slower, faster, the same, or undecided."""
         deltas, typical = self.differences, self.difference
-        if len(deltas) < PAIRS:
+        if len(deltas) < MIN_PAIRS:
             return Difference.OPEN
         noise = self.margin / 2  # five pairs of equal builds have the same sign once in sixteen comparisons
         if typical > self.margin:
-            return Difference.SLOWER if _positive([delta - noise for delta in deltas], ALARM) else Difference.OPEN
-        if typical < -self.margin and _positive([-delta - noise for delta in deltas], ALARM):
+            return (
+                Difference.SLOWER if _positive([delta - noise for delta in deltas], SIGNIFICANCE) else Difference.OPEN
+            )
+        if typical < -self.margin and _positive([-delta - noise for delta in deltas], SIGNIFICANCE):
             return Difference.FASTER
         return (
-            Difference.SAME if _positive([2 * self.margin - delta for delta in deltas], OVERSIGHT) else Difference.OPEN
+            Difference.SAME
+            if _positive([2 * self.margin - delta for delta in deltas], EQUIVALENCE_SIGNIFICANCE)
+            else Difference.OPEN
         )
 
     def as_dict(self) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from lab.core.text import COMMA, Text
 from lab.replica.site.site import Site
 from lab.verify.change import Change
 from lab.verify.impact import unrehearsed_settings
-from lab.verify.leftovers import GONE, Look, Thing
+from lab.verify.leftovers import GONE, ConfigItem, ConfigSnapshot
 from lab.verify.sources import read_sources
 
 WORD = re.compile(r"[\w$#]+")
@@ -41,7 +41,7 @@ NO_TRACE = Text(
 )
 
 
-def unexercised(change: Change, site: Site, touched: Mapping[Thing, str], now: Look) -> Iterator[str]:
+def unexercised(change: Change, site: Site, touched: Mapping[ConfigItem, str], now: ConfigSnapshot) -> Iterator[str]:
     """Yield a line for each part of a change that the workload does not use.
 
     `touched` is what the change altered, and how; `now` is the snapshot of the changed replica.
@@ -49,8 +49,8 @@ def unexercised(change: Change, site: Site, touched: Mapping[Thing, str], now: L
     if not touched and not change.programs:
         yield NO_TRACE
     statements = [text for operation in site.operations for text, _ in operation.statements]
-    programs = read_sources(site.programs(change.programs)).values() if site.asks_the_application else ()
-    for thing in unused(touched, now, "\n".join([*(COMMENT.sub(" ", text) for text in statements), *programs])):
+    programs = read_sources(site.programs(change.programs)).values() if site.uses_application else ()
+    for thing in unused_objects(touched, now, "\n".join([*(COMMENT.sub(" ", text) for text in statements), *programs])):
         table, _, part = thing.name.partition(".")
         yield UNUSED.format(thing.words, USES.get(thing.kind, "SELECT … FROM {1}").format(thing.name, table, part))
     if settings := sorted({thing.name for thing in touched if change.playbook and not thing.kind.isupper()}):
@@ -58,9 +58,9 @@ def unexercised(change: Change, site: Site, touched: Mapping[Thing, str], now: L
     yield from unrehearsed_settings(change)
 
 
-def unused(touched: Mapping[Thing, str], now: Look, application: str) -> list[Thing]:
+def unused_objects(touched: Mapping[ConfigItem, str], now: ConfigSnapshot, application: str) -> list[ConfigItem]:
     """Return the changed database objects that the application never reaches; a table or package hides its parts."""
-    reached: set[Thing] = set()
+    reached: set[ConfigItem] = set()
     words: set[str] = set()
     written: set[str] = set()
     text = application
@@ -75,7 +75,7 @@ def unused(touched: Mapping[Thing, str], now: Look, application: str) -> list[Th
     return [item for item in idle if parents.get(item.name.partition(".")[0], item) == item and "$$" not in item.name]
 
 
-def _is_used(thing: Thing, words: set[str], written: set[str]) -> bool:
+def _is_used(thing: ConfigItem, words: set[str], written: set[str]) -> bool:
     whole, *parts = thing.name.upper().split(".")
     if thing.kind in ("TRIGGER", "CONSTRAINT"):
         return whole in written or not whole  # a trigger on logon has no table

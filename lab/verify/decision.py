@@ -13,18 +13,18 @@ from typing import Any
 from lab.core.errors import CannotJudge
 from lab.core.settings import LabSettings
 from lab.core.text import COLON, COMMA, SEMICOLON, Text
-from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.runner import RunResult
 from lab.results.verdict import Outcome
 from lab.verify.change import Change
-from lab.verify.comparison import PAIRS, Difference
+from lab.verify.comparison import MIN_PAIRS, Difference
 from lab.verify.latency import longest_wait, slower_answers
-from lab.verify.leftovers import Thing
-from lab.verify.pairs import Compared, ComparisonPlan, Pair, broke_off, why
+from lab.verify.leftovers import ConfigItem
+from lab.verify.pairs import ComparisonPlan, Pair, PairedRuns, abort_reason, failure_reason
 
-GO, NO_GO, OPEN = Text("GO", "可以实施"), Text("NO-GO", "不可实施"), Text("CANNOT TELL", "无法判定")
-APPLYING, TAKING_BACK = Text("applying it", "实施变更"), Text("rolling it back", "回退变更")
-WITHOUT = Text("the replica without the change", "未变更的副本")
-WITH = Text("the replica with the change", "已变更的副本")
+GO, NO_GO, UNDECIDED = Text("GO", "可以实施"), Text("NO-GO", "不可实施"), Text("CANNOT TELL", "无法判定")
+APPLYING, ROLLING_BACK = Text("applying it", "实施变更"), Text("rolling it back", "回退变更")
+WITHOUT_CHANGE = Text("the replica without the change", "未变更的副本")
+WITH_CHANGE = Text("the replica with the change", "已变更的副本")
 
 
 @dataclass
@@ -34,7 +34,7 @@ class Report:
     Attributes:
         settings: The settings of both replicas.
         folder: Where the runs are stored.
-        refused: Why the change could not be applied; `back_refused` is the same for the rollback.
+        refused: Why the change could not be applied; `rollback_error` is the same for the rollback.
         applied: The runs during the change; `taken_back` has those during the rollback.
         objections: Problems found without a run.
         left: What the rollback did not restore, out of `looked_at` compared items.
@@ -45,29 +45,29 @@ class Report:
     programme: ComparisonPlan
     folder: Path
     refused: str = ""
-    back_refused: str = ""
+    rollback_error: str = ""
     applied: Pair | None = None
     taken_back: Pair | None = None
-    compared: list[Compared] = field(default_factory=list)
+    compared: list[PairedRuns] = field(default_factory=list)
     objections: list[str] = field(default_factory=list)
     unexercised: list[str] = field(default_factory=list)
-    left: Mapping[Thing, str] = field(default_factory=dict)
+    left: Mapping[ConfigItem, str] = field(default_factory=dict)
     looked_at: int = 0
 
     @property
     def decision(self) -> str:
         """GO, NO_GO or OPEN."""
-        return NO_GO if self.against else OPEN if self.doubts else GO
+        return NO_GO if self.blockers else UNDECIDED if self.doubts else GO
 
     @property
     def reasons(self) -> list[str]:
         """The reasons for the decision, the most serious first."""
         but = Text("no problems found, but {}", "未发现问题，但{}")
         fine: str = but.format(self.unexercised[0]) if self.unexercised else Text("no problems found", "未发现问题")
-        return self.against or self.doubts or [fine]
+        return self.blockers or self.doubts or [fine]
 
     @cached_property
-    def against(self) -> list[str]:
+    def blockers(self) -> list[str]:
         """The reasons to reject the change; empty if it could not be applied."""
         return [] if self.refused else list(self._against())
 
@@ -75,16 +75,16 @@ class Report:
         yield from _disturbances(APPLYING, self.applied)
         for result in self.compared:
             if result.broken or result.outages.shift is Difference.SLOWER:
-                yield COLON.join((result.scenario.name, result.broken or shift_of(result)))
+                yield COLON.join((result.scenario.name, result.broken or describe_difference(result)))
         yield from self.objections
         yield from slower_answers([pair for result in self.compared for pair in result.pairs])
-        if self.back_refused:
-            yield COLON.join((TAKING_BACK, self.back_refused))
-        yield from _disturbances(TAKING_BACK, self.taken_back)
+        if self.rollback_error:
+            yield COLON.join((ROLLING_BACK, self.rollback_error))
+        yield from _disturbances(ROLLING_BACK, self.taken_back)
         no_rollback = Text(
             "the change's {0} has no rollback: add `back: {{{0}: …}}`", "变更的 {0} 无法回退：请添加 `back: {{{0}: …}}`"
         )
-        yield from map(no_rollback.format, self.change.lacks)
+        yield from map(no_rollback.format, self.change.missing_rollbacks)
         for thing, how in self.left.items():
             yield Text("rolling it back leaves {} ({})", "回退后未复原：{}（{}）").format(thing.words, how)
 
@@ -94,10 +94,10 @@ class Report:
         if self.refused:
             return [Text("{}: the change cannot be made", "{}：变更无法执行").format(self.refused)]
         aborted: list[str] = [
-            COLON.join((what, side, why(run)))
-            for what, pair in ((APPLYING, self.applied), (TAKING_BACK, self.taken_back))
-            for side, run in zip((WITHOUT, WITH), pair or (), strict=False)
-            if broke_off(run) or (side is WITH and run.verdict.as_measured is Outcome.UNKNOWN)
+            COLON.join((what, side, failure_reason(run)))
+            for what, pair in ((APPLYING, self.applied), (ROLLING_BACK, self.taken_back))
+            for side, run in zip((WITHOUT_CHANGE, WITH_CHANGE), pair or (), strict=False)
+            if abort_reason(run) or (side is WITH_CHANGE and run.verdict.as_measured is Outcome.UNKNOWN)
         ]
         return aborted + [
             COLON.join((result.scenario.name, text)) for result in self.compared if (text := _doubt(result))
@@ -117,21 +117,21 @@ class Report:
             **{name: getattr(self, name) for name in ("decision", "reasons", "remarks", "unexercised")},
             "variables": {group: dict(values) for group, values in self.settings.variables.items()},
             "compared": [result.as_dict() for result in self.compared],
-            "applied_s": self.applied and waited(self.applied.after),
-            "taken_back_s": self.taken_back and waited(self.taken_back.after),
+            "applied_s": self.applied and longest_wait_s(self.applied.after),
+            "taken_back_s": self.taken_back and longest_wait_s(self.taken_back.after),
             "left": [thing.words for thing in self.left],
             "folder": str(self.folder),
         }
 
 
-def waited(run: Rehearsed) -> float:
+def longest_wait_s(run: RunResult) -> float:
     """Return a run's longest client wait in seconds; 0 without a ledger."""
     with suppress(CannotJudge):
         return round(longest_wait(run)[0], 2)
     return 0.0
 
 
-def shift_of(result: Compared) -> str:
+def describe_difference(result: PairedRuns) -> str:
     """Describe how the outages differ, such as `SLOWER by 3.3 s (pairs: +2.9 to +3.8)`, and in which phases."""
     outages = result.outages
     word = Text("SLOWER", "变慢") if outages.difference > 0 else Text("faster", "变快")
@@ -143,38 +143,40 @@ def shift_of(result: Compared) -> str:
 
 def _disturbances(what: str, pair: Pair | None) -> Iterator[str]:
     """Yield what went wrong during a change or rollback, including one client's long wait for a locked table."""
-    if pair and pair.blame():
-        yield COLON.join((what, pair.blame()))
-    elif pair and waited(pair.after) > (limit := pair.after.verdict.limits["rto_s"]) >= waited(pair.before):
+    if pair and pair.regression():
+        yield COLON.join((what, pair.regression()))
+    elif pair and longest_wait_s(pair.after) > (limit := pair.after.verdict.limits["rto_s"]) >= longest_wait_s(
+        pair.before
+    ):
         message = Text(
             "{}: a client waited {:.1f} s for `{}`, limit {:g} s", "{0}：窗口办理 `{2}` 等了 {1:.1f} 秒，上限 {3:g} 秒"
         )
         yield message.format(what, *longest_wait(pair.after), limit)
 
 
-def _doubt(result: Compared) -> str:
+def _doubt(result: PairedRuns) -> str:
     if result.broken_before:
-        return Text("{} fails: {}", "{}未通过：{}").format(WITHOUT, result.broken_before)
+        return Text("{} fails: {}", "{}未通过：{}").format(WITHOUT_CHANGE, result.broken_before)
     if result.unjudged or not result.timed or result.outages.shift is not Difference.OPEN:
         return result.unjudged
     differences = result.outages.differences
-    if len(differences) < PAIRS:
+    if len(differences) < MIN_PAIRS:
         few = Text(
             "too few outages to compare: {} of {} pairs (--runs)", "可比较的中断太少：只有 {} 对，需要 {} 对（--runs）"
         )
-        return SEMICOLON.join((few.format(len(differences), PAIRS), *_failed_runs(result)))
+        return SEMICOLON.join((few.format(len(differences), MIN_PAIRS), *_failed_runs(result)))
     wide = Text("the pairs disagree, from {:+.1f} to {:+.1f} s{}", "各对结果不一致，相差 {:+.1f} 至 {:+.1f} 秒{}")
     return SEMICOLON.join((wide.format(min(differences), max(differences), _load_note(result)), *_failed_runs(result)))
 
 
-def _failed_runs(result: Compared) -> Iterator[str]:
+def _failed_runs(result: PairedRuns) -> Iterator[str]:
     message = Text("{} did not pass {} of {} runs{}: {}", "{0}在 {2} 次中有 {1} 次未通过{3}：{4}")
-    for side, runs in zip((WITHOUT, WITH), zip(*result.pairs, strict=True), strict=True):
+    for side, runs in zip((WITHOUT_CHANGE, WITH_CHANGE), zip(*result.pairs, strict=True), strict=True):
         if failed := [run for run in runs if run.verdict.verdict is not Outcome.PASS]:
-            yield message.format(side, len(failed), len(runs), _load_note(result), why(failed[0]))
+            yield message.format(side, len(failed), len(runs), _load_note(result), failure_reason(failed[0]))
 
 
-def _load_note(result: Compared) -> str:
+def _load_note(result: PairedRuns) -> str:
     share = mean(pair.before.verdict.figures.get("cpu_pressure") or 0 for pair in result.pairs)
     busy = Text(" on a busy machine (short of processors {:.0%} of the time)", "（机器繁忙，{:.0%} 的时间处理器不足）")
     return busy.format(share) if share > 0.5 else ""

@@ -10,23 +10,23 @@ import oracledb
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import StepFailed
-from lab.core.settings import PROJECT, Variables, merged
+from lab.core.settings import PROJECT, Variables, merge_variables
 from lab.core.text import SEMICOLON, Text
 from lab.rehearsal.final_reads import connect
-from lab.replica.guard import PROMISE
+from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import make_payload
 from lab.replica.playbook import Event, review_playbook
 from lab.replica.provision import Lab
 from lab.replica.site.operation import statements_of
-from lab.replica.statements import excerpt, run_script, uncompiled
+from lab.replica.statements import compile_errors, excerpt, run_script
 from lab.verify.change import SITE, Change
 from standin.api import mistake
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
-GUARDED = re.compile(rf'(?<=")[^"]*{PROMISE}')
+GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 
 
-def proofread(change: Change, engine: str) -> None:
+def check_scripts(change: Change, engine: str) -> None:
     """Check a change's SQL and playbooks without a replica. Raises StepFailed with the first mistake."""
     for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[engine].own_grammar else ()):
         for statement in statements_of(script):
@@ -40,7 +40,7 @@ def proofread(change: Change, engine: str) -> None:
 def apply(lab: Lab, change: Change) -> None:
     """Apply a change: variables, playbook, SQL, then the release. Raises StepFailed."""
     if change.variables:
-        _configure(lab, merged(lab.settings.variables, change.variables), change)
+        _configure(lab, merge_variables(lab.settings.variables, change.variables), change)
     if change.playbook:
         _play(lab, change.playbook)
     if change.sql:
@@ -49,7 +49,7 @@ def apply(lab: Lab, change: Change) -> None:
         _install(lab, change.release)
 
 
-def take_back(lab: Lab, change: Change, before: Variables) -> None:
+def roll_back(lab: Lab, change: Change, before: Variables) -> None:
     """Roll a change back in reverse order, restoring the variables `before`.
 
     Parts without a rollback stay. Raises StepFailed.
@@ -64,7 +64,7 @@ def take_back(lab: Lab, change: Change, before: Variables) -> None:
         _configure(lab, before, change)
 
 
-def refusal(event: Event) -> str:
+def task_error(event: Event) -> str:
     """Return the error message of an Ansible task's event; empty if the task succeeded.
 
     An SQL*Plus error counts even with exit status 0, unless the task has `failed_when` or `ignore_errors`.
@@ -87,7 +87,7 @@ def refusal(event: Event) -> str:
 def _play(lab: Lab, playbook: Path) -> None:
     events: list[Event] = []
     result = lab.apply(playbook, on_event=events.append, check=False)
-    errors = {message: event["event_data"] for event in events if (message := refusal(event))}
+    errors = {message: event["event_data"] for event in events if (message := task_error(event))}
     if errors:
         places = (f"{message} ({playbook.name}: {data['task']}, {data['host']})" for message, data in errors.items())
         raise StepFailed(SEMICOLON.join(places))
@@ -117,7 +117,7 @@ def _run_sql(lab: Lab, script: Path) -> None:
     try:
         with connect(lab) as connection:
             run_script(connection, script)
-            for problem in uncompiled(connection, [script]).values():
+            for problem in compile_errors(connection, [script]).values():
                 raise StepFailed(problem)
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=script.name) from None

@@ -10,17 +10,17 @@ from lab.core.text import Text
 from lab.core.yamlfile import read_yaml
 from lab.plan.catalogue import read_catalogue
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.rehearsal.suites.session import rehearsal, rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals, find_rehearsal
 from lab.verify.change import Change
 
 TABLE = Path(__file__).with_name("impact.yml")
 DATABASE = "dbservers"
 
 
-def of_the_other_procedures(scenarios: Sequence[Rehearsal]) -> list[Rehearsal]:
+def other_procedure_rehearsals(scenarios: Sequence[Rehearsal]) -> list[Rehearsal]:
     """Return the first rehearsal of each procedure that the scenarios do not cover, without runbook if possible."""
     covered, first = {scenario.procedure for scenario in scenarios}, dict[str, Rehearsal]()
-    for candidate in rehearsals():
+    for candidate in collect_rehearsals():
         first.setdefault(candidate.procedure, candidate)
     return [candidate.without_steps() for name, candidate in first.items() if name not in covered]
 
@@ -31,7 +31,7 @@ def scenarios_for(change: Change, procedures: Sequence[str] = (), trigger: str |
     `procedures` and `trigger` filter them. A procedure that impact.yml does not list for the change contributes its
     first rehearsal. Raises BadInput if none is left.
     """
-    possible = rehearsals()
+    possible = collect_rehearsals()
     table = _table()
     groups = [*change.variables, *([DATABASE] if change.sql else []), *(["appservers"] if change.release else [])]
     if change.playbook or not groups:
@@ -42,7 +42,7 @@ def scenarios_for(change: Change, procedures: Sequence[str] = (), trigger: str |
     if procedures:
         scenarios = [scenario for scenario in scenarios if scenario.procedure in procedures]
         others = set(procedures) - {scenario.procedure for scenario in scenarios}
-        scenarios += [rehearsal(read_catalogue().procedure(name).id) for name in procedures if name in others]
+        scenarios += [find_rehearsal(read_catalogue().procedure(name).id) for name in procedures if name in others]
     chosen = [scenario.without_steps() for scenario in scenarios if trigger in (None, scenario.trigger)]
     if not chosen:
         triggers = ", ".join(dict.fromkeys(scenario.trigger for scenario in scenarios))

@@ -9,16 +9,16 @@ from statistics import median
 
 from lab.core.errors import CannotJudge
 from lab.core.text import Text
-from lab.rehearsal.runner import Rehearsed
-from lab.results.checkers.attempts import attempts, since_first
-from lab.results.run_data import Evidence, load_evidence
+from lab.rehearsal.runner import RunResult
+from lab.results.checkers.attempts import attempts, attempts_with_first_sent
+from lab.results.run_data import RunData, load_run_data
 from lab.verify.comparison import Difference, compare
 
-LEAST = 5  # answers of a run, for its median to say anything
+MIN_ANSWERS = 5  # answers of a run, for its median to say anything
 MARGIN = (0.5, 0.015)  # share of the median before, and seconds: a user does not notice less
 
 
-def slower_answers(pairs: Sequence[tuple[Rehearsed, Rehearsed]]) -> list[str]:
+def slower_answers(pairs: Sequence[tuple[RunResult, RunResult]]) -> list[str]:
     """Return a line for each significantly slower operation, the worst first; none with too few pairs."""
     medians = [(_medians(before), _medians(after)) for before, after in pairs]
     operations = {name for before, _ in medians for name in before}
@@ -34,27 +34,27 @@ def slower_answers(pairs: Sequence[tuple[Rehearsed, Rehearsed]]) -> list[str]:
     ]
 
 
-def longest_wait(run: Rehearsed) -> tuple[float, str]:
+def longest_wait(run: RunResult) -> tuple[float, str]:
     """Return the longest time from a first attempt to its answer, as (seconds, operation). Raises CannotJudge."""
-    evidence = load_evidence(run.path)
+    run_data = load_run_data(run.path)
     waits = (
-        (min(attempt.ended, evidence.end) - begun, attempt.operation)
-        for begun, attempt in since_first(evidence.history)
+        (min(attempt.ended, run_data.end) - begun, attempt.operation)
+        for begun, attempt in attempts_with_first_sent(run_data.history)
     )
     return max(waits, default=(0.0, "nothing"))
 
 
-def _medians(run: Rehearsed) -> dict[str, float]:
+def _medians(run: RunResult) -> dict[str, float]:
     """Return each operation's median response time in seconds, which an outage hardly affects."""
     with suppress(CannotJudge):  # it left no ledger: the verdict says so
-        answers = _answers(load_evidence(run.path))
-        return {operation: median(times) for operation, times in answers.items() if len(times) >= LEAST}
+        answers = _answers(load_run_data(run.path))
+        return {operation: median(times) for operation, times in answers.items() if len(times) >= MIN_ANSWERS}
     return {}
 
 
-def _answers(evidence: Evidence) -> dict[str, list[float]]:
+def _answers(run_data: RunData) -> dict[str, list[float]]:
     times: dict[str, list[float]] = defaultdict(list)
-    for attempt in attempts(evidence.history):
+    for attempt in attempts(run_data.history):
         if not attempt.bad:
             times[attempt.operation].append(attempt.seconds)
     return times

@@ -12,14 +12,14 @@ from typing import NamedTuple
 import oracledb
 
 from lab.core.text import Text
-from lab.rehearsal.final_reads import administer, connect
+from lab.rehearsal.final_reads import connect, connect_as_system
 from lab.replica.provision import Lab
 from lab.services.emergency.tables import business_tables
 
 ROWS = "ROWS"
 
 
-class Thing(NamedTuple):
+class ConfigItem(NamedTuple):
     """A database object or server setting. `kind` is the object type in capitals, or the server's name."""
 
     kind: str
@@ -33,11 +33,11 @@ class Thing(NamedTuple):
         return f"{self.kind}{'' if self.kind.isupper() else ':'} {self.name}"
 
 
-Look = Mapping[Thing, str]  # its content, or a checksum
+ConfigSnapshot = Mapping[ConfigItem, str]  # its content, or a checksum
 
 # One line for each thing, `what<tab>content`: files, packages, units that start, the cluster's configuration.
 # Units by their links: `systemctl list-unit-files` takes a server two seconds.
-SETTINGS = r"""
+SETTINGS_SCRIPT = r"""
 find /etc -type f ! -name hosts ! -name resolv.conf ! -name hostname ! -name '*.cache' ! -name machine-id \
   -exec sha256sum {} + | sed -E 's/^([^ ]+) +(.*)/\2\t\1/'
 dpkg-query -W -f 'package ${Package}\t${Version}\n'
@@ -48,7 +48,7 @@ for part in resources constraints crm_config rsc_defaults; do
   printf 'cluster %s\t%s\n' "$part" "$sum"
 done
 """
-STRUCTURE = {
+STRUCTURE_QUERIES = {
     "COLUMN": """SELECT table_name || '.' || column_name,
                         data_type || ' ' || data_length || ' ' || data_precision || ' ' || data_scale || nullable
                  FROM user_tab_columns""",
@@ -61,7 +61,7 @@ STRUCTURE = {
     "SEQUENCE": "SELECT sequence_name, increment_by, cache_size FROM user_sequences",
     "TABLE": "SELECT table_name, temporary FROM user_tables",
 }
-ADMINISTERED = (
+DBA_QUERIES = (
     "SELECT name, value FROM v$system_parameter",
     "SELECT profile || '.' || resource_name, limit FROM dba_profiles",
     "SELECT 'USER ' || username, profile || ' ' || account_status FROM dba_users",
@@ -72,52 +72,54 @@ PACKAGE_END = re.compile(r'\bEND\b[\s\w$#"]*;\s*\Z', re.IGNORECASE)
 GONE, NEW, CHANGED = Text("gone", "已不存在"), Text("new", "新增"), Text("changed", "已改变")
 
 
-def look(lab: Lab) -> Look:
+def read_configuration(lab: Lab) -> ConfigSnapshot:
     """Read an idle replica's settings, schema and master data. Raises LabError, oracledb.Error."""
     with ThreadPoolExecutor(4) as pool:
-        servers = list(pool.map(lambda host: _settings(lab, host.name), lab.topology.manned))
-    with administer(lab) as connection, connection.cursor() as cursor:
-        servers += [{Thing("database", name): value for name, value in cursor.execute(query)} for query in ADMINISTERED]
+        servers = list(pool.map(lambda host: _settings(lab, host.name), lab.topology.started_hosts))
+    with connect_as_system(lab) as connection, connection.cursor() as cursor:
+        servers += [
+            {ConfigItem("database", name): value for name, value in cursor.execute(query)} for query in DBA_QUERIES
+        ]
     with connect(lab) as connection:
-        return {key: value for part in (*servers, schema(connection)) for key, value in part.items()}
+        return {key: value for part in (*servers, read_schema(connection)) for key, value in part.items()}
 
 
-def differences(earlier: Sequence[Look], later: Sequence[Look]) -> dict[Thing, Text]:
+def differences(earlier: Sequence[ConfigSnapshot], later: Sequence[ConfigSnapshot]) -> dict[ConfigItem, Text]:
     """Return what is GONE, NEW or CHANGED on the second replica only; shared changes come from the workload."""
     baseline, changes = map(_differences, earlier, later)
     return {thing: how for thing, how in changes.items() if thing not in baseline}
 
 
-def _differences(before: Look, after: Look) -> dict[Thing, Text]:
+def _differences(before: ConfigSnapshot, after: ConfigSnapshot) -> dict[ConfigItem, Text]:
     unequal = (thing for thing in {**before, **after} if before.get(thing) != after.get(thing))
     return {thing: GONE if thing not in after else CHANGED if thing in before else NEW for thing in unequal}
 
 
-def _settings(lab: Lab, host: str) -> Look:
-    text = lab.exec(host, ["sh", "-c", SETTINGS], timeout=60).stdout
+def _settings(lab: Lab, host: str) -> ConfigSnapshot:
+    text = lab.exec(host, ["sh", "-c", SETTINGS_SCRIPT], timeout=60).stdout
     pairs = (line.split("\t", 1) for line in text.splitlines() if "\t" in line)
-    return {Thing(host, name): value for name, value in pairs}
+    return {ConfigItem(host, name): value for name, value in pairs}
 
 
-def schema(connection: oracledb.Connection) -> Look:
+def read_schema(connection: oracledb.Connection) -> ConfigSnapshot:
     """Return the structure, programs and master data of the connected user. Raises oracledb.Error."""
-    items: dict[Thing, str] = defaultdict(str)
+    items: dict[ConfigItem, str] = defaultdict(str)
     with connection.cursor() as cursor:
         cursor.arraysize = 2_000
-        for kind, query in STRUCTURE.items():
-            items |= {Thing(kind, name): " ".join(map(str, values)) for name, *values in cursor.execute(query)}
+        for kind, query in STRUCTURE_QUERIES.items():
+            items |= {ConfigItem(kind, name): " ".join(map(str, values)) for name, *values in cursor.execute(query)}
         for (kind, name), lines in groupby(cursor.execute(SOURCE).fetchall(), lambda row: row[:2]):
             for thing, text in _units(kind, name, "".join(text or "" for *_, text in lines)):
                 items[thing] += f"{text.strip()}\n"
         for table in sorted({item.name for item in items if item.kind == "TABLE"} - set(business_tables(connection))):
             rows = sorted(map(repr, cursor.execute(f'SELECT * FROM "{table}"', fetch_lobs=False)))
-            items[Thing(ROWS, table)] = f"{len(rows)} {hash(tuple(rows))}"
+            items[ConfigItem(ROWS, table)] = f"{len(rows)} {hash(tuple(rows))}"
     return dict(items)
 
 
-def _units(kind: str, name: str, source: str) -> Iterator[tuple[Thing, str]]:
+def _units(kind: str, name: str, source: str) -> Iterator[tuple[ConfigItem, str]]:
     """Yield a program's source; split a package into subprograms, since an application may call only some."""
     head, *rest = SUBPROGRAM.split(PACKAGE_END.sub("", source)) if kind.startswith("PACKAGE") else [source]
-    yield Thing(kind.split()[0], name), head
+    yield ConfigItem(kind.split()[0], name), head
     for subprogram, text in zip(rest[::2], rest[1::2], strict=True):
-        yield Thing("PROCEDURE", f"{name}.{subprogram.upper()}"), text
+        yield ConfigItem("PROCEDURE", f"{name}.{subprogram.upper()}"), text

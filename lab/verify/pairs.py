@@ -13,28 +13,28 @@ from typing import Any, NamedTuple
 
 from lab.core.errors import CannotJudge
 from lab.core.text import Say, Text
-from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.judge import time_may_explain
-from lab.results.report.phases import first_moments
-from lab.results.report.table import reasons
-from lab.results.run_data import load_evidence
+from lab.results.report.phases import first_event_times
+from lab.results.report.table import failure_reasons
+from lab.results.run_data import load_run_data
 from lab.results.verdict import Finding, Outcome
-from lab.verify.comparison import PAIRS, Comparison, Difference, compare
-from lab.verify.sides import Side, for_a_pair, in_step
+from lab.verify.comparison import MIN_PAIRS, Comparison, Difference, compare
+from lab.verify.sides import Side, paired_scenario, run_synchronized
 
-WORTH_SAYING_S = 0.3  # of a phase's difference
-BY_CHANCE = 1.5  # of two equal builds on a busy machine, one outage may be up to so many times the other
-PAIR_S, AROUND_S = 42, 240  # on two cores: one pair of runs; building, changing and removing the replicas
+MIN_PHASE_DIFFERENCE_S = 0.3  # of a phase's difference
+NOISE_FACTOR = 1.5  # of two equal builds on a busy machine, one outage may be up to so many times the other
+PAIR_S, OVERHEAD_S = 42, 240  # on two cores: one pair of runs; building, changing and removing the replicas
 
 
 class Pair(NamedTuple):
     """Two simultaneous runs: without the change, and with it."""
 
-    before: Rehearsed
-    after: Rehearsed
+    before: RunResult
+    after: RunResult
 
-    def blame(self, *, final: bool = False) -> str:
+    def regression(self, *, final: bool = False) -> str:
         """Describe what fails only with the change, if anything. With `final`, ignore what a slow machine explains."""
         shared = {finding.checker for finding in _failures(self.before)} | ({"outage"} if self._within_noise else set())
         new_findings = [finding for finding in _failures(self.after) if finding.checker not in shared]
@@ -42,7 +42,7 @@ class Pair(NamedTuple):
         failed = any(finding.verdict is Outcome.FAIL or finding.checker == "completed" for finding in new_findings)
         if not failed or _crashed(self.after) or (final and _slowness_explains(self.after, new_findings)):
             return ""
-        return why(replace(self.after, verdict=verdict))
+        return failure_reason(replace(self.after, verdict=verdict))
 
     @property
     def outages(self) -> tuple[float | None, float | None]:
@@ -53,11 +53,11 @@ class Pair(NamedTuple):
     def _within_noise(self) -> bool:
         """Whether chance may have put the outages on different sides of the limit; only more pairs can tell."""
         before, after = map(_outage, self)
-        return before is not None and after is not None and after < BY_CHANCE * before
+        return before is not None and after is not None and after < NOISE_FACTOR * before
 
 
 @dataclass(frozen=True)
-class Compared:
+class PairedRuns:
     """The pairs of runs of one rehearsal. If `timed`, outages are compared; otherwise it only has to work."""
 
     scenario: Rehearsal
@@ -72,14 +72,16 @@ class Compared:
     @property
     def broken(self) -> str:
         """What the change breaks: lost or wrong data in any pair, or a time limit in most of them."""
-        final = [text for pair in self.pairs if (text := pair.blame(final=True))]
-        late = [text for pair in self.pairs if (text := pair.blame())]
+        final = [text for pair in self.pairs if (text := pair.regression(final=True))]
+        late = [text for pair in self.pairs if (text := pair.regression())]
         return final[0] if final else late[0] if 2 * len(late) > len(self.pairs) else ""
 
     @property
     def broken_before(self) -> str:
         """The failure without the change that a slow machine cannot explain; empty if there is none."""
-        return next((why(pair.before) for pair in self.pairs if not time_may_explain(pair.before.verdict)), "")
+        return next(
+            (failure_reason(pair.before) for pair in self.pairs if not time_may_explain(pair.before.verdict)), ""
+        )
 
     @property
     def unjudged(self) -> str:
@@ -87,12 +89,12 @@ class Compared:
         unknown = [
             pair.after for pair in self.pairs if any(f.verdict is Outcome.UNKNOWN for f in _failures(pair.after))
         ]
-        return why(unknown[0]) if len(unknown) == len(self.pairs) else ""
+        return failure_reason(unknown[0]) if len(unknown) == len(self.pairs) else ""
 
     @property
     def decided(self) -> bool:
         """Whether another pair would add nothing."""
-        if self.broken_before or any(pair.blame(final=True) for pair in self.pairs):
+        if self.broken_before or any(pair.regression(final=True) for pair in self.pairs):
             return True
         if self.broken or self.unjudged:
             return len(self.pairs) > 1
@@ -105,7 +107,7 @@ class Compared:
         steps, so_far = [], 0.0
         for name in sorted(before.keys() & after.keys(), key=before.__getitem__):
             difference = after[name] - before[name]
-            if abs(difference - so_far) >= WORTH_SAYING_S:
+            if abs(difference - so_far) >= MIN_PHASE_DIFFERENCE_S:
                 steps.append((name, round(difference - so_far, 1)))
             so_far = difference
         return steps
@@ -121,10 +123,10 @@ class Compared:
         }
 
 
-def pairs_of(before: Side, after: Side, scenario: Rehearsal) -> Iterator[Pair]:
+def run_pairs(before: Side, after: Side, scenario: Rehearsal) -> Iterator[Pair]:
     """Run and yield pairs without end, each with a new workload seed. Raises LabError."""
     for seed in count(1):
-        yield Pair(*in_step(for_a_pair(scenario, seed), before.rehearse, after.rehearse))
+        yield Pair(*run_synchronized(paired_scenario(scenario, seed), before.rehearse, after.rehearse))
 
 
 @dataclass(frozen=True)
@@ -144,21 +146,21 @@ class ComparisonPlan:
     @property
     def minutes(self) -> int:
         """How long a whole comparison usually takes on two cores."""
-        pairs = min(PAIRS, self.most) + len(self.scenarios) - 1 + 4 * len(self.once)
-        return round((AROUND_S + pairs * PAIR_S) / 60)
+        pairs = min(MIN_PAIRS, self.most) + len(self.scenarios) - 1 + 4 * len(self.once)
+        return round((OVERHEAD_S + pairs * PAIR_S) / 60)
 
-    def perform(self, before: Side, after: Side, say: Say) -> Iterator[Compared]:
+    def perform(self, before: Side, after: Side, say: Say) -> Iterator[PairedRuns]:
         """Compare each rehearsal, and stop after the first that is broken or slower. Raises LabError."""
         for scenario in (*self.scenarios, *self.once):
-            yield (compared := self._compare(scenario, pairs_of(before, after, scenario), say))
+            yield (compared := self._compare(scenario, run_pairs(before, after, scenario), say))
             if compared.broken or compared.outages.shift is Difference.SLOWER:
                 return
 
-    def _compare(self, scenario: Rehearsal, pairs: Iterator[Pair], say: Say) -> Compared:
-        compared = Compared(scenario, ())
+    def _compare(self, scenario: Rehearsal, pairs: Iterator[Pair], say: Say) -> PairedRuns:
+        compared = PairedRuns(scenario, ())
         for number in range(1, self.most + 1):
             say(Text("{}: pair {}", "{}：第 {} 对").format(scenario.name, number))
-            compared = Compared(scenario, (*compared.pairs, next(pairs)))
+            compared = PairedRuns(scenario, (*compared.pairs, next(pairs)))
             suspect = scenario in self.scenarios and compared.outages.difference > 2 * compared.outages.margin
             compared = replace(compared, timed=suspect or scenario is self.scenarios[0])
             if compared.decided:
@@ -166,43 +168,43 @@ class ComparisonPlan:
         return compared
 
 
-def broke_off(run: Rehearsed) -> str:
+def abort_reason(run: RunResult) -> str:
     """Return why a run was aborted; empty if it completed."""
     return finding.summary if (finding := run.verdict.finding("completed")) else ""
 
 
-def why(run: Rehearsed) -> str:
+def failure_reason(run: RunResult) -> str:
     """Return why a run did not pass: the reason it was aborted, or else its most serious finding."""
     by_severity = sorted(
         _failures(run), key=lambda finding: (_slowness_explains(run, [finding]), finding.verdict is not Outcome.FAIL)
     )
-    return broke_off(run) or reasons(replace(run.verdict, findings=tuple(by_severity)))[0]
+    return abort_reason(run) or failure_reasons(replace(run.verdict, findings=tuple(by_severity)))[0]
 
 
-def _failures(run: Rehearsed) -> list[Finding]:
+def _failures(run: RunResult) -> list[Finding]:
     return [finding for finding in run.verdict.findings if finding.red]
 
 
-def _slowness_explains(run: Rehearsed, findings: Sequence[Finding]) -> bool:
+def _slowness_explains(run: RunResult, findings: Sequence[Finding]) -> bool:
     """Return whether a slow machine can explain these findings of the run."""
     aborts = [finding for finding in run.verdict.findings if finding.checker == "completed"]
     return time_may_explain(replace(run.verdict, findings=(*findings, *aborts)))
 
 
-def _crashed(run: Rehearsed) -> bool:
+def _crashed(run: RunResult) -> bool:
     """Return whether the lab itself crashed, which says nothing about the change."""
     return "crash" in json.loads((run.path / "run.json").read_text(encoding="utf-8"))
 
 
-def _outage(run: Rehearsed) -> float | None:
+def _outage(run: RunResult) -> float | None:
     return run.verdict.figures.get("outage_s")
 
 
-def _median_event_times(runs: Sequence[Rehearsed]) -> dict[str, float]:
+def _median_event_times(runs: Sequence[RunResult]) -> dict[str, float]:
     """Return each event's median time, in seconds after the fault."""
     times: dict[str, list[float]] = defaultdict(list)
     for run in runs:
         with suppress(CannotJudge):
-            for name, since in first_moments(load_evidence(run.path)).items():
+            for name, since in first_event_times(load_run_data(run.path)).items():
                 times[name].append(since)
     return {name: median(seconds) for name, seconds in times.items()}

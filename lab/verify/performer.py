@@ -17,10 +17,10 @@ from lab.core.errors import LabError
 from lab.core.settings import make_settings
 from lab.core.text import Language, local
 from lab.rehearsal.runner import rehearse
-from lab.rehearsal.suites.session import rehearsal
+from lab.rehearsal.suites.session import find_rehearsal
 from lab.rehearsal.workload_session import WorkloadSession
 from lab.replica.provision import Lab
-from lab.verify.sides import for_a_pair
+from lab.verify.sides import paired_scenario
 
 
 def answer(**values: Any) -> None:
@@ -52,9 +52,11 @@ def main() -> None:
         with closing(WorkloadSession(all_day=True)) as workload:
             for line in sys.stdin:
                 request = json.loads(line)
-                scenario = rehearsal(request["procedure"], request["trigger"], request["target"]).without_steps()
-                scenario = replace(for_a_pair(scenario, request["seed"]), cue=cue) if "seed" in request else scenario
-                answer(run=str(rehearse(lab, scenario, scenario.story, say, workload).path))
+                scenario = find_rehearsal(request["procedure"], request["trigger"], request["target"]).without_steps()
+                scenario = (
+                    replace(paired_scenario(scenario, request["seed"]), cue=cue) if "seed" in request else scenario
+                )
+                answer(run=str(rehearse(lab, scenario, scenario.body, say, workload).path))
     finally:
         if not options["keep"]:
             lab.down()

@@ -13,13 +13,13 @@ from functools import partial
 from pathlib import Path
 from typing import Protocol, TypeVar
 
-from lab.core.interruption import others_broken_off
+from lab.core.interruption import cancel_other_threads
 from lab.core.settings import LabSettings
 from lab.core.text import COLON, Say, Text
 from lab.core.wait import pace
-from lab.plan.limits import Takeover
-from lab.rehearsal.hospital import Story
-from lab.rehearsal.runner import Rehearsed, rehearse
+from lab.plan.limits import FailoverRule
+from lab.rehearsal.hospital import RehearsalBody
+from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.workload_session import WorkloadSession
@@ -38,7 +38,7 @@ LOAD = 0.4  # of the usual patients: with all of them, two replicas on two cores
 class Side(Protocol):
     """One of the two replicas of a comparison."""
 
-    def rehearse(self, scenario: Rehearsal) -> Rehearsed:
+    def rehearse(self, scenario: Rehearsal) -> RunResult:
         """Run a rehearsal once. Raises LabError."""
 
 
@@ -50,7 +50,7 @@ class BuiltSide:
     runs: Path
     say: Say
     lab: Lab = field(init=False)
-    hours: WorkloadSession = field(default_factory=partial(WorkloadSession, all_day=True))
+    workload: WorkloadSession = field(default_factory=partial(WorkloadSession, all_day=True))
 
     def build(self) -> None:
         """Build the replica from the images, discarding any earlier change. Raises LabError."""
@@ -60,33 +60,33 @@ class BuiltSide:
 
     def remove(self) -> None:
         """Stop the clients and remove the replica, in any state."""
-        self.hours.close()
+        self.workload.close()
         Lab(self.settings).down()
 
-    def rehearse(self, scenario: Rehearsal) -> Rehearsed:
+    def rehearse(self, scenario: Rehearsal) -> RunResult:
         """Run a rehearsal once. Raises LabBusy."""
-        return self.perform(scenario.story, scenario)
+        return self.perform(scenario.body, scenario)
 
-    def perform(self, story: Story, scenario: Scenario) -> Rehearsed:
+    def perform(self, body: RehearsalBody, scenario: Scenario) -> RunResult:
         """Run any test body once under a scenario. Raises LabBusy."""
-        return rehearse(self.lab, replace(scenario, runs=self.runs), story, self.say, self.hours)
+        return rehearse(self.lab, replace(scenario, runs=self.runs), body, self.say, self.workload)
 
 
 @contextmanager
 def two_replicas(settings: LabSettings, folder: Path, say: Say, *, keep: bool = False) -> Iterator[list[BuiltSide]]:
     """Yield two unbuilt sides that store runs below `folder`; remove them afterwards, unless `keep`."""
-    sides = [BuiltSide(settings.twin(name.en), folder / name.en, saying(name, say)) for name in SIDES]
+    sides = [BuiltSide(settings.twin(name.en), folder / name.en, prefixed_progress(name, say)) for name in SIDES]
     with ExitStack() as stack:
-        stack.callback(together, *(side.hours.close if keep else side.remove for side in sides))
+        stack.callback(run_in_parallel, *(side.workload.close if keep else side.remove for side in sides))
         yield sides
 
 
-def saying(side: str, say: Say) -> Say:
+def prefixed_progress(side: str, say: Say) -> Say:
     """Return a progress function that prefixes each message with the side's name."""
     return lambda text: say(COLON.join((side, text)))
 
 
-def together(*works: Callable[[], T]) -> list[T]:
+def run_in_parallel(*works: Callable[[], T]) -> list[T]:
     """Run functions in parallel and return their results.
 
     The first error, or Ctrl-C, cancels the others and is raised when they have ended.
@@ -97,13 +97,13 @@ def together(*works: Callable[[], T]) -> list[T]:
             for ended in wait(futures, return_when=FIRST_EXCEPTION).done:
                 ended.result()
         except BaseException:
-            with others_broken_off():
+            with cancel_other_threads():
                 wait(futures)
             raise
     return [future.result() for future in futures]
 
 
-def yielding(work: Callable[[], None]) -> None:
+def run_at_low_priority(work: Callable[[], None]) -> None:
     """Run a function at a low CPU priority.
 
     In production Ansible has its own machine; here it would slow the replica down, and the change would be blamed.
@@ -113,17 +113,17 @@ def yielding(work: Callable[[], None]) -> None:
         pool.submit(work).result()
 
 
-def for_a_pair(scenario: S, seed: int) -> S:
+def paired_scenario(scenario: S, seed: int) -> S:
     """Adapt a scenario for a paired run: less load, and only one acknowledgement of each operation.
 
     If failover is forbidden the load stays full, since too few requests would meet an application fault.
     """
-    load = 1 if scenario.limits.takeover is Takeover.FORBIDDEN else LOAD
+    load = 1 if scenario.limits.takeover is FailoverRule.FORBIDDEN else LOAD
     fewer = replace(scenario.pace, visits_per_second=load * scenario.pace.visits_per_second)
     return replace(scenario, seed=seed, pace=fewer, served=1, limits=replace(scenario.limits, min_operations=1))
 
 
-def in_step(scenario: S, *performers: Callable[[S], Rehearsed]) -> list[Rehearsed]:
+def run_synchronized(scenario: S, *performers: Callable[[S], RunResult]) -> list[RunResult]:
     """Run a scenario on all sides at once, synchronised at each cue until one of them ends."""
     delays = iter([0.0, random.SystemRandom().uniform(0, PROBE_S)])  # the clients start; the first fault
     barrier = threading.Barrier(len(performers), lambda: pace(next(delays, 0.0)))
@@ -132,10 +132,10 @@ def in_step(scenario: S, *performers: Callable[[S], Rehearsed]) -> list[Rehearse
         with suppress(threading.BrokenBarrierError):
             barrier.wait()
 
-    def perform(performer: Callable[[S], Rehearsed]) -> Rehearsed:
+    def perform(performer: Callable[[S], RunResult]) -> RunResult:
         try:
             return performer(replace(scenario, cue=cue))
         finally:
             barrier.abort()
 
-    return together(*(partial(perform, performer) for performer in performers))
+    return run_in_parallel(*(partial(perform, performer) for performer in performers))

@@ -16,13 +16,13 @@ from rich.cells import cell_len
 from lab.core.errors import CannotJudge
 from lab.core.text import COLON, COMMA, Text, local, reader_language
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.runner import RunResult
 from lab.results.history import Phase
-from lab.results.run_data import load_evidence
-from lab.results.store import write_whole
+from lab.results.run_data import load_run_data
+from lab.results.store import write_atomically
 from lab.verify.comparison import Difference
-from lab.verify.decision import APPLYING, TAKING_BACK, Report, shift_of, waited
-from lab.verify.pairs import Compared
+from lab.verify.decision import APPLYING, ROLLING_BACK, Report, describe_difference, longest_wait_s
+from lab.verify.pairs import PairedRuns
 from lab.verify.sides import SIDES
 
 HEAD = (Text("longest outage or wait", "最长中断或等待"), *SIDES, Text("pairs", "对数"), "")
@@ -31,7 +31,7 @@ SECONDS = Text("{:.1f} s", "{:.1f} 秒")
 LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points on each
 
 
-def lines(report: Report) -> Iterator[str]:
+def report_lines(report: Report) -> Iterator[str]:
     """Yield the terminal report in the reader's language, the decision first."""
     yield from (f"{local(report.decision)}  {local(reason)}" for reason in report.reasons)
     if rows := list(_rows(report)):
@@ -67,7 +67,7 @@ def write_page(report: Report, hospital: str) -> Path:
         span=span,
         curves=[_curve(runs, span) for runs in zip(*shown.pairs, strict=True)] if shown else [],
     )
-    write_whole(path := report.folder / "decision.html", page)
+    write_atomically(path := report.folder / "decision.html", page)
     return path
 
 
@@ -77,18 +77,18 @@ def _rows(report: Report) -> Iterator[tuple[str, ...]]:
             SECONDS.format(median(times)) if times else "-" for times in (result.outages.before, result.outages.after)
         )
         yield result.scenario.name, *medians, str(len(result.pairs)), _conclusion(result)
-    for what, pair in ((APPLYING, report.applied), (TAKING_BACK, report.taken_back)):
+    for what, pair in ((APPLYING, report.applied), (ROLLING_BACK, report.taken_back)):
         if pair:
-            restored = what is TAKING_BACK and report.looked_at and not report.left
+            restored = what is ROLLING_BACK and report.looked_at and not report.left
             note = Text("{} settings and objects as before", "{} 项配置和对象均已复原").format(report.looked_at)
-            yield what, *(SECONDS.format(waited(run)) for run in pair), "1", note if restored else ""
+            yield what, *(SECONDS.format(longest_wait_s(run)) for run in pair), "1", note if restored else ""
 
 
-def _conclusion(result: Compared) -> str:
+def _conclusion(result: PairedRuns) -> str:
     if result.broken:
         return Text("BROKEN", "变更后失败")
     if result.outages.shift in (Difference.SLOWER, Difference.FASTER):
-        return shift_of(result)
+        return describe_difference(result)
     if result.broken_before or result.unjudged or (result.timed and result.outages.shift is Difference.OPEN):
         return Text("cannot tell", "无法判定")
     return Text("same", "相当") if result.timed else Text("works", "正常")
@@ -113,13 +113,13 @@ def _conditions(report: Report) -> str:
     )
 
 
-def _curve(runs: Sequence[Rehearsed], span: float) -> list[float]:
+def _curve(runs: Sequence[RunResult], span: float) -> list[float]:
     """Return the runs' mean count of acknowledged operations, from LEAD_S before the fault to `span` after."""
     served = []
     for run in runs:
         with suppress(CannotJudge):
-            evidence = load_evidence(run.path)
-            begin = evidence.faults[0].time - LEAD_S
-            served.append(sorted(r.time - begin for r in evidence.history if r.phase is Phase.OK and r.time >= begin))
+            run_data = load_run_data(run.path)
+            begin = run_data.faults[0].time - LEAD_S
+            served.append(sorted(r.time - begin for r in run_data.history if r.phase is Phase.OK and r.time >= begin))
     moments = ((LEAD_S + span) * step / (POINTS - 1) for step in range(POINTS))
     return [mean(bisect(times, moment) for times in served or [[]]) for moment in moments]

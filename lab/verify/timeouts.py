@@ -29,7 +29,7 @@ HANGS = Text(
 )
 
 
-def too_long(change: Change, site: Site) -> list[str]:
+def excessive_timeouts(change: Change, site: Site) -> list[str]:
     """Return a line for each time-out that the change sets above the RTO."""
     limit = site.limits_for(Limits()).rto_s
     timeouts = [
@@ -39,11 +39,11 @@ def too_long(change: Change, site: Site) -> list[str]:
         if re.fullmatch("app_server_(call|request|answer|connect)_timeout", name) and isinstance(value, int | float)
     ]
     if change.programs:
-        timeouts += raised(read_sources(site.programs()), read_sources(site.programs(change.programs)))
+        timeouts += raised_timeouts(read_sources(site.programs()), read_sources(site.programs(change.programs)))
     return [HANGS.format(seconds, where, limit) for seconds, where in timeouts if seconds > limit]
 
 
-def raised(old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[tuple[float, str]]:
+def raised_timeouts(old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[tuple[float, str]]:
     """Yield (seconds, location) of each time-out that a release adds or raises. Arguments map file -> text."""
     for file, text in new.items():
         if text != old.get(file) and "\0" not in text and not file.endswith((".md", ".txt")):

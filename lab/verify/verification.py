@@ -21,15 +21,22 @@ from lab.results.store import dated_folder, private_runs
 from lab.verify.change import Change
 from lab.verify.checkouts import two_commits
 from lab.verify.coverage import unexercised
-from lab.verify.decision import APPLYING, TAKING_BACK, Report
-from lab.verify.deployment import apply, proofread, take_back
+from lab.verify.decision import APPLYING, ROLLING_BACK, Report
+from lab.verify.deployment import apply, check_scripts, roll_back
 from lab.verify.foreign_keys import unindexed_keys
-from lab.verify.leftovers import differences, look
-from lab.verify.pairs import ComparisonPlan, Pair, broke_off
-from lab.verify.sides import BuiltSide, for_a_pair, in_step, together, two_replicas, yielding
-from lab.verify.timeouts import too_long
+from lab.verify.leftovers import differences, read_configuration
+from lab.verify.pairs import ComparisonPlan, Pair, abort_reason
+from lab.verify.sides import (
+    BuiltSide,
+    paired_scenario,
+    run_at_low_priority,
+    run_in_parallel,
+    run_synchronized,
+    two_replicas,
+)
+from lab.verify.timeouts import excessive_timeouts
 
-EXPECTED = Text(
+DURATION_NOTE = Text(
     "this usually takes {} minutes on two cores, and some more if the images have to be built",
     "双核机器上通常需要 {} 分钟，如需构建镜像还会多几分钟",
 )
@@ -38,16 +45,16 @@ EXPECTED = Text(
 def verify(change: Change, programme: ComparisonPlan, settings: LabSettings, say: Say, *, keep: bool = False) -> Report:
     """Compare a replica with the change to one without. settings: of both. Raises LabError if they do not come up."""
     report = Report(change, settings, programme, new_folder())
-    if refused := _error_of(partial(proofread, change, settings.engine)):
+    if refused := _error_of(partial(check_scripts, change, settings.engine)):
         return replace(report, refused=refused)
-    say(EXPECTED.format(programme.minutes))
+    say(DURATION_NOTE.format(programme.minutes))
     with lab_lock(settings.twin("verify")), two_replicas(settings, report.folder, say, keep=keep) as (before, after):
         if change.sql or change.playbook:
             after.build()
             say(Text("trying whether the change can be made at all", "先试一下变更能否执行"))
             if refused := _error_of(partial(apply, after.lab, change)):
                 return replace(report, refused=refused)
-        together(before.build, after.build)
+        run_in_parallel(before.build, after.build)
         _compare(report, before, after, say)
     return report
 
@@ -58,7 +65,7 @@ def verify_commit(
     """Compare this checkout with a commit, each rehearsed by its own code. Raises LabError if that is not possible."""
     title = Text("this checkout instead of {}", "以当前代码替换 {}").format(commit)
     report = Report(Change(title), settings, programme, new_folder())
-    say(EXPECTED.format(programme.minutes))
+    say(DURATION_NOTE.format(programme.minutes))
     with lab_lock(settings.twin("verify")), two_commits(commit, settings, report.folder, say, keep=keep) as sides:
         report.compared += programme.perform(sides[0], sides[1], say)
     return report
@@ -71,11 +78,13 @@ def new_folder() -> Path:
 
 def _compare(report: Report, before: BuiltSide, after: BuiltSide, say: Say) -> None:
     change, site = report.change, after.lab.hospital.site
-    snapshots = partial(together, partial(look, before.lab), partial(look, after.lab))
+    snapshots = partial(
+        run_in_parallel, partial(read_configuration, before.lab), partial(read_configuration, after.lab)
+    )
     first, keys = snapshots(), unindexed_keys(after.lab)
     report.applied, report.refused = _run_under_load(before, after, APPLYING, partial(apply, after.lab, change))
-    report.objections += too_long(change, site)
-    if report.refused or any(map(broke_off, report.applied)):
+    report.objections += excessive_timeouts(change, site)
+    if report.refused or any(map(abort_reason, report.applied)):
         return
     locks = Text(
         "the foreign key {} has no index: Oracle locks the whole table", "外键 {} 没有索引，Oracle 会锁住整张表"
@@ -84,9 +93,9 @@ def _compare(report: Report, before: BuiltSide, after: BuiltSide, say: Say) -> N
     changed = snapshots()
     report.compared += report.programme.perform(before, after, say)
     report.unexercised += unexercised(change, site, differences(first, changed), changed[1])
-    rollback = partial(take_back, after.lab, change, report.settings.variables)
-    report.taken_back, report.back_refused = _run_under_load(before, after, TAKING_BACK, rollback)
-    if not report.back_refused and not any(map(broke_off, report.taken_back)):
+    rollback = partial(roll_back, after.lab, change, report.settings.variables)
+    report.taken_back, report.rollback_error = _run_under_load(before, after, ROLLING_BACK, rollback)
+    if not report.rollback_error and not any(map(abort_reason, report.taken_back)):
         report.left, report.looked_at = differences(first, snapshots()), len(first[1])
 
 
@@ -96,14 +105,14 @@ def _run_under_load(before: BuiltSide, after: BuiltSide, what: str, work: Callab
 
     def body(action: Callable[[], None], hospital: Hospital) -> None:
         with hospital.disturbance(what):
-            errors.append(_error_of(partial(yielding, action)))
-            hospital.stage.scenario.cue()
+            errors.append(_error_of(partial(run_at_low_priority, action)))
+            hospital.context.scenario.cue()
 
     after.say(what)
     limits = after.lab.hospital.site.limits_for(Limits())
-    scenario = for_a_pair(Scenario("3.1-one-node", what, limits=limits, purpose=CHANGE), seed=0)
+    scenario = paired_scenario(Scenario("3.1-one-node", what, limits=limits, purpose=CHANGE), seed=0)
     sides = partial(before.perform, partial(body, lambda: None)), partial(after.perform, partial(body, work))
-    return Pair(*in_step(scenario, *sides)), max(errors, default="")
+    return Pair(*run_synchronized(scenario, *sides)), max(errors, default="")
 
 
 def _error_of(work: Callable[[], None]) -> str:

@@ -12,8 +12,8 @@ from typing import Any
 
 from lab.core.text import Say
 from lab.core.wait import pace
-from lab.plan.limits import Limits, Takeover
-from lab.rehearsal.cluster_log import moments
+from lab.plan.limits import FailoverRule, Limits
+from lab.rehearsal.cluster_log import parse_cluster_log
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.scenario import Scenario
@@ -51,10 +51,10 @@ class Watch:
 
 def watch(lab: Lab, minutes: float, busy: int, say: Say) -> Watch:
     """Run the workload beside CPU-bound processes and collect the cluster's false alarms."""
-    limits = lab.hospital.site.limits_for(Limits(takeover=Takeover.FORBIDDEN))
+    limits = lab.hospital.site.limits_for(Limits(takeover=FailoverRule.FORBIDDEN))
     alarms: list[str] = []
 
-    def story(hospital: Hospital) -> None:
+    def body(hospital: Hospital) -> None:
         since = time.time()
         with hospital.disturbance("nothing"), busy_machine(busy, minutes * 60):
             for minute in range(int(minutes)):
@@ -63,7 +63,7 @@ def watch(lab: Lab, minutes: float, busy: int, say: Say) -> Watch:
             pace(minutes % 1 * 60)
         alarms.extend(alarms_since(lab, since))
 
-    done = rehearse(lab, Scenario("3.1-one-node", "nothing happens", limits=limits, pace=VISITS), story, say)
+    done = rehearse(lab, Scenario("3.1-one-node", "nothing happens", limits=limits, pace=VISITS), body, say)
     problems = [f"{finding.checker}: {finding.summary}" for finding in done.verdict.findings if finding.red]
     return Watch(minutes, busy, tuple(alarms), done.verdict.figures.get("outage_s"), tuple(problems), str(done.path))
 
@@ -74,7 +74,7 @@ def alarms_since(lab: Lab, since: float) -> list[str]:
     return [
         f"{host.name}: {moment.text}"
         for host in lab.topology.group("dbservers")
-        for moment in moments(lab.exec(host.name, [*command, "--since", f"@{since:.0f}"]).stdout.splitlines())
+        for moment in parse_cluster_log(lab.exec(host.name, [*command, "--since", f"@{since:.0f}"]).stdout.splitlines())
     ]
 
 

@@ -16,11 +16,11 @@ from lab.core.text import Say
 from lab.core.wait import wait_until
 from lab.rehearsal import array_power
 from lab.rehearsal.steady_state import wait_steady
-from lab.rehearsal.targets import Target, hosts_of, plugged_into, switch_in_use
+from lab.rehearsal.targets import Target, hosts_on_network, resolve_target, switch_in_use
 from lab.replica.docker.array import HEALTHY, REBUILDING, array_status, console_status, replace_failed
 from lab.replica.docker.servers import ORADATA
 from lab.replica.faults import registry
-from lab.replica.faults.processes import PROC, first_process, namespace_of, processes_in
+from lab.replica.faults.processes import PROC, init_pid_of, namespace_of, processes_in
 from lab.replica.provision import Lab
 from tests.bench.database import CommitLoop, connect, main_database, scratch_table
 
@@ -89,7 +89,9 @@ def _stalled(lab: Lab, stall: Stall, commits: CommitLoop) -> float:
     switch = switch_in_use(lab.topology)
     fault = stall.fault.format(switch=switch)
     hosts = (
-        plugged_into(lab.topology, switch) if stall.target is Target.SWITCH else hosts_of(lab.topology, stall.target)
+        hosts_on_network(lab.topology, switch)
+        if stall.target is Target.SWITCH
+        else resolve_target(lab.topology, stall.target)
     )
     begin = time.monotonic()
     try:
@@ -132,7 +134,7 @@ def _whole(lab: Lab) -> None:
 def rebuild(lab: Lab, say: Say) -> Values:
     """Time the rebuild of a disk with extra data on the LUN; return seconds, used_bytes and s_per_gib."""
     say(f"a rebuild with {BALLAST_MIB} MiB more than usual")
-    disk = hosts_of(lab.topology, Target.DISK)[0]
+    disk = resolve_target(lab.topology, Target.DISK)[0]
     with _ballast(lab) as used:
         registry.inject(lab, "power-loss", disk)
         wait_until(lambda: array_status(lab.topology).concerns, 30, "the array to detect the missing disk")
@@ -200,7 +202,7 @@ def _memory(lab: Lab) -> float:
     total = 0
     for group in ("controllers", "disks"):
         for host in lab.topology.group(group):
-            for pid in processes_in(namespace_of(first_process(lab, host.name))):
+            for pid in processes_in(namespace_of(init_pid_of(lab, host.name))):
                 with suppress(OSError):  # it has ended
                     rollup = (PROC / str(pid) / "smaps_rollup").read_text()
                     total += int(next(line.split()[1] for line in rollup.splitlines() if line.startswith("Pss:")))

@@ -14,16 +14,16 @@ import click
 from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
-from lab.core.settings import chosen_site
+from lab.core.settings import selected_site
 from lab.core.text import Say
 from lab.plan.catalogue import read_catalogue
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 from lab.replica.site.production import production_variables
 from lab.results.report.table import print_verdicts
-from lab.results.run_data import load_evidence
+from lab.results.run_data import load_run_data
 from lab.results.store import find_run
-from lab.results.verdict import EXIT
+from lab.results.verdict import EXIT_STATUS
 from tests.bench import alarms as alarms_bench
 from tests.bench import array as array_bench
 from tests.bench import comparisons as comparisons_bench
@@ -65,7 +65,7 @@ def _replica(options: Options, production: bool = False) -> Iterator[tuple[Lab, 
 
     Raises BadInput for a custom site.
     """
-    if chosen_site():
+    if selected_site():
         raise BadInput("This is measured with the sample hospital", todo="Leave out --site, and unset LAB_SITE")
     lab = Lab(replace(options.new_settings(), variables=production_variables(options.inventory) if production else {}))
     with progress(quiet=options.json) as say, lab_lock(lab.settings):
@@ -171,7 +171,7 @@ def mutants(options: Options, live: bool) -> int:
     tests/mutants/live/, with a rehearsal and a reset each.
 
     Exit status: 0 every planted breakage was found, 1 one was not, 2 none could be planted."""
-    own = chosen_site() is not None
+    own = selected_site() is not None
     results = judge_mutants(passed_runs(), [mutant for mutant in read_mutants() if mutant.site is own])
     if live:
         with _replica(options) as (lab, say):
@@ -194,7 +194,7 @@ def changes(options: Options, run: str | None, count: int, seed: int) -> int:
     RUN is named as for `lab report --check`. This needs no replica and leaves the stored run unchanged.
 
     Exit status: 0 at least 95 % were noticed, 1 fewer, 2 the run does not pass as it is."""
-    tried = list(random_changes(load_evidence(find_run(run)), count, seed))
+    tried = list(random_changes(load_run_data(find_run(run)), count, seed))
     missed = sorted(f"survived: {trial.what}" for trial in tried if not trial.noticed)
     summary = "\n".join((*missed, f"{count - len(missed)} of {count} random changes were noticed"))
     click.echo(json.dumps([asdict(trial) for trial in tried], indent=1) if options.json else summary)
@@ -289,4 +289,4 @@ def soak(options: Options, faults: int, seed: int | None) -> int:
     else:
         print_verdicts([done.verdict])
         click.echo(f"report: {done.report}")
-    return EXIT[done.verdict.verdict]
+    return EXIT_STATUS[done.verdict.verdict]

@@ -14,10 +14,10 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 from lab.verify.change import Change
-from lab.verify.comparison import PAIRS, Comparison, Difference
+from lab.verify.comparison import MIN_PAIRS, Comparison, Difference
 from lab.verify.deployment import apply
-from lab.verify.pairs import Compared, pairs_of
-from lab.verify.sides import together, two_replicas
+from lab.verify.pairs import PairedRuns, run_pairs
+from lab.verify.sides import run_in_parallel, two_replicas
 from lab.verify.verification import new_folder
 
 SLOWER = 1.2  # times as long as usual, which must be found
@@ -58,17 +58,17 @@ class Trust:
 def measure(settings: LabSettings, takeover: Rehearsal, comparisons: int, say: Say) -> Trust:
     """Compare two equal replicas repeatedly, then once with a failover SLOWER times as long. Raises LabError."""
     with lab_lock(settings.twin("verify")), two_replicas(settings, new_folder(), say) as (before, after):
-        together(before.build, after.build)
-        pairs = pairs_of(before, after, takeover)
+        run_in_parallel(before.build, after.build)
+        pairs = run_pairs(before, after, takeover)
 
         def compared(name: str) -> Comparison:
-            comparison = Compared(takeover, tuple(islice(pairs, PAIRS))).outages
+            comparison = PairedRuns(takeover, tuple(islice(pairs, MIN_PAIRS))).outages
             say(f"{name}: {comparison.shift} ({' '.join(f'{more:+.2f}' for more in comparison.differences)} s)")
             return comparison
 
         alike = tuple(compared(f"equal builds, {number + 1} of {comparisons}") for number in range(comparisons))
         apply(after.lab, _later(after.lab, (SLOWER - 1) * median(s for comparison in alike for s in comparison.before)))
-        after.hours.close()
+        after.workload.close()
         return Trust(alike, compared("a slower takeover"))
 
 

@@ -15,9 +15,9 @@ from docker.models.containers import Container
 from lab.core.errors import MachineNotReady
 from lab.core.settings import LabSettings
 from lab.core.wait import wait_until
-from lab.replica.docker.containers import find
+from lab.replica.docker.containers import find_container
 from lab.replica.docker.execution import run_in_container
-from lab.replica.docker.labels import of_lab
+from lab.replica.docker.labels import lab_labels
 from lab.replica.faults.processes import PROC, namespace_of, processes_in
 
 READY = b"DATABASE IS READY TO USE!"
@@ -49,7 +49,7 @@ class Bench:
     def begin(self) -> float:
         """Start a new container on a new volume; return the seconds until it is ready."""
         self.remove()
-        labels = of_lab(self.settings, "helper")
+        labels = lab_labels(self.settings, "helper")
         self.client.volumes.create(self.name, labels=labels)
         volumes = {self.name: ORADATA, **self.shared}
         begin = time.monotonic()
@@ -73,7 +73,7 @@ class Bench:
 
     def remove(self) -> None:
         """Remove the container and its volume."""
-        if (container := find(self.client, self.name)) is not None:
+        if (container := find_container(self.client, self.name)) is not None:
             container.remove(force=True, v=True)
         for volume in self.client.volumes.list(filters={"name": self.name}):
             volume.remove(force=True)

@@ -9,7 +9,7 @@ from typing import Any
 
 from lab.core.text import Say
 from lab.rehearsal.runner import rehearse
-from lab.rehearsal.suites.session import rehearsal
+from lab.rehearsal.suites.session import find_rehearsal
 from lab.replica.provision import Lab
 from tests.bench.figures import two_digits
 
@@ -52,13 +52,13 @@ class Openings:
 
 def measure(lab: Lab, runs: int, say: Say) -> Openings:
     """Repeatedly rehearse losing the main system, working on the emergency server and merging."""
-    scenario = rehearsal(PROCEDURE, TRIGGER, TARGET)
+    scenario = find_rehearsal(PROCEDURE, TRIGGER, TARGET)
     openings: list[float | None] = []
     ages: list[float | None] = []
     verdicts, paths = [], []
     for number in range(1, runs + 1):
         say(f"day {number} of {runs}")
-        done = rehearse(lab, scenario, scenario.story, say)
+        done = rehearse(lab, scenario, scenario.body, say)
         figures = next((finding.figures for finding in done.verdict.findings if finding.checker == RULES), {})
         openings.append(figures.get("opening_s"))
         ages.append(figures.get("copy_age_s"))

@@ -11,7 +11,7 @@ from typing import Any
 
 from lab.core.settings import LabSettings, runs_root
 from lab.rehearsal.versions import git_state
-from lab.results.store import write_whole
+from lab.results.store import write_atomically
 
 
 def store(kind: str, figures: Mapping[str, Any], settings: LabSettings) -> Path:
@@ -20,7 +20,7 @@ def store(kind: str, figures: Mapping[str, Any], settings: LabSettings) -> Path:
     path.parent.mkdir(parents=True, exist_ok=True)
     machine = {"processors": os.cpu_count(), "load": [round(load, 2) for load in os.getloadavg()]}
     circumstances = {"engine": settings.engine, "size": settings.size, "git": git_state(), "machine": machine}
-    write_whole(path, json.dumps({**circumstances, **figures}, indent=1) + "\n")
+    write_atomically(path, json.dumps({**circumstances, **figures}, indent=1) + "\n")
     return path
 
 

@@ -21,26 +21,26 @@ from lab.plan.limits import Limits
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.steady_state import forget_failures
-from lab.rehearsal.targets import Strike, Target
+from lab.rehearsal.steady_state import clear_cluster_failures
+from lab.rehearsal.targets import Injection, Target
 from lab.replica.health.runner import check_replica
 from lab.replica.provision import Lab
 from lab.results.verdict import Verdict
 
 # What pairs are known to meet, in bug reports, mailing lists and vendors' notes.
 INCIDENTS = (
-    *(Strike(fault, target) for fault in ("power-loss", "power-supply", "bmc-dead", "freeze", "restart", "cut-lan",
+    *(Injection(fault, target) for fault in ("power-loss", "power-supply", "bmc-dead", "freeze", "restart", "cut-lan",
         "cut-interconnect", "cut-all-networks") for target in (Target.ACTIVE, Target.PASSIVE)),
-    *(Strike(fault, Target.ACTIVE) for fault in ("kill-database", "hang-database", "switchover", "split-brain",
+    *(Injection(fault, Target.ACTIVE) for fault in ("kill-database", "hang-database", "switchover", "split-brain",
         "port-closed", "account-locked", "storage-full")),
-    *(Strike(fault, Target.PASSIVE) for fault in ("port-taken", "cluster-stopped")),
-    Strike("address-conflict", Target.EMERGENCY),
-    Strike("power-loss", Target.EMERGENCY),  # the third vote
-    Strike("power-loss", Target.OWNER),
-    Strike("power-loss", Target.DISK),
-    Strike("array-split", Target.CONTROLLERS),
+    *(Injection(fault, Target.PASSIVE) for fault in ("port-taken", "cluster-stopped")),
+    Injection("address-conflict", Target.EMERGENCY),
+    Injection("power-loss", Target.EMERGENCY),  # the third vote
+    Injection("power-loss", Target.OWNER),
+    Injection("power-loss", Target.DISK),
+    Injection("array-split", Target.CONTROLLERS),
 )  # fmt: skip
-PATIENCE = 45.0  # seconds to wait for the service to come back by itself
+TIMEOUT_S = 45.0  # seconds to wait for the service to come back by itself
 APART = 30.0  # seconds between two incidents, after which the cluster has dealt with the first
 MAY_HAPPEN = {"outage", "no-failures", "takeover"}  # to a pair that meets two incidents
 # Where nothing fences a server that the disk array hears nothing of, the array gives its storage to others after a
@@ -75,7 +75,7 @@ class Endured:
         return asdict(self) | {"sound": self.sound}
 
 
-def drawn(pairs: int, seed: int) -> list[tuple[Strike, Strike]]:
+def drawn(pairs: int, seed: int) -> list[tuple[Injection, Injection]]:
     """Choose random pairs of different incidents, determined by the seed."""
     lot = random.Random(seed)
     return [(first, second) for first, second in (lot.sample(INCIDENTS, 2) for _ in range(pairs))]
@@ -86,8 +86,8 @@ def endure(lab: Lab, pairs: int, seed: int, say: Say) -> Iterator[Endured]:
     delays = random.Random(seed)
 
     @cache
-    def trial(strikes: tuple[Strike, ...], delay: float) -> Endured:
-        endured = _one(lab, strikes, delay, say)
+    def trial(injections: tuple[Injection, ...], delay: float) -> Endured:
+        endured = _one(lab, injections, delay, say)
         if endured.problems:
             lab.reset(say)
         return endured
@@ -98,7 +98,9 @@ def endure(lab: Lab, pairs: int, seed: int, say: Say) -> Iterator[Endured]:
         yield replace(endured, cause=shrunk(pair, endured, trial))
 
 
-def shrunk(pair: tuple[Strike, ...], endured: Endured, trial: Callable[[tuple[Strike, ...], float], Endured]) -> str:
+def shrunk(
+    pair: tuple[Injection, ...], endured: Endured, trial: Callable[[tuple[Injection, ...], float], Endured]
+) -> str:
     """Reduce a failing pair to one incident, both at any interval, or both within seconds; empty if it passed.
 
     trial: rehearses incidents, so many seconds apart.
@@ -115,49 +117,49 @@ def shrunk(pair: tuple[Strike, ...], endured: Endured, trial: Callable[[tuple[St
     return "both within seconds"
 
 
-def _one(lab: Lab, strikes: Sequence[Strike], delay: float, say: Say) -> Endured:
+def _one(lab: Lab, injections: Sequence[Injection], delay: float, say: Say) -> Endured:
     limits = lab.hospital.site.limits_for(Limits(rto_s=600.0, undisturbed_s=600.0, min_operations=1))
-    scenario = Scenario("3.1-one-node", named(strikes), limits=limits, served=1)
+    scenario = Scenario("3.1-one-node", named(injections), limits=limits, served=1)
     needed: list[str] = []
 
-    def story(hospital: Hospital) -> None:
-        stage = hospital.stage
-        hosts = [stage.hosts_of(strike.target) for strike in strikes]
-        stage.strike(*strikes[0], hosts[0])
-        for strike, at in zip(strikes[1:], hosts[1:], strict=True):
+    def body(hospital: Hospital) -> None:
+        context = hospital.context
+        hosts = [context.hosts_of(injection.target) for injection in injections]
+        context.inject(*injections[0], hosts[0])
+        for injection, at in zip(injections[1:], hosts[1:], strict=True):
             pace(delay)
             with suppress(BadInput, StepFailed):  # a server that is off already cannot have every incident
-                stage.strike(*strike, at)
+                context.inject(*injection, at)
         try:
-            stage.await_service(patience=PATIENCE)
+            context.wait_for_service(timeout=TIMEOUT_S)
         except TimedOut:
             needed.extend(problem_lines(check_replica(lab).errors) or [""])
-            stage.repair_and_start()
-            forget_failures(lab)
-            stage.await_service(patience=2 * scenario.steady)
+            context.repair_and_start()
+            clear_cluster_failures(lab)
+            context.wait_for_service(timeout=2 * scenario.steady)
 
-    done = rehearse(lab, scenario, story, say)
+    done = rehearse(lab, scenario, body, say)
     return Endured(
-        named(strikes),
+        named(injections),
         done.verdict.figures["outage_s"],
         not needed,
         tuple(filter(None, needed)),
-        tuple(problems(done.verdict, strikes)),
+        tuple(problems(done.verdict, injections)),
         str(done.path),
     )
 
 
-def problems(verdict: Verdict, strikes: Sequence[Strike]) -> list[str]:
+def problems(verdict: Verdict, injections: Sequence[Injection]) -> list[str]:
     """List the findings that no pair of incidents excuses."""
-    faults = {strike.fault for strike in strikes}
+    faults = {injection.fault for injection in injections}
     excused = MAY_HAPPEN | (UNFENCED_MAY_LOSE if any(some <= faults for some in UNFENCED) else set())
     bad = [finding for finding in verdict.findings if finding.red and finding.checker not in excused]
     return [f"{finding.checker}: {finding.summary}" for finding in bad]
 
 
-def named(strikes: Sequence[Strike]) -> str:
+def named(injections: Sequence[Injection]) -> str:
     """Describe a pair of incidents as text."""
-    return " then ".join(f"{strike.fault} on {strike.target}" for strike in strikes)
+    return " then ".join(f"{injection.fault} on {injection.target}" for injection in injections)
 
 
 def lines(pair_result: Endured) -> list[str]:

@@ -17,7 +17,7 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.text import Say
 from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import connect
-from lab.replica.faults.processes import PROC, command_line, first_process, namespace_of, processes_in
+from lab.replica.faults.processes import PROC, command_line, init_pid_of, namespace_of, processes_in
 from lab.replica.images.engines.registry import engine
 from lab.replica.provision import Lab
 from tests.bench.figures import two_digits
@@ -28,7 +28,7 @@ SCHEMA = "HIS"
 PROGRAMS = ("lab.services.emergency", "expdp", "impdp", "dumpcheck", "datapump")
 BY_HAND = "/opt/oracle/admin/dpdump/by-hand"
 JOBS = 2  # as many as the night's own (roles dump_source and emergency_server)
-PATIENCE = 3 * 3600.0
+TIMEOUT_S = 3 * 3600.0
 LEAST_RATIO = 0.8
 FLAT = 1.2  # times the memory of the smallest size, for the largest
 ROUNDS, QUICK = 3, 60.0  # a night that takes no more than so many seconds is measured so often
@@ -68,7 +68,7 @@ class Memory:
     _thread: threading.Thread | None = None
 
     def __enter__(self) -> Memory:
-        namespaces = [namespace_of(first_process(self.lab, host)) for host in self.hosts]
+        namespaces = [namespace_of(init_pid_of(self.lab, host)) for host in self.hosts]
         self._thread = threading.Thread(target=self._look, args=(namespaces,), daemon=True)
         self._thread.start()
         return self
@@ -181,12 +181,12 @@ def _one_size(lab: Lab, gigabytes: float, say: Say) -> Values:
 
 def _round(lab: Lab, gigabytes: float, say: Say) -> Values:
     """Time a nightly copy, then the same copy with the engine's own tools."""
-    server = EmergencyServer(lab, Quiet(say), PATIENCE)
+    server = EmergencyServer(lab, Quiet(say), TIMEOUT_S)
     active = lab.active()
     if active is None:
         raise StepFailed("No node has the database open", todo="Run `lab reset`")
     with Memory(lab, (active, server.name)) as memory:
-        night = server.night(f"{gigabytes:g} GB")
+        night = server.run_nightly_copy(f"{gigabytes:g} GB")
     if night["failed"]:
         raise StepFailed(f"The nightly copy of {gigabytes:g} GB failed", where=night["failed"])
     by_hand = {kind: _by_hand(lab, active, server.name, kind == ENCRYPTED, say) for kind in (PLAIN, ENCRYPTED)}
@@ -233,9 +233,9 @@ def _by_hand(lab: Lab, source: str, target: str, encrypted: bool, say: Say) -> d
     say(f"the same by hand, without Data Pump{', encrypted' * encrypted}")
     words = [BY_HAND, str(JOBS), SCHEMA, *["encrypted"] * encrypted]
     acts: dict[str, Callable[[], object]] = {
-        "dump": lambda: lab.exec(source, [verbs["rawdump"], *words], timeout=PATIENCE, stdin=f"{PASSWORD}\n"),
+        "dump": lambda: lab.exec(source, [verbs["rawdump"], *words], timeout=TIMEOUT_S, stdin=f"{PASSWORD}\n"),
         "copy": lambda: _carry(lab, source, target),
-        "restore": lambda: lab.exec(target, [verbs["rawrestore"], *words], timeout=PATIENCE, stdin=f"{PASSWORD}\n"),
+        "restore": lambda: lab.exec(target, [verbs["rawrestore"], *words], timeout=TIMEOUT_S, stdin=f"{PASSWORD}\n"),
     }
     try:
         return {name: _seconds(act) for name, act in acts.items()}

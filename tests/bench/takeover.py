@@ -13,16 +13,16 @@ from typing import Any
 from lab.core.errors import BadInput, CannotJudge
 from lab.core.text import Say
 from lab.core.wait import pace, wait_until
-from lab.plan.limits import Limits, Takeover
+from lab.plan.limits import FailoverRule, Limits
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.steady_state import STEADY_SECONDS
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults import registry
 from lab.replica.provision import Lab
-from lab.results.report.phases import first_moments
-from lab.results.run_data import load_evidence
+from lab.results.report.phases import first_event_times
+from lab.results.run_data import load_run_data
 from tests.bench.figures import two_digits
 
 BUDGET_S = Limits().rto_s  # the plan's: the replica should resemble production, not beat it
@@ -67,8 +67,8 @@ def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
     """Return the rehearsals in which the database must move, without their steps. Raises BadInput."""
     moving = (
         scenario
-        for scenario in rehearsals()
-        if scenario.limits.takeover is Takeover.REQUIRED and " then " not in scenario.trigger
+        for scenario in collect_rehearsals()
+        if scenario.limits.takeover is FailoverRule.REQUIRED and " then " not in scenario.trigger
     )
     if chosen := [
         scenario.without_steps() for scenario in moving if scenario.matches(["3.1-one-node"], trigger, "active")
@@ -95,9 +95,9 @@ def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
     Each run injects a little later, so that the faults fall at different moments between two probes.
     """
 
-    def story(later: float, hospital: Hospital) -> None:
+    def body(later: float, hospital: Hospital) -> None:
         pace(later)
-        scenario.story(hospital)
+        scenario.body(hospital)
 
     outages: list[float | None] = []
     moments: dict[str, list[float]] = defaultdict(list)
@@ -105,12 +105,12 @@ def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
     for number in range(1, runs + 1):
         say(f"{scenario.trigger}, run {number} of {runs}")
         seat_coordinator(lab, on_standby=number % 2 == 0)
-        done = rehearse(lab, scenario, partial(story, PROBE_S * (number - 1) / runs), say)
+        done = rehearse(lab, scenario, partial(body, PROBE_S * (number - 1) / runs), say)
         outages.append(done.verdict.figures.get("outage_s"))
         verdicts.append(str(done.verdict.verdict))
         paths.append(str(done.path))
         with suppress(CannotJudge):  # it broke off before the fault: the verdict says so
-            for name, since in first_moments(load_evidence(done.path)).items():
+            for name, since in first_event_times(load_run_data(done.path)).items():
                 moments[name].append(since)
     middle = {name: round(median(times), 2) for name, times in moments.items()}
     ordered = dict(sorted(middle.items(), key=lambda item: item[1]))

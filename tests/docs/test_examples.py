@@ -11,7 +11,7 @@ from lab.cli import cli
 from lab.cli.commands.evidence import WritesByDefault
 from lab.core.settings import PROJECT
 from lab.replica.site.loader import problems
-from lab.replica.site.scaffold import make_site, proposals
+from lab.replica.site.scaffold import default_answers, make_site
 from lab.verify.change import read_change
 from tests.docs.examples import blocks, save_examples
 
@@ -46,11 +46,11 @@ def test_a_wrong_command_line_is_detected(line: str) -> None:
 
 def test_example_changes_are_valid(tmp_path: Path) -> None:
     changes = [read_change(path) for path in save_examples("docs/verify.md", tmp_path) if "title:" in path.read_text()]
-    assert [change.lacks for change in changes] == [[], [], []]
+    assert [change.missing_rollbacks for change in changes] == [[], [], []]
 
 
 def test_example_operations_and_application_load_in_a_site(tmp_path: Path) -> None:
-    make_site(tmp_path, proposals(tmp_path))
+    make_site(tmp_path, default_answers(tmp_path))
     (tmp_path / "application").mkdir()
     (tmp_path / "application" / "server.py").touch()
     for language, name in (("sql", "operations/pay.sql"), ("http", "operations/post.http"), ("yaml", "site.yml")):

@@ -7,7 +7,7 @@ import re
 
 from lab.core.settings import PROJECT
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.results.store import stored_runs
 
 PAGE = PROJECT / "docs" / "pair.md"
@@ -16,7 +16,7 @@ TABLE = re.compile(re.escape(HEAD) + r"(?:\|.*\n)*")
 
 
 def incidents() -> list[Rehearsal]:
-    return [scenario for scenario in rehearsals() if "test_pair_incidents" in scenario.test]
+    return [scenario for scenario in collect_rehearsals() if "test_pair_incidents" in scenario.test]
 
 
 def beginning(incident: Rehearsal) -> str:

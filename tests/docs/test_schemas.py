@@ -20,7 +20,7 @@ SCHEMAS = {
     "drill": ("lab.training.drills.drill:Drill", "lab/training/drills/scenarios/*.yml"),
     "exercise": ("lab.training.exercises.programme:Programme", "tests/unit/training/exercises/exercise.yml"),
     "roles": ("lab.plan.files:RolesFile", "lab/plan/roles.yml"),
-    "struck": ("lab.plan.files:StruckFile", "lab/replica/site/example/plan/struck.yml"),
+    "struck": ("lab.plan.files:ExclusionsFile", "lab/replica/site/example/plan/struck.yml"),
 }
 
 

@@ -16,11 +16,11 @@ from tests.conftest import NAME
 
 def _tell_the_backend() -> None:
     topology = read_topology(make_settings(NAME))
-    groups: dict[str, list[str]] = {"all": [host.name for host in topology.manned]}
-    for host in topology.manned:
+    groups: dict[str, list[str]] = {"all": [host.name for host in topology.started_hosts]}
+    for host in topology.started_hosts:
         for group in host.groups:
             groups.setdefault(group, []).append(host.name)
-    LabBackend.know(groups, {host.name: host.container for host in topology.hosts.values()})
+    LabBackend.set_inventory(groups, {host.name: host.container for host in topology.hosts.values()})
 
 
 _tell_the_backend()

@@ -36,7 +36,9 @@ def one_node(inventory: Path, failed: str, more: str = "") -> subprocess.Complet
 
 def running_since(lab: Lab) -> dict[str, str]:
     """Server -> since when it runs, and since when its HttpServer does."""
-    moments = {host.name: str(lab.container(host.name).attrs["State"]["StartedAt"]) for host in lab.topology.manned}
+    moments = {
+        host.name: str(lab.container(host.name).attrs["State"]["StartedAt"]) for host in lab.topology.started_hosts
+    }
     for host in lab.topology.group("appservers"):
         show = ["systemctl", "show", "-p", "ActiveEnterTimestamp", "haproxy"]
         moments[host.name] += lab.exec(host.name, show).stdout
@@ -85,7 +87,7 @@ def test_your_own_checks_are_red_on_each_server_that_fails_them(lab: Lab, tmp_pa
         "def test_cluster(host):\n    assert host.file('/etc/corosync/authkey').exists\n"
     )
     red = {line.partition("]")[0] for line in failed_checks(lab, checks)}
-    others = {host.name for host in lab.topology.manned if host.server_class != "dbserver"}
+    others = {host.name for host in lab.topology.started_hosts if host.server_class != "dbserver"}
     assert red == {f"test_cluster[ansible://{name}" for name in others}
     checks.write_text("import nosuch\n")
     with pytest.raises(BadInput, match="my_checks.py"):

@@ -19,7 +19,7 @@ def test_status_output_and_errors_come_back(bmc) -> None:
 
 
 def test_a_hanging_command_is_ended(bmc, monkeypatch) -> None:
-    monkeypatch.setattr(lab_backend, "SECONDS", 0.2)
+    monkeypatch.setattr(lab_backend, "TIMEOUT_S", 0.2)
     assert bmc.run("sleep 30").rc == 124
 
 

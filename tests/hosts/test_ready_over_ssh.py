@@ -14,8 +14,8 @@ from click.testing import CliRunner
 from lab.cli.commands.ready import command
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
-from lab.rehearsal.final_reads import administer
-from lab.rehearsal.steady_state import forget_failures
+from lab.rehearsal.final_reads import connect_as_system
+from lab.rehearsal.steady_state import clear_cluster_failures
 from lab.replica.docker.engine import connect
 from lab.replica.docker.keys import ssh_key
 from lab.replica.faults import registry
@@ -55,7 +55,7 @@ def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pa
     """Give the replica's servers Debian's sudo and the account, and describe them as real servers."""
     folder, (private, public), password = tmp_path_factory.mktemp("production"), ssh_key(), f"p{secrets.token_hex(8)}"
     files, groups = {"key": private, "db": password, "known": ""}, {}
-    with administer(lab) as session:
+    with connect_as_system(lab) as session:
         for statement in (f"CREATE USER readiness IDENTIFIED BY {password}", *GRANTS):
             session.cursor().execute(statement)
     source = connect().containers.create(debian(connect()), "true")
@@ -104,4 +104,4 @@ def test_a_latent_fault_is_reported(lab: Lab, inventory: Path, fault: str) -> No
         wait_until(lambda: code in codes(inventory), 60, code)
     finally:
         registry.heal(lab, fault, host)
-        forget_failures(lab)
+        clear_cluster_failures(lab)

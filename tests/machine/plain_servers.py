@@ -25,7 +25,7 @@ from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.keys import Authority, ssh_key
 from lab.replica.images.apt import SUITE
 from lab.replica.images.base import from_packages
-from lab.replica.images.builder import RIGHTS
+from lab.replica.images.builder import BUILD_CAPABILITIES
 from lab.replica.images.content import digest
 from lab.services.bmc.server import make_tls
 from tests.unit.services.bmc.conftest import PASSWORD, basic
@@ -99,7 +99,13 @@ def debian(client: docker.DockerClient) -> str:
 @contextmanager
 def plain_hospital(client: docker.DockerClient, folder: Path) -> Iterator[Hospital]:
     disks = TMPFS | dict.fromkeys(("/backup", "/u01/oradata"), "size=16m,mode=755")
-    options = {"volumes": [CGROUP_BIND], "tmpfs": disks, "cap_add": RIGHTS, "environment": ENVIRONMENT, **SYSTEMD}
+    options = {
+        "volumes": [CGROUP_BIND],
+        "tmpfs": disks,
+        "cap_add": BUILD_CAPABILITIES,
+        "environment": ENVIRONMENT,
+        **SYSTEMD,
+    }
     hospital, addresses = Hospital(folder, {}), []
     with ExitStack() as stack:
         for name in NAMES:

@@ -33,7 +33,7 @@ def server(monkeypatch: pytest.MonkeyPatch) -> Iterator[Any]:
     unshare = subprocess.Popen(["unshare", "--pid", "--fork", "--kill-child", "bash", "-c", script])
     try:
         first = wait_until(lambda: _child(unshare.pid), 60, "the first process of the namespace")
-        monkeypatch.setattr(application_programs, "first_process", lambda _, host: first if host == HOST else 0)
+        monkeypatch.setattr(application_programs, "init_pid_of", lambda _, host: first if host == HOST else 0)
         lab = Server()
         wait_until(lambda: all(program_processes(lab, HOST, name) for name in ("CE00", "CE01")), 60, "both programs")
         yield lab
@@ -52,19 +52,19 @@ def test_killing_one_program_leaves_the_other_running(server: Any) -> None:
     assert fault_named("kill-ce00").inject(server, HOST) == "processes of CE00 gone: 1 of 1"
     assert not program_processes(server, HOST, "CE00")
     assert program_processes(server, HOST, "CE01") == other
-    assert fault_named("kill-ce00").left(server) == []
+    assert fault_named("kill-ce00").leftovers(server) == []
 
 
 def test_a_hung_program_is_detected_and_resumes(server: Any) -> None:
     fault = fault_named("hang-ce01")
     fault.inject(server, HOST)
-    wait_until(lambda: fault.left(server) == [HOST], 60, "the hung program to show")
-    assert fault_named("hang-ce00").left(server) == []
+    wait_until(lambda: fault.leftovers(server) == [HOST], 60, "the hung program to show")
+    assert fault_named("hang-ce00").leftovers(server) == []
     fault.heal(server, HOST)
     fault.heal(server, HOST)
     (pid,) = program_processes(server, HOST, "CE01")
     wait_until(lambda: state(pid) != "T", 60, "it to go on")
-    assert fault.left(server) == []
+    assert fault.leftovers(server) == []
 
 
 def test_a_server_that_is_off_has_no_programs(server: Any) -> None:

@@ -65,11 +65,11 @@ def struck(servers: Lab, request: pytest.FixtureRequest) -> Iterator[Lab]:
     name, host = request.param
     registry.inject(servers, name, host)
     registry.inject(servers, name, host)
-    assert registry.left(servers) == [f"{name} on {host}"]
+    assert registry.leftovers(servers) == [f"{name} on {host}"]
     yield servers
     registry.heal(servers, name, host)
     registry.heal(servers, name, host)
-    assert registry.left(servers) == []
+    assert registry.leftovers(servers) == []
 
 
 @pytest.mark.parametrize("struck", [("dump-truncated", MAIN)], indirect=True)

@@ -11,10 +11,10 @@ import pytest
 from click.testing import CliRunner
 
 from lab.cli import cli
-from lab.core.capabilities import PLAIN_DUMPS
+from lab.core.capabilities import UNENCRYPTED_DUMPS_WARNING
 from lab.core.settings import make_settings
 from lab.replica.docker.execution import run_in_container
-from lab.replica.images.golden import Golden
+from lab.replica.images.golden import GoldenImageBuilder
 from lab.replica.provision import Lab
 from tests.oracle_double import EDITIONS, build_double
 
@@ -45,12 +45,12 @@ def test_a_valid_engine_passes_every_step_and_its_warnings_are_reported(engine: 
     report = doctor(engine)
     assert report["problems"] == []
     assert report["skipped"] == [] and report["ready"]
-    assert PLAIN_DUMPS in report["warnings"]
+    assert UNENCRYPTED_DUMPS_WARNING in report["warnings"]
     assert str(report["warnings"]).count("ORA-39127") == (2 if "DOUBLE_WARNS" in EDITIONS[engine] else 0)
 
 
 def test_three_breakages_make_one_report(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Golden, "fill", lambda _, server: run_in_container(server, ["sh", "-c", BREAKAGES]))
+    monkeypatch.setattr(GoldenImageBuilder, "fill", lambda _, server: run_in_container(server, ["sh", "-c", BREAKAGES]))
     report = doctor("oracle-xe")
     status, export, recover, *_ = report["problems"]
     assert "xe_pmon_XE" in status and "ORA-00439" in export and "ORA-27154" in recover

@@ -18,34 +18,34 @@ from docker.models.containers import Container
 from lab.core.errors import BadInput, MachineNotReady, StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.wait import wait_until
-from lab.rehearsal.sampler import Look, open_nodes
+from lab.rehearsal.sampler import ProcessScanner, open_nodes
 from lab.replica.docker import execution
 from lab.replica.docker.array import ask_disk
 from lab.replica.docker.cleanup import remove_lab
-from lab.replica.docker.labels import of_lab
+from lab.replica.docker.labels import lab_labels
 from lab.replica.docker.networks import ensure_networks
-from lab.replica.docker.servers import PLATTERS
+from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults import registry
 from lab.replica.faults.cables import cables, plug
 from lab.replica.faults.corrupt_disk import BLOCKS
-from lab.replica.faults.processes import command_line, database_processes, first_process, namespace_of, state
+from lab.replica.faults.processes import command_line, database_processes, init_pid_of, namespace_of, state
 from lab.replica.images.base import ensure_base
 from lab.replica.images.payload import make_payload
 from lab.replica.provision import Lab
 from lab.services.array.block_store import BLOCK
-from lab.services.array.metadata import DATA
+from lab.services.array.metadata import DATA_OFFSET
 
 pytestmark = pytest.mark.machine
 SETTINGS = LabSettings("h8t", "10.208.32.0/20")
 HOST = "dbserver-a"
-SIZE = DATA + (4 << 20)
+SIZE = DATA_OFFSET + (4 << 20)
 OPEN = f"""
 from pathlib import Path
 from lab.services.array.block_store import Platters
 from lab.services.array.wire import ArrayError
-disk = Platters(Path("{PLATTERS}"), {SIZE})
+disk = Platters(Path("{DISK_DIRECTORY}"), {SIZE})
 """
-FILL = f"{OPEN}disk.write({DATA}, bytes(range(256)) * {(SIZE - DATA) // 256}); disk.flush()"
+FILL = f"{OPEN}disk.write({DATA_OFFSET}, bytes(range(256)) * {(SIZE - DATA_OFFSET) // 256}); disk.flush()"
 COUNT_ROT = f"""{OPEN}
 def rotten(at):
     try:
@@ -80,7 +80,7 @@ def bare_server(lab: Lab, name: str, script: str = "sleep 600 & wait") -> Contai
         image,
         ["/bin/bash", "-c", script],
         name=host.container,
-        labels=of_lab(SETTINGS, "server"),
+        labels=lab_labels(SETTINGS, "server"),
         init=True,
         network=lab.topology.networks[first[0]].full_name,
         networking_config={
@@ -134,7 +134,7 @@ def test_nothing_runs_on_a_paused_server(server: Lab) -> None:
 
 
 def test_power_loss_ends_everything_and_may_be_repeated(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
-    look = Look(server)
+    look = ProcessScanner(server)
     assert look.open_nodes() == (HOST,)
     registry.inject(server, "power-loss", HOST)
     registry.inject(server, "power-loss", HOST)
@@ -150,10 +150,10 @@ def test_a_frozen_server_still_counts_as_open_and_thaws(server: Lab) -> None:
     registry.inject(server, "freeze", HOST)
     registry.inject(server, "freeze", HOST)
     assert open_nodes(server) == (HOST,)
-    assert registry.left(server) == [f"freeze on {HOST}"]
+    assert registry.leftovers(server) == [f"freeze on {HOST}"]
     registry.heal_all(server)
     registry.heal(server, "freeze", HOST)
-    assert server.container(HOST).status == "running" and registry.left(server) == []
+    assert server.container(HOST).status == "running" and registry.leftovers(server) == []
 
 
 def test_killed_database_processes_are_gone_and_the_server_lives(server: Lab) -> None:
@@ -175,17 +175,17 @@ def test_pulled_cables_are_pulled_and_plugged_in_again(server: Lab, fault: str, 
     assert len(cables(server, HOST)) == 5
     registry.inject(server, fault, HOST)
     assert sum(not cable.plugged for cable in cables(server, HOST)) == cut
-    assert registry.left(server) == [f"{fault} on {HOST}"]
+    assert registry.leftovers(server) == [f"{fault} on {HOST}"]
     registry.heal(server, fault, HOST)
-    assert all(cable.plugged for cable in cables(server, HOST)) and registry.left(server) == []
+    assert all(cable.plugged for cable in cables(server, HOST)) and registry.leftovers(server) == []
 
 
 def test_a_server_fenced_during_the_cable_check_has_no_cables(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     (cable, *_) = cables(server, HOST)
-    fenced = first_process(server, HOST)
+    fenced = init_pid_of(server, HOST)
     server.container(HOST).kill()
     wait_until(lambda: not namespace_of(fenced), 60, "the server to be off")
-    monkeypatch.setattr("lab.replica.faults.cables.first_process", lambda *_: fenced)
+    monkeypatch.setattr("lab.replica.faults.cables.init_pid_of", lambda *_: fenced)
     assert cables(server, HOST) == []
     plug(cable)
 
@@ -193,7 +193,7 @@ def test_a_server_fenced_during_the_cable_check_has_no_cables(server: Lab, monke
 def test_a_server_that_is_just_being_fenced_has_no_cables(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     ending = subprocess.Popen(["true"])  # ended, and still there until its parent waits for it
     wait_until(lambda: state(ending.pid) == "Z", 60, "the process to end")
-    monkeypatch.setattr("lab.replica.faults.cables.first_process", lambda *_: ending.pid)
+    monkeypatch.setattr("lab.replica.faults.cables.init_pid_of", lambda *_: ending.pid)
     assert cables(server, HOST) == []
     ending.wait()
 
@@ -218,11 +218,11 @@ def test_lost_storage_is_a_pair_without_power_and_disks_without_cables(server: L
         assert open_nodes(server) == () and server.container(HOST).status == "exited"
         assert [cable.plugged for name in disks for cable in cables(server, name)] == [False, False]
         (SETTINGS.state / "faults.json").unlink()
-        assert f"storage-lost on {HOST}" in registry.left(server)
+        assert f"storage-lost on {HOST}" in registry.leftovers(server)
         registry.heal_all(server)
         registry.heal(server, "storage-lost", HOST)
         assert [cable.plugged for name in disks for cable in cables(server, name)] == [True, True]
-        assert registry.left(server) == []
+        assert registry.leftovers(server) == []
 
 
 @pytest.fixture
@@ -238,7 +238,7 @@ def disk(server: Lab) -> Iterator[Lab]:
         assert payload is not None
         server.exec(name, ["mkdir", "-p", "/opt/array"])
         container.put_archive("/opt/array", payload.tarball.read_bytes())
-        settings = json.dumps({"folder": PLATTERS, "size": SIZE, "listen": ["0.0.0.0"]})
+        settings = json.dumps({"folder": DISK_DIRECTORY, "size": SIZE, "listen": ["0.0.0.0"]})
         server.exec(name, ["sh", "-c", "cat > /opt/array/disk.json; touch /opt/array/ready"], stdin=settings)
         wait_until(lambda: answers(server, name), 60, "the disk to serve")
         yield server
@@ -256,10 +256,10 @@ def test_a_slow_disk_is_detected_and_recovers(disk: Lab) -> None:
     name = disk.topology.group("disks")[0].name
     registry.inject(disk, "slow-disk", name)
     (SETTINGS.state / "faults.json").unlink()
-    assert registry.left(disk) == [f"slow-disk on {name}"]
+    assert registry.leftovers(disk) == [f"slow-disk on {name}"]
     registry.heal_all(disk)
     registry.heal(disk, "slow-disk", name)
-    assert registry.left(disk) == []
+    assert registry.leftovers(disk) == []
     registry.inject(disk, "power-loss", name)
     registry.heal(disk, "slow-disk", name)
     registry.heal_all(disk)
@@ -274,9 +274,9 @@ def test_a_corrupt_disk_has_other_bytes_and_its_checksums_say_so(disk: Lab) -> N
 
 
 def test_a_restarted_server_runs_again(server: Lab) -> None:
-    before = first_process(server, HOST)
+    before = init_pid_of(server, HOST)
     registry.inject(server, "restart", HOST)
-    assert first_process(server, HOST) not in (0, before)
+    assert init_pid_of(server, HOST) not in (0, before)
     registry.heal_all(server)
 
 
@@ -284,9 +284,9 @@ def test_faults_of_a_killed_command_are_found_without_its_record(server: Lab) ->
     registry.inject(server, "cut-all-networks", HOST)
     registry.inject(server, "hang-database", HOST)
     (SETTINGS.state / "faults.json").unlink()
-    assert registry.left(server) == [f"cut-all-networks on {HOST}", f"hang-database on {HOST}"]
+    assert registry.leftovers(server) == [f"cut-all-networks on {HOST}", f"hang-database on {HOST}"]
     registry.heal_all(server)
-    assert registry.left(server) == []
+    assert registry.leftovers(server) == []
 
 
 def test_a_fault_whose_injector_is_killed_at_once_is_on_record(server: Lab, tmp_path: Path) -> None:
@@ -298,7 +298,7 @@ def test_a_fault_whose_injector_is_killed_at_once_is_on_record(server: Lab, tmp_
     )
     done = subprocess.run([sys.executable, "-c", code], timeout=60)
     assert done.returncode == -signal.SIGKILL
-    assert registry.recorded(server) == [("freeze", HOST)] and registry.left(server) == [], "it never froze"
+    assert registry.recorded_faults(server) == [("freeze", HOST)] and registry.leftovers(server) == [], "it never froze"
     assert registry.heal_all(server) == [f"freeze on {HOST}"]
 
 
@@ -307,4 +307,4 @@ def test_an_unknown_fault_or_host_changes_nothing(server: Lab) -> None:
         registry.inject(server, "earthquake", HOST)
     with pytest.raises(BadInput, match="No host"):
         registry.inject(server, "freeze", "dbserver-z")
-    assert registry.left(server) == []
+    assert registry.leftovers(server) == []

@@ -13,7 +13,7 @@ import pytest
 
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
-from lab.services.array.loop_device import hold
+from lab.services.array.loop_device import attach_loop_device
 from lab.services.array.wire import ArrayError
 
 pytestmark = pytest.mark.machine
@@ -29,7 +29,7 @@ def test_a_server_that_is_killed_before_it_mounts_the_lun_leaves_no_device(tmp_p
     lun.write_bytes(bytes(1 << 20))
 
     async def killed() -> None:
-        device, keeper = await hold(lun)
+        device, keeper = await attach_loop_device(lun)
         assert devices_over(lun) == [device]
         keeper.kill()
         await keeper.wait()
@@ -40,7 +40,7 @@ def test_a_server_that_is_killed_before_it_mounts_the_lun_leaves_no_device(tmp_p
 
 def test_without_a_device_there_is_a_reason(tmp_path: Path) -> None:
     with pytest.raises(ArrayError, match="no loop device: .*nowhere"):
-        asyncio.run(hold(tmp_path / "nowhere"))
+        asyncio.run(attach_loop_device(tmp_path / "nowhere"))
 
 
 def test_the_lun_can_be_mounted_where_the_loop_driver_takes_the_cached_size(tmp_path: Path) -> None:

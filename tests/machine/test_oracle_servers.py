@@ -12,9 +12,9 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
 from lab.replica.docker.boot import wait_booted
-from lab.replica.docker.containers import ContainerSpec, make, remove_all
+from lab.replica.docker.containers import ContainerSpec, create_container, remove_containers
 from lab.replica.docker.execution import run_in_container
-from lab.replica.docker.servers import NEEDS, ORADATA
+from lab.replica.docker.servers import ORADATA, SERVER_REQUIREMENTS
 from lab.replica.images.base import ensure_base
 from lab.replica.images.engines.engine import Engine
 from lab.replica.images.engines.registry import engine
@@ -66,9 +66,9 @@ def server(request: pytest.FixtureRequest) -> Iterator[Server]:
         patch.setenv("LAB_ORACLE_IMAGE", build_double(client, **arguments))
         image = image_of(engine(name), client)
     volume = client.volumes.create(labels={"lab.test": "oracle"})
-    needs = NEEDS["dbserver"]
+    needs = SERVER_REQUIREMENTS["dbserver"]
     rights = {"capabilities": needs.capabilities, "mounts": needs.mounts, "binds": (f"{volume.name}:{ORADATA}:rw",)}
-    container = make(client, ContainerSpec("lab-test-oracle", image, {"lab.test": "oracle"}, **rights))
+    container = create_container(client, ContainerSpec("lab-test-oracle", image, {"lab.test": "oracle"}, **rights))
     try:
         container.start()
         wait_booted("lab-test-oracle")
@@ -77,7 +77,7 @@ def server(request: pytest.FixtureRequest) -> Iterator[Server]:
         db_server.sql(OWNER)
         yield db_server
     finally:
-        remove_all(client, [container])
+        remove_containers(client, [container])
         volume.remove(force=True)
 
 

@@ -16,8 +16,8 @@ from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT, LabSettings
 from lab.core.wait import wait_until
 from lab.replica.docker.engine import connect
-from lab.replica.docker.labels import of_cache, of_lab
-from lab.replica.docker.volume import ensure_disks, filled_from, pack
+from lab.replica.docker.labels import cache_labels, lab_labels
+from lab.replica.docker.volume import ensure_disks, filled_from, save_golden_image
 from lab.replica.images.base import ensure_base
 
 pytestmark = pytest.mark.machine
@@ -33,7 +33,7 @@ def client(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[docker.D
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
     SETTINGS.state.mkdir()
     client = connect()
-    volume = client.volumes.create(SOURCE, labels=of_lab(SETTINGS, "volume"))
+    volume = client.volumes.create(SOURCE, labels=lab_labels(SETTINGS, "volume"))
     words = ["sh", "-c", "mkdir -p /opt/array; echo data >/to/file"]
     tools = client.containers.create(ensure_base(client, lambda _: None), words, volumes=[f"{SOURCE}:/to:rw"])
     try:
@@ -74,7 +74,7 @@ def volumes_of(client: docker.DockerClient, lab: str | None) -> set[str]:
 def test_a_packed_volume_becomes_two_disks_with_the_same_lun_and_leaves_nothing_else(
     client: docker.DockerClient,
 ) -> None:
-    pack(client, SETTINGS, SOURCE, TOOLS, TAG, of_cache("golden", "test"), SIZE)
+    save_golden_image(client, SETTINGS, SOURCE, TOOLS, TAG, cache_labels("golden", "test"), SIZE)
     assert client.images.get(TAG).attrs["Config"]["Volumes"], "a packed image declares volumes: that is the point"
     before, nobodys = volumes_of(client, SETTINGS.name), volumes_of(client, None)
     ensure_disks(client, SETTINGS, DISKS, TAG)

@@ -6,9 +6,9 @@ from dataclasses import replace
 from typing import Any
 
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.rehearsal.suites.session import rehearsal
+from lab.rehearsal.suites.session import find_rehearsal
 from lab.replica.provision import Lab
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from tests.mutants.live_mutant import Harm
 from tests.mutants.mutations import changed_mark, last
 
@@ -28,12 +28,12 @@ END"""
 
 def nightly_copy() -> Rehearsal:
     """Return the short rehearsal of the nightly copy."""
-    return replace(rehearsal("3.2.1-nightly-copy", "cut-lan"), warm_up=1.0, settle=1.0)
+    return replace(find_rehearsal("3.2.1-nightly-copy", "cut-lan"), warm_up=1.0, settle=1.0)
 
 
 def with_backup() -> Rehearsal:
     """Return a failover with its lettered steps, the first of which is the backup."""
-    return replace(rehearsal("3.1-one-node", "power-loss", "active"), warm_up=1.0, settle=1.0)
+    return replace(find_rehearsal("3.1-one-node", "power-loss", "active"), warm_up=1.0, settle=1.0)
 
 
 def wrap(group: str, program: str, script: str) -> Harm:
@@ -57,7 +57,7 @@ def in_every_copy(statement: str) -> Harm:
     return wrap("emergency", "lab-dumpcheck", AFTER_THE_CHECK.format(statement=statement))
 
 
-def with_difference(run: Evidence, kind: str, **difference: Any) -> Evidence:
+def with_difference(run: RunData, kind: str, **difference: Any) -> RunData:
     """Plant a difference into a stored run's last comparison of this kind of copy."""
     mark = last(mark for mark in run.marks("comparison") if mark.detail["copy"] == kind)
     return changed_mark(run, mark, differences=[difference])

@@ -7,20 +7,20 @@ from collections import Counter as Tally
 from typing import Any
 
 from lab.replica.workload.__main__ import main
-from lab.replica.workload.executor import Counter
+from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.outcome import RequestOutcome
 
 tried: Tally[str] = Tally()
-plain = Counter._post
+plain = RequestExecutor._post
 
 
-async def forget(self: Counter, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
+async def forget(self: RequestExecutor, operation: str, key: str, body: dict[str, Any]) -> RequestOutcome:
     """Send a request, with a new key for each retry."""
     tried[key] += 1
     return await plain(self, operation, key if tried[key] == 1 else f"{key}~{tried[key]}", body)
 
 
-Counter._post = forget  # type: ignore[method-assign]
+RequestExecutor._post = forget  # type: ignore[method-assign]
 
 if __name__ == "__main__":
     asyncio.run(main())

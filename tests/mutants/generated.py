@@ -14,7 +14,7 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.results.checkers.judge import judge
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
 
 NOTICED_SHARE = 0.95
@@ -29,7 +29,7 @@ class Change:
     noticed: bool
 
 
-def random_changes(run: Evidence, count: int, seed: int) -> Iterator[Change]:
+def random_changes(run: RunData, count: int, seed: int) -> Iterator[Change]:
     """Judge `count` changes of uniformly chosen records, one at a time. Raises BadInput unless the run passes."""
     if judge(run).verdict is not Outcome.PASS:
         raise BadInput("The run does not pass as it is", todo="Name one that `lab report --check` passes")
@@ -41,7 +41,7 @@ def random_changes(run: Evidence, count: int, seed: int) -> Iterator[Change]:
         yield Change(f"{'.'.join(place)}[{index}] {what}", verdict is not Outcome.PASS)
 
 
-def _lists(run: Evidence) -> Iterator[Place]:
+def _lists(run: RunData) -> Iterator[Place]:
     yield from (("history",), ("timeline",), ("samples",), *(("final", table) for table in run.final or ()))
     for table, sides in (run.state or {}).get("tables", {}).items():
         yield from (("state", "tables", table, side) for side in ("before", "after") if side in sides)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from lab.rehearsal.hospital import Story
+from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.provision import Lab
 
@@ -23,7 +23,7 @@ class LiveMutant:
     Attributes:
         checkers: At least one of them must fail.
         harm: Damages the replica before the rehearsal.
-        mend: Undoes what a reset does not.
+        heal: Undoes what a reset does not.
         prelude: Runs just before the test body.
         desks: A module that replaces the usual clients.
         name: Its id, set by the catalogue.
@@ -33,8 +33,8 @@ class LiveMutant:
     checkers: tuple[str, ...]
     scenario: Callable[[], Rehearsal]
     harm: Harm = nothing
-    mend: Harm = nothing
-    prelude: Story = lambda hospital: None
+    heal: Harm = nothing
+    prelude: RehearsalBody = lambda hospital: None
     desks: str = ""
     name: str = ""
     what: str = ""

@@ -25,17 +25,17 @@ def rehearse_mutants(lab: Lab, mutants: Sequence[LiveMutant], say: Say) -> Itera
 
 
 def rehearse_mutant(lab: Lab, mutant: LiveMutant, say: Say) -> Result:
-    """Damage the replica, rehearse, and call the mutant's `mend`. The caller must reset the replica."""
+    """Damage the replica, rehearse, and call the mutant's `heal`. The caller must reset the replica."""
     scenario = mutant.scenario()
 
-    def story(hospital: Hospital) -> None:
+    def body(hospital: Hospital) -> None:
         mutant.prelude(hospital)
-        scenario.story(hospital)
+        scenario.body(hospital)
 
     try:
         mutant.harm(lab)
-        run = rehearse(lab, scenario, story, say, WorkloadSession(module=mutant.desks))
+        run = rehearse(lab, scenario, body, say, WorkloadSession(module=mutant.desks))
     finally:
-        mutant.mend(lab)
+        mutant.heal(lab)
     red = tuple(finding.checker for finding in run.verdict.findings if finding.verdict is Outcome.FAIL)
     return Result(mutant, run.path, red, bool(set(mutant.checkers) & set(red)))

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
 
-Plant = Callable[[Evidence], Evidence]
+Plant = Callable[[RunData], RunData]
 
 
 class NothingToBreak(Exception):

@@ -7,61 +7,61 @@ from dataclasses import replace
 from typing import Any, TypeVar
 
 from lab.results.history import Phase, Record, acknowledged
-from lab.results.run_data import Evidence, Mark, Row, Sample
+from lab.results.run_data import Mark, Row, RunData, Sample
 from tests.mutants.mutant import NothingToBreak
 
 Thing = TypeVar("Thing")
 
 
-def with_rows(run: Evidence, table: str, rows: Iterable[Row]) -> Evidence:
+def with_rows(run: RunData, table: str, rows: Iterable[Row]) -> RunData:
     """Replace the rows of a table in the final reads."""
     return replace(run, final={**(run.final or {}), table: tuple(rows)})
 
 
-def told_row(run: Evidence, table: str, which: Callable[[Row], Any] = bool) -> Row:
+def acknowledged_row(run: RunData, table: str, which: Callable[[Row], Any] = bool) -> Row:
     """Return the last matching row of an acknowledged operation in the final reads."""
     keys = {record.key for record in acknowledged(run.history)}
     rows = (run.final or {}).get(table, ())
     return last(row for row in rows if row["op_key"] in keys and which(row))
 
 
-def changed_row(run: Evidence, table: str, row: Row, **values: Any) -> Evidence:
+def changed_row(run: RunData, table: str, row: Row, **values: Any) -> RunData:
     """Change a row, and any duplicate of it, in the final reads."""
     return with_rows(run, table, ({**other, **values} if other == row else other for other in run.rows(table)))
 
 
-def without_row(run: Evidence, table: str, row: Row) -> Evidence:
+def without_row(run: RunData, table: str, row: Row) -> RunData:
     """Remove a row from the final reads."""
     return with_rows(run, table, (other for other in run.rows(table) if other != row))
 
 
-def data(run: Evidence, table: str, side: str = "after") -> list[Row]:
+def data(run: RunData, table: str, side: str = "after") -> list[Row]:
     """Return the rows of a sample table in state.json, with all columns."""
     return list(run.states["tables"][table][side])
 
 
-def told_data(run: Evidence, table: str, which: Callable[[Row], Any] = bool) -> Row:
+def acknowledged_state_row(run: RunData, table: str, which: Callable[[Row], Any] = bool) -> Row:
     """Return the last matching row of an acknowledged operation in state.json."""
     keys = {record.key for record in acknowledged(run.history)}
     return last(row for row in data(run, table) if row["op_key"] in keys and which(row))
 
 
-def with_data(run: Evidence, table: str, rows: Iterable[Row], side: str = "after") -> Evidence:
+def with_data(run: RunData, table: str, rows: Iterable[Row], side: str = "after") -> RunData:
     """Replace the rows of a table in state.json."""
     return with_state(run, ("tables", table, side), list(rows))
 
 
-def changed_data(run: Evidence, table: str, row: Row, **values: Any) -> Evidence:
+def changed_data(run: RunData, table: str, row: Row, **values: Any) -> RunData:
     """Change a row of the final state in state.json."""
     return with_data(run, table, ({**other, **values} if other == row else other for other in data(run, table)))
 
 
-def without_data(run: Evidence, table: str, row: Row) -> Evidence:
+def without_data(run: RunData, table: str, row: Row) -> RunData:
     """Remove a row from the final state in state.json."""
     return with_data(run, table, (other for other in data(run, table) if other != row))
 
 
-def with_state(run: Evidence, place: Sequence[str], value: Any) -> Evidence:
+def with_state(run: RunData, place: Sequence[str], value: Any) -> RunData:
     """Set the value at a path in state.json; None deletes it."""
 
     def changed(within: Row, name: str, *below: str) -> Row:
@@ -73,13 +73,13 @@ def with_state(run: Evidence, place: Sequence[str], value: Any) -> Evidence:
     return replace(run, state=state)
 
 
-def with_records(run: Evidence, records: Iterable[Record]) -> Evidence:
+def with_records(run: RunData, records: Iterable[Record]) -> RunData:
     """Replace the ledger's records, and adjust its record count to match."""
     history = tuple(sorted(records, key=lambda record: record.time))
     return replace(run, history=history, written=len(history) + len(run.probes) + len(run.reads))
 
 
-def with_answers(run: Evidence, view: str | None, change: Callable[[Record], Record], since: float = 0.0) -> Evidence:
+def with_answers(run: RunData, view: str | None, change: Callable[[Record], Record], since: float = 0.0) -> RunData:
     """Change every answer to this kind of lookup (None: to all), from a moment of the run on."""
     keys = {
         record.key
@@ -92,7 +92,7 @@ def with_answers(run: Evidence, view: str | None, change: Callable[[Record], Rec
     return replace(run, reads=reads)
 
 
-def answers_lost(run: Evidence, start: float, end: float, server: str) -> Evidence:
+def answers_lost(run: RunData, start: float, end: float, server: str) -> RunData:
     """Remove a server's acknowledgements between two times, in seconds since the run began."""
     lost = [r for r in run.history if r.server == server and r.phase is Phase.OK and start < r.time < end]
     if not lost:
@@ -101,7 +101,7 @@ def answers_lost(run: Evidence, start: float, end: float, server: str) -> Eviden
     return with_records(run, (r for r in run.history if id(r) not in silent))
 
 
-def with_marks(run: Evidence, kind: str, change: Callable[[Mark], Mark | None]) -> Evidence:
+def with_marks(run: RunData, kind: str, change: Callable[[Mark], Mark | None]) -> RunData:
     """Apply `change` to each mark of one kind; a result of None removes the mark."""
     marks = [change(mark) if mark.kind == kind else mark for mark in run.timeline]
     if marks == list(run.timeline):
@@ -109,30 +109,30 @@ def with_marks(run: Evidence, kind: str, change: Callable[[Mark], Mark | None]) 
     return replace(run, timeline=tuple(mark for mark in marks if mark))
 
 
-def changed_mark(run: Evidence, mark: Mark, **detail: Any) -> Evidence:
+def changed_mark(run: RunData, mark: Mark, **detail: Any) -> RunData:
     """Update the detail of a timeline mark."""
     return with_marks(
         run, mark.kind, lambda other: replace(other, detail={**other.detail, **detail}) if other is mark else other
     )
 
 
-def without_mark(run: Evidence, mark: Mark) -> Evidence:
+def without_mark(run: RunData, mark: Mark) -> RunData:
     """Remove a mark from the timeline."""
     return with_marks(run, mark.kind, lambda other: None if other is mark else other)
 
 
-def with_samples(run: Evidence, change: Callable[[Sample], Sample]) -> Evidence:
+def with_samples(run: RunData, change: Callable[[Sample], Sample]) -> RunData:
     """Apply `change` to each sample of the database nodes."""
     return replace(run, samples=tuple(map(change, run.samples)))
 
 
-def step(run: Evidence, which: Callable[[Mark], Any] = bool) -> Mark:
+def step(run: RunData, which: Callable[[Mark], Any] = bool) -> Mark:
     """Return the middle one of the matching lettered steps of the run's procedure."""
-    steps = [mark for mark in run.marks("step") if mark.clause in run.owed.procedure and which(mark)]
+    steps = [mark for mark in run.marks("step") if mark.clause in run.required_steps.procedure and which(mark)]
     return middle(steps)
 
 
-def record_of(run: Evidence, table: str, record: str) -> Row:
+def record_of(run: RunData, table: str, record: str) -> Row:
     """Return the last row with this value of `record` in a table of the final reads."""
     return last(row for row in (run.final or {}).get(table, ()) if row.get("record") == record)
 

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import Rows
-from lab.rehearsal.hospital import Story
+from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.rehearsal.suites.session import rehearsal
+from lab.rehearsal.suites.session import find_rehearsal
 from lab.replica.docker.array import HEALTHY, console_status
 from lab.replica.provision import Lab
 from tests.mutants.live_mutant import Harm
@@ -18,24 +18,24 @@ MIRROR = "/opt/array/lab/services/array/mirror.py"
 
 def one_node(trigger: str = "power-loss") -> Rehearsal:
     """Return a short rehearsal of a node failure, without the lettered steps."""
-    chosen = rehearsal("3.1-one-node", trigger, "active")
+    chosen = find_rehearsal("3.1-one-node", trigger, "active")
     return replace(chosen.without_steps(), warm_up=1.0, settle=1.0)
 
 
-def hopeless(trigger: str = "power-loss") -> Rehearsal:
+def unrecoverable_node_failure(trigger: str = "power-loss") -> Rehearsal:
     """Return a node failure with short time-outs, for a replica that will not recover."""
     return replace(one_node(trigger), recovery=15.0, steady=3.0)
 
 
 def array_part(trigger: str, target: str) -> Rehearsal:
     """Return a short rehearsal in which a part of the disk array fails."""
-    chosen = rehearsal("3.1.1-array", trigger, target)
+    chosen = find_rehearsal("3.1.1-array", trigger, target)
     return replace(chosen.without_steps(), warm_up=1.0, settle=1.0, recovery=60.0, steady=3.0)
 
 
 def app_server(trigger: str, settle: float = 1.0) -> Rehearsal:
     """Return a short rehearsal in which an application server fails."""
-    chosen = rehearsal("3.1.2-appservers", trigger, "appserver-1")
+    chosen = find_rehearsal("3.1.2-appservers", trigger, "appserver-1")
     return replace(chosen, warm_up=1.0, settle=settle, recovery=15.0, steady=5.0)
 
 
@@ -58,16 +58,16 @@ def without_mirroring(lab: Lab) -> None:
     wait_until(lambda: console_status(lab.topology).health == HEALTHY, 30, "the array to say that it is healthy")
 
 
-def before_the_fault(harm: Harm) -> Story:
+def before_the_fault(harm: Harm) -> RehearsalBody:
     """Return a prelude that does the damage after the initial health check, which would reject it."""
     return lambda hospital: harm(hospital.lab)
 
 
-def before_the_reads(harm: Harm) -> Story:
+def before_the_reads(harm: Harm) -> RehearsalBody:
     """Return a prelude that schedules the damage between the end of the workload and the final reads."""
 
     def read(lab: Lab) -> Rows:
         harm(lab)
         return {}
 
-    return lambda hospital: hospital.stage.reads.insert(0, lambda: read(hospital.lab))
+    return lambda hospital: hospital.context.reads.insert(0, lambda: read(hospital.lab))

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.results.checkers.judge import judge
-from lab.results.run_data import Evidence, load_evidence
+from lab.results.run_data import RunData, load_run_data
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome
 from tests.mutants.catalogue import read_mutants
@@ -56,13 +56,13 @@ class _Run:
     path: Path
 
     @cached_property
-    def evidence(self) -> Evidence:
-        return load_evidence(self.path)
+    def run_data(self) -> RunData:
+        return load_run_data(self.path)
 
     @cached_property
     def passes(self) -> set[str]:
         """The ids of the checkers that pass the unchanged run."""
-        return {finding.checker for finding in judge(self.evidence).findings if not finding.red}
+        return {finding.checker for finding in judge(self.run_data).findings if not finding.red}
 
 
 def passed_runs() -> list[Path]:
@@ -83,12 +83,12 @@ def only_killers(results: Iterable[Result]) -> set[str]:
 
 def _judge_mutant(mutant: Mutant, runs: Iterable[_Run]) -> Result:
     for run in runs:
-        metadata = run.evidence.run
+        metadata = run.run_data.run
         fits = (metadata.get("procedure"), "site" in metadata) == (mutant.procedure, mutant.site)
         if not fits or mutant.checker not in run.passes:
             continue
         try:
-            verdict = judge(mutant.plant(run.evidence))
+            verdict = judge(mutant.plant(run.run_data))
         except NothingToBreak:
             continue
         red = tuple(f.checker for f in verdict.findings if f.red and f.checker in run.passes)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator, Sequence
 
-from lab.core.settings import chosen_site
+from lab.core.settings import selected_site
 from lab.plan.catalogue import Catalogue
 from tests.mutants.mutant import Mutant
 from tests.mutants.stored_runner import Result
@@ -30,5 +30,5 @@ def _rehearsal(result: Result, catalogue: Catalogue) -> str:
     if isinstance(result.mutant, Mutant) and result.mutant.exercise:
         return "lab exercise open FOLDER"
     procedure = catalogue.procedure(result.mutant.procedure)
-    site = ["--site", str(chosen_site())] if chosen_site() else []
+    site = ["--site", str(selected_site())] if selected_site() else []
     return shlex.join(["lab", *site, "rehearse", procedure.id])

@@ -7,14 +7,14 @@ import pytest
 from lab import Hospital, Server, case, rehearses
 from lab.rehearsal import array_power
 from lab.sample.desktop_day import DesktopDay
-from lab.sample.emergency_day import KNOWN, OutpatientsDay
-from tests.rehearsals.support.checks import DATA, assert_has_the_database, running_programs
+from lab.sample.emergency_day import PATIENT_COUNT, OutpatientsDay
+from tests.rehearsals.support.checks import DATA, assert_active, running_programs
 from tests.rehearsals.support.full_escalation import FullEscalation
 
 DISK = ("3.1.1-trigger-disk", "3.1.1-automatic")
 CONTROLLER = ("3.1.1-trigger-controller", "3.1.1-automatic")
 SWITCH = ("3.1.1-trigger-switch", "3.1.1-automatic")
-standstill = rehearses(within=60, failed_attempts=None, takeover="allowed")
+standstill = rehearses(rto=60, failed_attempts=None, takeover="allowed")
 repair_fails = rehearses("3.1.1-trigger-controller", "3.1.1-A..I", "3.1.1-L", "3.2.1-F..Q")
 
 
@@ -27,9 +27,9 @@ def test_failed_part_is_replaced_in_a_planned_stop(hospital: Hospital, active: S
     hospital.array.fail(fault, target)
     assert not server.is_on
     assert "rw" in active.mount_point(DATA).options
-    hospital.follow("3.1.1-array", hospital.array.steps())
+    hospital.run_runbook("3.1.1-array", hospital.array.steps())
     assert server.service("disk-array").is_running
-    assert_has_the_database(hospital.active)
+    assert_active(hospital.active)
 
 
 @rehearses()
@@ -50,7 +50,7 @@ def test_failed_part_is_replaced_in_a_planned_stop(hospital: Hospital, active: S
 def test_failed_part_is_repaired_online(hospital: Hospital, active: Server, fault: str, target: str):
     hospital.array.fail(fault, target)
     assert "rw" in active.mount_point(DATA).options
-    assert_has_the_database(active)
+    assert_active(active)
 
 
 @rehearses(label="disk, then controller, array-disk")
@@ -58,10 +58,10 @@ def test_controller_fails_over_during_a_rebuild(hospital: Hospital, active: Serv
     successor = hospital.server("array-standby")
     hospital.array.fail("power-loss", "array-disk")
     hospital.array.begin_rebuild()
-    hospital.strike("power-loss", "array-owner")
-    hospital.await_service()
+    hospital.inject("power-loss", "array-owner")
+    hospital.wait_for_service()
     assert hospital.server("array-owner") == successor
-    assert_has_the_database(active)
+    assert_active(active)
 
 
 @standstill
@@ -69,18 +69,18 @@ def test_controller_fails_over_during_a_rebuild(hospital: Hospital, active: Serv
 def test_mirror_failure_during_a_rebuild_loses_no_data(hospital: Hospital):
     hospital.array.fail("power-loss", "array-disk")
     hospital.array.begin_rebuild()
-    hospital.strike("power-loss", "array-mirror")
-    hospital.array.stand_still(seconds=10)
-    assert_has_the_database(hospital.active)
+    hospital.inject("power-loss", "array-mirror")
+    hospital.array.hold_outage(seconds=10)
+    assert_active(hospital.active)
 
 
 @standstill
 @pytest.mark.parametrize("fault, target", [case("power-loss", "array-controllers"), case("power-loss", "array")])
 def test_ten_second_array_outage_loses_no_data(hospital: Hospital, fault: str, target: str):
     hospital.array.fail(fault, target, serves=False)
-    hospital.array.stand_still(seconds=10)
+    hospital.array.hold_outage(seconds=10)
     assert all(part.service("disk-array").is_running for part in hospital.servers(target))
-    assert_has_the_database(hospital.active)
+    assert_active(hospital.active)
 
 
 @repair_fails
@@ -88,13 +88,13 @@ def test_ten_second_array_outage_loses_no_data(hospital: Hospital, fault: str, t
 def test_failed_array_repair_falls_back_to_the_emergency_server(hospital: Hospital):
     def start_in_vain() -> str:
         array_power.start(hospital.lab)
-        hospital.strike("storage-lost", "pair", kind="loss")
+        hospital.inject("storage-lost", "pair", kind="loss")
         return "the array presents no disk: it needs the vendor"
 
     with hospital.emergency_day() as day:
         hospital.array.fail("power-loss", "array-standby")
-        hospital.follow("3.1.1-array", {**hospital.array.steps(), "3.1.1-H": start_in_vain, "3.1.1-L": day.play})
-    assert_has_the_database(hospital.active)
+        hospital.run_runbook("3.1.1-array", {**hospital.array.steps(), "3.1.1-H": start_in_vain, "3.1.1-L": day.play})
+    assert_active(hospital.active)
     assert running_programs(hospital.server("emergency-server")) == ()
 
 
@@ -104,16 +104,16 @@ def test_failed_array_repair_falls_back_to_the_emergency_server(hospital: Hospit
 @rehearses(daily=True, level_changes=["3 to 2", "2 to 1", "1 to 2", "2 to 3"])
 @rehearses(decide_s=30, declare_s=30, switch_s=60, verify_s=60, announce_s=60, return_s=600)
 def test_full_escalation_falls_back_to_paper_and_restores_the_backup(hospital: Hospital):
-    with OutpatientsDay(hospital.stage) as emergency:
-        desktop = DesktopDay(hospital.stage, passed_over=KNOWN)
+    with OutpatientsDay(hospital.context) as emergency:
+        desktop = DesktopDay(hospital.context, passed_over=PATIENT_COUNT)
         desktop.prepare()
         hospital.array.fail("power-loss", "array-standby")
-        with closing(FullEscalation(hospital.stage, emergency, desktop)) as day:
+        with closing(FullEscalation(hospital.context, emergency, desktop)) as day:
             steps = {
                 "3.1.1-B": day.close_for_the_night,
                 "3.1.1-H": day.find_the_disks_blank,
                 "3.1.1-L": day.go_down_to_paper_and_back,
             }
-            hospital.follow("3.1.1-array", {**hospital.array.steps(), **steps})
-    assert_has_the_database(hospital.active)
+            hospital.run_runbook("3.1.1-array", {**hospital.array.steps(), **steps})
+    assert_active(hospital.active)
     assert running_programs(hospital.server("emergency-server")) == ()

@@ -29,12 +29,12 @@ both_fail = rehearses("3.1.2-trigger-server", "3.1.2-A", "3.1.2-C")
         case("disk-full", "appserver-1", failed_attempts=0),
         case("bad-release", "appserver-2"),
         # Started again at once; the clients cannot connect until then.
-        case("kill-httpserver", "appserver-1", within=5, added_latency_s=3, failed_attempts=None),
+        case("kill-httpserver", "appserver-1", rto=5, added_latency_s=3, failed_attempts=None),
     ],
 )
 def test_server_keeps_serving_when_one_program_fails(hospital: Hospital, server: Server, fault: str):
-    server.strike(fault)
-    hospital.await_service()
+    server.inject(fault)
+    hospital.wait_for_service()
     assert server.service("haproxy").is_running
     assert server.service("ce@00").is_running or server.service("ce@01").is_running
 
@@ -51,9 +51,9 @@ def test_server_keeps_serving_when_one_program_fails(hospital: Hospital, server:
 )
 def test_clients_move_to_the_other_server_when_one_fails(hospital: Hospital, server: Server, fault: str):
     (other,) = set(hospital.servers("appservers")) - {server}
-    server.strike(fault)
-    hospital.follow("3.1.2-appservers", {"3.1.2-B": lambda: hospital.tell(server, use=other)})
-    hospital.await_service()
+    server.inject(fault)
+    hospital.run_runbook("3.1.2-appservers", {"3.1.2-B": lambda: hospital.redirect_clients(server, use=other)})
+    hospital.wait_for_service()
     assert not server.is_on
     assert running_programs(other) == PROGRAMS
     move_back(hospital, server)
@@ -71,8 +71,8 @@ def test_clients_move_to_the_spare_when_both_servers_fail(hospital: Hospital):
 @rehearses(label="all three fail, appservers")
 def test_clients_wait_for_the_repair_when_the_spare_fails_too(hospital: Hospital):
     spare = move_to_the_spare(hospital)
-    spare.strike("power-loss", kind="loss")
-    hospital.await_silence()
+    spare.inject("power-loss", kind="loss")
+    hospital.wait_for_outage()
     move_back(hospital, *hospital.servers("appservers"))
     assert not spare.is_on
 
@@ -80,17 +80,20 @@ def test_clients_wait_for_the_repair_when_the_spare_fails_too(hospital: Hospital
 def move_to_the_spare(hospital: Hospital) -> Server:
     failed, spare = hospital.servers("appservers"), hospital.server("appserver-3")
     assert not spare.is_on
-    hospital.strike("power-loss", "appservers")
-    hospital.await_silence()
-    steps, names = {"3.1.2-C": lambda: hospital.tell(*failed, use=spare)}, ",".join(server.name for server in failed)
-    hospital.follow("3.1.2-appservers", steps, failed_server=names, other_server_failed_too="true")
-    hospital.await_service()
+    hospital.inject("power-loss", "appservers")
+    hospital.wait_for_outage()
+    steps, names = (
+        {"3.1.2-C": lambda: hospital.redirect_clients(*failed, use=spare)},
+        ",".join(server.name for server in failed),
+    )
+    hospital.run_runbook("3.1.2-appservers", steps, failed_server=names, other_server_failed_too="true")
+    hospital.wait_for_service()
     return spare
 
 
 def move_back(hospital: Hospital, *repaired: Server) -> None:
-    hospital.stage.repair_and_start()
+    hospital.context.repair_and_start()
     for server in repaired:
-        server.await_boot()
+        server.wait_for_boot()
         assert server.service("haproxy").is_running
-        hospital.tell(server, use=server)
+        hospital.redirect_clients(server, use=server)

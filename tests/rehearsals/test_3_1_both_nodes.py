@@ -4,8 +4,8 @@ import pytest
 
 from lab import Hospital, case, rehearses
 from lab.rehearsal import array_power
-from lab.rehearsal.emergency.day import await_database
-from tests.rehearsals.support.checks import PROGRAMS, assert_has_the_database, assert_stands_by, running_programs
+from lab.rehearsal.emergency.day import wait_for_database
+from tests.rehearsals.support.checks import PROGRAMS, assert_active, assert_passive, running_programs
 
 pytestmark = rehearses("3.1-both-trigger")
 UNTIL_I = ("3.1-both-A..G", "3.1-both-I")
@@ -19,35 +19,35 @@ def restart_in_vain() -> str:
 @pytest.mark.parametrize("fault, target", [case("power-loss", "pair", daily=True), case("freeze", "pair")])
 def test_both_servers_fail_and_are_started_one_after_the_other(hospital: Hospital, fault: str, target: str):
     def restart_the_array() -> str:
-        hospital.stage.repair()
+        hospital.context.repair()
         array_power.shut_down(hospital.lab)
         return array_power.start(hospital.lab)
 
-    hospital.strike(fault, target)
-    hospital.await_silence()
-    hospital.follow("3.1-both-nodes", {"3.1-both-C": restart_the_array})
-    assert_has_the_database(hospital.active)
-    assert_stands_by(hospital.passive)
+    hospital.inject(fault, target)
+    hospital.wait_for_outage()
+    hospital.run_runbook("3.1-both-nodes", {"3.1-both-C": restart_the_array})
+    assert_active(hospital.active)
+    assert_passive(hospital.passive)
 
 
 @rehearses(label="only one server comes back, pair")
 def test_single_node_starts_with_the_quorum_device(hospital: Hospital):
     dead, survivor = hospital.servers("pair")
-    hospital.strike("power-loss", "pair")
-    hospital.await_silence()
-    survivor.mend()
-    hospital.await_service()
-    assert_has_the_database(survivor)
+    hospital.inject("power-loss", "pair")
+    hospital.wait_for_outage()
+    survivor.heal()
+    hospital.wait_for_service()
+    assert_active(survivor)
     assert not dead.is_on
 
 
 @rehearses(*UNTIL_I, "3.2.1-trigger", "3.2.1-F..Q", label="storage-lost, pair", needs="copy", daily="fallback")
 def test_lost_storage_falls_back_to_the_emergency_server(hospital: Hospital):
     with hospital.emergency_day() as day:
-        hospital.strike("storage-lost", "pair")
-        hospital.await_silence()
-        hospital.follow("3.1-both-nodes", {"3.1-both-C": restart_in_vain, "3.1-both-I": day.play})
-    assert_has_the_database(hospital.active)
+        hospital.inject("storage-lost", "pair")
+        hospital.wait_for_outage()
+        hospital.run_runbook("3.1-both-nodes", {"3.1-both-C": restart_in_vain, "3.1-both-I": day.play})
+    assert_active(hospital.active)
     assert running_programs(hospital.server("emergency-server")) == ()
 
 
@@ -57,15 +57,15 @@ def test_lost_storage_falls_back_to_paper(hospital: Hospital):
     day = hospital.offline_day()
 
     def repair() -> str:
-        hospital.stage.repair()
-        await_database(hospital.lab)
+        hospital.context.repair()
+        wait_for_database(hospital.lab)
         for server in hospital.servers("appservers"):
             assert running_programs(server) == ()  # since step A
             hospital.lab.exec(server.name, ["systemctl", "start", *PROGRAMS], timeout=60)
         return day.repair()
 
-    hospital.strike("storage-lost", "pair")
-    hospital.await_silence()
+    hospital.inject("storage-lost", "pair")
+    hospital.wait_for_outage()
     steps = {"3.1-both-C": restart_in_vain, "3.1-both-I": lambda: day.play({"repair": repair})}
-    hospital.follow("3.1-both-nodes", steps, synchronise_patience="5")
-    assert_has_the_database(hospital.active)
+    hospital.run_runbook("3.1-both-nodes", steps, synchronise_patience="5")
+    assert_active(hospital.active)

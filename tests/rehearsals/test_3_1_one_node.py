@@ -3,7 +3,7 @@
 import pytest
 
 from lab import Hospital, Server, case, rehearses
-from tests.rehearsals.support.checks import DATA, assert_has_the_database, assert_stands_by
+from tests.rehearsals.support.checks import DATA, assert_active, assert_passive
 
 pytestmark = rehearses(recovers=True)
 HARDWARE = ("3.1-one-trigger-hardware", "3.1-one-only")
@@ -22,22 +22,22 @@ DATABASE = ("3.1-one-trigger-database", "3.1-one-only")
     ],
 )
 def test_failover_when_the_database_cannot_serve(hospital: Hospital, server: Server, fault: str):
-    server.strike(fault)
-    successor = hospital.taken_over(from_=server)
-    assert_has_the_database(successor)
+    server.inject(fault)
+    successor = hospital.wait_for_failover(from_=server)
+    assert_active(successor)
     assert not (server.is_on and server.mount_point(DATA).exists)
 
 
 @rehearses(*HARDWARE, "3.1-one-automatic", "3.1-one-A..H", label="power-loss, active", daily=True)
 def test_failover_when_the_active_node_loses_power(hospital: Hospital):
     failed = hospital.active
-    failed.strike("power-loss")
-    successor = hospital.taken_over(from_=failed)
-    assert_has_the_database(successor)
+    failed.inject("power-loss")
+    successor = hospital.wait_for_failover(from_=failed)
+    assert_active(successor)
     assert not failed.is_on
-    hospital.follow("3.1-one-node")
-    assert_has_the_database(failed)  # since step H
-    assert_stands_by(successor)
+    hospital.run_runbook("3.1-one-node")
+    assert_active(failed)  # since step H
+    assert_passive(successor)
 
 
 @rehearses("3.1-one-automatic")
@@ -50,9 +50,9 @@ def test_failover_when_the_active_node_loses_power(hospital: Hospital):
     ],
 )
 def test_unresponsive_node_is_fenced_before_failover(hospital: Hospital, server: Server, fault: str):
-    server.strike(fault)
-    successor = hospital.taken_over(from_=server)
-    assert_has_the_database(successor)
+    server.inject(fault)
+    successor = hospital.wait_for_failover(from_=server)
+    assert_active(successor)
     assert not server.is_on
 
 
@@ -66,11 +66,11 @@ def test_unresponsive_node_is_fenced_before_failover(hospital: Hospital, server:
     ],
 )
 def test_passive_node_failure_does_not_affect_clients(hospital: Hospital, active: Server, server: Server, fault: str):
-    server.strike(fault)
-    hospital.carry_on()
-    assert_has_the_database(active)
-    hospital.follow("3.1-one-node")
-    assert_has_the_database(server)
+    server.inject(fault)
+    hospital.hold_fault()
+    assert_active(active)
+    hospital.run_runbook("3.1-one-node")
+    assert_active(server)
 
 
 @rehearses(takeover="forbidden")
@@ -83,33 +83,33 @@ def test_passive_node_failure_does_not_affect_clients(hospital: Hospital, active
     ],
 )
 def test_no_failover_while_the_database_is_healthy(hospital: Hospital, active: Server, server: Server, fault: str):
-    server.strike(fault)
-    hospital.carry_on()
-    assert_has_the_database(active)
+    server.inject(fault)
+    hospital.hold_fault()
+    assert_active(active)
 
 
 @pytest.mark.parametrize("fault, target", [case("cut-interconnect", "active"), case("cut-interconnect", "passive")])
 def test_cluster_survives_the_loss_of_one_ring(hospital: Hospital, server: Server, fault: str):
-    server.strike(fault)
-    hospital.carry_on()
+    server.inject(fault)
+    hospital.hold_fault()
     assert "disconnected" in hospital.active.run("corosync-cfgtool -s").stdout
-    assert_has_the_database(hospital.active)
+    assert_active(hospital.active)
 
 
 @rehearses(*DATABASE, "3.1-one-automatic", label="database, then its new node, active")
 def test_second_failover_returns_to_the_unrepaired_node(hospital: Hospital, active: Server):
-    active.strike("kill-database")
-    successor = hospital.taken_over(from_=active)
-    successor.strike("power-loss")
-    assert hospital.taken_over(from_=successor) == active
-    assert_has_the_database(active)
+    active.inject("kill-database")
+    successor = hospital.wait_for_failover(from_=active)
+    successor.inject("power-loss")
+    assert hospital.wait_for_failover(from_=successor) == active
+    assert_active(active)
 
 
 @rehearses(label="switchover, active", takeover="required")
 def test_switchover_moves_the_database(hospital: Hospital, active: Server):
-    active.strike("switchover")
-    assert_has_the_database(hospital.taken_over(from_=active))
-    assert_stands_by(active)
+    active.inject("switchover")
+    assert_active(hospital.wait_for_failover(from_=active))
+    assert_passive(active)
 
 
 @rehearses(takeover="required")
@@ -121,10 +121,10 @@ def test_switchover_moves_the_database(hospital: Hospital, active: Server):
     ],
 )
 def test_the_repaired_server_takes_the_database_back(hospital: Hospital, server: Server, fault: str):
-    server.strike("power-loss")
-    successor = hospital.taken_over(from_=server)
+    server.inject("power-loss")
+    successor = hospital.wait_for_failover(from_=server)
     hospital.repair()
-    assert_stands_by(server)
-    successor.strike(fault)
-    assert hospital.taken_over(from_=successor) == server
-    assert_has_the_database(server)
+    assert_passive(server)
+    successor.inject(fault)
+    assert hospital.wait_for_failover(from_=successor) == server
+    assert_active(server)

@@ -3,7 +3,7 @@
 from lab import Hospital, rehearses
 from lab.replica.docker.servers import COPIES
 from lab.sample.emergency_day import OutpatientsDay
-from tests.rehearsals.support.checks import PROGRAMS, assert_has_the_database, running_programs
+from tests.rehearsals.support.checks import PROGRAMS, assert_active, running_programs
 from tests.rehearsals.support.mishaps import Mishaps
 
 pytestmark = rehearses("3.2.1-emergency-server", needs="copy")
@@ -20,26 +20,26 @@ def test_emergency_server_serves_outpatients_when_the_main_system_is_lost(hospit
 
     with hospital.emergency_day() as day:
         assert running_programs(emergency) == ()
-        hospital.strike("power-loss", "everything")
-        hospital.await_silence()
-        hospital.follow("3.2.1-emergency-server", {**day.steps(), "repair": repair})
+        hospital.inject("power-loss", "everything")
+        hospital.wait_for_outage()
+        hospital.run_runbook("3.2.1-emergency-server", {**day.steps(), "repair": repair})
     assert running_programs(emergency) == ()
     assert running_programs(hospital.server("appserver-1")) == PROGRAMS
-    assert_has_the_database(hospital.active)
+    assert_active(hospital.active)
 
 
 @rehearses(label="mishaps, everything", needs="departments", purpose="mishaps", opening_s=60)
 def test_interrupted_activation_and_merge_still_complete(hospital: Hospital):
-    with OutpatientsDay(hospital.stage) as day:
-        wrong, steps = Mishaps(hospital.stage, day), day.steps()
+    with OutpatientsDay(hospital.context) as day:
+        wrong, steps = Mishaps(hospital.context, day), day.steps()
         wrong.while_the_main_system_is_up()
-        hospital.strike("power-loss", "everything")
-        hospital.await_silence()
+        hospital.inject("power-loss", "everything")
+        hospital.wait_for_outage()
         mishaps = {
             "3.2.1-F": lambda: wrong.declare_and_break_off(steps["3.2.1-F"]),
             "3.2.1-J": lambda: wrong.open_again(steps["3.2.1-J"]),
             "repair": lambda: wrong.merge_in_vain(steps["repair"]),
         }
-        hospital.follow("3.2.1-emergency-server", {**steps, **mishaps})
+        hospital.run_runbook("3.2.1-emergency-server", {**steps, **mishaps})
     assert running_programs(hospital.server("emergency-server")) == ()
-    assert_has_the_database(hospital.active)
+    assert_active(hospital.active)

@@ -33,26 +33,26 @@ def test_each_copy_failure_keeps_the_previous_copy_and_raises_an_alarm(hospital:
         copies.compare_stored()
         assert_missed_copy_alarms(hospital, copies)
         with injected(hospital, "stale-copy", EMERGENCY):
-            copies.note_missed_night("stale-copy")
+            copies.record_missed_copy("stale-copy")
         if hospital.can_have("schema-changed"):
             with injected(hospital, "schema-changed", "active", kind="change"):
-                assert not copies.night("disturbed by schema-changed")["failed"]
+                assert not copies.run_nightly_copy("disturbed by schema-changed")["failed"]
 
 
 @contextmanager
 def between_good_copies(hospital: Hospital) -> Iterator[EmergencyServer]:
     """Make a good copy by playbook before the block, and two after it: by the unit and by direct export."""
-    copies, server = hospital.stage.emergency, hospital.server(EMERGENCY)
-    copies.abandon()
-    before, begin = copies.before_night(), hospital.stage.record.now()
+    copies, server = hospital.context.emergency, hospital.server(EMERGENCY)
+    copies.discard_activation()
+    before, begin = copies.before_night(), hospital.context.record.now()
     try:
-        hospital.follow("3.2.1-nightly-copy")
+        hospital.run_runbook("3.2.1-nightly-copy")
     finally:
         copies.ended("ordinary", before, begin)
     yield copies
     copies.compare_stored()
-    assert not copies.night("after the repair")["failed"]
-    assert not copies.night_straight("straight onto the server")["failed"]
+    assert not copies.run_nightly_copy("after the repair")["failed"]
+    assert not copies.run_direct_copy("straight onto the server")["failed"]
     copies.compare_stored()
     assert not server.file(NOTICE).exists
     assert server.service(TIMER).is_enabled
@@ -61,36 +61,36 @@ def between_good_copies(hospital: Hospital) -> Iterator[EmergencyServer]:
 @contextmanager
 def injected(hospital: Hospital, fault: str, target: str, kind: str = "fault") -> Iterator[None]:
     """Inject a fault for the block, and record the current copy before and after for the checkers."""
-    hospital.stage.emergency.note_copy()
-    hospital.strike(fault, target, kind=kind)
+    hospital.context.emergency.record_copy()
+    hospital.inject(fault, target, kind=kind)
     yield
-    hospital.stage.repair()
-    hospital.stage.emergency.note_copy()
+    hospital.context.repair()
+    hospital.context.emergency.record_copy()
 
 
 def assert_copy_fails(hospital: Hospital, fault: str, target: str) -> None:
     with injected(hospital, fault, target):
-        assert hospital.stage.emergency.night(f"disturbed by {fault}")["failed"]
+        assert hospital.context.emergency.run_nightly_copy(f"disturbed by {fault}")["failed"]
         assert hospital.server(EMERGENCY).file(NOTICE).exists
 
 
 def assert_missed_copy_alarms(hospital: Hospital, copies: EmergencyServer) -> None:
     """Check that a disabled timer raises the alarm, and that it starts a copy after the repair."""
     last = copies.began()
-    copies.note_copy()
-    with copies.soon():
-        hospital.strike("timer-off", EMERGENCY)
-        copies.let_the_hours_come(watched=True)
-        copies.await_alarm(STAGE)
+    copies.record_copy()
+    with copies.short_timers():
+        hospital.inject("timer-off", EMERGENCY)
+        copies.start_timers(watched=True)
+        copies.wait_for_alarm(STAGE)
         assert copies.began() == last
-        copies.note_missed_night("timer-off")
-        copies.hold_nights()
-    with copies.soon():
+        copies.record_missed_copy("timer-off")
+        copies.pause_nightly_copies()
+    with copies.short_timers():
         before = copies.before_night()
-        hospital.stage.repair()
-        begin = hospital.stage.record.now()
-        copies.let_the_hours_come(watched=False)
-        copies.await_night(last)
+        hospital.context.repair()
+        begin = hospital.context.record.now()
+        copies.start_timers(watched=False)
+        copies.wait_for_nightly_copy(last)
         copies.ended("by its timer", before, begin)
-        copies.hold_nights()
-    copies.note_copy()
+        copies.pause_nightly_copies()
+    copies.record_copy()

@@ -3,7 +3,7 @@
 import pytest
 
 from lab import Hospital, case, rehearses
-from tests.rehearsals.support.checks import PROGRAMS, assert_has_the_database, assert_stands_by, running_programs
+from tests.rehearsals.support.checks import PROGRAMS, assert_active, assert_passive, running_programs
 
 
 @rehearses("3.3.1-not-soon", "3.3.1-before-export", "3.3.1-before-prices", "3.3.1-A..H", needs="paper")
@@ -17,9 +17,9 @@ from tests.rehearsals.support.checks import PROGRAMS, assert_has_the_database, a
 )
 def test_the_hospital_works_offline_and_enters_everything_afterwards(hospital: Hospital, fault: str, target: str):
     day = hospital.offline_day()
-    hospital.strike(fault, target)
-    hospital.await_silence()
-    hospital.follow("3.3.1-desktop", day.steps())
-    assert_has_the_database(hospital.active)
-    assert_stands_by(hospital.passive)
+    hospital.inject(fault, target)
+    hospital.wait_for_outage()
+    hospital.run_runbook("3.3.1-desktop", day.steps())
+    assert_active(hospital.active)
+    assert_passive(hospital.passive)
     assert running_programs(hospital.server("appserver-1")) == PROGRAMS

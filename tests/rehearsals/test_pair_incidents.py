@@ -5,7 +5,7 @@ import pytest
 from lab import Hospital, Server, case, rehearses
 from lab.core.wait import pace, wait_until
 from lab.replica.faults.registry import fault_named
-from tests.rehearsals.support.checks import assert_has_the_database
+from tests.rehearsals.support.checks import assert_active
 
 pytestmark = rehearses("3.1-one-only")
 NETWORK_FAULTS = (
@@ -27,96 +27,96 @@ def symptom_of(fault: str) -> str:
 @rehearses(label="ten faults in turn, passive", takeover="forbidden", failed_attempts=0)
 def test_passive_node_faults_are_reported_without_an_outage(hospital: Hospital, active: Server, passive: Server):
     for fault in (*NETWORK_FAULTS, *FAILOVER_BLOCKERS):
-        passive.strike(fault)
-        hospital.carry_on(6)
-        hospital.await_status(symptom_of(fault), on=passive)
-        assert_has_the_database(active)
-        passive.mend()
+        passive.inject(fault)
+        hospital.hold_fault(6)
+        hospital.wait_for_status(symptom_of(fault), on=passive)
+        assert_active(active)
+        passive.heal()
 
 
 @rehearses(takeover="forbidden", failed_attempts=0)
 @pytest.mark.parametrize("fault, target", [case("port-restricted", "active")])
 def test_no_failover_when_only_the_passive_node_cannot_connect(hospital: Hospital, server: Server, fault: str):
-    server.strike(fault)
-    hospital.await_status(symptom_of(fault))
-    hospital.carry_on()
-    assert_has_the_database(server)
+    server.inject(fault)
+    hospital.wait_for_status(symptom_of(fault))
+    hospital.hold_fault()
+    assert_active(server)
 
 
-@rehearses(takeover="required", within=15, recovers=True)
+@rehearses(takeover="required", rto=15, recovers=True)
 @pytest.mark.parametrize("fault, target", [case("port-blocked", "active"), case("wrong-vlan", "active")])
 def test_failover_when_no_client_reaches_the_active_node(hospital: Hospital, server: Server, fault: str):
-    server.strike(fault)
-    assert_has_the_database(hospital.taken_over(from_=server))
-    hospital.await_status(symptom_of(fault), on=server)
+    server.inject(fault)
+    assert_active(hospital.wait_for_failover(from_=server))
+    hospital.wait_for_status(symptom_of(fault), on=server)
 
 
-@rehearses(label="degraded network, active", within=60)
+@rehearses(label="degraded network, active", rto=60)
 def test_status_reports_a_degraded_network(hospital: Hospital):
     for fault in ("packet-loss-20", "big-packets-lost", "connections-full"):
-        (server := hospital.active).strike(fault)
-        hospital.await_status(symptom_of(fault), on=server)
-        server.mend()
-        hospital.await_service()
+        (server := hospital.active).inject(fault)
+        hospital.wait_for_status(symptom_of(fault), on=server)
+        server.heal()
+        hospital.wait_for_service()
 
 
-@rehearses(takeover="forbidden", within=60)
+@rehearses(takeover="forbidden", rto=60)
 @pytest.mark.parametrize("fault, target", [case("table-locked", "appserver-2")])
 def test_status_reports_a_blocking_lock(hospital: Hospital, server: Server, fault: str):
-    server.strike(fault)
-    hospital.await_status(symptom_of(fault))
+    server.inject(fault)
+    hospital.wait_for_status(symptom_of(fault))
 
 
-@rehearses(within=60)
+@rehearses(rto=60)
 @pytest.mark.parametrize("fault, target", [case("password-expired", "active")])
 def test_status_reports_an_expired_password_after_failover(hospital: Hospital, server: Server, fault: str):
-    server.strike(fault, kind="change")
-    server.strike("kill-database")
-    hospital.await_silence()
-    hospital.await_status(symptom_of(fault))
+    server.inject(fault, kind="change")
+    server.inject("kill-database")
+    hospital.wait_for_outage()
+    hospital.wait_for_status(symptom_of(fault))
 
 
-@rehearses(label="both disks slow, array", takeover="forbidden", within=90)
+@rehearses(label="both disks slow, array", takeover="forbidden", rto=90)
 def test_no_failover_when_the_shared_storage_is_slow(hospital: Hospital, active: Server):
-    hospital.strike("slow-disk", "array-disk")
-    hospital.strike("slow-disk", "array-mirror", kind="loss")
+    hospital.inject("slow-disk", "array-disk")
+    hospital.inject("slow-disk", "array-mirror", kind="loss")
     pace(20)  # longer than all the cluster's probes together
-    hospital.await_status("slow|storage-slow")
-    assert_has_the_database(active)
+    hospital.wait_for_status("slow|storage-slow")
+    assert_active(active)
 
 
-@rehearses(label="six crashes, pair", within=90)
+@rehearses(label="six crashes, pair", rto=90)
 def test_the_database_comes_back_after_crashing_again_and_again(hospital: Hospital):
-    hospital.strike("kill-database", "active")
+    hospital.inject("kill-database", "active")
     for _ in range(5):  # each time as soon as it has a process, in the middle of its start
-        wait_until(lambda: hospital.strike("kill-database", "active", kind="loss") is None, 90, "the next start")
-    hospital.await_service()
+        wait_until(lambda: hospital.inject("kill-database", "active", kind="loss") is None, 90, "the next start")
+    hospital.wait_for_service()
 
 
-@rehearses(label="storage-full, active", within=90)
+@rehearses(label="storage-full, active", rto=90)
 def test_the_database_comes_back_once_the_shared_disk_has_room(hospital: Hospital, active: Server):
-    active.strike("storage-full", kind="change")
-    hospital.await_status("disk-full")
-    active.strike("kill-database")
+    active.inject("storage-full", kind="change")
+    hospital.wait_for_status("disk-full")
+    active.inject("kill-database")
     pace(10)
-    wait_until(lambda: active.mend() is None, 60, "a node to mount the disk")
-    hospital.await_service()
+    wait_until(lambda: active.heal() is None, 60, "a node to mount the disk")
+    hospital.wait_for_service()
 
 
-@rehearses(label="third-vote-stopped then power-loss, active", within=120)
+@rehearses(label="third-vote-stopped then power-loss, active", rto=120)
 def test_failover_waits_for_the_quorum_device(hospital: Hospital, active: Server):
-    (witness := hospital.server("emergency-server")).strike("third-vote-stopped", kind="change")
-    hospital.await_status("quorum-device-lost")
-    active.strike("power-loss")
-    hospital.await_silence()
+    (witness := hospital.server("emergency-server")).inject("third-vote-stopped", kind="change")
+    hospital.wait_for_status("quorum-device-lost")
+    active.inject("power-loss")
+    hospital.wait_for_outage()
     assert hospital.lab.active() is None
-    witness.mend()
-    assert_has_the_database(hospital.taken_over(from_=active))
+    witness.heal()
+    assert_active(hospital.wait_for_failover(from_=active))
 
 
-@rehearses(label="cluster-stopped, pair", within=120)
+@rehearses(label="cluster-stopped, pair", rto=120)
 def test_status_reports_a_cluster_stopped_on_both_nodes(hospital: Hospital, active: Server, passive: Server):
-    passive.strike("cluster-stopped", kind="change")
-    active.strike("cluster-stopped")
+    passive.inject("cluster-stopped", kind="change")
+    active.inject("cluster-stopped")
     for node in (active, passive):
-        hospital.await_status("cluster-stopped", on=node)
+        hospital.wait_for_status("cluster-stopped", on=node)

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from lab.rehearsal.runner import Rehearsed
-from lab.rehearsal.suites.day import Day
+from lab.rehearsal.runner import RunResult
+from lab.rehearsal.suites.day import Suite
 from lab.rehearsal.suites.session import run_pytest
 from lab.replica.provision import Lab
 from tests.conftest import say
@@ -23,9 +23,9 @@ DAY = (
 )
 
 
-def perform(lab: Lab, *names: str) -> list[Rehearsed]:
+def perform(lab: Lab, *names: str) -> list[RunResult]:
     """Run these rehearsals as one suite, in the plan's order, allowing for a busy machine."""
-    day = Day(lab, say, lambda scenario: scenario.unhurried() if scenario.name in names else None)
+    day = Suite(lab, say, lambda scenario: scenario.without_time_limits() if scenario.name in names else None)
     say(run_pytest(day, "--tb=short", "-pno:cacheprovider"))
     runs = {scenario.name: day.runs[scenario.test][-1] for scenario in day.planned}
     return [runs[name] for name in names]
@@ -41,7 +41,7 @@ def runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 
 @pytest.fixture(scope="session")
-def bad_day(replica: Lab, runs: Path) -> list[Rehearsed]:
+def bad_day(replica: Lab, runs: Path) -> list[RunResult]:
     """Run every rehearsal of DAY, on the replica that all tests share."""
     return perform(replica, *DAY)
 

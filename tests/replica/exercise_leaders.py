@@ -15,7 +15,7 @@ from lab.core.wait import pace_async, wait_until_async
 from tests.replica.exercise_people import Person, give_feedback, picture, press, scan
 
 OPEN = "lab-emergency declare --by Zhao && lab-emergency open && systemctl start ce@00 ce@01 haproxy"
-PATIENCE = 600.0  # seconds, for all desks
+TIMEOUT_S = 600.0  # seconds, for all desks
 
 
 @dataclass(frozen=True)
@@ -41,7 +41,7 @@ class Leaders:
             return not any(desk.mishap for desk in desks) and len(served) == len(desks) and min(map(int, served)) >= 1
 
         await press(self.instructor, "开始演练")
-        await wait_until_async(all_serve, PATIENCE, "every desk to serve", interval=1)
+        await wait_until_async(all_serve, TIMEOUT_S, "every desk to serve", interval=1)
 
     async def level_two(self) -> None:
         await self._strike("磁盘阵列损坏，今天修不好，建议二级")
@@ -68,7 +68,7 @@ class Leaders:
 
         await self._strike("主干网络中断，建议一级")
         await self._declare("宣布一级响应", "应急服务器也连不上")
-        await wait_until_async(all_have_written, PATIENCE, "two forms at every desk", interval=1)
+        await wait_until_async(all_have_written, TIMEOUT_S, "two forms at every desk", interval=1)
 
     async def end(self, working: Sequence[Awaitable[None]]) -> None:
         await self._declare("宣布响应结束", "厂商已到场")

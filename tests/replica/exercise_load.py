@@ -11,13 +11,13 @@ import httpx
 
 from lab.core.wait import pace_async
 from lab.sample.workplaces import WORKPLACES
-from lab.training.exercises.folder import Folder
+from lab.training.exercises.folder import ExerciseFolder
 from lab.training.exercises.programme import Role
 
 PATIENTS, TYPING = 4, 10.0  # of each desk; seconds for each
 
 
-async def load(folder: Folder) -> dict[str, list[float]]:
+async def load(folder: ExerciseFolder) -> dict[str, list[float]]:
     """Return seconds of each request. The desks poll as the page does, and begin within one patient's time."""
     seconds: dict[str, list[float]] = {"page": [], "operation": []}
 

@@ -17,7 +17,7 @@ from playwright.async_api import Browser, Error, Page
 from lab.core.wait import pace_async, wait_until_async
 
 PHONE = {"width": 390, "height": 844}
-PATIENCE = 600_000  # milliseconds, for what others do; a click waits for GLANCE
+TIMEOUT_MS = 600_000  # milliseconds, for what others do; a click waits for GLANCE
 GLANCE = 30_000
 SEEN = "main > section:is(#sign, #inject, #notice, #patient, #enter, #feedback)"
 READ = "sections => Object.fromEntries(sections.map(one => [one.id, one.innerText.trim()]))"
@@ -26,7 +26,7 @@ READ = "sections => Object.fromEntries(sections.map(one => [one.id, one.innerTex
 async def scan(browser: Browser, address: str, viewport: dict[str, int] = PHONE) -> Page:
     """Open a card's URL as a phone that has accepted the certificate."""
     page = await browser.new_page(viewport=viewport, ignore_https_errors=True, locale="zh-CN")
-    page.set_default_timeout(PATIENCE)
+    page.set_default_timeout(TIMEOUT_MS)
     await visit(page, address)
     return page
 
@@ -194,7 +194,7 @@ async def loses_the_network(person: Person, send: Callable[[], Awaitable[None]])
     await page.route("**/api/**", swallow, times=1)
     await send()
     await lost.wait()
-    await page.get_by_text("连不上演练服务器").wait_for(timeout=PATIENCE)
+    await page.get_by_text("连不上演练服务器").wait_for(timeout=TIMEOUT_MS)
     await picture(page, "offline")
     await page.context.set_offline(False)
     await send()

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import pytest
 
-from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.runner import RunResult
 from lab.results.checkers.availability import ServiceClass, availability
-from lab.results.run_data import load_evidence
+from lab.results.run_data import load_run_data
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome, Verdict
 from tests.mutants.stored_runner import judge_mutants
@@ -25,17 +25,17 @@ def not_passed(verdict: Verdict) -> list[str]:
 
 
 @pytest.mark.parametrize("place", range(len(DAY)), ids=DAY)
-def test_every_step_is_performed_and_nothing_is_lost(bad_day: list[Rehearsed], place: int) -> None:
+def test_every_step_is_performed_and_nothing_is_lost(bad_day: list[RunResult], place: int) -> None:
     assert bad_day[place].verdict.verdict is Outcome.PASS, not_passed(bad_day[place].verdict)
 
 
-def test_every_rehearsal_has_its_own_run_and_report(bad_day: list[Rehearsed]) -> None:
+def test_every_rehearsal_has_its_own_run_and_report(bad_day: list[RunResult]) -> None:
     runs = [rehearsed.path for rehearsed in bad_day]
     assert len(set(runs)) == len(DAY) and set(runs) <= {run.path for run in stored_runs() if run.state == "finished"}
     assert all(rehearsed.report.is_file() for rehearsed in bad_day)
 
 
-def test_no_planted_breakage_survives(bad_day: list[Rehearsed]) -> None:
+def test_no_planted_breakage_survives(bad_day: list[RunResult]) -> None:
     """Each defect planted in these runs is detected by the expected checker."""
     results = judge_mutants([rehearsed.path for rehearsed in bad_day if rehearsed.verdict.verdict is Outcome.PASS])
     assert [(result.mutant.name, result.red) for result in results if result.survived] == []
@@ -43,10 +43,10 @@ def test_no_planted_breakage_survives(bad_day: list[Rehearsed]) -> None:
 
 
 @pytest.mark.parametrize("place", range(len(DAY)), ids=DAY)
-def test_the_figures_agree_with_a_recount_of_the_raw_ledger(bad_day: list[Rehearsed], place: int) -> None:
-    evidence = load_evidence(bad_day[place].path)
-    (workload,) = evidence.marks("workload")
-    for group in availability(evidence):
+def test_the_figures_agree_with_a_recount_of_the_raw_ledger(bad_day: list[RunResult], place: int) -> None:
+    run_data = load_run_data(bad_day[place].path)
+    (workload,) = run_data.marks("workload")
+    for group in availability(run_data):
         assert sum(map(group.seconds, ServiceClass)) == pytest.approx(workload.end - workload.time)
     figures = bad_day[place].verdict.figures
     assert (figures["outage_s"], figures["planned_s"]) == pytest.approx(recount(bad_day[place].path), abs=0.3)

@@ -13,14 +13,14 @@ from lab.core.problems import Problem, problem_lines
 from lab.core.topology import LAN
 from lab.core.wait import wait_until
 from lab.rehearsal.emergency.server import UNIT
-from lab.rehearsal.steady_state import forget_failures, wait_steady
+from lab.rehearsal.steady_state import clear_cluster_failures, wait_steady
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import ProgramFault
 from lab.replica.faults.catalogue import read_faults
 from lab.replica.faults.fault import Fault
 from lab.replica.health.runner import check_replica
 from lab.replica.provision import Lab
-from lab.sample.his.health import LATEST
+from lab.sample.his.health import LATENCY_SAMPLES
 from lab.sample.operations import PATHS
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
@@ -48,15 +48,15 @@ def test_fault_is_verified_and_heals_without_leftovers(replica: Lab, fault: Faul
             work_for(replica, fault, host)
         night_for(replica, fault)
         if fault.symptom:
-            await_status(replica, lambda problems: any(p.matches(fault.symptom) for p in problems), fault.symptom)
+            wait_for_status(replica, lambda problems: any(p.matches(fault.symptom) for p in problems), fault.symptom)
     finally:
         registry.heal(replica, fault.name, host)
         registry.heal(replica, fault.name, host)
         night_for(replica, fault)
         unsteady = recover(replica)
     assert proof and not unsteady
-    assert registry.left(replica) == []
-    await_status(replica, lambda problems: not problems, "to find nothing wrong")
+    assert registry.leftovers(replica) == []
+    wait_for_status(replica, lambda problems: not problems, "to find nothing wrong")
 
 
 def work_for(lab: Lab, fault: Fault, host: str) -> None:
@@ -65,7 +65,7 @@ def work_for(lab: Lab, fault: Fault, host: str) -> None:
     url = f"http://{lab.topology.host(host).addresses[LAN]}{PATHS['charge']}"
 
     def took_effect() -> str:
-        for _ in range(LATEST):
+        for _ in range(LATENCY_SAMPLES):
             headers = {"Idempotency-Key": uuid4().hex, "Cookie": f"HIS_CE={fault.instance.lower()}"}
             httpx.post(url, json={"prescription_id": 999_999_999, "cashier_id": 1}, headers=headers)
         return fault.effect(lab, host)
@@ -78,7 +78,7 @@ def night_for(lab: Lab, fault: Fault) -> None:
         lab.exec(lab.topology.group("emergency")[0].name, ["systemctl", "start", UNIT], timeout=300, check=False)
 
 
-def await_status(lab: Lab, wanted: Callable[[list[Problem]], object], what: str) -> None:
+def wait_for_status(lab: Lab, wanted: Callable[[list[Problem]], object], what: str) -> None:
     problems: list[Problem] = []
 
     def look() -> object:
@@ -94,7 +94,7 @@ def recover(lab: Lab) -> list[str]:
     The cluster may note a failure only after the fault has been healed.
     """
     for _ in range(15):
-        forget_failures(lab)
+        clear_cluster_failures(lab)
         if not (reasons := wait_steady(lab, 8, hold=2, power=True)):
             break
     return reasons

@@ -24,12 +24,12 @@ from lab.core.wait import wait_until
 from lab.replica.health.runner import check_replica
 from lab.replica.provision import Lab
 from lab.results.history import Phase
-from lab.results.run_data import load_evidence
+from lab.results.run_data import load_run_data
 from lab.results.store import stored_verdict
 from lab.sample.site import SAMPLE
-from lab.training.exercises.folder import FILE, Folder
-from lab.training.exercises.launcher import close_exercise, room_of
-from lab.training.exercises.server import door
+from lab.training.exercises.folder import FILE, ExerciseFolder
+from lab.training.exercises.launcher import close_exercise, drill_state_of
+from lab.training.exercises.server import bind_listener
 from tests.conftest import say
 from tests.replica.exercise_load import PATIENTS, load
 
@@ -54,25 +54,25 @@ def new(lab: Lab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator:
     """Makes an exercise in Chinese with these values; whatever is left open is closed."""
     monkeypatch.setenv("LAB_NAME", lab.settings.name)
 
-    def make(**values) -> Folder:
+    def make(**values) -> ExerciseFolder:
         assert main(["exercise", "new", str(path := tmp_path / "exercise"), "--defaults", "--lang", "zh"]) == 0
         with socket.create_server(("127.0.0.1", 0)) as free:
             values = {"port": free.getsockname()[1], "pause": 8, **values}
         (path / FILE).write_text(yaml.safe_dump(yaml.safe_load((path / FILE).read_text()) | values, sort_keys=False))
-        return Folder.read(path, SAMPLE)
+        return ExerciseFolder.read(path, SAMPLE)
 
     yield make
     with suppress(LabError):
-        close_exercise(room_of(lab.settings), say)
+        close_exercise(drill_state_of(lab.settings), say)
 
 
-def addresses(folder: Folder) -> dict[str, str]:
+def addresses(folder: ExerciseFolder) -> dict[str, str]:
     return {seat.name: folder.address(seat) for seat in folder.programme.seats}
 
 
 def findings(lab: Lab) -> tuple[Path, dict[str, tuple[str, ...]]]:
     """Return the closed exercise's run, and what did not pass."""
-    run = close_exercise(room_of(lab.settings), say)
+    run = close_exercise(drill_state_of(lab.settings), say)
     return run, {
         finding.checker: (finding.summary, *finding.details) for finding in stored_verdict(run).findings if finding.red
     }
@@ -86,10 +86,10 @@ def test_ten_desks_fall_back_to_paper_and_return(lab: Lab, new, tmp_path: Path) 
     run, red = findings(lab)
     planted = ("form F06000002 was not entered", "form G01000001 was entered more than once")
     assert {name: detail[1:] for name, detail in red.items()} == {"forms-entered": planted}
-    evidence = load_evidence(run)
-    assert len(evidence.marks("joined")) == len(folder.programme.seats)
+    run_data = load_run_data(run)
+    assert len(run_data.marks("joined")) == len(folder.programme.seats)
     assert any(
-        record.desk == "staff cashier-1" and (record.response or {}).get("replayed") for record in evidence.history
+        record.desk == "staff cashier-1" and (record.response or {}).get("replayed") for record in run_data.history
     )
     with pytest.raises(httpx.ConnectError):
         httpx.get(folder.programme.url, verify=False, trust_env=False)
@@ -158,7 +158,7 @@ def test_sixty_desks_work_at_once_and_a_stranger_gets_nothing(lab: Lab, new) -> 
     run, red = findings(lab)
     assert red.keys() == {"workload-ran", "one-node-open", "departments-served"}, "these three need a fault"
     done = [
-        record for record in load_evidence(run).history if record.desk.startswith("staff") and record.phase is Phase.OK
+        record for record in load_run_data(run).history if record.desk.startswith("staff") and record.phase is Phase.OK
     ]
     assert len(done) == 54 * PATIENTS  # the records office only reads
 
@@ -171,7 +171,7 @@ def test_a_trial_keeps_the_limits_and_is_no_evidence(new, level: int) -> None:
 
 
 def test_a_killed_exercise_opens_again_with_the_same_cards_and_closes_half_way(lab: Lab, new, capsys) -> None:
-    folder, room = new(level=2), room_of(lab.settings)
+    folder, drill_state = new(level=2), drill_state_of(lab.settings)
 
     def open_and_strike() -> None:
         assert main(["exercise", "open", str(folder.path)]) == 0
@@ -179,12 +179,14 @@ def test_a_killed_exercise_opens_again_with_the_same_cards_and_closes_half_way(l
             instructor.get(addresses(folder)["instructor-1"])
             for what in ("begin", "hurry"):
                 instructor.post("/as/instructor", json={"what": what}).raise_for_status()
-        wait_until(lambda: load_evidence(Path(room.facts()["run"])).marks("fault"), 300, "the fault", interval=1)
+        wait_until(lambda: load_run_data(Path(drill_state.facts()["run"])).marks("fault"), 300, "the fault", interval=1)
 
     open_and_strike()
     assert main(["exercise", "open", str(folder.path)]) == main(["drill", "done"]) == 2
-    os.kill(room.facts()["pid"], signal.SIGKILL)
-    wait_until(lambda: not room.under_way() and not door(folder).close(), 60, "the process and its port to go")
+    os.kill(drill_state.facts()["pid"], signal.SIGKILL)
+    wait_until(
+        lambda: not drill_state.under_way() and not bind_listener(folder).close(), 60, "the process and its port to go"
+    )
     assert main(["exercise", "close", "--lang", "en"]) == 2
     assert "ended unexpectedly" in capsys.readouterr().err
     open_and_strike()

@@ -32,8 +32,8 @@ def test_the_example_is_judged_and_the_replica_healed(
     lab: Lab, tmp_path: Path, ending: str, expected_text: str
 ) -> None:
     body = textwrap.indent(textwrap.dedent(ending), "    ")
-    (tmp_path / "test_cables.py").write_text(STORY.replace("within=10", "within=600") + body)
+    (tmp_path / "test_cables.py").write_text(STORY.replace("rto=10", "rto=600") + body)
     command = [sys.executable, "-m", "pytest", "--lab", lab.settings.name]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert done.returncode == bool(ending) and re.search(expected_text, done.stdout), done.stdout
-    assert registry.left(lab) == [] and not check_replica(lab).errors
+    assert registry.leftovers(lab) == [] and not check_replica(lab).errors

@@ -13,7 +13,7 @@ import docker
 import pytest
 
 from lab.core.settings import make_settings
-from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.runner import RunResult
 from lab.replica.provision import Lab
 from lab.results.verdict import Outcome
 from tests.conftest import say
@@ -39,7 +39,7 @@ def engine(request: pytest.FixtureRequest) -> str:
 
 
 @pytest.fixture(scope="module")
-def day(engine: str, runs: Path) -> Iterator[list[Rehearsed]]:
+def day(engine: str, runs: Path) -> Iterator[list[RunResult]]:
     """Run every rehearsal of DAY, one after the other."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_ORACLE_IMAGE", build_double(docker.from_env(), **EDITIONS[engine]))
@@ -52,7 +52,7 @@ def day(engine: str, runs: Path) -> Iterator[list[Rehearsed]]:
 
 
 @pytest.mark.parametrize("place", range(len(DAY)), ids=DAY)
-def test_service_recovers_without_data_loss(engine: str, day: list[Rehearsed], place: int) -> None:
+def test_service_recovers_without_data_loss(engine: str, day: list[RunResult], place: int) -> None:
     verdict = day[place].verdict
     assert verdict.verdict is Outcome.PASS, [finding for finding in verdict.findings if finding.red]
     assert verdict.engine == engine

@@ -15,11 +15,11 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import make_settings
-from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.runner import RunResult
 from lab.replica.provision import Lab
-from lab.replica.site.dump import CIPHER, PLACE
+from lab.replica.site.dump import CIPHER, DATA_PUMP_DIR
 from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import make_site, proposals
+from lab.replica.site.scaffold import default_answers, make_site
 from lab.results.history import acknowledged, read_history
 from lab.services.emergency.datapump import SYSDBA
 from lab.training.drills.drill import drill_named
@@ -39,7 +39,7 @@ OPERATIONS = ("hire", "transfer", "posting")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
     """Provide a replica with the example's schema, two operations done at the database, and one by the application."""
     folder = tmp_path_factory.mktemp("own") / "clinic"
-    make_site(folder, proposals(folder))
+    make_site(folder, default_answers(folder))
     shutil.copytree(OWN_APPLICATION, folder, dirs_exist_ok=True)
     with (folder / "site.yml").open("a", encoding="utf-8") as file:
         file.write("application: {start: python3 server.py, health: /health}\n")
@@ -55,7 +55,7 @@ def chosen(lab: Lab, runs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LAB_SITE", lab.settings.site)
 
 
-def rehearsed(lab: Lab, procedure: str, trigger: str, target: str) -> Rehearsed:
+def rehearsed(lab: Lab, procedure: str, trigger: str, target: str) -> RunResult:
     """Run the plan's rehearsal with the site's clients and assert that it passes."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_SITE", lab.settings.site)
@@ -65,40 +65,40 @@ def rehearsed(lab: Lab, procedure: str, trigger: str, target: str) -> Rehearsed:
 
 
 @pytest.fixture(scope="module")
-def run(lab: Lab, runs: Path) -> Rehearsed:
+def run(lab: Lab, runs: Path) -> RunResult:
     """The server with the database loses its power; then the plan's steps."""
     return rehearsed(lab, "3.1-one-node", "power-loss", "active")
 
 
-def test_nothing_is_lost_when_the_server_loses_its_power(run: Rehearsed) -> None:
+def test_nothing_is_lost_when_the_server_loses_its_power(run: RunResult) -> None:
     assert run.verdict.figures["outage_s"] > 0
     counted = run.verdict.finding("workload-ran")
     asked = {f"database {name}" for name in OPERATIONS[:2]} | {f"appserver-{number} posting" for number in (1, 2)}
     assert counted and set(counted.figures) == asked
 
 
-def test_the_clients_of_an_application_server_that_fails_move_to_the_other_one(lab: Lab, run: Rehearsed) -> None:
+def test_the_clients_of_an_application_server_that_fails_move_to_the_other_one(lab: Lab, run: RunResult) -> None:
     moved = rehearsed(lab, "3.1.2-appservers", "power-loss", "appserver-1").verdict.finding("desks-moved")
     assert moved and moved.figures["moves"]
 
 
-def test_emergency_data_is_merged_into_the_main_database(lab: Lab, run: Rehearsed) -> None:
+def test_emergency_data_is_merged_into_the_main_database(lab: Lab, run: RunResult) -> None:
     done = rehearsed(lab, "3.2.1-emergency-server", "power-loss", "everything")
     there = [record for record in read_history(done.path / "history.jsonl") if record.server == "emergency-server"]
     assert {record.operation for record in there} == set(OPERATIONS[:2])
     assert (opened := done.verdict.finding("emergency-opened")) and opened.figures["opening_s"] > 0
 
 
-def test_paper_forms_reach_the_main_database(lab: Lab, run: Rehearsed) -> None:
+def test_paper_forms_reach_the_main_database(lab: Lab, run: RunResult) -> None:
     done = rehearsed(lab, "3.3.1-desktop", "cut-lan", "everything")
     assert sum(record.server == "paper" for record in acknowledged(read_history(done.path / "history.jsonl"))) == 5
 
 
-def test_nightly_faults_still_leave_a_copy_of_the_sites_schema(lab: Lab, run: Rehearsed) -> None:
+def test_nightly_faults_still_leave_a_copy_of_the_sites_schema(lab: Lab, run: RunResult) -> None:
     rehearsed(lab, "3.2.1-nightly-copy", "failed copies", "emergency-server")
 
 
-def test_a_planted_error_is_reported_with_its_operation(run: Rehearsed) -> None:
+def test_a_planted_error_is_reported_with_its_operation(run: RunResult) -> None:
     results = judge_mutants([run.path], [mutant for mutant in read_mutants() if mutant.site])
     results = [result for result in results if result.run]  # with an application, its tables are not compared
     assert len(results) == 3
@@ -108,7 +108,7 @@ def test_a_planted_error_is_reported_with_its_operation(run: Rehearsed) -> None:
 
 
 @pytest.mark.parametrize("name", ["gone-quiet", "closed-door", "quiet-lamp"])
-def test_a_drill_can_be_solved_with_custom_clients(lab: Lab, run: Rehearsed, name: str) -> None:
+def test_a_drill_can_be_solved_with_custom_clients(lab: Lab, run: RunResult, name: str) -> None:
     assert selftest(lab, drill_named(name), say) == []
 
 
@@ -117,7 +117,7 @@ def test_a_data_pump_file_is_a_schema_too_and_no_copy_of_it_stays(
 ) -> None:
     monkeypatch.setenv("LAB_DUMP_PASSWORD", "one's own")
     folder, server = tmp_path / "real", str(lab.active())
-    make_site(folder, {**proposals(folder), "owner": "CLINIC"})
+    make_site(folder, {**default_answers(folder), "owner": "CLINIC"})
     for script in (folder / "schema").iterdir():
         script.unlink()
     with (folder / "site.yml").open("a", encoding="utf-8") as file:
@@ -125,16 +125,16 @@ def test_a_data_pump_file_is_a_schema_too_and_no_copy_of_it_stays(
     ours = "exclude=TABLE:\"= 'LAB_OPERATIONS'\""
     words = [SYSDBA, "schemas=STAFF", "directory=DATA_PUMP_DIR", "dumpfile=real.dmp", "nologfile=y", ours]
     lab.exec(server, ["expdp", *words], timeout=300)
-    chunks, _ = lab.container(server).get_archive(f"{PLACE}/real.dmp")
+    chunks, _ = lab.container(server).get_archive(f"{DATA_PUMP_DIR}/real.dmp")
     with tarfile.open(fileobj=io.BytesIO(b"".join(chunks))) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python has none
         archive.extractall(folder / "schema")
     subprocess.run([*CIPHER, "-in", "real.dmp", "-out", "real.dmp.enc"], cwd=folder / "schema", check=True)
     (folder / "schema" / "real.dmp").unlink()
-    lab.exec(server, ["rm", f"{PLACE}/real.dmp"])
+    lab.exec(server, ["rm", f"{DATA_PUMP_DIR}/real.dmp"])
     database, told = Lab(replace(lab.settings, site=str(folder))).hospital, list[str]()
     database.prepare(told.append, anew=True)
     assert re.search(r"real.dmp.enc held \d{3,} rows in [3-9] tables", told[-1])
     database.try_out(say)
-    kept = lab.exec(server, ["ls", PLACE]).stdout.split()
+    kept = lab.exec(server, ["ls", DATA_PUMP_DIR]).stdout.split()
     assert [name for name in kept if name.endswith(".dmp")] in ([], ["his-backup.dmp"]), "of the plan's first step"

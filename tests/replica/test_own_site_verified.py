@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import make_settings
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import make_site, proposals
+from lab.replica.site.scaffold import default_answers, make_site
 from lab.verify.change import read_change
-from lab.verify.decision import NO_GO, OPEN, Report
+from lab.verify.decision import NO_GO, UNDECIDED, Report
 from lab.verify.pairs import ComparisonPlan
 from lab.verify.verification import verify
 from tests.conftest import say
@@ -27,7 +27,7 @@ CHANGE = "sql: there.sql\nback: {sql: back.sql}\n"
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Provide the example; how long an outage lasts on this machine does not matter."""
     place = tmp_path_factory.mktemp("verified") / "clinic"
-    make_site(place, {**proposals(place), "rto_s": "3600"})
+    make_site(place, {**default_answers(place), "rto_s": "3600"})
     return place
 
 
@@ -38,22 +38,24 @@ def verified(folder: Path, there: str, back: str, runs: Path) -> Report:
     (folder / "back.sql").write_text(back)
     site, change = read_site(folder), read_change(folder / "change.yml")
     scenarios = [
-        scenario.without_steps() for scenario in rehearsals(folder) if scenario.matches((), "power-loss", "active")
+        scenario.without_steps()
+        for scenario in collect_rehearsals(folder)
+        if scenario.matches((), "power-loss", "active")
     ]
     return verify(change, ComparisonPlan(scenarios, 1), site.settings(make_settings(NAME, size="tiny")), say)
 
 
 def test_a_harmless_migration_is_not_refused(folder: Path, runs: Path) -> None:
     report = verified(folder, "CREATE INDEX by_name ON employees (name);", "DROP INDEX by_name;", runs)
-    assert report.against == [] and report.looked_at > 100
-    assert report.decision == OPEN and "too few outages to compare" in report.doubts[0]
+    assert report.blockers == [] and report.looked_at > 100
+    assert report.decision == UNDECIDED and "too few outages to compare" in report.doubts[0]
     assert all(run.verdict.finding("own-checks") for comparison in report.compared for run in comparison.pairs[0])
 
 
 def test_a_migration_that_breaks_a_site_rule_is_refused_by_rule_name(folder: Path, runs: Path) -> None:
     moved = "UPDATE employees SET department_id = MOD(department_id, 8) + 1;"
     report = verified(folder, moved, moved, runs)
-    assert report.decision == NO_GO and "half-done.sql" in report.against[0], report.against
+    assert report.decision == NO_GO and "half-done.sql" in report.blockers[0], report.blockers
     assert not any(comparison.broken_before for comparison in report.compared)
 
 
@@ -70,6 +72,6 @@ def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, ru
     (own / "change.yml").write_text("release: next\n")
     site = read_site(own)
     change = read_change(own / "change.yml", site)
-    scenarios = [scenario for scenario in rehearsals(own) if scenario.matches((), "kill-ce00")]
+    scenarios = [scenario for scenario in collect_rehearsals(own) if scenario.matches((), "kill-ce00")]
     report = verify(change, ComparisonPlan(scenarios, 1), site.settings(make_settings(NAME, size="tiny")), say)
-    assert report.decision == NO_GO and "posting" in report.against[0], report.against
+    assert report.decision == NO_GO and "posting" in report.blockers[0], report.blockers

@@ -16,7 +16,7 @@ from lab.core.settings import PROJECT, make_settings
 from lab.replica.site.production import production_variables
 from lab.verify.change import Change, read_change
 from lab.verify.coverage import NO_TRACE
-from lab.verify.decision import NO_GO, OPEN, Report
+from lab.verify.decision import NO_GO, UNDECIDED, Report
 from lab.verify.impact import scenarios_for
 from lab.verify.pairs import ComparisonPlan
 from lab.verify.verification import verify
@@ -36,7 +36,7 @@ def verified(change: Change, procedure: str, trigger: str) -> Report:
 
 def refused(change: Change, procedure: str, trigger: str, why: str) -> None:
     report = verified(change, procedure, trigger)
-    assert report.decision == NO_GO and re.search(why, report.against[0]), report.against
+    assert report.decision == NO_GO and re.search(why, report.blockers[0]), report.blockers
 
 
 @pytest.mark.parametrize(
@@ -58,8 +58,8 @@ def test_a_new_table_and_index_are_not_refused() -> None:
     """One run per side cannot show whether it is slower."""
     report = verified(read_change(CHANGES / "new-table.yml"), "3.1-one-node", "power-loss")
     assert "TABLE RECALLS" in report.unexercised[0]
-    assert report.against == [] and report.looked_at > 100
-    assert report.decision == OPEN and "too few outages to compare" in report.doubts[0]
+    assert report.blockers == [] and report.looked_at > 100
+    assert report.decision == UNDECIDED and "too few outages to compare" in report.doubts[0]
 
 
 def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
@@ -89,4 +89,4 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
 def test_a_change_that_cannot_be_made_is_blamed_for_nothing(key: str, text: str, first: str, tmp_path: Path) -> None:
     (tmp_path / "it").write_text(text)
     report = verified(Change("a mistake", **{key: tmp_path / "it"}), "3.1-one-node", "power-loss")
-    assert report.decision == OPEN and report.reasons[0].startswith(first) and not report.applied, report.reasons
+    assert report.decision == UNDECIDED and report.reasons[0].startswith(first) and not report.applied, report.reasons

@@ -9,7 +9,7 @@ import httpx
 import pytest
 
 from lab import Hospital
-from lab.rehearsal.final_reads import administer, connect
+from lab.rehearsal.final_reads import connect, connect_as_system
 from lab.rehearsal.runner import rehearse
 from lab.replica.docker.changes import changed_files
 from lab.replica.health.runner import check_replica
@@ -61,7 +61,7 @@ HARMLESS = {
 
 def plant(lab: Lab, where: str, command: str) -> None:
     if where in ("sql", "each"):
-        with (connect if where == "each" else administer)(lab) as session, session.cursor() as cursor:
+        with (connect if where == "each" else connect_as_system)(lab) as session, session.cursor() as cursor:
             for (statement,) in cursor.execute(command).fetchall() if where == "each" else [(command,)]:
                 cursor.execute(statement)
         return
@@ -72,11 +72,11 @@ def plant(lab: Lab, where: str, command: str) -> None:
 
 def rehearse_with(lab: Lab, changes: dict[str, tuple[str, str]]) -> tuple[Verdict, Finding]:
     """Rehearse a failover, and make the changes once both nodes are back."""
-    scenario = replace(one_node().unhurried(), steady=20.0)
+    scenario = replace(one_node().without_time_limits(), steady=20.0)
 
     def body(hospital: Hospital) -> None:
-        (failed := hospital.active).strike("power-loss")
-        hospital.taken_over(from_=failed)
+        (failed := hospital.active).inject("power-loss")
+        hospital.wait_for_failover(from_=failed)
         hospital.repair()
         for change in changes.values():
             plant(lab, *change)

@@ -14,10 +14,10 @@ from lab.core.errors import LabError
 from lab.core.text import Text, escaped, labelled
 from lab.results.checkers.judge import judge
 from lab.results.report.table import print_verdicts
-from lab.results.run_data import load_evidence
-from lab.results.seal.runs import LIMITS_OF_A_SEAL, inspect
-from lab.results.store import StoredRun, find_run, rejudge
-from lab.results.verdict import EXIT, Outcome, worst
+from lab.results.run_data import load_run_data
+from lab.results.seal.runs import SEAL_DISCLAIMER, check_seal
+from lab.results.store import StoredRun, find_run, replace_verdict
+from lab.results.verdict import EXIT_STATUS, Outcome, worst
 
 HELP = Text(
     "Check a stored run's seal and judge it again, without a replica.\n\n"
@@ -57,22 +57,22 @@ TRUST = option(
 def command(run: str | None, as_json: bool) -> int:
     """Check a stored run's seal, and recompute its verdict."""
     path = find_run(run)
-    seal = inspect(path)
+    seal = check_seal(path)
     try:
-        verdict = judge(load_evidence(path))
+        verdict = judge(load_run_data(path))
     except LabError as error:
         error.todo = seal.line() if seal.changes else error.todo
         raise
     if not seal.signer and not seal.changes:
-        rejudge(path, verdict)
+        replace_verdict(path, verdict)
     verdict = seal.applied_to(verdict)
     if as_json:
         echo(json.dumps({"run": str(path), **verdict.as_dict(), "seal": asdict(seal)}, ensure_ascii=False, indent=1))
     else:
         print_verdicts([verdict])
         if seal.trusted():
-            echo(seal.line() + "\n" + LIMITS_OF_A_SEAL)
-    return EXIT[verdict.verdict]
+            echo(seal.line() + "\n" + SEAL_DISCLAIMER)
+    return EXIT_STATUS[verdict.verdict]
 
 
 def report_seals(runs: Iterable[StoredRun]) -> Outcome:

@@ -22,12 +22,12 @@ from lab.replica.docker.containers import RUNNING
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.networks import check_subnet, used_subnets
-from lab.replica.images.engines.oracle import digest_of, obtainable, unobtainable
+from lab.replica.images.engines.oracle import digest_of, unavailable_error, why_unavailable
 from lab.replica.images.engines.registry import engine
 from lab.replica.images.host_probe import missing_abilities
-from lab.replica.images.trial import Trial
+from lab.replica.images.trial import EngineTrial
 from lab.replica.provision import Lab, engine_errors
-from lab.results.store import private_runs, write_whole
+from lab.results.store import private_runs, write_atomically
 from lab.services.emergency.datapump import errors
 
 REPORT, ALERT_LOG = "doctor.json", "logs/doctor-alert.log"
@@ -77,7 +77,7 @@ def command(options: Options, quick: bool, bug_report: bool) -> int:
     lines = list(_lines(report))
     with suppress(PermissionError):  # the report already says that root is needed
         lab.settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
-        write_whole(lab.settings.state / REPORT, json.dumps(report, indent=1) + "\n")
+        write_atomically(lab.settings.state / REPORT, json.dumps(report, indent=1) + "\n")
     if "image" in report:
         lines.append(
             Text(
@@ -128,7 +128,7 @@ def _test_engine(lab: Lab, say: Say, report: dict[str, Any]) -> None:
             with engine_errors():
                 golden = lab.images(say).configured()
                 with golden.volume() as volume, golden.server(volume) as server:
-                    trial = Trial(golden, server)
+                    trial = EngineTrial(golden, server)
                     trial.run()
                     _store_trial(lab, trial, report)
         except LabError as error:
@@ -136,7 +136,7 @@ def _test_engine(lab: Lab, say: Say, report: dict[str, Any]) -> None:
         report["image"] = digest_of(engine(lab.settings.engine), lab.client)
 
 
-def _store_trial(lab: Lab, trial: Trial, report: dict[str, Any]) -> None:
+def _store_trial(lab: Lab, trial: EngineTrial, report: dict[str, Any]) -> None:
     """Store an engine test's results in the report, its log in a file, and its time-outs in the settings."""
     timeouts, variables = trial.timeouts(), lab.settings.variables
     report["problems"] += trial.problems
@@ -144,7 +144,7 @@ def _store_trial(lab: Lab, trial: Trial, report: dict[str, Any]) -> None:
     report.update(seconds=trial.seconds, skipped=trial.skipped, timeouts=timeouts, log=trial.log.splitlines()[-300:])
     log = lab.settings.state / ALERT_LOG
     log.parent.mkdir(exist_ok=True)
-    write_whole(log, trial.log)
+    write_atomically(log, trial.log)
     if timeouts:
         lab.reconfigure({**variables, **{group: {**variables.get(group, {}), **timeouts} for group in GROUPS}})
 
@@ -166,11 +166,11 @@ def _problems(lab: Lab, say: Say) -> Iterator[LabError]:
         yield error
         return
     running = sum(server.status == RUNNING for server in cleanup.containers_of(client, lab.settings, "server"))
-    missing = len(lab.topology.manned) - running
+    missing = len(lab.topology.started_hosts) - running
     if missing:
-        yield from preflight.shortages(preflight.look(client), lab.settings, missing)
+        yield from preflight.shortages(preflight.measure_machine(client), lab.settings, missing)
     for check in (
-        partial(preflight.check_no_namesake, client, lab.settings),
+        partial(preflight.check_name_unused, client, lab.settings),
         partial(check_subnet, lab.settings, used_subnets(client, lab.settings)),
     ):
         try:
@@ -178,5 +178,5 @@ def _problems(lab: Lab, say: Say) -> Iterator[LabError]:
         except LabError as error:
             yield error
     wanted = engine(lab.settings.engine)
-    if wanted.references and (why := obtainable(wanted, client)):
-        yield unobtainable(wanted, why)
+    if wanted.references and (why := why_unavailable(wanted, client)):
+        yield unavailable_error(wanted, why)

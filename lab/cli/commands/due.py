@@ -15,7 +15,7 @@ from lab.core.errors import BadInput
 from lab.core.text import COLON, Text
 from lab.plan.catalogue import read_catalogue
 from lab.training.dossier import due
-from lab.training.dossier.words import LINES, day, listed, words
+from lab.training.dossier.words import LINES, format_date, join_unique, words
 
 
 @click.command(
@@ -31,7 +31,7 @@ from lab.training.dossier.words import LINES, day, listed, words
 @option(
     "--days",
     type=click.IntRange(1, 3650),
-    default=due.YEAR,
+    default=due.YEAR_DAYS,
     show_default=True,
     help=Text("Days until a rehearsed clause is due again.", "证据的有效天数。"),
 )
@@ -69,19 +69,22 @@ def _write(path: Path, calendar: bytes) -> None:
     echo(Text("calendar: ", "日历：") + str(path), err=True)
 
 
-def _lines(proofs: Sequence[due.Proof], fresh: due.Freshness) -> Iterator[str]:
+def _lines(proofs: Sequence[due.ClauseStatus], fresh: due.Freshness) -> Iterator[str]:
     for name, group in due.by_procedure(proofs).items():
         stale = [proof for proof in group if proof.why]
         state = (
             words("due.some", len(stale), len(group))
             if stale
-            else words("due.fresh", day(due.next_date(group, fresh.now.date())))
+            else words("due.fresh", format_date(due.next_due_date(group, fresh.now.date())))
         )
         yield f"{name:24}" + read_catalogue().title(name) + COLON + state
         for why in dict.fromkeys(proof.why for proof in stale):
             ids = [proof.clause.id for proof in stale if proof.why == why]
             yield (
-                "    " + words(f"due.{why}") + COLON + (Text("all", "全部") if len(ids) == len(group) else listed(ids))
+                "    "
+                + words(f"due.{why}")
+                + COLON
+                + (Text("all", "全部") if len(ids) == len(group) else join_unique(ids))
             )
     count = sum(bool(proof.why) for proof in proofs)
     yield words("due.total" if count else "due.nothing", count, len(proofs), fresh.settings.engine)

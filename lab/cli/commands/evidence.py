@@ -15,10 +15,10 @@ from lab.cli.commands.check import TRUST
 from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
-from lab.core.settings import PROJECT, chosen_site, replaced
+from lab.core.settings import PROJECT, override_settings, selected_site
 from lab.core.text import Text, escaped
 from lab.results.report.table import print_verdicts
-from lab.results.seal.runs import LIMITS_OF_A_SEAL
+from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.seal.signature import own_fingerprint
 from lab.training.dossier import selection, writer
 from lab.training.dossier.due import Freshness
@@ -26,7 +26,7 @@ from lab.training.dossier.verification import Verification, verify
 from lab.training.dossier.words import LINES, words
 
 FOLDER = click.Path(file_okay=False, path_type=Path)
-EXISTING = click.Path(file_okay=False, exists=True, path_type=Path)
+EXISTING_FOLDER = click.Path(file_okay=False, exists=True, path_type=Path)
 
 
 class WritesByDefault(click.Group):
@@ -71,7 +71,7 @@ def command() -> None:
 )
 @option(
     "--forms",
-    type=EXISTING,
+    type=EXISTING_FOLDER,
     help=Text("Your details and letterhead. [default: forms]", "贵院的信息和信头。[默认：forms]"),
 )
 @TRUST
@@ -91,10 +91,12 @@ def write(
             todo=Text("For an earlier day, use --date", "较早的某一天请用 --date"),
         )
     with file_errors(), progress(quiet=options.json) as say:
-        chosen = selection.of_a_day(date.date() if date else None) if day or date else selection.named(runs)
-        fresh = Freshness(replaced(options.new_settings(), engine=chosen[-1].run["engine"]))
-        out = out or writer.free_folder(chosen)
-        dossier = writer.write_dossier(chosen, out, forms or own_forms(), fresh, say)
+        chosen = (
+            selection.select_by_day(date.date() if date else None) if day or date else selection.select_by_name(runs)
+        )
+        fresh = Freshness(override_settings(options.new_settings(), engine=chosen[-1].run["engine"]))
+        out = out or writer.unused_dossier_path(chosen)
+        dossier = writer.write_dossier(chosen, out, forms or site_forms_folder(), fresh, say)
     answer = {"folder": str(out), "pdf": str(out / writer.PDF), "fingerprint": dossier.signer, "digest": dossier.digest}
     witness = Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
         dossier.signer, dossier.digest
@@ -105,7 +107,7 @@ def write(
             [
                 dossier.result,
                 witness,
-                LIMITS_OF_A_SEAL,
+                SEAL_DISCLAIMER,
                 Text("folder: {}\nto print and sign: {}", "档案目录：{}\n请打印并签字：{}").format(
                     out, out / writer.PDF
                 ),
@@ -125,7 +127,7 @@ def write(
     ),
     epilog="Example: lab evidence verify dossier --fingerprint SHA256:…",
 )
-@click.argument("folder", type=EXISTING)
+@click.argument("folder", type=EXISTING_FOLDER)
 @option(
     "--fingerprint",
     "--digest",
@@ -170,7 +172,7 @@ def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> i
 def init(folder: Path | None) -> int:
     """Create the editable letterhead and details file."""
     with file_errors():
-        for path, new in writer.start_forms(folder or own_forms()).items():
+        for path, new in writer.init_forms_folder(folder or site_forms_folder()).items():
             echo((Text("written: ", "已生成：") if new else Text("kept as it is: ", "已存在，未改动：")) + str(path))
     return 0
 
@@ -185,9 +187,9 @@ def file_errors() -> Iterator[None]:
         raise BadInput(Text("A file cannot be read or written", "无法读写文件"), where=str(error), todo=todo) from None
 
 
-def own_forms() -> Path:
+def site_forms_folder() -> Path:
     """Return the folder of the hospital's details and letterhead."""
-    return (chosen_site() or PROJECT) / "forms"
+    return (selected_site() or PROJECT) / "forms"
 
 
 def _detail_lines(result: Verification) -> Iterator[str]:
@@ -205,4 +207,4 @@ def _detail_lines(result: Verification) -> Iterator[str]:
         Text("runs were first sealed with another key: {}", "有记录最初由另一把密钥封存：{}").format(key)
         for key in sorted(result.first_signers - {result.signer})
     )
-    yield LIMITS_OF_A_SEAL
+    yield SEAL_DISCLAIMER

@@ -10,31 +10,31 @@ from pathlib import Path
 
 import click
 
-from lab.cli.bilingual import echo, option, speaking
+from lab.cli.bilingual import echo, option, use_language
 from lab.cli.commands.drill.display import table
-from lab.cli.commands.evidence import file_errors, own_forms
+from lab.cli.commands.evidence import file_errors, site_forms_folder
 from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
-from lab.core.settings import chosen_site
+from lab.core.settings import selected_site
 from lab.core.text import Text, local
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
 from lab.replica.site.sensitive import training_warnings
 from lab.replica.site.site import Site
-from lab.results.checkers.exercise_timeline import Afternoon
+from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.results.report.table import print_verdicts
-from lab.results.run_data import load_evidence
+from lab.results.run_data import load_run_data
 from lab.results.store import stored_verdict
-from lab.results.verdict import EXIT, Outcome
+from lab.results.verdict import EXIT_STATUS, Outcome
 from lab.training.dossier import exercise_results
 from lab.training.dossier.form import FormTable, Heading
 from lab.training.dossier.selection import exercise_before
 from lab.training.dossier.word import LETTERHEAD
 from lab.training.dossier.words import LINES
 from lab.training.exercises import questions
-from lab.training.exercises.folder import FILE, Folder
-from lab.training.exercises.launcher import await_run, close_exercise, open_exercise, room_of
+from lab.training.exercises.folder import FILE, ExerciseFolder
+from lab.training.exercises.launcher import close_exercise, drill_state_of, open_exercise, wait_for_run
 from lab.training.exercises.papers import PDF, write_papers
 from lab.training.exercises.words import words
 
@@ -62,12 +62,12 @@ def command(options: Options) -> None:
         given = {"lab": options.lab, "json": options.json}
         context.default_map = {context.invoked_subcommand: {name: value for name, value in given.items() if value}}
         return
-    room = room_of(options.stored_settings())
-    facts, is_open = room.facts(), room.running()
+    drill_state = drill_state_of(options.stored_settings())
+    facts, is_open = drill_state.facts(), drill_state.running()
     if is_open:
         line = Text("The exercise in {} is open.", "{} 中的演练正在进行。").format(facts["folder"])
     else:
-        line = words("status.busy" if room.under_way() else "status.closed" if facts else "status.none")
+        line = words("status.busy" if drill_state.under_way() else "status.closed" if facts else "status.none")
     options.show({"open": is_open, **{name: facts.get(name) for name in ("folder", "run")}}, line)
 
 
@@ -90,9 +90,9 @@ def new(options: Options, folder: Path, defaults: bool) -> None:
             "请另指定一个目录，或修改其中的 {} 后运行 `lab exercise print`",
         )
         raise BadInput(Text("The folder is not empty", "目录不是空的"), where=str(folder), todo=todo.format(FILE))
-    programme = questions.ask(site, (lambda _, default, __: default) if defaults else _prompt)
+    programme = questions.ask_programme(site, (lambda _, default, __: default) if defaults else _prompt)
     with file_errors():
-        _print(options, Folder.make(folder, programme), folder)
+        _print(options, ExerciseFolder.make(folder, programme), folder)
 
 
 @command.command(
@@ -108,7 +108,7 @@ def new(options: Options, folder: Path, defaults: bool) -> None:
 def print_command(options: Options, folder: Path) -> None:
     """Regenerate an exercise's documents."""
     with file_errors():
-        _print(options, Folder.read(folder, _site()), folder)
+        _print(options, ExerciseFolder.read(folder, _site()), folder)
 
 
 @command.command(
@@ -125,10 +125,10 @@ def print_command(options: Options, folder: Path) -> None:
 @lab_options("new", "lang", "json")
 def try_command(options: Options, folder: Path) -> int:
     """Run an exercise with simulated participants."""
-    exercise, lab = Folder.read(folder, _site()), Lab(options.new_settings())
+    exercise, lab = ExerciseFolder.read(folder, _site()), Lab(options.new_settings())
     with progress(quiet=options.json) as say:
         open_exercise(lab, exercise, say, trial=True)
-        run = await_run(room_of(lab.settings), say)
+        run = wait_for_run(drill_state_of(lab.settings), say)
     return _show(options, run)
 
 
@@ -145,7 +145,7 @@ def try_command(options: Options, folder: Path) -> int:
 @lab_options("new", "lang", "json")
 def open_command(options: Options, folder: Path) -> None:
     """Start an exercise in the background, and print its URL."""
-    exercise = Folder.read(folder, _site())
+    exercise = ExerciseFolder.read(folder, _site())
     with file_errors(), progress(quiet=options.json) as say:
         open_exercise(Lab(options.new_settings()), exercise, say)
     url, fingerprint = exercise.programme.url, exercise.fingerprint()
@@ -173,7 +173,7 @@ def open_command(options: Options, folder: Path) -> None:
 def close(options: Options) -> int:
     """End the exercise, and print its results."""
     with progress(quiet=options.json) as say:
-        run = close_exercise(room_of(options.stored_settings()), say)
+        run = close_exercise(drill_state_of(options.stored_settings()), say)
     return _show(options, run)
 
 
@@ -189,12 +189,12 @@ def _prompt(question: str, default: str, wrong: BadInput | None) -> str:
 
 
 def _site() -> Site:
-    return read_site(chosen_site())
+    return read_site(selected_site())
 
 
-def _print(options: Options, folder: Folder, named: Path) -> None:
-    with speaking(["--lang", folder.programme.language]), progress(quiet=options.json) as say:
-        earlier = write_papers(folder, _site().forms, own_forms() / LETTERHEAD, say)
+def _print(options: Options, folder: ExerciseFolder, named: Path) -> None:
+    with use_language(["--lang", folder.programme.language]), progress(quiet=options.json) as say:
+        earlier = write_papers(folder, _site().forms, site_forms_folder() / LETTERHEAD, say)
     lines = [
         Text(
             "papers: {0}\nThe Word files can be edited; {1} has them all. The cards' codes open the seats, so keep"
@@ -219,7 +219,7 @@ def _print(options: Options, folder: Folder, named: Path) -> None:
     )
 
 
-def _warnings(folder: Folder) -> Iterator[Text]:
+def _warnings(folder: ExerciseFolder) -> Iterator[Text]:
     if IPv4Address(folder.programme.address).is_loopback:
         yield Text(
             "Only this machine can reach {}. For phones, set `address` in {} and run `lab exercise print`.",
@@ -228,14 +228,14 @@ def _warnings(folder: Folder) -> Iterator[Text]:
 
 
 def _show(options: Options, run: Path) -> int:
-    evidence, verdict = load_evidence(run), stored_verdict(run)
+    run_data, verdict = load_run_data(run), stored_verdict(run)
     if verdict is None:
         raise BadInput(Text("The run has no verdict", "该演练没有结论"), where=str(run))
-    setting = evidence.run.get("exercise", {})
+    setting = run_data.run.get("exercise", {})
     if not options.json:
-        stored = {row["op_key"] for row in (evidence.final or {}).get("operations", ())}
-        last = exercise_results.afternoon_of(exercise_before(evidence.run))
-        for block in exercise_results.results(Afternoon(evidence.timeline, setting), last, stored):
+        stored = {row["op_key"] for row in (run_data.final or {}).get("operations", ())}
+        last = exercise_results.load_timeline(exercise_before(run_data.run))
+        for block in exercise_results.results(ExerciseTimeline(run_data.timeline, setting), last, stored):
             if isinstance(block, Heading | FormTable):
                 echo(block.text if isinstance(block, Heading) else table(block.head, block.rows) + "\n")
         print_verdicts([verdict])
@@ -250,4 +250,4 @@ def _show(options: Options, run: Path) -> int:
         ),
     ]
     options.show({"run": str(run), **verdict.as_dict()}, LINES.join(lines))
-    return EXIT[verdict.verdict]
+    return EXIT_STATUS[verdict.verdict]

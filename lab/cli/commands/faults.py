@@ -13,15 +13,15 @@ from lab.cli.options import Options, lab_options
 from lab.core.text import NEWLINE, SEMICOLON, Language, Text
 from lab.core.topology import Topology, read_topology
 from lab.replica.faults.catalogue import read_faults
-from lab.replica.faults.fault import Fault, Mender
-from lab.replica.faults.registry import fault_named, left
+from lab.replica.faults.fault import Fault, Repairer
+from lab.replica.faults.registry import fault_named, leftovers
 from lab.replica.provision import Lab
-from lab.training.drills.state import refuse_to_tell
+from lab.training.drills.state import refuse_during_drill
 
-MENDERS = {
-    Mender.ADMINISTRATOR: Text("repaired by the administrator", "由管理员修复"),
-    Mender.ENGINEER: Text("repaired by the engineer", "由硬件工程师修复"),
-    Mender.SYSTEM: Text("recovers by itself", "自动恢复"),
+REPAIRER_LABELS = {
+    Repairer.ADMINISTRATOR: Text("repaired by the administrator", "由管理员修复"),
+    Repairer.ENGINEER: Text("repaired by the engineer", "由硬件工程师修复"),
+    Repairer.SYSTEM: Text("recovers by itself", "自动恢复"),
 }
 ON, ANYWHERE, PLAN = Text("on ", "适用于 "), Text("on any server", "适用于所有服务器"), Text("plan ", "预案 ")
 NONE = Text("no fault found", "没有发现故障")
@@ -63,8 +63,8 @@ def list_(options: Options, names: tuple[str, ...], present: bool) -> None:
     settings, language = options.stored_settings(), options.language
     faults = {name: fault_named(name, settings.site) for name in names} or read_faults(settings.site)
     if present:
-        refuse_to_tell(settings)
-        present_now = [entry for entry in left(Lab(settings)) if entry.split()[0] in faults]
+        refuse_during_drill(settings)
+        present_now = [entry for entry in leftovers(Lab(settings)) if entry.split()[0] in faults]
         options.show({"present": present_now}, NEWLINE.join(present_now) or NONE.in_(language))
         return
     topology = read_topology(settings)
@@ -80,5 +80,5 @@ def _lines(fault: Fault, topology: Topology, language: Language) -> str:
     hosts = fault.hosts(topology)
     where = ANYWHERE.in_(language) if hosts == list(topology.hosts) else ON.in_(language) + ", ".join(hosts)
     plan = [PLAN.in_(language) + ", ".join(fault.clauses)] if fault.clauses else []
-    facts = SEMICOLON.join([where, MENDERS[fault.mended_by].in_(language), *plan])
+    facts = SEMICOLON.join([where, REPAIRER_LABELS[fault.mended_by].in_(language), *plan])
     return f"{fault.name:18} {Text(fault.en, fault.zh).in_(language)}\n{'':20} {facts}"

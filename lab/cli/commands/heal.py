@@ -8,7 +8,7 @@ from lab.cli.bilingual import option
 from lab.cli.options import Options, lab_options
 from lab.core.errors import BadInput, StepFailed
 from lab.core.text import NEWLINE, SEMICOLON, Text
-from lab.rehearsal.steady_state import SETTLING_SECONDS, forget_failures, wait_steady
+from lab.rehearsal.steady_state import SETTLING_SECONDS, clear_cluster_failures, wait_steady
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults import registry
 from lab.replica.provision import Lab
@@ -44,7 +44,7 @@ def command(options: Options, fault: str | None, host: str | None, everything: b
     with lab_lock(lab.settings):
         healed = registry.heal_all(lab) if everything else _heal_fault(lab, str(fault), str(host))
         started = registry.switch_on(lab)
-        forget_failures(lab)
+        clear_cluster_failures(lab)
         if everything:
             _settle(lab, hold=SETTLING_SECONDS if healed or started else 0.0)
     lines = [Text("healed {}", "已清除 {}").format(item) for item in healed] + [

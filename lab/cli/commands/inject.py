@@ -8,7 +8,7 @@ from lab.cli.options import Options, lab_options
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME
 from lab.core.text import Text
-from lab.rehearsal.targets import Target, hosts_of
+from lab.rehearsal.targets import Target, resolve_target
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults import registry
 from lab.replica.provision import Lab
@@ -19,7 +19,7 @@ from lab.replica.provision import Lab
         "Inject a fault, and confirm that it took effect.\n\nHOST is a server's name or one of the targets below.",
         "向副本注入故障，并显示故障生效的证据。\n\nHOST 是服务器名或下列目标之一。",
     ),
-    epilog="\b\n" + Target.explained() + "\n\nExample: lab faults inject freeze active",
+    epilog="\b\n" + Target.help_text() + "\n\nExample: lab faults inject freeze active",
 )
 @click.argument("fault")
 @click.argument("host")
@@ -52,4 +52,4 @@ def _target_hosts(lab: Lab, target: Target) -> list[str]:
             where=Text("neither has the service address", "两个节点都没有服务地址"),
             todo=Text("See `lab status`", "请查看 `lab status`"),
         )
-    return hosts_of(lab.topology, target, active or "")
+    return resolve_target(lab.topology, target, active or "")

@@ -9,7 +9,7 @@ import click
 from lab.cli.bilingual import echo, lang_option, option
 from lab.cli.output import write_new
 from lab.core.errors import BadInput
-from lab.core.settings import chosen_site
+from lab.core.settings import selected_site
 from lab.core.text import Text
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Language
@@ -57,7 +57,7 @@ def command(departments: tuple[str, ...], hours: int, first: int, lang: str, fon
     """Write a PDF of paper forms for each department."""
     from lab.plan.paper.pack import pack_pdf
 
-    catalogue, site = read_catalogue(), read_site(chosen_site())
+    catalogue, site = read_catalogue(), read_site(selected_site())
     if not site.forms:
         todo = Text(
             "Write `paper: registration`, or another role, into the first comment of one",

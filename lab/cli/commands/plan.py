@@ -16,16 +16,16 @@ from lab.cli.output import FORCE, write_new
 from lab.core.text import NEWLINE, Language, Text
 from lab.plan.catalogue import read_catalogue
 from lab.plan.paper.sheet import markdown_pdf
-from lab.plan.production import EXAMPLE, own_inventory
+from lab.plan.production import EXAMPLE, default_production_inventory
 from lab.plan.runbook import Runbook
-from lab.plan.runbook_words import PLACES
+from lab.plan.runbook_words import TARGET_NOTES
 from lab.plan.words import clause_lines, list_lines, procedure_lines
 from lab.rehearsal.suites.coverage import coverage_lines, defined_coverage, proved_coverage
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults.catalogue import chinese_titles
 from lab.results.report.measurements import measured_times
 from lab.results.store import stored_runs
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 
 
 @click.group(
@@ -69,7 +69,7 @@ def show(options: Options, name: str) -> None:
     catalogue = read_catalogue()
     if name in catalogue.procedures:
         procedure = catalogue.procedures[name]
-        cases = [case for case in rehearsals() if case.procedure == name]
+        cases = [case for case in collect_rehearsals() if case.procedure == name]
         answer: dict[str, Any] = procedure.as_dict()
         answer["rehearsals"] = [{"trigger": case.trigger, "target": case.target, "test": case.test} for case in cases]
         lines = procedure_lines(catalogue, procedure, [case.label for case in cases], options.language)
@@ -94,7 +94,7 @@ def show(options: Options, name: str) -> None:
 def coverage(options: Options, runs: bool) -> None:
     """Print which clauses the rehearsals cover."""
     catalogue = read_catalogue()
-    clauses = proved_coverage(catalogue, stored_runs()) if runs else defined_coverage(catalogue, rehearsals())
+    clauses = proved_coverage(catalogue, stored_runs()) if runs else defined_coverage(catalogue, collect_rehearsals())
     if options.json:
         plan = [item for item in clauses if not item.clause.struck]
         rows = [{**asdict(item), "clause": item.clause.id, "covered": item.covered} for item in plan]
@@ -130,7 +130,7 @@ def coverage(options: Options, runs: bool) -> None:
 )
 @option(
     "--on",
-    type=click.Choice(list(PLACES)),
+    type=click.Choice(list(TARGET_NOTES)),
     help=Text(
         "Whose commands. [default: your real servers', or the running drill's]",
         "给出哪里的命令。[默认：真实服务器；演练中为 drill]",
@@ -149,9 +149,9 @@ def runbook_(
     procedure = catalogue.procedure(name)
     times = measured_times(catalogue, procedure, stored_runs(procedure.id)) if measured else ""
     if not write:
-        inventory = options.inventory or own_inventory() or EXAMPLE
+        inventory = options.inventory or default_production_inventory() or EXAMPLE
         settings = options.stored_settings()
-        on = on or ("drill" if Room.of(settings).under_way() else "servers")
+        on = on or ("drill" if DrillState.of(settings).under_way() else "servers")
         text = Runbook(catalogue, procedure, options.language, settings, inventory, on, chinese_titles()).text(times)
         echo(write_new(out, markdown_pdf(text, options.language), force=force) if out else text.rstrip())
         return

@@ -15,7 +15,7 @@ from lab.core.errors import BadInput
 from lab.core.settings import runs_root
 from lab.core.text import NEWLINE, Text, local
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsal.suites.day import Day
+from lab.rehearsal.suites.day import Suite
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.reporter import Reporter
 from lab.rehearsal.suites.session import run_pytest
@@ -23,7 +23,7 @@ from lab.rehearsal.targets import Target
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 from lab.replica.workload.config import Pace
-from lab.results.verdict import EXIT
+from lab.results.verdict import EXIT_STATUS
 
 
 def _parse_shard(context: click.Context, parameter: click.Parameter, value: str | None) -> tuple[int, int]:
@@ -49,7 +49,7 @@ def _parse_shard(context: click.Context, parameter: click.Parameter, value: str 
         "会在重置副本后重做；其他失败不再重做。\n\n"
         "退出码：0 全部通过，1 有未通过的，2 有无法评判或未演练的，或输入有误。",
     ),
-    epilog="\b\n" + Target.explained() + "\n\nExample: lab rehearse 3.1-one-node --trigger power-loss",
+    epilog="\b\n" + Target.help_text() + "\n\nExample: lab rehearse 3.1-one-node --trigger power-loss",
 )
 @click.argument("procedures", nargs=-1, metavar="[PROCEDURE]...")
 @option(
@@ -142,7 +142,7 @@ def command(
 
     pytest_args = [f"--group={shard[0]}", f"--splits={shard[1]}", "--splitting-algorithm=least_duration"]
     pytest_args += ["-k", keywords or "", *["--lf"] * last_failed]
-    session = Day(Lab(options.new_settings()), choose=choose)
+    session = Suite(Lab(options.new_settings()), choose=choose)
     run_pytest(session, "--collect-only", *pytest_args)
     for name in sorted(set(procedures) - {rehearsal.procedure for rehearsal in session.rehearsals.values()}):
         read_catalogue().procedure(name)
@@ -154,10 +154,10 @@ def command(
         )
     if listing:
         return _list(session.planned, options.json)
-    return _rehearse(Day(session.lab, choose=choose), pytest_args, options.json)
+    return _rehearse(Suite(session.lab, choose=choose), pytest_args, options.json)
 
 
-def _rehearse(day: Day, pytest_args: list[str], as_json: bool) -> int:
+def _rehearse(day: Suite, pytest_args: list[str], as_json: bool) -> int:
     """Run the rehearsals, printing each verdict, and a summary even after an interruption."""
     with progress(quiet=as_json) as day.say, lab_lock(day.lab.settings):
         reporter, junit = Reporter(day, quiet=as_json), f"--junitxml={runs_root() / 'junit.xml'}"
@@ -170,7 +170,7 @@ def _rehearse(day: Day, pytest_args: list[str], as_json: bool) -> int:
     if as_json:
         rows = [{"run": str(run.path), "report": str(run.report), **run.verdict.as_dict()} for run in reporter.done]
         echo(json.dumps(rows, ensure_ascii=False, indent=1, default=str))
-    return EXIT[reporter.outcome]
+    return EXIT_STATUS[reporter.outcome]
 
 
 def _list(rehearsals: list[Rehearsal], as_json: bool) -> int:

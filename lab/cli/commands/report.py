@@ -11,16 +11,16 @@ import click
 from lab.cli.bilingual import echo, option
 from lab.cli.commands import check
 from lab.cli.commands.check import report_seals
-from lab.core.errors import BadInput, one_of
+from lab.core.errors import BadInput, choices_hint
 from lab.core.settings import runs_root
 from lab.core.text import Text, escaped
-from lab.results.report.merge import merged
+from lab.results.report.merge import merge_runs
 from lab.results.report.page import write_report
 from lab.results.report.table import print_runs, print_trends, print_verdicts
 from lab.results.report.trend import trends
-from lab.results.seal.runs import inspect
+from lab.results.seal.runs import check_seal
 from lab.results.store import StoredRun, find_run, runs_below, stored_runs, stored_verdict
-from lab.results.verdict import EXIT, Outcome, worst
+from lab.results.verdict import EXIT_STATUS, Outcome, worst
 
 
 @click.command(
@@ -62,7 +62,7 @@ def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, m
     if checking + listing + trend + merge > 1:
         raise BadInput(
             Text("These options exclude each other", "这些选项不能同时使用"),
-            todo=one_of(["--check", "--list", "--trend", "--merge"]),
+            todo=choices_hint(["--check", "--list", "--trend", "--merge"]),
         )
     if merge:
         return _merge([Path(folder) for folder in runs], as_json)
@@ -78,15 +78,15 @@ def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, m
     if listing or trend:
         stored = stored_runs(run)
         (_list if listing else _trend)(stored, as_json)
-        return EXIT[report_seals(stored)]
+        return EXIT_STATUS[report_seals(stored)]
     path = find_run(run)
     page = write_report(path)
     echo(json.dumps({"run": str(path), "report": str(page)}) if as_json else str(page))
-    return EXIT[report_seals([StoredRun(path, {}, stored_verdict(path), inspect(path))])]
+    return EXIT_STATUS[report_seals([StoredRun(path, {}, stored_verdict(path), check_seal(path))])]
 
 
 def _merge(folders: Sequence[Path], as_json: bool) -> int:
-    runs, missing = merged(folders)
+    runs, missing = merge_runs(folders)
     seals = report_seals([run for folder in folders for run in runs_below(folder)])
     verdicts = [run.verdict for run in runs if run.verdict]
     if as_json:
@@ -96,7 +96,7 @@ def _merge(folders: Sequence[Path], as_json: bool) -> int:
         print_verdicts(verdicts)
     for name in missing:
         echo(Text("not rehearsed: {}", "未演练：{}").format(escaped(name)), err=as_json)
-    return EXIT[
+    return EXIT_STATUS[
         worst(
             [
                 seals,

@@ -14,13 +14,13 @@ from lab.core.errors import LabNotRunning
 from lab.core.text import Text
 from lab.replica.provision import Lab
 from lab.training.drills.shells import HISTORY
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 
 # What is typed is kept on the server, with its time, for the debriefing of a drill.
-KEPT = {"HISTFILE": HISTORY, "HISTTIMEFORMAT": "%T ", "PROMPT_COMMAND": "history -a"}
+HISTORY_ENV = {"HISTFILE": HISTORY, "HISTTIMEFORMAT": "%T ", "PROMPT_COMMAND": "history -a"}
 # Without a prompt, append the time and the command line (empty if bash reads a pipe) to the history, then run the
 # command. A full disk does not block the shell.
-NOTE = '{ printf "#%(%s)T\\n%s" -1 "$0" >>"$HISTFILE"; } 2>/dev/null; exec "$@"'
+LOG_AND_EXEC = '{ printf "#%(%s)T\\n%s" -1 "$0" >>"$HISTFILE"; } 2>/dev/null; exec "$@"'
 
 
 # Options after the server's name belong to the remote command, as in `df -h`.
@@ -43,16 +43,16 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
             Text(f"{host} does not answer", f"{host} 没有应答"),
             todo=Text("Check that it is switched on", "请确认它是否开机"),
         )
-    if (room := Room.of(options.stored_settings())).under_way():
-        (room.shells / host).mkdir(parents=True, exist_ok=True)
+    if (drill_state := DrillState.of(options.stored_settings())).under_way():
+        (drill_state.shells / host).mkdir(parents=True, exist_ok=True)
     terminal = ["-t"] if sys.stdin.isatty() else []
-    env_args = [word for name, value in KEPT.items() for word in ("-e", f"{name}={value}")]
+    env_args = [word for name, value in HISTORY_ENV.items() for word in ("-e", f"{name}={value}")]
     docker_exec = ["docker", "exec", "-i", *terminal, *env_args, str(container.name)]
-    return subprocess.run([*docker_exec, *noted(words, prompt=bool(terminal))]).returncode
+    return subprocess.run([*docker_exec, *with_history(words, prompt=bool(terminal))]).returncode
 
 
-def noted(words: Sequence[str], *, prompt: bool) -> list[str]:
+def with_history(words: Sequence[str], *, prompt: bool) -> list[str]:
     """Wrap a command so that it is logged in the server's history. Empty `words` start a shell."""
     if words:
-        return ["bash", "-c", NOTE, f"{shlex.join(words)}\n", *words]
-    return ["bash"] if prompt else ["bash", "-c", NOTE, "", "bash", "-o", "history"]
+        return ["bash", "-c", LOG_AND_EXEC, f"{shlex.join(words)}\n", *words]
+    return ["bash"] if prompt else ["bash", "-c", LOG_AND_EXEC, "", "bash", "-o", "history"]

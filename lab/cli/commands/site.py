@@ -10,11 +10,11 @@ import click
 from lab.cli.bilingual import echo, option
 from lab.cli.site_check import plan_problems
 from lab.core.errors import BadInput
-from lab.core.settings import chosen_site
+from lab.core.settings import selected_site
 from lab.core.text import COMMA, NEWLINE, Text, local
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import problems, read_site
-from lab.replica.site.scaffold import QUESTIONS, make_site, proposals
+from lab.replica.site.scaffold import QUESTIONS, default_answers, make_site
 from lab.replica.site.values import read_value
 
 
@@ -42,7 +42,7 @@ def command() -> None:
 @option("--yes", is_flag=True, help=Text("Accept every default without asking.", "不提问，全部使用默认值。"))
 def new(folder: Path, yes: bool) -> None:
     """Create a site's folder from the example."""
-    answers = proposals(folder)
+    answers = default_answers(folder)
     if not yes:
         answers = {name: _ask(name, proposal) for name, proposal in answers.items()}
     made = make_site(folder, answers)
@@ -87,7 +87,7 @@ def _ask(name: str, proposal: str) -> str:
 @click.argument("folder", type=click.Path(file_okay=False, exists=True, path_type=Path), required=False)
 def check(folder: Path | None) -> int:
     """Validate a site's folder. Return 2 if it has problems."""
-    place = folder or chosen_site() or Path()
+    place = folder or selected_site() or Path()
     if errors := dict.fromkeys([*problems(place), *plan_problems(place.resolve())]):
         echo(NEWLINE.join(errors))
         return 2
@@ -98,7 +98,7 @@ def check(folder: Path | None) -> int:
         Text("operations", "业务"): site.operations,
         Text("checks", "检查"): site.questions,
         Text("tests of servers", "服务器测试"): site.tests,
-        Text("rehearsals", "演练"): rehearsals(site.folder),
+        Text("rehearsals", "演练"): collect_rehearsals(site.folder),
     }
     summary = COMMA.join(Text("{} {}", "{} 个{}").format(len(things), what) for what, things in counted.items())
     echo(

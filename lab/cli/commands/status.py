@@ -21,8 +21,8 @@ from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.status import EmergencyStatus, LabStatus, emergency_status
 from lab.replica.health.runner import check_replica
 from lab.replica.provision import Lab
-from lab.services.emergency.copies import AGE
-from lab.training.drills.state import Room
+from lab.services.emergency.copies import STALE_MESSAGE
+from lab.training.drills.state import DrillState
 
 
 @click.command(
@@ -42,10 +42,10 @@ from lab.training.drills.state import Room
 def command(options: Options, metrics: bool) -> int:
     """Print the replica's status. Return 1 if it is unhealthy."""
     lab = Lab(options.stored_settings())
-    if Room.of(lab.settings).running() and not metrics:
-        from lab.cli.commands.drill.display import show_lamps  # slow to import
+    if DrillState.of(lab.settings).running() and not metrics:
+        from lab.cli.commands.drill.display import show_status_lights  # slow to import
 
-        return show_lamps(options)
+        return show_status_lights(options)
     status = check_replica(lab)
     if not status.up:
         raise LabNotRunning(
@@ -159,4 +159,4 @@ def _emergency(emergency: EmergencyStatus | None) -> Text:
     use = [Text("in use", "正在使用")] if emergency.in_use else []
     if emergency.age_s is None:
         return Text("there is no verified copy", "尚无校验合格的数据库拷贝")
-    return SEMICOLON.join([*use, AGE.format(emergency.age_s / 3600)])
+    return SEMICOLON.join([*use, STALE_MESSAGE.format(emergency.age_s / 3600)])

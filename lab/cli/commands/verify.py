@@ -12,17 +12,17 @@ from lab.cli.bilingual import option
 from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
-from lab.core.settings import chosen_site, make_settings, merged, replaced
+from lab.core.settings import make_settings, merge_variables, override_settings, selected_site
 from lab.core.text import Text, local
 from lab.replica.site.loader import read_site
 from lab.replica.site.production import like_production, production_variables
-from lab.results.store import write_whole
+from lab.results.store import write_atomically
 from lab.verify.change import Change, read_change
-from lab.verify.comparison import PAIRS
+from lab.verify.comparison import MIN_PAIRS
 from lab.verify.decision import GO, NO_GO
-from lab.verify.impact import of_the_other_procedures, scenarios_for
+from lab.verify.impact import other_procedure_rehearsals, scenarios_for
 from lab.verify.pairs import ComparisonPlan
-from lab.verify.text_report import lines, write_page
+from lab.verify.text_report import report_lines, write_page
 from lab.verify.verification import verify, verify_commit
 
 HELP = Text(
@@ -61,7 +61,7 @@ HELP = Text(
 @option(
     "--runs",
     type=click.IntRange(1, 100),
-    default=2 * PAIRS,
+    default=2 * MIN_PAIRS,
     show_default=True,
     help=Text("Maximum number of paired runs per rehearsal.", "每项演练最多进行几对。"),
 )
@@ -110,26 +110,26 @@ def command(
         raise BadInput(
             Text("--all excludes --rehearse and --trigger", "--all 不能与 --rehearse、--trigger 同用"), todo=see
         )
-    if chosen_site() and against:
+    if selected_site() and against:
         todo = Text("Leave out --site, and unset LAB_SITE", "请去掉 --site 并取消 LAB_SITE")
         raise BadInput(
             Text("--against compares commits of the lab itself", "--against 比较的是实验室自身的提交"), todo=todo
         )
-    site = read_site(chosen_site())
+    site = read_site(selected_site())
     wanted = read_change(change, site) if change else Change()
     scenarios = scenarios_for(wanted, procedures, trigger)
-    programme = ComparisonPlan(scenarios, runs, of_the_other_procedures(scenarios) if everything else [])
+    programme = ComparisonPlan(scenarios, runs, other_procedure_rehearsals(scenarios) if everything else [])
     settings = site.settings(make_settings(options.stored_settings().name, engine=options.engine, size=options.size))
     times = {} if quick_timeouts else production_variables(options.inventory)
-    described = replaced(like_production(settings, options.inventory), engine=options.engine)
-    settings = replace(described, variables=merged(settings.variables, times))
+    described = override_settings(like_production(settings, options.inventory), engine=options.engine)
+    settings = replace(described, variables=merge_variables(settings.variables, times))
     with progress(quiet=options.json) as say:
         if against:
             report = verify_commit(against, programme, settings, say, keep=keep)
         else:
             report = verify(wanted, programme, settings, say, keep=keep)
     figures, page = json.dumps(report.as_dict(), indent=1), write_page(report, site.title)
-    write_whole(page.with_suffix(".json"), figures + "\n")
+    write_atomically(page.with_suffix(".json"), figures + "\n")
     last = local(Text("{}  for the change board: {}", "{}  供变更审批：{}").format(report.decision, page))
-    click.echo(figures if options.json else "\n".join([*lines(report), last]))
+    click.echo(figures if options.json else "\n".join([*report_lines(report), last]))
     return 0 if report.decision == GO else 1 if report.decision == NO_GO else 2 if report.refused else undecided

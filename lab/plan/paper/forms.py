@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from lab.core.errors import BadInput
 from lab.plan.clause import Text
 
-MOST_HOURS = 72
+MAX_HOURS = 72
 
 
 @dataclass(frozen=True)
@@ -46,16 +46,16 @@ class PaperForm:
 Forms = Mapping[str, Sequence[PaperForm]]  # department -> what it fills in
 
 
-def numbers(form: PaperForm, department: str, hours: int, first: int = 1, *, forms: Forms) -> list[str]:
+def serial_numbers(form: PaperForm, department: str, hours: int, first: int = 1, *, forms: Forms) -> list[str]:
     """Return unique serial numbers for enough forms to last `hours`. Raises BadInput for values out of range."""
-    if not 1 <= hours <= MOST_HOURS or first < 1:
+    if not 1 <= hours <= MAX_HOURS or first < 1:
         message = Text("A pack cannot be for {} hours from number {}", "无法生成 {} 小时、从 {} 号起的手工单").format(
             hours, first
         )
         raise BadInput(
             message,
             todo=Text("Use 1 to {} hours, from number 1 or later", "小时数须为 1 至 {}，起始号至少为 1").format(
-                MOST_HOURS
+                MAX_HOURS
             ),
         )
     department_number = list(forms).index(department) + 1

@@ -16,17 +16,17 @@ from reportlab.lib.utils import simpleSplit
 from reportlab.pdfgen.canvas import Canvas
 
 from lab.core.errors import BadInput
-from lab.core.fonts import typeface
+from lab.core.fonts import register_font
 from lab.core.plugins import Plugin, load_plugin
 from lab.core.text import local
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Kind, Language, Text
 from lab.plan.letterhead import hospital_name
-from lab.plan.paper.forms import Forms, Grid, PaperForm, numbers
+from lab.plan.paper.forms import Forms, Grid, PaperForm, serial_numbers
 
 PROCEDURES = ("3.3.1-desktop", "4.2-departments")
 HEIGHT, LEFT, WIDTH = 280 * mm, 20 * mm, 170 * mm  # for the forms of a page
-IN_A_ROW = 3  # fields of a form with a grid
+FIELDS_PER_ROW = 3  # fields of a form with a grid
 LINE, BOTTOM = 7 * mm, 15 * mm  # of a role card
 SUBJECT = re.compile(rb"/Subject \(([^)]*)\)")
 RANGE = re.compile(r"([A-Z]\d\d)(\d+)-[A-Z]\d\d(\d+)")
@@ -70,11 +70,11 @@ def pack_pdf(
     `forms` must hold the forms of all departments.
     """
     clauses = duties(catalogue, department, forms)
-    stream, face = io.BytesIO(), typeface(font)
+    stream, face = io.BytesIO(), register_font(font)
     canvas = Canvas(stream, pagesize=A4, invariant=True, pageCompression=1)
     canvas.setTitle(f"{catalogue.roles[department].in_(language)}")
     _draw_role_card(canvas, face, catalogue, department, clauses, language)
-    serials_by_form = [numbers(form, department, hours, first, forms=forms) for form in forms[department]]
+    serials_by_form = [serial_numbers(form, department, hours, first, forms=forms) for form in forms[department]]
     canvas.setSubject(" ".join(f"{batch[0]}-{batch[-1]}" for batch in serials_by_form))
     for form, serials in zip(forms[department], serials_by_form, strict=True):
         _draw_forms(canvas, face, form, serials, language)
@@ -82,7 +82,7 @@ def pack_pdf(
     return stream.getvalue()
 
 
-def numbers_in(pdf: bytes) -> dict[str, list[str]]:
+def read_serial_numbers(pdf: bytes) -> dict[str, list[str]]:
     """Read form prefix -> serial numbers from a pack's PDF metadata; empty for any other file."""
     subject = SUBJECT.search(pdf)
     ranges = RANGE.findall(subject[1].decode("latin-1")) if subject else []
@@ -134,7 +134,7 @@ def _draw_forms(canvas: Canvas, face: str, form: PaperForm, serials: Sequence[st
             canvas.showPage()
         top = 289 * mm - slot * height
         _draw_frame(canvas, face, title, number, top, height)
-        below = _draw_fields(canvas, form.fields, IN_A_ROW if form.grid else 1, top - 23 * mm, language)
+        below = _draw_fields(canvas, form.fields, FIELDS_PER_ROW if form.grid else 1, top - 23 * mm, language)
         if form.grid:
             _draw_grid(canvas, form.grid, below + 3 * mm, top - height + 6 * mm, language)
     if serials:
@@ -164,12 +164,12 @@ def _draw_fields(canvas: Canvas, fields: Sequence[Text], per_row: int, y: float,
 
 
 def _draw_grid(canvas: Canvas, grid: Grid, top: float, bottom: float, language: Language) -> None:
-    closing = bottom + ceil(len(grid.closing) / IN_A_ROW) * 7.5 * mm
+    closing = bottom + ceil(len(grid.closing) / FIELDS_PER_ROW) * 7.5 * mm
     xs = [LEFT + WIDTH * share / sum(grid.columns.values()) for share in accumulate(grid.columns.values(), initial=0)]
     first, last = top - 6 * mm, closing + 7 * mm
     canvas.grid(xs, [top, *(first - (first - last) * line / grid.lines for line in range(grid.lines + 1))])
     for x, heading in zip(xs, grid.columns, strict=False):
         canvas.drawString(x + mm, first + 1.7 * mm, heading.in_(language))
-    _draw_fields(canvas, grid.closing, IN_A_ROW, closing, language)
+    _draw_fields(canvas, grid.closing, FIELDS_PER_ROW, closing, language)
     canvas.setFontSize(8)
     canvas.drawString(LEFT, bottom, grid.note.in_(language))

@@ -15,7 +15,7 @@ from reportlab.lib.units import mm
 from reportlab.pdfgen.canvas import Canvas
 from reportlab.platypus import Flowable, Paragraph, SimpleDocTemplate, Table, TableStyle
 
-from lab.core.fonts import typeface
+from lab.core.fonts import register_font
 from lab.core.text import Language, local
 
 GREY = "#eeeeee"
@@ -42,7 +42,7 @@ class Sheet:
 
     def command(self, text: str) -> None:
         """Add a command line to the document."""
-        face = "Courier" if text.isascii() else typeface()
+        face = "Courier" if text.isascii() else register_font()
         self._story.append(self._paragraph(text, 8, fontName=face, leftIndent=24, firstLineIndent=-12))
 
     def table(
@@ -97,7 +97,7 @@ class Sheet:
         title = local(self.title, self.language)
 
         def decorate(canvas: Canvas, _: object) -> None:
-            canvas.setFont(typeface(), 8)
+            canvas.setFont(register_font(), 8)
             canvas.drawCentredString(size[0] / 2, size[1] - 12 * mm, self.header)
             canvas.drawCentredString(size[0] / 2, 9 * mm, f"{title}    {self.footer}    {canvas.getPageNumber()}")
 
@@ -123,7 +123,7 @@ class Sheet:
         content = local(text, self.language)
         chinese = max(content, default="") > "\u3000"
         latin = "Courier" if content.startswith("SHA256:") else "Helvetica"  # in which I and l would look alike
-        font = latin if len(content.encode("cp1252", "ignore")) == len(content) else typeface()
+        font = latin if len(content.encode("cp1252", "ignore")) == len(content) else register_font()
         style = ParagraphStyle("", fontName=font, fontSize=size, leading=size * 1.25)
         vars(style).update(overrides, wordWrap="CJK" if chinese else None, rightIndent=2 * chinese)
         return Paragraph(escape(content).replace("\n", "<br/>"), style)

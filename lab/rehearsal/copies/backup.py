@@ -16,11 +16,11 @@ from lab.core.settings import ANSIBLE
 from lab.core.text import Text
 from lab.core.wait import wait_until
 from lab.rehearsal.copies.audit import TIMEOUT_S, CopyAudit, UnreadableCopy, read_copy
-from lab.rehearsal.final_reads import Rows, administer
+from lab.rehearsal.final_reads import Rows, connect_as_system
 from lab.replica.comparison import Contents, CopyComparison, compare_copy
 from lab.replica.images.engines.registry import engine
-from lab.replica.site.dump import PLACE, SECONDS
-from lab.services.emergency.datapump import COMPLETED, copy_parameters
+from lab.replica.site.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
+from lab.services.emergency.datapump import COMPLETED_STATUSES, copy_parameters
 
 DEFAULTS = ANSIBLE / "roles/logical_backup/defaults/main.yml"
 SCRATCH = "lab-comparison"  # a folder and a dump in DATA_PUMP_DIR
@@ -59,19 +59,19 @@ class BackupAudit:
         return {name.removeprefix("logical_backup_"): value for name, value in {**values, **self.variables}.items()}
 
     def _compare_files(self, keeper: str) -> CopyComparison:
-        original, second = self._sha256(self._host, self._role_variables["path"]), self._sha256(keeper, PLACE)
+        original, second = self._sha256(self._host, self._role_variables["path"]), self._sha256(keeper, DATA_PUMP_DIR)
         return CopyComparison(1).add(keeper, "file", int(not second or second != original))
 
     def _sha256(self, host: str, folder: str) -> str:
         command = ["sha256sum", f"{folder}/{self._role_variables['dumpfile']}"]
-        return self.audit.lab.exec(host, command, timeout=SECONDS, check=False).stdout[:64]
+        return self.audit.lab.exec(host, command, timeout=DUMP_TIMEOUT_S, check=False).stdout[:64]
 
     def _compare_rows(self, after: Contents) -> CopyComparison:
         lab, schema = self.audit.lab, self._role_variables["proof_schema"]
         with self._on_the_active_node() as node, self._account(schema) as password:
             arguments = copy_parameters(f"{SCRATCH}.dmp", lab.hospital.account[0], schema, PARFILE)
-            result = lab.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=SECONDS, check=False)
-            if result.status not in COMPLETED:
+            result = lab.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=DUMP_TIMEOUT_S, check=False)
+            if result.status not in COMPLETED_STATUSES:
                 raise UnreadableCopy.because(result.stdout + result.stderr)
             connector = partial(oracledb.connect, user=schema, password=password, dsn=lab.hospital.dsn)
             return compare_copy(self.before, read_copy(connector, self.before), after, self.audit.writes())
@@ -81,7 +81,7 @@ class BackupAudit:
         """Copy the dump and its password to the node that has the database now, and yield that node."""
         lab, folder, path = (
             self.audit.lab,
-            f"{PLACE}/{SCRATCH}",
+            f"{DATA_PUMP_DIR}/{SCRATCH}",
             f"{self._role_variables['path']}/{self._role_variables['dumpfile']}",
         )
         node = str(wait_until(lab.active, TIMEOUT_S, Text("one node to have the database open", "某个节点打开数据库")))
@@ -96,7 +96,7 @@ class BackupAudit:
                 lab.exec(node, ["mkdir", "-p", "-m", "700", folder])
                 lab.container(node).put_archive(folder, lab.container(self._host).get_archive(path)[0])
                 path = f"{folder}/{self._role_variables['dumpfile']}"
-            lab.exec(node, [*install, path, f"{folder}.dmp"], timeout=SECONDS)
+            lab.exec(node, [*install, path, f"{folder}.dmp"], timeout=DUMP_TIMEOUT_S)
             yield node
         finally:
             lab.exec(node, ["rm", "-rf", folder, f"{folder}.dmp", PARFILE], check=False)
@@ -105,7 +105,7 @@ class BackupAudit:
     def _account(self, schema: str) -> Iterator[str]:
         """Create an empty schema, yield its password, and drop it."""
         password, dropped = f"P{secrets.token_hex(12)}", Text("{} to be dropped", "删除 {}").format(schema)
-        with administer(self.audit.lab) as connection, connection.cursor() as cursor:
+        with connect_as_system(self.audit.lab) as connection, connection.cursor() as cursor:
 
             def drop() -> bool:
                 if cursor.execute("SELECT 1 FROM all_users WHERE username = :1", [schema]).fetchall():

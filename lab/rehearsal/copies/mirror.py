@@ -13,11 +13,11 @@ from lab.core.text import Text
 from lab.core.wait import wait_until
 from lab.rehearsal.copies.audit import UnreadableCopy
 from lab.replica.comparison import CopyComparison
-from lab.replica.docker.servers import PLATTERS
-from lab.replica.faults.processes import PROC, first_process
+from lab.replica.docker.servers import DISK_DIRECTORY
+from lab.replica.faults.processes import PROC, init_pid_of
 from lab.replica.provision import Lab
 from lab.services.array.block_store import BLOCK
-from lab.services.array.metadata import DATA
+from lab.services.array.metadata import DATA_OFFSET
 
 CHUNK = 64 * BLOCK
 TIMEOUT_S = 15.0  # for a write to reach both disks
@@ -28,7 +28,7 @@ def compare_disks(lab: Lab) -> CopyComparison:
     first, *others = names = [host.name for host in lab.topology.group("disks")]
     result = CopyComparison()
     try:
-        files = {name: PROC / f"{first_process(lab, name)}/root{PLATTERS}/platters" for name in names}
+        files = {name: PROC / f"{init_pid_of(lab, name)}/root{DISK_DIRECTORY}/platters" for name in names}
         for name in others:
             compared, different = compare_blocks(files[first], files[name])
             result.add(name, "blocks", different).compared += compared
@@ -60,7 +60,7 @@ def compare_blocks(first: Path, second: Path, timeout: float = TIMEOUT_S) -> tup
 
 def _data_chunks(file: int) -> Iterator[int]:
     """Yield the offsets of the chunks that are not holes."""
-    offset = DATA
+    offset = DATA_OFFSET
     try:
         while True:
             offset = os.lseek(file, offset, os.SEEK_DATA) // CHUNK * CHUNK

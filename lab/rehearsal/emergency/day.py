@@ -12,25 +12,25 @@ import oracledb
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import Text
 from lab.core.wait import wait_until
-from lab.rehearsal.context import Stage, Step, Steps
-from lab.rehearsal.emergency.opened_copy import OpenedCopy, copy_address, look
+from lab.rehearsal.context import RunContext, Step, Steps
+from lab.rehearsal.emergency.opened_copy import OpenedCopy, copy_address, inspect_copy
 from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import Rows, connect
-from lab.rehearsal.steady_state import forget_failures
+from lab.rehearsal.steady_state import clear_cluster_failures
 from lab.replica.provision import Lab
-from lab.replica.workload.config import Orders
-from lab.replica.workload.process import Desks
-from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, rows_before
+from lab.replica.workload.config import WorkloadConfig
+from lab.replica.workload.process import Clients
+from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, rows_before_merge
 from lab.results.checkers.procedure import EMERGENCY_DECISION
 
 PROCEDURE = "3.2.1-emergency-server"
 DECLARER = "Zhao of the information centre"
 BATCH = "rehearsal"
 START_SECONDS = 120.0
-PATIENCE = 5  # seconds for a pair that has nothing to synchronise with
+SYNC_TIMEOUT_S = 5  # seconds for a pair that has nothing to synchronise with
 
 
-def await_database(lab: Lab) -> None:
+def wait_for_database(lab: Lab) -> None:
     """Wait until the main database answers after its nodes were started. Raises TimedOut."""
 
     def answers() -> bool:
@@ -39,7 +39,7 @@ def await_database(lab: Lab) -> None:
                 connection.ping()
             return True
         except oracledb.Error:
-            forget_failures(lab)  # a node that could not open the database tries again
+            clear_cluster_failures(lab)  # a node that could not open the database tries again
             return False
 
     wait_until(answers, START_SECONDS, Text("the main database to answer", "主数据库应答"), interval=1)
@@ -52,40 +52,44 @@ class EmergencyDay:
     Attributes:
         rows: Observations for the checkers.
         main_rows: The main database's business rows after its repair, before the merge.
-        desks: The emergency system's clients, once it is in use. They are stopped on exit.
+        clients: The emergency system's clients, once it is in use. They are stopped on exit.
     """
 
-    stage: Stage
+    context: RunContext
     rows: list[dict[str, Any]] = field(default_factory=list)
     main_rows: list[dict[str, Any]] = field(default_factory=list)
-    desks: Desks | None = None
+    clients: Clients | None = None
     _before_opening: OpenedCopy | None = None
 
     @property
     def server(self) -> EmergencyServer:
         """The emergency server."""
-        return self.stage.emergency
+        return self.context.emergency
 
     def __enter__(self) -> Self:
-        stage = self.stage
-        stage.afterwards.callback(self._abandon)
-        stage.variables |= {"declared_by": DECLARER, "merge_batch": BATCH, "synchronise_patience": str(PATIENCE)}
-        self.server.abandon()
-        if failed := self.server.night(Text("the last one", "昨夜"))["failed"]:
+        context = self.context
+        context.afterwards.callback(self._abandon)
+        context.variables |= {
+            "declared_by": DECLARER,
+            "merge_batch": BATCH,
+            "synchronise_patience": str(SYNC_TIMEOUT_S),
+        }
+        self.server.discard_activation()
+        if failed := self.server.run_nightly_copy(Text("the last one", "昨夜"))["failed"]:
             raise StepFailed(Text("Last night's copy failed", "昨夜的拷贝失败"), where=failed)
-        stage.await_service()  # business that the copy does not have
+        context.wait_for_service()  # business that the copy does not have
         self._prepare()
-        stage.reads += [self._read, self._compare_merged]
+        context.reads += [self._read, self._compare_merged]
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        self.close_desks()
+        self.stop_clients()
 
     def play(self, otherwise: Mapping[str, Step] = {}) -> str:
         """Run procedure 3.2.1. `otherwise` overrides entries of `steps()`."""
-        self.stage.play(PROCEDURE, {**self.steps(), **otherwise})
+        self.context.play(PROCEDURE, {**self.steps(), **otherwise})
         return Text(
             "the emergency server served until its day was merged into the main database",
             "业务由应急服务器承担，直至数据回并到主数据库",
@@ -95,10 +99,10 @@ class EmergencyDay:
         """Return the staff's simulated actions, by clause id."""
         return {"3.2.1-F": self._decide, "3.2.1-M": self._work, "repair": self._repair_database}
 
-    def close_desks(self) -> None:
+    def stop_clients(self) -> None:
         """Stop the emergency system's clients; a second call does nothing."""
-        if self.desks is not None:
-            self.desks.close()
+        if self.clients is not None:
+            self.clients.close()
 
     def _prepare(self) -> None:
         """Do a subclass's last preparations before the fault."""
@@ -113,22 +117,22 @@ class EmergencyDay:
     def _compare_merged(self) -> Rows:
         opening = self.server.status()["opening"]
         if opening and opening["merged"]:
-            self.stage.copies.check_merged(opening["schema"])
+            self.context.copies.check_merged(opening["schema"])
         return {}
 
     def _abandon(self) -> None:
         try:
-            self.server.abandon()
+            self.server.discard_activation()
         except LabError as error:  # the next rehearsal tries again
-            self.stage.record.say(error.line())
+            self.context.record.say(error.line())
 
     # ---- the lettered steps
 
     def _decide(self) -> str:
-        self._before_opening = look(self.stage.lab, self.server.status()["current"]["schema"])
-        record, status, silence = self.stage.record, self.server.status(), round(self.stage.silence(), 1)
-        evidence = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
-        record.mark("decision", record.now(), name=EMERGENCY_DECISION, **evidence)
+        self._before_opening = inspect_copy(self.context.lab, self.server.status()["current"]["schema"])
+        record, status, silence = self.context.record, self.server.status(), round(self.context.outage_seconds(), 1)
+        run_data = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
+        record.mark("decision", record.now(), name=EMERGENCY_DECISION, **run_data)
         return Text(
             "no client has had an answer for {} s; the copy is {:.0f} s old",
             "各窗口已 {} 秒没有得到应答；拷贝落后 {:.0f} 秒",
@@ -138,43 +142,43 @@ class EmergencyDay:
         """Record the activated copy's contents before clients use it."""
         assert self._before_opening is not None
         schema = self.server.status()["opening"]["schema"]
-        opened = look(self.stage.lab, schema)
-        self.stage.copies.check_opened(schema)
+        opened = inspect_copy(self.context.lab, schema)
+        self.context.copies.check_opened(schema)
         raised = opened.raised_since(self._before_opening)
         self.rows.append({"record": "opened copy", "business": opened.business, "raised": raised})
 
     def _work(self) -> str:
         """Run the site's usual workload on the activated copy."""
         self._look_at_opened()
-        self._open_desks()
+        self._start_clients()
         return Text("the clients work with the copy", "客户端已改用拷贝")
 
-    def _open_desks(self) -> None:
+    def _start_clients(self) -> None:
         """Start clients on the emergency server, and wait until all are served."""
-        scenario, record, lab = self.stage.scenario, self.stage.record, self.stage.lab
+        scenario, record, lab = self.context.scenario, self.context.record, self.context.lab
         schema = str(self.server.status()["opening"]["schema"])
         module, options = lab.hospital.clients_of_copy(
             self.server.name, copy_address(lab), schema, lab.secrets["copy_password"]
         )
-        config = Orders(
+        config = WorkloadConfig(
             epoch=record.epoch,
             history=str(record.folder.history),
-            run=self.stage.further_keys(),
+            run=self.context.new_key_prefix(),
             seed=scenario.seed + 1,
             pace=scenario.pace,
-            probed=self.stage.desks.orders.probed,
+            probed=self.context.clients.config.probed,
             **options,
         )
-        self.desks = Desks(config, record.folder.logs / "emergency-desks.log", module=module).__enter__()
-        self.stage.await_service(self.server.name, desks=self.desks)
+        self.clients = Clients(config, record.folder.logs / "emergency-desks.log", module=module).__enter__()
+        self.context.wait_for_service(self.server.name, for_clients=self.clients)
 
     def _repair_database(self) -> str:
-        self.stage.repair()
-        for host in self.stage.lab.topology.group("dbservers"):
-            self.stage.lab.container(host.name).start()
-        await_database(self.stage.lab)
-        self.close_desks()
-        self.main_rows = rows_before(self.stage.states.so_far())
+        self.context.repair()
+        for host in self.context.lab.topology.group("dbservers"):
+            self.context.lab.container(host.name).start()
+        wait_for_database(self.context.lab)
+        self.stop_clients()
+        self.main_rows = rows_before_merge(self.context.states.current_rows())
         return Text("the database servers are repaired and the database answers", "数据库服务器已修复，数据库有应答")
 
     def _merge_again(self) -> None:

@@ -32,7 +32,7 @@ class OpenedCopy:
         }
 
 
-def look(lab: Lab, schema: str) -> OpenedCopy:
+def inspect_copy(lab: Lab, schema: str) -> OpenedCopy:
     """Read the sequences and the business row count of a copy. Raises StepFailed."""
     with connect_to_copy(lab, schema) as connection:
         try:

@@ -18,33 +18,33 @@ from lab.replica.docker.servers import COPIES
 from lab.replica.docker.servers import EMERGENCY_SETTINGS as SETTINGS
 from lab.replica.provision import Lab
 
-NIGHT_SECONDS = 300.0
-UNIT, TIMER, WATCH = "emergency-nightly.service", "emergency-nightly.timer", "emergency-watch.timer"
+NIGHTLY_COPY_TIMEOUT_S = 300.0
+UNIT, TIMER, WATCH_TIMER = "emergency-nightly.service", "emergency-nightly.timer", "emergency-watch.timer"
 UNITS = (UNIT, "emergency-watch.service")
-BEGINS, DUE = (
+COPY_START_S, COPY_DUE_S = (
     2,
     12,
 )  # seconds from the start of the timers until the nightly copy begins, and until it must be ready
 # Override the timers and the settings with these two short delays.
-SOON = f"""
+SHORTEN_TIMERS = f"""
 set -eu
-for one in {TIMER}:{BEGINS} {WATCH}:{DUE}; do
+for one in {TIMER}:{COPY_START_S} {WATCH_TIMER}:{COPY_DUE_S}; do
   place=/run/systemd/system/${{one%:*}}.d
   mkdir -p $place
   printf '[Timer]\\nOnCalendar=\\nOnActiveSec=%s\\nAccuracySec=100ms\\n' ${{one#*:}} >$place/soon.conf
 done
 systemctl daemon-reload
 cp -an {SETTINGS} {SETTINGS}.soon
-sed -i 's/"limit_hours": [0-9.]*/"limit_hours": {DUE / 3600:.6f}/' {SETTINGS}"""
-AS_EVER = f"""
-rm -rf /run/systemd/system/{TIMER}.d/soon.conf /run/systemd/system/{WATCH}.d/soon.conf
+sed -i 's/"limit_hours": [0-9.]*/"limit_hours": {COPY_DUE_S / 3600:.6f}/' {SETTINGS}"""
+RESTORE_TIMERS = f"""
+rm -rf /run/systemd/system/{TIMER}.d/soon.conf /run/systemd/system/{WATCH_TIMER}.d/soon.conf
 systemctl daemon-reload
 [ ! -e {SETTINGS}.soon ] || mv -f {SETTINGS}.soon {SETTINGS}"""
 PROGRAMS = ("haproxy.service", "ce@00.service", "ce@01.service")
 Values = dict[str, Any]
 
 
-class Story(Protocol):
+class Recorder(Protocol):
     """A receiver of progress messages and timeline entries, such as `RunRecord`."""
 
     @property
@@ -60,11 +60,11 @@ class Story(Protocol):
 
 @dataclass
 class EmergencyServer:
-    """A replica's emergency server. `patience` is a nightly copy's time-out in seconds; `audit` compares the copies."""
+    """A replica's emergency server. `timeout` is a nightly copy's time-out in seconds; `audit` compares the copies."""
 
     lab: Lab
-    record: Story
-    patience: float = NIGHT_SECONDS
+    record: Recorder
+    timeout: float = NIGHTLY_COPY_TIMEOUT_S
     audit: CopyAudit | None = None
 
     @property
@@ -94,7 +94,7 @@ class EmergencyServer:
         """Return the output of `lab-emergency status`: copies, alarm and activation."""
         return self.command("status", allowed=(0, 1))
 
-    def note_copy(self) -> None:
+    def record_copy(self) -> None:
         """Record a summary of the current copy's contents on the timeline."""
         facts = self.command("facts")
         self.record.mark("copy", self.record.now(), name=f"{facts['schema']} of {facts['moment']}", **facts)
@@ -106,39 +106,41 @@ class EmergencyServer:
             if copy and self.audit:
                 self.audit.check_stored(copy["schema"])
 
-    def note_missed_night(self, name: str) -> None:
+    def record_missed_copy(self, name: str) -> None:
         """Record the server's problems and alarm on the timeline after a missed nightly copy."""
         status = self.status()
         detail = {key: status[key] for key in ("concerns", "alarm", "notice")}
         self.record.mark("missed-night", self.record.now(), name=name, **detail)
 
     @contextmanager
-    def soon(self) -> Iterator[None]:
+    def short_timers(self) -> Iterator[None]:
         """Make the copy timer and the watch timer fire a few seconds after their start, within the block."""
-        self.lab.exec(self.name, ["bash", "-c", SOON])
+        self.lab.exec(self.name, ["bash", "-c", SHORTEN_TIMERS])
         try:
             yield
         finally:
-            self.lab.exec(self.name, ["bash", "-c", AS_EVER])
+            self.lab.exec(self.name, ["bash", "-c", RESTORE_TIMERS])
 
-    def let_the_hours_come(self, *, watched: bool) -> None:
+    def start_timers(self, *, watched: bool) -> None:
         """Start the enabled timers and, with `watched`, the timer that checks for a missing copy."""
-        self.lab.exec(self.name, ["systemctl", "start", "timers.target", *[WATCH] * watched])
+        self.lab.exec(self.name, ["systemctl", "start", "timers.target", *[WATCH_TIMER] * watched])
 
-    def await_alarm(self, stage: str) -> None:
+    def wait_for_alarm(self, stage: str) -> None:
         """Wait for an alarm that a nightly copy failed at this stage. Raises TimedOut."""
 
         def alarmed() -> bool:
             alarm = self.status()["alarm"]
             return bool(alarm and alarm["stage"] == stage)
 
-        wait_until(alarmed, DUE + 60, Text(f"an alarm about the stage {stage}", f"{stage} 阶段的告警"), interval=1)
+        wait_until(
+            alarmed, COPY_DUE_S + 60, Text(f"an alarm about the stage {stage}", f"{stage} 阶段的告警"), interval=1
+        )
 
-    def await_night(self, begun_before: str) -> None:
+    def wait_for_nightly_copy(self, begun_before: str) -> None:
         """Wait until a nightly copy begins after the one that began at `begun_before`. Raises TimedOut."""
         wait_until(
             lambda: self.began() != begun_before,
-            BEGINS + 60,
+            COPY_START_S + 60,
             Text("the timer to start a nightly copy", "定时器启动夜间拷贝"),
             interval=0.5,
         )
@@ -150,7 +152,7 @@ class EmergencyServer:
         except (LabError, ValueError):
             return ""
 
-    def abandon(self) -> bool:
+    def discard_activation(self) -> bool:
         """Discard an unmerged activation left by an interrupted rehearsal. Return whether there was one."""
         opening = self.status()["opening"]
         if opening is None or opening["merged"]:
@@ -184,16 +186,16 @@ class EmergencyServer:
         """Stop the application, so that no new operations arrive."""
         self.lab.exec(self.name, ["systemctl", "stop", *PROGRAMS], timeout=60)
 
-    def forget_failures(self) -> None:
+    def reset_failed_units(self) -> None:
         """Reset the failed state of the nightly units, which an interrupted rehearsal may leave."""
         self.lab.exec(self.name, ["systemctl", "reset-failed", *UNITS], check=False)
 
-    def hold_nights(self) -> None:
+    def pause_nightly_copies(self) -> None:
         """Stop the timers and wait for a running copy to end, so that no fault hits a scheduled copy."""
-        self.lab.exec(self.name, ["systemctl", "stop", TIMER, WATCH])
+        self.lab.exec(self.name, ["systemctl", "stop", TIMER, WATCH_TIMER])
         self._wait_until_ended()
 
-    def resume_nights(self) -> None:
+    def resume_nightly_copies(self) -> None:
         """Start the nightly timer again, as a reboot also does. A missed copy runs at once."""
         self.lab.exec(self.name, ["systemctl", "start", TIMER], check=False)
 
@@ -203,19 +205,19 @@ class EmergencyServer:
             self.audit.before_night()
         return self.status()
 
-    def night(self, name: str) -> Values:
+    def run_nightly_copy(self, name: str) -> Values:
         """Run the nightly copy's unit now; record and return its result, whose `failed` is empty on success."""
         before, begin = self.before_night(), self.record.now()
         self.record.say(Text("nightly copy: {}", "夜间拷贝：{}").format(name))
         # One blocking call: on a small machine, polling would slow the copy down.
-        self.lab.exec(self.name, ["systemctl", "start", UNIT], timeout=self.patience, check=False)
+        self.lab.exec(self.name, ["systemctl", "start", UNIT], timeout=self.timeout, check=False)
         return self.ended(name, before, begin)
 
-    def night_straight(self, name: str) -> Values:
+    def run_direct_copy(self, name: str) -> Values:
         """Run a nightly copy that exports directly onto this server; record and return its result."""
         before, begin = self.before_night(), self.record.now()
         self.record.say(Text("nightly copy: {}", "夜间拷贝：{}").format(name))
-        self.lab.exec(self.name, ["lab-emergency", "nightly", "--way", "straight"], timeout=self.patience, check=False)
+        self.lab.exec(self.name, ["lab-emergency", "nightly", "--way", "straight"], timeout=self.timeout, check=False)
         return self.ended(name, before, begin)
 
     def ended(self, name: str, before: Values, begin: float) -> Values:
@@ -236,7 +238,7 @@ class EmergencyServer:
             result = self.lab.exec(self.name, ["systemctl", "is-active", UNIT], check=False)
             return result.stdout.strip() not in ("activating", "active", "deactivating")
 
-        wait_until(inactive, self.patience, Text("the nightly copy to finish", "夜间拷贝完成"), interval=0.3)
+        wait_until(inactive, self.timeout, Text("the nightly copy to finish", "夜间拷贝完成"), interval=0.3)
 
     def _read(self, name: str) -> str:
         return self.lab.exec(self.name, ["cat", f"{COPIES}/{name}"]).stdout

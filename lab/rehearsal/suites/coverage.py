@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from lab.core.settings import chosen_site
+from lab.core.settings import selected_site
 from lab.core.text import Language, Text, local
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Kind
 from lab.plan.procedure import Procedure
-from lab.rehearsal.proof import objections
+from lab.rehearsal.proof import unproved_clauses
 from lab.rehearsal.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import CHECKERS
-from lab.results.run_data import load_evidence
+from lab.results.run_data import load_run_data
 from lab.results.store import FINISHED, StoredRun
 from lab.results.verdict import Outcome, Verdict
 
@@ -38,7 +38,7 @@ def defined_coverage(catalogue: Catalogue, rehearsals: Sequence[Scenario]) -> li
     coverage = []
     for clause in catalogue.clauses.values():
         procedure = catalogue.procedures[clause.procedure]
-        possible = clause.kind is not Kind.STEP or clause.id in procedure.played
+        possible = clause.kind is not Kind.STEP or clause.id in procedure.playbook_clause_ids
         performed = tuple(rehearsal.label for rehearsal in rehearsals if possible and clause.id in rehearsal.clauses)
         coverage.append(Coverage(clause, performed, _checkers(procedure, clause.id)))
     return coverage
@@ -71,10 +71,10 @@ def proved_coverage(catalogue: Catalogue, runs: Iterable[StoredRun]) -> list[Cov
 def _proved(catalogue: Catalogue, run: StoredRun, verdict: Verdict) -> Iterable[tuple[str, tuple[str, ...]]]:
     if not run.run.get("clauses") or verdict.finding("assertions") or verdict.finding("seal"):
         return
-    evidence = load_evidence(run.path)
-    performed = [mark.clause for mark in evidence.marks("step") if mark.detail.get("status") == "ok"]
+    run_data = load_run_data(run.path)
+    performed = [mark.clause for mark in run_data.marks("step") if mark.detail.get("status") == "ok"]
     performed += [clause_id for clause_id in run.run["clauses"] if catalogue.clause(clause_id).kind is not Kind.STEP]
-    unproved = objections(catalogue, read_site(chosen_site()), evidence)
+    unproved = unproved_clauses(catalogue, read_site(selected_site()), run_data)
     for clause in (clause for clause in performed if clause not in unproved):
         checkers = _checkers(catalogue.procedures[catalogue.clause(clause).procedure], clause)
         findings = [verdict.finding(name) for name in checkers]

@@ -12,24 +12,24 @@ import pytest
 from lab.core.errors import BadInput, LabError
 from lab.core.text import Say, Text
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsal.hospital import Hospital, Story
-from lab.rehearsal.runner import Rehearsed, rehearse_in
+from lab.rehearsal.hospital import Hospital, RehearsalBody
+from lab.rehearsal.runner import RunResult, rehearse_in
 from lab.rehearsal.suites.marks import Rehearsal, rehearsal_of
 from lab.rehearsal.workload_session import WorkloadSession
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import time_may_explain
-from lab.results.report.table import reasons
+from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
 
 
-class MaybeTooSlow(pytest.fail.Exception):  # type: ignore[misc,name-defined]
+class RetryableFailure(pytest.fail.Exception):  # type: ignore[misc,name-defined]
     """A failure that a slow machine or the previous rehearsal can explain: the only kind that is retried."""
 
 
 @dataclass(eq=False)
-class Day:
+class Suite:
     """The pytest plugin that runs a session's rehearsals on one replica.
 
     Attributes:
@@ -46,7 +46,7 @@ class Day:
     keep: bool = True
     rehearsals: dict[pytest.Item, Rehearsal] = field(default_factory=dict)
     planned: list[Rehearsal] = field(default_factory=list)
-    runs: dict[str, list[Rehearsed]] = field(default_factory=dict)
+    runs: dict[str, list[RunResult]] = field(default_factory=dict)
     error: LabError | None = None
     _workload: WorkloadSession | None = None
     _closing: ExitStack = field(default_factory=ExitStack)
@@ -84,7 +84,7 @@ class Day:
         for item in ordered:
             self.rehearsals[item] = replace(chosen[item], wanted=tuple(chosen[test].name for test in ordered))
             item.add_marker(
-                pytest.mark.flaky(reruns=int(len(ordered) > 1), only_rerun=MaybeTooSlow.__name__), append=False
+                pytest.mark.flaky(reruns=int(len(ordered) > 1), only_rerun=RetryableFailure.__name__), append=False
             )
             if config.pluginmanager.has_plugin("timeout"):  # every wait of a rehearsal has its own deadline
                 item.add_marker(pytest.mark.timeout(0))
@@ -124,11 +124,11 @@ class Day:
         self.lab.up(self.say, new_data=True)
         self._workload = self._closing.enter_context(closing(WorkloadSession(all_day=len(self.planned) > 1)))
 
-    def perform(self, item: pytest.Function, story: Story) -> None:
+    def perform(self, item: pytest.Function, body: RehearsalBody) -> None:
         """Run and check one test, and raise its failure unless the verdict is pass."""
         __tracebackhide__ = True
         self._needs_reset, hospital = True, cast(Hospital, item.funcargs["hospital"])
-        result = rehearse_in(hospital, self.rehearsals[item], story, self.say, self._workload)
+        result = rehearse_in(hospital, self.rehearsals[item], body, self.say, self._workload)
         attempts, verdict = self.runs.setdefault(item.nodeid, []), result.verdict
         facts = {"verdict": verdict.verdict, "engine": verdict.engine, **verdict.figures, "report": result.report}
         facts |= {"first_attempt": attempts[0].report} if attempts else {}
@@ -137,13 +137,15 @@ class Day:
         self._needs_reset = verdict.verdict is not Outcome.PASS
         if not self._needs_reset:
             return
-        text = "\n".join([f"verdict on {verdict.engine}: {verdict.verdict}", *reasons(verdict), str(result.report)])
+        text = "\n".join(
+            [f"verdict on {verdict.engine}: {verdict.verdict}", *failure_reasons(verdict), str(result.report)]
+        )
         if result.error and not isinstance(result.error, LabError):
             item.add_report_section("call", "verdict", text)
             raise result.error
         __tracebackhide__ = False  # or pytest would remark that every frame is hidden
         retry = time_may_explain(verdict) and not isinstance(result.error, BadInput)
-        raise (MaybeTooSlow if retry else pytest.fail.Exception)(text, pytrace=False)
+        raise (RetryableFailure if retry else pytest.fail.Exception)(text, pytrace=False)
 
     def pytest_unconfigure(self) -> None:
         """Stop the clients, remove the replica unless it is kept, and release its lock."""

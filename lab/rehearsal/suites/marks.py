@@ -21,8 +21,8 @@ from lab.rehearsal.scenario import Scenario
 from lab.replica.site.site import FEATURES, Site
 
 SUITES = PROJECT / "tests" / "rehearsals"
-OPTIONS = ("within", "daily", "label", "needs", "recovers", "purpose")
-LETTERS = re.compile(r"(.+-)([A-Z])\.\.([A-Z])")
+OPTIONS = ("rto", "daily", "label", "needs", "recovers", "purpose")
+STEP_RANGE = re.compile(r"(.+-)([A-Z])\.\.([A-Z])")
 
 
 def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
@@ -33,7 +33,7 @@ def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
         options: Those below, or any field of `lab.plan.limits.Limits`. A test that loosens a limit proves no clause.
 
     Keyword Args:
-        within: The longest allowed outage in seconds; short for `rto_s`.
+        rto: The longest allowed outage in seconds; short for `rto_s`.
         daily: Whether it is in the default suite, as a site's own tests are by default. "fallback": only for a site
             that cannot run the full escalation.
         label: The short name in tables; by default `fault` and `target`, or the test's name.
@@ -60,7 +60,7 @@ class Rehearsal(Scenario):
     recovers: bool = False
     fits: bool = True
 
-    def story(self, hospital: Hospital) -> None:
+    def body(self, hospital: Hospital) -> None:
         """Call the test outside pytest, for comparisons and benches. Raises BadInput if it has fixtures of its own."""
         arguments = {"hospital": hospital, **self.parameters}
         servers = {"active": "active", "passive": "passive", "server": self.target}
@@ -81,13 +81,13 @@ class Rehearsal(Scenario):
 
     def without_steps(self) -> Self:
         """Return a copy that skips the runbook, if the service recovers without it."""
-        return replace(self, brief=self.recovers)
+        return replace(self, skip_runbook=self.recovers)
 
 
 def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsal:
     """Build the rehearsal of a collected test for a site. Raises BadInput for an unknown clause, fault or option."""
     marks = sorted(reversed([*item.iter_markers("rehearses")]), key=lambda mark: mark in _case_marks(item))
-    options = {"rto_s" if name == "within" else name: value for mark in marks for name, value in mark.kwargs.items()}
+    options = {"rto_s" if name == "rto" else name: value for mark in marks for name, value in mark.kwargs.items()}
     if unknown := options.keys() - {*OPTIONS, *Limits().as_dict().keys() - {"servers"}}:  # no group is left out
         raise BadInput(
             Text("Unknown option {!r}", "没有选项 {!r}").format(min(unknown)),
@@ -136,7 +136,7 @@ def _case_marks(item: pytest.Function) -> list[pytest.Mark]:
 def _clause_ids(text: str, plan: Catalogue) -> Iterator[str]:
     if text in plan.procedures:
         yield from (clause.id for clause in plan.procedures[text].clauses)
-    elif match := LETTERS.fullmatch(text):
+    elif match := STEP_RANGE.fullmatch(text):
         first, last = plan.clause(match[1] + match[2]), plan.clause(match[1] + match[3])
         clauses = plan.procedures[first.procedure].clauses
         yield from (

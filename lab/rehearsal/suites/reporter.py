@@ -13,11 +13,11 @@ import pytest
 from lab.core.settings import runs_root
 from lab.core.terms import term
 from lab.core.text import Text
-from lab.rehearsal.runner import Rehearsed
-from lab.rehearsal.suites.day import Day
+from lab.rehearsal.runner import RunResult
+from lab.rehearsal.suites.day import Suite
 from lab.rehearsal.suites.session import DURATIONS
 from lab.results.report.table import GrowingTable, footnotes
-from lab.results.seal.runs import LIMITS_OF_A_SEAL, inspect
+from lab.results.seal.runs import SEAL_DISCLAIMER, check_seal
 from lab.results.verdict import Outcome, worst
 
 USUAL_SECONDS = 30.0  # of a rehearsal that was never measured
@@ -26,7 +26,7 @@ USUAL_SECONDS = 30.0  # of a rehearsal that was never measured
 class Reporter:
     """A pytest plugin that prints the table, unless `quiet`, and adds the remaining time to progress lines."""
 
-    def __init__(self, day: Day, *, quiet: bool) -> None:
+    def __init__(self, day: Suite, *, quiet: bool) -> None:
         self._day, self._quiet, self._streams = day, quiet, (sys.stdout, sys.stderr)
         self._say, day.say = day.say, self._progress
         self._table: GrowingTable | None = None
@@ -34,7 +34,7 @@ class Reporter:
         self._begin, self._errors = time.monotonic(), list[str]()
 
     @property
-    def done(self) -> list[Rehearsed]:
+    def done(self) -> list[RunResult]:
         """The last attempt of each rehearsal so far."""
         return [attempts[-1] for attempts in self._day.runs.values()]
 
@@ -94,8 +94,8 @@ class Reporter:
                 "报告：{}/流程/时间/report.html；可用 `lab report --list` 列出",
             ).format(runs_root())
         if results:
-            seal = inspect(results[-1].path)
-            yield from (seal.line(), LIMITS_OF_A_SEAL) if seal.signer else (seal.line(),)
+            seal = check_seal(results[-1].path)
+            yield from (seal.line(), SEAL_DISCLAIMER) if seal.signer else (seal.line(),)
 
     def _progress(self, text: str) -> None:
         usual = {item.test: self._durations.get(item.test, USUAL_SECONDS) for item in self._day.planned}

@@ -12,16 +12,17 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import BadInput
-from lab.core.settings import PROJECT, LabSettings, chosen_site
+from lab.core.settings import PROJECT, LabSettings, selected_site
 from lab.core.text import Text, local
-from lab.rehearsal.suites.day import Day
+from lab.rehearsal.suites.day import Suite
 from lab.rehearsal.suites.marks import SUITES, Rehearsal
 from lab.replica.provision import Lab
 
 PLUGINS = ("lab.rehearsal.pytest_plugin", "pytest_rerunfailures", "pytest_split.plugin")
-UNUSED = ("faulthandler", "logging", "unraisableexception")  # of pytest's own, which reach into the whole process
+# of pytest's own, which reach into the whole process
+DISABLED_PLUGINS = ("faulthandler", "logging", "unraisableexception")
 DURATIONS = SUITES / "durations.json"  # pytest-split's: `pytest --store-durations` measures them anew
-OWN = "rehearsals"  # in a site's folder
+SITE_REHEARSALS = "rehearsals"  # in a site's folder
 
 
 class _StrictCollection:
@@ -53,15 +54,15 @@ class _StrictCollection:
             items[:] = [item for item in items if item.nodeid in config.cache.get("cache/lastfailed", {})]
 
 
-def run_pytest(day: Day, *options: str, plugins: Sequence[object] = ()) -> str:
+def run_pytest(day: Suite, *options: str, plugins: Sequence[object] = ()) -> str:
     """Run the project's and the site's rehearsals, and return pytest's output.
 
     The results are in `day`. Raises BadInput for a mistake in a suite or an option, LabError if the replica does not
     come up.
     """
-    site_tests = Path(day.lab.settings.site or os.devnull) / OWN
+    site_tests = Path(day.lab.settings.site or os.devnull) / SITE_REHEARSALS
     arguments = ["-c", os.devnull, f"--rootdir={PROJECT}", f"--confcutdir={SUITES}", "--disable-plugin-autoload", "-s"]
-    arguments += [*(f"-p{name}" for name in PLUGINS), *(f"-pno:{name}" for name in UNUSED)]
+    arguments += [*(f"-p{name}" for name in PLUGINS), *(f"-pno:{name}" for name in DISABLED_PLUGINS)]
     arguments += [f"--durations-path={DURATIONS}", "--color=no", *options]
     output, errors, path = io.StringIO(), io.StringIO(), list(sys.path)
     with redirect_stdout(output), redirect_stderr(errors):
@@ -83,16 +84,16 @@ def run_pytest(day: Day, *options: str, plugins: Sequence[object] = ()) -> str:
     return output.getvalue() + errors.getvalue()
 
 
-def rehearsals(site: Path | None = None) -> list[Rehearsal]:
+def collect_rehearsals(site: Path | None = None) -> list[Rehearsal]:
     """Collect the rehearsals that apply to a site (by default, the chosen one), in plan order. Raises BadInput."""
-    suite = Day(Lab(LabSettings(site=str(site or chosen_site() or ""))))
+    suite = Suite(Lab(LabSettings(site=str(site or selected_site() or ""))))
     run_pytest(suite, "--collect-only", "-qq", "-pno:cacheprovider")
     return suite.planned
 
 
-def rehearsal(procedure: str, trigger: str | None = None, target: str | None = None) -> Rehearsal:
+def find_rehearsal(procedure: str, trigger: str | None = None, target: str | None = None) -> Rehearsal:
     """Return the procedure's first rehearsal with this label. Raises BadInput."""
-    for candidate in rehearsals():
+    for candidate in collect_rehearsals():
         if candidate.matches([procedure], trigger, target):
             return candidate
     raise BadInput(

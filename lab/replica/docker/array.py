@@ -14,7 +14,7 @@ from lab.core.terms import term
 from lab.core.text import Text
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
-from lab.services.array.console import ask_owner, every_status
+from lab.services.array.console import ask_owner, controller_statuses
 from lab.services.array.settings import PORT
 from lab.services.array.wire import Address, ArrayError
 
@@ -107,7 +107,7 @@ def console_status(topology: Topology, running: Collection[str] | None = None) -
     names = [host.name for host in topology.group("controllers")]
     if running is not None and not set(names) & set(running):
         return ArrayStatus(FAILED, dict.fromkeys(names, "silent"))
-    answers = asyncio.run(every_status(_consoles(topology)))
+    answers = asyncio.run(controller_statuses(_consoles(topology)))
     controllers = {name: str(answer.get("role", "silent")) for name, answer in zip(names, answers, strict=True)}
     owner = next((answer for answer in answers if answer.get("role") == "owner"), None)
     if owner is None:

@@ -10,7 +10,7 @@ from testinfra.backend import base
 from lab.core.errors import TimedOut
 from lab.replica.docker.execution import Completed, run_in_container
 
-SECONDS = 30.0
+TIMEOUT_S = 30.0
 TIMED_OUT, KILLED, NOT_STARTED = 124, 137, 255
 # Docker exits with 1 for a stopped container, which testinfra would take for the command's own "no".
 STARTED = "+"
@@ -18,7 +18,7 @@ SHELL = ("/bin/sh", "-c", f'printf {STARTED}; eval "$(cat)"')  # from standard i
 
 
 class LabBackend(base.BaseBackend):  # type: ignore[misc]
-    """Commands on a lab's server. `know` tells it which hosts and groups there are."""
+    """Commands on a lab's server. `set_inventory` tells it which hosts and groups there are."""
 
     NAME = "lab"
     _groups: ClassVar[dict[str, list[str]]] = {}
@@ -29,7 +29,7 @@ class LabBackend(base.BaseBackend):  # type: ignore[misc]
         super().__init__(self.name, *args, **options)
 
     @classmethod
-    def know(cls, groups: dict[str, list[str]], containers: dict[str, str]) -> None:
+    def set_inventory(cls, groups: dict[str, list[str]], containers: dict[str, str]) -> None:
         """Set what the host specifications mean: group -> hosts, host -> container."""
         cls._groups, cls._containers = groups, containers
 
@@ -42,7 +42,7 @@ class LabBackend(base.BaseBackend):  # type: ignore[misc]
         """Run a shell command. Its exit status is 124 after a time-out, and 255 if the server is off or frozen."""
         text, container = self.get_command(command, *args), self._containers.get(self.name, self.name)
         try:
-            result = run_in_container(container, SHELL, stdin=text, timeout=SECONDS, check=False, user=self.user)
+            result = run_in_container(container, SHELL, stdin=text, timeout=TIMEOUT_S, check=False, user=self.user)
         except TimedOut as error:
             result = Completed(KILLED, STARTED, str(error))
         status = (

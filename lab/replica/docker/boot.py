@@ -16,7 +16,7 @@ START = "systemctl start --no-block default.target"
 # The units that hold up the boot, each with its last log lines.
 PENDING = """for unit in $(systemctl list-jobs --no-legend | awk '$4 == "running" { print $2 }'); do
   echo "$unit:"; journalctl --no-pager --output=cat --lines=3 --unit="$unit"; done"""
-AT_ONCE = 4
+MAX_PARALLEL = 4
 
 
 def wait_booted(container: str, deadline: float = 60, *, then: str = "") -> None:
@@ -39,5 +39,5 @@ def start_services(containers: Iterable[str], database_seconds: float) -> None:
     `database_seconds` is the extra time allowed for opening a database. Raises TimedOut.
     """
     deadline = 60 + database_seconds
-    with ThreadPoolExecutor(AT_ONCE) as pool:
+    with ThreadPoolExecutor(MAX_PARALLEL) as pool:
         list(pool.map(lambda container: wait_booted(container, deadline, then=START), containers))

@@ -63,7 +63,7 @@ def _logs(topology: Topology, database_log: str) -> Iterator[tuple[str, str]]:
     for folder, root, patterns in (("lab", topology.settings.state, STATE_FILES), ("runs", runs_root(), RUN_FILES)):
         for path in (path for pattern in patterns for path in root.glob(pattern) if path.is_file()):
             yield f"{folder}/{path.relative_to(root)}", path.read_text(errors="replace")
-    for host in topology.manned:
+    for host in topology.started_hosts:
         try:
             result = run_in_container(host.container, ["sh", "-c", SERVER_LOGS.format(database_log)], check=False)
             yield f"servers/{host.name}.log", result.stdout or result.stderr

@@ -12,9 +12,9 @@ from docker.models.networks import Network
 from lab.core.errors import MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
 from lab.core.text import Say, Text
-from lab.replica.docker.containers import remove_all
-from lab.replica.docker.engine import restart_own
-from lab.replica.docker.labels import CACHE, KIND, NAME, ROOT, belongs_to
+from lab.replica.docker.containers import remove_containers
+from lab.replica.docker.engine import restart_docker
+from lab.replica.docker.labels import CACHE, KIND, NAME, ROOT, lab_filter
 
 FORBIDDEN = 403
 TEMPORARY = ("build", "helper")
@@ -22,14 +22,14 @@ TEMPORARY = ("build", "helper")
 
 def containers_of(client: docker.DockerClient, settings: LabSettings, kind: str | None = None) -> list[Container]:
     """List the lab's containers, stopped ones included, optionally of one kind."""
-    containers: list[Container] = client.containers.list(all=True, filters=belongs_to(settings), ignore_removed=True)
+    containers: list[Container] = client.containers.list(all=True, filters=lab_filter(settings), ignore_removed=True)
     return [container for container in containers if kind in (None, container.labels.get(KIND))]
 
 
 def remove_leftovers(client: docker.DockerClient, settings: LabSettings) -> None:
     """Remove the temporary containers of an earlier run that was killed."""
-    remove_all(client, (c for c in containers_of(client, settings) if c.labels.get(KIND) in TEMPORARY))
-    for volume in client.volumes.list(filters=belongs_to(settings)):
+    remove_containers(client, (c for c in containers_of(client, settings) if c.labels.get(KIND) in TEMPORARY))
+    for volume in client.volumes.list(filters=lab_filter(settings)):
         if (volume.attrs.get("Labels") or {}).get(KIND) == "build":
             volume.remove(force=True)
 
@@ -41,16 +41,16 @@ def remove_lab(client: docker.DockerClient, settings: LabSettings, say: Say = pr
     it; `say` reports it. Raises MachineNotReady.
     """
     containers = containers_of(client, settings)
-    remove_all(client, containers)
-    volumes = client.volumes.list(filters=belongs_to(settings))
+    remove_containers(client, containers)
+    volumes = client.volumes.list(filters=lab_filter(settings))
     for volume in volumes:
         volume.remove(force=True)
-    networks = client.networks.list(filters=belongs_to(settings))
+    networks = client.networks.list(filters=lab_filter(settings))
     stuck_networks = _remove_networks(networks)
     if stuck_networks and not client.containers.list(ignore_removed=True):
-        new_client = restart_own(say)
+        new_client = restart_docker(say)
         stuck_networks = (
-            _remove_networks(new_client.networks.list(filters=belongs_to(settings))) if new_client else stuck_networks
+            _remove_networks(new_client.networks.list(filters=lab_filter(settings))) if new_client else stuck_networks
         )
     if stuck_networks:
         raise MachineNotReady(

@@ -44,7 +44,7 @@ SCRATCH = {"/var/log": "mode=0755", "/tmp": "mode=1777"}
 STOP_SECONDS = 30
 RUNNING = "running"
 SWITCHED_OFF = ("created", "exited")
-AT_ONCE, COUNTS_RIGHT = 8, (28, 1)
+MAX_PARALLEL, PARALLEL_SAFE_VERSION = 8, (28, 1)
 GONE, OFF = 404, 409  # the engine's answers to a kill that comes too late
 
 
@@ -84,7 +84,7 @@ class ContainerSpec:
         return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
-def make(client: docker.DockerClient, spec: ContainerSpec) -> Container:
+def create_container(client: docker.DockerClient, spec: ContainerSpec) -> Container:
     """Create the container and plug it into its networks; it is not started."""
     image_id: str = client.images.get(spec.image).id or ""
     first, *others = spec.networks or (("bridge", ""),)
@@ -124,7 +124,7 @@ def _endpoint(client: docker.DockerClient, address: str) -> EndpointConfig:
     return EndpointConfig(client.api.api_version, ipv4_address=address)
 
 
-def find(client: docker.DockerClient, name: str) -> Container | None:
+def find_container(client: docker.DockerClient, name: str) -> Container | None:
     """Return the container of this name, or None."""
     try:
         return client.containers.get(name)
@@ -132,24 +132,26 @@ def find(client: docker.DockerClient, name: str) -> Container | None:
         return None
 
 
-def ensure_all(client: docker.DockerClient, specs: Iterable[ContainerSpec]) -> list[str]:
+def ensure_containers(client: docker.DockerClient, specs: Iterable[ContainerSpec]) -> list[str]:
     """Create, replace, unpause or start containers in order; return the names started. Cold spares stay off."""
     spec_list = list(specs)
-    with ThreadPoolExecutor(AT_ONCE) as pool:
+    with ThreadPoolExecutor(MAX_PARALLEL) as pool:
         existing = list(pool.map(lambda spec: _find_and_compare(client, spec), spec_list))
-        remove_all(
+        remove_containers(
             client, (container for container, is_current in existing if container is not None and not is_current)
         )
-        created = pool.map(lambda spec, lookup: lookup[0] if lookup[1] else make(client, spec), spec_list, existing)
+        created = pool.map(
+            lambda spec, lookup: lookup[0] if lookup[1] else create_container(client, spec), spec_list, existing
+        )
         containers = list(created)
-    with ThreadPoolExecutor(_at_once(client)) as pool:
+    with ThreadPoolExecutor(_max_parallel(client)) as pool:
         started = list(pool.map(lambda spec, container: _set_power(container, spec.cold), spec_list, containers))
     return [spec.name for spec, changed in zip(spec_list, started, strict=True) if changed]
 
 
 def _find_and_compare(client: docker.DockerClient, spec: ContainerSpec) -> tuple[Container | None, bool]:
     """Return the existing container, if any, and whether it matches the specification."""
-    container = find(client, spec.name)
+    container = find_container(client, spec.name)
     if container is None:
         return None, False
     spec_hash = spec.digest(client.images.get(spec.image).id or "")
@@ -176,12 +178,12 @@ def _set_power(container: Container, cold: bool) -> bool:
     return True
 
 
-def remove_all(client: docker.DockerClient, containers: Iterable[Container]) -> None:
+def remove_containers(client: docker.DockerClient, containers: Iterable[Container]) -> None:
     """Kill and remove containers; one that is gone already is no error."""
     chosen = list(containers)
-    with ThreadPoolExecutor(_at_once(client)) as pool:
+    with ThreadPoolExecutor(_max_parallel(client)) as pool:
         list(pool.map(_switch_off, chosen))
-    with ThreadPoolExecutor(AT_ONCE) as pool:
+    with ThreadPoolExecutor(MAX_PARALLEL) as pool:
         list(pool.map(_remove, chosen))
 
 
@@ -202,10 +204,10 @@ def _remove(container: Container) -> None:
         container.remove(force=True, v=True)
 
 
-def _at_once(client: docker.DockerClient) -> int:
+def _max_parallel(client: docker.DockerClient) -> int:
     """Return how many containers may start or stop in parallel.
 
     Before 28.1, Docker miscounts endpoints that change concurrently and cannot remove the network (moby issue 42119).
     """
     version = tuple(map(int, re.findall(r"\d+", client.version()["Version"])[:2]))
-    return AT_ONCE if version >= COUNTS_RIGHT else 1
+    return MAX_PARALLEL if version >= PARALLEL_SAFE_VERSION else 1

@@ -153,15 +153,15 @@ def _weigh_containers() -> None:
             weight.write_text(str(value))
 
 
-def restart_own(say: Say = print) -> docker.DockerClient | None:
+def restart_docker(say: Say = print) -> docker.DockerClient | None:
     """Restart Docker and return a new client; None if the lab did not start it. Raises TimedOut."""
-    pid = _own_process()
+    pid = _dockerd_pid()
     if pid is None:
         return None
     say(Text("restarting the Docker engine", "正在重启 Docker"))
     os.kill(pid, signal.SIGTERM)
     wait_until(
-        lambda: _own_process() is None,
+        lambda: _dockerd_pid() is None,
         STOP_SECONDS,
         Text("the Docker engine to stop", "Docker 停止"),
         context=_last_log_line,
@@ -170,7 +170,7 @@ def restart_own(say: Say = print) -> docker.DockerClient | None:
     return _wait_for_engine()
 
 
-def _own_process() -> int | None:
+def _dockerd_pid() -> int | None:
     """Return the PID of dockerd, if the lab started it and it still runs."""
     try:
         pid = int(PID_FILE.read_text())

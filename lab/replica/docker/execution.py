@@ -22,7 +22,7 @@ from lab.core.text import Text
 from lab.replica.docker.engine import socket_path
 
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"  # the engine's, for a container without one
-GROUPS = Path("/sys/fs/cgroup")
+CGROUP_ROOT = Path("/sys/fs/cgroup")
 CONTAINER = re.compile(r"\b[0-9a-f]{64}\b")  # in the names of control groups, whichever way the engine makes them
 
 
@@ -115,7 +115,9 @@ def _cgroup_procs(pid: int) -> Path | None:
         for line in Path(f"/proc/{pid}/cgroup").read_text().splitlines():
             _, controllers, path = line.split(":", 2)
             if controllers in ("", "name=systemd"):
-                candidates = [GROUPS / root / path.lstrip("/") / "cgroup.procs" for root in ("unified", "systemd", "")]
+                candidates = [
+                    CGROUP_ROOT / root / path.lstrip("/") / "cgroup.procs" for root in ("unified", "systemd", "")
+                ]
                 if procs_file := next((file for file in candidates if file.exists()), None):
                     return procs_file
     return None

@@ -13,16 +13,16 @@ HASH = "lab.hash"
 IDENTITY = "lab.identity"  # distinguishes volumes that had the same name
 
 
-def of_lab(settings: LabSettings, kind: str) -> dict[str, str]:
+def lab_labels(settings: LabSettings, kind: str) -> dict[str, str]:
     """Return the labels for a lab's Docker object. kind: server, proxy, build, helper, network, volume or image."""
     return {NAME: settings.name, ROOT: str(PROJECT), KIND: kind}
 
 
-def of_cache(kind: str, digest: str) -> dict[str, str]:
+def cache_labels(kind: str, digest: str) -> dict[str, str]:
     """Return the labels for an image that all labs of this checkout share."""
     return {ROOT: str(PROJECT), KIND: kind, CACHE: "1", HASH: digest}
 
 
-def belongs_to(settings: LabSettings) -> dict[str, str | list[str] | bool]:
+def lab_filter(settings: LabSettings) -> dict[str, str | list[str] | bool]:
     """Return the Docker filter that selects this lab's objects."""
     return {"label": [f"{NAME}={settings.name}", f"{ROOT}={PROJECT}"]}

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from lab.core.errors import LabBusy
-from lab.core.interruption import kill_processes_with_env, work_of
+from lab.core.interruption import kill_processes_with_env, process_marker
 from lab.core.settings import LabSettings, state_root
 from lab.core.text import Say, Text
 
@@ -37,7 +37,7 @@ def lab_lock(settings: LabSettings) -> Iterator[None]:
                 where=_describe_holder(path),
                 todo=Text("Wait for that command, or stop it", "请等它完成，或将其终止"),
             ) from None
-        kill_processes_with_env(f"{work_of(settings.state)}\0")
+        kill_processes_with_env(f"{process_marker(settings.state)}\0")
         _write_holder(file)
         _holders[path] = threading.get_ident()
         try:
@@ -47,7 +47,7 @@ def lab_lock(settings: LabSettings) -> Iterator[None]:
             file.truncate(0)
 
 
-def others_at_work(settings: LabSettings) -> list[str]:
+def other_busy_labs(settings: LabSettings) -> list[str]:
     """List the other labs of this checkout that a running command has locked."""
     holders = {path.parent: _read_holder(path).get("pid") for path in state_root().glob("*/lock")}
     return sorted(

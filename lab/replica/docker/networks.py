@@ -16,11 +16,11 @@ from lab.core.errors import MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
 from lab.core.text import Text
 from lab.core.topology import Network, Topology
-from lab.replica.docker.labels import NAME, ROOT, of_lab
+from lab.replica.docker.labels import NAME, ROOT, lab_labels
 
 
 @dataclass(frozen=True)
-class Used:
+class UsedSubnet:
     """A subnet in use on this machine, and what uses it."""
 
     subnet: ipaddress.IPv4Network
@@ -52,11 +52,11 @@ def _create(client: docker.DockerClient, settings: LabSettings, wanted: Network)
         driver="bridge",
         internal=True,
         ipam=IPAMConfig(pool_configs=[IPAMPool(subnet=wanted.subnet)]),
-        labels=of_lab(settings, "network"),
+        labels=lab_labels(settings, "network"),
     )
 
 
-def check_subnet(settings: LabSettings, used: Iterable[Used]) -> None:
+def check_subnet(settings: LabSettings, used: Iterable[UsedSubnet]) -> None:
     """Raise MachineNotReady if the lab's subnet overlaps one that is in use."""
     wanted = ipaddress.IPv4Network(settings.subnet)
     for other in used:
@@ -68,10 +68,10 @@ def check_subnet(settings: LabSettings, used: Iterable[Used]) -> None:
             )
 
 
-def used_subnets(client: docker.DockerClient, settings: LabSettings) -> list[Used]:
+def used_subnets(client: docker.DockerClient, settings: LabSettings) -> list[UsedSubnet]:
     """List the subnets of this machine's routes and Docker networks, except this lab's."""
     lab_subnets: set[str] = set()
-    taken: list[Used] = []
+    taken: list[UsedSubnet] = []
     for network in client.networks.list():
         labels = network.attrs.get("Labels") or {}
         subnets = _subnets(network.attrs)
@@ -79,7 +79,7 @@ def used_subnets(client: docker.DockerClient, settings: LabSettings) -> list[Use
             lab_subnets.update(subnets)
             continue
         taken += [
-            Used(ipaddress.IPv4Network(s), Text("Docker network {}", "Docker 网络 {}").format(network.name))
+            UsedSubnet(ipaddress.IPv4Network(s), Text("Docker network {}", "Docker 网络 {}").format(network.name))
             for s in subnets
             if ":" not in s
         ]
@@ -92,13 +92,13 @@ def _subnets(attrs: dict[str, object]) -> list[str]:
     return [item["Subnet"] for item in config if "Subnet" in item]
 
 
-def _routes() -> Iterator[Used]:
+def _routes() -> Iterator[UsedSubnet]:
     result = subprocess.run(["ip", "-j", "-4", "route", "show", "table", "all"], capture_output=True, text=True)
     for route in json.loads(result.stdout or "[]"):
         if route.get("dst") in (None, "default") or route.get("type") in ("broadcast", "multicast"):
             continue
         network = ipaddress.IPv4Network(route["dst"], strict=False)
         if network.prefixlen and not network.is_loopback:
-            yield Used(
+            yield UsedSubnet(
                 network, Text("this machine's route through {}", "本机经 {} 的路由").format(route.get("dev", "?"))
             )

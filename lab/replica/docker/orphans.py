@@ -9,7 +9,7 @@ import docker
 from docker.errors import APIError, ImageNotFound, NotFound
 
 from lab.core.settings import LabSettings
-from lab.replica.docker.containers import RUNNING, remove_all
+from lab.replica.docker.containers import RUNNING, remove_containers
 from lab.replica.docker.labels import CACHE, NAME, ROOT
 
 
@@ -30,7 +30,7 @@ def _remove_labs(client: docker.DockerClient, settings: LabSettings) -> int:
         for resource in everything
         if _checkout_deleted(resource.labels) and resource.labels[ROOT] not in active_checkouts
     ]
-    remove_all(client, containers)
+    remove_containers(client, containers)
     others = [resource for kind in (client.volumes, client.networks) for resource in kind.list(filters=name_filter)]
     orphans = [
         resource

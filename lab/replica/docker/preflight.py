@@ -62,7 +62,7 @@ def prepare(say: Say) -> None:
             say(Text("set {} until the next boot", "已设置 {}，重启后失效").format(f"{INOTIFY_LIMIT}={INOTIFY_WANTED}"))
 
 
-def look(client: docker.DockerClient) -> Machine:
+def measure_machine(client: docker.DockerClient) -> Machine:
     """Measure this machine."""
     docker_root = str(client.info().get("DockerRootDir") or "/var/lib/docker")
     existing = docker_root if Path(docker_root).exists() else "/"
@@ -129,7 +129,7 @@ def shortages(machine: Machine, settings: LabSettings, servers: int = 0) -> Iter
         )
 
 
-def check_no_namesake(client: docker.DockerClient, settings: LabSettings) -> None:
+def check_name_unused(client: docker.DockerClient, settings: LabSettings) -> None:
     """Raise MachineNotReady if another checkout has a lab of this name."""
     same_name: dict[str, str | list[str] | bool] = {"label": f"{NAME}={settings.name}"}
     for container in client.containers.list(all=True, filters=same_name, ignore_removed=True):

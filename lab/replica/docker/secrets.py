@@ -17,8 +17,8 @@ from lab.core.text import Text
 
 Secrets = dict[str, Any]
 # Of the BMCs, by the server that each one switches; a certificate names the address too.
-OF_BMCS = {"bmc_addresses", "bmc_passwords", "bmc_tls", "bmc_authority"}
-NAMES = OF_BMCS | {
+BMC_SECRETS = {"bmc_addresses", "bmc_passwords", "bmc_tls", "bmc_authority"}
+NAMES = BMC_SECRETS | {
     "oracle_password",
     "his_password",
     "copy_password",
@@ -38,7 +38,7 @@ def ensure_secrets(settings: LabSettings, bmcs: Mapping[str, str]) -> Secrets:
     path = settings.secrets
     stored = read_secrets(path) if path.exists() else {}
     if stored.get("bmc_addresses") != dict(bmcs):
-        stored = {name: value for name, value in stored.items() if name in NAMES - OF_BMCS}
+        stored = {name: value for name, value in stored.items() if name in NAMES - BMC_SECRETS}
     if stored.keys() >= NAMES:
         return stored
     values = {**_generate(bmcs), **stored}  # a lab that an earlier version made lacks what is new

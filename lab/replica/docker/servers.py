@@ -9,19 +9,19 @@ import docker
 from lab.core.topology import Host, Topology
 from lab.replica.docker.containers import ContainerSpec
 from lab.replica.docker.engine import socket_path
-from lab.replica.docker.labels import HOST, of_lab
+from lab.replica.docker.labels import HOST, lab_labels
 
 ORADATA = "/opt/oracle/oradata"
 COPIES = f"{ORADATA}/emergency"  # what the emergency server knows of its copies
 EMERGENCY_SETTINGS = "/etc/emergency/emergency.json"
-PLATTERS = "/srv/disk"
-FIRST_ON = ("disk", "controller")  # a controller goes on without a disk that is late
+DISK_DIRECTORY = "/srv/disk"
+START_FIRST = ("disk", "controller")  # a controller goes on without a disk that is late
 CONTROLLER_STATE = "/var/lib/array"
 ENGINE, PROXIED = "/run/docker.sock", "/srv/proxied"  # in the container of the engine's proxy
 
 
 @dataclass(frozen=True)
-class Needs:
+class ServerRequirements:
     """The container requirements of a server class.
 
     Attributes:
@@ -39,18 +39,20 @@ class Needs:
     scratch_mib: int = 0
 
 
-NEEDS = {
-    "dbserver": Needs(("NET_ADMIN", "SYS_NICE", "IPC_LOCK", "SYS_ADMIN"), engine=True, mounts=True, fuse=True),
-    "disk": Needs(storage=PLATTERS),
-    "controller": Needs(("NET_ADMIN",)),
-    "appserver": Needs(("NET_ADMIN",), scratch_mib=64),
-    "emergency": Needs(("NET_ADMIN", "SYS_ADMIN"), engine=True, storage=ORADATA, mounts=True),
-    "bmc": Needs(storage="/run/engine"),
+SERVER_REQUIREMENTS = {
+    "dbserver": ServerRequirements(
+        ("NET_ADMIN", "SYS_NICE", "IPC_LOCK", "SYS_ADMIN"), engine=True, mounts=True, fuse=True
+    ),
+    "disk": ServerRequirements(storage=DISK_DIRECTORY),
+    "controller": ServerRequirements(("NET_ADMIN",)),
+    "appserver": ServerRequirements(("NET_ADMIN",), scratch_mib=64),
+    "emergency": ServerRequirements(("NET_ADMIN", "SYS_ADMIN"), engine=True, storage=ORADATA, mounts=True),
+    "bmc": ServerRequirements(storage="/run/engine"),
 }
 
 
 @dataclass(frozen=True)
-class Rack:
+class ContainerSpecFactory:
     """A factory of container specifications for a topology and its images."""
 
     client: docker.DockerClient
@@ -59,12 +61,12 @@ class Rack:
 
     def spec(self, host: Host) -> ContainerSpec:
         """Return a host's container specification."""
-        needs = NEEDS.get(host.server_class, Needs())
+        needs = SERVER_REQUIREMENTS.get(host.server_class, ServerRequirements())
         settings = self.topology.settings
         return ContainerSpec(
             name=host.container,
             image=self.images[host.name],
-            labels={**of_lab(settings, "server"), HOST: host.name},
+            labels={**lab_labels(settings, "server"), HOST: host.name},
             hostname=host.name,
             networks=tuple((self.topology.networks[n].full_name, a) for n, a in host.addresses.items()),
             binds=self._binds(host, needs),
@@ -78,8 +80,8 @@ class Rack:
 
     def specs(self) -> list[ContainerSpec]:
         """Return the container specifications of all hosts, in start order."""
-        places = {name: place for place, name in enumerate(FIRST_ON)}
-        hosts = sorted(self.topology.hosts.values(), key=lambda host: places.get(host.server_class, len(FIRST_ON)))
+        places = {name: place for place, name in enumerate(START_FIRST)}
+        hosts = sorted(self.topology.hosts.values(), key=lambda host: places.get(host.server_class, len(START_FIRST)))
         return [self.spec(host) for host in hosts]
 
     def engine_proxy(self) -> ContainerSpec:
@@ -90,7 +92,7 @@ class Rack:
         return ContainerSpec(
             name=f"{settings.name}-engine-proxy",
             image=self.images[bmcs[0].name],
-            labels=of_lab(settings, "proxy"),
+            labels=lab_labels(settings, "proxy"),
             networks=(("none", ""),),
             binds=(
                 f"{socket_path()}:{ENGINE}:rw",
@@ -110,8 +112,8 @@ class Rack:
         service = {name.replace("_", "-"): address for name, address in self.topology.service_addresses.items()}
         return {**host_addresses, **service}
 
-    def _binds(self, host: Host, needs: Needs) -> tuple[str, ...]:
-        return (f"{volume_of(host)}:{host.sealed_in or needs.storage}:rw",) if needs.storage else ()
+    def _binds(self, host: Host, needs: ServerRequirements) -> tuple[str, ...]:
+        return (f"{volume_of(host)}:{host.encrypted_image or needs.storage}:rw",) if needs.storage else ()
 
 
 def volumes_of_class(topology: Topology, server_class: str) -> list[str]:

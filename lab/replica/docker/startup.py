@@ -98,7 +98,7 @@ class StartupWatch:
                 self.say(Text("warning: {}", "警告：{}").format(failure.log()))
 
     def _failures(self, since: float) -> list[StartFailure]:
-        hosts = [host for host in self.topology.manned if host.server_class != "bmc"]
+        hosts = [host for host in self.topology.started_hosts if host.server_class != "bmc"]
         failures = [StartFailure(host, unit) for host in hosts for unit in failed_units(_output(host, UNITS))]
         for host in self.topology.group("dbservers"):
             status = _output(host, "cibadmin --query --scope status")

@@ -19,7 +19,7 @@ from lab.core.terms import term
 from lab.core.text import restored
 from lab.core.topology import Host, Topology
 from lab.replica.docker.array import ArrayStatus, array_status, console_status
-from lab.replica.docker.containers import RUNNING, SWITCHED_OFF, find
+from lab.replica.docker.containers import RUNNING, SWITCHED_OFF, find_container
 from lab.replica.docker.execution import run_in_container
 
 CONNECT_SECONDS, ANSWER_SECONDS = 1.0, 3.0
@@ -108,7 +108,7 @@ def status(
     running = {host.name for host in hosts if host.state == RUNNING}
     with ThreadPoolExecutor() as pool:
         serving = tuple(
-            compress(expected, pool.map(lambda name: name in running and commits(topology, name), expected))
+            compress(expected, pool.map(lambda name: name in running and can_commit(topology, name), expected))
         )
     array = (array_status if ask_servers else console_status)(topology, running)
     settings, active = topology.settings, _vip_holder(topology, running) if ask_servers else None
@@ -121,7 +121,7 @@ def active_node(client: docker.DockerClient, topology: Topology) -> str | None:
     return _vip_holder(topology, {host.name for host in pair if host.state == RUNNING})
 
 
-def commits(topology: Topology, appserver: str) -> bool:
+def can_commit(topology: Topology, appserver: str) -> bool:
     """Tell whether a test transaction through this application server succeeds."""
     return http_get(topology, appserver, "/health")[0] == HTTPStatus.OK
 
@@ -140,7 +140,7 @@ def http_get(topology: Topology, appserver: str, path: str, **headers: str) -> t
 
 
 def _host_status(client: docker.DockerClient, host: Host) -> HostStatus:
-    container = find(client, host.container)
+    container = find_container(client, host.container)
     return HostStatus(host.name, container.status if container else "missing", cold=host.cold)
 
 

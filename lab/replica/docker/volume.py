@@ -15,7 +15,7 @@ from docker.models.containers import Container
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.core.text import Text
-from lab.replica.docker.labels import IDENTITY, of_lab
+from lab.replica.docker.labels import IDENTITY, lab_labels
 
 GOLDEN_PATH = "/golden"
 OWNER = "54321:54321"  # of the databases' files, on every server (role db_storage)
@@ -26,7 +26,7 @@ def ensure_volume(client: docker.DockerClient, settings: LabSettings, name: str)
     try:
         client.volumes.get(name)
     except NotFound:
-        client.volumes.create(name, labels={**of_lab(settings, "volume"), IDENTITY: uuid.uuid4().hex})
+        client.volumes.create(name, labels={**lab_labels(settings, "volume"), IDENTITY: uuid.uuid4().hex})
 
 
 def ensure_disks(client: docker.DockerClient, settings: LabSettings, names: Sequence[str], golden: str) -> None:
@@ -34,7 +34,7 @@ def ensure_disks(client: docker.DockerClient, settings: LabSettings, names: Sequ
     for name in names:
         ensure_volume(client, settings, name)
     if filled_from(client, settings, names) != golden:
-        fill(client, settings, names, golden)
+        fill_disks(client, settings, names, golden)
 
 
 def filled_from(client: docker.DockerClient, settings: LabSettings, names: Sequence[str]) -> str | None:
@@ -47,7 +47,7 @@ def filled_from(client: docker.DockerClient, settings: LabSettings, names: Seque
     return str(record["golden"]) if matches and isinstance(record, dict) else None
 
 
-def forget_fill(settings: LabSettings) -> None:
+def mark_for_refill(settings: LabSettings) -> None:
     """Mark the disks to be refilled before their next use."""
     _record(settings).unlink(missing_ok=True)
 
@@ -61,9 +61,9 @@ def _record(settings: LabSettings) -> Path:
     return settings.state / "storage.json"
 
 
-def fill(client: docker.DockerClient, settings: LabSettings, names: Sequence[str], golden: str) -> None:
+def fill_disks(client: docker.DockerClient, settings: LabSettings, names: Sequence[str], golden: str) -> None:
     """Make the volumes the disks of one mirror with the golden image's LUN."""
-    forget_fill(settings)
+    mark_for_refill(settings)
     mount_points = {name: f"/disk-{number}" for number, name in enumerate(names, 1)}
     script = (
         f"tar -xSf {GOLDEN_PATH}/lun.tar -C /tmp; "
@@ -74,7 +74,7 @@ def fill(client: docker.DockerClient, settings: LabSettings, names: Sequence[str
     _record(settings).write_text(json.dumps({"volumes": _identities(client, names), "golden": golden}))
 
 
-def pack(
+def save_golden_image(
     client: docker.DockerClient,
     settings: LabSettings,
     volume: str,
@@ -98,7 +98,7 @@ def _helper(
     client: docker.DockerClient, settings: LabSettings, image: str, binds: list[str], script: str
 ) -> Iterator[Container]:
     """Run a script in a temporary container, yield it, then remove it with its anonymous volumes."""
-    labels, name = of_lab(settings, "helper"), f"{settings.name}-helper-copy"
+    labels, name = lab_labels(settings, "helper"), f"{settings.name}-helper-copy"
     command = ["sh", "-ec", script]
     helper = client.containers.create(image, command, name=name, labels=labels, volumes=binds, network_mode="none")
     try:

@@ -8,12 +8,12 @@ from dataclasses import dataclass
 
 from lab.core.text import Text
 from lab.replica.faults import processes
-from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import (
     PROC,
     command_line,
     exists,
-    first_process,
+    init_pid_of,
     is_running,
     namespace_of,
     processes_in,
@@ -122,7 +122,7 @@ def environment(pid: int) -> list[str]:
 
 
 def _processes(lab: Replica, host: str) -> list[int]:
-    namespace = namespace_of(first_process(lab, host))
+    namespace = namespace_of(init_pid_of(lab, host))
     return list(processes_in(namespace)) if namespace else []
 
 
@@ -133,7 +133,7 @@ FAULTS = (
             en=f"{ce} crashes",
             zh=f"{ce} 崩溃",
             symptom=f"unit-crashed:{unit_of(ce)}",
-            mended_by=Mender.SYSTEM,
+            mended_by=Repairer.SYSTEM,
             instance=ce,
         )
         for ce in PROGRAMS
@@ -154,7 +154,7 @@ FAULTS = (
         zh="HttpServer 崩溃后自动重启",
         symptom=f"unit-crashed:{HTTP_SERVER}",
         fits=("appserver",),
-        mended_by=Mender.SYSTEM,
+        mended_by=Repairer.SYSTEM,
     ),
     DeadHttpServer(
         name="httpserver-dead",

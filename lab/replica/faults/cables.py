@@ -11,7 +11,7 @@ from typing import Any
 from lab.core.errors import MachineNotReady
 from lab.core.text import Text
 from lab.replica.faults.fault import Replica
-from lab.replica.faults.processes import PROC, first_process
+from lab.replica.faults.processes import PROC, init_pid_of
 
 DEVICES = Path("/sys/class/net")
 
@@ -42,7 +42,7 @@ def cables(lab: Replica, host: str, networks: tuple[str, ...] = ()) -> list[Cabl
 
 def unplugged(lab: Replica, host: str) -> list[str]:
     """List the networks from which a running server is disconnected."""
-    if not first_process(lab, host):
+    if not init_pid_of(lab, host):
         return []
     plugged = {cable.address for cable in cables(lab, host) if cable.plugged}
     return [name for name, address in lab.topology.host(host).addresses.items() if address not in plugged]
@@ -65,7 +65,7 @@ def plug(cable: Cable) -> None:
 
 def _plugs(lab: Replica, host: str) -> list[dict[str, Any]]:
     """List a server's interfaces with ip(8); empty if it is off or being fenced."""
-    pid = first_process(lab, host)
+    pid = init_pid_of(lab, host)
     try:
         return _ip("-j", "-4", "addr", "show", inside=pid) if pid else []
     except MachineNotReady:

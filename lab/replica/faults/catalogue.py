@@ -15,10 +15,10 @@ from types import ModuleType
 import lab.replica.faults
 from lab.core.errors import BadInput
 from lab.core.plugins import Plugin, load_plugin
-from lab.core.settings import chosen_site
+from lab.core.settings import selected_site
 from lab.core.text import Text, labelled
-from lab.replica.docker.servers import NEEDS
-from lab.replica.faults.fault import Fault, Mender
+from lab.replica.docker.servers import SERVER_REQUIREMENTS
+from lab.replica.faults.fault import Fault, Repairer
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,7 @@ class FaultsPlugin(Plugin):
 
 def read_faults(site: Path | str | None = None) -> Mapping[str, Fault]:
     """Load all faults, sorted by name, including those of `site` (default: `lab --site`). Raises BadInput."""
-    return _read(Path(site) if site else chosen_site())
+    return _read(Path(site) if site else selected_site())
 
 
 def chinese_titles() -> dict[str, str]:
@@ -101,10 +101,12 @@ def _validation_error(fault: object, existing: Mapping[str, Fault]) -> str:
         Text("use only a-z, 0-9 and '-' in the name", "名称只能用小写字母、数字和“-”"): re.fullmatch(
             r"[a-z][a-z0-9-]*", str(fault.name)
         ),
-        Text("`fits` must be a tuple of {}", "`fits` 应为元组，可选：{}").format(", ".join(NEEDS)): set(fault.fits)
-        <= set(NEEDS),
-        Text("`mended_by` must be one of {}", "`mended_by` 应为 {} 之一").format(", ".join(Mender)): fault.mended_by
-        in set(Mender),
+        Text("`fits` must be a tuple of {}", "`fits` 应为元组，可选：{}").format(", ".join(SERVER_REQUIREMENTS)): set(
+            fault.fits
+        )
+        <= set(SERVER_REQUIREMENTS),
+        Text("`mended_by` must be one of {}", "`mended_by` 应为 {} 之一").format(", ".join(Repairer)): fault.mended_by
+        in set(Repairer),
         Text("`clauses` must be a tuple", "`clauses` 应为元组"): not isinstance(fault.clauses, str),
     }
     return next((labelled(fault.name, rule) for rule, satisfied in rules.items() if not satisfied), "")

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from lab.core.text import Text
-from lab.replica.docker.servers import PLATTERS
-from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.docker.servers import DISK_DIRECTORY
+from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.services.array.block_store import BLOCK
-from lab.services.array.metadata import DATA
+from lab.services.array.metadata import DATA_OFFSET
 
 BLOCKS = 64
-ROT = f"""
+CORRUPT_SCRIPT = f"""
 import os, random
-file = os.open("{PLATTERS}/platters", os.O_RDWR)
-size, written, at = os.fstat(file).st_size, [], {DATA}
+file = os.open("{DISK_DIRECTORY}/platters", os.O_RDWR)
+size, written, at = os.fstat(file).st_size, [], {DATA_OFFSET}
 while at < size:
     try:
         begin = os.lseek(file, at, os.SEEK_DATA)
@@ -33,7 +33,7 @@ class CorruptDisk(Fault):
 
     def inject(self, lab: Replica, host: str) -> str:
         """Overwrite random blocks, and report how many changed."""
-        changed = lab.exec(host, ["python3", "-c", ROT], timeout=60).stdout.split()
+        changed = lab.exec(host, ["python3", "-c", CORRUPT_SCRIPT], timeout=60).stdout.split()
         return (
             Text(
                 f"{len(changed)} written blocks read back differently", f"{len(changed)} 个数据块读出的内容与写入的不同"
@@ -46,7 +46,7 @@ class CorruptDisk(Fault):
         """Report the fault as present while it is recorded; only a scrub could detect it."""
         return Text("not known to be corrected", "尚未确认已纠正")
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """Return no servers: the corruption is invisible without a scrub."""
         return []
 
@@ -56,6 +56,6 @@ FAULT = CorruptDisk(
     en=f"{BLOCKS} blocks on a disk of the array are silently corrupted",
     zh=f"阵列中一块磁盘的 {BLOCKS} 个数据块静默损坏",
     fits=("disk",),
-    mended_by=Mender.ENGINEER,
+    mended_by=Repairer.ENGINEER,
     clauses=("3.1.1-trigger-disk",),
 )

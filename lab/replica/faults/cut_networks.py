@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from lab.core.text import Text
 from lab.core.topology import Host
 from lab.replica.faults.cables import any_pulled, cables, plug, pull
-from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.fault import Fault, Repairer, Replica
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -15,11 +15,11 @@ class CutNetworks(Fault):
     """Unplugs a server from these networks; from all of them if none is named."""
 
     networks: tuple[str, ...] = ()
-    mended_by: Mender = Mender.ENGINEER
+    mended_by: Repairer = Repairer.ENGINEER
 
-    def can_strike(self, host: Host) -> bool:
+    def applies_to(self, host: Host) -> bool:
         """Tell whether the host is on all the networks to be cut."""
-        return super().can_strike(host) and set(self.networks) <= set(host.addresses)
+        return super().applies_to(host) and set(self.networks) <= set(host.addresses)
 
     def inject(self, lab: Replica, host: str) -> None:
         """Unplug the cables."""
@@ -41,7 +41,7 @@ class CutNetworks(Fault):
             else ""
         )
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """List the servers with exactly these cables unplugged; other combinations count as `cut-all-networks`."""
         pulled = {host: _pulled(lab, host) for host in self.hosts(lab.topology)} if any_pulled() else {}
         named = {fault.networks for fault in (self, *FAULTS)}

@@ -5,8 +5,8 @@ from __future__ import annotations
 import signal
 
 from lab.core.text import Text
-from lab.replica.faults.fault import Fault, Mender, Replica
-from lab.replica.faults.processes import database_processes, kill, open_database, signal_all, stop, stopped
+from lab.replica.faults.fault import Fault, Repairer, Replica
+from lab.replica.faults.processes import database_processes, kill, open_database_pids, signal_all, stop, stopped
 
 
 class KillDatabase(Fault):
@@ -14,7 +14,7 @@ class KillDatabase(Fault):
 
     def inject(self, lab: Replica, host: str) -> str:
         """Kill the database's processes."""
-        return kill(open_database(lab, host), Text("the database", "数据库"))
+        return kill(open_database_pids(lab, host), Text("the database", "数据库"))
 
 
 class HangDatabase(Fault):
@@ -22,7 +22,7 @@ class HangDatabase(Fault):
 
     def inject(self, lab: Replica, host: str) -> str:
         """Suspend the database's processes."""
-        return stop(open_database(lab, host), Text("the database", "数据库"))
+        return stop(open_database_pids(lab, host), Text("the database", "数据库"))
 
     def heal(self, lab: Replica, host: str) -> None:
         """Resume the database's processes."""
@@ -40,7 +40,7 @@ FAULTS = (
         zh="数据库进程被终止",
         symptom="resource-failed:database*",
         fits=("dbserver",),
-        mended_by=Mender.SYSTEM,
+        mended_by=Repairer.SYSTEM,
         clauses=("3.1-one-trigger-database",),
     ),
     HangDatabase(
@@ -49,7 +49,7 @@ FAULTS = (
         zh="数据库卡死，操作系统仍在运行",
         symptom="resource-failed:database*",
         fits=("dbserver",),
-        mended_by=Mender.SYSTEM,
+        mended_by=Repairer.SYSTEM,
         clauses=("3.1-one-trigger-database",),
     ),
 )

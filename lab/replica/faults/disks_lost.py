@@ -4,26 +4,26 @@ from __future__ import annotations
 
 from lab.core.text import Text
 from lab.replica.docker.boot import wait_booted
-from lab.replica.docker.containers import RUNNING, find
-from lab.replica.docker.servers import CONTROLLER_STATE, PLATTERS
-from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.docker.containers import RUNNING, find_container
+from lab.replica.docker.servers import CONTROLLER_STATE, DISK_DIRECTORY
+from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.power_loss import cut_power
 from lab.replica.faults.processes import exists, is_running
 
 UNIT = "disk-array.service"
-ASIDE = f"{PLATTERS}/lost"
+LOST_DIRECTORY = f"{DISK_DIRECTORY}/lost"
 FILES = "disk.json platters checksums"
 LOSE = f"""
 systemctl stop {UNIT}
-mkdir -p {ASIDE}; cd {PLATTERS}
+mkdir -p {LOST_DIRECTORY}; cd {DISK_DIRECTORY}
 for file in {FILES}; do [ -e lost/$file ] || mv $file lost/; done
 systemctl start {UNIT}
 """
-PUT_BACK = f"cd {PLATTERS}; [ ! -d lost ] || {{ mv -f lost/* .; rmdir lost; }}"
+PUT_BACK = f"cd {DISK_DIRECTORY}; [ ! -d lost ] || {{ mv -f lost/* .; rmdir lost; }}"
 
 
 class DisksLost(Fault):
-    """The loss of all data on a disk. The lab keeps a hidden copy for `heal`, until `bury` deletes it."""
+    """The loss of all data on a disk. The lab keeps a hidden copy for `heal`, until `discard_lost_data` deletes it."""
 
     def inject(self, lab: Replica, host: str) -> None:
         """Move the disk's files aside and restart it blank."""
@@ -34,11 +34,11 @@ class DisksLost(Fault):
         disks = [disk.name for disk in lab.topology.group("disks")]
         controllers = [controller.name for controller in lab.topology.group("controllers")]
         for name in (*disks, *controllers):
-            container = find(lab.client, lab.topology.host(name).container)
+            container = find_container(lab.client, lab.topology.host(name).container)
             if container is not None and container.status != RUNNING:
                 container.start()
                 wait_booted(lab.topology.host(name).container)
-        if not self.left(lab):
+        if not self.leftovers(lab):
             return
         for server in lab.topology.group("dbservers"):
             cut_power(lab, server.name)
@@ -46,38 +46,40 @@ class DisksLost(Fault):
             lab.exec(name, ["systemctl", "stop", UNIT], timeout=60)
         for name in disks:
             lab.exec(name, ["sh", "-ec", PUT_BACK], timeout=60)
-        forget_array(lab)
+        reset_controllers(lab)
         for name in (*disks, *controllers):
             lab.exec(name, ["systemctl", "start", UNIT], timeout=60)
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report whether the disk's data were moved aside."""
-        lost = is_running(lab, host) and exists(lab, host, f"{ASIDE}/platters")
+        lost = is_running(lab, host) and exists(lab, host, f"{LOST_DIRECTORY}/platters")
         return Text("the disk's data have been moved out of its reach", "磁盘的数据已被移走") if lost else ""
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """List the disks with a hidden copy, even from an interrupted injection."""
-        return [disk for disk in self.hosts(lab.topology) if is_running(lab, disk) and exists(lab, disk, ASIDE)]
+        return [
+            disk for disk in self.hosts(lab.topology) if is_running(lab, disk) and exists(lab, disk, LOST_DIRECTORY)
+        ]
 
 
-def forget_array(lab: Replica) -> None:
+def reset_controllers(lab: Replica) -> None:
     """Stop the controllers and erase their NVRAM, so that they adopt the disks or initialise blank ones."""
     for controller in lab.topology.group("controllers"):
         script = f"systemctl stop {UNIT}; rm -f {CONTROLLER_STATE}/nvram.json"
         lab.exec(controller.name, ["sh", "-ec", script], timeout=60)
 
 
-def set_up_anew(lab: Replica) -> None:
+def initialise_array(lab: Replica) -> None:
     """Initialise a new array on blank disks, as the vendor would."""
-    forget_array(lab)
+    reset_controllers(lab)
     for controller in lab.topology.group("controllers"):
         lab.exec(controller.name, ["systemctl", "start", UNIT], timeout=60)
 
 
-def bury(lab: Replica) -> None:
+def discard_lost_data(lab: Replica) -> None:
     """Delete the hidden copy of the lost disks, after a restore to the new array."""
     for disk in lab.topology.group("disks"):
-        lab.exec(disk.name, ["rm", "-rf", ASIDE], timeout=60)
+        lab.exec(disk.name, ["rm", "-rf", LOST_DIRECTORY], timeout=60)
 
 
 FAULT = DisksLost(
@@ -86,6 +88,6 @@ FAULT = DisksLost(
     zh="阵列中的磁盘变成空盘；若全部如此，数据将永久丢失",
     symptom="array-disk",
     fits=("disk",),
-    mended_by=Mender.ENGINEER,
+    mended_by=Repairer.ENGINEER,
     clauses=("3.1.1-L", "3.2.1-trigger"),
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from zlib import crc32
 
-from lab.replica.faults.shell import MARKS, ShellFault
+from lab.replica.faults.shell import MARKER_DIRECTORY, ShellFault
 
 AGENTS = "/usr/lib/ocf/resource.d/lab"
 
@@ -13,7 +13,7 @@ def _file_fault(
     name: str, path: str, edit: str, en: str, zh: str, fits: str = "dbserver", symptom: str = ""
 ) -> ShellFault:
     """Make a fault that runs the command `edit` on `path`, keeping a backup for healing."""
-    backup = f"{MARKS}/.{crc32(name.encode()):08x}.orig"
+    backup = f"{MARKER_DIRECTORY}/.{crc32(name.encode()):08x}.orig"
     state = 'state() { stat -c %a%N $1 | sed "s|$1||"; md5sum <$1; } 2>&1'
     return ShellFault(
         name=name,

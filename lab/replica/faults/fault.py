@@ -41,7 +41,7 @@ class Replica(Protocol):
         """Run a command on a host."""
 
 
-class Mender(StrEnum):
+class Repairer(StrEnum):
     """Who repairs a fault. In a drill, the trainee is the administrator, and calls the engineer for hardware."""
 
     ADMINISTRATOR = "administrator"
@@ -66,7 +66,7 @@ class Fault(ABC):
     en: str
     zh: str
     fits: tuple[str, ...] = ()
-    mended_by: Mender = Mender.ADMINISTRATOR
+    mended_by: Repairer = Repairer.ADMINISTRATOR
     clauses: tuple[str, ...] = ()
     sample_only: bool = False
     needs_work: bool = False
@@ -100,14 +100,14 @@ class Fault(ABC):
         """Describe the effect of a `needs_work` fault since the workload started; empty if none yet."""
         return self.shows(lab, host)
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """List the servers where the fault is present, recorded or not. Called twice per rehearsal."""
         return [host for host in self.hosts(lab.topology) if self.shows(lab, host)]
 
-    def can_strike(self, host: Host) -> bool:
+    def applies_to(self, host: Host) -> bool:
         """Tell whether the fault applies to this host's class."""
         return not self.fits or host.server_class in self.fits
 
     def hosts(self, topology: Topology) -> list[str]:
         """List the servers that the fault applies to, cold spares included."""
-        return [host.name for host in topology.hosts.values() if self.can_strike(host)]
+        return [host.name for host in topology.hosts.values() if self.applies_to(host)]

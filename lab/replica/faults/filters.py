@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from lab.replica.faults.fault import Mender
+from lab.replica.faults.fault import Repairer
 from lab.replica.faults.shell import ShellFault
 
 INPUT, OUTPUT = "type filter hook input priority 0; iif != lo", "type filter hook output priority 0; oif != lo"
@@ -58,7 +58,7 @@ FAULTS = (
             en=f"the server's port on the hospital's network loses {share} % of its packets",
             zh=f"服务器连接医院网络的端口丢包 {share}%",
             symptom="packet-loss",
-            mended_by=Mender.ENGINEER,
+            mended_by=Repairer.ENGINEER,
         )
         for share in (20, 40)
     ),
@@ -69,7 +69,7 @@ FAULTS = (
         en="the server's port is in the wrong VLAN: the link is up, and nothing arrives",
         zh="服务器的端口划错了 VLAN：链路正常，但收不到任何数据",
         symptom="lan-unreachable",
-        mended_by=Mender.ENGINEER,
+        mended_by=Repairer.ENGINEER,
     ),
     _drop_fault(
         "netdev frames",
@@ -78,7 +78,7 @@ FAULTS = (
         en="the hospital's network drops the server's large packets (a wrong MTU)",
         zh="医院网络丢弃发往该服务器的大数据包（MTU 配置错误）",
         symptom="mtu-wrong",
-        mended_by=Mender.ENGINEER,
+        mended_by=Repairer.ENGINEER,
     ),
     *(
         _drop_fault(

@@ -8,7 +8,7 @@ from docker.models.containers import Container
 from lab.core.errors import StepFailed
 from lab.core.text import Text
 from lab.core.wait import wait_until
-from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import status
 
 FREEZE_SECONDS = 10.0
@@ -63,7 +63,7 @@ FAULT = Freeze(
     en="the server freezes (blue screen): powered on, but doing nothing",
     zh="服务器死机（蓝屏）：电源开着，但毫无反应",
     symptom="server-state",
-    mended_by=Mender.ENGINEER,
+    mended_by=Repairer.ENGINEER,
     clauses=(
         "3.1-one-trigger-crash",
         "3.1-one-trigger-bluescreen",

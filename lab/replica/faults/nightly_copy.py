@@ -15,8 +15,8 @@ from lab.core.errors import MachineNotReady
 from lab.core.text import Text
 from lab.replica.docker.execution import PATH
 from lab.replica.docker.servers import COPIES, EMERGENCY_SETTINGS
-from lab.replica.faults.fault import Fault, Mender, Replica
-from lab.replica.faults.processes import PROC, first_process
+from lab.replica.faults.fault import Fault, Repairer, Replica
+from lab.replica.faults.processes import PROC, init_pid_of
 from lab.replica.faults.shell import ShellFault
 
 SHADOWS = "/usr/local/sbin"  # comes first in the PATH of systemd's units
@@ -81,17 +81,17 @@ class FullDumps(Fault):
         """Report the mount on the dump directory."""
         with suppress(OSError):
             place = self._dump_directory(lab, host)
-            for line in (PROC / str(first_process(lab, host)) / "mounts").read_text().splitlines():
+            for line in (PROC / str(init_pid_of(lab, host)) / "mounts").read_text().splitlines():
                 if line.split()[1] == place:
                     return Text("mounted: {}", "已挂载：{}").format(line)
         return ""
 
     def _dump_directory(self, lab: Replica, host: str) -> str:
-        settings = PROC / str(first_process(lab, host)) / "root" / EMERGENCY_SETTINGS.lstrip("/")
+        settings = PROC / str(init_pid_of(lab, host)) / "root" / EMERGENCY_SETTINGS.lstrip("/")
         return str(json.loads(settings.read_text())["dumps"])
 
     def _run_in_namespace(self, lab: Replica, host: str, *arguments: str) -> None:
-        command = ["nsenter", "-t", str(first_process(lab, host)), "-m", *arguments]
+        command = ["nsenter", "-t", str(init_pid_of(lab, host)), "-m", *arguments]
         result = subprocess.run(command, capture_output=True, text=True, timeout=10)
         if result.returncode:
             raise MachineNotReady(
@@ -162,7 +162,7 @@ FAULTS = (
         en="the emergency server's cable is pulled while the dump is being copied",
         zh="复制导出文件时，应急服务器的网线被拔出",
         symptom="nightly-copy:copy",
-        mended_by=Mender.ENGINEER,
+        mended_by=Repairer.ENGINEER,
         clauses=TRANSFER,
     ),
     _wrapper_fault(

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from lab.replica.faults.fault import Fault, Mender, Replica
-from lab.replica.faults.processes import command_line, first_process, kill, namespace_of, processes_in
+from lab.replica.faults.fault import Fault, Repairer, Replica
+from lab.replica.faults.processes import command_line, init_pid_of, kill, namespace_of, processes_in
 from lab.replica.faults.shell import ShellFault
 
 
@@ -18,7 +18,7 @@ class KillPart(Fault):
 
     def inject(self, lab: Replica, host: str) -> str:
         """Kill the matching processes."""
-        pids = processes_in(namespace_of(first_process(lab, host)))
+        pids = processes_in(namespace_of(init_pid_of(lab, host)))
         return kill([pid for pid in pids if self.command in command_line(pid)], self.command)
 
 
@@ -35,7 +35,7 @@ FAULTS = (
         en="the multipath driver crashes, and the server loses the shared disk",
         zh="多路径程序崩溃，服务器失去共享磁盘",
         symptom="unit-failed:lab-array-host*|resource-failed|server-state:exited",
-        mended_by=Mender.SYSTEM,
+        mended_by=Repairer.SYSTEM,
         command="-m lab.services.array host",
     ),
     ShellFault(
@@ -44,7 +44,7 @@ FAULTS = (
         zh="重启网络后，服务器上的服务地址丢失",
         symptom="resource-failed:vip*",
         fits=("dbserver",),
-        mended_by=Mender.SYSTEM,
+        mended_by=Repairer.SYSTEM,
         inject="ip addr flush to $service_address/32",
         heal=":",
         shows="ip addr show to $service_address | grep -q . && exit 1; mountpoint /opt/oracle/oradata/",

@@ -6,8 +6,8 @@ from docker.errors import APIError
 
 from lab.core.text import Text
 from lab.replica.docker.containers import OFF
-from lab.replica.faults.fault import Fault, Mender, Replica
-from lab.replica.faults.processes import first_process, has_ended, soon
+from lab.replica.faults.fault import Fault, Repairer, Replica
+from lab.replica.faults.processes import becomes_true, has_ended, init_pid_of
 from lab.services.bmc.silence import silence, unsilence
 
 
@@ -16,11 +16,11 @@ class CutsPower(Fault):
 
     def begin(self, lab: Replica, host: str) -> None:
         """Block all the server's packets."""
-        silence(first_process(lab, host))
+        silence(init_pid_of(lab, host))
 
     def heal(self, lab: Replica, host: str) -> None:
         """Reconnect a server that was silenced, if the lab was stopped before it cut the power."""
-        unsilence(first_process(lab, host))
+        unsilence(init_pid_of(lab, host))
 
 
 class PowerLoss(CutsPower):
@@ -32,9 +32,9 @@ class PowerLoss(CutsPower):
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report whether the server is off."""
-        return "" if first_process(lab, host) else Text("power off", "已断电")
+        return "" if init_pid_of(lab, host) else Text("power off", "已断电")
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """Return no servers: the steady-state check reports those that are off."""
         return []
 
@@ -50,7 +50,7 @@ def cut_power(lab: Replica, host: str) -> str:
         if error.status_code != OFF:
             raise
         return Text("power off already", "此前已断电")
-    return Text("power off", "已断电") if soon(lambda: has_ended(init_pid)) else ""
+    return Text("power off", "已断电") if becomes_true(lambda: has_ended(init_pid)) else ""
 
 
 FAULT = PowerLoss(
@@ -58,7 +58,7 @@ FAULT = PowerLoss(
     en="the server suddenly loses power",
     zh="服务器突然断电",
     symptom="server-state:exited",
-    mended_by=Mender.ENGINEER,
+    mended_by=Repairer.ENGINEER,
     clauses=(
         *("3.1-one-trigger-hardware", "3.1-both-trigger", "3.1.1-trigger-disk", "3.1.1-trigger-controller"),
         *("3.1.2-trigger-server", "3.2.1-trigger", "3.3.1-trigger-room"),

@@ -7,16 +7,16 @@ from __future__ import annotations
 
 from lab.core.text import Text
 from lab.core.topology import Host
-from lab.replica.faults.fault import Fault, Mender, Replica
+from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.power_loss import cut_power
-from lab.replica.faults.processes import first_process, is_off
+from lab.replica.faults.processes import init_pid_of, is_off
 from lab.services.bmc.silence import silence, unsilence
 
 
 class BmcDead(Fault):
     """The BMC's container is killed; the server goes on."""
 
-    def can_strike(self, host: Host) -> bool:
+    def applies_to(self, host: Host) -> bool:
         """Tell whether the host has a BMC."""
         return "bmc" in host.vars
 
@@ -28,7 +28,7 @@ class BmcDead(Fault):
     def heal(self, lab: Replica, host: str) -> None:
         """Start the BMC, as happens when its power returns."""
         for name in (host, _bmc(lab, host)):
-            unsilence(first_process(lab, name))
+            unsilence(init_pid_of(lab, name))
         lab.container(_bmc(lab, host)).start()
 
     def shows(self, lab: Replica, host: str) -> str:
@@ -41,11 +41,11 @@ class PowerSupply(BmcDead):
 
     def inject(self, lab: Replica, host: str) -> str:
         """Cut the power of the server and its BMC."""
-        silence(first_process(lab, host))
+        silence(init_pid_of(lab, host))
         bmc, server = super().inject(lab, host), cut_power(lab, host)
         return f"{server}, {bmc}" if bmc and server else ""
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """Return no servers: `bmc-dead` already detects this fault."""
         return []
 
@@ -60,14 +60,14 @@ FAULTS = (
         en="the server's BMC no longer answers",
         zh="BMC 不再应答",
         symptom="bmc-unreachable",
-        mended_by=Mender.ENGINEER,
+        mended_by=Repairer.ENGINEER,
     ),
     PowerSupply(
         name="power-supply",
         en="the server's power supply dies, and its BMC is off with it",
         zh="服务器电源损坏，BMC 随之断电",
         symptom="server-state:exited",
-        mended_by=Mender.ENGINEER,
+        mended_by=Repairer.ENGINEER,
         clauses=("3.1-one-trigger-hardware",),
     ),
 )

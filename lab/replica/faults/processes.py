@@ -18,11 +18,11 @@ from lab.core.errors import BadInput, TimedOut
 from lab.core.settings import ANSIBLE
 from lab.core.text import Text
 from lab.core.wait import wait_until
-from lab.replica.docker.containers import RUNNING, SWITCHED_OFF, find
+from lab.replica.docker.containers import RUNNING, SWITCHED_OFF, find_container
 from lab.replica.faults.fault import Replica
 
 PROC = Path("/proc")
-SHOWS_SECONDS = 20.0  # until an injected fault must show; it usually does at the first look
+CONFIRM_TIMEOUT_S = 20.0  # until an injected fault must show; it usually does at the first look
 _container_cache: ContextVar[dict[str, Container | None]] = ContextVar("seen")
 
 
@@ -34,7 +34,7 @@ def database_pattern(engine: str) -> re.Pattern[str]:
 
 
 @contextmanager
-def one_look() -> Iterator[None]:
+def cached_containers() -> Iterator[None]:
     """Cache container states in this thread for the duration of the block."""
     token = _container_cache.set({})
     try:
@@ -46,11 +46,11 @@ def one_look() -> Iterator[None]:
 def _container(lab: Replica, host: str) -> Container | None:
     containers, name = _container_cache.get({}), lab.topology.host(host).container
     if name not in containers:
-        containers[name] = find(lab.client, name)
+        containers[name] = find_container(lab.client, name)
     return containers[name]
 
 
-def first_process(lab: Replica, host: str) -> int:
+def init_pid_of(lab: Replica, host: str) -> int:
     """Return the host PID of a server's init process; 0 if it is off."""
     container = _container(lab, host)
     return int(container.attrs["State"]["Pid"]) if container is not None else 0
@@ -74,12 +74,12 @@ def is_running(lab: Replica, host: str) -> bool:
 
 def database_processes(lab: Replica, host: str) -> list[int]:
     """List the host PIDs of a server's database processes."""
-    namespace = namespace_of(first_process(lab, host))
+    namespace = namespace_of(init_pid_of(lab, host))
     pattern = database_pattern(lab.settings.engine)
     return [pid for pid in processes_in(namespace) if pattern.search(command_line(pid))] if namespace else []
 
 
-def open_database(lab: Replica, host: str) -> list[int]:
+def open_database_pids(lab: Replica, host: str) -> list[int]:
     """List the PIDs of the open database. Raises BadInput if it is not open on this host."""
     databases = {node.name: database_processes(lab, node.name) for node in lab.topology.group("dbservers")}
     if not databases.get(host):
@@ -112,7 +112,7 @@ def processes_in(namespace: int) -> Iterator[int]:
 
 def exists(lab: Replica, host: str, path: str) -> bool:
     """Tell whether a file exists on a running server."""
-    init_pid = first_process(lab, host)
+    init_pid = init_pid_of(lab, host)
     return init_pid > 0 and (PROC / str(init_pid) / "root" / path.lstrip("/")).exists()
 
 
@@ -130,7 +130,7 @@ def state(pid: int) -> str:
     return ""
 
 
-def work_done(pid: int) -> int:
+def cpu_time_ns(pid: int) -> int:
     """Return a process's CPU time in nanoseconds; 0 if it has ended."""
     with suppress(OSError, IndexError, ValueError):
         return int((PROC / str(pid) / "schedstat").read_text().split()[0])
@@ -160,17 +160,17 @@ def has_ended(pid: int) -> bool:
     return state(pid) in ("", "Z", "X")
 
 
-def soon(condition: Callable[[], bool]) -> bool:
-    """Wait up to SHOWS_SECONDS for a condition; return whether it became true."""
+def becomes_true(condition: Callable[[], bool]) -> bool:
+    """Wait up to CONFIRM_TIMEOUT_S for a condition; return whether it became true."""
     with suppress(TimedOut):
-        return wait_until(condition, SHOWS_SECONDS, Text("the fault to show", "故障生效"), interval=0.01)
+        return wait_until(condition, CONFIRM_TIMEOUT_S, Text("the fault to show", "故障生效"), interval=0.01)
     return False
 
 
 def kill(pids: list[int], program: str) -> str:
     """Send SIGKILL to the processes; return proof that they ended, or "" if there were none or one survives."""
     signal_all(pids, signal.SIGKILL)
-    gone = pids and soon(lambda: all(map(has_ended, pids)))
+    gone = pids and becomes_true(lambda: all(map(has_ended, pids)))
     return (
         Text("processes of {} gone: {} of {}", "{}的进程已终止：{}/{}").format(program, len(pids), len(pids))
         if gone
@@ -181,7 +181,7 @@ def kill(pids: list[int], program: str) -> str:
 def stop(pids: list[int], program: str) -> str:
     """Send SIGSTOP to the processes and return the proof. One that waits for the disk stops later."""
     signal_all(pids, signal.SIGSTOP)
-    suspended = pids and soon(lambda: "T" in (states := set(map(state, pids))) and not states & {"R", "S"})
+    suspended = pids and becomes_true(lambda: "T" in (states := set(map(state, pids))) and not states & {"R", "S"})
     return stopped(pids, program) if suspended else ""
 
 

@@ -8,16 +8,16 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-from lab.core.errors import BadInput, LabError, StepFailed, TimedOut, one_of
+from lab.core.errors import BadInput, LabError, StepFailed, TimedOut, choices_hint
 from lab.core.text import Text
 from lab.core.wait import wait_until
-from lab.replica.docker.containers import find
+from lab.replica.docker.containers import find_container
 from lab.replica.faults.catalogue import read_faults
 from lab.replica.faults.fault import Fault, Replica
-from lab.replica.faults.processes import SHOWS_SECONDS, first_process, has_ended, is_off, one_look
-from lab.results.store import write_whole
+from lab.replica.faults.processes import CONFIRM_TIMEOUT_S, cached_containers, has_ended, init_pid_of, is_off
+from lab.results.store import write_atomically
 
-WORK_SECONDS = 60.0  # until a fault that needs some work takes effect
+EFFECT_TIMEOUT_S = 60.0  # until a fault that needs some work takes effect
 FENCED = Text(
     "injected, and the server was switched off before more could be seen", "已注入，但服务器随即被关机，未能继续观察"
 )
@@ -27,7 +27,7 @@ def fault_named(name: str, site: Path | str | None = None) -> Fault:
     """Return the built-in or site fault of this name. Raises BadInput."""
     faults = read_faults(site)
     if name not in faults:
-        raise BadInput(Text(f"Unknown fault {name!r}", f"没有故障 {name!r}"), todo=one_of(faults))
+        raise BadInput(Text(f"Unknown fault {name!r}", f"没有故障 {name!r}"), todo=choices_hint(faults))
     return faults[name]
 
 
@@ -35,7 +35,7 @@ def begin(lab: Replica, name: str, hosts: Sequence[str]) -> None:
     """Let a fault begin on several servers at once; `inject` must follow for each. It is recorded first."""
     fault = fault_named(name, lab.settings.site)
     if len(hosts) > 1 and set(hosts) <= set(fault.hosts(lab.topology)):
-        _write(lab, {*recorded(lab), *((name, host) for host in hosts)})
+        _write(lab, {*recorded_faults(lab), *((name, host) for host in hosts)})
         with ThreadPoolExecutor(len(hosts)) as pool:
             list(pool.map(partial(fault.begin, lab), hosts))
 
@@ -50,10 +50,11 @@ def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> s
         BadInput: The fault does not apply to this server.
         StepFailed: It did not take effect.
     """
-    fault, before = fault_named(name, lab.settings.site), recorded(lab)
-    if not fault.can_strike(lab.topology.host(host)):
+    fault, before = fault_named(name, lab.settings.site), recorded_faults(lab)
+    if not fault.applies_to(lab.topology.host(host)):
         raise BadInput(
-            Text("{} cannot have {}", "{} 上不会发生 {}").format(host, name), todo=one_of(fault.hosts(lab.topology))
+            Text("{} cannot have {}", "{} 上不会发生 {}").format(host, name),
+            todo=choices_hint(fault.hosts(lab.topology)),
         )
     _write(lab, {*before, (name, host)})
     try:
@@ -62,7 +63,7 @@ def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> s
         _write(lab, set(before))
         raise
     if proof and desks_open and fault.needs_work:
-        proof = _wait_for_proof(lambda: fault.effect(lab, host), WORK_SECONDS)
+        proof = _wait_for_proof(lambda: fault.effect(lab, host), EFFECT_TIMEOUT_S)
     if not proof:
         raise StepFailed(
             Text("{} did not take effect on {}", "{} 没有在 {} 上生效").format(name, host),
@@ -73,13 +74,13 @@ def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> s
 
 def _inject_and_confirm(lab: Replica, fault: Fault, host: str) -> str:
     """Inject a fault and wait for proof. Fencing counts as proof: on a busy machine it may come first."""
-    init_pid = first_process(lab, host)
+    init_pid = init_pid_of(lab, host)
     proof = fault.inject(lab, host)
     if proof is not None:
         return proof
     if not init_pid:
         return fault.shows(lab, host)
-    return _wait_for_proof(lambda: FENCED if has_ended(init_pid) else fault.shows(lab, host), SHOWS_SECONDS)
+    return _wait_for_proof(lambda: FENCED if has_ended(init_pid) else fault.shows(lab, host), CONFIRM_TIMEOUT_S)
 
 
 def _wait_for_proof(check: Callable[[], str], seconds: float) -> str:
@@ -92,9 +93,9 @@ def _wait_for_proof(check: Callable[[], str], seconds: float) -> str:
 def heal(lab: Replica, name: str, host: str) -> None:
     """Heal one fault and delete it from the record. A server that was removed has taken its faults with it."""
     fault = fault_named(name, lab.settings.site)
-    if find(lab.client, lab.topology.host(host).container) is not None:
+    if find_container(lab.client, lab.topology.host(host).container) is not None:
         fault.heal(lab, host)
-    _write(lab, set(recorded(lab)) - {(name, host)})
+    _write(lab, set(recorded_faults(lab)) - {(name, host)})
 
 
 def heal_all(lab: Replica, *, look: bool = True) -> list[str]:
@@ -103,7 +104,7 @@ def heal_all(lab: Replica, *, look: bool = True) -> list[str]:
     If some cannot be healed, the first error is raised at the end.
     """
     healed, errors = list[str](), []
-    for name, host in sorted({*recorded(lab), *(_visible(lab) if look else ())}):
+    for name, host in sorted({*recorded_faults(lab), *(_visible(lab) if look else ())}):
         try:
             heal(lab, name, host)
             healed.append(Text("{} on {}", "{1} 上的 {0}").format(name, host))
@@ -114,21 +115,23 @@ def heal_all(lab: Replica, *, look: bool = True) -> list[str]:
     return healed
 
 
-def left(lab: Replica) -> list[str]:
+def leftovers(lab: Replica) -> list[str]:
     """List the faults that can be observed now, as `fault on host`."""
-    faults = [(name, host) for name, host in recorded(lab) if fault_named(name, lab.settings.site).shows(lab, host)]
+    faults = [
+        (name, host) for name, host in recorded_faults(lab) if fault_named(name, lab.settings.site).shows(lab, host)
+    ]
     return sorted({Text("{} on {}", "{1} 上的 {0}").format(name, host) for name, host in {*faults, *_visible(lab)}})
 
 
 def switch_on(lab: Replica) -> list[str]:
     """Start every server that is off, except cold spares; returns their names."""
-    off = [host.name for host in lab.topology.manned if is_off(lab, host.name)]
+    off = [host.name for host in lab.topology.started_hosts if is_off(lab, host.name)]
     for name in off:
         lab.container(name).start()
     return off
 
 
-def recorded(lab: Replica) -> list[tuple[str, str]]:
+def recorded_faults(lab: Replica) -> list[tuple[str, str]]:
     """List the recorded faults as (fault, host)."""
     try:
         entries = json.loads(_record_path(lab).read_text(encoding="utf-8"))
@@ -139,14 +142,16 @@ def recorded(lab: Replica) -> list[tuple[str, str]]:
 
 
 def _visible(lab: Replica) -> list[tuple[str, str]]:
-    with one_look():
-        return [(fault.name, host) for fault in read_faults(lab.settings.site).values() for host in fault.left(lab)]
+    with cached_containers():
+        return [
+            (fault.name, host) for fault in read_faults(lab.settings.site).values() for host in fault.leftovers(lab)
+        ]
 
 
 def _write(lab: Replica, entries: set[tuple[str, str]]) -> None:
     path = _record_path(lab)
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-    write_whole(path, json.dumps(sorted(entries)) + "\n")
+    write_atomically(path, json.dumps(sorted(entries)) + "\n")
 
 
 def _record_path(lab: Replica) -> Path:

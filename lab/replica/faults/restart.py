@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from lab.core.text import Text
-from lab.replica.faults.fault import Fault, Mender, Replica
-from lab.replica.faults.processes import first_process, has_ended
+from lab.replica.faults.fault import Fault, Repairer, Replica
+from lab.replica.faults.processes import has_ended, init_pid_of
 
 STOP_SECONDS = 10
 
@@ -14,7 +14,7 @@ class Restart(Fault):
 
     def inject(self, lab: Replica, host: str) -> str:
         """Restart the server's container."""
-        first = first_process(lab, host)
+        first = init_pid_of(lab, host)
         if not first:
             return ""
         lab.container(host).restart(timeout=STOP_SECONDS)
@@ -27,5 +27,5 @@ FAULT = Restart(
     name="restart",
     en="the server is shut down properly and restarted at once",
     zh="服务器正常关机后立即重启",
-    mended_by=Mender.SYSTEM,
+    mended_by=Repairer.SYSTEM,
 )

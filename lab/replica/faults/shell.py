@@ -12,8 +12,8 @@ from lab.replica.docker.execution import Completed
 from lab.replica.faults.fault import Fault, Replica
 from lab.replica.faults.processes import exists, is_running
 
-MARKS = "/var/lib/misc"
-SECONDS = 60.0  # for one script
+MARKER_DIRECTORY = "/var/lib/misc"
+TIMEOUT_S = 60.0  # for one script
 
 
 class ShellFault(Fault):
@@ -67,7 +67,7 @@ class ShellFault(Fault):
                 return result.stdout.strip() or Text("`{}` succeeds", "`{}` 执行成功").format(self._shows)
         return ""
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """List the marked servers where the fault is still present."""
         return [host for host in self.hosts(lab.topology) if self._is_marked(lab, host) and self.shows(lab, host)]
 
@@ -82,14 +82,14 @@ class ShellFault(Fault):
 
     def _mark(self, host: str) -> str:
         """Return the marker file's path, hashed to hide the fault from a trainee."""
-        return f"{MARKS}/.{zlib.crc32(f'{self.name} {host}'.encode()):08x}"
+        return f"{MARKER_DIRECTORY}/.{zlib.crc32(f'{self.name} {host}'.encode()):08x}"
 
     def _run(self, lab: Replica, server: str, host: str, script: str, failure: str = "") -> Completed:
         """Run a script from standard input, so that `pgrep -f` does not match the script itself."""
         address, service = lab.topology.host(host).addresses.get(LAN, ""), lab.topology.service_addresses["db_vip"]
         pair = ",".join(node.addresses[LAN] for node in lab.topology.group("dbservers"))
         text = f"node={host} address={address} pair={pair} service_address={service}; {script}"
-        result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=SECONDS, check=False)
+        result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=TIMEOUT_S, check=False)
         if failure and result.status:
             output = (
                 result.stderr.strip()

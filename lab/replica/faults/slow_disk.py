@@ -7,10 +7,10 @@ from contextlib import suppress
 from lab.core.errors import StepFailed
 from lab.core.text import Text
 from lab.replica.docker.array import ask_disk
-from lab.replica.faults.fault import Fault, Mender, Replica
-from lab.replica.faults.processes import first_process
+from lab.replica.faults.fault import Fault, Repairer, Replica
+from lab.replica.faults.processes import init_pid_of
 
-SECONDS = 0.4
+DELAY_S = 0.4
 
 
 class SlowDisk(Fault):
@@ -18,28 +18,28 @@ class SlowDisk(Fault):
 
     def inject(self, lab: Replica, host: str) -> None:
         """Set the disk's delay."""
-        ask_disk(lab.topology, host, {"op": "delay", "seconds": SECONDS})
+        ask_disk(lab.topology, host, {"op": "delay", "seconds": DELAY_S})
 
     def heal(self, lab: Replica, host: str) -> None:
         """Remove the delay. A disk that is off or unreachable will restart without it."""
-        if first_process(lab, host):
+        if init_pid_of(lab, host):
             with suppress(StepFailed):
                 ask_disk(lab.topology, host, {"op": "delay", "seconds": 0})
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report the disk's delay."""
         with suppress(StepFailed):
-            if first_process(lab, host) and (delay := ask_disk(lab.topology, host, {"op": "status"})["delay"]):
+            if init_pid_of(lab, host) and (delay := ask_disk(lab.topology, host, {"op": "status"})["delay"]):
                 return Text("the disk reports a delay of {} s", "磁盘报告延迟 {} 秒").format(delay)
         return ""
 
 
 FAULT = SlowDisk(
     name="slow-disk",
-    en=f"a disk of the array answers every read and write {SECONDS} s late",
-    zh=f"阵列中一块磁盘的每次读写都慢 {SECONDS} 秒",
+    en=f"a disk of the array answers every read and write {DELAY_S} s late",
+    zh=f"阵列中一块磁盘的每次读写都慢 {DELAY_S} 秒",
     symptom="array-disk",
     fits=("disk",),
-    mended_by=Mender.ENGINEER,
+    mended_by=Repairer.ENGINEER,
     clauses=("3.1.1-trigger-disk",),
 )

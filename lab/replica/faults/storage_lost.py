@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from lab.core.text import Text
 from lab.replica.faults.cables import Cable, any_pulled, cables, plug, pull
-from lab.replica.faults.fault import Mender, Replica
+from lab.replica.faults.fault import Repairer, Replica
 from lab.replica.faults.power_loss import CutsPower, cut_power
 
 
@@ -43,6 +43,6 @@ FAULT = StorageLost(
     zh="磁盘阵列不再提供 LUN：两台服务器都无法打开数据库",
     symptom="commit-fails",
     fits=("dbserver",),
-    mended_by=Mender.ENGINEER,
+    mended_by=Repairer.ENGINEER,
     clauses=("3.1-both-trigger", "3.2.1-trigger", "3.3.1-trigger-storage"),
 )

@@ -29,11 +29,11 @@ class Switchover(Fault):
         """Report whether the node is banned."""
         return (
             Text("the cluster bans {} from {}", "集群禁止 {} 在 {} 上运行").format(GROUP, host)
-            if host in self.left(lab)
+            if host in self.leftovers(lab)
             else ""
         )
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """List the banned nodes."""
         for node in lab.topology.group("dbservers"):
             text = _try(lab, node.name, ["cibadmin", "--query", "--scope", "constraints"])

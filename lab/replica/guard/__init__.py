@@ -4,4 +4,4 @@
 enforces them inside Ansible, where templates and dynamic includes are known too.
 """
 
-PROMISE = "the lab never changes a real server. See docs/real-servers.md"  # the end of every refusal
+REFUSAL_SUFFIX = "the lab never changes a real server. See docs/real-servers.md"  # the end of every refusal

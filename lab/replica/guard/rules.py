@@ -10,12 +10,12 @@ from ansible.errors import AnsibleError
 from ansible.plugins.loader import action_loader, module_loader
 
 from lab.core.settings import ANSIBLE
-from lab.replica.guard import PROMISE
+from lab.replica.guard import REFUSAL_SUFFIX
 
 CORE = Path(ansible.release.__file__).resolve().parent
 LOCALHOST = ("localhost", "127.0.0.1", "::1")
 # The only actions for the control machine, which is on the hospital's network.
-COMPUTING = {
+LOCAL_ACTIONS = {
     *("add_host", "assert", "debug", "fail", "group_by", "meta", "pause", "set_fact", "set_stats"),
     *("import_role", "import_tasks", "include_role", "include_tasks", "include_vars", "validate_argument_spec"),
 }
@@ -32,7 +32,7 @@ HUMAN_STEP, SERVER_POWER = "human_step", "server_power"  # the lab's roles that 
 
 def refusal(what: str) -> AnsibleError:
     """Make the error for something that is not allowed."""
-    return AnsibleError(f"{what}, and {PROMISE}")
+    return AnsibleError(f"{what}, and {REFUSAL_SUFFIX}")
 
 
 def short_name(plugin: object) -> str:
@@ -40,7 +40,7 @@ def short_name(plugin: object) -> str:
     return str(plugin).removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
 
 
-def own_role(task: Any) -> str:
+def lab_role_of(task: Any) -> str:
     """Name the lab's role in whose files the task is written; "" for any other task."""
     source, roles = Path(task.get_path()).resolve(), ANSIBLE / "roles"
     return source.relative_to(roles).parts[0] if source.is_relative_to(roles) else ""
@@ -53,7 +53,7 @@ def require_action(task: Any, *, local: bool) -> None:
     """
     action = short_name(task.action)
     if local:
-        allowed = action in COMPUTING or own_role(task) in (HUMAN_STEP, SERVER_POWER)
+        allowed = action in LOCAL_ACTIONS or lab_role_of(task) in (HUMAN_STEP, SERVER_POWER)
     else:
         module = module_loader.find_plugin_with_context(task.action, collection_list=task.collections)
         plugin = action_loader.find_plugin(module.action_plugin or task.action, collection_list=task.collections)

@@ -46,7 +46,7 @@ def _check_before(owner: object, name: str, check: Callable[..., None]) -> None:
 def _check_host(strategy: Any, host: Any, task: Any, task_vars: Any, play_context: Any) -> None:
     """Check the task's host, also where the task is delegated, as a power switch is. A refusal ends the whole run."""
     variables = {**task_vars, **task_vars["hostvars"].raw_get(host.name)} if task.delegate_to else task_vars
-    for_servers = rules.own_role(task) not in ("", rules.HUMAN_STEP)
+    for_servers = rules.lab_role_of(task) not in ("", rules.HUMAN_STEP)
     if for_servers or host.name not in rules.LOCALHOST or not _is_local(task, variables):
         _require_container(host.name, task, variables)
 
@@ -58,7 +58,7 @@ def _check_task(executor: Any, variables: Any, templar: Any) -> None:
     if not local:
         _require_container(task.delegate_to or executor._host.name, task, variables)
     rules.require_action(task, local=local)
-    if local and rules.short_name(task.action) not in rules.COMPUTING:
+    if local and rules.short_name(task.action) not in rules.LOCAL_ACTIONS:
         _confine_own_role(task, variables, _value(task, executor._job_vars, "lab_name"))
 
 

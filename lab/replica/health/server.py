@@ -14,9 +14,9 @@ from testinfra.host import Host
 
 from lab.core.problems import Code, Problem
 from lab.core.text import Text
-from lab.plan.clause import Hand
+from lab.plan.clause import ManualCommand
 from lab.plan.procedure import Procedure
-from lab.plan.production import Description, plan_groups
+from lab.plan.production import ServerDescription, plan_groups
 from lab.replica.health.check import CheckStopped, T, described
 from lab.replica.provision import Lab
 
@@ -32,7 +32,7 @@ class ProbedServer:
         external: A replica's problems that show without logging on: power, disk array, test transaction.
     """
 
-    described: Description
+    described: ServerDescription
     host: Host
     site: list[ProbedServer]
     rehearsed: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
@@ -85,10 +85,12 @@ class ProbedServer:
             raise CheckStopped(Code.CHECK_FAILED(command.split()[0], _error_line(result)))
         return str(result.stdout.strip())
 
-    def hands(self, procedure: Procedure) -> list[Hand]:
+    def hands(self, procedure: Procedure) -> list[ManualCommand]:
         """List the runbook's commands for this server. A command for one server of a group counts for all."""
-        hands = [hand for clause in procedure.clauses if not clause.struck for hand in clause.hand]
-        return [self.described.own(hand) for hand in hands if self.described.group in map(plan_groups().get, hand.at)]
+        hands = [manual for clause in procedure.clauses if not clause.struck for manual in clause.hand]
+        return [
+            self.described.own(manual) for manual in hands if self.described.group in map(plan_groups().get, manual.at)
+        ]
 
     @property
     def is_root(self) -> bool:

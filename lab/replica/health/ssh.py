@@ -12,7 +12,7 @@ from testinfra.backend.ssh import SshBackend
 from testinfra.host import Host
 
 from lab.core.text import Text
-from lab.plan.production import Description
+from lab.plan.production import ServerDescription
 
 OPTIONS = "-o BatchMode=yes -o StrictHostKeyChecking=yes -o ForwardAgent=no -o ServerAliveInterval=5"
 SECONDS, TIMED_OUT = 20, 124
@@ -34,7 +34,7 @@ class _Ssh(SshBackend):  # type: ignore[misc]
 
 
 @contextmanager
-def over_ssh(server: Description) -> Iterator[Host]:
+def over_ssh(server: ServerDescription) -> Iterator[Host]:
     """Provide a testinfra host that connects over SSH at its first command, and leaves no session behind."""
     with tempfile.TemporaryDirectory(prefix="lab-ready-") as folder:
         backend = _Ssh(

@@ -14,7 +14,7 @@ from testinfra.host import Host
 from lab.core.errors import BadInput
 from lab.core.text import Text
 from lab.plan import commands
-from lab.plan.production import TIMES, Description, own_inventory, read_production
+from lab.plan.production import TIMEOUT_SUFFIXES, ServerDescription, default_production_inventory, read_production
 from lab.replica.docker.backend import LabBackend
 from lab.replica.docker.servers import COPIES, ORADATA
 from lab.replica.docker.status import LabStatus
@@ -45,7 +45,7 @@ def last_rehearsals() -> Runs:
 @contextmanager
 def production(inventory: Path | None) -> Iterator[list[ProbedServer]]:
     """Provide the real servers of this or the default inventory. Raises BadInput."""
-    if not (place := inventory or own_inventory()):
+    if not (place := inventory or default_production_inventory()):
         raise BadInput(
             Text("Your servers are not described yet", "尚未描述贵院的服务器"),
             todo=Text("See docs/real-servers.md, or add --replica", "请参阅 docs/real-servers.md，或加上 --replica"),
@@ -63,7 +63,7 @@ def replica(lab: Lab, status: LabStatus, rehearsed: Runs | None = None) -> list[
     for values in _descriptions(lab):
         external = tuple(problem for problem in status.problems if problem.host == values["name"])
         host = _host(values["ansible_host"])
-        servers.append(ProbedServer(Description(**values), host, servers, rehearsed or {}, lab, external))
+        servers.append(ProbedServer(ServerDescription(**values), host, servers, rehearsed or {}, lab, external))
     return servers
 
 
@@ -74,7 +74,7 @@ def _host(container: str) -> Host:
 
 
 def _descriptions(lab: Lab) -> Iterator[dict[str, Any]]:
-    secrets, containers = lab.secrets, commands.replica(lab.settings)
+    secrets, containers = lab.secrets, commands.replica_servers(lab.settings)
     dsn = f"{lab.topology.service_addresses['db_vip']}/{engine(lab.settings.engine).service}"
     for host in lab.topology.hosts.values():
         values = {"name": host.name, "group": host.groups[0], "ansible_host": host.container, "units": ["*"]}
@@ -84,7 +84,7 @@ def _descriptions(lab: Lab) -> Iterator[dict[str, Any]]:
         database = {"dsn": dsn, "user": "system", "accounts": [lab.hospital.account[0]]}
         partner = next(node.name for node in lab.topology.group("dbservers") if node is not host)
         yield values | {
-            "timeouts": {name: value for name, value in host.vars.items() if name.endswith(TIMES)},
+            "timeouts": {name: value for name, value in host.vars.items() if name.endswith(TIMEOUT_SUFFIXES)},
             "passwords": {"bmc": secrets["bmc_passwords"][host.name], "database": secrets["oracle_password"]},
             "bmc": containers[host.name].bmc,
             "bmc_authority": lab.settings.bmc_authority,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 
-from lab.plan.production import Description
+from lab.plan.production import ServerDescription
 from lab.replica.health.check import RUNNING, CheckStopped
 from lab.replica.health.checks.database import query_database
 from lab.replica.health.server import ProbedServer
@@ -16,7 +16,7 @@ TOTEM = "corosync-cmapctl runtime.config.totem"
 VERSION = "dpkg-query -W -f '${Version}' %s 2>/dev/null || rpm -q --qf '%%{VERSION}' %s"
 
 
-def timeouts(described: Description) -> dict[str, str]:
+def timeouts(described: ServerDescription) -> dict[str, str]:
     """Return a server's described time-outs; the cluster's have short names, such as `token`."""
     groups = (value if isinstance(value, dict) else {name: value} for name, value in described.timeouts.items())
     return {name: str(value).removesuffix(".0") for group in groups for name, value in group.items()}

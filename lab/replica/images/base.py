@@ -20,8 +20,8 @@ from lab.core.errors import BadInput, LabError, MachineNotReady, StepFailed
 from lab.core.settings import state_root
 from lab.core.text import SEMICOLON, Say, Text, labelled
 from lab.replica.docker import programs
-from lab.replica.docker.containers import find, remove_all
-from lab.replica.docker.labels import of_cache
+from lab.replica.docker.containers import find_container, remove_containers
+from lab.replica.docker.labels import cache_labels
 from lab.replica.images.apt import FORGET_CONFIG, SUITE, apt_config
 from lab.replica.images.content import digest
 
@@ -243,7 +243,7 @@ def from_packages(packages: Sequence[str], say: Say, before: str = ":", after: s
 
 
 def _metadata() -> list[str]:
-    labels = of_cache("base", recipe_hash())
+    labels = cache_labels("base", recipe_hash())
     return [*(f"LABEL {key}={json.dumps(value)}" for key, value in labels.items()), 'CMD ["/sbin/init"]']
 
 
@@ -254,7 +254,7 @@ def _after_script(client: docker.DockerClient, image: str, script: str, **option
     It uses this machine's network, so that it reaches a proxy on the loopback interface.
     """
     name = f"lab-base-{digest(state_root())}"  # fixed, so that the next build removes what a killed one left
-    remove_all(client, filter(None, [find(client, name)]))
+    remove_containers(client, filter(None, [find_container(client, name)]))
     container = client.containers.create(
         image, ["sh", "-ec", script], name=name, network_mode="host", use_config_proxy=False, **options
     )

@@ -15,20 +15,20 @@ import yaml
 from docker.models.containers import Container
 
 from lab.replica.docker.boot import wait_booted
-from lab.replica.docker.containers import ContainerSpec, find, make, remove_all
+from lab.replica.docker.containers import ContainerSpec, create_container, find_container, remove_containers
 from lab.replica.docker.execution import run_in_container
-from lab.replica.docker.labels import of_lab
+from lab.replica.docker.labels import lab_labels
 from lab.replica.images.apt import FORGET_CONFIG, AptConfig
 from lab.replica.playbook import HasSettings, run_playbook
 
 # Part of every image's hash: increase it when the build procedure changes.
 BUILDING_VERSION = 4
-RIGHTS = ("NET_ADMIN", "SYS_NICE", "IPC_LOCK")
+BUILD_CAPABILITIES = ("NET_ADMIN", "SYS_NICE", "IPC_LOCK")
 # Nothing boots while an image is built: systemctl then only enables and disables, as in a chroot.
 IDLE, OFFLINE = ("sleep", "infinity"), "SYSTEMD_OFFLINE"
 # Services that are enabled must not run, and write their state, where a database is filled.
 QUIET_INIT = ("/sbin/init", "systemd.unit=basic.target")
-TIDY = (
+CLEANUP_SCRIPT = (
     "rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /var/cache/apt/*.bin /root/.ansible; "
     "find /var/log -type f -exec truncate -s 0 {} +; : > /etc/machine-id; "
     "python3 -m compileall -q -j 0 /opt"
@@ -97,8 +97,10 @@ def booted_container(
 
 
 def _spec(lab: HasSettings, host: str, image: str, command: tuple[str, ...], **options: Any) -> ContainerSpec:
-    name, labels = container_name(lab, host), of_lab(lab.settings, "build")
-    return ContainerSpec(name, image, labels, host, **{"capabilities": RIGHTS, "command": command, **options})
+    name, labels = container_name(lab, host), lab_labels(lab.settings, "build")
+    return ContainerSpec(
+        name, image, labels, host, **{"capabilities": BUILD_CAPABILITIES, "command": command, **options}
+    )
 
 
 @contextmanager
@@ -115,18 +117,20 @@ def _temporary(client: docker.DockerClient, specs: Mapping[str, ContainerSpec]) 
 
 
 def _remove(client: docker.DockerClient, specs: Mapping[str, ContainerSpec]) -> None:
-    remove_all(client, (c for c in (find(client, spec.name) for spec in specs.values()) if c is not None))
+    remove_containers(
+        client, (c for c in (find_container(client, spec.name) for spec in specs.values()) if c is not None)
+    )
 
 
 def _start(client: docker.DockerClient, spec: ContainerSpec) -> Container:
-    container = make(client, spec)
+    container = create_container(client, spec)
     container.start()
     return container
 
 
 def _commit_image(container: Container, tag: str, labels: Mapping[str, str]) -> None:
     """Clean up a container and commit it as a bootable image."""
-    run_in_container(str(container.name), ["sh", "-ec", TIDY], timeout=300)
+    run_in_container(str(container.name), ["sh", "-ec", CLEANUP_SCRIPT], timeout=300)
     repository, version = tag.rsplit(":", 1)
     changes = [f'LABEL {key}="{value}"' for key, value in labels.items()]
     container.commit(repository, version, changes=[*changes, 'CMD ["/sbin/init"]', f"ENV {OFFLINE}=0", FORGET_CONFIG])

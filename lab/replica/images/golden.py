@@ -14,9 +14,9 @@ from lab.core.settings import ANSIBLE
 from lab.core.text import Say, Text
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
-from lab.replica.docker.labels import of_cache, of_lab
-from lab.replica.docker.servers import NEEDS, ORADATA
-from lab.replica.docker.volume import pack
+from lab.replica.docker.labels import cache_labels, lab_labels
+from lab.replica.docker.servers import ORADATA, SERVER_REQUIREMENTS
+from lab.replica.docker.volume import save_golden_image
 from lab.replica.images.builder import booted_container, container_name
 from lab.replica.images.content import digest, roles_digest, roles_of
 from lab.replica.images.payload import payload_digest, payload_variables
@@ -27,7 +27,7 @@ ON_A_VOLUME = ("env", "LAB_STORAGE_KIND=volume")  # there is no array yet whose 
 
 
 @dataclass(frozen=True)
-class Golden:
+class GoldenImageBuilder:
     """The builder of a lab's golden image (its initial database). `image` is a database server's image."""
 
     client: docker.DockerClient
@@ -66,15 +66,15 @@ class Golden:
                 run_in_container(name, [*ON_A_VOLUME, "lab-engine", "stop"], timeout=120)
                 run_in_container(name, [*ON_A_VOLUME, "lab-storage", "detach"], timeout=60)
             settings = self.topology.settings
-            labels = {**of_cache("golden", tag.rsplit(":", 1)[1]), **of_lab(settings, "golden")}
-            pack(self.client, settings, volume, self.image, tag, labels, self.topology.lun_bytes)
+            labels = {**cache_labels("golden", tag.rsplit(":", 1)[1]), **lab_labels(settings, "golden")}
+            save_golden_image(self.client, settings, volume, self.image, tag, labels, self.topology.lun_bytes)
 
     @contextmanager
     def volume(self) -> Iterator[str]:
         """Yield the name of a temporary volume for a database."""
         name = f"{self.topology.settings.name}-build-oradata"
         self._remove(name)
-        self.client.volumes.create(name, labels=of_lab(self.topology.settings, "build"))
+        self.client.volumes.create(name, labels=lab_labels(self.topology.settings, "build"))
         try:
             yield name
         finally:
@@ -83,7 +83,7 @@ class Golden:
     @contextmanager
     def server(self, volume: str) -> Iterator[str]:
         """Boot a temporary standalone database server on the volume, and yield its container name."""
-        needs = NEEDS["dbserver"]
+        needs = SERVER_REQUIREMENTS["dbserver"]
         rights = {"capabilities": needs.capabilities, "mounts": needs.mounts, "binds": (f"{volume}:{ORADATA}:rw",)}
         with booted_container(self.client, self.lab, HOST, self.image, **rights):
             yield container_name(self.lab, HOST)

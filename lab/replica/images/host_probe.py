@@ -13,9 +13,9 @@ from docker.models.containers import Container
 from lab.core.errors import LabError, MachineNotReady
 from lab.core.text import Say, Text
 from lab.replica.docker.execution import run_in_container
-from lab.replica.docker.labels import of_lab
+from lab.replica.docker.labels import lab_labels
 from lab.replica.docker.lock import build_lock
-from lab.replica.docker.servers import NEEDS
+from lab.replica.docker.servers import SERVER_REQUIREMENTS
 from lab.replica.images.base import ensure_base
 from lab.replica.images.builder import booted_container
 from lab.replica.images.payload import make_payload
@@ -64,9 +64,11 @@ def _server(client: docker.DockerClient, lab: HasSettings, image: str) -> Iterat
     name = f"{lab.settings.name}-doctor"
     leftovers = [network for network in client.networks.list() if network.name == name]
     network = (
-        leftovers[0] if leftovers else client.networks.create(name, internal=True, labels=of_lab(lab.settings, "build"))
+        leftovers[0]
+        if leftovers
+        else client.networks.create(name, internal=True, labels=lab_labels(lab.settings, "build"))
     )
-    rights = {"capabilities": NEEDS["dbserver"].capabilities, "mounts": True, "networks": ((name, ""),)}
+    rights = {"capabilities": SERVER_REQUIREMENTS["dbserver"].capabilities, "mounts": True, "networks": ((name, ""),)}
     try:
         with booted_container(client, lab, "doctor", image, **rights) as server:
             server.reload()

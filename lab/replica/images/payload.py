@@ -35,7 +35,7 @@ PACKAGES = {
     "disk_array": "services/array",
 }
 # What a package imports beside itself.
-BESIDE = {
+EXTRA_MODULES = {
     "services/emergency": ("core/errors.py", "core/text.py"),
     "sample/his": ("services/dbclient/*.py", "core/text.py"),
 }
@@ -110,7 +110,7 @@ def release_tarball(folder: Path) -> Path:
 
 
 def business_file(business: Mapping[str, Any]) -> Path:
-    """Write the emergency server's description of a site's application (`OwnBusiness`); return the JSON file."""
+    """Write the emergency server's description of a site's application (`SiteSql`); return the JSON file."""
     text = json.dumps(business, ensure_ascii=False, indent=1)
     path = _cache("payloads") / f"own-{digest(text)}.json"
     if not path.exists():
@@ -158,7 +158,7 @@ def _plugin_files(name: str) -> list[Path]:
 
 
 def _extra_files(package: str, root: Path) -> list[Path]:
-    imported = [path for pattern in BESIDE.get(package, ()) for path in root.glob(pattern)]
+    imported = [path for pattern in EXTRA_MODULES.get(package, ()) for path in root.glob(pattern)]
     return sorted(imported + _plugin_files(Path(package).name))
 
 

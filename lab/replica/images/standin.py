@@ -13,7 +13,7 @@ from docker.errors import APIError, BuildError
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT
 from lab.core.text import Say, Text
-from lab.replica.docker.labels import of_cache
+from lab.replica.docker.labels import cache_labels
 from lab.replica.images.content import add_file, cause_of, digest, source_files, tree_digest
 from lab.replica.images.payload import library_tarball
 
@@ -37,7 +37,7 @@ def build_standin_image(client: docker.DockerClient, base_image: str, say: Say =
                 custom_context=True,
                 tag=tag,
                 buildargs={"BASE_IMAGE": base_image},
-                labels=of_cache("standin", content),
+                labels=cache_labels("standin", content),
                 rm=True,
                 forcerm=True,
             )

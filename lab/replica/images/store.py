@@ -9,26 +9,26 @@ from typing import Any
 
 import docker
 
-from lab.core.interruption import kill_processes_with_env, work_of
+from lab.core.interruption import kill_processes_with_env, process_marker
 from lab.core.settings import ANSIBLE
 from lab.core.text import Say, Text
 from lab.core.topology import Host, Topology
-from lab.replica.docker.labels import of_cache, of_lab
+from lab.replica.docker.labels import cache_labels, lab_labels
 from lab.replica.docker.lock import build_lock
-from lab.replica.docker.servers import NEEDS
+from lab.replica.docker.servers import SERVER_REQUIREMENTS
 from lab.replica.images.apt import apt_config
 from lab.replica.images.base import ensure_base
 from lab.replica.images.builder import BUILDING_VERSION, ImageRecipe, build_images
 from lab.replica.images.content import digest, roles_digest, roles_of
 from lab.replica.images.engines.registry import engine
-from lab.replica.images.golden import Golden
+from lab.replica.images.golden import GoldenImageBuilder
 from lab.replica.images.payload import payload_digest, payload_variables
 from lab.replica.playbook import HasSettings
 
 BAKE, SITE = ANSIBLE / "bake.yml", ANSIBLE / "site.yml"
 # The shared parent images: one with a database engine, one without.
 DATABASE, PLAIN = "database", "plain"
-IN_WORDS = {DATABASE: Text("with a database", "数据库服务器"), PLAIN: Text("without a database", "其他服务器")}
+KIND_TITLES = {DATABASE: Text("with a database", "数据库服务器"), PLAIN: Text("without a database", "其他服务器")}
 
 
 @dataclass(frozen=True)
@@ -66,15 +66,17 @@ class ImageStore:
                 plain, hosts = others.result()
                 return Images(pair.result() | hosts, golden, (data.image, plain))
             except BaseException:
-                kill_processes_with_env(work_of(self.lab.settings.state))  # the others are not waited for
+                kill_processes_with_env(process_marker(self.lab.settings.state))  # the others are not waited for
                 raise
 
-    def data(self, base: str) -> Golden:
+    def data(self, base: str) -> GoldenImageBuilder:
         """Build the shared database image if needed; return a golden image builder for it. Raises LabError."""
         source = engine(self.topology.settings.engine).image(self.client, base, self.say)
-        return Golden(self.client, self.lab, self.topology, self._shared(DATABASE, source), self.secrets, self.say)
+        return GoldenImageBuilder(
+            self.client, self.lab, self.topology, self._shared(DATABASE, source), self.secrets, self.say
+        )
 
-    def configured(self) -> Golden:
+    def configured(self) -> GoldenImageBuilder:
         """Return a golden image builder that uses a fully configured database server image. Raises LabError."""
         with build_lock(self.say):
             data = self.data(ensure_base(self.client, self.say))
@@ -88,7 +90,7 @@ class ImageStore:
         """Build the parent image for this kind of server if needed, and return its tag."""
         tag = self._shared_tag(kind, source)
         if tag not in self._local_tags():
-            self.say(Text("installing what the servers {} need", "正在安装{}的软件").format(IN_WORDS[kind]))
+            self.say(Text("installing what the servers {} need", "正在安装{}的软件").format(KIND_TITLES[kind]))
             self._build_shared(kind, source, tag)
         return tag
 
@@ -98,7 +100,7 @@ class ImageStore:
         tags, local_tags = self._host_tags(hosts, shared), self._local_tags()
         missing = {tags[host.name]: host for host in hosts if tags[host.name] not in local_tags}
         if missing:
-            self.say(Text("configuring the servers {}", "正在配置{}").format(IN_WORDS[kind]))
+            self.say(Text("configuring the servers {}", "正在配置{}").format(KIND_TITLES[kind]))
             plans = [
                 ImageRecipe(host.name, shared, tag, _labels(self.lab, "host", tag), host.groups[0])
                 for tag, host in missing.items()
@@ -151,11 +153,11 @@ class ImageStore:
 
 def kind_of(host: Host) -> str:
     """Return the kind of a host's parent image: DATABASE or PLAIN."""
-    needs = NEEDS.get(host.server_class)
+    needs = SERVER_REQUIREMENTS.get(host.server_class)
     return DATABASE if needs and needs.engine else PLAIN
 
 
 def _labels(lab: HasSettings, kind: str, tag: str) -> dict[str, str]:
     """Return an image's labels. A host image holds secrets, so it belongs to one lab."""
-    cached = of_cache(kind, tag.rsplit(":", 1)[1])
-    return cached if kind == "shared" else {**cached, **of_lab(lab.settings, kind)}
+    cached = cache_labels(kind, tag.rsplit(":", 1)[1])
+    return cached if kind == "shared" else {**cached, **lab_labels(lab.settings, kind)}

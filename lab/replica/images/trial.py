@@ -20,12 +20,12 @@ from lab.core.wait import pace
 from lab.replica.docker.execution import Completed, run_in_container
 from lab.replica.images.engines.engine import Engine
 from lab.replica.images.engines.registry import engine
-from lab.replica.images.golden import ON_A_VOLUME, Golden
-from lab.services.emergency.datapump import COMPLETED, REPLACE, cause, copy_parameters, errors
+from lab.replica.images.golden import ON_A_VOLUME, GoldenImageBuilder
+from lab.services.emergency.datapump import COMPLETED_STATUSES, REPLACE, copy_parameters, error_cause, errors
 
-WRITING = 3.0  # seconds, until everything is killed
-PATIENCE = 1800  # seconds for one command
-ROOM = 4.0  # ratio of a time-out to the measured duration
+WRITE_DURATION_S = 3.0  # seconds, until everything is killed
+TIMEOUT_S = 1800  # seconds for one command
+TIMEOUT_FACTOR = 4.0  # ratio of a time-out to the measured duration
 CLOSED = 7  # exit status of `lab-engine status`
 DUMP, PARFILE = "trial.dmp", "/run/trial.par"
 COPY = copy_parameters(DUMP, "HIS", "TRIAL_COPY", PARFILE)
@@ -37,7 +37,7 @@ EXIT
 
 
 @dataclass
-class Trial:
+class EngineTrial:
     """An engine smoke test and its results.
 
     Attributes:
@@ -49,7 +49,7 @@ class Trial:
         log: The end of the engine's logs.
     """
 
-    golden: Golden
+    golden: GoldenImageBuilder
     server: str
     seconds: dict[str, float] = field(default_factory=dict)
     problems: list[str] = field(default_factory=list)
@@ -89,9 +89,9 @@ class Trial:
         """Suggest db_engine time-out variables where the defaults are too short for this machine."""
         durations = {**self.seconds, "start": max(self.seconds.get(name, 0) for name in ("create", "recover"))}
         return {
-            f"db_engine_{name}_timeout": math.ceil(ROOM * durations[name])
+            f"db_engine_{name}_timeout": math.ceil(TIMEOUT_FACTOR * durations[name])
             for name, seconds in self._engine.seconds.items()
-            if ROOM * durations.get(name, 0) > seconds
+            if TIMEOUT_FACTOR * durations.get(name, 0) > seconds
         }
 
     @property
@@ -113,7 +113,7 @@ class Trial:
     def _run(self, *argv: str, allowed: tuple[int, ...] = (0,), stdin: str = "", user: str | None = None) -> Completed:
         """Run a command on the server. Raises StepFailed with the engine's last errors or output line."""
         command = [*ON_A_VOLUME, *argv]
-        result = run_in_container(self.server, command, timeout=PATIENCE, check=False, stdin=stdin, user=user)
+        result = run_in_container(self.server, command, timeout=TIMEOUT_S, check=False, stdin=stdin, user=user)
         if result.status not in allowed:
             output = f"{result.stdout}\n{result.stderr}".strip()
             last = errors(output)[-5:] or output.splitlines()[-1:]
@@ -140,13 +140,13 @@ class Trial:
     def _import(self) -> None:
         password = self._run("sed", "-n", "/^ENCRYPTION_PASSWORD=/p", "/etc/lab-dump-source.par").stdout
         self._run("install", "-o", self._engine.user, "-m", "0400", "/dev/stdin", PARFILE, stdin=password)
-        result = self._run("impdp", *COPY, REPLACE, allowed=COMPLETED)
-        if warning := cause(result.stdout + result.stderr):
+        result = self._run("impdp", *COPY, REPLACE, allowed=COMPLETED_STATUSES)
+        if warning := error_cause(result.stdout + result.stderr):
             self.warnings.append(
                 Text("impdp ended with {}: {}", "impdp 的退出码为 {}：{}").format(result.status, warning)
             )
         output = self._run("lab-dumpcheck", *COPY, allowed=(0, 1)).stdout
-        if failures := after_an_import(json.loads(output or "{}")):
+        if failures := import_problems(json.loads(output or "{}")):
             raise StepFailed(failures[0])
 
     def _crash_and_recover(self) -> None:
@@ -158,14 +158,14 @@ class Trial:
         connection.cursor().execute("CREATE SEQUENCE trial_numbers")
         writer = threading.Thread(target=_write, args=(connection, acknowledged), daemon=True)
         writer.start()
-        pace(WRITING)
+        pace(WRITE_DURATION_S)
         self._run("lab-engine", "kill")
         writer.join(60)
         self._run("lab-engine", "start")
         with self._connect(password) as connection, connection.cursor() as cursor:
             stored_ids = {number for (number,) in cursor.execute("SELECT id FROM trial_rows")}
             (next_id,) = cursor.execute("SELECT trial_numbers.NEXTVAL FROM dual").fetchone() or (0,)
-        if failures := after_a_crash(acknowledged, stored_ids, next_id):
+        if failures := recovery_problems(acknowledged, stored_ids, next_id):
             raise StepFailed(failures[0])
 
     def _stop(self) -> None:
@@ -181,7 +181,7 @@ class Trial:
         return oracledb.connect(user="trial", password=password, dsn=f"{address}:1521/{self._engine.service}")
 
 
-def after_a_crash(acknowledged: list[int], stored_ids: set[int], next_id: int) -> list[str]:
+def recovery_problems(acknowledged: list[int], stored_ids: set[int], next_id: int) -> list[str]:
     """Report lost commits or a reused sequence number after crash recovery."""
     if not acknowledged:
         return [Text("No row could be written", "无法写入任何数据")]
@@ -199,7 +199,7 @@ def after_a_crash(acknowledged: list[int], stored_ids: set[int], next_id: int) -
     )
 
 
-def after_an_import(compared: dict[str, Any]) -> list[str]:
+def import_problems(compared: dict[str, Any]) -> list[str]:
     """Report a difference between an import and its dump, from the output of `lab-dumpcheck`."""
     if compared.get("checksums_equal"):
         return []

@@ -18,22 +18,22 @@ from typing import Any
 import httpx
 import oracledb
 
-from lab.core.privacy import masked
+from lab.core.privacy import mask_identifiers
 from lab.replica.site.operation import KEY, LEDGER
 from lab.replica.site.request import HttpRequest
 from lab.replica.workload.__main__ import main
 from lab.replica.workload.arrivals import Arrivals
-from lab.replica.workload.client_pool import HOME, Carry, Hall, Station, Visit
-from lab.replica.workload.config import Orders
-from lab.replica.workload.executor import Counter
+from lab.replica.workload.client_pool import END_OF_VISIT, ClientPool, ExecuteOperation, Station, Visit
+from lab.replica.workload.config import WorkloadConfig
+from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import Ledger
-from lab.services.dbclient.connections import Connections
+from lab.services.dbclient.connections import ConnectionPool
 from lab.services.dbclient.operations import Answer, Operations, Request
 from lab.services.dbclient.refusals import Failed, NotDone, OutcomeUnknown, Refused
 from lab.services.dbclient.settings import HisSettings
 
 PROBE_WRITE = f"UPDATE {LEDGER} SET kind = kind WHERE op_key = :1"  # a real commit that changes no value
-OWN_RULES = range(20_000, 21_000)  # ORA-20000 to ORA-20999: stored code rejects the operation
+APPLICATION_ERRORS = range(20_000, 21_000)  # ORA-20000 to ORA-20999: stored code rejects the operation
 
 
 @dataclass(frozen=True)
@@ -48,7 +48,7 @@ class Account(HisSettings):
         return self.secret
 
 
-class Application(httpx.AsyncBaseTransport):
+class SqlTransport(httpx.AsyncBaseTransport):
     """An HTTP transport that answers requests by running the site's SQL operations."""
 
     def __init__(self, operations: Operations, statements: Mapping[str, Any], probed_key: str = "") -> None:
@@ -70,7 +70,7 @@ class Application(httpx.AsyncBaseTransport):
             return _error_response(504, "outcome_unknown", str(error))
         except Failed as error:
             cause = error.__cause__
-            rule = isinstance(cause, oracledb.Error) and cause.args[0].code in OWN_RULES
+            rule = isinstance(cause, oracledb.Error) and cause.args[0].code in APPLICATION_ERRORS
             return _error_response(409 if rule else 500, "rule_broken" if rule else "failed", str(cause))
 
     async def _do(self, request: Request) -> Answer:
@@ -83,7 +83,7 @@ class Application(httpx.AsyncBaseTransport):
         return await self._operations.run(request, work)
 
 
-class Requests(httpx.AsyncBaseTransport):
+class HttpTransport(httpx.AsyncBaseTransport):
     """An HTTP transport that sends the site's HTTP operations to an application server."""
 
     def __init__(self, requests: Mapping[str, HttpRequest]) -> None:
@@ -107,11 +107,11 @@ class Requests(httpx.AsyncBaseTransport):
 
 
 def _error_response(status: int, code: str, message: str) -> httpx.Response:
-    return httpx.Response(status, json={"error": {"code": code, "message": masked(message)}})
+    return httpx.Response(status, json={"error": {"code": code, "message": mask_identifiers(message)}})
 
 
 @dataclass
-class OperationDesk(Hall):
+class OperationPool(ClientPool):
     """A client pool that repeats one operation, with bind values drawn from `patients.lists`."""
 
     operation: str = ""
@@ -119,30 +119,32 @@ class OperationDesk(Hall):
     def __post_init__(self) -> None:
         self.stations = (Station(self.operation, self._serve_one),)
 
-    async def _serve_one(self, visit: Visit, window: int, carry: Carry) -> str:
+    async def _serve_one(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
         lists, random = self.patients.lists, self.patients.random
         await carry(self.operation, {name: random.choice(values) for name, values in lists.items()})
-        return HOME
+        return END_OF_VISIT
 
 
-async def furnish(orders: Orders, ledger: Ledger, stack: AsyncExitStack) -> list[Hall]:
+async def create_pools(config: WorkloadConfig, ledger: Ledger, stack: AsyncExitStack) -> list[ClientPool]:
     """Create a client pool for each operation and each server that handles it."""
-    pace, operations, pools = orders.pace, orders.own["operations"], list[Hall]()
-    for name, address in orders.servers.items():
+    pace, operations, pools = config.pace, config.own["operations"], list[ClientPool]()
+    for name, address in config.servers.items():
         specs = {kind: spec for kind, spec in operations.items() if name in spec["at"]}
         if requests := {kind: HttpRequest(**spec["request"]) for kind, spec in specs.items() if spec["request"]}:
-            client = httpx.AsyncClient(transport=Requests(requests), base_url=address, timeout=pace.request_timeout)
+            client = httpx.AsyncClient(
+                transport=HttpTransport(requests), base_url=address, timeout=pace.request_timeout
+            )
         else:
-            application = await _application(orders, address, specs, stack)
+            application = await _application(config, address, specs, stack)
             client = httpx.AsyncClient(transport=application, base_url="http://application")
         await stack.enter_async_context(client)
         pools += [
-            OperationDesk(
+            OperationPool(
                 name,
-                orders.run,
-                Arrivals(spec["values"], Random(f"{orders.seed} {name} {kind}")),
+                config.run,
+                Arrivals(spec["values"], Random(f"{config.seed} {name} {kind}")),
                 replace(pace, visits_per_second=1 / spec["every"]),
-                [Counter(name, client, ledger, pace, paths={kind: kind}) for _ in range(pace.windows)],
+                [RequestExecutor(name, client, ledger, pace, paths={kind: kind}) for _ in range(pace.windows)],
                 operation=kind,
             )
             for kind, spec in specs.items()
@@ -150,16 +152,18 @@ async def furnish(orders: Orders, ledger: Ledger, stack: AsyncExitStack) -> list
     return pools
 
 
-async def _application(orders: Orders, dsn: str, specs: Mapping[str, Any], stack: AsyncExitStack) -> Application:
+async def _application(
+    config: WorkloadConfig, dsn: str, specs: Mapping[str, Any], stack: AsyncExitStack
+) -> SqlTransport:
     """Connect to a database, and return a transport that runs these SQL operations in it."""
-    site_config, timeout = orders.own, orders.pace.request_timeout * 0.8
+    site_config, timeout = config.own, config.pace.request_timeout * 0.8
     account = Account(dsn, site_config["user"], Path(), request_timeout=timeout, secret=site_config["password"])
-    connections = Connections(account)
+    connections = ConnectionPool(account)
     await connections.start()
     stack.push_async_callback(connections.stop)
     statements = {kind: spec["statements"] for kind, spec in specs.items()}
-    return Application(Operations(connections, account, LEDGER), statements, site_config["probed_key"])
+    return SqlTransport(Operations(connections, account, LEDGER), statements, site_config["probed_key"])
 
 
 if __name__ == "__main__":
-    asyncio.run(main(furnish))
+    asyncio.run(main(create_pools))

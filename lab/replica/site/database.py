@@ -18,7 +18,7 @@ import httpx
 import oracledb
 
 from lab.core.errors import BadInput, StepFailed
-from lab.core.privacy import keys_only, masked
+from lab.core.privacy import format_masked_row, mask_identifiers
 from lab.core.text import SEMICOLON, Say, Text
 from lab.core.wait import wait_until
 from lab.replica.comparison import Contents, Writes
@@ -29,16 +29,16 @@ from lab.replica.site.reach import (
     changed_by,
     changes,
     inserted_binds,
-    lasting_data,
-    read_reach,
+    read_write_scope,
     read_writes,
+    snapshot_stable_columns,
     stored_code,
 )
 from lab.replica.site.request import HttpRequest
-from lab.replica.site.rows import fill
+from lab.replica.site.rows import fill_empty_tables
 from lab.replica.site.site import DATABASE, Site
 from lab.replica.snapshot import Snapshot
-from lab.replica.statements import run_script, uncompiled
+from lab.replica.statements import compile_errors, run_script
 from lab.services.dbclient.owner import ensure_owner
 
 # As lab/services/dbclient/operations.py uses it; the name of the constraint is how a key that is there already is
@@ -57,7 +57,7 @@ KEY_COLUMNS = """SELECT LOWER(column_name) FROM user_cons_columns
   WHERE constraint_name IN (SELECT constraint_name FROM user_constraints WHERE constraint_type IN ('P', 'R'))"""
 SCHEMA = "(schema)"  # the kind of the row that says which schema this is; written when it is complete
 NO_SUCH_TABLE = 942
-MOST = 1000  # rows fetched from any of the site's queries
+MAX_ROWS = 1000  # rows fetched from any of the site's queries
 
 
 @dataclass(frozen=True)
@@ -157,7 +157,7 @@ class SiteDatabase:
                     run_script(connection, path)
             if self.site.rows:
                 yield Text("{} rows made for its empty tables", "已为空表生成 {} 行数据").format(
-                    fill(connection, self.site.rows)
+                    fill_empty_tables(connection, self.site.rows)
                 )
             with connection.cursor() as cursor:
                 cursor.execute(TABLE)
@@ -168,7 +168,7 @@ class SiteDatabase:
         """Try each operation, rolling SQL back, and run the SQL checks. Raises BadInput naming the failing files."""
         say(Text("trying your hospital's operations", "正在试办贵院的业务"))
         with self.connect() as connection:
-            invalid = uncompiled(connection, [path for path in self.site.schema if not is_dump(path)])
+            invalid = compile_errors(connection, [path for path in self.site.schema if not is_dump(path)])
         for problem in invalid.values():
             say(Text("warning: {}", "警告：{}").format(problem))
         values, errors = self.values(), list[BadInput]()
@@ -220,7 +220,7 @@ class SiteDatabase:
                     Text("{}: the application does not answer it", "{}：应用没有应答").format(where), where=str(error)
                 ) from None
         if not answer.is_success:
-            body = masked(" ".join(answer.text.split()))[:200]
+            body = mask_identifiers(" ".join(answer.text.split()))[:200]
             raise BadInput(
                 Text("{}: the application answers it with {}", "{}：应用的应答是 {}").format(where, answer.status_code),
                 where=body,
@@ -294,8 +294,8 @@ class SiteDatabase:
 
     def servers(self) -> dict[str, str]:
         """Return server -> DSN or URL, for the servers that the clients use."""
-        direct = {DATABASE: self.dsn} if self.site.asks_the_database else {}
-        return {**direct, **(self.appservers if self.site.asks_the_application else {})}
+        direct = {DATABASE: self.dsn} if self.site.uses_database else {}
+        return {**direct, **(self.appservers if self.site.uses_application else {})}
 
     def writes(self, connection: oracledb.Connection) -> Writes:
         """Return what the clients can do to existing rows."""
@@ -311,12 +311,12 @@ class SiteDatabase:
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
         """Read the columns that the site's operations never update."""
-        return lasting_data(connection, read_reach(connection, self.site.operations))
+        return snapshot_stable_columns(connection, read_write_scope(connection, self.site.operations))
 
     def changes(self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
         """Count the removed and new rows of each table."""
         with self.connect() as connection:
-            return changes(before, after, read_reach(connection, self.site.operations))
+            return changes(before, after, read_write_scope(connection, self.site.operations))
 
     def final_rows(self, before: Snapshot, after: Snapshot) -> dict[str, list[Mapping[str, Any]]]:
         """Read the stored operation keys (`operations`) and the SQL checks' results (`questions`)."""
@@ -341,10 +341,10 @@ class SiteDatabase:
                 for statement in statements_of(path):
                     with _errors_at(f"checks/{path.name}"), connection.cursor() as cursor:
                         cursor.execute(statement)
-                        rows = cursor.fetchmany(MOST)
+                        rows = cursor.fetchmany(MAX_ROWS)
                         names = [column.name.lower() for column in cursor.description or ()]
                         keys = {name for (name,) in cursor.execute(KEY_COLUMNS)} if rows else ()
-                    first = keys_only(dict(zip(names, rows[0], strict=True)), keys) if rows else ""
+                    first = format_masked_row(dict(zip(names, rows[0], strict=True)), keys) if rows else ""
                     yield {"check": path.name, "rows": len(rows), "first": first[:200]}
 
 
@@ -361,7 +361,7 @@ def _bind_values(connection: oracledb.Connection, operation: Operation, name: st
     if isinstance(source, str):
         with _errors_at(where), connection.cursor() as cursor:
             cursor.execute(source)
-            values = [row[0] for row in cursor.fetchmany(MOST)]
+            values = [row[0] for row in cursor.fetchmany(MAX_ROWS)]
     if not values:
         todo = Text(
             "Where your schema comes without its data, write `rows: 200` into site.yml",

@@ -22,18 +22,18 @@ from lab.core.wait import wait_until
 from lab.replica.docker.status import active_node
 from lab.replica.faults.fault import Replica
 from lab.replica.images.engines.registry import engine as engine_named
-from lab.services.emergency.datapump import COMPLETED, SYSDBA, cause
+from lab.services.emergency.datapump import COMPLETED_STATUSES, SYSDBA, error_cause
 
 DUMP, ENCRYPTED = ".dmp", ".dmp.enc"
 CIPHER = ("openssl", "enc", "-aes-256-ctr", "-pbkdf2", "-pass", "env:LAB_DUMP_PASSWORD")
 SALT = b"Salted__"  # followed by 8 bytes of salt, then ciphertext as long as the plaintext
 # impdp runs as oracle, which could not open root's pipe with the password.
 IMPDP = ("sh", "-c", 'chown oracle /dev/stdin; exec impdp "$@"', "sh")
-PLACE = "/opt/oracle/admin/dpdump"  # DATA_PUMP_DIR of every database server
+DATA_PUMP_DIR = "/opt/oracle/admin/dpdump"  # DATA_PUMP_DIR of every database server
 PASSWORD = "LAB_DUMP_PASSWORD"  # environment variable with the file's encryption password
-SECONDS = 4 * 3600.0
+DUMP_TIMEOUT_S = 4 * 3600.0
 IMPORTED = re.compile(r'imported "(\w+)"\."([^"]+)"\s.*?(\d+) rows')
-OURS = b"STANDIN-DUMP"
+STANDIN_MAGIC = b"STANDIN-DUMP"
 
 
 def is_dump(path: Path) -> bool:
@@ -41,7 +41,7 @@ def is_dump(path: Path) -> bool:
     return path.name.endswith((DUMP, ENCRYPTED))
 
 
-def look_at(dump: Path, engine: str) -> None:
+def validate_dump(dump: Path, engine: str) -> None:
     """Raise BadInput if a dump is unencrypted, readable by other users, or unreadable for the engine."""
     if dump.name.endswith(ENCRYPTED):
         with dump.open("rb") as file:
@@ -71,7 +71,7 @@ def look_at(dump: Path, engine: str) -> None:
             todo=Text(f"It may hold patient data: chmod 600 {dump.name}", f"其中可能有患者信息：chmod 600 {dump.name}"),
         )
     with dump.open("rb") as file:
-        from_standin = file.read(len(OURS)) == OURS
+        from_standin = file.read(len(STANDIN_MAGIC)) == STANDIN_MAGIC
     if from_standin == engine_named(engine).can.oracle_dumps:
         todo = Text(
             "Set engine: oracle-xe, or put the SQL here that `impdp sqlfile=…` makes of it",
@@ -112,13 +112,13 @@ def import_dump(lab: Replica, dump: Path, exported: str, owner: str) -> str:
         arguments.append("transform=segment_attributes:n")  # the real database's tablespaces are not there
     try:
         _put(lab, host, dump, name)
-        lab.exec(host, ["chown", f"--reference={PLACE}", f"{PLACE}/{name}"])
-        result = lab.exec(host, [*IMPDP, *arguments], timeout=SECONDS, check=False, stdin=parfile)
+        lab.exec(host, ["chown", f"--reference={DATA_PUMP_DIR}", f"{DATA_PUMP_DIR}/{name}"])
+        result = lab.exec(host, [*IMPDP, *arguments], timeout=DUMP_TIMEOUT_S, check=False, stdin=parfile)
     finally:
-        lab.exec(host, ["rm", "-f", f"{PLACE}/{name}"], check=False)
+        lab.exec(host, ["rm", "-f", f"{DATA_PUMP_DIR}/{name}"], check=False)
     output = result.stdout + result.stderr
     row_counts = {table: int(rows) for _, table, rows in IMPORTED.findall(output)}
-    if result.status not in COMPLETED:
+    if result.status not in COMPLETED_STATUSES:
         todo = (
             Text(f"See whether ${PASSWORD} is right", f"请确认 ${PASSWORD} 是否正确")
             if dump.name.endswith(ENCRYPTED)
@@ -131,10 +131,10 @@ def import_dump(lab: Replica, dump: Path, exported: str, owner: str) -> str:
             )
         raise StepFailed(
             Text(f"{dump.name} cannot be imported", f"{dump.name} 无法导入"),
-            where=cause(output) or Text("no reason", "原因不明"),
+            where=error_cause(output) or Text("no reason", "原因不明"),
             todo=todo,
         )
-    warning = Text("; warning: {}", "；警告：{}").format(cause(output)) if cause(output) else ""
+    warning = Text("; warning: {}", "；警告：{}").format(error_cause(output)) if error_cause(output) else ""
     return Text("{} held {} rows in {} tables{}", "{0} 含 {2} 张表、{1} 行数据{3}").format(
         dump.name, sum(row_counts.values()), len(row_counts), warning
     )
@@ -176,5 +176,5 @@ def _put(lab: Replica, host: str, dump: Path, name: str) -> None:
     packing = threading.Thread(target=pack, daemon=True)
     packing.start()
     with os.fdopen(read_end, "rb") as stream:
-        lab.container(host).put_archive(PLACE, stream)
+        lab.container(host).put_archive(DATA_PUMP_DIR, stream)
     packing.join()

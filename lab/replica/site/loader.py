@@ -11,12 +11,12 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
-from lab.core.settings import LabSettings, chosen_site, load, recall_site
+from lab.core.settings import LabSettings, load, restore_site_selection, selected_site
 from lab.core.text import COLON, Text
-from lab.core.yamlfile import load_yaml, mistakes, validated
+from lab.core.yamlfile import load_yaml, validated, validation_errors
 from lab.replica.faults.catalogue import read_faults
 from lab.replica.images.engines.registry import engine
-from lab.replica.site.dump import DUMP, is_dump, look_at
+from lab.replica.site.dump import DUMP, is_dump, validate_dump
 from lab.replica.site.operation import HTTP, QUERY, Operation, read_operation, statements_of
 from lab.replica.site.site import Site, SitePlugin
 from lab.replica.site.values import SiteFile, read_value
@@ -42,7 +42,7 @@ def read_site(folder: Path | str | None) -> Site:
 
 def stored_settings(lab: str | None = None) -> LabSettings:
     """Load the settings that a lab (default: the chosen site's) was built with, or the defaults. Raises BadInput."""
-    site, name = chosen_site(), lab or os.environ.get("LAB_NAME")
+    site, name = selected_site(), lab or os.environ.get("LAB_NAME")
     return load(name_of(site) if site and not name else name)
 
 
@@ -50,8 +50,8 @@ def wanted_settings(lab: str | None = None, inventory: Path | None = None) -> La
     """Return a lab's stored settings, updated from its site and the production inventory. Raises BadInput."""
     from lab.replica.site.production import like_production  # slow to import
 
-    recall_site(lab)
-    return like_production(read_site(chosen_site()).settings(stored_settings(lab)), inventory)
+    restore_site_selection(lab)
+    return like_production(read_site(selected_site()).settings(stored_settings(lab)), inventory)
 
 
 def problems(folder: Path) -> list[str]:
@@ -121,7 +121,7 @@ class _SiteLoader:
         return {}
 
     def _valid(self, values: dict[str, Any]) -> dict[str, Any]:
-        self.problems += [SITE + COLON + error.line() for error in mistakes(SiteFile, values)]
+        self.problems += [SITE + COLON + error.line() for error in validation_errors(SiteFile, values)]
         valid_values = {}
         for name in (name for name, value in values.items() if value is not None):
             with suppress(BadInput):
@@ -164,7 +164,7 @@ class _SiteLoader:
         ):
             with self._problems_in(f"schema/{path.name}"):
                 if is_dump(path):
-                    look_at(path, self.engine)
+                    validate_dump(path, self.engine)
                 else:
                     self._check_syntax(f"schema/{path.name}", statements_of(path))
                 yield path

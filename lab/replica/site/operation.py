@@ -20,11 +20,13 @@ HEAD = re.compile(r"\s*/\*(.*?)\*/", re.DOTALL)
 HTTP_HEAD = re.compile(r"(?:[ \t]*(?:#[^\n]*)?\n)*")
 BIND = re.compile(r"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|\"[^\"]*\"|(?<!:):([^\W\d_]\w*)", re.DOTALL)
 QUERY = re.compile(r"(SELECT|WITH)\b", re.IGNORECASE)
-NOT_ITS_OWN = re.compile(r"(COMMIT|ROLLBACK|CREATE|ALTER|DROP|TRUNCATE|RENAME|GRANT|REVOKE|COMMENT)\b", re.IGNORECASE)
+FORBIDDEN_STATEMENT = re.compile(
+    r"(COMMIT|ROLLBACK|CREATE|ALTER|DROP|TRUNCATE|RENAME|GRANT|REVOKE|COMMENT)\b", re.IGNORECASE
+)
 HTTP = ".http"
 LEDGER = "lab_operations"  # in the site's schema: a row for each operation that is done by statements
 KEY = "lab_key"  # a bind that every operation has: its key in the ledger
-LONGEST = 10.0  # seconds between two of a kind: a rehearsal waits for some of each
+MAX_INTERVAL_S = 10.0  # seconds between two of a kind: a rehearsal waits for some of each
 NAME = re.compile(r"[a-z][a-z0-9_-]{0,29}")
 
 
@@ -55,7 +57,7 @@ class Operation:
 class SqlHead(Model):
     """The first comment of an SQL file; see `Operation`."""
 
-    every: Seconds = Field(ge=0.05, le=LONGEST)
+    every: Seconds = Field(ge=0.05, le=MAX_INTERVAL_S)
     binds: dict[str, Any] | None = None
     paper: str = ""
     title: str = ""
@@ -152,7 +154,7 @@ def _problems(operation: Operation) -> Iterator[str]:
             "文件名须以字母开头，只含小写字母、数字、“_”和“-”，不超过 30 个字符",
         )
     for text, _ in operation.statements:
-        if forbidden := NOT_ITS_OWN.match(text):
+        if forbidden := FORBIDDEN_STATEMENT.match(text):
             yield Text(
                 "{} is not allowed in an operation: the lab commits it, with its own row in the ledger",
                 "业务中不能使用 {}：事务由演练环境连同台账记录一起提交",

@@ -9,18 +9,18 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from lab.core.errors import BadInput
-from lab.core.settings import LabSettings, Variables, merged, replaced
+from lab.core.settings import LabSettings, Variables, merge_variables, override_settings
 from lab.core.topology import read_topology
-from lab.plan.production import own_inventory, read_production
+from lab.plan.production import default_production_inventory, read_production
 
 DEFAULTS: Variables = {"dbservers": {"db_cluster_timing": "production"}}
 
 
 def production_variables(inventory: Path | None) -> Variables:
     """Return the roles' production time-outs, overridden by this or the default inventory. Raises BadInput."""
-    path, variables = inventory or own_inventory(), DEFAULTS
+    path, variables = inventory or default_production_inventory(), DEFAULTS
     for server in read_production(path) if path else ():
-        variables = merged(variables, {server.group: server.timeouts} if server.timeouts else {})
+        variables = merge_variables(variables, {server.group: server.timeouts} if server.timeouts else {})
     return variables
 
 
@@ -29,7 +29,7 @@ def like_production(settings: LabSettings, inventory: Path | None) -> LabSetting
 
     Only the last octet of an address is copied, so that the replica cannot be mistaken for production.
     """
-    if not (path := inventory or own_inventory()):
+    if not (path := inventory or default_production_inventory()):
         return settings
     servers = read_production(path)
     lan = {server.name: server.ansible_host for server in servers} | {
@@ -39,5 +39,5 @@ def like_production(settings: LabSettings, inventory: Path | None) -> LabSetting
         numbers = {name: int(ip[1]) for name, text in addresses.items() if (ip := re.fullmatch(r"[\d.]+\.(\d+)", text))}
         with suppress(BadInput):  # numbers from several subnets may collide; the replica then keeps its own
             settings = read_topology(replace(settings, addresses={**settings.addresses, **numbers})).settings
-    settings = replaced(settings, engine=max(server.lab_engine for server in servers))
-    return replace(settings, variables=merged(settings.variables, production_variables(path)))
+    settings = override_settings(settings, engine=max(server.lab_engine for server in servers))
+    return replace(settings, variables=merge_variables(settings.variables, production_variables(path)))

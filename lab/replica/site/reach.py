@@ -13,7 +13,7 @@ from lab.replica.comparison import DEFINITIONS, SEQUENCES, Writes
 from lab.replica.site.operation import LEDGER, Operation
 from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, read_snapshot
 
-MOST_ROWS = 50_000  # a larger table is only counted
+MAX_ROWS = 50_000  # a larger table is only counted
 SOURCE = "SELECT text FROM user_source ORDER BY name, type, line"
 TRIGGERS = "SELECT trigger_body FROM user_triggers"
 COLUMNS = "SELECT table_name, column_name, virtual_column FROM user_tab_cols"
@@ -28,7 +28,7 @@ UNREADABLE = re.compile(r"EXECUTE\s+IMMEDIATE|DBMS_SQL|\bWRAPPED\b|SET\s+ROW\b|\
 
 
 @dataclass(frozen=True)
-class Reach:
+class WriteScope:
     """The tables that operations may write, in upper case. `updates` maps each to its possible column names."""
 
     inserts: set[str]
@@ -36,7 +36,7 @@ class Reach:
     updates: dict[str, set[str]]
 
 
-def read_reach(connection: oracledb.Connection, operations: tuple[Operation, ...]) -> Reach | None:
+def read_write_scope(connection: oracledb.Connection, operations: tuple[Operation, ...]) -> WriteScope | None:
     """Work out which tables and columns the operations may write, overestimating if in doubt.
 
     Returns None for HTTP operations, dynamic SQL or writes through a view. Raises oracledb.Error.
@@ -59,7 +59,7 @@ def read_reach(connection: oracledb.Connection, operations: tuple[Operation, ...
     implicit_tables = {name for name, kind in indirect.items() if kind == "MATERIALIZED VIEW"} | (
         dependent if deletes else set()
     )
-    return Reach(inserts | implicit_tables | {LEDGER.upper()}, deletes | implicit_tables, updates)
+    return WriteScope(inserts | implicit_tables | {LEDGER.upper()}, deletes | implicit_tables, updates)
 
 
 def stored_code(connection: oracledb.Connection) -> str:
@@ -70,7 +70,7 @@ def stored_code(connection: oracledb.Connection) -> str:
 
 def read_writes(connection: oracledb.Connection, operations: tuple[Operation, ...]) -> Writes:
     """Return the operations' reach in the form that the comparison of copies needs. Raises oracledb.Error."""
-    if (reach := read_reach(connection, operations)) is None:
+    if (reach := read_write_scope(connection, operations)) is None:
         return Writes(known=False)
     updates = {table.lower(): set(map(str.lower, words)) for table, words in reach.updates.items()}
     with connection.cursor() as cursor:
@@ -84,7 +84,7 @@ def changed_by(connection: oracledb.Connection, statements: Sequence[str]) -> se
     """Name the ledger and the tables and definitions that these statements can change; in doubt, every table."""
     if not statements:
         return {LEDGER}
-    reach = read_reach(connection, (Operation("", 0, {}, tuple((text, ()) for text in statements)),))
+    reach = read_write_scope(connection, (Operation("", 0, {}, tuple((text, ()) for text in statements)),))
     with connection.cursor() as cursor:
         names = (
             [*reach.inserts, *reach.deletes, *reach.updates] if reach else [row[0] for row in cursor.execute(TABLES)]
@@ -115,13 +115,13 @@ def inserted_binds(operations: tuple[Operation, ...], writes: Writes, code: str)
     return {**lasting, LEDGER: {"op_key", "kind", "request_hash", "answer"}}
 
 
-def lasting_data(connection: oracledb.Connection, reach: Reach | None) -> Snapshot:
+def snapshot_stable_columns(connection: oracledb.Connection, reach: WriteScope | None) -> Snapshot:
     """Snapshot the columns that no operation updates; empty if these are unknown. Raises oracledb.Error."""
     if reach is None:
         return {}
     with connection.cursor() as cursor:
         names = [name for (name,) in cursor.execute(TABLES).fetchall()]
-        small = {name for name in names if cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0] <= MOST_ROWS}
+        small = {name for name in names if cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0] <= MAX_ROWS}
         computed = {
             (table, column) for table, column, virtual in cursor.execute(COLUMNS).fetchall() if virtual == "YES"
         }
@@ -133,7 +133,7 @@ def lasting_data(connection: oracledb.Connection, reach: Reach | None) -> Snapsh
     return read_snapshot(connection, is_stable)
 
 
-def changes(before: Snapshot, after: Snapshot, reach: Reach | None) -> dict[str, dict[str, Any]]:
+def changes(before: Snapshot, after: Snapshot, reach: WriteScope | None) -> dict[str, dict[str, Any]]:
     """Count each table's changes between two snapshots, without keeping any patient data.
 
     Returns:

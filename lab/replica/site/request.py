@@ -14,7 +14,7 @@ import httpx
 from lab.core.errors import BadInput
 from lab.core.text import Text
 
-NAMED = re.compile(r"\{\{\s*(\w+)\s*\}\}")
+PLACEHOLDER = re.compile(r"\{\{\s*(\w+)\s*\}\}")
 LINE = re.compile(r"(GET|POST|PUT|PATCH|DELETE)\s+(/\S*)(?:\s+HTTP/\S+)?\s*\n?")
 HEADER = re.compile(r"([\w-]+):[ \t]*(.*)\n?")
 
@@ -31,7 +31,11 @@ class HttpRequest:
     @property
     def names(self) -> set[str]:
         """The placeholders' names, in lower case."""
-        return {name.lower() for text in (self.path, *self.headers.values(), self.body) for name in NAMED.findall(text)}
+        return {
+            name.lower()
+            for text in (self.path, *self.headers.values(), self.body)
+            for name in PLACEHOLDER.findall(text)
+        }
 
     def made(self, server: httpx.URL, values: Mapping[str, Any], **options: Any) -> httpx.Request:
         """Build the request for a server; values are URL-escaped in the path and JSON-escaped in the body."""
@@ -60,4 +64,4 @@ def read_request(text: str) -> HttpRequest:
 
 
 def _substitute(text: str, values: Mapping[str, Any], encode: Any) -> str:
-    return NAMED.sub(lambda name: str(encode(values[name[1].lower()])), text)
+    return PLACEHOLDER.sub(lambda name: str(encode(values[name[1].lower()])), text)

@@ -18,9 +18,9 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.text import Text
 
-TRIES = 50  # consecutive rejected rows after which a table is given up
-KNOWN = 1000  # parent keys read for each foreign key
-NAMED = 0.9  # share of values taken from a CHECK constraint's literals
+MAX_REJECTED_ROWS = 50  # consecutive rejected rows after which a table is given up
+MAX_PARENT_KEYS = 1000  # parent keys read for each foreign key
+CHECK_LITERAL_SHARE = 0.9  # share of values taken from a CHECK constraint's literals
 DIGITS = 9  # of a number that has no precision
 COLUMNS = """SELECT table_name, column_name, data_type, char_length, data_precision, data_scale, nullable, data_default,
   identity_column FROM user_tab_cols WHERE hidden_column = 'NO' AND virtual_column = 'NO'
@@ -61,7 +61,7 @@ class TableDefinition:
     named: dict[str, list[Any]] = field(default_factory=lambda: defaultdict(list))
 
 
-def fill(connection: oracledb.Connection, wanted: int) -> int:
+def fill_empty_tables(connection: oracledb.Connection, wanted: int) -> int:
     """Generate up to `wanted` rows in each empty table; return the total. Raises StepFailed if one takes none."""
     with connection.cursor() as cursor:
         tables = [table for table in _parents_first(_read(cursor)) if table.columns]
@@ -73,12 +73,12 @@ def fill(connection: oracledb.Connection, wanted: int) -> int:
 
 def _fill(cursor: oracledb.Cursor, table: TableDefinition, wanted: int) -> int:
     random, inserted, refused, number = Random(table.name), 0, 0, 0
-    parent_keys = [_rows(cursor, refers, columns, KNOWN) for _, refers, columns in table.refers]
+    parent_keys = [_rows(cursor, refers, columns, MAX_PARENT_KEYS) for _, refers, columns in table.refers]
     names = [column.name for column in table.columns]
     binds = ", ".join(f":{place}" for place in range(1, len(names) + 1))
     insert = f"INSERT INTO {_quoted([table.name])} ({_quoted(names)}) VALUES ({binds})"
     last_error: oracledb.DatabaseError | None = None
-    while inserted < wanted and refused < TRIES:
+    while inserted < wanted and refused < MAX_REJECTED_ROWS:
         row = _row(table, number, parent_keys, random)
         number += 1
         try:
@@ -116,7 +116,7 @@ def _row(table: TableDefinition, number: int, parent_keys: Sequence[Sequence[Any
 def _value(column: SiteColumn, number: int, table: TableDefinition, random: Random) -> Any:
     """Generate a column's value; the row's `number` makes it unique."""
     named, unique = table.named[column.name], column.name in table.unique
-    if named and not unique and random.random() < NAMED:
+    if named and not unique and random.random() < CHECK_LITERAL_SHARE:
         return random.choice(named)
     if column.kind in ("NUMBER", "FLOAT", "BINARY_FLOAT", "BINARY_DOUBLE"):
         if unique:  # far from where a sequence begins

@@ -29,7 +29,7 @@ QUESTIONS = {
 }
 
 
-def proposals(folder: Path) -> dict[str, str]:
+def default_answers(folder: Path) -> dict[str, str]:
     """Return the default answers for `lab site new`. Raises BadInput if the folder already has site files."""
     for part in sorted(source.name for source in EXAMPLE.iterdir()):
         if part not in KEPT and (folder / part).exists():

@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from lab.core.errors import BadInput
-from lab.core.settings import chosen_site
+from lab.core.settings import selected_site
 from lab.core.text import Text, escaped
 from lab.plan.production import EXAMPLE, read_production
 from lab.replica.site.dump import is_dump
@@ -21,7 +21,7 @@ WARNING = Text(
 
 def training_warnings() -> list[Text]:
     """Return a warning if production's credentials or a site's Data Pump files can be read here."""
-    site = chosen_site()
+    site = selected_site()
     files = [file for folder in filter(None, (site, EXAMPLE.parent)) for file in _credentials(folder / "production")]
     files += filter(is_dump, site.glob("schema/*")) if site else ()
     readable = sorted({str(file) for file in files if os.access(file, os.R_OK)})

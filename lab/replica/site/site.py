@@ -10,7 +10,7 @@ from typing import Any, Protocol, final
 
 from lab.core.errors import BadInput
 from lab.core.plugins import DEFAULT_SITE, P, Plugin, load_plugin
-from lab.core.settings import LabSettings, checked
+from lab.core.settings import LabSettings, validate_settings
 from lab.core.text import Text
 from lab.plan.limits import Limits
 from lab.plan.paper.forms import Forms, PaperForm
@@ -110,7 +110,7 @@ class Site:
     @property
     def features(self) -> set[str]:
         """The FEATURES that the site supports."""
-        support = {"application": self.asks_the_application, "copy": self.asks_the_database, "paper": self.forms}
+        support = {"application": self.uses_application, "copy": self.uses_database, "paper": self.forms}
         return {name for name, supported in support.items() if supported} | set(self.more_features)
 
     @property
@@ -124,12 +124,12 @@ class Site:
         return self.folder / "checks" if self.tests else None
 
     @property
-    def asks_the_application(self) -> bool:
+    def uses_application(self) -> bool:
         """Whether some of its clients use the application servers."""
         return any(operation.request for operation in self.operations)
 
     @property
-    def asks_the_database(self) -> bool:
+    def uses_database(self) -> bool:
         """Whether some of its clients use the database directly."""
         return any(operation.statements for operation in self.operations)
 
@@ -161,8 +161,8 @@ class Site:
         overrides = {
             name: value for name, value in self.limits.items() if getattr(plan, name) == getattr(defaults, name)
         }
-        servers = [DATABASE] if self.asks_the_database else []
-        servers += plan.servers if self.asks_the_application else ()
+        servers = [DATABASE] if self.uses_database else []
+        servers += plan.servers if self.uses_application else ()
         return plan.with_({**overrides, "operations": self.kinds, "servers": servers})
 
     def programs(self, release: Path | None = None) -> dict[str, Path]:
@@ -180,7 +180,7 @@ class Site:
         variables: dict[str, dict[str, Any]] = {
             "dbservers": {"logical_backup_schema": self.owner, "db_cluster_timing_overrides": dict(self.cluster)}
         }
-        if self.asks_the_database:
+        if self.uses_database:
             statements = {operation.name: operation.statements for operation in self.operations if operation.statements}
             business = {"ledger": LEDGER, "operations": statements, "opening": self.opening}
             variables["dbservers"]["dump_source_schema"] = self.owner
@@ -190,7 +190,7 @@ class Site:
             }
         if self.application:
             variables |= dict.fromkeys(("appservers", "spares"), self.running(self.folder / "application"))
-        return checked(
+        return validate_settings(
             replace(
                 stored,
                 subnet=(self.subnet if stored.name == self.name else "") or stored.subnet,

@@ -9,19 +9,20 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, Field, StrictInt, StringConstraints, create_model
 
 from lab.core.errors import BadInput
-from lab.core.settings import ANSIBLE, DEFAULT_NAME, ENGINES, LabSettings, checked
+from lab.core.settings import ANSIBLE, DEFAULT_NAME, ENGINES, LabSettings, validate_settings
 from lab.core.text import Text
 from lab.core.topology import read_topology
-from lab.core.yamlfile import NOT_BLANK, Count, Model, load_yaml, rule, validated
+from lab.core.yamlfile import NOT_BLANK, Count, Model, load_yaml, make_validator, validated
 from lab.plan.limits import FIELDS
 
 TIMINGS = load_yaml(ANSIBLE / "roles" / "db_cluster" / "vars" / "main.yml")["__db_cluster_timings"]["lab"]
-MOST_ROWS = 100_000
-TAKEN = ("HIS", "SYS", "SYSTEM", "PUBLIC")  # accounts of the sample's application and of the database itself
+MAX_ROWS = 100_000
+# accounts of the sample's application and of the database itself
+RESERVED_ACCOUNTS = ("HIS", "SYS", "SYSTEM", "PUBLIC")
 
 
 def _setting(name: str) -> AfterValidator:
-    return rule(lambda value: getattr(checked(replace(LabSettings(), **{name: value})), name))
+    return make_validator(lambda value: getattr(validate_settings(replace(LabSettings(), **{name: value})), name))
 
 
 def _not_the_sample(name: str) -> str:
@@ -43,7 +44,7 @@ def _account(name: str) -> str:
 
 
 def _not_taken(name: str) -> str:
-    if name in TAKEN:
+    if name in RESERVED_ACCOUNTS:
         raise BadInput(
             Text("the replica already has an account {}", "副本中已有账号 {}").format(name),
             todo=Text("Use another one, e.g. CLINIC", "请换一个，例如 CLINIC"),
@@ -60,7 +61,7 @@ _TIMINGS: dict[str, Any] = {name: (StrictInt, Field(value, gt=0)) for name, valu
 _TIMES = {name: shape for name, shape in FIELDS.items() if name.endswith("_s")}
 ClusterTimings: Any = create_model("ClusterTimings", __base__=Model, **_TIMINGS)
 TimeLimits: Any = create_model("TimeLimits", __base__=Model, **_TIMES)
-Account = Annotated[str, rule(_account)]
+Account = Annotated[str, make_validator(_account)]
 Stripped = Annotated[str, StringConstraints(strip_whitespace=True)]
 Package = Annotated[str, StringConstraints(pattern="^[a-z0-9][a-z0-9+.-]+$")]
 
@@ -76,17 +77,19 @@ class ApplicationEntry(Model):
 class SiteFile(Model):
     """Your hospital."""
 
-    name: Annotated[str, rule(_not_the_sample), _setting("name")] = Field(description="The lab's name.")
+    name: Annotated[str, make_validator(_not_the_sample), _setting("name")] = Field(description="The lab's name.")
     title: Stripped = Field("", description="Your hospital's name, for papers and reports.")
-    owner: Annotated[Account, rule(_not_taken)] = Field(description="The account that owns your schema.")
+    owner: Annotated[Account, make_validator(_not_taken)] = Field(description="The account that owns your schema.")
     engine: Annotated[str, _setting("engine")] = Field("standin", json_schema_extra={"enum": [*ENGINES]})
     subnet: Annotated[str, _setting("subnet")] = Field("", description="A private network of /20 or larger.")
-    addresses: Annotated[dict[str, StrictInt], rule(_addresses)] = Field({}, description="Last numbers on the LAN.")
+    addresses: Annotated[dict[str, StrictInt], make_validator(_addresses)] = Field(
+        {}, description="Last numbers on the LAN."
+    )
     cluster: ClusterTimings | None = Field(None, description="The cluster's time-outs.")
     limits: TimeLimits | None = Field(None, description="What your plan allows, in seconds.")
     application: ApplicationEntry | None = None
     exported: Account = Field("", description="The account that the Data Pump files are from, if not the owner.")
-    rows: Count = Field(0, le=MOST_ROWS, description="Rows to generate in each empty table.")
+    rows: Count = Field(0, le=MAX_ROWS, description="Rows to generate in each empty table.")
 
 
 def read_value(name: str, value: Any) -> Any:

@@ -16,26 +16,28 @@ from lab.core.plugins import load_plugin
 from lab.core.text import Text
 from lab.core.wait import pace_async, wait_until_async
 from lab.plan.areas import PROBE_INTERVAL_S
-from lab.replica.workload.client_pool import Furnish, Hall, WorkloadPlugin
-from lab.replica.workload.config import Notice, Orders, Page, Rest, read_notice, read_orders
+from lab.replica.workload.client_pool import ClientPool, PoolFactory, WorkloadPlugin
+from lab.replica.workload.config import Pause, Redirect, Resume, WorkloadConfig, parse_message, read_config
 from lab.replica.workload.ledger import Ledger
 from lab.results.history import PROBE
 
-RESTING = "resting"  # printed when the clients have paused
-CLOSING_TIME = 6.0  # seconds in which requests already sent may still be answered
+PAUSED = "resting"  # printed when the clients have paused
+DRAIN_TIMEOUT_S = 6.0  # seconds in which requests already sent may still be answered
 
 
-async def work(orders: Orders, closed: asyncio.Event, notices: asyncio.Queue[str], furnish: Furnish) -> None:
+async def run_clients(
+    config: WorkloadConfig, closed: asyncio.Event, notices: asyncio.Queue[str], furnish: PoolFactory
+) -> None:
     """Run the clients that `furnish` creates, obeying `notices`, until `closed`; then await pending requests."""
-    ledger = Ledger(orders.history, orders.epoch)
+    ledger = Ledger(config.history, config.epoch)
     try:
         async with AsyncExitStack() as stack:
-            pools = await furnish(orders, ledger, stack)
+            pools = await furnish(config, ledger, stack)
             async with AsyncExitStack() as opened:
                 for pool in pools:
                     await opened.enter_async_context(pool.open())
-                reader = asyncio.create_task(_read_notices(pools, ledger, notices, orders.seed))
-                groups = {pool.name: pool for pool in pools if orders.probed}
+                reader = asyncio.create_task(_read_notices(pools, ledger, notices, config.seed))
+                groups = {pool.name: pool for pool in pools if config.probed}
                 for pool in groups.values():
                     opened.callback(asyncio.create_task(_probe(pool, ledger)).cancel)
                 await closed.wait()
@@ -45,7 +47,7 @@ async def work(orders: Orders, closed: asyncio.Event, notices: asyncio.Queue[str
         ledger.close()
 
 
-async def _probe(pool: Hall, ledger: Ledger) -> None:
+async def _probe(pool: ClientPool, ledger: Ledger) -> None:
     """Send probes at a fixed rate, whatever the answers. They use the clients' connections, and so their address."""
     async with asyncio.TaskGroup() as requests:
         for number, executor in enumerate(cycle(pool.counters)):
@@ -54,41 +56,41 @@ async def _probe(pool: Hall, ledger: Ledger) -> None:
             await pace_async(PROBE_INTERVAL_S)
 
 
-async def _read_notices(pools: Sequence[Hall], ledger: Ledger, notices: asyncio.Queue[str], seed: int) -> None:
+async def _read_notices(pools: Sequence[ClientPool], ledger: Ledger, notices: asyncio.Queue[str], seed: int) -> None:
     while True:
-        match read_notice(await notices.get()):
-            case Notice() as notice:
+        match parse_message(await notices.get()):
+            case Redirect() as notice:
                 for executor in (member for pool in pools if pool.name == notice.desks_of for member in pool.counters):
                     executor.move(notice.server, notice.url)
-            case Rest():
+            case Pause():
                 await _pause(pools, ledger)
                 ledger.close()
-                print(RESTING, flush=True)
-            case Page() as page:
+                print(PAUSED, flush=True)
+            case Resume() as page:
                 for place, pool in enumerate(pools):
                     pool.run = page.run
                     if page.seed != seed:
-                        pool.begin_anew(f"{page.seed} {place}")
+                        pool.restart_arrivals(f"{page.seed} {place}")
                 seed = page.seed
-                ledger.go_on_in(page.history, page.epoch)
+                ledger.rotate(page.history, page.epoch)
 
 
-async def _pause(pools: Sequence[Hall], ledger: Ledger) -> None:
+async def _pause(pools: Sequence[ClientPool], ledger: Ledger) -> None:
     """Pause the clients, and wait for pending requests."""
     ledger.working.clear()
     with suppress(TimedOut):
         await wait_until_async(
-            lambda: _idle(pools), CLOSING_TIME, Text("the clients to finish", "各窗口办完业务"), interval=0.05
+            lambda: _idle(pools), DRAIN_TIMEOUT_S, Text("the clients to finish", "各窗口办完业务"), interval=0.05
         )
 
 
-async def _idle(pools: Sequence[Hall]) -> bool:
+async def _idle(pools: Sequence[ClientPool]) -> bool:
     return not any(executor.in_flight for pool in pools for executor in pool.counters)
 
 
-async def main(furnish: Furnish | None = None) -> None:
+async def main(furnish: PoolFactory | None = None) -> None:
     """Run the workload until standard input ends. `furnish` creates the clients (default: the plug-in's)."""
-    orders = read_orders(sys.stdin.readline())
+    config = read_config(sys.stdin.readline())
     closed, notices, loop = asyncio.Event(), asyncio.Queue[str](), asyncio.get_running_loop()
 
     def read() -> None:
@@ -96,7 +98,7 @@ async def main(furnish: Furnish | None = None) -> None:
             loop.call_soon_threadsafe(notices.put_nowait, line)
 
     loop.run_in_executor(None, read).add_done_callback(lambda _: closed.set())
-    await work(orders, closed, notices, furnish or load_plugin(WorkloadPlugin).furnish)
+    await run_clients(config, closed, notices, furnish or load_plugin(WorkloadPlugin).furnish)
 
 
 if __name__ == "__main__":

@@ -11,16 +11,16 @@ from typing import Any, Protocol
 from lab.core.plugins import Plugin
 from lab.core.wait import pace_async
 from lab.replica.workload.arrivals import Arrivals
-from lab.replica.workload.config import Orders, Pace
-from lab.replica.workload.executor import Counter
+from lab.replica.workload.config import Pace, WorkloadConfig
+from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import Ledger
 
 Answer = dict[str, Any]
 Visit = dict[str, Any]  # a visit's state; `visit`: its key, `number`: its position, from 1
-HOME = ""  # no next queue: the visit ends
+END_OF_VISIT = ""  # no next queue: the visit ends
 
 
-class Carry(Protocol):
+class ExecuteOperation(Protocol):
     """A function that executes an operation for the current visit."""
 
     def __call__(self, operation: str, body: dict[str, Any], part: str = "") -> Awaitable[Answer | None]:
@@ -30,11 +30,11 @@ class Carry(Protocol):
 class Lookups(Protocol):
     """Reads what a group of clients wrote."""
 
-    async def after(self, counter: Counter, run: str, operation: str, answer: Answer) -> None:
+    async def after(self, counter: RequestExecutor, run: str, operation: str, answer: Answer) -> None:
         """Start the lookups that are due after this acknowledged operation."""
 
 
-Work = Callable[[Visit, int, Carry], Awaitable[str]]
+VisitHandler = Callable[[Visit, int, ExecuteOperation], Awaitable[str]]
 
 
 @dataclass(frozen=True)
@@ -48,12 +48,12 @@ class Station:
     """
 
     line: str
-    work: Work
+    work: VisitHandler
     windows: int = 0
 
 
 @dataclass
-class Hall:
+class ClientPool:
     """The simulated clients of one application server.
 
     Patients arrive at the first of the `stations` at the rate of `pace`, regardless of responses. They leave when an
@@ -64,7 +64,7 @@ class Hall:
     run: str
     patients: Arrivals
     pace: Pace
-    counters: list[Counter]
+    counters: list[RequestExecutor]
     stations: tuple[Station, ...] = ()
     waiting: dict[str, asyncio.Queue[Visit]] = field(default_factory=dict)
     lookups: Lookups | None = None
@@ -85,7 +85,7 @@ class Hall:
                 for task in tasks:
                     task.cancel()
 
-    def begin_anew(self, seed: str) -> None:
+    def restart_arrivals(self, seed: str) -> None:
         """Reseed the arrivals and empty the queues, so that no backlog carries into the next run."""
         self.patients.reseed(seed)
         for line in self.waiting.values():
@@ -102,14 +102,14 @@ class Hall:
             )
             await pace_async(self.patients.interval(self.pace.visits_per_second))
 
-    async def _serve(self, station: Station, window: int, counter: Counter) -> None:
+    async def _serve(self, station: Station, window: int, counter: RequestExecutor) -> None:
         """Run one client: serve each visit in a station's queue, and pass it to the next queue."""
         client_name = f"{self.name} {station.line} {window}"
         while True:
             visit = await self.waiting[station.line].get()
 
             async def carry(operation: str, body: dict[str, Any], part: str = "", of: Visit = visit) -> Answer | None:
-                answer = await counter.carry_out(client_name, operation, f"{of['visit']}-{operation}{part}", body)
+                answer = await counter.execute(client_name, operation, f"{of['visit']}-{operation}{part}", body)
                 if answer and self.lookups:
                     await self.lookups.after(counter, self.run, operation, answer)
                 return answer
@@ -119,7 +119,7 @@ class Hall:
                 self.waiting[next_queue].put_nowait(visit)
 
 
-Furnish = Callable[[Orders, Ledger, AsyncExitStack], Awaitable[list[Hall]]]
+PoolFactory = Callable[[WorkloadConfig, Ledger, AsyncExitStack], Awaitable[list[ClientPool]]]
 
 
 @dataclass(frozen=True)
@@ -127,4 +127,4 @@ class WorkloadPlugin(Plugin):
     """What makes the default site's clients in the workload's process."""
 
     module = "workload"
-    furnish: Furnish
+    furnish: PoolFactory

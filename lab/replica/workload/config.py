@@ -51,7 +51,7 @@ class Message:
 
 
 @dataclass(frozen=True)
-class Orders(Message):
+class WorkloadConfig(Message):
     """The configuration of a workload.
 
     Attributes:
@@ -78,11 +78,11 @@ class Orders(Message):
         """Return the hospital area that an application server serves."""
         return Area(self.areas.get(server, Area.OUTPATIENT))
 
-    def whose(self, server: str) -> str:
+    def client_group(self, server: str) -> str:
         """Name a server's client group: its area, or `own` for a site's clients."""
         return "own" if self.own else str(self.area(server))
 
-    def everybodys(self, server: str) -> tuple[str, ...]:
+    def common_operations(self, server: str) -> tuple[str, ...]:
         """List the operations that every visit on this server includes."""
         if self.own:
             return tuple(name for name, spec in self.own["operations"].items() if server in spec["at"])
@@ -90,7 +90,7 @@ class Orders(Message):
 
 
 @dataclass(frozen=True)
-class Notice(Message):
+class Redirect(Message):
     """A message that redirects the clients of the server `desks_of` to `server` at `url`."""
 
     desks_of: str
@@ -99,14 +99,14 @@ class Notice(Message):
 
 
 @dataclass(frozen=True)
-class Rest(Message):
+class Pause(Message):
     """A message that pauses the clients. The process prints a line when the ledger is complete."""
 
     rest: bool = True
 
 
 @dataclass(frozen=True)
-class Page(Message):
+class Resume(Message):
     """A message that resumes the clients with the next run's ledger. A new seed changes the patients."""
 
     history: str
@@ -115,17 +115,17 @@ class Page(Message):
     seed: int = 1
 
 
-def read_notice(text: str) -> Notice | Rest | Page:
+def parse_message(text: str) -> Redirect | Pause | Resume:
     """Parse a control message from its JSON line."""
     values = json.loads(text)
     return next(
         kind(**values)
-        for kind in (Notice, Rest, Page)
+        for kind in (Redirect, Pause, Resume)
         if values.keys() == {attribute.name for attribute in fields(kind)}
     )
 
 
-def read_orders(text: str) -> Orders:
+def read_config(text: str) -> WorkloadConfig:
     """Parse the workload's configuration from its JSON line."""
     values: dict[str, Any] = json.loads(text)
-    return Orders(**{**values, "pace": Pace(**values["pace"])})
+    return WorkloadConfig(**{**values, "pace": Pace(**values["pace"])})

@@ -15,14 +15,14 @@ from lab.core.wait import pace_async
 from lab.plan.areas import PROBE_PATH, READ_ATTEMPTS, OperationsPlugin
 from lab.replica.workload.config import Pace
 from lab.replica.workload.ledger import Ledger
-from lab.replica.workload.outcome import RequestOutcome, of_answer, of_error
+from lab.replica.workload.outcome import RequestOutcome, classify_error, classify_response
 from lab.results.history import PROBE, READ, Phase, Record
 
 Content = Callable[[httpx.Response], dict[str, Any]]
 
 
 @dataclass
-class Counter:
+class RequestExecutor:
     """A client's connection to its application server. `paths` maps operation to URL path."""
 
     server: str
@@ -36,7 +36,7 @@ class Counter:
         """Use another application server from the next attempt on, the same operation's included."""
         self.server, self.client.base_url = server, httpx.URL(url)
 
-    async def carry_out(self, desk: str, operation: str, key: str, body: dict[str, Any]) -> dict[str, Any] | None:
+    async def execute(self, desk: str, operation: str, key: str, body: dict[str, Any]) -> dict[str, Any] | None:
         """Send an operation with retries, once the workload runs; return None if it is rejected or abandoned."""
         await self.ledger.working.wait()
         deadline = time.monotonic() + self.pace.patience
@@ -81,9 +81,11 @@ class Counter:
         try:
             async with asyncio.timeout(self.pace.request_timeout):
                 answer = await request
-            return of_answer(answer.status_code, content(answer) if content and answer.is_success else _json(answer))
+            return classify_response(
+                answer.status_code, content(answer) if content and answer.is_success else _json(answer)
+            )
         except (TimeoutError, httpx.HTTPError) as error:
-            return of_error(error)
+            return classify_error(error)
         finally:
             self.in_flight -= 1
 

@@ -30,7 +30,7 @@ class Ledger:
         """Write one record."""
         self._writer.append(record)
 
-    def go_on_in(self, path: str, epoch: float) -> None:
+    def rotate(self, path: str, epoch: float) -> None:
         """Open the next run's ledger, after `close`, and resume the clients."""
         self.epoch = epoch
         self._writer = HistoryWriter(Path(path))

@@ -22,7 +22,7 @@ class RequestOutcome:
     error: str | None = None
 
 
-def of_answer(status: int, body: Any) -> RequestOutcome:
+def classify_response(status: int, body: Any) -> RequestOutcome:
     """Classify a response: 200/201 with a body is done, 4xx rejected; retry 503 (not done) and others (unknown)."""
     answer = body if isinstance(body, dict) else {}
     if status in (200, 201) and answer:
@@ -33,7 +33,7 @@ def of_answer(status: int, body: Any) -> RequestOutcome:
     return RequestOutcome(Phase.FAIL if status == 503 else Phase.INFO, True, error=error)
 
 
-def of_error(error: Exception) -> RequestOutcome:
+def classify_error(error: Exception) -> RequestOutcome:
     """Classify a transport error: not done if the request was never sent, otherwise unknown."""
     kind = "timeout" if isinstance(error, (TimeoutError, httpx.TimeoutException)) else "connection"
     phase = Phase.FAIL if isinstance(error, NOT_SENT) else Phase.INFO

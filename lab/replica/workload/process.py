@@ -15,32 +15,32 @@ from types import TracebackType
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT
 from lab.core.text import Text
-from lab.replica.workload.config import Notice, Orders, Page, Rest
-from lab.results.history import GrowingHistory, Phase, Record
+from lab.replica.workload.config import Pause, Redirect, Resume, WorkloadConfig
+from lab.results.history import LedgerTail, Phase, Record
 
 CLOSE_SECONDS = 15.0
 
 
-class DesksCrashed(Exception):
+class ClientsCrashed(Exception):
     """A signal killed the workload process. It is a defect of the lab, and so not a LabError."""
 
 
 @dataclass
-class Desks:
+class Clients:
     """The workload process, as a context manager.
 
     `log` receives its standard error. `used` maps each client group's original server to its current one.
     """
 
-    orders: Orders
+    config: WorkloadConfig
     log: Path
     used: dict[str, str] = field(default_factory=dict)
     module: str = "lab.replica.workload"
     _process: subprocess.Popen[bytes] | None = None
-    _ledger: GrowingHistory | None = None
+    _ledger: LedgerTail | None = None
 
-    def __enter__(self) -> Desks:
-        self.used = {name: name for name in self.orders.servers}
+    def __enter__(self) -> Clients:
+        self.used = {name: name for name in self.config.servers}
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(
                 [sys.executable, "-X", "faulthandler", "-m", self.module],
@@ -50,7 +50,7 @@ class Desks:
                 cwd=PROJECT,
             )
         assert self._process.stdin is not None
-        self._process.stdin.write(self.orders.as_json().encode() + b"\n")
+        self._process.stdin.write(self.config.as_json().encode() + b"\n")
         self._process.stdin.flush()
         return self
 
@@ -71,7 +71,7 @@ class Desks:
             process.kill()
             process.wait()
 
-    def tell(self, notice: Notice) -> None:
+    def redirect(self, notice: Redirect) -> None:
         """Redirect clients to another server. Raises StepFailed if the workload has stopped."""
         self._write(notice)
         self.used[notice.desks_of] = notice.server
@@ -83,19 +83,19 @@ class Desks:
 
     def rest(self) -> None:
         """Pause the clients and complete the ledger. Raises StepFailed if the workload has stopped."""
-        stdout = self._write(Rest()).stdout
+        stdout = self._write(Pause()).stdout
         assert stdout is not None
         if not select.select([stdout], [], [], CLOSE_SECONDS)[0] or not stdout.readline():
             raise StepFailed(
                 Text("The workload did not pause", "窗口程序未能停止"), todo=Text("See {}", "详见 {}").format(self.log)
             )
 
-    def go_on(self, page: Page) -> None:
+    def resume(self, page: Resume) -> None:
         """Resume the clients with the next run's ledger. Raises StepFailed if the workload has stopped."""
         self._write(page)
-        self.orders = replace(self.orders, history=page.history, epoch=page.epoch, run=page.run, seed=page.seed)
+        self.config = replace(self.config, history=page.history, epoch=page.epoch, run=page.run, seed=page.seed)
 
-    def _write(self, notice: Notice | Rest | Page) -> subprocess.Popen[bytes]:
+    def _write(self, notice: Redirect | Pause | Resume) -> subprocess.Popen[bytes]:
         self.check()
         if self._process is None or self._process.stdin is None:
             raise StepFailed(Text("The workload is not running", "窗口已关闭"), where=notice.as_json())
@@ -109,14 +109,14 @@ class Desks:
             (server, operation)
             for home, server in self.used.items()
             if server in servers
-            for operation in self.orders.everybodys(home)
+            for operation in self.config.common_operations(home)
         }
 
     def check(self) -> None:
-        """Raise StepFailed if the process has exited, or DesksCrashed if a signal killed it."""
+        """Raise StepFailed if the process has exited, or ClientsCrashed if a signal killed it."""
         status = self._process.poll() if self._process is not None else None
         if status is not None and status < 0:
-            raise DesksCrashed(
+            raise ClientsCrashed(
                 Text(
                     "{} killed the workload process, which points to a defect; see {}", "窗口程序因 {} 崩溃；详见 {}"
                 ).format(signal.Signals(-status).name, self.log)
@@ -139,6 +139,6 @@ class Desks:
 
     def _acknowledged_records(self) -> Iterator[Record]:
         self.check()
-        if self._ledger is None or self._ledger.path != Path(self.orders.history):
-            self._ledger = GrowingHistory(Path(self.orders.history))
+        if self._ledger is None or self._ledger.path != Path(self.config.history):
+            self._ledger = LedgerTail(Path(self.config.history))
         return (record for record in self._ledger.records if record.phase is Phase.OK)

@@ -59,7 +59,7 @@ def _attempt(record: Record, invoked: float, ended: float, phase: Phase) -> Atte
     return Attempt(record.server, record.operation, record.key, invoked, ended, phase, record.error or "", record.desk)
 
 
-def since_first(history: Iterable[Record]) -> Iterator[tuple[float, Attempt]]:
+def attempts_with_first_sent(history: Iterable[Record]) -> Iterator[tuple[float, Attempt]]:
     """Yield (time of the request's first attempt, attempt) for every attempt, in the order of sending."""
     first: dict[str, float] = {}
     for attempt in sorted(attempts(history), key=lambda attempt: attempt.invoked):

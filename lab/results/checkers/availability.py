@@ -18,7 +18,7 @@ from lab.results.checkers.attempts import Attempt, attempts
 from lab.results.checkers.procedure import EMERGENCY_SERVER
 from lab.results.checkers.windows import workload_end
 from lab.results.history import PROBE, Phase
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 
 RESOLUTION_S = 0.1  # a shorter delay of the probe's next answer is no outage
 HANGING_S = 1.0  # a client that waits longer has noticed it
@@ -74,12 +74,12 @@ class ClientGroup:
         return max(self.periods[ServiceClass.OUTAGE], key=lambda period: period.seconds, default=Period(0.0, 0.0))
 
 
-def availability(evidence: Evidence) -> list[ClientGroup]:
+def availability(run_data: RunData) -> list[ClientGroup]:
     """Classify the workload's time for every group of clients, from the ledger and the timeline."""
-    names = (evidence.run.get("parameters") or {}).get("groups") or {}
-    homes = list(dict.fromkeys([*names, *evidence.limits.servers]))
+    names = (run_data.run.get("parameters") or {}).get("groups") or {}
+    homes = list(dict.fromkeys([*names, *run_data.limits.servers]))
     by_home, fallbacks = defaultdict[str, list[Attempt]](list), defaultdict[str, list[Attempt]](list)
-    for attempt in attempts((*evidence.history, *evidence.probes)):
+    for attempt in attempts((*run_data.history, *run_data.probes)):
         home = next((name for name in (attempt.desk.partition(" ")[0], attempt.server) if name in homes), None)
         (by_home[home] if home else fallbacks[attempt.server]).append(attempt)
     groups = []
@@ -88,25 +88,25 @@ def availability(evidence: Evidence) -> list[ClientGroup]:
         usable = {
             server: tries for server, tries in fallbacks.items() if _operations(tries) & _operations(by_home[home])
         }
-        groups.append(_classify(names.get(home, home), by_home[home], usable, evidence))
+        groups.append(_classify(names.get(home, home), by_home[home], usable, run_data))
     return groups
 
 
-def planned_stops(evidence: Evidence) -> list[Period]:
+def planned_stops(run_data: RunData) -> list[Period]:
     """Return the planned stops in which nothing failed: no fault was injected, and no step failed."""
-    failures = [mark.time for mark in evidence.timeline if mark.kind in ("fault", "loss")]
-    failures += [mark.end for mark in evidence.marks("step") if mark.detail.get("status") == "failed"]
-    stops = [Period(mark.time, mark.end) for mark in evidence.marks("planned_stop")]
+    failures = [mark.time for mark in run_data.timeline if mark.kind in ("fault", "loss")]
+    failures += [mark.end for mark in run_data.marks("step") if mark.detail.get("status") == "failed"]
+    stops = [Period(mark.time, mark.end) for mark in run_data.marks("planned_stop")]
     return [stop for stop in stops if not any(stop.start <= time <= stop.end for time in failures)]
 
 
-def _classify(name: str, main: list[Attempt], fallbacks: dict[str, list[Attempt]], evidence: Evidence) -> ClientGroup:
-    sustained_s = evidence.limits.sustained_s
-    run = Period(min((mark.time for mark in evidence.marks("workload")), default=0.0), workload_end(evidence))
+def _classify(name: str, main: list[Attempt], fallbacks: dict[str, list[Attempt]], run_data: RunData) -> ClientGroup:
+    sustained_s = run_data.limits.sustained_s
+    run = Period(min((mark.time for mark in run_data.marks("workload")), default=0.0), workload_end(run_data))
     probed = any(attempt.operation == PROBE and attempt.phase is Phase.OK for attempt in main)
     down = _unserved_periods(main, run, RESOLUTION_S if probed else UNPROBED_PAUSE_S, sustained_s)
     # A stop does not turn an outage that is already under way into planned time.
-    stops = planned_stops(evidence)
+    stops = planned_stops(run_data)
     planned = [
         Period(max(gap.start, stop.start), min(gap.end, stop.end))
         for gap in down

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from enum import Enum
 
 from lab.core.text import Text
-from lab.results.run_data import WITH_STATES, Evidence
+from lab.results.run_data import SCHEMA_WITH_STATES, RunData
 from lab.results.verdict import Finding
 
-Check = Callable[[Evidence], Finding]
+Check = Callable[[RunData], Finding]
 # `purpose` in run.json; an ordinary rehearsal has none. CHANGE: `lab verify` changes the replica on purpose.
 DRILL, EXERCISE, SOAK, MISHAPS, CHANGE = "drill", "exercise", "soak", "mishaps", "change"
 WITH_PEOPLE = (DRILL, EXERCISE)
@@ -45,27 +45,27 @@ class Checker:
     heading: Heading
     asks: Text
     clause: str
-    when: Callable[[Evidence], bool]
+    when: Callable[[RunData], bool]
     drills: bool
     timed: bool
     sample: bool = False
 
-    def __call__(self, evidence: Evidence) -> Finding:
+    def __call__(self, run_data: RunData) -> Finding:
         """Run the check on a stored run."""
-        return self.check(evidence)
+        return self.check(run_data)
 
-    def applies(self, evidence: Evidence) -> bool:
+    def applies(self, run_data: RunData) -> bool:
         """Return whether this checker applies to the run."""
-        if self.sample and evidence.run.get("site"):
+        if self.sample and run_data.run.get("site"):
             return False
-        return (self.drills or purpose(evidence) not in WITH_PEOPLE) and self.when(evidence)
+        return (self.drills or purpose(run_data) not in WITH_PEOPLE) and self.when(run_data)
 
 
 def checker(
     heading: Heading,
     asks: Text,
     clause: str = "",
-    when: Callable[[Evidence], bool] = lambda evidence: True,
+    when: Callable[[RunData], bool] = lambda run_data: True,
     *,
     drills: bool = False,
     timed: bool = False,
@@ -74,37 +74,37 @@ def checker(
     return lambda check: Checker(check, heading, asks, clause, when, drills, timed)
 
 
-def purpose(evidence: Evidence) -> str:
+def purpose(run_data: RunData) -> str:
     """Return the run's purpose: DRILL, EXERCISE, SOAK, MISHAPS, CHANGE, or empty for an ordinary rehearsal."""
-    return str(evidence.run.get("purpose", ""))
+    return str(run_data.run.get("purpose", ""))
 
 
-def has_states(evidence: Evidence) -> bool:
+def has_states(run_data: RunData) -> bool:
     """Return whether the run's format records the state of the data and the servers before and after."""
-    return evidence.run.get("schema", 0) >= WITH_STATES or evidence.state is not None or bool(evidence.altered)
+    return run_data.run.get("schema", 0) >= SCHEMA_WITH_STATES or run_data.state is not None or bool(run_data.altered)
 
 
-def follows(evidence: Evidence, *prefixes: str) -> bool:
+def follows_procedure(run_data: RunData, *prefixes: str) -> bool:
     """Return whether the id of the run's procedure, or of a required step, has one of these prefixes."""
-    ids = (str(evidence.run.get("procedure")), *evidence.owed.procedure, *evidence.owed.inside)
+    ids = (str(run_data.run.get("procedure")), *run_data.required_steps.procedure, *run_data.required_steps.inside)
     return any(name.startswith(prefixes) for name in ids)
 
 
-def escalates(evidence: Evidence) -> bool:
+def escalates(run_data: RunData) -> bool:
     """Return whether the procedure fails on purpose, and leads to another one."""
-    return bool(evidence.owed.inside)
+    return bool(run_data.required_steps.inside)
 
 
-def repairs_the_array(evidence: Evidence) -> bool:
+def repairs_the_array(run_data: RunData) -> bool:
     """Return whether the disk array loses a part and gets it back."""
-    return follows(evidence, "3.1.1-") and not escalates(evidence)
+    return follows_procedure(run_data, "3.1.1-") and not escalates(run_data)
 
 
-def uses_the_emergency_system(evidence: Evidence) -> bool:
+def uses_the_emergency_system(run_data: RunData) -> bool:
     """Return whether the outpatients move to the emergency server; its nightly copy alone does not count."""
-    return follows(evidence, "3.2.1-") and not follows(evidence, "3.2.1-nightly-copy")
+    return follows_procedure(run_data, "3.2.1-") and not follows_procedure(run_data, "3.2.1-nightly-copy")
 
 
-def works_offline(evidence: Evidence) -> bool:
+def works_offline(run_data: RunData) -> bool:
     """Return whether the hospital falls back to PCs and paper."""
-    return follows(evidence, "3.3.1-")
+    return follows_procedure(run_data, "3.3.1-")

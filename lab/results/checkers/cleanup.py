@@ -12,13 +12,13 @@ from lab.core.text import SEMICOLON, Text, labelled
 from lab.results.checkers.attempts import Attempt, attempts
 from lab.results.checkers.checker import CHANGE, Heading, checker, has_states, purpose
 from lab.results.history import Phase
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.state_diff import COUNTER, DELETED, UP, Facts, StateChange, state_changes
 from lab.results.verdict import Finding, Outcome
 
 
 @checker(Heading.CLEANUP, Text("Was every fault removed?", "所有故障是否都已清除？"))
-def check_forgotten_faults(evidence: Evidence) -> Finding:
+def check_forgotten_faults(evidence: RunData) -> Finding:
     """Check that the final search found no leftover fault. Unknown without a search after the last fault."""
     sweeps = evidence.marks("sweep")
     if not sweeps:
@@ -39,7 +39,7 @@ def check_forgotten_faults(evidence: Evidence) -> Finding:
 
 
 @checker(Heading.CLEANUP, Text("Was everything in service before and after?", "演练前后是否一切正常？"))
-def check_steady_state(evidence: Evidence) -> Finding:
+def check_steady_state(evidence: RunData) -> Finding:
     """Check that the replica was healthy before and after the rehearsal. Unknown if a health check is missing."""
     health_checks = {mark.detail.get("when"): mark for mark in evidence.marks("steady")}
     missing = [when for when in ("before", "after") if when not in health_checks]
@@ -67,7 +67,7 @@ DIFFERENCES_PER_LINE = 4  # differences of one kind; state.json has all of them
     Text("Are the servers and the database set up as before?", "各服务器和数据库的配置是否与演练前一致？"),
     when=lambda run: has_states(run) and purpose(run) != CHANGE,
 )
-def check_as_before(evidence: Evidence) -> Finding:
+def check_as_before(evidence: RunData) -> Finding:
     """Compare the files, the running settings and the data dictionary before and after the rehearsal.
 
     A harmless difference is only listed. It also fails if clients were moved to a server with another release.
@@ -132,8 +132,8 @@ def _changed_earlier(modified: dict[str, list[str]]) -> Iterator[str]:
         yield text.format(server, _first_few(paths))
 
 
-def _release_mismatches(evidence: Evidence, facts: Facts) -> Iterator[str]:
-    for move in evidence.marks("address_change"):
+def _release_mismatches(run_data: RunData, facts: Facts) -> Iterator[str]:
+    for move in run_data.marks("address_change"):
         usual, used = (facts.get(move.detail[name], {}).get("release") for name in ("desks_of", "to"))
         if usual and used != usual:
             yield Text("{} runs release {}, {} runs {}", "{} 运行版本 {}，而 {} 运行 {}").format(
@@ -147,7 +147,7 @@ MIN_REQUESTS_PER_OPERATION = 3  # requests; fewer say nothing about an operation
 
 
 @checker(Heading.CLEANUP, Text("Are answers as fast again as before?", "应答速度是否恢复如初？"), timed=True)
-def check_speed_restored(evidence: Evidence) -> Finding:
+def check_speed_restored(evidence: RunData) -> Finding:
     """Check that every operation is answered at the end, as fast as before the fault.
 
     Fails if a server's answers at the end take `added_latency_s` longer than before the first fault: all of them, a

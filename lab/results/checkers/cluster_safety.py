@@ -7,10 +7,18 @@ from typing import Any
 from lab.core.errors import CannotJudge
 from lab.core.terms import term
 from lab.core.text import SEMICOLON, Text
-from lab.plan.limits import Takeover
-from lab.results.checkers.checker import SOAK, Heading, checker, escalates, follows, purpose, repairs_the_array
-from lab.results.checkers.windows import Window, windows, workload_end
-from lab.results.run_data import Evidence, Mark, Sample
+from lab.plan.limits import FailoverRule
+from lab.results.checkers.checker import (
+    SOAK,
+    Heading,
+    checker,
+    escalates,
+    follows_procedure,
+    purpose,
+    repairs_the_array,
+)
+from lab.results.checkers.windows import FaultWindow, fault_windows, workload_end
+from lab.results.run_data import Mark, RunData, Sample
 from lab.results.verdict import Finding, Outcome
 
 
@@ -20,7 +28,7 @@ from lab.results.verdict import Finding, Outcome
     "3.1",
     drills=True,
 )
-def check_one_node_open(evidence: Evidence) -> Finding:
+def check_one_node_open(evidence: RunData) -> Finding:
     """Check that no sample shows the database open on two nodes.
 
     Unknown if no sample shows it open at all, or if samples are more than `sample_gap_s` apart between the first fault
@@ -76,9 +84,9 @@ def longest_gap(samples: tuple[Sample, ...], start: float, end: float) -> tuple[
     Heading.CLUSTER_SAFETY,
     Text("Was the storage refused to the second node?", "第二台服务器是否无法占用存储？"),
     "3.1",
-    lambda run: not (follows(run, "3.1.2-") or escalates(run) or purpose(run) == SOAK),
+    lambda run: not (follows_procedure(run, "3.1.2-") or escalates(run) or purpose(run) == SOAK),
 )
-def check_storage_lock(evidence: Evidence) -> Finding:
+def check_storage_lock(evidence: RunData) -> Finding:
     """Check that every attempt to take the storage of an open database was refused. Unknown without an attempt."""
     tried = [sample for sample in evidence.samples if sample.lock_refused is not None]
     granted = [sample for sample in tried if not sample.lock_refused]
@@ -113,17 +121,17 @@ DATABASE_MOVED = Text("after {} the database moved from {} to {}", "{} 之后数
     "3.1-one-automatic",
     lambda run: not escalates(run),
 )
-def check_takeover(evidence: Evidence) -> Finding:
+def check_takeover(evidence: RunData) -> Finding:
     """Check that a failover happened if it was required, and did not if it was forbidden.
 
     Uses the samples of the open node, not the cluster's own status. Unknown without samples before and after a fault.
     """
     expected = evidence.limits.takeover
-    if expected is Takeover.ALLOWED:
+    if expected is FailoverRule.ALLOWED:
         return Finding(
             "takeover", Outcome.NOT_CHECKED, Text("the database may move or stay", "数据库可以切换，也可以不切换")
         )
-    moves = [(span.fault, *_active_node_before_and_after(evidence, span)) for span in windows(evidence)]
+    moves = [(span.fault, *_active_node_before_and_after(evidence, span)) for span in fault_windows(evidence)]
     bad = [move for move in moves if _violates_expectation(expected, move[1], move[2])]
     moved = [f"{fault.name or fault.detail.get('fault')}: {old} -> {new}" for fault, old, new in moves]
     details = tuple(
@@ -138,15 +146,15 @@ def check_takeover(evidence: Evidence) -> Finding:
     )
 
 
-def _violates_expectation(wanted: Takeover, old: str, new: str) -> bool:
-    return (wanted is Takeover.REQUIRED and old == new) or (wanted is Takeover.FORBIDDEN and old != new)
+def _violates_expectation(wanted: FailoverRule, old: str, new: str) -> bool:
+    return (wanted is FailoverRule.REQUIRED and old == new) or (wanted is FailoverRule.FORBIDDEN and old != new)
 
 
-def _active_node_before_and_after(evidence: Evidence, span: Window) -> tuple[str, str]:
-    steps = [mark.time for mark in evidence.marks("step") if mark.time > span.start]
+def _active_node_before_and_after(run_data: RunData, span: FaultWindow) -> tuple[str, str]:
+    steps = [mark.time for mark in run_data.marks("step") if mark.time > span.start]
     end = min([span.end, *steps])
-    before = [sample.open for sample in evidence.samples if sample.time < span.start and sample.open]
-    after = [sample.open for sample in evidence.samples if span.start <= sample.time <= end and sample.open]
+    before = [sample.open for sample in run_data.samples if sample.time < span.start and sample.open]
+    after = [sample.open for sample in run_data.samples if span.start <= sample.time <= end and sample.open]
     if not before or not after:
         raise CannotJudge(
             Text(
@@ -168,7 +176,7 @@ IN_SYNC = "in sync"
     "3.1.1",
     lambda run: (repairs_the_array(run) or "3.1.1-L" in run.run.get("clauses", ())) and purpose(run) != SOAK,
 )
-def check_array_redundancy(evidence: Evidence) -> Finding:
+def check_array_redundancy(evidence: RunData) -> Finding:
     """Check that the disk array detected the fault, and was fully redundant before it and at the end.
 
     It must also be rebuilding when a second fault is injected. Unknown if one of the three status snapshots is missing,

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from lab.results.run_data import Mark
 
 REPAIR, TO_EMERGENCY, TO_PAPER = "3", "3 to 2", "2 to 1"  # what an outage calls for
-OF_PEOPLE = ("detect", "decide", "declare", "switch", "announce")
+HUMAN_PHASES = ("detect", "decide", "declare", "switch", "announce")
 
 
 class PhaseSpan(NamedTuple):
@@ -46,7 +46,7 @@ class Forms(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Afternoon:
+class ExerciseTimeline:
     """An exercise's timeline: its `marks` in order of time, and its `setting` (`exercise` in run.json)."""
 
     marks: Sequence[Mark]
@@ -83,7 +83,7 @@ class Afternoon:
             spans = _consecutive_spans(("return",), [declared, switched])
         else:
             moments = [outage, self.first("reported", change), self.first("proposed", change), declared, switched]
-            spans = _consecutive_spans(OF_PEOPLE[:-1], moments)
+            spans = _consecutive_spans(HUMAN_PHASES[:-1], moments)
         if switched is None:
             return spans
         return [
@@ -92,9 +92,9 @@ class Afternoon:
             PhaseSpan("announce", switched, self._all_confirmed_at(change, switched)),
         ]
 
-    def peoples_share(self, change: str) -> float | None:
+    def human_seconds(self, change: str) -> float | None:
         """Sum the seconds from detection to announcement; None for the return to normal or an unfinished phase."""
-        spans = [span for span in self.phases(change) if span.name in OF_PEOPLE]
+        spans = [span for span in self.phases(change) if span.name in HUMAN_PHASES]
         if self.first("outage", change) is None or any(span.end is None for span in spans):
             return None
         return sum((span.end or 0.0) - span.begin for span in spans)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 import lab.results.checkers
-from lab.core.errors import BadInput, CannotJudge, one_of
+from lab.core.errors import BadInput, CannotJudge, choices_hint
 from lab.core.plugins import load_plugin
 from lab.core.text import COMMA, Text
 from lab.plan.limits import Limits, read_limits
@@ -15,24 +15,24 @@ from lab.results.checkers.checker import Check, Heading, has_states
 from lab.results.checkers.outage import count_early_timeouts
 from lab.results.checkers.plugin import CheckersPlugin, checkers_in
 from lab.results.history import acknowledged
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, Verdict, worst
 
 CHECKERS = checkers_in(lab.results.checkers) | {
     name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
 }
-OVERLOADED = 0.8  # CPU pressure: the share of time in which some process waited for a CPU
+OVERLOAD_CPU_PRESSURE = 0.8  # CPU pressure: the share of time in which some process waited for a CPU
 OVERLOAD_FACTOR = 2.0  # multiplies the time limits on an overloaded machine
 OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "planned_s", "simulated")
 RELAXED_LIMITS = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
 
 
-def checkers_of(evidence: Evidence) -> list[str]:
+def checkers_of(run_data: RunData) -> list[str]:
     """List the ids of the checkers that apply to a run."""
-    return [name for name, checker in CHECKERS.items() if checker.applies(evidence)]
+    return [name for name, checker in CHECKERS.items() if checker.applies(run_data)]
 
 
-def judge(evidence: Evidence, limits: Limits | None = None, checkers: Sequence[str] | None = None) -> Verdict:
+def judge(run_data: RunData, limits: Limits | None = None, checkers: Sequence[str] | None = None) -> Verdict:
     """Run the checkers on a stored run and return the verdict.
 
     A run without checkers or operations fails. A run that crashed (`crash` in run.json) is unknown, and so is one that
@@ -46,14 +46,14 @@ def judge(evidence: Evidence, limits: Limits | None = None, checkers: Sequence[s
         BadInput: A checker id is unknown.
     """
     if limits is not None:
-        evidence = replace(evidence, limits=limits)
-    names = _select_checkers(evidence, checkers)
-    findings = tuple(run_checker(name, CHECKERS[name], evidence) for name in names)
-    figures = _figures(evidence, findings)
-    run = evidence.run
+        run_data = replace(run_data, limits=limits)
+    names = _select_checkers(run_data, checkers)
+    findings = tuple(run_checker(name, CHECKERS[name], run_data) for name in names)
+    figures = _figures(run_data, findings)
+    run = run_data.run
     findings = (*_assertion_findings(run), *findings, *_incomplete_findings(run))
     outcome = Outcome.FAIL if not figures["operations"] else worst(finding.verdict for finding in findings)
-    starved = not run.get("crash") and _overload_explains(evidence, findings, figures)
+    starved = not run.get("crash") and _overload_explains(run_data, findings, figures)
     outcome = Outcome.UNKNOWN if run.get("crash") or starved else outcome
     return Verdict(
         procedure=str(run.get("procedure", "")),
@@ -63,9 +63,9 @@ def judge(evidence: Evidence, limits: Limits | None = None, checkers: Sequence[s
         verdict=outcome,
         findings=findings,
         figures=figures,
-        limits=evidence.limits.as_dict(),
+        limits=run_data.limits.as_dict(),
         starved=starved,
-        caveats=tuple(_caveats(evidence, findings)),
+        caveats=tuple(_caveats(run_data, findings)),
     )
 
 
@@ -98,36 +98,36 @@ def _assertion_findings(run: Mapping[str, Any]) -> tuple[Finding, ...]:
     return (Finding("assertions", Outcome.FAIL, summary, details=tuple(details)),) if run.get("assertion") else ()
 
 
-def _overload_explains(evidence: Evidence, findings: Sequence[Finding], figures: Mapping[str, Any]) -> bool:
+def _overload_explains(run_data: RunData, findings: Sequence[Finding], figures: Mapping[str, Any]) -> bool:
     """Return whether CPU overload explains every failure: none remains with the time limits relaxed."""
     failed = [finding.checker for finding in findings if finding.verdict is Outcome.FAIL]
-    if not failed or set(failed) - CHECKERS.keys() or (figures["cpu_pressure"] or 0) < OVERLOADED:
+    if not failed or set(failed) - CHECKERS.keys() or (figures["cpu_pressure"] or 0) < OVERLOAD_CPU_PRESSURE:
         return False
-    longer = {name: getattr(evidence.limits, name) * OVERLOAD_FACTOR for name in RELAXED_LIMITS}
+    longer = {name: getattr(run_data.limits, name) * OVERLOAD_FACTOR for name in RELAXED_LIMITS}
     if "no-failures" in failed:
-        longer["failed_attempts"] = (evidence.limits.failed_attempts or 0) + count_early_timeouts(
-            evidence, OVERLOAD_FACTOR
+        longer["failed_attempts"] = (run_data.limits.failed_attempts or 0) + count_early_timeouts(
+            run_data, OVERLOAD_FACTOR
         )
-    relaxed = replace(evidence, limits=replace(evidence.limits, **longer))
+    relaxed = replace(run_data, limits=replace(run_data.limits, **longer))
     return all(run_checker(name, CHECKERS[name], relaxed).verdict is not Outcome.FAIL for name in failed)
 
 
-def _caveats(evidence: Evidence, findings: Sequence[Finding]) -> Iterator[str]:
-    used, plan = evidence.limits.as_dict(), evidence.run.get("plan_limits", {})
+def _caveats(run_data: RunData, findings: Sequence[Finding]) -> Iterator[str]:
+    used, plan = run_data.limits.as_dict(), run_data.run.get("plan_limits", {})
     bounds = {name: value for name, value in plan.items() if not isinstance(value, list)}
     if other := [
         Text("{} {} (plan: {})", "{} {}（预案：{}）").format(name, used.get(name), value)
         for name, value in bounds.items()
-        if name in evidence.limits.looser_than(read_limits(plan))
+        if name in run_data.limits.looser_than(read_limits(plan))
     ]:
         yield Text("judged by looser limits than the plan's: {}", "评判所用的限值比预案宽松：{}").format(
             COMMA.join(other)
         )
-    for reason, clauses in evidence.run.get("unproved", ()):
+    for reason, clauses in run_data.run.get("unproved", ()):
         yield Text("no proof of {}: {}", "不能证明 {}：{}").format(", ".join(clauses), reason)
     if any(finding.checker == "data-kept" and finding.verdict is Outcome.NOT_CHECKED for finding in findings):
         yield Text("judged without comparing the tables with their state before", "未将数据表与演练前的状态比对")
-    if not has_states(evidence):
+    if not has_states(run_data):
         yield Text(
             "stored by an earlier version: the data and the servers were not compared with their state before",
             "由旧版本保存：数据和服务器未与演练前的状态比对",
@@ -150,10 +150,10 @@ def _incomplete_findings(run: Mapping[str, Any]) -> tuple[Finding, ...]:
     )
 
 
-def run_checker(name: str, check: Check, evidence: Evidence) -> Finding:
+def run_checker(name: str, check: Check, run_data: RunData) -> Finding:
     """Run one checker and label its finding with `name`. It is unknown if the checker crashes or lacks data."""
     try:
-        return replace(check(evidence), checker=name)
+        return replace(check(run_data), checker=name)
     except CannotJudge as error:
         return Finding(name, Outcome.UNKNOWN, error.line())
     except Exception as error:
@@ -164,21 +164,21 @@ def run_checker(name: str, check: Check, evidence: Evidence) -> Finding:
         )
 
 
-def _select_checkers(evidence: Evidence, checkers: Sequence[str] | None) -> list[str]:
-    names = checkers_of(evidence) if checkers is None else list(checkers)
+def _select_checkers(run_data: RunData, checkers: Sequence[str] | None) -> list[str]:
+    names = checkers_of(run_data) if checkers is None else list(checkers)
     for name in names:
         if name not in CHECKERS:
-            raise BadInput(Text(f"Unknown checker {name!r}", f"没有检查项 {name!r}"), todo=one_of(CHECKERS))
+            raise BadInput(Text(f"Unknown checker {name!r}", f"没有检查项 {name!r}"), todo=choices_hint(CHECKERS))
     return names
 
 
-def _figures(evidence: Evidence, findings: Sequence[Finding]) -> dict[str, Any]:
+def _figures(run_data: RunData, findings: Sequence[Finding]) -> dict[str, Any]:
     by_checker: Mapping[str, Finding] = {finding.checker: finding for finding in findings}
     outage = by_checker.get("outage") or by_checker.get("departments-served")
     return {
         **{name: outage.figures.get(name) if outage else None for name in OUTAGE_FIGURES},
         "lost": by_checker["lost-operations"].figures.get("lost") if "lost-operations" in by_checker else None,
-        "operations": len(acknowledged(evidence.history)),
-        "lasted_s": round(evidence.end, 1),
-        "cpu_pressure": next((mark.detail.get("cpu_pressure") for mark in evidence.marks("workload")), None),
+        "operations": len(acknowledged(run_data.history)),
+        "lasted_s": round(run_data.end, 1),
+        "cpu_pressure": next((mark.detail.get("cpu_pressure") for mark in run_data.marks("workload")), None),
     }

@@ -14,13 +14,13 @@ from lab.core.terms import term
 from lab.core.text import COMMA, Text, labelled
 from lab.plan.areas import READ_ATTEMPTS
 from lab.plan.catalogue import read_catalogue
-from lab.results.checkers.attempts import Attempt, attempts, since_first
+from lab.results.checkers.attempts import Attempt, attempts, attempts_with_first_sent
 from lab.results.checkers.availability import HANGING_S, ClientGroup, Period, ServiceClass, availability, planned_stops
-from lab.results.checkers.checker import EXERCISE, Heading, checker, follows, purpose
-from lab.results.checkers.exercise_timeline import Afternoon, Wait
-from lab.results.checkers.windows import windows
+from lab.results.checkers.checker import EXERCISE, Heading, checker, follows_procedure, purpose
+from lab.results.checkers.exercise_timeline import ExerciseTimeline, Wait
+from lab.results.checkers.windows import fault_windows
 from lab.results.history import Phase
-from lab.results.run_data import Evidence, Mark, Row
+from lab.results.run_data import Mark, Row, RunData
 from lab.results.verdict import Finding, Outcome
 
 SECONDS_TEXT = Text("{:.2f} s", "{:.2f} 秒")
@@ -32,7 +32,7 @@ STALLED_OPERATION = Text(
 
 
 @checker(Heading.OUTAGE, Text("Did the service come back in time?", "业务是否按时恢复？"), timed=True)
-def check_outage(evidence: Evidence) -> Finding:
+def check_outage(evidence: RunData) -> Finding:
     """Fail if an outage or a planned stop exceeds its limit, or a group is not served at the end.
 
     The figures are seconds, each for the group that fared worst: `outage_s` is the longest unplanned outage (None if
@@ -61,19 +61,19 @@ def check_outage(evidence: Evidence) -> Finding:
     return Finding("outage", Outcome.FAIL if problems else Outcome.PASS, summary, figures, details)
 
 
-def _outage_limit(evidence: Evidence, groups: Sequence[ClientGroup], group: ClientGroup, outage: Period) -> float:
+def _outage_limit(run_data: RunData, groups: Sequence[ClientGroup], group: ClientGroup, outage: Period) -> float:
     """Choose `wait_s` while only other groups have a fallback, `undisturbed_s` after a planned stop, else `rto_s`."""
     fallbacks = (period for other in groups for period in other.periods[ServiceClass.FALLBACK])
     if not group.periods[ServiceClass.FALLBACK] and any(
         outage.start < period.start < outage.end for period in fallbacks
     ):
-        return evidence.limits.wait_s
-    faults = [mark.time for mark in evidence.timeline if mark.kind in ("fault", "loss") and mark.time <= outage.end]
-    after_a_stop = any(max(faults, default=0.0) < stop.end <= outage.start for stop in planned_stops(evidence))
-    return evidence.limits.undisturbed_s if after_a_stop else evidence.limits.rto_s
+        return run_data.limits.wait_s
+    faults = [mark.time for mark in run_data.timeline if mark.kind in ("fault", "loss") and mark.time <= outage.end]
+    after_a_stop = any(max(faults, default=0.0) < stop.end <= outage.start for stop in planned_stops(run_data))
+    return run_data.limits.undisturbed_s if after_a_stop else run_data.limits.rto_s
 
 
-def _outage_problems(evidence: Evidence, groups: Sequence[ClientGroup]) -> Iterator[Text]:
+def _outage_problems(run_data: RunData, groups: Sequence[ClientGroup]) -> Iterator[Text]:
     late = Text(
         "{}: no service for {:.2f} s from second {:.1f}, limit {:g} s",
         "{0}：自第 {2:.1f} 秒起中断 {1:.2f} 秒，时限 {3:g} 秒",
@@ -81,21 +81,21 @@ def _outage_problems(evidence: Evidence, groups: Sequence[ClientGroup]) -> Itera
     for group in groups:
         if not group.recovered:
             yield labelled(term(group.name), NEVER_RECOVERED)
-        if group.left_behind_s > evidence.limits.rto_s:
-            yield STALLED_OPERATION.format(term(group.name), group.left_behind_s, evidence.limits.rto_s)
+        if group.left_behind_s > run_data.limits.rto_s:
+            yield STALLED_OPERATION.format(term(group.name), group.left_behind_s, run_data.limits.rto_s)
         for outage in group.periods[ServiceClass.OUTAGE]:
-            if outage.seconds > (limit := _outage_limit(evidence, groups, group, outage)):
+            if outage.seconds > (limit := _outage_limit(run_data, groups, group, outage)):
                 yield late.format(term(group.name), outage.seconds, outage.start, limit)
 
 
-def _planned_stop_problems(evidence: Evidence) -> Iterator[Text]:
-    limit = evidence.limits.planned_stop_s
-    for mark in evidence.marks("planned_stop"):
+def _planned_stop_problems(run_data: RunData) -> Iterator[Text]:
+    limit = run_data.limits.planned_stop_s
+    for mark in run_data.marks("planned_stop"):
         if mark.until is None:
             yield Text("the planned stop at {:.1f} s never ended", "第 {:.1f} 秒开始的计划停机一直未结束").format(
                 mark.time
             )
-    for stop in planned_stops(evidence):
+    for stop in planned_stops(run_data):
         if stop.seconds > limit:
             yield Text(
                 "the planned stop at {:.1f} s took {:.1f} s, limit {:g} s",
@@ -109,7 +109,7 @@ def _describe_totals(group: ClientGroup) -> Text:
 
 
 @checker(Heading.OUTAGE, Text("Did no more requests fail than allowed?", "失败的请求是否未超过限额？"), timed=True)
-def check_no_failures(evidence: Evidence) -> Finding:
+def check_no_failures(evidence: RunData) -> Finding:
     """Check that at most `failed_attempts` attempts failed between a fault and the next planned stop."""
     limit, failures = evidence.limits.failed_attempts, _failed_attempts(evidence)
     figures = {"failed_attempts": len(failures)}
@@ -140,23 +140,23 @@ def check_no_failures(evidence: Evidence) -> Finding:
     )
 
 
-def count_early_timeouts(evidence: Evidence, factor: float) -> int:
+def count_early_timeouts(run_data: RunData, factor: float) -> int:
     """Count the failed attempts that were only slow: served within `factor` times their time-out.
 
     An immediate error never counts.
     """
-    served = {attempt.key: attempt.ended for attempt in reversed(attempts(evidence.history)) if not attempt.bad}
+    served = {attempt.key: attempt.ended for attempt in reversed(attempts(run_data.history)) if not attempt.bad}
     return sum(
         attempt.key in served and served[attempt.key] - attempt.invoked <= factor * attempt.seconds < inf
-        for attempt in _failed_attempts(evidence)
+        for attempt in _failed_attempts(run_data)
     )
 
 
-def _failed_attempts(evidence: Evidence) -> list[Attempt]:
-    spans = windows(evidence)
+def _failed_attempts(run_data: RunData) -> list[Attempt]:
+    spans = fault_windows(run_data)
     return [
         attempt
-        for attempt in attempts(evidence.history)
+        for attempt in attempts(run_data.history)
         if attempt.bad and any(span.start <= attempt.ended and attempt.invoked < span.end for span in spans)
     ]
 
@@ -169,18 +169,22 @@ LATENCY_WINDOW_S = 10.0  # after the fault
     Heading.OUTAGE,
     Text("Did answers stay fast after the fault?", "故障后应答是否依然及时？"),
     "3.1.2-automatic",
-    lambda run: follows(run, "3.1.2-") and not run.owed.procedure,
+    lambda run: follows_procedure(run, "3.1.2-") and not run.required_steps.procedure,
     timed=True,
 )
-def check_added_latency(evidence: Evidence) -> Finding:
+def check_added_latency(evidence: RunData) -> Finding:
     """Check that the p99 latency grew by at most `added_latency_s` in the LATENCY_WINDOW_S after a fault.
 
     Latency runs from an operation's first attempt to its answer. Unknown with fewer than MIN_P99_ANSWERS before or
     after the fault.
     """
     limit = evidence.limits.added_latency_s
-    latencies = [(begun, attempt.ended - begun) for begun, attempt in since_first(evidence.history) if not attempt.bad]
-    spans = windows(evidence)
+    latencies = [
+        (begun, attempt.ended - begun)
+        for begun, attempt in attempts_with_first_sent(evidence.history)
+        if not attempt.bad
+    ]
+    spans = fault_windows(evidence)
     before = _p99([seconds for begun, seconds in latencies if begun + seconds < spans[0].start])
     after = [
         _p99([s for begun, s in latencies if _overlaps(begun, begun + s, w.start, w.start + LATENCY_WINDOW_S)])
@@ -229,10 +233,10 @@ REDIRECT_DELAY_S = 0.5  # until a redirect has reached the clients' process
     Heading.OUTAGE,
     Text("Were the clients soon served at their new address?", "各窗口改用新地址后是否很快恢复业务？"),
     "3.1.2",
-    lambda run: follows(run, "3.1.2-B", "3.1.2-C"),
+    lambda run: follows_procedure(run, "3.1.2-B", "3.1.2-C"),
     timed=True,
 )
-def check_desks_moved(evidence: Evidence) -> Finding:
+def check_desks_moved(evidence: RunData) -> Finding:
     """Check that the new application server served each redirected client within `move_s`.
 
     Idle clients do not count. Unknown without a redirect or clients, or if an unserved client was redirected again
@@ -266,42 +270,42 @@ def check_desks_moved(evidence: Evidence) -> Finding:
     )
 
 
-def _redirect_durations(evidence: Evidence, notice: Mark) -> dict[str, float | None]:
+def _redirect_durations(run_data: RunData, notice: Mark) -> dict[str, float | None]:
     """Map each client to the seconds from the redirect to its first acknowledgement by the new server.
 
     Omits clients that were idle until the next redirect, or only finished a last request on the old server.
     """
     home, server = f"{notice.detail['desks_of']} ", notice.detail["to"]
-    until = _next_redirect_time(evidence, notice)
-    latest = {r.desk: r for r in evidence.history if r.desk.startswith(home) and r.time < until}
+    until = _next_redirect_time(run_data, notice)
+    latest = {r.desk: r for r in run_data.history if r.desk.startswith(home) and r.time < until}
     clients = sorted(d for d, record in latest.items() if record.time > notice.time or record.phase is Phase.INVOKE)
     if not clients:
         raise CannotJudge(Text("The ledger has no client of {}", "台账中没有 {} 的窗口").format(home.strip()))
     successes = [
         record
-        for record in evidence.history
+        for record in run_data.history
         if record.phase is Phase.OK and record.server == server and record.time > notice.time
     ]
     first = {record.desk: record.time - notice.time for record in reversed(successes)}
-    last_sent = {r.desk: r.time for r in evidence.history if r.phase is Phase.INVOKE and r.time < until}
+    last_sent = {r.desk: r.time for r in run_data.history if r.phase is Phase.INVOKE and r.time < until}
     finished = {
         d for d in clients if latest[d].phase is Phase.OK and last_sent.get(d, 0.0) < notice.time + REDIRECT_DELAY_S
     }
     return {client: first.get(client) for client in clients if client in first or client not in finished}
 
 
-def _redirected_again_early(evidence: Evidence, notice: Mark) -> set[str]:
+def _redirected_again_early(run_data: RunData, notice: Mark) -> set[str]:
     """Return the clients that tried the new server, if the next redirect came within `move_s`."""
-    until = _next_redirect_time(evidence, notice)
-    if until - notice.time >= evidence.limits.move_s:
+    until = _next_redirect_time(run_data, notice)
+    if until - notice.time >= run_data.limits.move_s:
         return set()
-    return {r.desk for r in evidence.history if r.server == notice.detail["to"] and notice.time < r.time < until}
+    return {r.desk for r in run_data.history if r.server == notice.detail["to"] and notice.time < r.time < until}
 
 
-def _next_redirect_time(evidence: Evidence, notice: Mark) -> float:
+def _next_redirect_time(run_data: RunData, notice: Mark) -> float:
     """Return when the same clients were redirected again; infinity if never."""
     redirects = (
-        mark for mark in evidence.marks("address_change") if mark.detail["desks_of"] == notice.detail["desks_of"]
+        mark for mark in run_data.marks("address_change") if mark.detail["desks_of"] == notice.detail["desks_of"]
     )
     return min((mark.time for mark in redirects if mark.time > notice.time), default=float("inf"))
 
@@ -322,12 +326,12 @@ def _format_duration(seconds: float | None) -> str:
     drills=True,
     timed=True,
 )
-def check_departments_served(evidence: Evidence) -> Finding:
+def check_departments_served(evidence: RunData) -> Finding:
     """Check that each department in an exercise served a patient within `rto_s` after each fault.
 
     Departments that the plan tells to wait are exempt. Unknown if the exercise was closed before its fault.
     """
-    timeline, limit = Afternoon(evidence.timeline, evidence.run.get("exercise", {})), evidence.limits.rto_s
+    timeline, limit = ExerciseTimeline(evidence.timeline, evidence.run.get("exercise", {})), evidence.limits.rto_s
     if not timeline.of("outage"):
         raise CannotJudge(Text("The exercise was closed before its fault", "演练在注入故障前就已结束"))
     waits = [wait for wait in timeline.waits() if not wait.excused]
@@ -359,7 +363,7 @@ TEMPORARY_ERRORS = ("502", "503", "504", "timeout", "connection")
 
 
 @checker(Heading.OUTAGE, Text("Are lookups and pages answered?", "查询和页面是否得到应答？"), drills=True)
-def check_reads_answered(evidence: Evidence) -> Finding:
+def check_reads_answered(evidence: RunData) -> Finding:
     """Check that lookups and pages are answered whenever writes are.
 
     Fails if a lookup got 404, or failed while its server served all writes; a temporary error counts when it comes
@@ -383,11 +387,11 @@ def check_reads_answered(evidence: Evidence) -> Finding:
     )
 
 
-def finished_reads(evidence: Evidence) -> list[tuple[Attempt, Row]]:
+def finished_reads(run_data: RunData) -> list[tuple[Attempt, Row]]:
     """List the attempts to read that began and ended in this run, each with its request."""
-    requests = {record.key: record.request for record in evidence.reads if record.phase is Phase.INVOKE}
+    requests = {record.key: record.request for record in run_data.reads if record.phase is Phase.INVOKE}
     return [
-        (read, requests[read.key]) for read in attempts(evidence.reads) if read.key in requests and read.ended < inf
+        (read, requests[read.key]) for read in attempts(run_data.reads) if read.key in requests and read.ended < inf
     ]
 
 
@@ -398,8 +402,8 @@ def describe_read(read: Attempt, request: Row, problem: str) -> Text:
     )
 
 
-def _read_failures(evidence: Evidence, reads: list[tuple[Attempt, Row]]) -> Iterator[str]:
-    writes = attempts((*evidence.history, *evidence.probes))
+def _read_failures(run_data: RunData, reads: list[tuple[Attempt, Row]]) -> Iterator[str]:
+    writes = attempts((*run_data.history, *run_data.probes))
     trouble = [write for write in writes if write.bad or write.seconds > HANGING_S]
     in_a_row = Counter[tuple[str, str]]()
     working = {request["view"] for read, request in reads if read.phase is Phase.OK}

@@ -19,19 +19,20 @@ from lab.results.checkers.checker import (
     works_offline,
 )
 from lab.results.history import acknowledged
-from lab.results.run_data import Evidence, Mark, Row
+from lab.results.run_data import Mark, Row, RunData
 from lab.results.verdict import Finding, Outcome
 
 
 @checker(Heading.PROCEDURE, Text("Was every step done, in order?", "各步骤是否按顺序完成？"))
-def check_steps_in_order(evidence: Evidence) -> Finding:
+def check_steps_in_order(evidence: RunData) -> Finding:
     """Check that every required step was done once, successfully and in the plan's order.
 
-    Fails if a step of `owed.procedure` or `owed.inside` is missing, failed, was done twice, began before the step ahead
-    of it in its own procedure ended, is an unanswered human step, or reported a repair that came later. Passes if the
+    Fails if a step of `required_steps.procedure` or `required_steps.inside` is missing, failed, was done twice, began
+    before the step ahead of it in its own procedure ended, is an unanswered human step, or reported a repair that came
+    later. Passes if the
     rehearsal has no procedure.
     """
-    required = evidence.owed
+    required = evidence.required_steps
     wanted = (*required.procedure, *required.inside)
     steps = {mark.clause: mark for mark in evidence.marks("step")}
     problems: list[str] = [
@@ -76,13 +77,13 @@ def _out_of_order(steps: Iterable[Mark]) -> list[Text]:
     ]
 
 
-def _late_repair_problem(step: Mark, evidence: Evidence) -> str:
+def _late_repair_problem(step: Mark, run_data: RunData) -> str:
     """Report a repair step that ended before the fault was healed; the next steps switch the server on."""
     if step.detail.get("said") != "repaired":
         return ""
-    injected = {mark.name for mark in evidence.marks("fault") if mark.time < step.time}
-    healed = {mark.name for mark in evidence.marks("heal") if mark.time <= step.end}
-    later = (injected - healed) & {mark.name for mark in evidence.marks("heal")}
+    injected = {mark.name for mark in run_data.marks("fault") if mark.time < step.time}
+    healed = {mark.name for mark in run_data.marks("heal") if mark.time <= step.end}
+    later = (injected - healed) & {mark.name for mark in run_data.marks("heal")}
     return (
         Text("{} ended before {} was repaired", "{1} 尚未修复，{0} 就已结束").format(
             step.clause, ", ".join(sorted(later))
@@ -121,7 +122,7 @@ def phases_of(change: str) -> tuple[str, ...]:
     when=lambda run: bool(run.limits.level_changes),
     drills=True,
 )
-def check_level_changes(evidence: Evidence) -> Finding:
+def check_level_changes(evidence: RunData) -> Finding:
     """Check that each change of the emergency level was authorised and completed in time.
 
     Fails if a change of `limits.level_changes` did not happen in its order, lacks a phase, exceeded a budget, or was
@@ -196,7 +197,7 @@ OFFLINE_DECISION = "use the desktop system"
     "3.3.1-not-soon",
     works_offline,
 )
-def check_declared(evidence: Evidence) -> Finding:
+def check_declared(evidence: RunData) -> Finding:
     """Check that the fallback to PCs and paper was decided after the fault, and before their first use.
 
     The decision needs a name and at least MIN_OUTAGE_S of outage. Unknown if neither PCs nor paper were used.
@@ -254,7 +255,7 @@ REQUIRED_OPENING_FIELDS = ("who", "declared", "opened", "closed", "merged")
     "3.2.1",
     uses_the_emergency_system,
 )
-def check_emergency_opened(evidence: Evidence) -> Finding:
+def check_emergency_opened(evidence: RunData) -> Finding:
     """Check that the emergency system was declared, opened correctly and in time, closed and merged.
 
     The declaration must give the copy's age. The opened copy must have no business rows of the main system, and each
@@ -290,10 +291,10 @@ def check_emergency_opened(evidence: Evidence) -> Finding:
     )
 
 
-def _check_declaration(evidence: Evidence) -> tuple[list[Text], dict[str, Any]]:
-    fault = evidence.faults[0].time
-    decisions = [mark for mark in evidence.marks("decision") if mark.time >= fault and mark.name == EMERGENCY_DECISION]
-    works = [record.time for record in acknowledged(evidence.history) if record.server == EMERGENCY_SERVER]
+def _check_declaration(run_data: RunData) -> tuple[list[Text], dict[str, Any]]:
+    fault = run_data.faults[0].time
+    decisions = [mark for mark in run_data.marks("decision") if mark.time >= fault and mark.name == EMERGENCY_DECISION]
+    works = [record.time for record in acknowledged(run_data.history) if record.server == EMERGENCY_SERVER]
     figures: dict[str, Any] = {"opening_s": None, "copy_age_s": None}
     if not decisions or not works:
         return [
@@ -315,7 +316,7 @@ def _check_declaration(evidence: Evidence) -> tuple[list[Text], dict[str, Any]]:
     problems += (
         [Text("work began before the declaration", "宣布启用前就已开始办理业务")] if first < decision.time else []
     )
-    late, limit = first - decision.time, evidence.limits.opening_s
+    late, limit = first - decision.time, run_data.limits.opening_s
     return problems + (
         [
             Text(
@@ -375,7 +376,7 @@ REQUIRED_MISHAPS = {
     "3.2.1",
     lambda run: purpose(run) == MISHAPS or bool(run.marks("attempt")),
 )
-def check_mishaps(evidence: Evidence) -> Finding:
+def check_mishaps(evidence: RunData) -> Finding:
     """Check that all REQUIRED_MISHAPS (operator errors and interruptions) were tried and handled.
 
     A forbidden command must be refused with a one-line message, a conflict must be listed, and an interrupted command

@@ -11,12 +11,12 @@ from lab.core.errors import CannotJudge
 from lab.core.text import Text, labelled
 from lab.results.checkers.checker import WITH_PEOPLE, Heading, checker, has_states, purpose
 from lab.results.history import Phase, Record
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Finding, Outcome
 
 
 @checker(Heading.VALIDITY, Text("Did every fault take effect?", "每个故障是否都确实发生了？"))
-def check_faults_proved(evidence: Evidence) -> Finding:
+def check_faults_proved(evidence: RunData) -> Finding:
     """Check that every injected fault was observed on its servers.
 
     Unknown without a fault or its proof. It never fails: a fault without effect says nothing about the hospital.
@@ -55,7 +55,7 @@ def _fault_proof(mark: Mark, host: str) -> str:
 
 
 @checker(Heading.VALIDITY, Text("Did the workload really run?", "各窗口是否确实办理了业务？"), drills=True, timed=True)
-def check_workload_ran(evidence: Evidence) -> Finding:
+def check_workload_ran(evidence: RunData) -> Finding:
     """Check that the workload covered every operation and every server.
 
     Fails if a kind of operation was acknowledged fewer than `min_operations` times, or so few by a server of
@@ -95,7 +95,7 @@ SCHEMA_WITH_END_RECORD = 2  # run.json's `schema` since which a ledger has an en
 
 
 @checker(Heading.VALIDITY, Text("Is the ledger complete?", "台账是否完整？"), drills=True)
-def check_whole_ledger(evidence: Evidence) -> Finding:
+def check_whole_ledger(evidence: RunData) -> Finding:
     """Check that the ledger is complete and consistent.
 
     Fails if the database has an operation whose key begins with `parameters.run`, but the ledger has no request for it.
@@ -139,7 +139,7 @@ def check_whole_ledger(evidence: Evidence) -> Finding:
     )
 
 
-def _inconsistent_records(evidence: Evidence) -> Iterator[Record]:
+def _inconsistent_records(run_data: RunData) -> Iterator[Record]:
     """Yield the ledger's records that contradict earlier ones.
 
     An outcome follows its request, a retry repeats the request, and a client's time goes forward. A late answer to the
@@ -147,7 +147,7 @@ def _inconsistent_records(evidence: Evidence) -> Iterator[Record]:
     """
     sent: dict[str, Record] = {}
     clocks: dict[str, float] = {}
-    for record in evidence.history:
+    for record in run_data.history:
         last, invoke = sent.get(record.key), record.phase is Phase.INVOKE
         fits = record.time >= clocks.get(record.desk, 0.0) and (record.response is None or record.phase is Phase.OK)
         fits = (
@@ -155,7 +155,7 @@ def _inconsistent_records(evidence: Evidence) -> Iterator[Record]:
         )
         clocks[record.desk] = record.time
         if last is None:
-            fits = fits and (invoke or not record.key.startswith(evidence.run["parameters"]["run"]))
+            fits = fits and (invoke or not record.key.startswith(run_data.run["parameters"]["run"]))
         elif invoke:
             fits = fits and record.time >= last.time and record.request == last.request
         else:
@@ -179,7 +179,7 @@ MAX_IDLE_SHARE = 0.5  # of the workload's time, at most, after the ledger's last
     when=has_states,
     drills=True,
 )
-def check_own_evidence(evidence: Evidence) -> Finding:
+def check_own_evidence(evidence: RunData) -> Finding:
     """Check that the stored files belong to this run and are unmodified.
 
     Fails if a file or a value of run.json was changed after the run, the data are those of another run, the timeline
@@ -214,26 +214,26 @@ def check_own_evidence(evidence: Evidence) -> Finding:
     )
 
 
-def _timing_problems(evidence: Evidence, end: float) -> Iterator[Text]:
-    workloads = evidence.marks("workload")
+def _timing_problems(run_data: RunData, end: float) -> Iterator[Text]:
+    workloads = run_data.marks("workload")
     if len(workloads) != 1:
         yield Text(f"the timeline has {len(workloads)} workloads", f"时间线上有 {len(workloads)} 段业务负载")
-    last = max((record.time for record in evidence.history), default=0.0)
+    last = max((record.time for record in run_data.history), default=0.0)
     idle = any(mark.end - last > MAX_IDLE_SHARE * mark.end for mark in workloads)
-    if last > end or (idle and not evidence.run.get("problem")):
+    if last > end or (idle and not run_data.run.get("problem")):
         yield Text(
             f"the ledger ends at {last:.0f} s, the run at {end:.0f} s",
             f"台账止于第 {last:.0f} 秒，演练止于第 {end:.0f} 秒",
         )
 
 
-def _sample_problems(evidence: Evidence) -> Iterator[Text]:
+def _sample_problems(run_data: RunData) -> Iterator[Text]:
     """Report samples that are out of order or from other servers. Lock tests, in their own thread, have no order."""
-    times = [sample.time for sample in evidence.samples if sample.lock_refused is None]
+    times = [sample.time for sample in run_data.samples if sample.lock_refused is None]
     if any(later <= earlier for earlier, later in pairwise(times)):
         yield Text("the samples do not follow each other in time", "采样的时间顺序不对")
-    servers = evidence.states["servers"]["before"]
-    if servers and (unknown_hosts := {host for sample in evidence.samples for host in sample.open} - servers.keys()):
+    servers = run_data.states["servers"]["before"]
+    if servers and (unknown_hosts := {host for sample in run_data.samples for host in sample.open} - servers.keys()):
         yield Text("the samples are of other servers: {}", "采样来自其他服务器：{}").format(
             ", ".join(sorted(unknown_hosts))
         )

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 
 
 @dataclass(frozen=True)
-class Window:
+class FaultWindow:
     """The time from a fault to the next fault, the next planned stop, or the end of the workload."""
 
     fault: Mark
@@ -16,19 +16,19 @@ class Window:
     end: float
 
 
-def windows(evidence: Evidence) -> list[Window]:
+def fault_windows(run_data: RunData) -> list[FaultWindow]:
     """Return one window per fault. Raises CannotJudge if the run has no fault."""
-    return [Window(fault, fault.time, _window_end(evidence, fault.time)) for fault in evidence.faults]
+    return [FaultWindow(fault, fault.time, _window_end(run_data, fault.time)) for fault in run_data.faults]
 
 
-def _window_end(evidence: Evidence, since: float) -> float:
+def _window_end(run_data: RunData, since: float) -> float:
     """Return the time of the next fault or planned stop, or else the end of the workload."""
-    times = [mark.time for mark in (*evidence.faults, *evidence.marks("planned_stop"))]
-    return min([time for time in (*times, workload_end(evidence)) if time > since], default=evidence.end)
+    times = [mark.time for mark in (*run_data.faults, *run_data.marks("planned_stop"))]
+    return min([time for time in (*times, workload_end(run_data)) if time > since], default=run_data.end)
 
 
-def workload_end(evidence: Evidence) -> float:
+def workload_end(run_data: RunData) -> float:
     """Return when the clients stopped sending: the end of the workload mark, or else the last request."""
-    ends = [mark.until for mark in evidence.marks("workload") if mark.until is not None]
-    sent = [record.time for record in evidence.history if record.phase == "invoke"]
-    return max(ends) if ends else max(sent, default=evidence.end)
+    ends = [mark.until for mark in run_data.marks("workload") if mark.until is not None]
+    sent = [record.time for record in run_data.history if record.phase == "invoke"]
+    return max(ends) if ends else max(sent, default=run_data.end)

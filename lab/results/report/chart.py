@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from lab.core.terms import term
 from lab.core.text import Text
 from lab.results.checkers.attempts import Attempt
-from lab.results.report.labels import Label, labels
+from lab.results.report.labels import Label, place_labels
 from lab.results.report.span import LEFT, RIGHT, WIDTH, Span
-from lab.results.run_data import Evidence, Mark, Sample
+from lab.results.run_data import Mark, RunData, Sample
 
 PANEL, STRIP, LANE, GAP, ROW = 84, 20, 22, 14, 17
 STALE_S = 1.0
@@ -63,14 +63,14 @@ class Chart:
     ticks: tuple[tuple[float, str], ...]
 
 
-def draw(evidence: Evidence, tries: Sequence[Attempt], span: Span, name: str, title: str) -> Chart:
+def build_chart(run_data: RunData, tries: Sequence[Attempt], span: Span, name: str, title: str) -> Chart:
     """Build the chart of one time span of a run. `name` must be unique in the page."""
-    zero = min([mark.time for mark in evidence.marks("fault")], default=0.0)
-    marks, rows = labels(evidence, span, zero)
+    zero = min([mark.time for mark in run_data.marks("fault")], default=0.0)
+    marks, rows = place_labels(run_data, span, zero)
     top = rows * ROW + 8.0
     panels, y = _panels(tries, span, top)
-    strips, strip_names, y = _strips(evidence, span, y)
-    steps, step_names, y = _steps(evidence, span, y)
+    strips, strip_names, y = _strips(run_data, span, y)
+    steps, step_names, y = _steps(run_data, span, y)
     servers = ", ".join(panel.server for panel in panels)
     return Chart(
         id=name,
@@ -117,7 +117,7 @@ def _counts(tries: Sequence[Attempt], server: str, span: Span) -> tuple[Counter[
     ok, bad = Counter[int](), Counter[int]()
     for attempt in tries:
         time = attempt.ended if attempt.ended != float("inf") else attempt.invoked
-        if attempt.server == server and span.holds(time):
+        if attempt.server == server and span.contains(time):
             (bad if attempt.bad else ok)[int((time - span.start) / span.bin)] += 1
     return ok, bad
 
@@ -131,13 +131,13 @@ def _bars(counts: Counter[int], span: Span, baseline: float, scale: float) -> st
     return "".join(parts)
 
 
-def _strips(evidence: Evidence, span: Span, y: float) -> tuple[list[ChartBar], list[tuple[float, str]], float]:
-    hosts = sorted({host for sample in evidence.samples for host in sample.open})
+def _strips(run_data: RunData, span: Span, y: float) -> tuple[list[ChartBar], list[tuple[float, str]], float]:
+    hosts = sorted({host for sample in run_data.samples for host in sample.open})
     blocks, names = [], []
     for number, host in enumerate(hosts):
         top = y + number * STRIP
         names.append((top + 11, host))
-        for start, end, double in _open_periods(evidence.samples, host):
+        for start, end, double in _open_periods(run_data.samples, host):
             if end < span.start or start > span.end:
                 continue
             x, width = span.x(start), max(span.x(end) - span.x(start), 1.5)
@@ -166,8 +166,8 @@ def _open_periods(samples: Sequence[Sample], host: str) -> list[tuple[float, flo
     return periods
 
 
-def _steps(evidence: Evidence, span: Span, y: float) -> tuple[list[ChartBar], list[tuple[float, str]], float]:
-    steps = [mark for mark in evidence.marks("step") if mark.end >= span.start and mark.time <= span.end]
+def _steps(run_data: RunData, span: Span, y: float) -> tuple[list[ChartBar], list[tuple[float, str]], float]:
+    steps = [mark for mark in run_data.marks("step") if mark.end >= span.start and mark.time <= span.end]
     if not steps:
         return [], [], y
     blocks = [_step(mark, span, y) for mark in steps]

@@ -9,15 +9,15 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from lab.core.settings import runs_root
-from lab.results.history import GrowingHistory, Phase, Record
+from lab.results.history import LedgerTail, Phase, Record
 from lab.results.store import RUNNING
 
-SHOWN = 90  # seconds of the past
-QUIET = 6.0  # seconds without an answer that count as an outage
-STALE = 20.0  # seconds without a new record, after which a run counts as dead
+WINDOW_S = 90  # seconds of the past
+OUTAGE_AFTER_S = 6.0  # seconds without an answer that count as an outage
+STALE_AFTER_S = 20.0  # seconds without a new record, after which a run counts as dead
 
 
-def under_way(lab: str) -> Path | None:
+def current_run(lab: str) -> Path | None:
     """Return the folder of the lab's newest run that is still being written, or None."""
     root = runs_root()
     newest = [max(folder.glob("2*"), default=None) for top in (root, root / "drills") for folder in top.glob("*/")]
@@ -27,7 +27,7 @@ def under_way(lab: str) -> Path | None:
 
 def _alive(run: Path, lab: str) -> bool:
     try:
-        written = time.time() - (run / "history.jsonl").stat().st_mtime < STALE
+        written = time.time() - (run / "history.jsonl").stat().st_mtime < STALE_AFTER_S
         metadata = json.loads((run / "run.json").read_text(encoding="utf-8"))
         return written and (metadata["state"], metadata["lab"]) == (RUNNING, lab)
     except (OSError, ValueError, KeyError):
@@ -35,7 +35,7 @@ def _alive(run: Path, lab: str) -> bool:
 
 
 @dataclass
-class DeskGroup:
+class ClientGroupStats:
     """Statistics of the clients that belong to one server, whichever server they use now.
 
     Attributes:
@@ -56,7 +56,7 @@ class DeskGroup:
     def down_s(self) -> float:
         """The length of the current outage in seconds; 0 if there is none."""
         seconds = 0.0 if self._unanswered_since is None else self.now - self._unanswered_since
-        return seconds if seconds > QUIET else 0.0
+        return seconds if seconds > OUTAGE_AFTER_S else 0.0
 
     @property
     def standstill_s(self) -> float:
@@ -71,7 +71,7 @@ class DeskGroup:
     @property
     def series(self) -> list[int]:
         """Answers in each of the last SHOWN seconds."""
-        return [self._answers[at] for at in range(int(self.now) - SHOWN, int(self.now))]
+        return [self._answers[at] for at in range(int(self.now) - WINDOW_S, int(self.now))]
 
     def note(self, record: Record) -> None:
         """Update the statistics with one ledger record."""
@@ -87,14 +87,14 @@ class DeskGroup:
             self._unanswered_since = record.time
 
 
-class Follower:
+class LiveStats:
     """Live statistics of each client group, from one run's ledger."""
 
     def __init__(self, run: Path) -> None:
-        self.run, self._ledger = run, GrowingHistory(run / "history.jsonl")
-        self._processed, self._groups = 0, defaultdict[str, DeskGroup](DeskGroup)
+        self.run, self._ledger = run, LedgerTail(run / "history.jsonl")
+        self._processed, self._groups = 0, defaultdict[str, ClientGroupStats](ClientGroupStats)
 
-    def look(self) -> dict[str, DeskGroup]:
+    def look(self) -> dict[str, ClientGroupStats]:
         """Read the new records, and return the statistics by the clients' home server."""
         for record in self._ledger.records[self._processed :]:
             self._groups[record.desk.partition(" ")[0]].note(record)

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 
 from lab.core.text import Language, Text, local
 from lab.results.report.span import RIGHT, WIDTH, Span
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 
-CHARACTER = 6.3
-WORDS = {
+CHARACTER_WIDTH = 6.3
+EVENT_NAMES = {
     "fault": Text("fault", "故障"),
     "detected": Text("detected", "发现"),
     "fenced": Text("fenced", "隔离"),
@@ -35,9 +35,11 @@ class Label:
     anchor: str
 
 
-def labels(evidence: Evidence, span: Span, zero: float) -> tuple[tuple[Label, ...], int]:
+def place_labels(run_data: RunData, span: Span, zero: float) -> tuple[tuple[Label, ...], int]:
     """Return the labels within the span and the number of rows they need. Times are shown relative to `zero`."""
-    events = [mark for mark in evidence.timeline if mark.kind in (*WORDS, "planned_stop") and span.holds(mark.time)]
+    events = [
+        mark for mark in run_data.timeline if mark.kind in (*EVENT_NAMES, "planned_stop") and span.contains(mark.time)
+    ]
     ends: list[float] = []
     placed = []
     for mark in sorted(events, key=lambda entry: entry.time):
@@ -56,8 +58,8 @@ def _text(mark: Mark, zero: float) -> str:
     if mark.kind == "planned_stop":
         return Text("planned stop {}", "计划停机 {}").format(when)
     named = mark.detail.get("fault") or mark.name if mark.kind in ("fault", "heal") else mark.detail.get("to", "")
-    return WORDS[mark.kind] + f" {named} {when}".replace("  ", " ")
+    return EVENT_NAMES[mark.kind] + f" {named} {when}".replace("  ", " ")
 
 
 def _width(text: str) -> float:
-    return sum(CHARACTER * (2 if unicodedata.east_asian_width(letter) in "WF" else 1) for letter in text)
+    return sum(CHARACTER_WIDTH * (2 if unicodedata.east_asian_width(letter) in "WF" else 1) for letter in text)

@@ -11,8 +11,8 @@ from lab.plan.catalogue import Catalogue
 from lab.plan.engine_note import engine_note
 from lab.plan.procedure import Procedure
 from lab.results.report.steps import StepRow, step_rows
-from lab.results.report.table import footnotes, times
-from lab.results.run_data import Evidence, load_evidence
+from lab.results.report.table import footnotes, format_times
+from lab.results.run_data import RunData, load_run_data
 from lab.results.store import StoredRun
 from lab.results.verdict import Outcome, Verdict
 
@@ -43,7 +43,7 @@ def measured_times(catalogue: Catalogue, procedure: Procedure, runs: Iterable[St
             where=", ".join(engines),
             todo=Text("Keep only one engine's runs in runs/", "runs/ 中请只保留一种引擎的演练"),
         )
-    evidences = [load_evidence(run.path) for run, _ in newest]
+    evidences = [load_run_data(run.path) for run, _ in newest]
     return "\n\n".join([_rehearsals(newest), _steps(catalogue, evidences), engine_note(engines[0])])
 
 
@@ -59,7 +59,7 @@ def _newest(procedure: str, runs: Iterable[StoredRun]) -> list[tuple[StoredRun, 
 
 def _rehearsals(newest: Sequence[tuple[StoredRun, Verdict]]) -> str:
     rows = [
-        f"| {verdict.trigger} | {verdict.target or '-'} | {' | '.join(times(verdict.figures))} "
+        f"| {verdict.trigger} | {verdict.target or '-'} | {' | '.join(format_times(verdict.figures))} "
         f"| {_number(verdict.figures.get('lost'))} | {verdict.figures.get('operations', 0)} "
         f"| {str(run.run.get('started', ''))[:10]} |"
         for run, verdict in newest
@@ -71,12 +71,12 @@ def _rehearsals(newest: Sequence[tuple[StoredRun, Verdict]]) -> str:
     return "\n".join([*head, *rows, *(f"\n\\{note}" for note in footnotes(verdict.figures for _, verdict in newest))])
 
 
-def _steps(catalogue: Catalogue, evidences: Sequence[Evidence]) -> str:
+def _steps(catalogue: Catalogue, evidences: Sequence[RunData]) -> str:
     rows: dict[str, list[StepRow]] = {}
     human: set[str] = set()
-    for evidence in evidences:
-        human |= {mark.clause for mark in evidence.marks("step") if mark.detail.get("human")}
-        for row in step_rows(evidence, catalogue):
+    for run_data in evidences:
+        human |= {mark.clause for mark in run_data.marks("step") if mark.detail.get("human")}
+        for row in step_rows(run_data, catalogue):
             if row.good:
                 rows.setdefault(row.clause, []).append(row)
     lines = ["| clause | median, s | longest, s | runs |", "|---|---|---|---|"]

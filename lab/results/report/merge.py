@@ -12,11 +12,11 @@ from lab.core.errors import BadInput, CannotJudge
 from lab.core.text import Text
 from lab.results.checkers.judge import time_may_explain
 from lab.results.report.page import write_report
-from lab.results.report.trend import rehearsal_of
+from lab.results.report.trend import rehearsal_key
 from lab.results.store import FINISHED, StoredRun, private_runs, runs_below
 
 
-def merged(folders: Sequence[Path]) -> tuple[list[StoredRun], list[str]]:
+def merge_runs(folders: Sequence[Path]) -> tuple[list[StoredRun], list[str]]:
     """Copy the runs below these folders into `runs/`.
 
     Returns:
@@ -35,7 +35,7 @@ def merged(folders: Sequence[Path]) -> tuple[list[StoredRun], list[str]]:
         )
     counted: dict[tuple[str, ...], StoredRun | None] = {}
     for run in sorted((run for folder in folders for run in _runs(folder)), key=lambda run: run.run.get("started", "")):
-        procedure, trigger, target, engine = rehearsal_of(run)
+        procedure, trigger, target, engine = rehearsal_key(run)
         build = (engine, str(run.run.get("plan_hash")), str((run.run.get("git") or {}).get("commit")))
         for name in run.run.get("wanted", ()):
             counted.setdefault((name, *build), None)

@@ -16,14 +16,14 @@ from lab.plan.engine_note import engine_note
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.availability import availability
 from lab.results.checkers.judge import CHECKERS, findings_by_heading
-from lab.results.report.chart import draw
+from lab.results.report.chart import build_chart
 from lab.results.report.phases import Milestone, phases
 from lab.results.report.span import Span
 from lab.results.report.steps import step_rows
-from lab.results.report.table import footnotes, times
-from lab.results.report.trend import Picture, compared_with_the_last, picture, points_of, rehearsal_of
-from lab.results.run_data import Evidence, load_evidence
-from lab.results.store import runs_below, stored_verdict, write_whole
+from lab.results.report.table import footnotes, format_times
+from lab.results.report.trend import TrendChart, describe_change, rehearsal_key, trend_chart, trend_points
+from lab.results.run_data import RunData, load_run_data
+from lab.results.store import runs_below, stored_verdict, write_atomically
 from lab.results.verdict import Outcome, Verdict
 
 TEMPLATES = Path(__file__).parent
@@ -50,31 +50,31 @@ def write_report(directory: Path) -> Path:
             todo=Text("Run `lab report --check` on it first", "请先对它运行 `lab report --check`"),
         )
     path = directory / "report.html"
-    write_whole(path, render(load_evidence(directory), verdict, history=_history(directory)))
+    write_atomically(path, render(load_run_data(directory), verdict, history=_history(directory)))
     return path
 
 
 @dataclass(frozen=True)
-class History:
+class RunTrend:
     """The trend of a rehearsal's runs: a sentence that compares the last two outages, and a chart."""
 
     compared: str = ""
-    picture: Picture | None = None
+    picture: TrendChart | None = None
 
 
-def _history(directory: Path) -> History:
+def _history(directory: Path) -> RunTrend:
     """Build the trend of this run and the earlier runs of the same rehearsal."""
     runs = runs_below(directory.parent.parent, directory.parent.name)
     current = next((run for run in runs if run.path == directory), None)
     if current is None:
-        return History()
-    comparable = [run for run in runs[: runs.index(current) + 1] if rehearsal_of(run) == rehearsal_of(current)]
-    points = points_of(comparable)
-    return History(compared_with_the_last(points), picture(points))
+        return RunTrend()
+    comparable = [run for run in runs[: runs.index(current) + 1] if rehearsal_key(run) == rehearsal_key(current)]
+    points = trend_points(comparable)
+    return RunTrend(describe_change(points), trend_chart(points))
 
 
 def render(
-    evidence: Evidence, verdict: Verdict, catalogue: Catalogue | None = None, history: History | None = None
+    run_data: RunData, verdict: Verdict, catalogue: Catalogue | None = None, history: RunTrend | None = None
 ) -> str:
     """Render the report as HTML in the reader's language. All data from the run is escaped."""
     catalogue = catalogue or read_catalogue()
@@ -84,19 +84,19 @@ def render(
         .get_template("page.html.j2")
         .render(
             css=(TEMPLATES / "page.css").read_text(encoding="utf-8"),
-            evidence=evidence,
+            run_data=run_data,
             verdict=verdict,
             checkers=CHECKERS,
             headings=findings_by_heading(verdict),
             title=procedure.title if procedure else None,
-            figures=_figures(evidence, verdict),
-            groups=availability(evidence) if verdict.finding("outage") else [],
+            figures=_figures(run_data, verdict),
+            groups=availability(run_data) if verdict.finding("outage") else [],
             footnotes=footnotes([verdict.figures]),
-            charts=_charts(evidence),
-            phases=_phases(evidence),
-            steps=step_rows(evidence, catalogue),
+            charts=_charts(run_data),
+            phases=_phases(run_data),
+            steps=step_rows(run_data, catalogue),
             note=engine_note(verdict.engine),
-            history=history or History(),
+            history=history or RunTrend(),
         )
     )
 
@@ -115,10 +115,10 @@ def _environment() -> Environment:
     return environment
 
 
-def _figures(evidence: Evidence, verdict: Verdict) -> list[Figure]:
+def _figures(run_data: RunData, verdict: Verdict) -> list[Figure]:
     figures, limits = verdict.figures, verdict.limits
     lost = figures.get("lost")
-    outage, planned = (cell if cell == "-" else cell + Text(" s", " 秒") for cell in times(figures))
+    outage, planned = (cell if cell == "-" else cell + Text(" s", " 秒") for cell in format_times(figures))
     return [
         Figure(
             outage,
@@ -169,12 +169,12 @@ def _samples(verdict: Verdict) -> str:
     return "" if samples == "-" else Text("of {} samples", "共 {} 次采样").format(samples)
 
 
-def _charts(evidence: Evidence) -> list[Any]:
-    tries = attempts(evidence.history)
-    faults = evidence.marks("fault")
+def _charts(run_data: RunData) -> list[Any]:
+    tries = attempts(run_data.history)
+    faults = run_data.marks("fault")
     close_ups = [
-        draw(
-            evidence,
+        build_chart(
+            run_data,
             tries,
             Span(max(f.time - BEFORE_S, 0), f.time + AFTER_S),
             f"fault-{i}",
@@ -184,9 +184,9 @@ def _charts(evidence: Evidence) -> list[Any]:
     ]
     return [
         *close_ups,
-        draw(evidence, tries, Span(0.0, max(evidence.end, 1.0)), "whole", Text("The whole run", "演练全程")),
+        build_chart(run_data, tries, Span(0.0, max(run_data.end, 1.0)), "whole", Text("The whole run", "演练全程")),
     ]
 
 
-def _phases(evidence: Evidence) -> list[Milestone]:
-    return phases(evidence) if evidence.marks("fault") else []
+def _phases(run_data: RunData) -> list[Milestone]:
+    return phases(run_data) if run_data.marks("fault") else []

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from lab.core.terms import term
 from lab.core.text import Text
 from lab.results.checkers.availability import ServiceClass, availability
-from lab.results.checkers.windows import windows, workload_end
-from lab.results.run_data import Evidence
+from lab.results.checkers.windows import fault_windows, workload_end
+from lab.results.run_data import RunData
 
-WORDS = {
+EVENT_NAMES = {
     "detected": Text("the cluster detected the failure", "集群发现故障"),
     "fenced": Text("the failed node was fenced", "故障节点被隔离"),
     "takeover": Text("the database moved", "数据库完成切换"),
@@ -29,21 +29,21 @@ class Milestone:
     step: float
 
 
-def phases(evidence: Evidence) -> list[Milestone]:
+def phases(run_data: RunData) -> list[Milestone]:
     """List the moments after each fault: what the cluster did, and when each group's longest outage ended."""
-    milestones, groups = [], availability(evidence)
-    for number, window in enumerate(windows(evidence), 1):
+    milestones, groups = [], availability(run_data)
+    for number, window in enumerate(fault_windows(run_data), 1):
         events = [
-            (mark.time, WORDS[mark.kind])
-            for mark in evidence.timeline
-            if mark.kind in WORDS and window.start <= mark.time <= window.end
+            (mark.time, EVENT_NAMES[mark.kind])
+            for mark in run_data.timeline
+            if mark.kind in EVENT_NAMES and window.start <= mark.time <= window.end
         ]
         for group in groups:
             outages = [
                 gap for gap in group.periods[ServiceClass.OUTAGE] if window.start < gap.end and gap.start < window.end
             ]
             longest = max(outages, key=lambda gap: gap.seconds, default=None)
-            if longest and longest.end < workload_end(evidence):
+            if longest and longest.end < workload_end(run_data):
                 events.append((longest.end, Text("{} clients served again", "{}业务恢复").format(term(group.name))))
         previous = window.start
         for time, name in sorted(events):
@@ -52,16 +52,16 @@ def phases(evidence: Evidence) -> list[Milestone]:
     return milestones
 
 
-def first_moments(evidence: Evidence) -> dict[str, float]:
+def first_event_times(run_data: RunData) -> dict[str, float]:
     """Return the seconds from the fault to the first event of each kind, including any group's first commit.
 
     Raises CannotJudge if there was no fault.
     """
-    events = [(FIRST_COMMIT if p.name.endswith("served again") else p.name, p.since) for p in phases(evidence)]
-    fault = evidence.faults[0].time
+    events = [(FIRST_COMMIT if p.name.endswith("served again") else p.name, p.since) for p in phases(run_data)]
+    fault = run_data.faults[0].time
     events += [
         (Text("{} started", "{} 已启动").format(m.detail.get("resource")), m.time - fault)
-        for m in evidence.marks("started")
+        for m in run_data.marks("started")
     ]
     first: dict[str, float] = {}
     for name, since in sorted(events, key=lambda item: item[1]):

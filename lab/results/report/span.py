@@ -27,7 +27,7 @@ class Span:
         share = (min(max(time, self.start), self.end) - self.start) / self.seconds
         return round(LEFT + share * (WIDTH - LEFT - RIGHT), 1)
 
-    def holds(self, time: float) -> bool:
+    def contains(self, time: float) -> bool:
         """Return whether a time lies within the span."""
         return self.start <= time <= self.end
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from lab.core.terms import term
 from lab.core.text import COLON, Text
 from lab.plan.catalogue import Catalogue
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 
 BLANK = Text("", "")
 
@@ -25,12 +25,12 @@ class StepRow:
     good: bool
 
 
-def step_rows(evidence: Evidence, catalogue: Catalogue) -> list[StepRow]:
+def step_rows(run_data: RunData, catalogue: Catalogue) -> list[StepRow]:
     """Return a row for each required step, in plan order, and then for any other step that was performed."""
-    required = list(evidence.owed.procedure)
-    steps = evidence.marks("step")
+    required = list(run_data.required_steps.procedure)
+    steps = run_data.marks("step")
     marks = {mark.clause: mark for mark in steps if mark.clause in required or mark.detail.get("status") != "skipped"}
-    zero = min([mark.time for mark in evidence.marks("fault")], default=0.0)
+    zero = min([mark.time for mark in run_data.marks("fault")], default=0.0)
     return [
         _row(name, marks.get(name), catalogue, zero) for name in [*required, *(m for m in marks if m not in required)]
     ]

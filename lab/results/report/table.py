@@ -17,7 +17,7 @@ from lab.core.terms import term
 from lab.core.text import Text, escaped, labelled, local
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.judge import time_may_explain
-from lab.results.report.trend import Rehearsal, TrendPoint
+from lab.results.report.trend import RehearsalKey, TrendPoint
 from lab.results.store import StoredRun
 from lab.results.verdict import Outcome, Verdict
 
@@ -32,17 +32,17 @@ COLUMNS = (
     Text("operations", "业务笔数"),
     Text("engine", "数据库引擎"),
 )
-PRESSURE = Text(
+CPU_PRESSURE_NOTE = Text(
     "this machine was short of processors: some program waited for one {:.0%} of the time",
     "本机处理器过于繁忙：{:.0%} 的时间有程序在等待处理器",
 )
 FOOTNOTE = "* " + SIMULATED
-SCARCE = 0.3  # CPU pressure from which it may explain a missed time limit
-NUMBERS = {"outage (RTO)", "planned s", "lost (RPO)", "operations"}
+HIGH_CPU_PRESSURE = 0.3  # CPU pressure from which it may explain a missed time limit
+NUMERIC_COLUMNS = {"outage (RTO)", "planned s", "lost (RPO)", "operations"}
 WIDTHS = {"verdict": 8, "outage (RTO)": 12, "planned s": 9, "lost (RPO)": 10, "operations": 10, "engine": 11}
 
 
-def times(figures: Mapping[str, Any]) -> tuple[str, str]:
+def format_times(figures: Mapping[str, Any]) -> tuple[str, str]:
     """Format a verdict's longest outage and its planned time. `*` refers to FOOTNOTE; "-" was not measured."""
     outage, planned = figures.get("outage_s"), figures.get("planned_s")
     return (
@@ -53,10 +53,10 @@ def times(figures: Mapping[str, Any]) -> tuple[str, str]:
 
 def footnotes(figures: Iterable[Mapping[str, Any]]) -> list[Text]:
     """Return FOOTNOTE if the times of one of these verdicts refer to it."""
-    return [FOOTNOTE] if any("*" in cell for values in figures for cell in times(values)) else []
+    return [FOOTNOTE] if any("*" in cell for values in figures for cell in format_times(values)) else []
 
 
-def row(verdict: Verdict) -> tuple[str, ...]:
+def verdict_row(verdict: Verdict) -> tuple[str, ...]:
     """Return one verdict's cells, in the order of COLUMNS; "-" for what was not measured."""
     figures = verdict.figures
     lost = figures.get("lost")
@@ -64,7 +64,7 @@ def row(verdict: Verdict) -> tuple[str, ...]:
         verdict.procedure,
         f"{verdict.trigger}, {verdict.target}" if verdict.target else verdict.trigger,
         term(verdict.verdict),
-        *times(figures),
+        *format_times(figures),
         "-" if lost is None else str(lost),
         str(figures.get("operations") or "-"),
         verdict.engine,
@@ -75,10 +75,12 @@ def verdict_table(verdicts: Sequence[Verdict]) -> Table:
     """Build the table of verdicts; outside a terminal it prints as plain text."""
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False)
     for name in COLUMNS:
-        table.add_column(local(name), justify="right" if name in NUMBERS else "left", no_wrap=name != "trigger")
+        table.add_column(local(name), justify="right" if name in NUMERIC_COLUMNS else "left", no_wrap=name != "trigger")
     for verdict in verdicts:
         style = STYLES[verdict.verdict]
-        table.add_row(*(Styled(_display_text(cell), style if cell == verdict.verdict else "") for cell in row(verdict)))
+        table.add_row(
+            *(Styled(_display_text(cell), style if cell == verdict.verdict else "") for cell in verdict_row(verdict))
+        )
     return table
 
 
@@ -100,20 +102,20 @@ class GrowingTable:
 
     def add(self, verdict: Verdict, note: str = "") -> None:
         """Print one more row and, below it, why a verdict is not pass."""
-        self._line(row(verdict), STYLES[verdict.verdict], note)
-        for text in (*reasons(verdict), *verdict.caveats):
+        self._line(verdict_row(verdict), STYLES[verdict.verdict], note)
+        for text in (*failure_reasons(verdict), *verdict.caveats):
             self.console.print(Styled(f"  {local(text)}", STYLES[verdict.verdict]), soft_wrap=True)
 
     def _line(self, cells: Sequence[str], style: str = "", note: str = "") -> None:
         text = Styled()
         for name, width, cell in zip(COLUMNS, self._widths, cells, strict=True):
             gap = " " * (width - cell_len(local(cell)))
-            padded = gap + local(cell) if name in NUMBERS else local(cell) + gap
+            padded = gap + local(cell) if name in NUMERIC_COLUMNS else local(cell) + gap
             text.append(padded, style if name == "verdict" else "").append("  ")
         self.console.print(text.append(local(note)), soft_wrap=True)
 
 
-def reasons(verdict: Verdict) -> list[str]:
+def failure_reasons(verdict: Verdict) -> list[str]:
     """Return a line for each finding that keeps a verdict from passing, with its first detail."""
     failures = [finding for finding in verdict.findings if finding.red]
     lines: list[str] = [
@@ -123,8 +125,8 @@ def reasons(verdict: Verdict) -> list[str]:
     ]
     lines = [*map(masked_error, lines)]
     pressure = verdict.figures.get("cpu_pressure")
-    busy = pressure is not None and pressure >= SCARCE and failures and time_may_explain(verdict)
-    return [*lines, PRESSURE.format(pressure)] if busy else lines
+    busy = pressure is not None and pressure >= HIGH_CPU_PRESSURE and failures and time_may_explain(verdict)
+    return [*lines, CPU_PRESSURE_NOTE.format(pressure)] if busy else lines
 
 
 def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) -> None:
@@ -133,9 +135,9 @@ def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) 
     console.print(verdict_table(verdicts))
     _print_footnotes(console, (verdict.figures for verdict in verdicts))
     for verdict in verdicts:
-        for text in (*reasons(verdict), *verdict.caveats):
+        for text in (*failure_reasons(verdict), *verdict.caveats):
             console.print(
-                Styled(_display_text(f"{verdict.procedure}: {row(verdict)[1]}: {local(text)}")), soft_wrap=True
+                Styled(_display_text(f"{verdict.procedure}: {verdict_row(verdict)[1]}: {local(text)}")), soft_wrap=True
             )
 
 
@@ -145,7 +147,11 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
         *map(local, (Text("run", "演练"), Text("state", "状态"), *COLUMNS[1:])), box=box.SIMPLE_HEAD, pad_edge=False
     )
     for run in runs:
-        cells = row(run.verdict)[1:] if run.verdict else (str(run.run.get("trigger", "")), *["-"] * (len(COLUMNS) - 2))
+        cells = (
+            verdict_row(run.verdict)[1:]
+            if run.verdict
+            else (str(run.run.get("trigger", "")), *["-"] * (len(COLUMNS) - 2))
+        )
         table.add_row(
             *(
                 Styled(_display_text(cell))
@@ -157,7 +163,7 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
     _print_footnotes(console, (run.verdict.figures for run in runs if run.verdict))
 
 
-def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Console | None = None) -> None:
+def print_trends(trends: Mapping[RehearsalKey, Sequence[TrendPoint]], console: Console | None = None) -> None:
     """Print a table for each rehearsal, with each run's outage and phases."""
     console = console or wide_console()
     for (procedure, trigger, target, engine), points in trends.items():
@@ -175,7 +181,7 @@ def print_trends(trends: Mapping[Rehearsal, Sequence[TrendPoint]], console: Cons
                 point.commit,
                 point.machine,
                 local(term(point.verdict)),
-                *times(vars(point)),
+                *format_times(vars(point)),
                 *moments,
             )
         console.print(table)

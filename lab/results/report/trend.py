@@ -12,10 +12,10 @@ from typing import Any
 from lab.core.errors import CannotJudge
 from lab.core.text import Text
 from lab.results.report.phases import phases
-from lab.results.run_data import load_evidence
+from lab.results.run_data import load_run_data
 from lab.results.store import StoredRun
 
-SHOWN = 20  # the newest runs of each rehearsal
+MAX_RUNS = 20  # the newest runs of each rehearsal
 WIDTH, HEIGHT, LEFT, TOP = 1120.0, 150.0, 60.0, 14.0
 
 
@@ -38,30 +38,30 @@ class TrendPoint:
         return {**asdict(self), "path": str(self.path)}
 
 
-Rehearsal = tuple[str, str, str, str]  # procedure, trigger, target, engine
+RehearsalKey = tuple[str, str, str, str]  # procedure, trigger, target, engine
 
 
-def trends(runs: Sequence[StoredRun], *, moments: bool = True) -> dict[Rehearsal, list[TrendPoint]]:
-    """Return the trend points of each rehearsal, oldest first; see `points_of` for `moments`."""
-    stored: dict[Rehearsal, list[StoredRun]] = defaultdict(list)
+def trends(runs: Sequence[StoredRun], *, moments: bool = True) -> dict[RehearsalKey, list[TrendPoint]]:
+    """Return the trend points of each rehearsal, oldest first; see `trend_points` for `moments`."""
+    stored: dict[RehearsalKey, list[StoredRun]] = defaultdict(list)
     for run in runs:
         if run.verdict:
-            stored[rehearsal_of(run)].append(run)
-    return {name: points_of(group, moments=moments) for name, group in sorted(stored.items())}
+            stored[rehearsal_key(run)].append(run)
+    return {name: trend_points(group, moments=moments) for name, group in sorted(stored.items())}
 
 
-def points_of(runs: Sequence[StoredRun], *, moments: bool = False) -> list[TrendPoint]:
+def trend_points(runs: Sequence[StoredRun], *, moments: bool = False) -> list[TrendPoint]:
     """Return trend points for the newest runs. With `moments`, also read their phases, which is slower."""
-    return [_point(run, moments) for run in runs[-SHOWN:]]
+    return [_point(run, moments) for run in runs[-MAX_RUNS:]]
 
 
-def rehearsal_of(run: StoredRun) -> Rehearsal:
+def rehearsal_key(run: StoredRun) -> RehearsalKey:
     """Return (procedure, trigger, target, engine); runs are comparable if these are equal."""
     procedure, trigger, target, engine = (str(run.run.get(n, "")) for n in ("procedure", "trigger", "target", "engine"))
     return procedure, trigger, target, engine
 
 
-def compared_with_the_last(points: Sequence[TrendPoint]) -> str:
+def describe_change(points: Sequence[TrendPoint]) -> str:
     """Describe how the last outage differs from the previous one; empty if there is nothing to compare."""
     measured = [point for point in points if point.outage_s is not None]
     if len(measured) < 2 or measured[-1] is not points[-1]:
@@ -81,7 +81,7 @@ def compared_with_the_last(points: Sequence[TrendPoint]) -> str:
 
 
 @dataclass(frozen=True)
-class Picture:
+class TrendChart:
     """A chart of a rehearsal's outages. `dots` are (x, y, CSS class, title); `ticks` are (y, label)."""
 
     dots: tuple[tuple[float, float, str, str], ...]
@@ -91,7 +91,7 @@ class Picture:
     left: float = LEFT
 
 
-def picture(points: Sequence[TrendPoint]) -> Picture | None:
+def trend_chart(points: Sequence[TrendPoint]) -> TrendChart | None:
     """Build the trend chart; None if fewer than two runs measured an outage."""
     measured = [(point, point.outage_s) for point in points if point.outage_s is not None]
     if len(measured) < 2:
@@ -109,7 +109,7 @@ def picture(points: Sequence[TrendPoint]) -> Picture | None:
         )
         for number, (point, outage) in enumerate(measured)
     )
-    return Picture(dots, tuple((TOP + height * (1 - share), f"{longest * share:.1f} s") for share in (0, 0.5, 1)))
+    return TrendChart(dots, tuple((TOP + height * (1 - share), f"{longest * share:.1f} s") for share in (0, 0.5, 1)))
 
 
 def _point(run: StoredRun, moments: bool) -> TrendPoint:
@@ -129,5 +129,5 @@ def _point(run: StoredRun, moments: bool) -> TrendPoint:
 
 def _moments(path: Path) -> dict[str, float]:
     with suppress(CannotJudge):
-        return {phase.name: round(phase.since, 2) for phase in phases(load_evidence(path)) if phase.fault == 1}
+        return {phase.name: round(phase.since, 2) for phase in phases(load_run_data(path)) if phase.fault == 1}
     return {}

@@ -37,10 +37,12 @@ CUT = Text("the ledger was cut short: {} records instead of {}", "台账被截�
 
 def outline(files: Mapping[str, bytes]) -> Outline:
     """Summarise a run's files (name -> content), even damaged ones, for its seal."""
-    run, verdict = parsed(files.get("run.json", b"")), parsed(files.get("verdict.json", b""))
+    run, verdict = parse_json_object(files.get("run.json", b"")), parse_json_object(files.get("verdict.json", b""))
     values = {**_mapping(verdict.get("figures")), **run, "verdict": verdict.get("verdict")}
     records = [
-        record for record in map(parsed, files.get("history.jsonl", b"").splitlines()) if record and END not in record
+        record
+        for record in map(parse_json_object, files.get("history.jsonl", b"").splitlines())
+        if record and END not in record
     ]
     events = [" ".join([str(record.get(name)) for name in ENVELOPE]) for record in records]
     timed = [f"{record.get('time')} {event}" for record, event in zip(records, events, strict=True)]
@@ -61,7 +63,7 @@ def differences(sealed: Outline, now: Outline) -> Iterator[Text]:
             yield CHANGED.format(Text(f"the limit {name}", f"限值 {name} "), value, now["limits"].get(name))
 
 
-def parsed(content: bytes) -> dict[str, Any]:
+def parse_json_object(content: bytes) -> dict[str, Any]:
     """Parse a JSON object; return an empty dict for anything else."""
     with suppress(ValueError):
         return _mapping(json.loads(content.decode()))

@@ -13,15 +13,15 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.text import SEMICOLON, Text, escaped
-from lab.results.history import broken_link
-from lab.results.seal.outline import differences, outline, parsed
+from lab.results.history import first_broken_link
+from lab.results.seal.outline import differences, outline, parse_json_object
 from lab.results.seal.signature import Key, own_fingerprint, signer, signing_key, write_signed
 from lab.results.verdict import Finding, Outcome, Verdict, worst
 
 SEAL, DRILL = "seal.json", "drill.json"
 ORIGINAL = "original-seal.json"  # in a pseudonymised copy: the seal that the run got when it ended
 # Not report.html, which is made from these, nor logs/, to which a suite's shared clients keep writing.
-SEALED = {
+SEALED_FILES = {
     "run.json": Text("the run's description", "演练说明"),
     "history.jsonl": Text("the ledger", "台账"),
     "timeline.json": Text("the timeline", "时间线"),
@@ -31,8 +31,8 @@ SEALED = {
     "verdict.json": Text("the verdict", "演练结论"),
     "plan.json": Text("the plan's text", "预案文本"),
 }
-TRUST_IT = Text("If you know that key, name it with --trust", "如果认可该密钥，请用 --trust 指定")
-LIMITS_OF_A_SEAL = Text(
+TRUST_HINT = Text("If you know that key, name it with --trust", "如果认可该密钥，请用 --trust 指定")
+SEAL_DISCLAIMER = Text(
     "A seal shows that nothing was changed without this key. It cannot show that the key's holder was honest or that "
     "the machine's clock was right; witnesses do that, by signing the sign-in sheet on the day.",
     "封存只能证明未持有该密钥的人没有改动过记录，不能证明密钥持有人未作假，也不能证明计算机时钟准确；"
@@ -75,7 +75,7 @@ class Seal:
             return verdict
         if self.changes:
             verdict = replace(verdict, engine="?", findings=(), figures=dict.fromkeys(verdict.figures))
-        advice = (TRUST_IT,) if self.trusted([self.signer]) else ()
+        advice = (TRUST_HINT,) if self.trusted([self.signer]) else ()
         return replace(
             verdict,
             verdict=worst([verdict.verdict, outcome]),
@@ -105,10 +105,10 @@ def seal_drill(entry: str) -> None:
             attach_drill(Path(record["run"]), record, signing_key())
 
 
-def inspect(path: Path, *, quick: bool = False) -> Seal:
+def check_seal(path: Path, *, quick: bool = False) -> Seal:
     """Check a run's seal; a run that was killed has none. quick: skip the hash chain of a ledger that is signed."""
     files, key = _files(path), signer(path / SEAL)
-    run = parsed(files.get("run.json", b""))
+    run = parse_json_object(files.get("run.json", b""))
     if key and run.get("state") != "running":
         return Seal(key, (*_changes(path, files), *(() if quick else _chain(files)), *_same_key(path, run, key)))
     if run.get("state") != "running" and (path / SEAL).exists():
@@ -128,9 +128,9 @@ def outline_of(path: Path) -> Mapping[str, Any]:
 
 
 def _changes(path: Path, files: Mapping[str, bytes]) -> Iterator[Text]:
-    sealed, current = parsed((path / SEAL).read_bytes()), _digests(files)
+    sealed, current = parse_json_object((path / SEAL).read_bytes()), _digests(files)
     try:
-        changed = [name for name in SEALED if sealed["sha256"].get(name) != current.get(name)]
+        changed = [name for name in SEALED_FILES if sealed["sha256"].get(name) != current.get(name)]
         yield from differences(sealed["outline"], outline(files)) if changed else ()
     except (KeyError, TypeError, AttributeError):
         yield Text("the seal cannot be read", "封存文件无法读取")
@@ -139,11 +139,11 @@ def _changes(path: Path, files: Mapping[str, bytes]) -> Iterator[Text]:
         problem = (
             Text("is not the file that was sealed", "与封存时不同") if name in current else Text("is missing", "缺失")
         )
-        yield Text("{} ({}) {}", "{}（{}）{}").format(name, SEALED[name], problem)
+        yield Text("{} ({}) {}", "{}（{}）{}").format(name, SEALED_FILES[name], problem)
 
 
 def _chain(files: Mapping[str, bytes]) -> Iterator[Text]:
-    if line := broken_link(files.get("history.jsonl", b"")):
+    if line := first_broken_link(files.get("history.jsonl", b"")):
         yield Text(f"the ledger's hash chain breaks at line {line}", f"台账的哈希链在第 {line} 行断开")
 
 
@@ -151,13 +151,13 @@ def _same_key(path: Path, run: Mapping[str, Any], key: str) -> Iterator[Text]:
     if run.get("signer", key) != key:
         yield Text("it was sealed again with another key", "记录被另一把密钥重新封存")
     if (path / DRILL).exists() or (path / f"{DRILL}.sig").exists():
-        signed = parsed((path / DRILL).read_bytes()) if signer(path / DRILL) == key else {}
+        signed = parse_json_object((path / DRILL).read_bytes()) if signer(path / DRILL) == key else {}
         if signed.get("seal") != sha256((path / SEAL).read_bytes()):
             yield Text("the drill's record was changed, or is another run's", "培训记录被改动，或属于另一次演练")
 
 
 def _files(path: Path) -> dict[str, bytes]:
-    return {name: (path / name).read_bytes() for name in SEALED if (path / name).is_file()}
+    return {name: (path / name).read_bytes() for name in SEALED_FILES if (path / name).is_file()}
 
 
 def _digests(files: Mapping[str, bytes]) -> dict[str, str]:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from lab.core.errors import BadInput, LabError, unforeseen
+from lab.core.errors import BadInput, LabError, wrap_unexpected_error
 
 if TYPE_CHECKING:  # only the server's commands need the driver
     import oracledb
@@ -114,10 +114,10 @@ def serve(data: Path, port: int, browser: bool) -> None:
 @DIRECTORY
 def pull(data: Path) -> None:
     """Download the newest base data (nightly, on the PC). Exit status 1 if that fails."""
-    from lab.sample.cashier.download import fetch
+    from lab.sample.cashier.download import fetch_base_data
     from lab.sample.cashier.identity import read_identity
 
-    fetched, problem = fetch(data, read_identity(data))
+    fetched, problem = fetch_base_data(data, read_identity(data))
     click.echo(f"base data version {fetched.version} of {fetched.made_at:%F %T} UTC" if fetched else "no base data")
     if problem:
         click.echo(f"cashier: {problem}", err=True)
@@ -173,16 +173,16 @@ def import_(
     Prints the result as JSON. Exit status 1: there are conflicts to resolve by hand.
     """
     from lab.sample.cashier.basedata import read_base_data
-    from lab.sample.cashier.collection import read_collected
-    from lab.sample.cashier.importer import Papers, import_collected
+    from lab.sample.cashier.collection import read_transaction_file
+    from lab.sample.cashier.importer import PaperEvidence, import_transactions
     from lab.sample.cashier.keys import public_key, read_key_text
 
     centre = public_key(read_key_text(centre_key), str(centre_key))
     approved = [read_base_data(path.read_bytes(), centre, str(path)) for path in prices]
-    collected = read_collected(file.read_bytes(), read_key_text(keys), str(file))
+    collected = read_transaction_file(file.read_bytes(), read_key_text(keys), str(file))
     with _main_database(user, dsn) as connection:
         by_version = {data.version: data for data in approved}
-        result = import_collected(connection, collected, by_version, Papers(report, spoiled, dict(invoice)))
+        result = import_transactions(connection, collected, by_version, PaperEvidence(report, spoiled, dict(invoice)))
     click.echo(json.dumps({**asdict(result), "clean": result.clean}, ensure_ascii=False, default=str))
     sys.exit(0 if result.clean else 1)
 
@@ -210,10 +210,10 @@ def collect(data: Path, user: str, out: Path) -> None:
     """Write this PC's signed transaction file for the import. Stop the program first, or use its page."""
     from lab.sample.cashier.collection import collect as collected
     from lab.sample.cashier.desk import CashierDesk
-    from lab.sample.cashier.users import need
+    from lab.sample.cashier.users import require_role
 
     desk = CashierDesk(data)
-    need(desk.log_on(user, _password()), "centre")
+    require_role(desk.log_on(user, _password()), "centre")
     parts = desk.parts()
     out.write_bytes(collected(parts.store, parts.identity, parts.audit, user))
     desk.close()
@@ -238,10 +238,10 @@ def audit(data: Path, user: str) -> None:
 @PC_KEYS
 def read_(file: Path, keys: Path) -> None:
     """Check a collected file and print it as JSON lines: its head, its records, its audit trail."""
-    from lab.sample.cashier.collection import read_collected
+    from lab.sample.cashier.collection import read_transaction_file
     from lab.sample.cashier.keys import read_key_text
 
-    collected = read_collected(file.read_bytes(), read_key_text(keys), str(file))
+    collected = read_transaction_file(file.read_bytes(), read_key_text(keys), str(file))
     for row in ({**collected.head, "digest": collected.digest}, *collected.records, *map(asdict, collected.trail)):
         click.echo(json.dumps(row, ensure_ascii=False))
 
@@ -278,7 +278,7 @@ def main() -> int:
     except (click.exceptions.Abort, KeyboardInterrupt):
         return 130
     except Exception as error:
-        click.echo(f"cashier: {unforeseen(error).line()}", err=True)
+        click.echo(f"cashier: {wrap_unexpected_error(error).line()}", err=True)
         return 2
     return 0
 

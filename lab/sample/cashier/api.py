@@ -9,14 +9,14 @@ from fastapi import APIRouter, Depends, Request, Response
 
 from lab.sample.cashier import request_bodies
 from lab.sample.cashier.collection import collect
-from lab.sample.cashier.desk import CashierDesk, Parts
+from lab.sample.cashier.desk import CashierDesk, CashierServices
 from lab.sample.cashier.money import Price
 from lab.sample.cashier.sales import Sale
 from lab.sample.cashier.sessions import Sessions
 from lab.sample.cashier.shiftreport import shift_report
-from lab.sample.cashier.shifts import need_shift
-from lab.sample.cashier.status import situation
-from lab.sample.cashier.users import PcUser, need
+from lab.sample.cashier.shifts import require_shift
+from lab.sample.cashier.status import page_status
+from lab.sample.cashier.users import PcUser, require_role
 
 COOKIE = "cashier"
 router = APIRouter(prefix="/api")
@@ -36,13 +36,13 @@ def _user(request: Request) -> PcUser:
     return _sessions(request).user(request.cookies.get(COOKIE))
 
 
-def _parts(request: Request) -> Parts:
+def _parts(request: Request) -> CashierServices:
     _user(request)
     return _desk(request).parts()
 
 
 CurrentUser = Annotated[PcUser, Depends(_user)]
-OpenParts = Annotated[Parts, Depends(_parts)]
+OpenParts = Annotated[CashierServices, Depends(_parts)]
 
 
 @router.post("/logon")
@@ -50,7 +50,7 @@ def log_on(request: Request, response: Response, body: request_bodies.LogOn) -> 
     """Log a user on and set the session cookie."""
     user = _desk(request).log_on(body.user, body.password)
     response.set_cookie(COOKIE, _sessions(request).begin(user), httponly=True, samesite="strict")
-    return situation(_desk(request).parts(), user)
+    return page_status(_desk(request).parts(), user)
 
 
 @router.post("/logoff")
@@ -65,57 +65,57 @@ def log_off(request: Request, user: CurrentUser) -> dict[str, bool]:
 @router.get("/state")
 def state(parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
     """Return the status shown at the top of the page."""
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/refresh")
 def refresh(request: Request, parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
     """Download the newest base data, unless a batch is open."""
     _desk(request).refresh()
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/approve")
 def approve(parts: OpenParts, user: CurrentUser, body: request_bodies.Approve) -> dict[str, Any]:
     """Check the approval code and open a batch."""
     parts.approval.approve(user.name, parts.base, body.code, body.told_by, body.reason)
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/unlock")
 def unlock(parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
     """Reset the count of wrong approval codes."""
-    need(user, "centre")
+    require_role(user, "centre")
     parts.approval.unlock(user.name)
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/batch/close")
 def close_batch(parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
     """Close the batch, which ends emergency charging."""
     parts.approval.close(user.name)
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/shift")
 def open_shift(parts: OpenParts, user: CurrentUser, body: request_bodies.OpenShift) -> dict[str, Any]:
     """Open a shift for the cashier."""
-    need(user, "cashier")
+    require_role(user, "cashier")
     parts.shifts.open(user, parts.data(), body.invoice_no, body.cash_before)
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/shift/number")
-def set_number(parts: OpenParts, user: CurrentUser, body: request_bodies.NewNumber) -> dict[str, Any]:
+def set_number(parts: OpenParts, user: CurrentUser, body: request_bodies.NewInvoiceNumber) -> dict[str, Any]:
     """Change the shift's next invoice number."""
     parts.shifts.set_number(user, parts.data(), body.invoice_no, body.reason)
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/shift/close")
 def close_shift(parts: OpenParts, user: CurrentUser, body: request_bodies.CloseShift) -> dict[str, Any]:
     """Close the shift, and print and return its report."""
-    shift = need_shift(parts.store, user)
+    shift = require_shift(parts.store, user)
     parts.shifts.close(user, body.counted)
     problem = parts.print_report(user.name, shift.id)
     return {**asdict(shift_report(parts.store, shift.id)), "problem": problem}
@@ -130,7 +130,7 @@ def print_report(parts: OpenParts, user: CurrentUser, shift: int) -> dict[str, s
 @router.get("/shift/report")
 def report(parts: OpenParts, user: CurrentUser) -> dict[str, Any]:
     """Return the report of the user's open shift."""
-    return asdict(shift_report(parts.store, need_shift(parts.store, user).id))
+    return asdict(shift_report(parts.store, require_shift(parts.store, user).id))
 
 
 @router.get("/search")
@@ -140,18 +140,18 @@ def search(parts: OpenParts, q: str) -> list[dict[str, Any]]:
 
 
 @router.post("/price")
-def price(parts: OpenParts, body: request_bodies.ToPrice) -> dict[str, Any]:
+def price(parts: OpenParts, body: request_bodies.PriceRequest) -> dict[str, Any]:
     """Price a sale without charging it."""
     return _price_as_json(parts.sales.price(tuple(body.lines), body.insurance_type))
 
 
 @router.post("/charge")
-def charge(parts: OpenParts, user: CurrentUser, body: request_bodies.ToCharge) -> dict[str, Any]:
+def charge(parts: OpenParts, user: CurrentUser, body: request_bodies.ChargeRequest) -> dict[str, Any]:
     """Charge a sale and print its invoice."""
-    need(user, "cashier")
+    require_role(user, "cashier")
     record = parts.sales.charge(user, Sale(**{**body.model_dump(), "lines": tuple(body.lines)}))
     job = parts.printing.send_sale(record["op_key"])
-    return {"record": record, "job": asdict(job) if job else None, "state": situation(parts, user)}
+    return {"record": record, "job": asdict(job) if job else None, "state": page_status(parts, user)}
 
 
 @router.post("/invoices/{invoice_no}/reverse")
@@ -161,24 +161,28 @@ def reverse(parts: OpenParts, user: CurrentUser, invoice_no: int, body: request_
 
 
 @router.post("/invoices/{invoice_no}/reprint")
-def reprint(parts: OpenParts, user: CurrentUser, invoice_no: int, body: request_bodies.Reason) -> dict[str, Any]:
+def reprint(
+    parts: OpenParts, user: CurrentUser, invoice_no: int, body: request_bodies.ReprintRequest
+) -> dict[str, Any]:
     """Print an invoice again, marked as a reprint."""
     job = parts.printing.reprint(user.name, invoice_no, body.reason)
-    return {"job": asdict(job) if job else None, "state": situation(parts, user)}
+    return {"job": asdict(job) if job else None, "state": page_status(parts, user)}
 
 
 @router.post("/jobs/{identity}/send")
 def send(parts: OpenParts, user: CurrentUser, identity: int) -> dict[str, Any]:
     """Send a waiting or failed job to the printer."""
     parts.printing.send(identity)
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/jobs/{identity}/answer")
-def answer(parts: OpenParts, user: CurrentUser, identity: int, body: request_bodies.CameOut) -> dict[str, Any]:
+def answer(
+    parts: OpenParts, user: CurrentUser, identity: int, body: request_bodies.PrintConfirmation
+) -> dict[str, Any]:
     """Record whether an interrupted print job was printed."""
     parts.printing.answer(user.name, identity, body.came_out)
-    return situation(parts, user)
+    return page_status(parts, user)
 
 
 @router.post("/users")
@@ -192,14 +196,14 @@ def add_user(request: Request, user: CurrentUser, body: request_bodies.NewUser) 
 def remove_user(request: Request, user: CurrentUser, name: str) -> dict[str, bool]:
     """Remove a user and end their sessions."""
     _desk(request).remove_user(user, name)
-    _sessions(request).forget(name)
+    _sessions(request).end_all(name)
     return {"done": True}
 
 
 @router.post("/collect")
 def collect_(parts: OpenParts, user: CurrentUser) -> Response:
     """Return the PC's signed transaction file as a download."""
-    need(user, "centre")
+    require_role(user, "centre")
     content = collect(parts.store, parts.identity, parts.audit, user.name)
     name = f"{parts.identity.name}.transactions"
     return Response(content, media_type="application/octet-stream", headers=_download_headers(name))

@@ -19,7 +19,7 @@ from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.localstore import LocalStore
 from lab.sample.cashier.refusal import Refusal
 
-TRIES = 5  # consecutive wrong codes after which the information centre must unlock the PC
+MAX_WRONG_CODES = 5  # consecutive wrong codes after which the information centre must unlock the PC
 
 
 @dataclass(frozen=True)
@@ -46,7 +46,7 @@ def approval_code(secret: str, version: int, day: date) -> str:
     return f"{number % 100_000_000:08d}"
 
 
-def open_batch(store: LocalStore) -> Batch | None:
+def current_batch(store: LocalStore) -> Batch | None:
     """Return the open batch, or None if charging is not approved."""
     row = store.row("SELECT id, base_version, approved_by, opened_at FROM batch WHERE closed_at IS NULL")
     return Batch(*row) if row else None
@@ -66,7 +66,7 @@ class Approval:
         """
         if data is None:
             raise Refusal("no_base_data", Text("There is no base data on this PC", "本机没有基础数据，请换用其他电脑"))
-        if open_batch(self._store):
+        if current_batch(self._store):
             raise Refusal("already_open", Text("Charging is already approved", "已经批准启用"))
         if not told_by.strip():
             raise Refusal("no_name", Text("Enter the name of the person who gave the code", "请填写信息中心批准人姓名"))
@@ -77,7 +77,7 @@ class Approval:
 
     def close(self, who: str) -> None:
         """End the batch. Raises Refusal while a shift is open."""
-        batch = open_batch(self._store)
+        batch = current_batch(self._store)
         if batch is None:
             raise Refusal("not_open", Text("No batch is open", "当前未启用"))
         if self._store.row("SELECT id FROM shift WHERE closed_at IS NULL"):
@@ -120,7 +120,7 @@ class Approval:
 
     def _check_code(self, who: str, data: BaseData, code: str) -> None:
         tries = self._store.row("SELECT value FROM counter WHERE name = 'wrong-codes'")
-        if tries and tries[0] >= TRIES:
+        if tries and tries[0] >= MAX_WRONG_CODES:
             raise Refusal(
                 "locked",
                 Text(

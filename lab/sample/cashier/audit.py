@@ -1,7 +1,7 @@
 """The audit trail: a hash chain of all actions on the PC.
 
 A user with a password and a shell can rewrite the whole chain. So each printed shift report carries the latest hash
-(`paper_code`), which the import compares with the file (`lab.sample.cashier.trail`).
+(`report_proof_code`), which the import compares with the file (`lab.sample.cashier.trail`).
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ class Entry:
     detail: str
     hash: str = ""
 
-    def hashed(self, previous: str) -> str:
+    def compute_hash(self, previous: str) -> str:
         """Compute this entry's hash from the previous entry's hash."""
         return _sha256([previous, *astuple(self)[:-1]])
 
@@ -59,7 +59,7 @@ class Audit:
         seq, previous = self.head()
         text = json.dumps(detail, ensure_ascii=False, sort_keys=True, default=str)
         entry = Entry(seq + 1, self._clock().isoformat(), who, action, text)
-        values = (*astuple(entry)[:-1], entry.hashed(previous))
+        values = (*astuple(entry)[:-1], entry.compute_hash(previous))
         self._store.execute("INSERT INTO audit VALUES (?, ?, ?, ?, ?, ?)", *values)
 
     def entries(self) -> list[Entry]:
@@ -76,7 +76,7 @@ class Audit:
         row = self._store.row("SELECT at FROM audit ORDER BY seq DESC LIMIT 1")
         return datetime.fromisoformat(row[0]) if row else None
 
-    def keep_head(self) -> None:
+    def save_head(self) -> None:
         """Save the last entry's number and hash outside the store, to detect a restored older copy."""
         self._head_file.write_text(json.dumps(self.head()))
 
@@ -97,13 +97,13 @@ def chain_problems(entries: Sequence[Entry]) -> list[str]:
     for number, entry in enumerate(entries, 1):
         if entry.seq != number:
             return [f"entry {number} is missing"]
-        if entry.hash != entry.hashed(previous):
+        if entry.hash != entry.compute_hash(previous):
             return [f"entry {number} was changed"]
         previous = entry.hash
     return []
 
 
-def paper_code(seq: int, digest: str) -> str:
+def report_proof_code(seq: int, digest: str) -> str:
     """Format an entry's number and the first 20 digits of its hash for the printed shift report."""
     return "-".join([str(seq), *(digest[place : place + 5] for place in range(0, 20, 5))])
 

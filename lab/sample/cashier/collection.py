@@ -23,7 +23,7 @@ KIND = "desktop-transactions-2"  # the first had no audit trail
 
 
 @dataclass(frozen=True)
-class Collected:
+class TransactionFile:
     """The verified contents of a PC's transaction file.
 
     Attributes:
@@ -49,7 +49,7 @@ def collect(store: LocalStore, identity: PcIdentity, audit: Audit, who: str) -> 
         audit.write(who, "collect", problems=problems)
         rows = [*_records(store), *({"record": "audit", **asdict(entry)} for entry in audit.entries())]
     entries, last = audit.head()
-    audit.keep_head()
+    audit.save_head()
     head = {
         "pc": identity.name, "pc_no": identity.pc_no, "source": identity.mark, "made_at": utc_now().isoformat(),
         "batches": [row[0] for row in store.rows("SELECT id FROM batch ORDER BY opened_at")],
@@ -58,7 +58,7 @@ def collect(store: LocalStore, identity: PcIdentity, audit: Audit, who: str) -> 
     return seal(KIND, head, rows, private_key(store.secret("pc_key")))
 
 
-def read_collected(content: bytes, keys: str, where: str = "") -> Collected:
+def read_transaction_file(content: bytes, keys: str, where: str = "") -> TransactionFile:
     """Verify and parse a PC's transaction file. `keys` has one line per PC, as `setup` printed it.
 
     Raises:
@@ -76,7 +76,7 @@ def read_collected(content: bytes, keys: str, where: str = "") -> Collected:
         _check_sums(records)
     except (KeyError, TypeError, ValueError, ArithmeticError) as error:
         raise BadSignature(f"A PC's file is invalid: {error}", where=where, todo="Collect it again") from None
-    return Collected(signed.head, records, trail, signed.digest)
+    return TransactionFile(signed.head, records, trail, signed.digest)
 
 
 def _claimed_pc(content: bytes, where: str) -> str:

@@ -9,21 +9,21 @@ from lab.core.text import Text
 from lab.sample.cashier.approval import Approval
 from lab.sample.cashier.audit import Audit, Clock, utc_now
 from lab.sample.cashier.basedata import BaseData
-from lab.sample.cashier.download import data_of_batch, fetch
+from lab.sample.cashier.download import fetch_base_data, read_base_data_version
 from lab.sample.cashier.identity import PcIdentity, read_identity
 from lab.sample.cashier.keyring import Keyring
 from lab.sample.cashier.localstore import LocalStore
 from lab.sample.cashier.pricelist import PriceList
-from lab.sample.cashier.print_jobs import FolderPrinter, Printer, Printing, QueuePrinter
+from lab.sample.cashier.print_jobs import FolderPrinter, Printer, PrintSpooler, QueuePrinter
 from lab.sample.cashier.refusal import Refusal
 from lab.sample.cashier.reversals import Reversals
 from lab.sample.cashier.sales import Sales
 from lab.sample.cashier.shiftreport import shift_report
 from lab.sample.cashier.shifts import Shifts
-from lab.sample.cashier.users import PcUser, find_user, need, put_user, take_away
+from lab.sample.cashier.users import PcUser, deactivate_user, find_user, put_user, require_role
 
 
-class Parts:
+class CashierServices:
     """The services that need an unlocked store: audit, approval, shifts, sales and printing."""
 
     def __init__(
@@ -35,11 +35,11 @@ class Parts:
         self.approval = Approval(self.store, identity, self.audit, clock)
         self.shifts = Shifts(self.store, self.audit, clock)
         chosen: Printer = QueuePrinter(identity.printer) if identity.printer else FolderPrinter(directory / "printed")
-        self.printing = Printing(self.store, self.audit, printer or chosen, self.page)
+        self.printing = PrintSpooler(self.store, self.audit, printer or chosen, self.page)
         self.items, self.problem = PriceList([]), ""
         self.base: BaseData | None = None
 
-    def use(self, base: BaseData | None, problem: str) -> None:
+    def set_base_data(self, base: BaseData | None, problem: str) -> None:
         """Work with this base data from now on."""
         if base is not None and base is not self.base:
             self.items = PriceList(base.items)
@@ -90,21 +90,21 @@ class CashierDesk:
         self.directory, self.identity = directory, read_identity(directory)
         self.keyring = Keyring(directory / "keyring.json")
         self._printer, self._clock = printer, clock
-        self._parts: Parts | None = None
+        self._parts: CashierServices | None = None
         self._key = b""
 
     def log_on(self, name: str, password: str) -> PcUser:
         """Open the store and look for newer prices. Raises Refusal for a wrong name or password."""
         key = self.keyring.key(name, password)
         if self._parts is None:
-            self._parts = Parts(self.directory, self.identity, key, self._printer, self._clock)
+            self._parts = CashierServices(self.directory, self.identity, key, self._printer, self._clock)
         self._key = key
         user = find_user(self._parts.store, name)
         self.refresh()
         with self._parts.store.transaction():
             version = self._parts.base.version if self._parts.base else None
             self._parts.audit.write(name, "log-on", base_version=version, problem=self._parts.problem)
-        self._parts.audit.keep_head()
+        self._parts.audit.save_head()
         return user
 
     def check_audit(self, name: str, password: str) -> list[str]:
@@ -128,20 +128,20 @@ class CashierDesk:
         if from_batch and parts.base and parts.base.version == from_batch[0]:
             return
         if from_batch:
-            parts.use(*data_of_batch(self.directory, self.identity, from_batch[0]))
+            parts.set_base_data(*read_base_data_version(self.directory, self.identity, from_batch[0]))
         else:
-            parts.use(*fetch(self.directory, self.identity))
+            parts.set_base_data(*fetch_base_data(self.directory, self.identity))
 
     def log_off(self, name: str) -> None:
         """Record a user's logoff in the audit trail."""
         parts = self.parts()
         with parts.store.transaction():
             parts.audit.write(name, "log-off")
-        parts.audit.keep_head()
+        parts.audit.save_head()
 
     def add_user(self, by: PcUser, new: PcUser, password: str) -> None:
         """Add a user, or give a new password. Only the information centre may."""
-        need(by, "centre")
+        require_role(by, "centre")
         parts = self.parts()
         with parts.store.transaction():
             put_user(parts.store, new)
@@ -149,15 +149,15 @@ class CashierDesk:
             self.keyring.add(new.name, password, self._key)
 
     def remove_user(self, by: PcUser, name: str) -> None:
-        """Remove another user's account; needs the role `centre`. Raises Refusal as `take_away` does."""
-        need(by, "centre")
+        """Remove another user's account; needs the role `centre`. Raises Refusal as `deactivate_user` does."""
+        require_role(by, "centre")
         parts = self.parts()
         with parts.store.transaction():
-            take_away(parts.store, by, name)
+            deactivate_user(parts.store, by, name)
             parts.audit.write(by.name, "remove-user", user=name)
             self.keyring.remove(name)
 
-    def parts(self) -> Parts:
+    def parts(self) -> CashierServices:
         """Return the services of the unlocked store. Raises Refusal before the first logon."""
         if self._parts is None:
             raise Refusal("locked", Text("Log on first", "请先登录"))

@@ -9,25 +9,25 @@ from lab.core.errors import BadInput, LabError
 from lab.sample.cashier.basedata import BaseData, read_base_data
 from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.keys import public_key
-from lab.sample.cashier.versions import forget, keep, version_path
+from lab.sample.cashier.versions import prune_versions, version_path, write_atomically
 
 log = logging.getLogger(__name__)
-FILE = "base.data"
-MOST_FORMER = 10  # old versions to keep: an open batch continues with its approved version
-PATIENCE = 1.5  # seconds; a logon must not hang while the network is down
+BASE_DATA_FILE = "base.data"
+MAX_OLD_VERSIONS = 10  # old versions to keep: an open batch continues with its approved version
+CONNECT_TIMEOUT_S = 1.5  # seconds; a logon must not hang while the network is down
 
 
-def kept_data(directory: Path, identity: PcIdentity) -> BaseData | None:
+def read_local_base_data(directory: Path, identity: PcIdentity) -> BaseData | None:
     """Return the verified local base data, or None. Raises BadSignature for a damaged file."""
-    path = directory / FILE
+    path = directory / BASE_DATA_FILE
     if not path.exists():
         return None
     return read_base_data(path.read_bytes(), public_key(identity.centre_key), str(path))
 
 
-def data_of_batch(directory: Path, identity: PcIdentity, version: int) -> tuple[BaseData | None, str]:
+def read_base_data_version(directory: Path, identity: PcIdentity, version: int) -> tuple[BaseData | None, str]:
     """Load a given version of the base data from disk. Returns (data, "") or (None, error message)."""
-    for path in (directory / FILE, version_path(directory / FILE, version)):
+    for path in (directory / BASE_DATA_FILE, version_path(directory / BASE_DATA_FILE, version)):
         try:
             data = read_base_data(path.read_bytes(), public_key(identity.centre_key), str(path))
         except (OSError, LabError) as error:
@@ -38,11 +38,11 @@ def data_of_batch(directory: Path, identity: PcIdentity, version: int) -> tuple[
     return None, f"Base data version {version}, which was approved, is not on this PC: close the batch"
 
 
-def fetch(directory: Path, identity: PcIdentity) -> tuple[BaseData | None, str]:
+def fetch_base_data(directory: Path, identity: PcIdentity) -> tuple[BaseData | None, str]:
     """Update the base data from its source. Returns the newest available data and an error message, or ""."""
     problem = ""
     try:
-        local = kept_data(directory, identity)
+        local = read_local_base_data(directory, identity)
     except LabError as error:
         local, problem = None, error.line()
     if not identity.source:
@@ -56,9 +56,11 @@ def fetch(directory: Path, identity: PcIdentity) -> tuple[BaseData | None, str]:
     if local and new.version <= local.version:
         return local, problem
     if local:
-        keep(version_path(directory / FILE, local.version), (directory / FILE).read_bytes())
-        forget(directory / FILE, MOST_FORMER)
-    keep(directory / FILE, content)
+        write_atomically(
+            version_path(directory / BASE_DATA_FILE, local.version), (directory / BASE_DATA_FILE).read_bytes()
+        )
+        prune_versions(directory / BASE_DATA_FILE, MAX_OLD_VERSIONS)
+    write_atomically(directory / BASE_DATA_FILE, content)
     return new, ""
 
 
@@ -75,7 +77,7 @@ def _download(source: str) -> bytes:
     import httpx  # slow to import
 
     try:
-        answer = httpx.get(source, timeout=httpx.Timeout(20, connect=PATIENCE), trust_env=False)
+        answer = httpx.get(source, timeout=httpx.Timeout(20, connect=CONNECT_TIMEOUT_S), trust_env=False)
         answer.raise_for_status()
     except httpx.HTTPError as error:
         raise BadInput("The base data cannot be downloaded", where=f"{source}: {error}") from None

@@ -14,9 +14,9 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from lab.core.errors import BadInput
 from lab.sample.cashier.audit import Clock, utc_now
 from lab.sample.cashier.basedata import BaseData, Employee, InsuranceRate, PriceItem, Roll, write_base_data
-from lab.sample.cashier.versions import forget, keep, version_path
+from lab.sample.cashier.versions import prune_versions, version_path, write_atomically
 
-MOST_KEPT = 60  # nights: a PC's charges may be imported long after
+MAX_VERSIONS = 60  # nights: a PC's charges may be imported long after
 ITEMS = """
 SELECT p.id, p.code, p.name, d.pinyin, p.unit, p.price, p.insurance_class, p.category, d.id, d.strength
 FROM price_list p LEFT JOIN drugs d ON d.id = p.drug_id
@@ -46,7 +46,7 @@ class ExportCursor(Protocol):
 
 
 @dataclass(frozen=True)
-class Exported:
+class ExportResult:
     """The row counts of an export, and its version: the Unix time in seconds."""
 
     version: int
@@ -67,14 +67,14 @@ def read_main(cursor: ExportCursor, clock: Clock = utc_now) -> BaseData:
     return BaseData(int(now.timestamp()), now, items, employees, rolls, rates)
 
 
-def export(cursor: ExportCursor, key: Ed25519PrivateKey, path: Path, clock: Clock = utc_now) -> Exported:
+def export(cursor: ExportCursor, key: Ed25519PrivateKey, path: Path, clock: Clock = utc_now) -> ExportResult:
     """Write the signed base data atomically, plus a versioned copy with which the import verifies prices."""
     data = read_main(cursor, clock)
     content = write_base_data(data, key)
-    keep(version_path(path, data.version), content)
-    forget(path, MOST_KEPT)
-    keep(path, content)
-    return Exported(data.version, len(data.items), len(data.employees), len(data.rolls))
+    write_atomically(version_path(path, data.version), content)
+    prune_versions(path, MAX_VERSIONS)
+    write_atomically(path, content)
+    return ExportResult(data.version, len(data.items), len(data.employees), len(data.rolls))
 
 
 def _rows(cursor: ExportCursor, statement: str, what: str) -> Sequence[Sequence[Any]]:
@@ -87,7 +87,7 @@ def _rows(cursor: ExportCursor, statement: str, what: str) -> Sequence[Sequence[
 
 def _item(row: Sequence[Any]) -> PriceItem:
     identity, code, name, pinyin, unit, price, class_, category, drug, strength = row
-    initials = pinyin or first_letters(name)
+    initials = pinyin or pinyin_initials(name)
     money = Decimal(str(price))
     return PriceItem(int(identity), code, name, initials, unit, money, class_, category, int(drug or 0), strength or "")
 
@@ -97,7 +97,7 @@ def _roll(row: Sequence[Any]) -> Roll:
     return Roll(int(identity), code, *(int(number) for number in numbers))
 
 
-def first_letters(name: str) -> str:
+def pinyin_initials(name: str) -> str:
     """Return the pinyin initials of a Chinese name in lower case, keeping letters and digits."""
     from pypinyin import Style, lazy_pinyin
 

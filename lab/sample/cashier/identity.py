@@ -10,7 +10,7 @@ from lab.core.errors import BadInput
 
 FIRST_ID = 800_000_000_000  # above every sequence of the main system and of the emergency server
 IDS_PER_PC = 100_000_000
-MOST_PCS = 999
+MAX_PCS = 999
 
 
 @dataclass(frozen=True)
@@ -34,8 +34,8 @@ class PcIdentity:
     font: str = ""
 
     def __post_init__(self) -> None:
-        if not 1 <= self.pc_no <= MOST_PCS:
-            raise BadInput(f"A PC's number cannot be {self.pc_no}", todo=f"Use 1 to {MOST_PCS}")
+        if not 1 <= self.pc_no <= MAX_PCS:
+            raise BadInput(f"A PC's number cannot be {self.pc_no}", todo=f"Use 1 to {MAX_PCS}")
 
     @property
     def name(self) -> str:

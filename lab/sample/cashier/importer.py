@@ -16,15 +16,15 @@ import oracledb
 
 from lab.sample.cashier.audit import invoice_code, record_digest
 from lab.sample.cashier.basedata import BaseData
-from lab.sample.cashier.collection import Collected
-from lab.sample.cashier.inspection import Inspection
+from lab.sample.cashier.collection import TransactionFile
+from lab.sample.cashier.inspection import RecordValidator
 from lab.sample.cashier.posting import ImportConflict, Record, post_charge, post_reversal
-from lab.sample.cashier.records import BUSINESS
+from lab.sample.cashier.records import TRANSACTION_KINDS
 from lab.sample.cashier.shiftreport import ranges
-from lab.sample.cashier.trail import trail_problems, unproved
+from lab.sample.cashier.trail import shift_report_problems, trail_problems
 
 PROGRAM = "IMPORT"  # the INSTANCE of its rows in OPERATIONS
-SAMPLE = 3  # invoice copies to spot-check per batch, for insured and for uninsured patients each
+SPOT_CHECKS = 3  # invoice copies to spot-check per batch, for insured and for uninsured patients each
 IMPORTED_AT = "SELECT op_key, created_at FROM operations WHERE source = :source"
 IMPORTED_DIGESTS = "SELECT op_key, request_hash FROM operations WHERE source = :source"
 OPERATION = """
@@ -40,7 +40,7 @@ GROUP BY cashier_id"""
 
 
 @dataclass(frozen=True)
-class Papers:
+class PaperEvidence:
     """The paper evidence that was handed in for one PC.
 
     Attributes:
@@ -72,7 +72,7 @@ class PcTakings:
 
 
 @dataclass(frozen=True)
-class Imported:
+class ImportResult:
     """The result of an import. `new` counts the records added, `already` those imported earlier."""
 
     pc: str
@@ -88,9 +88,9 @@ class Imported:
         return not self.conflicts and all(takings.reported == takings.stored for takings in self.takings)
 
 
-def import_collected(
-    connection: oracledb.Connection, collected: Collected, prices: Mapping[int, BaseData], papers: Papers
-) -> Imported:
+def import_transactions(
+    connection: oracledb.Connection, collected: TransactionFile, prices: Mapping[int, BaseData], papers: PaperEvidence
+) -> ImportResult:
     """Import a PC's transaction file; safe to repeat. `prices` has its approved base data by version.
 
     Raises:
@@ -104,25 +104,25 @@ def import_collected(
     rejected = _post(connection, fresh)
     accounted_for = {
         *papers.spoiled,
-        *(record["invoice_no"] for record in collected.records if record["record"] in BUSINESS),
+        *(record["invoice_no"] for record in collected.records if record["record"] in TRANSACTION_KINDS),
     }
-    problems = [*trail_problems(collected), *unproved(collected, papers.reports)]
+    problems = [*trail_problems(collected), *shift_report_problems(collected, papers.reports)]
     problems += _invoice_gaps(connection, valid, prices, accounted_for)
     problems += _pending_spot_checks(connection, collected, valid, papers)
     conflicts += [*rejected, *(UnsettledRecord("", problem) for problem in problems)]
     counts = len(fresh) - len(rejected), len(valid) - len(fresh)
-    return Imported(collected.pc.name, collected.digest, *counts, tuple(conflicts), _takings(connection, collected))
+    return ImportResult(collected.pc.name, collected.digest, *counts, tuple(conflicts), _takings(connection, collected))
 
 
 def _validate(
-    collected: Collected, prices: Mapping[int, BaseData], digests: Mapping[str, str], papers: Papers
+    collected: TransactionFile, prices: Mapping[int, BaseData], digests: Mapping[str, str], papers: PaperEvidence
 ) -> tuple[list[Record], list[UnsettledRecord]]:
     """Split the records into valid ones, by id, and conflicts. `digests` has the imported records by op_key."""
-    inspection = Inspection(collected, prices)
+    inspection = RecordValidator(collected, prices)
     valid, refused = list[Record](), list[UnsettledRecord]()
-    business = (row for row in collected.records if row["record"] in BUSINESS)
+    business = (row for row in collected.records if row["record"] in TRANSACTION_KINDS)
     for record in sorted(business, key=lambda row: int(row["id"])):
-        why = inspection.refusal(record, digests.get(record["op_key"])) or _check_code_mismatch(record, papers)
+        why = inspection.rejection_reason(record, digests.get(record["op_key"])) or _check_code_mismatch(record, papers)
         if why:
             refused.append(_unsettled(record, why))
         else:
@@ -130,14 +130,14 @@ def _validate(
     return valid, refused
 
 
-def _check_code_mismatch(record: Record, papers: Papers) -> str:
+def _check_code_mismatch(record: Record, papers: PaperEvidence) -> str:
     code = papers.invoices.get(record["invoice_no"]) if record["record"] == "charge" else None
     fits = code is None or "".join(code.split()).lower() == invoice_code(record)
     return "" if fits else "the check code on its copy does not fit: it was mistyped, or the sale was changed since"
 
 
 def _pending_spot_checks(
-    connection: oracledb.Connection, collected: Collected, valid: Sequence[Record], papers: Papers
+    connection: oracledb.Connection, collected: TransactionFile, valid: Sequence[Record], papers: PaperEvidence
 ) -> Iterator[str]:
     """Yield a request for each invoice copy that must still be spot-checked.
 
@@ -150,7 +150,7 @@ def _pending_spot_checks(
         if record["record"] == "charge" and record["op_key"] in imported:
             rank = record_digest({record["op_key"]: str(imported[record["op_key"]])})
             groups[str(record.get("batch")), bool(record["insurance_type"])].append((rank, record["invoice_no"]))
-    sampled = {number for group in groups.values() for _, number in sorted(group)[:SAMPLE]}
+    sampled = {number for group in groups.values() for _, number in sorted(group)[:SPOT_CHECKS]}
     for number in sorted(sampled - papers.invoices.keys()):
         yield f"invoice {number}: read the check code from its copy, and import again with --invoice {number} CODE"
 
@@ -207,7 +207,7 @@ def _invoice_gaps(
                 yield f"invoice {begin if begin == end else f'{begin} to {end}'}: no sale has it; ask for the form"
 
 
-def _takings(connection: oracledb.Connection, collected: Collected) -> tuple[PcTakings, ...]:
+def _takings(connection: oracledb.Connection, collected: TransactionFile) -> tuple[PcTakings, ...]:
     reported: dict[int, Decimal] = defaultdict(Decimal)
     for record in collected.records:
         if record["record"] == "shift":

@@ -13,35 +13,35 @@ from typing import Any
 
 from lab.sample.cashier.audit import record_digest
 from lab.sample.cashier.basedata import BaseData
-from lab.sample.cashier.collection import Collected
+from lab.sample.cashier.collection import TransactionFile
 from lab.sample.cashier.identity import IDS_PER_PC
 from lab.sample.cashier.pricing import Pricing
-from lab.sample.cashier.records import BUSINESS
+from lab.sample.cashier.records import TRANSACTION_KINDS
 from lab.sample.cashier.refusal import Refusal
 
 Record = Mapping[str, Any]
 MONEY = ("total", "insurance_share", "patient_share")
 
 
-class Inspection:
+class RecordValidator:
     """A validator for one file's records. `prices` has the PC's approved base data by version."""
 
-    def __init__(self, collected: Collected, prices: Mapping[int, BaseData]) -> None:
+    def __init__(self, collected: TransactionFile, prices: Mapping[int, BaseData]) -> None:
         self._pc, self._prices = collected.pc, prices
-        business = [record for record in collected.records if record["record"] in BUSINESS]
+        business = [record for record in collected.records if record["record"] in TRANSACTION_KINDS]
         self._charges = {record["op_key"]: record for record in business if record["record"] == "charge"}
         self._used = Counter(record[name] for record in business for name in ("id", "op_key"))
         self._recorded: dict[str, int | None] = {}  # a record's digest -> the price list that was approved then
         approved = None
         for entry in collected.trail:
             approved = entry.details.get("version") if entry.action == "approve" else approved
-            if entry.action in BUSINESS:
+            if entry.action in TRANSACTION_KINDS:
                 self._recorded[entry.details["record"]] = approved
         self._pricing = cache(
             lambda version: Pricing(prices[version], {item.id: item for item in prices[version].items})
         )
 
-    def refusal(self, record: Record, imported: str | None = None) -> str:
+    def rejection_reason(self, record: Record, imported: str | None = None) -> str:
         """Return why a record is invalid, or "" if it is valid.
 
         `imported` is the digest of the record already imported under its key, if any; its price is not checked again.

@@ -19,8 +19,8 @@ from lab.core.errors import BadInput
 from lab.core.text import Text
 from lab.sample.cashier.refusal import Refusal
 
-COST = 2**15  # scrypt's n: about 0.1 s and 32 MiB a try
-SHORTEST = 8  # characters of a password
+SCRYPT_COST = 2**15  # scrypt's n: about 0.1 s and 32 MiB a try
+MIN_PASSWORD_LENGTH = 8  # characters of a password
 
 
 class Keyring:
@@ -39,14 +39,15 @@ class Keyring:
 
     def add(self, name: str, password: str, key: bytes) -> None:
         """Give a user the key, or a new password. Raises Refusal for a short password."""
-        if len(password) < SHORTEST:
+        if len(password) < MIN_PASSWORD_LENGTH:
             raise Refusal(
-                "short_password", Text(f"A password has at least {SHORTEST} characters", f"密码至少{SHORTEST}位")
+                "short_password",
+                Text(f"A password has at least {MIN_PASSWORD_LENGTH} characters", f"密码至少{MIN_PASSWORD_LENGTH}位"),
             )
         salt, nonce = os.urandom(16), os.urandom(12)
-        wrapped = AESGCM(_derive_key(password, salt, COST)).encrypt(nonce, key, name.encode())
+        wrapped = AESGCM(_derive_key(password, salt, SCRYPT_COST)).encrypt(nonce, key, name.encode())
         self._slots[name] = {
-            "n": COST,
+            "n": SCRYPT_COST,
             "salt": _to_base64(salt),
             "nonce": _to_base64(nonce),
             "key": _to_base64(wrapped),
@@ -89,7 +90,7 @@ def _from_base64(text: str) -> bytes:
 
 
 DECOY: dict[str, Any] = {
-    "n": COST,
+    "n": SCRYPT_COST,
     "salt": _to_base64(bytes(16)),
     "nonce": _to_base64(bytes(12)),
     "key": _to_base64(bytes(48)),

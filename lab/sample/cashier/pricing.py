@@ -10,7 +10,7 @@ from lab.sample.cashier.basedata import BaseData, PriceItem
 from lab.sample.cashier.money import Price, price
 from lab.sample.cashier.refusal import Refusal
 
-MOST_LINES, MOST_OF_ONE = 20, 9_999
+MAX_LINES, MAX_QUANTITY = 20, 9_999
 
 
 class Pricing:
@@ -21,12 +21,10 @@ class Pricing:
 
     def price(self, lines: Sequence[tuple[int, int]], insurance_type: str) -> Price:
         """Price lines of (item id, quantity). Raises Refusal for an unknown item or insurance, or a bad quantity."""
-        if not 1 <= len(lines) <= MOST_LINES:
-            raise Refusal(
-                "lines", Text(f"A prescription has 1 to {MOST_LINES} lines", f"处方明细须为1至{MOST_LINES}行")
-            )
-        if any(not 1 <= quantity <= MOST_OF_ONE for _, quantity in lines):
-            raise Refusal("quantity", Text(f"A quantity is 1 to {MOST_OF_ONE}", f"数量须为1至{MOST_OF_ONE}"))
+        if not 1 <= len(lines) <= MAX_LINES:
+            raise Refusal("lines", Text(f"A prescription has 1 to {MAX_LINES} lines", f"处方明细须为1至{MAX_LINES}行"))
+        if any(not 1 <= quantity <= MAX_QUANTITY for _, quantity in lines):
+            raise Refusal("quantity", Text(f"A quantity is 1 to {MAX_QUANTITY}", f"数量须为1至{MAX_QUANTITY}"))
         return price([(self._item(identity), quantity) for identity, quantity in lines], self._rates(insurance_type))
 
     def _item(self, identity: int) -> PriceItem:

@@ -65,7 +65,7 @@ class QueuePrinter:
             raise PrinterFailed(result.stderr.decode(errors="replace").strip() or "lp failed")
 
 
-class Maker(Protocol):
+class InvoiceRenderer(Protocol):
     """A function that renders an invoice as a PDF."""
 
     def __call__(self, record: dict[str, Any], reprint: bool) -> bytes:
@@ -83,10 +83,10 @@ class Job:
     problem: str
 
 
-class Printing:
+class PrintSpooler:
     """The queue of print jobs, which are sent one at a time."""
 
-    def __init__(self, store: LocalStore, audit: Audit, printer: Printer, make: Maker) -> None:
+    def __init__(self, store: LocalStore, audit: Audit, printer: Printer, make: InvoiceRenderer) -> None:
         self._store, self._audit, self._printer, self._make = store, audit, printer, make
         self._sending = threading.Lock()
 

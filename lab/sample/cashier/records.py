@@ -77,7 +77,7 @@ class ShiftRecord(TypedDict):
     cash: Yuan
 
 
-BUSINESS = ("charge", "void", "refund")  # records of money, and the audit trail's actions for them
+TRANSACTION_KINDS = ("charge", "void", "refund")  # records of money, and the audit trail's actions for them
 TRAIL = TypeAdapter(list[Entry])
 RECORDS: TypeAdapter[Any] = TypeAdapter(
     list[Annotated[ChargeRecord | Reversal | ShiftRecord, Field(discriminator="record")]]
@@ -96,6 +96,6 @@ def read_records(rows: Iterable[dict[str, Any]]) -> tuple[list[dict[str, Any]], 
         first = error.errors()[0]
         raise ValueError(f"record {'.'.join(map(str, first['loc']))}: {first['msg']}") from None
     for entry in trail:
-        if entry.action in BUSINESS and not entry.details.keys() >= {"record", "invoice_no"}:
+        if entry.action in TRANSACTION_KINDS and not entry.details.keys() >= {"record", "invoice_no"}:
             raise ValueError(f"entry {entry.seq} of the audit trail names no invoice")
     return parts[False], trail

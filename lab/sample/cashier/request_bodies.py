@@ -41,7 +41,7 @@ class OpenShift(CashierRequest):
     cash_before: Yuan
 
 
-class NewNumber(CashierRequest):
+class NewInvoiceNumber(CashierRequest):
     """A request to change the next invoice number, for a new roll or spoiled paper."""
 
     invoice_no: Number
@@ -54,14 +54,14 @@ class CloseShift(CashierRequest):
     counted: Yuan
 
 
-class ToPrice(CashierRequest):
+class PriceRequest(CashierRequest):
     """A request to price lines of (item id, quantity)."""
 
     lines: list[tuple[int, int]] = Field(max_length=20)
     insurance_type: ShortText = ""
 
 
-class ToCharge(ToPrice):
+class ChargeRequest(PriceRequest):
     """A request to charge a sale; see `lab.sample.cashier.sales.Sale` for the fields."""
 
     key: ShortText
@@ -84,13 +84,13 @@ class Reverse(CashierRequest):
     witness: ShortText
 
 
-class Reason(CashierRequest):
+class ReprintRequest(CashierRequest):
     """The reason for a reprint."""
 
     reason: LongText
 
 
-class CameOut(CashierRequest):
+class PrintConfirmation(CashierRequest):
     """The user's answer to whether an interrupted job was printed."""
 
     came_out: bool

@@ -11,7 +11,7 @@ from lab.sample.cashier.basedata import BaseData
 from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.localstore import LocalStore
 from lab.sample.cashier.refusal import Refusal
-from lab.sample.cashier.shifts import need_shift
+from lab.sample.cashier.shifts import require_shift
 from lab.sample.cashier.users import PcUser
 
 KINDS = ("void", "refund")
@@ -34,7 +34,7 @@ class Reversals:
                 another shift's sale.
         """
         with self._store.transaction():
-            shift = need_shift(self._store, user)
+            shift = require_shift(self._store, user)
             sale = self._sale(invoice_no)
             self._check(user, kind, reason, witness)
             if kind == "void" and sale["shift"] != shift.id:

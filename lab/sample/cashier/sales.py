@@ -10,7 +10,7 @@ from decimal import Decimal
 from typing import Any
 
 from lab.core.text import Text
-from lab.sample.cashier.approval import open_batch
+from lab.sample.cashier.approval import current_batch
 from lab.sample.cashier.audit import Audit, Clock, record_digest, utc_now
 from lab.sample.cashier.basedata import BaseData
 from lab.sample.cashier.identity import PcIdentity
@@ -19,7 +19,7 @@ from lab.sample.cashier.money import Price
 from lab.sample.cashier.pricelist import PriceList
 from lab.sample.cashier.pricing import Pricing
 from lab.sample.cashier.refusal import Refusal
-from lab.sample.cashier.shifts import Shift, need_shift
+from lab.sample.cashier.shifts import Shift, require_shift
 from lab.sample.cashier.users import PcUser
 
 PRESCRIPTIONS = ("printed", "handwritten", "request")
@@ -103,7 +103,7 @@ class Sales:
         return price
 
     def _shift(self, user: PcUser, sale: Sale) -> Shift:
-        batch, shift = open_batch(self._store), need_shift(self._store, user)
+        batch, shift = current_batch(self._store), require_shift(self._store, user)
         if batch is None or batch.base_version != self._data.version:
             raise Refusal("not_approved", Text("This version of the base data is not approved", "当前价表版本未经批准"))
         if shift.next_no > shift.last_no:

@@ -9,7 +9,7 @@ from lab.core.text import Text
 from lab.sample.cashier.refusal import Refusal
 from lab.sample.cashier.users import PcUser
 
-IDLE = 1800.0  # seconds after which a page must log on again
+IDLE_TIMEOUT_S = 1800.0  # seconds after which a page must log on again
 
 
 class Sessions:
@@ -27,13 +27,13 @@ class Sessions:
     def user(self, token: str | None) -> PcUser:
         """Return a session's user. Raises Refusal if the token is missing, unknown or expired."""
         user, used_at = self._users.get(token or "", (None, 0.0))
-        if user is None or token is None or time.monotonic() - used_at > IDLE:
+        if user is None or token is None or time.monotonic() - used_at > IDLE_TIMEOUT_S:
             self._users.pop(token or "", None)
             raise Refusal("locked", Text("Log on first", "请先登录"))
         self._users[token] = (user, time.monotonic())
         return user
 
-    def forget(self, name: str) -> None:
+    def end_all(self, name: str) -> None:
         """End all sessions of a user."""
         self._users = {token: (user, used_at) for token, (user, used_at) in self._users.items() if user.name != name}
 

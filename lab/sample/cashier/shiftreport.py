@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from lab.core.text import Text
-from lab.sample.cashier.audit import paper_code
+from lab.sample.cashier.audit import report_proof_code
 from lab.sample.cashier.localstore import LocalStore
 from lab.sample.cashier.refusal import Refusal
 
@@ -26,7 +26,7 @@ class ShiftReport:
         difference: counted - cash.
         ranges: The invoice numbers used, as (first, last).
         next_no: The number of the form now in the printer.
-        trail: The audit trail's `paper_code` at closing, which the import compares with the file.
+        trail: The audit trail's `report_proof_code` at closing, which the import compares with the file.
     """
 
     shift: int
@@ -78,7 +78,7 @@ def shift_report(store: LocalStore, shift: int) -> ShiftReport:
 
 def _trail(store: LocalStore, shift: int) -> str | None:
     closed = store.row(CLOSED, shift)
-    return paper_code(*closed) if closed else None
+    return report_proof_code(*closed) if closed else None
 
 
 def ranges(numbers: list[int]) -> tuple[tuple[int, int], ...]:

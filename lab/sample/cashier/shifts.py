@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from lab.core.text import Text
-from lab.sample.cashier.approval import open_batch
+from lab.sample.cashier.approval import current_batch
 from lab.sample.cashier.audit import Audit, Clock, utc_now
 from lab.sample.cashier.basedata import BaseData, Roll
 from lab.sample.cashier.localstore import LocalStore
@@ -34,15 +34,15 @@ class Shift:
     last_no: int
 
 
-def open_shift(store: LocalStore, user: PcUser) -> Shift | None:
+def current_shift(store: LocalStore, user: PcUser) -> Shift | None:
     """Return the user's open shift, or None."""
     row = store.row(f"SELECT {COLUMNS} FROM shift WHERE user = ? AND closed_at IS NULL", user.name)
     return Shift(*row) if row else None
 
 
-def need_shift(store: LocalStore, user: PcUser) -> Shift:
+def require_shift(store: LocalStore, user: PcUser) -> Shift:
     """Return the user's open shift. Raises Refusal if there is none."""
-    shift = open_shift(store, user)
+    shift = current_shift(store, user)
     if shift is None:
         raise Refusal("no_shift", Text("Begin a shift with the invoice number in hand", "请先开班并录入手中发票号"))
     return shift
@@ -60,12 +60,12 @@ class Shifts:
         Raises:
             Refusal: Charging is not approved, the user has an open shift, or the number is used or not on their rolls.
         """
-        batch = open_batch(self._store)
+        batch = current_batch(self._store)
         if batch is None:
             raise Refusal(
                 "not_approved", Text("The information centre has not approved yet (step A)", "信息中心尚未批准启用")
             )
-        if open_shift(self._store, user):
+        if current_shift(self._store, user):
             raise Refusal("shift_open", Text("Your shift is already open", "您的班次已经开始"))
         roll = self._roll(user, data, invoice_no)
         now = self._clock().isoformat()
@@ -83,11 +83,11 @@ class Shifts:
             )
             self._store.execute(sql + "VALUES (?, ?, ?, ?, ?, ?, ?, ?)", *values)
             self._audit.write(user.name, "open-shift", batch=batch.id, invoice_no=invoice_no, cash_before=cash_before)
-        return need_shift(self._store, user)
+        return require_shift(self._store, user)
 
     def set_number(self, user: PcUser, data: BaseData, invoice_no: int, reason: str) -> Shift:
         """Change the next invoice number (spoiled paper, a new roll). Raises Refusal as `open` does."""
-        shift = need_shift(self._store, user)
+        shift = require_shift(self._store, user)
         roll = self._roll(user, data, invoice_no)
         if not reason.strip():
             raise Refusal("no_reason", Text("Say why the number changes", "请填写更换发票号的原因"))
@@ -95,11 +95,11 @@ class Shifts:
             sql = "UPDATE shift SET roll = ?, next_no = ?, last_no = ? WHERE id = ?"
             self._store.execute(sql, roll.id, invoice_no, roll.last_no, shift.id)
             self._audit.write(user.name, "set-number", old=shift.next_no, new=invoice_no, reason=reason)
-        return need_shift(self._store, user)
+        return require_shift(self._store, user)
 
     def close(self, user: PcUser, counted: Decimal) -> None:
         """End the shift with the cash that was counted, cash_before not included."""
-        shift = need_shift(self._store, user)
+        shift = require_shift(self._store, user)
         with self._store.transaction():
             sql = "UPDATE shift SET closed_at = ?, counted = ? WHERE id = ?"
             self._store.execute(sql, self._clock().isoformat(), f"{counted:.2f}", shift.id)

@@ -20,7 +20,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey,
 from lab.core.errors import BadInput
 
 FORMAT = "lab-signed-1"
-MOST_BYTES = 256 * 2**20  # unpacked; a file that claims more is refused
+MAX_BYTES = 256 * 2**20  # unpacked; a file that claims more is refused
 
 
 class BadSignature(BadInput):
@@ -28,7 +28,7 @@ class BadSignature(BadInput):
 
 
 @dataclass(frozen=True)
-class Signed:
+class SignedFile:
     """What a signed file holds. digest: SHA-256 of its head, the file's identity."""
 
     head: dict[str, Any]
@@ -45,7 +45,7 @@ def seal(kind: str, head: Mapping[str, Any], rows: Iterable[Mapping[str, Any]], 
     return b"\n".join([first, base64.b64encode(key.sign(first)), body])
 
 
-def unseal(data: bytes, kind: str, key: Ed25519PublicKey, where: str = "") -> Signed:
+def unseal(data: bytes, kind: str, key: Ed25519PublicKey, where: str = "") -> SignedFile:
     """Verify and parse a signed file. Raises BadSignature if it was changed, truncated or signed with another key."""
     try:
         first, signature, body = data.split(b"\n", 2)
@@ -62,12 +62,12 @@ def unseal(data: bytes, kind: str, key: Ed25519PublicKey, where: str = "") -> Si
             where=where,
             todo="Fetch it again",
         ) from None
-    return Signed(head, rows, hashlib.sha256(first).hexdigest())
+    return SignedFile(head, rows, hashlib.sha256(first).hexdigest())
 
 
 def _unpacked(body: bytes) -> str:
     with gzip.GzipFile(fileobj=io.BytesIO(body)) as stream:
-        text = stream.read(MOST_BYTES + 1)
-    if len(text) > MOST_BYTES:
+        text = stream.read(MAX_BYTES + 1)
+    if len(text) > MAX_BYTES:
         raise ValueError("too large")
     return text.decode()

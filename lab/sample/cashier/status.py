@@ -6,15 +6,15 @@ from dataclasses import asdict
 from datetime import timedelta
 from typing import Any
 
-from lab.sample.cashier.approval import open_batch
-from lab.sample.cashier.desk import Parts
-from lab.sample.cashier.shifts import open_shift
+from lab.sample.cashier.approval import current_batch
+from lab.sample.cashier.desk import CashierServices
+from lab.sample.cashier.shifts import current_shift
 from lab.sample.cashier.users import PcUser
 
 
-def situation(parts: Parts, user: PcUser) -> dict[str, Any]:
+def page_status(parts: CashierServices, user: PcUser) -> dict[str, Any]:
     """Return the page's status: user, PC, base data, batch, shift and unfinished print jobs."""
-    batch, shift = open_batch(parts.store), open_shift(parts.store, user)
+    batch, shift = current_batch(parts.store), current_shift(parts.store, user)
     return {
         "pc": parts.identity.name,
         "user": asdict(user),
@@ -26,7 +26,7 @@ def situation(parts: Parts, user: PcUser) -> dict[str, Any]:
     }
 
 
-def _base(parts: Parts) -> dict[str, Any] | None:
+def _base(parts: CashierServices) -> dict[str, Any] | None:
     if parts.base is None:
         return None
     age_hours = parts.base.age(parts.clock()) / timedelta(hours=1)

@@ -7,24 +7,24 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from lab.sample.cashier.audit import Entry, chain_problems, paper_code, record_digest
-from lab.sample.cashier.collection import Collected
-from lab.sample.cashier.records import BUSINESS
+from lab.sample.cashier.audit import Entry, chain_problems, record_digest, report_proof_code
+from lab.sample.cashier.collection import TransactionFile
+from lab.sample.cashier.records import TRANSACTION_KINDS
 
 
-def trail_problems(collected: Collected) -> Iterator[str]:
+def trail_problems(collected: TransactionFile) -> Iterator[str]:
     """Report breaks in the audit trail, and audited transactions that the file lacks."""
     yield from collected.head["audit_problems"]
     yield from (f"audit trail: {problem}" for problem in chain_problems(collected.trail))
     digests = {record_digest(record) for record in collected.records}
     for entry in collected.trail:
-        if entry.action in BUSINESS and (details := entry.details)["record"] not in digests:
+        if entry.action in TRANSACTION_KINDS and (details := entry.details)["record"] not in digests:
             yield f"invoice {details['invoice_no']}: the audit trail has its {entry.action}, the file has not"
 
 
-def unproved(collected: Collected, papers: Sequence[str]) -> Iterator[str]:
+def shift_report_problems(collected: TransactionFile, papers: Sequence[str]) -> Iterator[str]:
     """Report differences between the file and the printed shift reports, whose proof codes are `papers`."""
-    codes = {paper_code(entry.seq, entry.hash): entry for entry in collected.trail}
+    codes = {report_proof_code(entry.seq, entry.hash): entry for entry in collected.trail}
     given = {"".join(paper.split()).lower() for paper in papers}
     for paper in sorted(given - codes.keys()):
         yield f"the shift report {paper} is not this file's: sales were changed or deleted since it was printed"
@@ -34,7 +34,7 @@ def unproved(collected: Collected, papers: Sequence[str]) -> Iterator[str]:
             open_sales = []
             if code not in given:
                 yield f"the shift that {entry.who} closed at {entry.at}: its printed report was not compared"
-        elif entry.action in BUSINESS:
+        elif entry.action in TRANSACTION_KINDS:
             open_sales.append(entry)
     for entry in open_sales:
         yield f"invoice {entry.details['invoice_no']}: no shift was closed, and no report printed, after it"

@@ -39,7 +39,7 @@ def put_user(store: LocalStore, user: PcUser) -> None:
     store.execute(sql, user.name, user.role, user.employee_id)
 
 
-def take_away(store: LocalStore, by: PcUser, name: str) -> None:
+def deactivate_user(store: LocalStore, by: PcUser, name: str) -> None:
     """Deactivate an account. Raises Refusal if it is the caller's own, is unknown, or has an open shift."""
     if name == by.name:
         raise Refusal("own_account", Text("You cannot remove your own account", "不能删除本人账号"))
@@ -55,7 +55,7 @@ def take_away(store: LocalStore, by: PcUser, name: str) -> None:
         raise Refusal("unknown_user", Text(f"There is no user {name}", f"没有用户{name}"))
 
 
-def need(user: PcUser, role: str) -> None:
+def require_role(user: PcUser, role: str) -> None:
     """Raise Refusal unless the user has this role."""
     if user.role != role:
         raise Refusal("not_allowed", Text(f"Only a user of the role {role} may do this", "当前用户无权进行此操作"))

@@ -11,7 +11,7 @@ def version_path(newest: Path, version: int) -> Path:
     return newest.with_stem(f"{newest.stem}-{version}")
 
 
-def keep(path: Path, content: bytes) -> None:
+def write_atomically(path: Path, content: bytes) -> None:
     """Write a file atomically."""
     new = path.with_suffix(".new")
     with new.open("wb") as stream:
@@ -21,7 +21,7 @@ def keep(path: Path, content: bytes) -> None:
     os.replace(new, path)
 
 
-def forget(newest: Path, most: int) -> None:
+def prune_versions(newest: Path, most: int) -> None:
     """Delete all but the `most` newest versions."""
     former = sorted(newest.parent.glob(f"{newest.stem}-*{newest.suffix}"), key=lambda path: path.stat().st_mtime)
     for path in former[:-most]:

@@ -23,7 +23,7 @@ KEYS = {
 }  # of every other table: id
 
 
-class Impossible(Exception):
+class RuleViolation(Exception):
     """An executed operation breaks the hospital's rules, or refers to a row that does not exist."""
 
 
@@ -56,7 +56,7 @@ class Tables:
         """Return the first row with these column values. Raises Impossible if there is none."""
         for row in self.all(table, **where):
             return row
-        raise Impossible(
+        raise RuleViolation(
             Text("{} has no row with {}", "{} 中没有 {} 的行").format(
                 table, ", ".join((f"{name} {value}" for name, value in where.items()))
             )
@@ -71,7 +71,7 @@ class Tables:
 
 
 @dataclass(frozen=True)
-class BookedOperation:
+class ExecutedOperation:
     """An operation that the application executed.
 
     Attributes:
@@ -101,7 +101,7 @@ class BookEntry:
 
     books: Tables
     stored: Tables
-    operation: BookedOperation
+    operation: ExecutedOperation
 
     def given(self, table: str, column: str, **line: int) -> Any:
         """Return the value that the database chose in this operation's row; None if the row is missing."""
@@ -131,7 +131,7 @@ class BookEntry:
         """Return a row, and set its status to `to` if given. Raises Impossible unless its status is in `allowed`."""
         row = self.books.one(table, id=number)
         if row["status"] not in allowed:
-            raise Impossible(
+            raise RuleViolation(
                 Text("{} {} was {}, not {}", "{} {} 的状态是 {}，应为 {}").format(
                     table[:-1], number, row["status"], Text(" or ", " 或 ").join(allowed)
                 )

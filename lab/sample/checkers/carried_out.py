@@ -9,23 +9,23 @@ from functools import partial
 from lab.results.checkers.checker import WITH_PEOPLE, purpose
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import Phase, acknowledged
-from lab.results.run_data import Evidence, Row
-from lab.sample.checkers.books import BookedOperation, Tables, paper_key
+from lab.results.run_data import Row, RunData
+from lab.sample.checkers.books import ExecutedOperation, Tables, paper_key
 from lab.sample.checkers.data.reconciliation import RUN_KEY_PREFIX
-from lab.sample.operations import OWN_TABLE
+from lab.sample.operations import OPERATION_TABLES
 
 CLOCK_SKEW_S = 5.0  # between the clocks of the lab and of the database
 LATE_REQUEST_S = 30.0  # after which no request of the rehearsal before is under way any more
 
 
-def carried_out(evidence: Evidence, before: Tables, stored: Tables) -> list[BookedOperation]:
+def executed_operations(run_data: RunData, before: Tables, stored: Tables) -> list[ExecutedOperation]:
     """List the executed operations in request order: acknowledged, or in doubt but stored.
 
     Includes late requests of the previous rehearsal, and what a drill's trainee entered on the web pages.
     """
-    states, answers = evidence.states, {record.key: record for record in acknowledged(evidence.history)}
-    zero, window = _run_start(evidence), partial(clock_window, evidence)
-    requests = {record.key: record for record in reversed(evidence.history) if record.phase is Phase.INVOKE}
+    states, answers = run_data.states, {record.key: record for record in acknowledged(run_data.history)}
+    zero, window = _run_start(run_data), partial(clock_window, run_data)
+    requests = {record.key: record for record in reversed(run_data.history) if record.phase is Phase.INVOKE}
     new = {
         row["op_key"]: row for row in stored.rows["operations"] if not before.all("operations", op_key=row["op_key"])
     }
@@ -34,35 +34,35 @@ def carried_out(evidence: Evidence, before: Tables, stored: Tables) -> list[Book
         sent, reply = requests[key], answers.get(key)
         form = sent.request.get("prescription_no", "")  # charged on a PC: imported later, after its form was entered
         times = window(sent.time, reply.time if reply and not form else states["time"])
-        operation = BookedOperation(
+        operation = ExecutedOperation(
             key, sent.operation, sent.request, (reply and reply.response) or {}, source_of(sent.server), *times
         )
         entries.append((max(sent.time, requests.get(paper_key(form), sent).time), bool(form), operation))
     for key in new.keys() - requests.keys():
         kind, time = new[key]["kind"], (datetime.fromisoformat(new[key]["created_at"]) - zero).total_seconds()
         late = RUN_KEY_PREFIX.match(key) and not key.startswith(states["run"]) and time < LATE_REQUEST_S
-        if (late or purpose(evidence) in WITH_PEOPLE) and (request := _reconstruct_request(kind, key, before, stored)):
+        if (late or purpose(run_data) in WITH_PEOPLE) and (request := _reconstruct_request(kind, key, before, stored)):
             entries.append(
                 (
                     time,
                     False,
-                    BookedOperation(key, kind, request, {}, new[key]["source"], *window(time, states["time"])),
+                    ExecutedOperation(key, kind, request, {}, new[key]["source"], *window(time, states["time"])),
                 )
             )
     return [operation for *_, operation in sorted(entries, key=lambda entry: entry[:2])]
 
 
-def clock_window(evidence: Evidence, begin: float, end: float) -> Iterator[str]:
+def clock_window(run_data: RunData, begin: float, end: float) -> Iterator[str]:
     """Yield the earliest and the latest time that the database's clock can have shown in these seconds of the run."""
-    states = evidence.states
+    states = run_data.states
     # A wall clock that was set, or a machine that slept, has moved the run's zero.
-    moved = abs(states["unix"] - states["time"] - datetime.fromisoformat(evidence.run["started"]).timestamp())
+    moved = abs(states["unix"] - states["time"] - datetime.fromisoformat(run_data.run["started"]).timestamp())
     for time in (begin - CLOCK_SKEW_S - moved, end + CLOCK_SKEW_S + moved):
-        yield (_run_start(evidence) + timedelta(seconds=time)).isoformat(" ", "microseconds")
+        yield (_run_start(run_data) + timedelta(seconds=time)).isoformat(" ", "microseconds")
 
 
-def _run_start(evidence: Evidence) -> datetime:
-    states = evidence.states
+def _run_start(run_data: RunData) -> datetime:
+    states = run_data.states
     return datetime(1970, 1, 1) + timedelta(seconds=states["unix"] - states["time"] + states["zone"])
 
 
@@ -76,7 +76,9 @@ def source_of(server: str) -> str:
 def _reconstruct_request(kind: str, key: str, before: Tables, stored: Tables) -> Row:
     """Reconstruct an operation's request from its stored rows; empty if it has none."""
     rows = [
-        row for table in ("charges", "exam_charges", OWN_TABLE.get(kind, "")) for row in stored.all(table, op_key=key)
+        row
+        for table in ("charges", "exam_charges", OPERATION_TABLES.get(kind, ""))
+        for row in stored.all(table, op_key=key)
     ]
     fields = {name: value for row in rows for name, value in row.items()}
     if kind == "register" and fields and not before.all("patients", id=fields["patient_id"]):

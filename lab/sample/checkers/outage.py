@@ -11,7 +11,7 @@ from lab.core.text import Text
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.checker import Heading, checker
 from lab.results.history import acknowledged
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome
 
 # Clients send only valid requests, but cannot foresee these refusals: a full queue, a stay that began just
@@ -25,7 +25,7 @@ VISIT_KEY = re.compile(r"(.+)(?<!-people)-(\d+)-(register|dispense)")  # client 
 
 
 @checker(Heading.OUTAGE, Text("Were the patients served, and not just answered?", "患者是否真正办成了业务？"))
-def check_patients_served(evidence: Evidence) -> Finding:
+def check_patients_served(evidence: RunData) -> Finding:
     """Check that requests were refused only rarely and for EXPECTED_REFUSALS, and that visits were completed.
 
     Fails if most outpatients never reached the pharmacy although later ones did. A slow machine affects neither check.
@@ -42,8 +42,8 @@ def check_patients_served(evidence: Evidence) -> Finding:
     return Finding("patients-served", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems))
 
 
-def _refusal_problems(evidence: Evidence) -> Iterator[str]:
-    answered = [attempt for attempt in attempts(evidence.history) if not attempt.bad]
+def _refusal_problems(run_data: RunData) -> Iterator[str]:
+    answered = [attempt for attempt in attempts(run_data.history) if not attempt.bad]
     totals = Counter(attempt.operation for attempt in answered)
     reasons = Counter((attempt.operation, attempt.error.split()[:2][-1]) for attempt in answered if attempt.refused)
     for (operation, code), times in reasons.items():
@@ -54,9 +54,9 @@ def _refusal_problems(evidence: Evidence) -> Iterator[str]:
             )
 
 
-def _incomplete_visits(evidence: Evidence) -> Iterator[str]:
+def _incomplete_visits(run_data: RunData) -> Iterator[str]:
     pools: dict[str, dict[str, list[int]]] = defaultdict(lambda: defaultdict(list))
-    for record in acknowledged(evidence.history):
+    for record in acknowledged(run_data.history):
         if visit := VISIT_KEY.fullmatch(record.key):
             pools[visit[1]][visit[3]].append(int(visit[2]))
     for pool, places in pools.items():

@@ -12,11 +12,11 @@ from lab.core.text import COMMA, Text
 from lab.results.checkers.checker import Heading, checker, uses_the_emergency_system, works_offline
 from lab.results.checkers.procedure import EMERGENCY_DECISION, EMERGENCY_SERVER, EMERGENCY_SOURCE
 from lab.results.history import Phase, acknowledged
-from lab.results.run_data import Evidence, Row
+from lab.results.run_data import Row, RunData
 from lab.results.verdict import Finding, Outcome
 from lab.sample.checkers.books import amount
 from lab.sample.paper_rules import broken_rules
-from lab.sample.sheets import PaperDay, read_day
+from lab.sample.sheets import PaperRecords, read_paper_records
 
 INPATIENT_REFUSAL = "emergency_outpatients_only"
 REQUIRED_RECORDS = ("opening", "queue", "free", "by-hand", "reconciliation", "inpatient", "banner", "cashier")
@@ -28,7 +28,7 @@ REQUIRED_RECORDS = ("opening", "queue", "free", "by-hand", "reconciliation", "in
     "3.2.1",
     uses_the_emergency_system,
 )
-def check_emergency_day(evidence: Evidence) -> Finding:
+def check_emergency_day(evidence: RunData) -> Finding:
     """Check that each department followed its rules on the emergency system.
 
     Fails if a patient was called out of the order of the slips; a cashier's first invoice does not have the number that
@@ -74,8 +74,8 @@ def _queue_problems(row: Row) -> list[Text]:
     )
 
 
-def _first_invoice_problems(evidence: Evidence, rows: list[Row]) -> list[Text]:
-    charges = [r for r in acknowledged(evidence.history) if r.server == EMERGENCY_SERVER and r.operation == "charge"]
+def _first_invoice_problems(run_data: RunData, rows: list[Row]) -> list[Text]:
+    charges = [r for r in acknowledged(run_data.history) if r.server == EMERGENCY_SERVER and r.operation == "charge"]
     problems = []
     for row in rows:
         numbers = [
@@ -196,7 +196,7 @@ MONEY_TABLE_SIGNS = (("invoices", 1), ("refunds", -1))
     "3.2.1-P",
     uses_the_emergency_system,
 )
-def check_takings(evidence: Evidence) -> Finding:
+def check_takings(evidence: RunData) -> Finding:
     """Check that the cashiers' takings before, during and after the emergency are kept apart.
 
     Fails if a cashier's takings of one of PERIODS differ from the rows of the main database, do not add up to the
@@ -244,10 +244,10 @@ def _is_on_emergency_day(row: Row, declared: str) -> bool:
     return str(row["taken_at"]) >= (declared if row["source"] == EMERGENCY_SOURCE else declared[:10])
 
 
-def _takings_differences(evidence: Evidence, report: Row, declared: str) -> Iterator[str]:
+def _takings_differences(run_data: RunData, report: Row, declared: str) -> Iterator[str]:
     books: dict[tuple[str, str], Decimal] = defaultdict(Decimal)
     for table, sign in MONEY_TABLE_SIGNS:
-        for row in evidence.rows(table):
+        for row in run_data.rows(table):
             if _is_on_emergency_day(row, declared):
                 books[str(row["cashier"]), _takings_period(row, declared)] += sign * amount(row["patient_share"])
     for cashier in sorted({name for name, _ in books} | report["cashiers"].keys()):
@@ -259,17 +259,17 @@ def _takings_differences(evidence: Evidence, report: Row, declared: str) -> Iter
                 ).format(cashier, term(period), reported.get(period), books[cashier, period])
 
 
-def _period_mismatches(evidence: Evidence, declared: str) -> Iterator[str]:
+def _period_mismatches(run_data: RunData, declared: str) -> Iterator[str]:
     """Report payments that are counted in a period that their time in the ledger rules out."""
-    decisions = [mark.time for mark in evidence.marks("decision") if mark.name == EMERGENCY_DECISION]
+    decisions = [mark.time for mark in run_data.marks("decision") if mark.name == EMERGENCY_DECISION]
     if not decisions:
         return
     of_the_day = (
-        row for table, _ in MONEY_TABLE_SIGNS for row in evidence.rows(table) if _is_on_emergency_day(row, declared)
+        row for table, _ in MONEY_TABLE_SIGNS for row in run_data.rows(table) if _is_on_emergency_day(row, declared)
     )
     rows = {row["op_key"]: _takings_period(row, declared) for row in of_the_day}
-    sent_at = {record.key: record.time for record in reversed(evidence.history) if record.phase is Phase.INVOKE}
-    for record in evidence.history:
+    sent_at = {record.key: record.time for record in reversed(run_data.history) if record.phase is Phase.INVOKE}
+    for record in run_data.history:
         if record.phase is not Phase.OK or record.key not in rows:
             continue
         possible = {"during"} if record.server == EMERGENCY_SERVER else {"before", "after"}
@@ -288,7 +288,7 @@ def _period_mismatches(evidence: Evidence, declared: str) -> Iterator[str]:
     "4.2",
     works_offline,
 )
-def check_paper_rules(evidence: Evidence) -> Finding:
+def check_paper_rules(evidence: RunData) -> Finding:
     """Check that the departments followed the rules for work on paper (`lab.sample.paper_rules`).
 
     Fails if a rule was broken; nothing was written, dispensed or examined; or the system was used during the work on
@@ -297,7 +297,7 @@ def check_paper_rules(evidence: Evidence) -> Finding:
     rows = evidence.rows("paper")
     if not rows:
         raise CannotJudge(Text("The run has no record of the paper", "本次演练没有手工单据的记录"))
-    day = read_day(rows[0])
+    day = read_paper_records(rows[0])
     problems = [*broken_rules(day), *_system_use_problems(evidence, day)]
     papers = {
         Text("slips", "挂号单"): day.slips,
@@ -319,11 +319,11 @@ def check_paper_rules(evidence: Evidence) -> Finding:
     )
 
 
-def _system_use_problems(evidence: Evidence, day: PaperDay) -> list[str]:
+def _system_use_problems(run_data: RunData, day: PaperRecords) -> list[str]:
     """Report operations on the main system during the work on paper, which clause 4.2.10-2 forbids."""
-    until = min([day.ended, *(mark.time for mark in evidence.marks("heal") if mark.time >= day.began)])
-    servers = evidence.limits.servers
-    used = [r for r in acknowledged(evidence.history) if r.server in servers and day.began <= r.time < until]
+    until = min([day.ended, *(mark.time for mark in run_data.marks("heal") if mark.time >= day.began)])
+    servers = run_data.limits.servers
+    used = [r for r in acknowledged(run_data.history) if r.server in servers and day.began <= r.time < until]
     return [
         Text(
             "4.2.10-2 the system was used: {} at {:.1f} s on {}",

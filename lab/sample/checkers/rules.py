@@ -12,7 +12,7 @@ from typing import Any
 
 from lab.core.text import Text
 from lab.results.run_data import Row
-from lab.sample.checkers.books import BookEntry, Cells, Impossible, paper_key, total, yuan
+from lab.sample.checkers.books import BookEntry, Cells, RuleViolation, paper_key, total, yuan
 
 PERSON = ("name", "pinyin", "sex", "born_on", "id_number", "phone", "address")
 PAPER = "charged forms"  # a table that only the model has
@@ -56,7 +56,7 @@ def _triage(entry: BookEntry, request: Row) -> Cells:
 
 def _require_first(entry: BookEntry, table: str, **of: Any) -> None:
     for earlier in entry.books.all(table, **of):
-        raise Impossible(Text("{} had already done it", "{} 已办理过").format(earlier["op_key"]))
+        raise RuleViolation(Text("{} had already done it", "{} 已办理过").format(earlier["op_key"]))
 
 
 def _mark_visit_seen(entry: BookEntry, request: Row) -> Cells:
@@ -136,7 +136,7 @@ def _invoice(entry: BookEntry, patient: int, sold: Sequence[tuple[Row, Row]]) ->
     rolls = entry.books.all("invoice_rolls", cashier_id=cashier)
     roll = next((candidate for candidate in rolls if candidate["first_no"] <= number <= candidate["last_no"]), None)
     if roll is None:
-        raise Impossible(
+        raise RuleViolation(
             Text(
                 f"invoice {number} is on no roll of cashier {cashier}",
                 f"发票 {number} 不在收费员 {cashier} 领用的发票卷中",

@@ -8,10 +8,10 @@ from __future__ import annotations
 import oracledb
 
 from lab.core.errors import BadInput
-from lab.services.emergency.business import RAISE_BY, Opened, OpeningStep
+from lab.services.emergency.business import SEQUENCE_GAP, ActivationResult, ActivationStep
 from lab.services.emergency.tables import business_tables
 
-MARK = "EMERGENCY"
+EMERGENCY_SOURCE = "EMERGENCY"
 UNFINISHED = "SELECT id FROM emergency_openings WHERE opened_at IS NULL"
 OPEN = """
 SELECT opened_by, TO_CHAR(opened_at, 'YYYY-MM-DD HH24:MI:SS') FROM emergency_openings WHERE opened_at IS NOT NULL
@@ -30,15 +30,15 @@ OTHER_TABLES = ("QUEUE_NUMBERS",)  # record the day too, without a key of their 
 
 
 def open_emergency(
-    connection: oracledb.Connection, who: str, until: OpeningStep = OpeningStep.OPEN, used: int = 0
-) -> Opened:
+    connection: oracledb.Connection, who: str, until: ActivationStep = ActivationStep.OPEN, used: int = 0
+) -> ActivationResult:
     """Turn this copy of the main database into the emergency system.
 
     Args:
         who: The responsible person, for the record.
         until: The step after which to stop.
-        used: How often this copy was opened and merged before. If it was, sequences are raised by twice RAISE_BY,
-            because a merge moves the main system's sequences RAISE_BY ahead.
+        used: How often this copy was opened and merged before. If it was, sequences are raised by twice SEQUENCE_GAP,
+            because a merge moves the main system's sequences SEQUENCE_GAP ahead.
 
     Raises:
         BadInput: It is already open.
@@ -48,21 +48,21 @@ def open_emergency(
         raise BadInput("The opening has no name", todo="Say who opens the emergency system")
     with connection.cursor() as cursor:
         _refuse_a_second_opening(cursor, used)
-        opening = _begin_opening(connection, cursor, who, 2 * RAISE_BY if used else RAISE_BY)
+        opening = _begin_opening(connection, cursor, who, 2 * SEQUENCE_GAP if used else SEQUENCE_GAP)
         emptied = _empty_tables(connection, cursor)
-        if until is OpeningStep.EMPTY:
-            return Opened(emptied, 0)
+        if until is ActivationStep.EMPTY:
+            return ActivationResult(emptied, 0)
         _raise_sequences(connection, cursor, opening)
         cursor.execute(COUNT_RAISED, id=opening)
         (sequences,) = cursor.fetchone() or (0,)
-        if until is OpeningStep.SEQUENCES:
-            return Opened(emptied, int(sequences))
+        if until is ActivationStep.SEQUENCES:
+            return ActivationResult(emptied, int(sequences))
         for table in business_tables(connection):
-            cursor.execute(f"ALTER TABLE {table} MODIFY source DEFAULT '{MARK}'")
+            cursor.execute(f"ALTER TABLE {table} MODIFY source DEFAULT '{EMERGENCY_SOURCE}'")
         cursor.execute("ALTER TABLE patients MODIFY source DEFAULT 'EMERGENCY'")
         cursor.execute(FINISH, id=opening)
     connection.commit()
-    return Opened(emptied, int(sequences))
+    return ActivationResult(emptied, int(sequences))
 
 
 def _refuse_a_second_opening(cursor: oracledb.Cursor, used: int) -> None:

@@ -39,13 +39,13 @@ def unmerge(settings: EmergencySettings, batch: str) -> None:
     Exit status 1: some operations stay, because later records of the main system depend on them.
     """
     _require_the_sample(settings)
-    source, opening = settings.source, declaration.read_opening(settings.state)
+    source, opening = settings.source, declaration.read_activation(settings.state)
     with database_errors(settings), connected(source.dsn, settings.owner, settings.main_password) as main:
         result = unmerged(main, batch)
         if result.undone and opening and opening.merged:
             with connected(settings.dsn, opening.schema, settings.password) as emergency:
                 if has_operation(emergency, result.undone):
-                    declaration.note_merged(settings, merged=False)
+                    declaration.mark_merged(settings, merged=False)
     print_json(asdict(result))
     sys.exit(1 if result.left else 0)
 
@@ -58,7 +58,7 @@ def money(settings: EmergencySettings) -> None:
     Exit status 1: the main system lacks some of the emergency system's takings.
     """
     _require_the_sample(settings)
-    opening = declaration.read_opening(settings.state)
+    opening = declaration.read_activation(settings.state)
     if opening is None:
         raise BadInput("The emergency system was not used", todo="There are no takings to separate")
     source, password = settings.source, settings.password
@@ -94,7 +94,7 @@ def _require_the_sample(settings: EmergencySettings) -> None:
 
 
 def _schema(settings: EmergencySettings) -> str:
-    opening = declaration.read_opening(settings.state)
+    opening = declaration.read_activation(settings.state)
     if opening is None or opening.merged:
         raise BadInput("The emergency system is not in use", todo="lab-emergency declare --by NAME")
     return opening.schema

@@ -7,11 +7,11 @@ from typing import Any
 
 import oracledb
 
-from lab.sample.emergency.activation import MARK
+from lab.sample.emergency.activation import EMERGENCY_SOURCE
 from lab.services.emergency.business import Unsettled
 from lab.services.emergency.tables import columns
 
-PART = 100  # patients per query
+CHUNK_SIZE = 100  # patients per query
 NEW_PATIENTS = """
 SELECT card_no, name, sex, born_on, id_number FROM patients
 WHERE source = :source AND created_at >= (SELECT MAX(opened_at) FROM emergency_openings)
@@ -30,11 +30,11 @@ RANGE = "SELECT MIN(id), MAX(id) FROM {table} WHERE source = :source"
 MAIN_IDS_IN_RANGE = "SELECT COUNT(*), MIN(id) FROM {table} WHERE source = 'MAIN' AND id BETWEEN :low AND :high"
 
 
-def two_cards(emergency: oracledb.Connection, main: oracledb.Connection) -> list[Unsettled]:
+def duplicate_patients(emergency: oracledb.Connection, main: oracledb.Connection) -> list[Unsettled]:
     """List the patients who got a new card on the emergency system but have another in the main system."""
     conflicts = []
     with emergency.cursor() as emergency_cursor, main.cursor() as main_cursor:
-        emergency_cursor.execute(NEW_PATIENTS, source=MARK)
+        emergency_cursor.execute(NEW_PATIENTS, source=EMERGENCY_SOURCE)
         names = [column[0].lower() for column in emergency_cursor.description]
         for row in emergency_cursor:
             person = dict(zip(names, row, strict=True))
@@ -49,11 +49,11 @@ def paid_twice(emergency: oracledb.Connection, main: oracledb.Connection) -> lis
     """List the registrations paid in both systems for the same patient, doctor and half-day."""
     conflicts = []
     with emergency.cursor() as emergency_cursor, main.cursor() as main_cursor:
-        emergency_cursor.execute(PAID_IN_EMERGENCY, source=MARK)
-        while rows := emergency_cursor.fetchmany(PART):
+        emergency_cursor.execute(PAID_IN_EMERGENCY, source=EMERGENCY_SOURCE)
+        while rows := emergency_cursor.fetchmany(CHUNK_SIZE):
             people = sorted({patient for _, patient, _, _ in rows})
             places = ", ".join(f":{place}" for place in range(1, len(people) + 1))
-            main_cursor.execute(PAID_IN_MAIN.format(mark=MARK, places=places), people)
+            main_cursor.execute(PAID_IN_MAIN.format(mark=EMERGENCY_SOURCE, places=places), people)
             in_main = {tuple(visit): number for number, *visit in main_cursor}
             conflicts += [
                 Unsettled(op_key, f"patient {visit[0]} has paid for the registration {in_main[tuple(visit)]} too")
@@ -63,7 +63,9 @@ def paid_twice(emergency: oracledb.Connection, main: oracledb.Connection) -> lis
     return conflicts
 
 
-def overlapping(emergency: oracledb.Connection, main: oracledb.Connection, tables: Sequence[str]) -> list[Unsettled]:
+def overlapping_ids(
+    emergency: oracledb.Connection, main: oracledb.Connection, tables: Sequence[str]
+) -> list[Unsettled]:
     """List the tables whose id ranges overlap between both systems: sequences were not raised, or not enough."""
     return [Unsettled(table, why) for table, why in _overlaps(emergency, main, tables)]
 
@@ -74,7 +76,7 @@ def _overlaps(
     for table in tables:
         if "id" not in columns(main, table):
             continue
-        low, high = _row(emergency, RANGE.format(table=table), source=MARK)
+        low, high = _row(emergency, RANGE.format(table=table), source=EMERGENCY_SOURCE)
         if low is None:
             continue
         count, first = _row(main, MAIN_IDS_IN_RANGE.format(table=table), low=low, high=high)

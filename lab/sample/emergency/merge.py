@@ -14,10 +14,10 @@ from typing import Any
 
 import oracledb
 
-from lab.sample.emergency.activation import MARK
-from lab.sample.emergency.conflicts import overlapping, paid_twice, two_cards
-from lab.sample.emergency.states import bring_states
-from lab.services.emergency.business import GROUP, RAISE_BY, Merged, Unsettled
+from lab.sample.emergency.activation import EMERGENCY_SOURCE
+from lab.sample.emergency.conflicts import duplicate_patients, overlapping_ids, paid_twice
+from lab.sample.emergency.states import sync_statuses
+from lab.services.emergency.business import MERGE_GROUP_SIZE, SEQUENCE_GAP, MergeResult, Unsettled
 from lab.services.emergency.tables import business_tables, columns
 
 Values = dict[str, Any]
@@ -52,7 +52,9 @@ class MergeConflict(Exception):
     """An operation that does not fit the main database and must be settled by hand."""
 
 
-def merge(emergency: oracledb.Connection, main: oracledb.Connection, batch: str, group: int = GROUP) -> Merged:
+def merge(
+    emergency: oracledb.Connection, main: oracledb.Connection, batch: str, group: int = MERGE_GROUP_SIZE
+) -> MergeResult:
     """Merge all rows that the emergency system wrote into the main database.
 
     Args:
@@ -64,7 +66,7 @@ def merge(emergency: oracledb.Connection, main: oracledb.Connection, batch: str,
     """
     patients = _merge_patients(emergency, main, group)
     merger = _Merger(main, business_tables(main), batch)
-    conflicts = [*two_cards(emergency, main), *overlapping(emergency, main, merger.tables)]
+    conflicts = [*duplicate_patients(emergency, main), *overlapping_ids(emergency, main, merger.tables)]
     new, already = 0, 0
     columns_of = {table: columns(main, table) for table in merger.tables}
     for keys in _chunks(_keys(emergency), group):
@@ -75,14 +77,14 @@ def merge(emergency: oracledb.Connection, main: oracledb.Connection, batch: str,
         new += len(pending) - len(unsettled)
         conflicts += unsettled
     if new and already:
-        bring_states(emergency, main)
+        sync_statuses(emergency, main)
     _move_sequences(emergency, main)
-    return Merged(batch, patients, new, already, tuple(conflicts), tuple(paid_twice(emergency, main)))
+    return MergeResult(batch, patients, new, already, tuple(conflicts), tuple(paid_twice(emergency, main)))
 
 
 def _keys(emergency: oracledb.Connection) -> list[str]:
     with emergency.cursor() as cursor:
-        cursor.execute(OPERATIONS, source=MARK)
+        cursor.execute(OPERATIONS, source=EMERGENCY_SOURCE)
         return [op_key for (op_key,) in cursor]
 
 
@@ -102,7 +104,7 @@ def _merge_patients(emergency: oracledb.Connection, main: oracledb.Connection, g
     names = columns(main, "PATIENTS")
     new = 0
     with emergency.cursor() as emergency_cursor, main.cursor() as main_cursor:
-        emergency_cursor.execute(PATIENTS.format(columns=", ".join(names)), source=MARK)
+        emergency_cursor.execute(PATIENTS.format(columns=", ".join(names)), source=EMERGENCY_SOURCE)
         while rows := emergency_cursor.fetchmany(group):
             patients = {row[names.index("id")]: dict(zip(names, row, strict=True)) for row in rows}
             existing = {identity for (identity,) in _select_by_keys(main, HAVE_PATIENTS, list(patients))}
@@ -146,7 +148,7 @@ class _Merger:
                     by_table[table] += lines
             for table in filter(by_table.get, self.tables):
                 _insert(cursor, table, by_table[table], at_once=len(operations) > 1)
-            notes = [{"op_key": op_key, "source": MARK, "batch": self.batch} for op_key, _ in operations]
+            notes = [{"op_key": op_key, "source": EMERGENCY_SOURCE, "batch": self.batch} for op_key, _ in operations]
             cursor.executemany(RECORD_MERGE, notes)
 
 
@@ -156,7 +158,7 @@ def _move_sequences(emergency: oracledb.Connection, main: oracledb.Connection) -
         for name, number in emergency_cursor.execute(USED_SEQUENCES).fetchall():
             main_cursor.execute(LAGGING_SEQUENCE, name=name, reached=number)
             if main_cursor.fetchone():
-                main_cursor.execute(f"ALTER SEQUENCE {name} RESTART START WITH {int(number) + RAISE_BY}")
+                main_cursor.execute(f"ALTER SEQUENCE {name} RESTART START WITH {int(number) + SEQUENCE_GAP}")
 
 
 def _recompute(cursor: oracledb.Cursor, table: str, values: Values) -> None:

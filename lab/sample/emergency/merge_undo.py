@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 import oracledb
 
-from lab.sample.emergency.activation import MARK
+from lab.sample.emergency.activation import EMERGENCY_SOURCE
 from lab.services.emergency.business import Unsettled
 from lab.services.emergency.tables import business_tables
 
@@ -32,7 +32,7 @@ DELETE_PATIENT = "DELETE FROM patients WHERE id = :id"
 
 
 @dataclass(frozen=True)
-class Unmerged:
+class UnmergeResult:
     """The result of undoing a merge.
 
     Attributes:
@@ -47,7 +47,7 @@ class Unmerged:
     left: tuple[Unsettled, ...] = field(default_factory=tuple)
 
 
-def unmerge(main: oracledb.Connection, batch: str) -> Unmerged:
+def unmerge(main: oracledb.Connection, batch: str) -> UnmergeResult:
     """Remove a merged batch from the main database; safe to repeat. Raises oracledb.Error; earlier commits stay."""
     tables = [*reversed(business_tables(main))]
     undone, blocked = [], []
@@ -63,7 +63,7 @@ def unmerge(main: oracledb.Connection, batch: str) -> Unmerged:
             if error.args[0].code != HAS_CHILDREN:
                 raise
             blocked.append(Unsettled(op_key, "later records of the main system depend on it"))
-    return Unmerged(batch, tuple(undone), _remove_cards(main) if undone else 0, tuple(blocked))
+    return UnmergeResult(batch, tuple(undone), _remove_cards(main) if undone else 0, tuple(blocked))
 
 
 def has_operation(connection: oracledb.Connection, keys: Iterable[str]) -> bool:
@@ -88,7 +88,7 @@ def _undo(main: oracledb.Connection, op_key: str, tables: list[str]) -> None:
 def _remove_cards(main: oracledb.Connection) -> int:
     removed = 0
     with main.cursor() as cursor:
-        cursor.execute(NEW_CARDS, source=MARK)
+        cursor.execute(NEW_CARDS, source=EMERGENCY_SOURCE)
         for (number,) in cursor.fetchall():
             try:
                 cursor.execute(DELETE_PATIENT, id=number)

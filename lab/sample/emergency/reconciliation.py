@@ -22,7 +22,7 @@ WHERE d.prescription_id = :id"""
 
 
 @dataclass(frozen=True)
-class KeptDrug:
+class ManualDispensing:
     """One line of a paper prescription that was dispensed by hand."""
 
     prescription: int
@@ -47,24 +47,26 @@ class Reconciliation:
     at: str = ""
 
 
-def read_lines(text: str) -> list[KeptDrug]:
+def read_lines(text: str) -> list[ManualDispensing]:
     """Parse lines of `prescription,drug,quantity`. Raises BadInput for a malformed or empty list."""
     lines = []
     for number, line in enumerate(text.splitlines(), 1):
         cells = line.split(",")
         if not line.strip():
             continue
-        if len(cells) != len(KeptDrug.__annotations__) or not all(cell.strip().isdigit() for cell in cells):
+        if len(cells) != len(ManualDispensing.__annotations__) or not all(cell.strip().isdigit() for cell in cells):
             raise BadInput(
                 "The list cannot be read", where=f"line {number}: {line[:60]}", todo="prescription,drug,pieces"
             )
-        lines.append(KeptDrug(*(int(cell) for cell in cells)))
+        lines.append(ManualDispensing(*(int(cell) for cell in cells)))
     if not lines:
         raise BadInput("The list is empty", todo="Write one line per drug of each original: prescription,drug,pieces")
     return lines
 
 
-def reconcile(main: oracledb.Connection, lines: Iterable[KeptDrug], state: Path, signed_by: str = "") -> Reconciliation:
+def reconcile(
+    main: oracledb.Connection, lines: Iterable[ManualDispensing], state: Path, signed_by: str = ""
+) -> Reconciliation:
     """Compare manual dispensing with the main system; sign only if nothing differs. Raises oracledb.Error."""
     papers: dict[int, dict[int, int]] = defaultdict(lambda: defaultdict(int))
     for line in lines:

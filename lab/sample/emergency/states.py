@@ -10,24 +10,24 @@ from typing import Any
 
 import oracledb
 
-from lab.sample.emergency.activation import MARK
+from lab.sample.emergency.activation import EMERGENCY_SOURCE
 
-STATES = {
+STATUS_ORDER = {
     "REGISTRATIONS": ("WAITING", "SEEN", "CANCELLED"),
     "PRESCRIPTIONS": ("WRITTEN", "CHARGED", "DISPENSED", "CANCELLED"),
     "INVOICES": ("PAID", "REFUNDED"),
     "EXAMINATIONS": ("REQUESTED", "ACCEPTED", "REPORTED", "CANCELLED"),
 }
-PART = 500  # rows per query
+CHUNK_SIZE = 500  # rows per query
 EMERGENCY_STATUSES = "SELECT id, status FROM {table} WHERE source = :source ORDER BY id"
 MAIN_STATUSES = "SELECT id, status FROM {table} WHERE source = '{mark}' AND id IN ({places})"
 SET_STATUS = "UPDATE {table} SET status = :status WHERE id = :id"
 
 
-def bring_states(emergency: oracledb.Connection, main: oracledb.Connection) -> int:
+def sync_statuses(emergency: oracledb.Connection, main: oracledb.Connection) -> int:
     """Advance merged rows to their status on the emergency system, and return how many changed."""
     moved = 0
-    for table, states in STATES.items():
+    for table, states in STATUS_ORDER.items():
         for rows in _status_chunks(emergency, table):
             behind = _outdated_rows(main, table, dict(rows), states)
             if behind:
@@ -40,9 +40,9 @@ def bring_states(emergency: oracledb.Connection, main: oracledb.Connection) -> i
 
 def _status_chunks(emergency: oracledb.Connection, table: str) -> Iterator[Sequence[Any]]:
     with emergency.cursor() as cursor:
-        cursor.arraysize = cursor.prefetchrows = PART
-        cursor.execute(EMERGENCY_STATUSES.format(table=table), source=MARK)
-        while rows := cursor.fetchmany(PART):
+        cursor.arraysize = cursor.prefetchrows = CHUNK_SIZE
+        cursor.execute(EMERGENCY_STATUSES.format(table=table), source=EMERGENCY_SOURCE)
+        while rows := cursor.fetchmany(CHUNK_SIZE):
             yield rows
 
 
@@ -51,8 +51,8 @@ def _outdated_rows(
 ) -> list[dict[str, Any]]:
     places = ", ".join(f":{place}" for place in range(1, len(states_of) + 1))
     with main.cursor() as cursor:
-        cursor.arraysize = cursor.prefetchrows = PART
-        cursor.execute(MAIN_STATUSES.format(table=table, mark=MARK, places=places), list(states_of))
+        cursor.arraysize = cursor.prefetchrows = CHUNK_SIZE
+        cursor.execute(MAIN_STATUSES.format(table=table, mark=EMERGENCY_SOURCE, places=places), list(states_of))
         return [
             {"id": number, "status": states_of[number]}
             for number, status in cursor

@@ -8,7 +8,7 @@ from decimal import Decimal
 
 import oracledb
 
-from lab.sample.emergency.activation import MARK
+from lab.sample.emergency.activation import EMERGENCY_SOURCE
 from lab.services.emergency.copies import utc_now
 
 BEFORE, DURING, AFTER = PERIODS = ("before", "during", "after")
@@ -63,7 +63,7 @@ def _sums(connection: oracledb.Connection, declared: str) -> tuple[datetime, Sum
         moment = _local(cursor, declared)
         for table, sign in MONEY:
             cursor.setinputsizes(declared=oracledb.DB_TYPE_TIMESTAMP)
-            cursor.execute(TAKEN.format(table=table, sign=sign), mark=MARK, declared=moment)
+            cursor.execute(TAKEN.format(table=table, sign=sign), mark=EMERGENCY_SOURCE, declared=moment)
             for cashier, period, share in cursor:
                 by_period = sums.setdefault(int(cashier), {})
                 by_period[period] = by_period.get(period, Decimal(0)) + Decimal(str(share))

@@ -83,7 +83,7 @@ class BreakProgram(ProgramFault):
             else ""
         )
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """List the hosts that still have the patch, even if the program is not running."""
         return [host for host in self.hosts(lab.topology) if self._is_broken(lab, host)]
 

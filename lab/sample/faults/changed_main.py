@@ -7,7 +7,7 @@ from typing import Any
 
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.faults.fault import Fault, Replica
-from lab.replica.faults.processes import database_processes, open_database
+from lab.replica.faults.processes import database_processes, open_database_pids
 from lab.replica.faults.shell import ShellFault
 
 CHANGE = """ALTER TABLE HIS.DRUGS ADD (changed_yesterday VARCHAR2(20));
@@ -56,7 +56,7 @@ class PasswordExpired(Fault):
 
     def inject(self, lab: Replica, host: str) -> None:
         """Expire the password of HIS."""
-        open_database(lab, host)
+        open_database_pids(lab, host)
         self._run(lab, "ALTER USER his PASSWORD EXPIRE;")
 
     def heal(self, lab: Replica, host: str) -> None:
@@ -68,7 +68,7 @@ class PasswordExpired(Fault):
         expired = "EXPIRED" in self._run(lab, "SELECT account_status FROM dba_users WHERE username = 'HIS';")
         return "HIS: EXPIRED" if expired else ""
 
-    def left(self, lab: Replica) -> list[str]:
+    def leftovers(self, lab: Replica) -> list[str]:
         """Return no hosts: the steady-state check detects this fault without a SYSDBA logon."""
         return []
 

@@ -8,7 +8,7 @@ import sys
 import uvicorn
 
 from lab.sample.his.app import make_app
-from lab.sample.his.health import Watched
+from lab.sample.his.health import HealthMiddleware
 from lab.services.dbclient.settings import BadSetting, read_settings
 
 
@@ -23,7 +23,7 @@ def main() -> int:
         return 2
     app = make_app(settings)
     uvicorn.run(
-        Watched(app, app.state.vitality),
+        HealthMiddleware(app, app.state.vitality),
         host=settings.listen,
         port=settings.port,
         access_log=False,

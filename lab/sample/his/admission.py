@@ -43,7 +43,7 @@ async def admit(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
 async def order(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     """Write a daily or one-time order for an inpatient. Refuses a finished stay, and an unknown doctor or item."""
     body = request.body
-    await open_stay(cursor, body["admission_id"])
+    await lock_admission(cursor, body["admission_id"])
     await check_exists(cursor, DOCTOR, "doctor", body["doctor_id"])
     await check_exists(cursor, ITEM, "item", body["item_id"])
     new_id = cursor.var(int)
@@ -51,7 +51,7 @@ async def order(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     return {**body, "id": int(new_id.getvalue()[0]), "status": "ACTIVE"}
 
 
-async def open_stay(cursor: oracledb.AsyncCursor, admission_id: int) -> int:
+async def lock_admission(cursor: oracledb.AsyncCursor, admission_id: int) -> int:
     """Lock an active admission against a concurrent settlement, and return its patient id."""
     await cursor.execute(STAY, id=admission_id)
     row = await cursor.fetchone()

@@ -11,12 +11,12 @@ from lab.sample.his import requests as bodies
 from lab.sample.his.charging import charge
 from lab.sample.his.dispensing import dispense
 from lab.sample.his.drug_return import return_drugs
-from lab.sample.his.health import Vitality
+from lab.sample.his.health import HealthMonitor
 from lab.sample.his.prescription import prescribe
 from lab.sample.his.refund import refund
 from lab.sample.his.registration import register
-from lab.sample.his.responses import Find, Identity, Key, lists_of, run_operation
-from lab.services.dbclient.connections import Connections
+from lab.sample.his.responses import Find, Identity, Key, get_worklists, run_operation
+from lab.services.dbclient.connections import ConnectionPool
 from lab.services.dbclient.operations import Operations
 from lab.services.dbclient.refusals import NotDone, not_found
 
@@ -62,8 +62,8 @@ async def post_refund(http: Request, key: Key, body: bodies.Refund) -> JSONRespo
 @router.get("/alive")
 async def alive(http: Request) -> dict[str, str]:
     """Report whether this process can serve requests, without checking the database."""
-    vitality: Vitality = http.app.state.vitality
-    if not vitality.fit:
+    vitality: HealthMonitor = http.app.state.vitality
+    if not vitality.healthy:
         raise NotDone("This program has failed too often and is pausing")
     return {"status": "alive", "instance": http.app.state.settings.instance}
 
@@ -83,7 +83,7 @@ async def health(http: Request) -> dict[str, str]:
 @router.get("/health/logon")
 async def health_of_logons(http: Request) -> dict[str, str]:
     """Check that this process can open a new database connection."""
-    connections: Connections = http.app.state.connections
+    connections: ConnectionPool = http.app.state.connections
     await connections.log_on()
     return {"status": "ok", "instance": http.app.state.settings.instance}
 
@@ -91,56 +91,56 @@ async def health_of_logons(http: Request) -> dict[str, str]:
 @router.get("/health/business")
 async def health_of_business(http: Request) -> dict[str, Any]:
     """Report the shortest response time of the latest business operations."""
-    vitality: Vitality = http.app.state.vitality
+    vitality: HealthMonitor = http.app.state.vitality
     return {"quickest_s": vitality.quickest_s, "instance": http.app.state.settings.instance}
 
 
 @router.get("/api/desks")
 async def desks(http: Request) -> dict[str, Any]:
     """Return the reference lists that simulated clients need: schedules, staff, drugs and patients."""
-    return await lists_of(http).desks()
+    return await get_worklists(http).desks()
 
 
 @router.get("/api/departments")
 async def departments(http: Request) -> list[dict[str, Any]]:
     """Return the department dictionary."""
-    return await lists_of(http).rows("departments")
+    return await get_worklists(http).rows("departments")
 
 
 @router.get("/api/drugs")
 async def drugs(http: Request, find: Find = "") -> list[dict[str, Any]]:
     """Return drugs by pinyin initials or name, with price and stock."""
-    return await lists_of(http).rows("drugs", find=find)
+    return await get_worklists(http).rows("drugs", find=find)
 
 
 @router.get("/api/patients")
 async def patients(http: Request, find: Annotated[str, Query(min_length=1, max_length=60)]) -> list[dict[str, Any]]:
     """Return patients by card number or name."""
-    return await lists_of(http).rows("patients", find=find)
+    return await get_worklists(http).rows("patients", find=find)
 
 
 @router.get("/api/stock")
 async def stock(http: Request) -> list[dict[str, Any]]:
     """List the drugs that are low in stock, and the most valuable stock."""
-    return await lists_of(http).rows("stock")
+    return await get_worklists(http).rows("stock")
 
 
 @router.get("/api/takings")
 async def takings(http: Request) -> list[dict[str, Any]]:
     """Return today's takings, cashier by cashier."""
-    return await lists_of(http).rows("takings")
+    return await get_worklists(http).rows("takings")
 
 
 @router.get("/api/doctors/{doctor_id}/worklist")
 async def worklist(http: Request, doctor_id: Identity) -> list[dict[str, Any]]:
     """List the patients waiting for a doctor today, in queue order."""
-    return await lists_of(http).rows("worklist", doctor_id=doctor_id)
+    return await get_worklists(http).rows("worklist", doctor_id=doctor_id)
 
 
 @router.get("/api/prescriptions/{prescription_id}")
 async def prescription(http: Request, prescription_id: Identity) -> list[dict[str, Any]]:
     """Return a prescription, one row per line."""
-    lines = await lists_of(http).rows("prescription", id=prescription_id)
+    lines = await get_worklists(http).rows("prescription", id=prescription_id)
     if not lines:
         raise not_found("prescription", prescription_id)
     return lines

@@ -12,11 +12,11 @@ from fastapi.responses import JSONResponse
 from lab.sample.his.api import router
 from lab.sample.his.clinic_api import router as clinic_router
 from lab.sample.his.emergency_mode import outpatients_only
-from lab.sample.his.health import Vitality
+from lab.sample.his.health import HealthMonitor
 from lab.sample.his.pages.routes import router as pages_router
 from lab.sample.his.ward_api import router as ward_router
 from lab.sample.his.worklists import Worklists
-from lab.services.dbclient.connections import Connections
+from lab.services.dbclient.connections import ConnectionPool
 from lab.services.dbclient.operations import Operations
 from lab.services.dbclient.refusals import Failed, NotDone, OutcomeUnknown, Refused
 from lab.services.dbclient.settings import HisSettings
@@ -24,7 +24,7 @@ from lab.services.dbclient.settings import HisSettings
 
 def make_app(settings: HisSettings) -> FastAPI:
     """Create the application. It connects at startup, but also starts while the database is down."""
-    connections = Connections(settings)
+    connections = ConnectionPool(settings)
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
@@ -37,7 +37,7 @@ def make_app(settings: HisSettings) -> FastAPI:
     app.state.connections = connections
     app.state.operations = Operations(connections, settings)
     app.state.worklists = Worklists(connections, settings)
-    app.state.vitality = Vitality(settings.failures, settings.memory)
+    app.state.vitality = HealthMonitor(settings.failures, settings.memory)
     app.include_router(router)
     app.include_router(clinic_router)
     app.include_router(ward_router, dependencies=[Depends(outpatients_only)])

@@ -12,11 +12,11 @@ from lab.replica.snapshot import NO_TABLE, Snapshot, TableSnapshot, Values
 Row = dict[str, Any]
 IDENTITY = ("id", "op_key", "line_no", "source", "kind", "total")
 MONEY = ("invoices", "refunds")
-CASH = ("invoice_no", "roll_id", "cashier_id", "insurance_share", "patient_share", "created_at")
-CALLED = {"roll_id": "roll", "cashier_id": "cashier", "created_at": "taken_at"}
-WHOLE = ("departments", "insurance_rules")
+CASH_COLUMNS = ("invoice_no", "roll_id", "cashier_id", "insurance_share", "patient_share", "created_at")
+COLUMN_ALIASES = {"roll_id": "roll", "cashier_id": "cashier", "created_at": "taken_at"}
+TABLES_KEPT_IN_FULL = ("departments", "insurance_rules")
 # Rows that operations depend on, dependents first: (table, column, the column's name in referring rows).
-RESTS_ON = (
+DEPENDENCIES = (
     ("invoices", "invoice_no", "invoice_no"),
     *((table, "invoice_id", "invoice_id") for table in ("charges", "exam_charges")),
     *((table, "prescription_id", "prescription_id") for table in ("prescription_lines", "drug_returns")),
@@ -35,7 +35,7 @@ RESTS_ON = (
     ("invoice_rolls", "cashier_id", "cashier_id"),
 )
 # The lists that lookups show: the view, its table, the column that it selects by, and the statuses if not all.
-LISTED = (
+LOOKUP_SOURCES = (
     *(("record", table, "patient_id", ()) for table in ("registrations", "prescriptions", "examinations")),
     ("worklist", "registrations", "doctor_id", ("WAITING",)),
     ("examinations", "examinations", "department_id", ("REQUESTED", "ACCEPTED")),
@@ -59,8 +59,8 @@ def final_rows(snapshot: Snapshot, since: Snapshot) -> dict[str, list[Row]]:
 
 
 def _money(table: TableSnapshot) -> list[Row]:
-    rows = table.plain(table.rows.elements(), (*IDENTITY, *CASH))
-    return [{CALLED.get(column, column): value for column, value in row.items()} for row in rows]
+    rows = table.plain(table.rows.elements(), (*IDENTITY, *CASH_COLUMNS))
+    return [{COLUMN_ALIASES.get(column, column): value for column, value in row.items()} for row in rows]
 
 
 def changes(before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]) -> dict[str, Row]:
@@ -79,7 +79,7 @@ def changes(before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, A
         [*requests, *(row for sides in tables.values() for rows in sides.values() for row in rows)]
     )
     referenced.update(_listed(before, requests))
-    for name, column, alias in (*RESTS_ON, *((name, "", "") for name in WHOLE)):
+    for name, column, alias in (*DEPENDENCIES, *((name, "", "") for name in TABLES_KEPT_IN_FULL)):
         if same[name]:
             place = list(after[name].scales).index(column) if column else None
             needed = {row for row in same[name] if place is None or (alias, row[place]) in referenced}
@@ -94,7 +94,7 @@ def changes(before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, A
 
 def _listed(before: Snapshot, requests: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, Any]]:
     """Yield (column, id) for each existing row that a lookup among the requests must show."""
-    for view, name, column, statuses in LISTED:
+    for view, name, column, statuses in LOOKUP_SOURCES:
         if wanted := {request[column] for request in requests if request.get("view") == view and column in request}:
             table = before.get(name, NO_TABLE)
             for row in table.plain(table.rows, ("id", "status", column)):

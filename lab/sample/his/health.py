@@ -17,11 +17,12 @@ from pathlib import Path
 
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-OWN_ERROR = 500
-DIFFERENT = 2  # operations
+INTERNAL_ERROR = 500
+MIN_FAILED_OPERATIONS = 2  # operations
 KEY = b"idempotency-key"
-LEAST_REST, LONGEST_REST = 5.0, 60.0
-LATEST, LATELY = 5, 30.0  # the response time is taken from this many responses within this many seconds
+MIN_BACKOFF_S, MAX_BACKOFF_S = 5.0, 60.0
+# the response time is taken from this many responses within this many seconds
+LATENCY_SAMPLES, LATENCY_WINDOW_S = 5, 30.0
 log = logging.getLogger("his")
 
 
@@ -30,7 +31,7 @@ def end_process() -> None:
     os.kill(os.getpid(), signal.SIGTERM)
 
 
-class Vitality:
+class HealthMonitor:
     """A monitor that decides whether this program is healthy enough to serve.
 
     Args:
@@ -47,40 +48,40 @@ class Vitality:
     ) -> None:
         self._limit, self._memory, self._end, self._now = limit, memory, end, now
         self._errors, self._failed = 0, set[str]()
-        self._answers: deque[tuple[float, float]] = deque(maxlen=LATEST)
+        self._answers: deque[tuple[float, float]] = deque(maxlen=LATENCY_SAMPLES)
         self._exits = self._load_exit_count()
-        backoff_s = min(LONGEST_REST, LEAST_REST * 2 ** (self._exits - 1)) if self._exits else 0.0
+        backoff_s = min(MAX_BACKOFF_S, MIN_BACKOFF_S * 2 ** (self._exits - 1)) if self._exits else 0.0
         self._ready_at = now() + backoff_s
         if backoff_s:
             log.warning("ended %d times in a row because of its own errors; rests for %g s", self._exits, backoff_s)
 
     @property
-    def fit(self) -> bool:
+    def healthy(self) -> bool:
         """Whether the program may serve: False during the backoff and while it is exiting."""
         return not self._ending and self._now() >= self._ready_at
 
     @property
     def quickest_s(self) -> float | None:
         """The shortest recent response time in seconds; None if there were too few requests."""
-        durations = [seconds for moment, seconds in self._answers if self._now() - moment <= LATELY]
-        return min(durations) if len(durations) == LATEST else None
+        durations = [seconds for moment, seconds in self._answers if self._now() - moment <= LATENCY_WINDOW_S]
+        return min(durations) if len(durations) == LATENCY_SAMPLES else None
 
     @property
     def _ending(self) -> bool:
-        return self._errors >= self._limit and len(self._failed) >= DIFFERENT
+        return self._errors >= self._limit and len(self._failed) >= MIN_FAILED_OPERATIONS
 
     def note(self, status: int, operation: str, seconds: float = 0.0) -> None:
         """Record a response's HTTP status and duration. `operation` is the idempotency key."""
         if self._ending:
             return
-        if status == OWN_ERROR:
+        if status == INTERNAL_ERROR:
             self._errors += 1
             self._failed.add(operation)
             if self._ending:
                 log.error("%d operations in a row ended in an error of this program: it ends itself", self._errors)
                 self._save_exit_count(self._exits + 1)
                 self._end()
-        elif status < OWN_ERROR:
+        elif status < INTERNAL_ERROR:
             self._answers.append((self._now(), seconds))
             self._errors = 0
             self._failed.clear()
@@ -99,10 +100,10 @@ class Vitality:
                 self._memory.write_text(str(ends))
 
 
-class Watched:
-    """ASGI middleware that reports each operation's status and duration to `Vitality`."""
+class HealthMiddleware:
+    """ASGI middleware that reports each operation's status and duration to `HealthMonitor`."""
 
-    def __init__(self, app: ASGIApp, vitality: Vitality) -> None:
+    def __init__(self, app: ASGIApp, vitality: HealthMonitor) -> None:
         self._app, self._vitality = app, vitality
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:

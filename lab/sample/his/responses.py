@@ -10,7 +10,7 @@ from fastapi.responses import JSONResponse
 
 from lab.sample.his.requests import Body
 from lab.sample.his.worklists import Worklists
-from lab.services.dbclient.operations import Operations, Work
+from lab.services.dbclient.operations import Operations, TransactionBody
 from lab.services.dbclient.operations import Request as Operation
 from lab.services.dbclient.refusals import Refused
 
@@ -20,7 +20,7 @@ Identity = Annotated[int, Path(ge=1, le=999_999_999_999)]
 PRINTABLE = re.compile(r"[\x21-\x7e]{1,64}")
 
 
-async def run_operation(http: Request, kind: str, key: str, body: Body, work: Work) -> JSONResponse:
+async def run_operation(http: Request, kind: str, key: str, body: Body, work: TransactionBody) -> JSONResponse:
     """Run an operation: 201 if it is new, 200 if its stored answer is replayed. Raises Refused for a bad key."""
     if not PRINTABLE.fullmatch(key):
         raise Refused(422, "bad_key", "Idempotency-Key must be 1 to 64 printable ASCII characters without blanks")
@@ -30,7 +30,7 @@ async def run_operation(http: Request, kind: str, key: str, body: Body, work: Wo
     return JSONResponse(answer, status_code=200 if answer["replayed"] else 201)
 
 
-def lists_of(http: Request) -> Worklists:
+def get_worklists(http: Request) -> Worklists:
     """Return the application's read-only queries."""
     lists: Worklists = http.app.state.worklists
     return lists

@@ -7,7 +7,7 @@ from typing import Any
 
 import oracledb
 
-from lab.sample.his.admission import check_exists, open_stay
+from lab.sample.his.admission import check_exists, lock_admission
 from lab.services.dbclient.operations import Answer, Request
 from lab.services.dbclient.refusals import Refused
 
@@ -47,7 +47,7 @@ LINE = ("order_id", "quantity", "unit_price", "amount", "insurance_share")
 async def deposit(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     """Record an inpatient's deposit. Refuses a finished stay and an unknown cashier."""
     body = request.body
-    await open_stay(cursor, body["admission_id"])
+    await lock_admission(cursor, body["admission_id"])
     await check_exists(cursor, CASHIER, "cashier", body["cashier_id"])
     amount, new_id = Decimal(body["amount"]), cursor.var(int)
     await cursor.execute(DEPOSIT, {**body, "amount": amount, "op_key": request.key, "id": new_id})
@@ -58,7 +58,7 @@ async def deposit(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
 async def charge_day(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     """Charge what a stay's orders cost today, each once. Refuses a stay that is over, and a day charged already."""
     admission_id = request.body["admission_id"]
-    patient_id = await open_stay(cursor, admission_id)
+    patient_id = await lock_admission(cursor, admission_id)
     lines = await _uncharged(cursor, admission_id, patient_id)
     if not lines:
         raise Refused(
@@ -81,7 +81,7 @@ async def charge_day(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
 async def settle(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     """End a stay: due is what the patient still pays, negative what is paid back. Refuses uncharged orders."""
     admission_id, cashier_id = request.body["admission_id"], request.body["cashier_id"]
-    patient_id = await open_stay(cursor, admission_id)
+    patient_id = await lock_admission(cursor, admission_id)
     await check_exists(cursor, CASHIER, "cashier", cashier_id)
     if await _uncharged(cursor, admission_id, patient_id):
         raise Refused(409, "not_charged", f"Admission {admission_id} has orders that are still to be charged today")

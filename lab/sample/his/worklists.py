@@ -10,13 +10,13 @@ from typing import Any
 
 import oracledb
 
-from lab.services.dbclient.connections import Connections
-from lab.services.dbclient.refusals import meaning_of
+from lab.services.dbclient.connections import ConnectionPool
+from lab.services.dbclient.refusals import to_client_error
 from lab.services.dbclient.settings import HisSettings
 
 Rows = list[dict[str, Any]]
 BY_DUTY = "SELECT id FROM employees WHERE duty = :duty AND active = 'Y' ORDER BY id"
-DESKS = {
+REFERENCE_QUERIES = {
     "schedules": """SELECT id, doctor_id, department_id FROM schedules
                     WHERE weekday = TRUNC(SYSDATE) - TRUNC(SYSDATE, 'IW') + 1 ORDER BY id""",
     "drugs": "SELECT id, price FROM v_drug_catalogue WHERE on_hand > 0 ORDER BY id",
@@ -94,7 +94,7 @@ LISTS = {
 class Worklists:
     """The read-only queries. They raise NotDone if the database is unreachable, Failed if it rejects the query."""
 
-    def __init__(self, connections: Connections, settings: HisSettings) -> None:
+    def __init__(self, connections: ConnectionPool, settings: HisSettings) -> None:
         self._connections = connections
         self._settings = settings
 
@@ -103,16 +103,16 @@ class Worklists:
         (rows,) = await self._read([(LISTS[name], binds)])
         return rows
 
-    async def several(self, names: Sequence[str], **binds: Any) -> list[Rows]:
+    async def query_many(self, names: Sequence[str], **binds: Any) -> list[Rows]:
         """Run several queries of LISTS with the same binds on one connection."""
         return await self._read([(LISTS[name], binds) for name in names])
 
     async def desks(self) -> dict[str, Any]:
         """Return what simulated clients need: today's schedules, staff, drugs, examinations, wards, some patients."""
-        queries: list[tuple[str, dict[str, Any]]] = [(sql, {}) for sql in DESKS.values()] + [
+        queries: list[tuple[str, dict[str, Any]]] = [(sql, {}) for sql in REFERENCE_QUERIES.values()] + [
             (BY_DUTY, {"duty": duty}) for duty in DUTIES.values()
         ]
-        lists = dict(zip([*DESKS, *DUTIES], await self._read(queries), strict=True))
+        lists = dict(zip([*REFERENCE_QUERIES, *DUTIES], await self._read(queries), strict=True))
         plain = (*ID_ONLY_LISTS, *DUTIES)
         return {name: [row["id"] for row in rows] if name in plain else rows for name, rows in lists.items()}
 
@@ -124,7 +124,7 @@ class Worklists:
                 await connection.rollback()
                 return results
         except (oracledb.Error, OSError, TimeoutError) as error:
-            raise meaning_of(error) from error
+            raise to_client_error(error) from error
 
 
 async def _fetch(connection: oracledb.AsyncConnection, sql: str, binds: dict[str, Any]) -> Rows:

@@ -1,6 +1,6 @@
 """The sample hospital's departments in drills."""
 
-from lab.sample.drills import departments
+from lab.sample.drills import prepare_fallback
 from lab.training.drills.fallback import DrillsPlugin
 
-PLUGIN = DrillsPlugin(departments)
+PLUGIN = DrillsPlugin(prepare_fallback)

@@ -11,16 +11,16 @@ import httpx
 from lab.core.text import Text
 from lab.core.wait import wait_until_async
 from lab.plan.areas import Area
-from lab.replica.workload.client_pool import Hall
-from lab.replica.workload.config import Orders
-from lab.replica.workload.executor import Counter
+from lab.replica.workload.client_pool import ClientPool
+from lab.replica.workload.config import WorkloadConfig
+from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import Ledger
 from lab.sample.workload.inpatients import Inpatients
 from lab.sample.workload.lookups import LookupClient
 from lab.sample.workload.outpatients import Outpatients
-from lab.sample.workload.patients import Patients
+from lab.sample.workload.patients import PatientRequests
 
-LISTS = {
+REQUIRED_LISTS = {
     Area.OUTPATIENT: (
         "schedules",
         "registrars",
@@ -33,38 +33,38 @@ LISTS = {
     ),
     Area.INPATIENT: ("at_home", "registrars", "wards", "cashiers", "doctors", "examinations"),
 }
-HALLS: dict[Area, type[Hall]] = {Area.OUTPATIENT: Outpatients, Area.INPATIENT: Inpatients}
+POOL_CLASSES: dict[Area, type[ClientPool]] = {Area.OUTPATIENT: Outpatients, Area.INPATIENT: Inpatients}
 
 
-async def hospital(orders: Orders, ledger: Ledger, stack: AsyncExitStack) -> list[Hall]:
+async def create_client_pools(config: WorkloadConfig, ledger: Ledger, stack: AsyncExitStack) -> list[ClientPool]:
     """Create a client pool for each application server."""
-    return [await _create_pool(orders, name, ledger, stack) for name in orders.servers]
+    return [await _create_pool(config, name, ledger, stack) for name in config.servers]
 
 
-async def _create_pool(orders: Orders, name: str, ledger: Ledger, stack: AsyncExitStack) -> Hall:
-    url, pace = orders.servers[name], orders.pace
+async def _create_pool(config: WorkloadConfig, name: str, ledger: Ledger, stack: AsyncExitStack) -> ClientPool:
+    url, pace = config.servers[name], config.pace
     clients = [
         await stack.enter_async_context(httpx.AsyncClient(base_url=url, timeout=pace.request_timeout, trust_env=False))
         for _ in range(pace.windows)
     ]
-    area = orders.area(name)
+    area = config.area(name)
     lists = await wait_until_async(
         lambda: _fetch_lists(clients[0], area),
         30,
         Text("{} to return the clients' reference lists", "{} 返回窗口所需的数据").format(name),
     )
     assert lists is not None
-    patients = Patients(lists, Random(f"{orders.seed} {name}"), pace.known_patients)
-    counters = [Counter(name, client, ledger, pace) for client in clients]
-    return HALLS[area](
-        name, orders.run, patients, pace, counters, lookups=LookupClient(name) if orders.probed else None
+    patients = PatientRequests(lists, Random(f"{config.seed} {name}"), pace.known_patients)
+    counters = [RequestExecutor(name, client, ledger, pace) for client in clients]
+    return POOL_CLASSES[area](
+        name, config.run, patients, pace, counters, lookups=LookupClient(name) if config.probed else None
     )
 
 
 async def _fetch_lists(client: httpx.AsyncClient, area: Area) -> dict[str, Any] | None:
     answer = await client.get("/api/desks")
     lists: dict[str, Any] = answer.raise_for_status().json()
-    missing = [name for name in LISTS[area] if not lists.get(name)]
+    missing = [name for name in REQUIRED_LISTS[area] if not lists.get(name)]
     if missing:
         raise ValueError(f"no {', '.join(missing)}")
     return lists

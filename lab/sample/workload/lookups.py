@@ -16,7 +16,7 @@ from typing import Any
 
 import httpx
 
-from lab.replica.workload.executor import Counter
+from lab.replica.workload.executor import RequestExecutor
 from lab.results.history import READ
 
 INTERVAL_S, PAGE_INTERVAL_S = 3.0, 10.0  # the least time between two lookups of a kind, however many patients come
@@ -75,7 +75,7 @@ class LookupClient:
     _previous: dict[str, dict[str, Any]] = field(default_factory=dict)
     _numbers: Iterator[int] = field(default_factory=count)
 
-    async def after(self, counter: Counter, run: str, operation: str, answer: Mapping[str, Any]) -> None:
+    async def after(self, counter: RequestExecutor, run: str, operation: str, answer: Mapping[str, Any]) -> None:
         """Start the lookups that are due after this acknowledged operation."""
         if run != self._run:
             self._run, self._due, self._previous = run, {}, {}
@@ -103,7 +103,7 @@ class LookupClient:
             self._due[view] = now + interval_s
         return due
 
-    def _start(self, counter: Counter, request: dict[str, Any]) -> asyncio.Task[None]:
+    def _start(self, counter: RequestExecutor, request: dict[str, Any]) -> asyncio.Task[None]:
         key = f"{self._run}-{self.name}-r{next(self._numbers)}"
         task = asyncio.create_task(counter.read(f"{self.name} {READ}", key, request, _content))
         self.tasks[task] = time.monotonic()

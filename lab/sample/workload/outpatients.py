@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from lab.replica.workload.client_pool import HOME, Carry, Hall, Station, Visit
-from lab.sample.workload.patients import Patients
+from lab.replica.workload.client_pool import END_OF_VISIT, ClientPool, ExecuteOperation, Station, Visit
+from lab.sample.workload.patients import PatientRequests
 
-EXAMINED = 3  # every third patient is sent to an examination first
-RETURNED = 5  # every fifth brings the drugs back and gets the money back
+EXAMINE_EVERY = 3  # every third patient is sent to an examination first
+REFUND_EVERY = 5  # every fifth brings the drugs back and gets the money back
 
 
 @dataclass
-class Outpatients(Hall):
+class Outpatients(ClientPool):
     """The outpatient client pool."""
 
-    patients: Patients
+    patients: PatientRequests
 
     def __post_init__(self) -> None:
         self.stations = (
@@ -29,57 +29,57 @@ class Outpatients(Hall):
             Station("refund", self._refund, 1),
         )
 
-    async def _register(self, visit: Visit, window: int, carry: Carry) -> str:
+    async def _register(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
         response = await carry("register", self.patients.registration())
         if not response:
-            return HOME
+            return END_OF_VISIT
         visit["registration"] = response["id"]
         return "triage"
 
-    async def _triage(self, visit: Visit, window: int, carry: Carry) -> str:
-        return "doctor" if await carry("triage", self.patients.triage(visit["registration"])) else HOME
+    async def _triage(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
+        return "doctor" if await carry("triage", self.patients.triage(visit["registration"])) else END_OF_VISIT
 
-    async def _see_doctor(self, visit: Visit, window: int, carry: Carry) -> str:
-        if visit["number"] % EXAMINED == 0 and "examination" not in visit:
+    async def _see_doctor(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
+        if visit["number"] % EXAMINE_EVERY == 0 and "examination" not in visit:
             response = await carry("request_exam", self.patients.examination(visit["registration"]))
             if not response:
-                return HOME
+                return END_OF_VISIT
             visit |= {"examination": response["id"], "department": response["department_id"]}
             return "cashier"
         response = await carry("prescribe", self.patients.prescription(visit["registration"]))
         if not response:
-            return HOME
+            return END_OF_VISIT
         visit["prescription"] = response["id"]
         return "cashier"
 
-    async def _charge(self, visit: Visit, window: int, carry: Carry) -> str:
-        cashier = self.patients.one_of("cashiers", window)
+    async def _charge(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
+        cashier = self.patients.staff_at_window("cashiers", window)
         if "prescription" not in visit:
             body = self.patients.charge_examination(visit["examination"], cashier)
-            return "examination" if await carry("charge", body, "-examination") else HOME
+            return "examination" if await carry("charge", body, "-examination") else END_OF_VISIT
         response = await carry("charge", self.patients.charge(visit["prescription"], cashier))
         if not response:
-            return HOME
+            return END_OF_VISIT
         visit["invoice_no"] = response["invoice_no"]
         return "pharmacy"
 
-    async def _examine(self, visit: Visit, window: int, carry: Carry) -> str:
+    async def _examine(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
         accepted = self.patients.acceptance(visit["examination"], visit["department"])
         if not await carry("accept_exam", accepted):
-            return HOME
-        return "doctor" if await carry("report_exam", self.patients.result(accepted)) else HOME
+            return END_OF_VISIT
+        return "doctor" if await carry("report_exam", self.patients.result(accepted)) else END_OF_VISIT
 
-    async def _dispense(self, visit: Visit, window: int, carry: Carry) -> str:
+    async def _dispense(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
         body = self.patients.dispensing(visit["prescription"])
         visit["pharmacist"] = body["pharmacist_id"]
         response = await carry("dispense", body)
-        return "drug return" if response and visit["number"] % RETURNED == 0 else HOME
+        return "drug return" if response and visit["number"] % REFUND_EVERY == 0 else END_OF_VISIT
 
-    async def _return_drugs(self, visit: Visit, window: int, carry: Carry) -> str:
+    async def _return_drugs(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
         body = {"prescription_id": visit["prescription"], "pharmacist_id": visit["pharmacist"]}
-        return "refund" if await carry("return_drugs", body) else HOME
+        return "refund" if await carry("return_drugs", body) else END_OF_VISIT
 
-    async def _refund(self, visit: Visit, window: int, carry: Carry) -> str:
-        cashier = self.patients.one_of("cashiers", window)
+    async def _refund(self, visit: Visit, window: int, carry: ExecuteOperation) -> str:
+        cashier = self.patients.staff_at_window("cashiers", window)
         await carry("refund", {"invoice_no": visit["invoice_no"], "cashier_id": cashier})
-        return HOME
+        return END_OF_VISIT

@@ -8,11 +8,11 @@ from typing import Any
 from lab.replica.workload.arrivals import Arrivals
 
 SURNAMES = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗"
-GIVEN = "伟芳娜敏静丽强磊军洋勇艳杰娟涛明超英玉兰"
+GIVEN_NAMES = "伟芳娜敏静丽强磊军洋勇艳杰娟涛明超英玉兰"
 
 
 @dataclass
-class Patients(Arrivals):
+class PatientRequests(Arrivals):
     """Makes request bodies from what `GET /api/desks` lists."""
 
     known_share: float
@@ -25,10 +25,10 @@ class Patients(Arrivals):
         }
         if self.lists["patients"] and self._arriving.random() < self.known_share:
             return {**body, "patient_id": self._arriving.choice(self.lists["patients"])}
-        name = self._arriving.choice(SURNAMES) + "".join(self._arriving.sample(GIVEN, k=2))
+        name = self._arriving.choice(SURNAMES) + "".join(self._arriving.sample(GIVEN_NAMES, k=2))
         return {**body, "patient": {"name": name, "sex": self._arriving.choice("MF")}}
 
-    def one_of(self, staff: str, window: int) -> int:
+    def staff_at_window(self, staff: str, window: int) -> int:
         """Return the id of the employee at a service window, counted from 1."""
         people: list[int] = self.lists[staff]
         return people[(window - 1) % len(people)]

@@ -19,10 +19,10 @@ from collections.abc import Callable, Coroutine
 from pathlib import Path
 from typing import Any
 
-from lab.services.array.console import ask_owner, every_status
+from lab.services.array.console import ask_owner, controller_statuses
 from lab.services.array.export import LunFile
-from lab.services.array.log import say
-from lab.services.array.loop_device import hold
+from lab.services.array.log import log_line
+from lab.services.array.loop_device import attach_loop_device
 from lab.services.array.paths import Multipath
 from lab.services.array.settings import (
     BadSettings,
@@ -53,7 +53,7 @@ def _disk(path: Path) -> Coroutine[Any, Any, None]:
 
     settings = disk_settings(read_document(path))
     disk = Disk(Platters(settings.folder, settings.size))
-    say(f"disk {disk.platters.identity.serial}, epoch {disk.platters.identity.epoch}")
+    log_line(f"disk {disk.platters.identity.serial}, epoch {disk.platters.identity.epoch}")
     return _serve(disk, settings.listen)
 
 
@@ -76,7 +76,7 @@ async def _host(path: Path) -> None:
     if multipath.fenced:
         raise ArrayError.unreachable(multipath.fenced)
     LunFile(multipath, settings.device, unmounted.set).mount()
-    loop_device, _keeper = await hold(settings.device)
+    loop_device, _keeper = await attach_loop_device(settings.device)
     _report(settings, multipath, loop_device)
     notify("READY=1")
     while not unmounted.is_set():
@@ -95,7 +95,7 @@ def _report(settings: HostSettings, multipath: Multipath, loop_device: str) -> N
 async def _manage(arguments: list[str]) -> None:
     addresses = tuple(map(address, arguments[0].split(",")))
     if arguments[1] == "status":
-        print(json.dumps(await every_status(addresses)))
+        print(json.dumps(await controller_statuses(addresses)))
         return
     values = dict(argument.split("=", 1) for argument in arguments[2:])
     print(json.dumps(await ask_owner(addresses, {"op": arguments[1], **values})))
@@ -124,10 +124,10 @@ def main(arguments: list[str]) -> int:
             print(__doc__, file=sys.stderr)
             return 2
     except (BadSettings, ValueError) as error:
-        say(f"bad settings: {error}")
+        log_line(f"bad settings: {error}")
         return 2
     except (ArrayError, OSError) as error:
-        say(str(error))
+        log_line(str(error))
         return 1
     return 0
 

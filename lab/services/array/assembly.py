@@ -7,29 +7,31 @@ import secrets
 from dataclasses import dataclass
 
 from lab.services.array.block_store import BLOCK
-from lab.services.array.intent import Intent
-from lab.services.array.maintenance import KeptMirror
-from lab.services.array.metadata import COPIES, INTENT, ArrayState, MemberState, State, newest
+from lab.services.array.intent import WriteIntentMap
+from lab.services.array.maintenance import SelfRepairingMirror
+from lab.services.array.metadata import INTENT_OFFSET, METADATA_OFFSETS, ArrayState, MemberState, State, newest_metadata
 from lab.services.array.mirror import MirrorMember
 from lab.services.array.settings import ControllerSettings
-from lab.services.array.wire import ArrayError, Code, Command, Link, answer_of, connect
+from lab.services.array.wire import ArrayError, Code, Command, Link, await_reply, connect
 
 DISK_TIMEOUT_S = 3.0
 
 
 @dataclass(frozen=True)
-class Remembered:
+class LastKnownVersion:
     """The newest metadata version that a controller has seen, for detecting stale disks. Zeros if it has seen none."""
 
     generation: int = 0
     epoch: int = 0
 
 
-class Incomplete(ArrayError):
+class DiskMissing(ArrayError):
     """A disk that should be in sync does not answer. Wait a moment: it may still be starting."""
 
 
-async def assemble(settings: ControllerSettings, remembered: Remembered, *, degraded: bool = True) -> KeptMirror:
+async def assemble(
+    settings: ControllerSettings, remembered: LastKnownVersion, *, degraded: bool = True
+) -> SelfRepairingMirror:
     """Take ownership of the disks with a new epoch, and return the mirror.
 
     With `degraded`, continue without a disk that should be in sync.
@@ -66,16 +68,18 @@ def _mark_failed(member: MirrorMember, reason: str) -> None:
 
 
 async def _take_ownership(
-    settings: ControllerSettings, members: list[MirrorMember], remembered: Remembered, degraded: bool
-) -> KeptMirror:
+    settings: ControllerSettings, members: list[MirrorMember], remembered: LastKnownVersion, degraded: bool
+) -> SelfRepairingMirror:
     present = [member for member in members if member.link is not None]
     if not present:
         raise ArrayError(Code.IO, "no disk answers")
     epoch = max([remembered.epoch, *(member.rebuilt_to for member in present)]) + 1
     for member in present:
         await _log_in(member, {"epoch": epoch, "controller": settings.name})
-    blocks = {member.slot: await _read(member, COPIES[0], len(COPIES) * BLOCK) for member in present}
-    state = newest(block[at : at + BLOCK] for block in blocks.values() for at in range(0, len(block), BLOCK))
+    blocks = {
+        member.slot: await _read(member, METADATA_OFFSETS[0], len(METADATA_OFFSETS) * BLOCK) for member in present
+    }
+    state = newest_metadata(block[at : at + BLOCK] for block in blocks.values() for at in range(0, len(block), BLOCK))
     if state is None:
         state = _initial_state(members, present, remembered)
     if state.generation < remembered.generation:
@@ -86,13 +90,15 @@ async def _take_ownership(
     _restore_member_states(members, state)
     for member, recorded in zip(members, state.members, strict=True):
         if not degraded and member.link is None and recorded.state is State.IN_SYNC:
-            raise Incomplete(Code.IO, f"the disk in slot {member.slot} does not answer yet")
+            raise DiskMissing(Code.IO, f"the disk in slot {member.slot} does not answer yet")
     if not any(member.state is State.IN_SYNC for member in members):
         raise ArrayError(Code.IO, "no disk that is in sync answers")
     return await _open_mirror(settings, members, state, epoch)
 
 
-def _initial_state(members: list[MirrorMember], present: list[MirrorMember], remembered: Remembered) -> ArrayState:
+def _initial_state(
+    members: list[MirrorMember], present: list[MirrorMember], remembered: LastKnownVersion
+) -> ArrayState:
     if remembered.generation or len(present) < len(members):
         raise ArrayError(Code.IO, "the disks are blank, although an array is on record or a disk does not answer")
     states = tuple(MemberState(member.serial, State.IN_SYNC) for member in members)
@@ -113,11 +119,11 @@ def _restore_member_states(members: list[MirrorMember], state: ArrayState) -> No
 
 async def _open_mirror(
     settings: ControllerSettings, members: list[MirrorMember], state: ArrayState, epoch: int
-) -> KeptMirror:
-    intent = Intent(settings.size)
+) -> SelfRepairingMirror:
+    intent = WriteIntentMap(settings.size)
     current = [member for member in members if member.state is State.IN_SYNC]
-    intent = Intent(settings.size, [await _read(member, INTENT, intent.length) for member in current])
-    mirror = KeptMirror(settings.name, members, state, settings.size, settings.timing, intent)
+    intent = WriteIntentMap(settings.size, [await _read(member, INTENT_OFFSET, intent.length) for member in current])
+    mirror = SelfRepairingMirror(settings.name, members, state, settings.size, settings.timing, intent)
     await mirror.change(epoch=epoch)
     return mirror
 
@@ -127,7 +133,7 @@ async def _log_in(member: MirrorMember, identity: dict[str, object]) -> None:
 
 
 async def _read(member: MirrorMember, offset: int, length: int) -> bytes:
-    return await answer_of(_link(member).request(Command.READ, offset, length), DISK_TIMEOUT_S)
+    return await await_reply(_link(member).request(Command.READ, offset, length), DISK_TIMEOUT_S)
 
 
 def _link(member: MirrorMember) -> Link:

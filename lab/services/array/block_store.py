@@ -20,9 +20,9 @@ from pathlib import Path
 from lab.services.array.wire import ArrayError, Code
 
 BLOCK = 4096
-ZEROS = zlib.crc32(bytes(BLOCK))  # stored sums are relative to it: a block never written has the sum 0
-SUMS = 8  # bytes: two CRC-32
-CACHE = 4096  # blocks; a fuller cache is written out without a flush
+ZERO_BLOCK_CRC = zlib.crc32(bytes(BLOCK))  # stored sums are relative to it: a block never written has the sum 0
+CHECKSUM_BYTES = 8  # bytes: two CRC-32
+CACHE_BLOCKS = 4096  # blocks; a fuller cache is written out without a flush
 
 
 @dataclass(frozen=True)
@@ -46,8 +46,8 @@ class Platters:
         self.size = size
         self._label = folder / "disk.json"
         self._data = _open_with_size(folder / "platters", size)
-        self._sums_file = _open_with_size(folder / "checksums", size // BLOCK * SUMS)
-        self._map = mmap.mmap(self._sums_file, size // BLOCK * SUMS)
+        self._sums_file = _open_with_size(folder / "checksums", size // BLOCK * CHECKSUM_BYTES)
+        self._map = mmap.mmap(self._sums_file, size // BLOCK * CHECKSUM_BYTES)
         self._sums = memoryview(self._map).cast("I")
         self._cache: dict[int, bytes] = {}  # number of a block -> what is not on the medium yet
         self.identity = self._read_identity()
@@ -97,7 +97,7 @@ class Platters:
         for number, begin in zip(blocks, range(0, length, BLOCK), strict=True):
             if number in self._cache:
                 continue
-            checksum = zlib.crc32(view[begin : begin + BLOCK]) ^ ZEROS
+            checksum = zlib.crc32(view[begin : begin + BLOCK]) ^ ZERO_BLOCK_CRC
             if checksum != self._sums[2 * number]:
                 if checksum != self._sums[2 * number + 1]:
                     raise ArrayError(Code.CORRUPT, f"block {number} does not match its checksum")
@@ -125,7 +125,7 @@ class Platters:
         view = memoryview(data)
         for number, begin in enumerate(range(0, len(data), BLOCK), offset // BLOCK):
             self._cache[number] = bytes(view[begin : begin + BLOCK])
-        if len(self._cache) > CACHE:
+        if len(self._cache) > CACHE_BLOCKS:
             self.destage()
 
     def destage(self) -> None:
@@ -133,7 +133,7 @@ class Platters:
         for first, data in _contiguous_runs(self._cache):
             sums = self._sums
             for number, begin in enumerate(range(0, len(data), BLOCK), first):
-                checksum = zlib.crc32(data[begin : begin + BLOCK]) ^ ZEROS
+                checksum = zlib.crc32(data[begin : begin + BLOCK]) ^ ZERO_BLOCK_CRC
                 if checksum != sums[2 * number]:  # on a retry, keep the checksum of the old data
                     sums[2 * number + 1], sums[2 * number] = sums[2 * number], checksum
             if os.pwrite(self._data, data, first * BLOCK) != len(data):

@@ -26,7 +26,7 @@ async def ask_owner(addresses: Sequence[Address], request: Values) -> Values:
     raise last_error
 
 
-async def every_status(addresses: Sequence[Address]) -> list[Values]:
+async def controller_statuses(addresses: Sequence[Address]) -> list[Values]:
     """Return the status from each controller address. If one fails, its `unreachable` key has the reason."""
 
     async def fetch_status(address: Address) -> Values:
@@ -40,7 +40,7 @@ async def every_status(addresses: Sequence[Address]) -> list[Values]:
 
 async def owner_status(addresses: Sequence[Address]) -> Values:
     """Return the status from the controller that owns the array. Raises ArrayError if there is none."""
-    answers = await every_status(addresses)
+    answers = await controller_statuses(addresses)
     for status in answers:
         if status.get("role") == "owner":
             return status

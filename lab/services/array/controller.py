@@ -15,9 +15,9 @@ from collections.abc import Awaitable, Callable
 from dataclasses import asdict
 from typing import Any
 
-from lab.services.array.assembly import Incomplete, Remembered, assemble
-from lab.services.array.log import say
-from lab.services.array.maintenance import KeptMirror
+from lab.services.array.assembly import DiskMissing, LastKnownVersion, assemble
+from lab.services.array.log import log_line
+from lab.services.array.maintenance import SelfRepairingMirror
 from lab.services.array.metadata import ArrayState, State
 from lab.services.array.mirror import MirrorMember
 from lab.services.array.settings import ControllerSettings
@@ -25,7 +25,7 @@ from lab.services.array.wire import Address, ArrayError, ArrayRequest, Code, Com
 
 Values = dict[str, Any]
 NVRAM = "nvram.json"
-TIDY_EVERY = 8  # checks
+CLEAR_MARKS_EVERY = 8  # checks
 
 
 class Controller:
@@ -34,7 +34,7 @@ class Controller:
     def __init__(self, settings: ControllerSettings) -> None:
         self.settings = settings
         self.sessions: set[ServedConnection] = set()
-        self._mirror: KeptMirror | None = None
+        self._mirror: SelfRepairingMirror | None = None
         self._ownership_lock = asyncio.Lock()
         self._last_seen: dict[str, float] = {}  # initiator -> monotonic time
         self._peer: Values = {}
@@ -47,7 +47,7 @@ class Controller:
         self._remembered = self._load_nvram()
 
     @property
-    def mirror(self) -> KeptMirror | None:
+    def mirror(self) -> SelfRepairingMirror | None:
         """The mirror, or None if this controller does not own the array."""
         return self._mirror if self._mirror is not None and not self._mirror.ended else None
 
@@ -58,16 +58,16 @@ class Controller:
 
     # ---- what survives a restart
 
-    def _load_nvram(self) -> Remembered:
+    def _load_nvram(self) -> LastKnownVersion:
         try:
-            return Remembered(**json.loads((self.settings.state / NVRAM).read_text()))
+            return LastKnownVersion(**json.loads((self.settings.state / NVRAM).read_text()))
         except (FileNotFoundError, ValueError, TypeError):
-            return Remembered()
+            return LastKnownVersion()
 
     def _save_nvram(self, generation: int, epoch: int) -> None:
         if generation <= self._remembered.generation:
             return
-        self._remembered = Remembered(generation, epoch)
+        self._remembered = LastKnownVersion(generation, epoch)
         temporary = self.settings.state / f"{NVRAM}.new"
         temporary.write_text(json.dumps(asdict(self._remembered)))
         temporary.replace(self.settings.state / NVRAM)
@@ -104,8 +104,8 @@ class Controller:
                 await self._check_ownership(check_count)
             except (ArrayError, OSError) as error:
                 if str(error) != self.why:
-                    say(f"does not own the array: {error}")
-                self.why, self._cut_off = str(error), not isinstance(error, Incomplete)
+                    log_line(f"does not own the array: {error}")
+                self.why, self._cut_off = str(error), not isinstance(error, DiskMissing)
             await asyncio.sleep(self.settings.timing.ping)
 
     async def _check_ownership(self, check_count: int) -> None:
@@ -113,8 +113,8 @@ class Controller:
         if mirror is not None:
             if self._peer_alive and self._peer.get("epoch", 0) > mirror.state.epoch and self._peer["role"] == "owner":
                 mirror.end("the other controller has a higher epoch")
-            elif check_count % TIDY_EVERY == 0:
-                await mirror.tidy()
+            elif check_count % CLEAR_MARKS_EVERY == 0:
+                await mirror.clear_idle_marks()
             return
         if not self._peer_alive:
             await self.take_over("the other controller does not answer")
@@ -139,9 +139,9 @@ class Controller:
             self._changed(mirror.state)
             self._mirror, self.why, self._cut_off = mirror, "", False
             self._last_seen = {mirror.state.reserved_by: begin}
-            mirror.begin_work()
+            mirror.start_recovery()
             states = ", ".join(member.state for member in mirror.members)
-            say(
+            log_line(
                 f"owns the array ({why}) at epoch {mirror.state.epoch} after {time.monotonic() - begin:.2f} s: {states}"
             )
 
@@ -164,7 +164,7 @@ class Controller:
         except ArrayError as error:
             session.refuse(request.tag, error)
         except Exception as error:  # a defect of ours must not leave the initiator waiting for ever
-            say(f"defect: {error!r}")
+            log_line(f"defect: {error!r}")
             session.refuse(request.tag, ArrayError(Code.IO, repr(error)))
 
     async def _dispatch(self, session: ServedConnection, request: ArrayRequest) -> bytes:
@@ -191,7 +191,7 @@ class Controller:
             await mirror.flush()
         return b""
 
-    def _require_mirror(self) -> KeptMirror:
+    def _require_mirror(self) -> SelfRepairingMirror:
         if self.mirror is None:
             raise ArrayError(Code.NOT_OWNER, self.why or "the other controller owns the array")
         return self.mirror
@@ -244,7 +244,7 @@ class Controller:
         if holder != initiator:
             await mirror.change(reserved_by=initiator)
             await self._end_sessions(lambda session: session.granted["initiator"] != initiator)
-            say(f"reserved by {initiator}, before by {holder or 'no server'}")
+            log_line(f"reserved by {initiator}, before by {holder or 'no server'}")
         self._last_seen[initiator] = time.monotonic()
         return {"reserved_by": initiator, "before": holder}
 
@@ -297,14 +297,14 @@ class Controller:
         return {**status, **_health(mirror), "holder_silent_s": round(silent_s, 2), "paths": paths}
 
 
-def _health(mirror: KeptMirror) -> Values:
+def _health(mirror: SelfRepairingMirror) -> Values:
     disks = [
         {
             "slot": member.slot,
             "serial": member.serial,
             "state": member.state,
             "why": member.why,
-            "lag_s": round(member.lateness.spent, 3),
+            "lag_s": round(member.lateness.total_s, 3),
             "io": member.meter.figures(),
             **_rebuild(member, mirror.size),
         }

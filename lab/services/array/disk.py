@@ -10,8 +10,8 @@ from dataclasses import asdict
 from typing import Any
 
 from lab.services.array.block_store import Platters
-from lab.services.array.log import say
-from lab.services.array.meter import Meter
+from lab.services.array.log import log_line
+from lab.services.array.meter import IoMeter
 from lab.services.array.wire import ArrayError, ArrayRequest, Code, Command, ServedConnection
 
 
@@ -28,7 +28,7 @@ class Disk:
         self.platters = platters
         self.delay = 0.0
         self.started = secrets.token_hex(4)
-        self.meter = Meter()
+        self.meter = IoMeter()
 
     def handle(self, session: ServedConnection, request: ArrayRequest) -> None:
         """Answer a request, delaying I/O by `delay` seconds."""
@@ -60,7 +60,7 @@ class Disk:
         except ArrayError as error:
             session.refuse(request.tag, error)
         except OSError as error:
-            say(f"input/output error: {error}")
+            log_line(f"input/output error: {error}")
             session.refuse(request.tag, ArrayError(Code.IO, str(error)))
 
     def _check_epoch(self, session: ServedConnection) -> None:
@@ -91,7 +91,7 @@ class Disk:
     def _log_in(self, session: ServedConnection, params: dict[str, Any]) -> None:
         """Log a controller in, and close all earlier sessions so that their pending requests are dropped."""
         if self.platters.grant(int(params["epoch"]), str(params["controller"])):
-            say(f"{params['controller']} writes from epoch {params['epoch']} on")
+            log_line(f"{params['controller']} writes from epoch {params['epoch']} on")
         for other in list(self.sessions):
             if other is not session and other.granted:
                 other.close()

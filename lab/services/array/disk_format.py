@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from lab.services.array.block_store import BLOCK, Platters
-from lab.services.array.metadata import DATA, ArrayState, MemberState, State
+from lab.services.array.metadata import DATA_OFFSET, ArrayState, MemberState, State
 
 CHUNK = 1 << 20
 
@@ -16,7 +16,7 @@ CHUNK = 1 << 20
 def format_disks(image: Path, folders: Sequence[Path]) -> ArrayState:
     """Format each folder as a disk of one mirror with the image's content, erasing the folder. Raises OSError."""
     size = image.stat().st_size
-    disks = [_blank_disk(folder, DATA + size) for folder in folders]
+    disks = [_blank_disk(folder, DATA_OFFSET + size) for folder in folders]
     members = tuple(MemberState(disk.identity.serial, State.IN_SYNC) for disk in disks)
     state = ArrayState(secrets.token_hex(8), 1, 0, members)
     with image.open("rb") as file:
@@ -24,7 +24,7 @@ def format_disks(image: Path, folders: Sequence[Path]) -> ArrayState:
             for at in range(begin, end, CHUNK):
                 data = os.pread(file.fileno(), min(CHUNK, end - at), at)
                 for disk in disks:
-                    disk.write(DATA + at, data)
+                    disk.write(DATA_OFFSET + at, data)
     for disk in disks:
         disk.write(state.place, state.block())
         disk.flush()

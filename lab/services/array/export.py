@@ -14,8 +14,8 @@ from collections.abc import Callable
 from enum import IntEnum
 from pathlib import Path
 
-from lab.services.array.log import say
-from lab.services.array.paths import Multipath, Work
+from lab.services.array.log import log_line
+from lab.services.array.paths import IoRequest, Multipath
 from lab.services.array.wire import Command
 
 REQUEST = struct.Struct("<IIQQIIII")  # length, opcode, unique, node, uid, gid, pid, padding
@@ -114,7 +114,7 @@ class LunFile:
             os.writev(self._device, [REPLY.pack(REPLY.size + sum(map(len, parts)), -error, unique), *parts])
         except OSError as problem:
             if problem.errno != errno.ENOENT:  # ENOENT: no process waits for it any more
-                say(f"the kernel refused an answer: {problem}")
+                log_line(f"the kernel refused an answer: {problem}")
 
     def _read(self, unique: int, _: int, body: memoryview) -> None:
         _, offset, size = READ_WRITE.unpack_from(body)
@@ -126,7 +126,7 @@ class LunFile:
         def on_done(data: bytes | None) -> None:
             self._reply(unique, errno.EIO) if data is None else self._reply(unique, 0, data)
 
-        self._multipath.submit(Work(Command.READ, offset, size, b"", on_done))
+        self._multipath.submit(IoRequest(Command.READ, offset, size, b"", on_done))
 
     def _write(self, unique: int, _: int, body: memoryview) -> None:
         _, offset, size = READ_WRITE.unpack_from(body)
@@ -137,13 +137,15 @@ class LunFile:
         def on_done(data: bytes | None) -> None:
             self._reply(unique, errno.EIO) if data is None else self._reply(unique, 0, struct.pack("<II", size, 0))
 
-        self._multipath.submit(Work(Command.WRITE, offset, 0, bytes(body[WRITE_HEAD : WRITE_HEAD + size]), on_done))
+        self._multipath.submit(
+            IoRequest(Command.WRITE, offset, 0, bytes(body[WRITE_HEAD : WRITE_HEAD + size]), on_done)
+        )
 
     def _sync(self, unique: int, *_: object) -> None:
         def on_done(data: bytes | None) -> None:
             self._reply(unique, errno.EIO if data is None else 0)
 
-        self._multipath.submit(Work(Command.FLUSH, 0, 0, b"", on_done))
+        self._multipath.submit(IoRequest(Command.FLUSH, 0, 0, b"", on_done))
 
     def _init(self, unique: int, _: int, body: memoryview) -> None:
         _, minor, read_ahead, flags = INIT.unpack_from(body)

@@ -8,12 +8,12 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from contextlib import asynccontextmanager
 
 from lab.services.array.block_store import BLOCK
-from lab.services.array.metadata import INTENT, REGION
+from lab.services.array.metadata import INTENT_OFFSET, REGION
 
-Put = Callable[[int, bytes], Awaitable[None]]  # (offset on the disk, block)
+BlockWriter = Callable[[int, bytes], Awaitable[None]]  # (offset on the disk, block)
 
 
-class Intent:
+class WriteIntentMap:
     """The write-intent map of a LUN of `size` bytes, merged from the maps stored on its disks."""
 
     def __init__(self, size: int, stored_maps: Iterable[bytes] = ()) -> None:
@@ -37,10 +37,10 @@ class Intent:
 
     def blocks(self) -> list[tuple[int, bytes]]:
         """Return the write-intent map as (disk offset, block) pairs."""
-        return [(INTENT + at, bytes(self._map[at : at + BLOCK])) for at in range(0, len(self._map), BLOCK)]
+        return [(INTENT_OFFSET + at, bytes(self._map[at : at + BLOCK])) for at in range(0, len(self._map), BLOCK)]
 
     @asynccontextmanager
-    async def writing(self, offset: int, length: int, put: Put) -> AsyncIterator[None]:
+    async def writing(self, offset: int, length: int, put: BlockWriter) -> AsyncIterator[None]:
         """Mark the regions of a write on the disks, and keep them marked during the `with` block."""
         regions = range(offset // REGION, (offset + length - 1) // REGION + 1)
         for region in regions:
@@ -55,7 +55,7 @@ class Intent:
                 self._writers[region] -= 1
                 self._written[region] = now
 
-    async def tidy(self, idle: float, put: Put, flush: Callable[[], Awaitable[None]]) -> None:
+    async def clear_idle_marks(self, idle: float, put: BlockWriter, flush: Callable[[], Awaitable[None]]) -> None:
         """Unmark regions without writes for `idle` seconds. Flush first, so a power failure loses no unmarked data."""
         limit = time.monotonic() - idle
         if regions := self._idle_regions(limit):
@@ -65,7 +65,7 @@ class Intent:
     def _idle_regions(self, since: float) -> set[int]:
         return {n for n in self.marked() if not self._writers[n] and self._written[n] < since}
 
-    async def _change(self, regions: set[int], mark: int, put: Put) -> None:
+    async def _change(self, regions: set[int], mark: int, put: BlockWriter) -> None:
         """Set or clear region marks on the disks, under one lock so that a writer waits until its mark is stored."""
         async with self._changing:
             changed = {n for n in regions if self._map[n] != mark and (mark or not self._writers[n])}
@@ -77,7 +77,7 @@ class Intent:
                 new_map[number] = mark
             for block in sorted({number // BLOCK for number in changed}):
                 at = block * BLOCK
-                await put(INTENT + at, bytes(new_map[at : at + BLOCK]))
+                await put(INTENT_OFFSET + at, bytes(new_map[at : at + BLOCK]))
             if mark:
                 for number in changed:
                     self._map[number] = mark

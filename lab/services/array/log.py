@@ -5,6 +5,6 @@ from __future__ import annotations
 import sys
 
 
-def say(line: str) -> None:
+def log_line(line: str) -> None:
     """Log one line to standard error, for the systemd journal."""
     print(line, file=sys.stderr, flush=True)

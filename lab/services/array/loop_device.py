@@ -11,7 +11,7 @@ from lab.services.array.wire import ArrayError
 # The device is removed with its last user. `sleep` keeps it open while the LUN is exported, so a
 # server that is killed at any moment leaves nothing on the machine.
 # Before Linux 6.17 the loop driver takes a FUSE file's cached size, which is 0 until `stat` has asked for it.
-HOLD = """
+ATTACH_SCRIPT = """
 stat "$1" >/dev/null || exit
 device=$(losetup --find --show --direct-io=on --sector-size 4096 "$1") || exit
 exec 3<"$device"
@@ -21,12 +21,12 @@ exec sleep infinity
 """
 
 
-async def hold(file: Path) -> tuple[str, asyncio.subprocess.Process]:
+async def attach_loop_device(file: Path) -> tuple[str, asyncio.subprocess.Process]:
     """Create a loop device over the file in a child process, since this process must keep serving the file.
 
     Return the device's path and the child, which asyncio ends when it is no longer referenced. Raises ArrayError.
     """
-    command = ["sh", "-c", HOLD, "sh", str(file)]
+    command = ["sh", "-c", ATTACH_SCRIPT, "sh", str(file)]
     keeper = await asyncio.create_subprocess_exec(*command, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     assert keeper.stdout is not None and keeper.stderr is not None
     if device := (await keeper.stdout.readline()).decode().strip():

@@ -5,17 +5,17 @@ from __future__ import annotations
 import asyncio
 import time
 
-from lab.services.array.log import say
-from lab.services.array.metadata import DATA, REGION, State
-from lab.services.array.meter import Lateness
+from lab.services.array.log import log_line
+from lab.services.array.metadata import DATA_OFFSET, REGION, State
+from lab.services.array.meter import LagTracker
 from lab.services.array.mirror import CHUNK, Mirror, MirrorMember
-from lab.services.array.wire import ArrayError, Code, Command, answer_of, connect
+from lab.services.array.wire import ArrayError, Code, Command, await_reply, connect
 
 RECORD_EVERY = 64 << 20  # bytes between two saves of a rebuild's progress
 ZERO_CHUNK = bytes(CHUNK)
 
 
-class KeptMirror(Mirror):
+class SelfRepairingMirror(Mirror):
     """A mirror that can resynchronise, scrub and rebuild its disks.
 
     Attributes:
@@ -26,12 +26,12 @@ class KeptMirror(Mirror):
     to_resync = 0
     rebuild_rate = 0
 
-    async def tidy(self) -> None:
+    async def clear_idle_marks(self) -> None:
         """Clear the write-intent marks of idle regions, unless a disk is missing or a resync is running."""
         if not self.to_resync and len(self.current) == len(self.members):
-            await self.intent.tidy(self.timing.idle, self._write_map, self.flush)
+            await self.intent.clear_idle_marks(self.timing.idle, self._write_map, self.flush)
 
-    def begin_work(self) -> None:
+    def start_recovery(self) -> None:
         """Start the resync and resume unfinished rebuilds, after a controller has become the owner."""
         self._spawn(self._resync())
         for member in self.members:
@@ -48,7 +48,7 @@ class KeptMirror(Mirror):
                     await self._resync_range(begin, min(begin + CHUNK, self.size))
             self.to_resync -= 1
         if regions:
-            say(f"{len(regions)} regions synchronised")
+            log_line(f"{len(regions)} regions synchronised")
 
     async def _resync_range(self, begin: int, end: int) -> None:
         """Copy a range to the other disks. Only log an error if it is corrupt on all of them, or a disk fails."""
@@ -57,7 +57,7 @@ class KeptMirror(Mirror):
         except ArrayError as error:
             if self.ended:
                 raise
-            say(str(error))
+            log_line(str(error))
 
     async def scrub(self) -> dict[str, int]:
         """Verify all disks and repair bad data from an intact copy. Return the bytes `read` and `corrected`."""
@@ -88,7 +88,7 @@ class KeptMirror(Mirror):
             return bad if reference_crc is not None else []
 
     async def _checksum(self, member: MirrorMember, begin: int, length: int) -> int:
-        request = {"op": "verify", "offset": DATA + begin, "length": length}
+        request = {"op": "verify", "offset": DATA_OFFSET + begin, "length": length}
         return int((await self._link(member).ask(Command.MANAGE, request, self.timing.disk))["crc"])
 
     # ---- replacing
@@ -100,8 +100,8 @@ class KeptMirror(Mirror):
             raise ArrayError(Code.BAD_REQUEST, f"the disk in slot {slot} is {member.state}")
         link = await connect(member.address, 1.0)
         try:
-            disk = await link.ask(Command.LOGIN, {"epoch": self.state.epoch, "controller": self.me})
-            if disk["size"] < DATA + self.size:
+            disk = await link.ask(Command.LOGIN, {"epoch": self.state.epoch, "controller": self.controller_name})
+            if disk["size"] < DATA_OFFSET + self.size:
                 raise ArrayError(Code.BAD_REQUEST, f"the disk in slot {slot} is too small")
             await link.ask(Command.MANAGE, {"op": "wipe"}, self.timing.disk)
         except ArrayError:
@@ -110,7 +110,7 @@ class KeptMirror(Mirror):
         async with self._metadata_lock:
             member.link, member.serial, member.started = link, str(disk["serial"]), str(disk["started"])
             member.state = State.REBUILDING
-            member.rebuilt_to, member.why, member.lateness = 0, "", Lateness()
+            member.rebuilt_to, member.why, member.lateness = 0, "", LagTracker()
             link.on_lost = self._lost
             await self._write_metadata()
         self._spawn(self._rebuild(member))
@@ -118,7 +118,7 @@ class KeptMirror(Mirror):
 
     async def _rebuild(self, member: MirrorMember) -> None:
         """Rebuild a disk from its saved position, skipping chunks of zeros."""
-        say(f"slot {member.slot} is rebuilt from {member.rebuilt_to >> 20} MiB on")
+        log_line(f"slot {member.slot} is rebuilt from {member.rebuilt_to >> 20} MiB on")
         began, recorded = time.monotonic(), member.rebuilt_to
         member.rebuild_from, member.rebuild_since = recorded, began
         while member.rebuilt_to < self.size and member.state is State.REBUILDING:
@@ -139,20 +139,20 @@ class KeptMirror(Mirror):
         if member.state is not State.REBUILDING or member.link is None:
             return
         await self._write_map_to(member)
-        await answer_of(member.link.request(Command.FLUSH), self.timing.disk)
+        await await_reply(member.link.request(Command.FLUSH), self.timing.disk)
         member.state, member.rebuilt_to = State.IN_SYNC, 0
         await self.change()
-        say(f"slot {member.slot} ({member.serial}) is in sync after {time.monotonic() - began:.1f} s")
+        log_line(f"slot {member.slot} ({member.serial}) is in sync after {time.monotonic() - began:.1f} s")
 
     async def _skip_hole(self, member: MirrorMember) -> None:
         """Advance a rebuild to the next chunk with data, blocking writes to the rest of the LUN meanwhile."""
         async with self._ranges.copying(member.rebuilt_to, self.size):
-            request = {"op": "data-from", "offset": DATA + member.rebuilt_to}
+            request = {"op": "data-from", "offset": DATA_OFFSET + member.rebuilt_to}
             answer = await self._link(self.current[0]).ask(Command.MANAGE, request, self.timing.disk)
-            begin = (int(answer["offset"]) - DATA) // CHUNK * CHUNK
+            begin = (int(answer["offset"]) - DATA_OFFSET) // CHUNK * CHUNK
             member.rebuilt_to = min(max(member.rebuilt_to, begin), self.size)
 
     async def _write_map_to(self, member: MirrorMember) -> None:
         for offset, block in self.intent.blocks():
             if member.link is not None:
-                await answer_of(member.link.request(Command.WRITE, offset, 0, block), self.timing.disk)
+                await await_reply(member.link.request(Command.WRITE, offset, 0, block), self.timing.disk)

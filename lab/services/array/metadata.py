@@ -15,9 +15,9 @@ from enum import StrEnum
 from lab.services.array.block_store import BLOCK
 
 HEAD = struct.Struct(">II")  # length, CRC-32
-COPIES = (0, BLOCK)  # offsets on the disk
-INTENT = 128 << 10  # offset of the map of regions that may differ, one byte each
-DATA = 1 << 20  # offset of the LUN's first byte
+METADATA_OFFSETS = (0, BLOCK)  # offsets on the disk
+INTENT_OFFSET = 128 << 10  # offset of the map of regions that may differ, one byte each
+DATA_OFFSET = 1 << 20  # offset of the LUN's first byte
 REGION = 4 << 20  # bytes of the LUN under one byte of the map
 
 
@@ -58,7 +58,7 @@ class ArrayState:
     @property
     def place(self) -> int:
         """The disk offset for this generation, which never overwrites the previous one."""
-        return COPIES[self.generation % len(COPIES)]
+        return METADATA_OFFSETS[self.generation % len(METADATA_OFFSETS)]
 
 
 def parse(block: bytes) -> ArrayState | None:
@@ -72,7 +72,7 @@ def parse(block: bytes) -> ArrayState | None:
     return ArrayState(**{**values, "members": members})
 
 
-def newest(blocks: Iterable[bytes]) -> ArrayState | None:
+def newest_metadata(blocks: Iterable[bytes]) -> ArrayState | None:
     """Return the valid metadata with the highest generation in these blocks, or None."""
     states = [state for state in map(parse, blocks) if state is not None]
     return max(states, key=lambda state: state.generation, default=None)

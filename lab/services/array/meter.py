@@ -10,7 +10,7 @@ SAMPLES = 20
 MAX_LAG_PER_ROUND_S = 0.2
 
 
-class Meter:
+class IoMeter:
     """Counts and durations of reads, writes and flushes."""
 
     def __init__(self) -> None:
@@ -29,7 +29,7 @@ class Meter:
         }
 
 
-class Lateness:
+class LagTracker:
     """The lag of a disk behind its mirror, over the last 20 rounds of concurrent requests.
 
     The allowed time depends on the other disk: if both are slow, the machine is busy. A round counts for at most 0.2 s,
@@ -62,6 +62,6 @@ class Lateness:
         self._round_until = answered
 
     @property
-    def spent(self) -> float:
+    def total_s(self) -> float:
         """The total lag of the last 20 rounds, in seconds."""
         return sum(self._late)

@@ -16,13 +16,13 @@ from functools import partial
 from typing import Any
 
 from lab.services.array.block_store import BLOCK
-from lab.services.array.intent import Intent
-from lab.services.array.log import say
-from lab.services.array.metadata import DATA, ArrayState, MemberState, State
-from lab.services.array.meter import Lateness, Meter
-from lab.services.array.ranges import Ranges
+from lab.services.array.intent import WriteIntentMap
+from lab.services.array.log import log_line
+from lab.services.array.metadata import DATA_OFFSET, ArrayState, MemberState, State
+from lab.services.array.meter import IoMeter, LagTracker
+from lab.services.array.ranges import RangeLocks
 from lab.services.array.settings import Timing
-from lab.services.array.wire import Address, ArrayError, Code, Command, Link, answer_of, connect
+from lab.services.array.wire import Address, ArrayError, Code, Command, Link, await_reply, connect
 
 CHUNK = 1 << 20
 LAG_FACTOR = 2.0  # a disk lags if it takes this many times longer than its mirror's slowest recent request
@@ -43,8 +43,8 @@ class MirrorMember:
     why: str = ""
     rebuild_from: int = 0
     rebuild_since: float = 0.0
-    lateness: Lateness = field(default_factory=Lateness)
-    meter: Meter = field(default_factory=Meter)
+    lateness: LagTracker = field(default_factory=LagTracker)
+    meter: IoMeter = field(default_factory=IoMeter)
 
     def ask(self, link: Link, command: Command, offset: int, length: int, body: bytes = b"") -> asyncio.Future[bytes]:
         """Send a read, write or flush to the disk, and record its duration."""
@@ -53,7 +53,7 @@ class MirrorMember:
         future.add_done_callback(lambda _: self.meter.note(command, time.monotonic() - begin))
         return future
 
-    def takes(self, offset: int) -> bool:
+    def accepts_write(self, offset: int) -> bool:
         """Return whether a write at this offset must go to this disk."""
         return self.state is State.IN_SYNC or (self.state is State.REBUILDING and offset < self.rebuilt_to)
 
@@ -68,14 +68,14 @@ class Mirror:
     """
 
     def __init__(
-        self, me: str, members: list[MirrorMember], state: ArrayState, size: int, timing: Timing, intent: Intent
+        self, me: str, members: list[MirrorMember], state: ArrayState, size: int, timing: Timing, intent: WriteIntentMap
     ) -> None:
-        self.me, self.members, self.state, self.size, self.timing = me, members, state, size, timing
+        self.controller_name, self.members, self.state, self.size, self.timing = me, members, state, size, timing
         self.intent = intent
         self.ended = ""
         self.corrected = 0
         self.on_change: Callable[[ArrayState], None] = lambda _: None
-        self._ranges = Ranges()
+        self._ranges = RangeLocks()
         self._metadata_lock = asyncio.Lock()
         self._tasks: set[asyncio.Task[None]] = set()
         for member in members:
@@ -91,8 +91,8 @@ class Mirror:
             self.intent.writing(offset, len(data), self._write_map),
             self._ranges.writing(offset, offset + len(data)),
         ):
-            writable = [member for member in self.members if member.takes(offset)]
-            await self._send_to_all(writable, Command.WRITE, DATA + offset, data)
+            writable = [member for member in self.members if member.accepts_write(offset)]
+            await self._send_to_all(writable, Command.WRITE, DATA_OFFSET + offset, data)
 
     async def read(self, offset: int, length: int) -> bytes:
         """Read from the first in-sync disk with valid checksums, and repair the corrupt copies found."""
@@ -107,7 +107,7 @@ class Mirror:
             except ArrayError as error:
                 if error.code is not Code.CORRUPT:
                     continue
-                say(f"slot {candidates[0].slot}: {error}; read from the mirror")
+                log_line(f"slot {candidates[0].slot}: {error}; read from the mirror")
                 corrupt.append(candidates[0])
             else:
                 if corrupt:
@@ -156,7 +156,7 @@ class Mirror:
                     (
                         member,
                         link,
-                        ArrayError(Code.IO, f"it lags behind: {member.lateness.spent:.1f} s in recent requests"),
+                        ArrayError(Code.IO, f"it lags behind: {member.lateness.total_s:.1f} s in recent requests"),
                     )
                 )
         for member, link, why in failed:
@@ -168,7 +168,7 @@ class Mirror:
         if not successes:
             raise ArrayError(Code.IO, "no disk in sync completed the request")
 
-    async def _await_replies(self, sent: Sequence[Sent]) -> dict[int, float]:
+    async def _await_replies(self, sent: Sequence[PendingRequest]) -> dict[int, float]:
         """Wait up to `timing.disk` for all replies, pinging late disks. Return slot -> time of its successful reply."""
         loop = asyncio.get_running_loop()
         answered: dict[int, float] = {}
@@ -188,7 +188,7 @@ class Mirror:
             timer.cancel()
         return answered
 
-    def _ping_late_disks(self, sent: Sequence[Sent]) -> None:
+    def _ping_late_disks(self, sent: Sequence[PendingRequest]) -> None:
         for _, link, future in sent:
             if not future.done():
                 self._spawn(self._expire_if_dead(link, future))
@@ -210,21 +210,21 @@ class Mirror:
         for member in in_sync:
             longest = max(other.lateness.longest for other in in_sync if other is not member)
             member.lateness.note(begin, answered[member.slot], LAG_FACTOR * longest)
-        slowest = max(in_sync, key=lambda member: member.lateness.spent)
-        return slowest if slowest.lateness.spent > self.timing.worn else None
+        slowest = max(in_sync, key=lambda member: member.lateness.total_s)
+        return slowest if slowest.lateness.total_s > self.timing.worn else None
 
     async def _read_with_fallback(self, members: Sequence[MirrorMember], offset: int, length: int) -> bytes:
         """Read from the first disk, or from the second if the first is late."""
         first, *others = members
         link = self._link(first)
-        future = first.ask(link, Command.READ, DATA + offset, length)
+        future = first.ask(link, Command.READ, DATA_OFFSET + offset, length)
         answer = asyncio.ensure_future(self._answer(first, link, future))
         if others:
             await asyncio.wait({answer}, timeout=self.timing.lag)
             if not answer.done():
                 self._ping_late_disks([(first, link, future)])
                 with suppress(ArrayError):
-                    data = await self._send_to_one(others[0], Command.READ, DATA + offset, length)
+                    data = await self._send_to_one(others[0], Command.READ, DATA_OFFSET + offset, length)
                     answer.add_done_callback(asyncio.Task.exception)  # no other task reads its result
                     return data
         return await answer
@@ -235,7 +235,7 @@ class Mirror:
 
     async def _answer(self, member: MirrorMember, link: Link, future: asyncio.Future[bytes]) -> bytes:
         try:
-            return await answer_of(future, self.timing.disk)
+            return await await_reply(future, self.timing.disk)
         except ArrayError as error:
             if error.code is not Code.CORRUPT:
                 await self._fail_disk(member, link, error)
@@ -259,7 +259,7 @@ class Mirror:
                 raise ArrayError(Code.NOT_OWNER, self.ended)
             link.close()
             member.link, member.state, member.rebuilt_to, member.why = None, State.FAILED, 0, str(error)
-            say(f"slot {member.slot} ({member.serial}) FAILED: {error}")
+            log_line(f"slot {member.slot} ({member.serial}) FAILED: {error}")
             await self._write_metadata()
 
     async def _fenced(self, member: MirrorMember) -> bool:
@@ -269,7 +269,7 @@ class Mirror:
         except ArrayError:
             return False
         try:
-            login = {"epoch": self.state.epoch, "controller": self.me}
+            login = {"epoch": self.state.epoch, "controller": self.controller_name}
             await link.ask(Command.LOGIN, login, FENCED_SECONDS)
         except ArrayError as error:
             return error.code is Code.FENCED
@@ -282,7 +282,7 @@ class Mirror:
         if self.ended:
             return
         self.ended = why
-        say(f"gives up the array: {why}")
+        log_line(f"gives up the array: {why}")
         for member in self.members:
             if member.link is not None:
                 member.link.close()
@@ -307,14 +307,14 @@ class Mirror:
             if member.link is not None and member.state is not State.FAILED:
                 try:
                     write = member.link.request(Command.WRITE, self.state.place, 0, self.state.block())
-                    await answer_of(write, self.timing.disk)
-                    await answer_of(member.link.request(Command.FLUSH), self.timing.disk)
+                    await await_reply(write, self.timing.disk)
+                    await await_reply(member.link.request(Command.FLUSH), self.timing.disk)
                     written += member.state is State.IN_SYNC
                 except ArrayError as error:
                     if error.code is Code.FENCED:
                         self.end("fenced by the other controller")
                         break
-                    say(f"slot {member.slot}: the metadata was not written: {error}")
+                    log_line(f"slot {member.slot}: the metadata was not written: {error}")
         if not written:
             self.end(self.ended or "no disk in sync stored the metadata")
             raise ArrayError(Code.NOT_OWNER, self.ended)
@@ -330,7 +330,7 @@ class Mirror:
             try:
                 await work
             except ArrayError as error:
-                say(f"background task failed: {error}")
+                log_line(f"background task failed: {error}")
 
         task = asyncio.get_running_loop().create_task(guarded())
         self._tasks.add(task)
@@ -346,15 +346,15 @@ class Mirror:
         """Read a range from the first in-sync disk on which it is intact."""
         for member in self.current:
             try:
-                return await self._send_to_one(member, Command.READ, DATA + begin, length)
+                return await self._send_to_one(member, Command.READ, DATA_OFFSET + begin, length)
             except ArrayError as error:
-                say(f"slot {member.slot}: {error}")
+                log_line(f"slot {member.slot}: {error}")
         raise ArrayError(Code.CORRUPT, f"no disk has {length} intact bytes at {begin}")
 
     async def _put(self, member: MirrorMember, begin: int, data: bytes) -> None:
         link = self._link(member)
         try:
-            await answer_of(link.request(Command.WRITE, DATA + begin, 0, data), self.timing.disk)
+            await await_reply(link.request(Command.WRITE, DATA_OFFSET + begin, 0, data), self.timing.disk)
         except ArrayError as error:
             await self._fail_disk(member, link, error)
             raise
@@ -362,7 +362,7 @@ class Mirror:
     async def _correct(self, corrupt: list[MirrorMember], offset: int, length: int) -> None:
         await self._copy(offset, offset + length, lambda: [m for m in corrupt if m in self.current])
         self.corrected += length
-        say(f"{length} bytes at {offset} corrected on {', '.join(m.serial for m in corrupt)}")
+        log_line(f"{length} bytes at {offset} corrected on {', '.join(m.serial for m in corrupt)}")
 
     def _link(self, member: MirrorMember) -> Link:
         if member.link is None:
@@ -370,7 +370,7 @@ class Mirror:
         return member.link
 
 
-Sent = tuple[MirrorMember, Link, "asyncio.Future[bytes]"]  # a pending disk request
+PendingRequest = tuple[MirrorMember, Link, "asyncio.Future[bytes]"]  # a pending disk request
 
 
 def _expire(futures: list[asyncio.Future[bytes]]) -> None:

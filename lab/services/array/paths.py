@@ -15,16 +15,16 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Any, Optional
 
-from lab.services.array.log import say
-from lab.services.array.meter import Meter
+from lab.services.array.log import log_line
+from lab.services.array.meter import IoMeter
 from lab.services.array.settings import HostSettings
-from lab.services.array.wire import Address, ArrayError, Code, Command, Link, answer_of, connect
+from lab.services.array.wire import Address, ArrayError, Code, Command, Link, await_reply, connect
 
-Done = Callable[[Optional[bytes]], None]  # noqa: UP045  what was read, b"" after a write, None after an error
+IoCallback = Callable[[Optional[bytes]], None]  # noqa: UP045  what was read, b"" after a write, None after an error
 RETRY_CODES = frozenset({Code.IO, Code.NOT_OWNER})
-ASK_AFTER = 2.0  # seconds without an owner until a controller is asked to take over
+TAKE_OVER_AFTER_S = 2.0  # seconds without an owner until a controller is asked to take over
 TAKE_OVER_TIMEOUT_S = 5
-UNFLUSHED = 64 << 20  # more bytes than this trigger a flush
+MAX_UNFLUSHED_BYTES = 64 << 20  # more bytes than this trigger a flush
 
 
 @dataclass
@@ -47,14 +47,14 @@ class Path:
 
 
 @dataclass(frozen=True)
-class Work:
+class IoRequest:
     """A pending read, write or flush. `since` is its start; `covers` numbers the last write acknowledged before it."""
 
     command: Command
     offset: int
     length: int
     body: bytes
-    done: Done
+    done: IoCallback
     since: float = field(default_factory=time.monotonic)
     covers: int = 0
 
@@ -74,11 +74,11 @@ class Multipath:
         self.fenced = ""
         self.size = 0
         self.stalled = 0.0
-        self.meter = Meter()
+        self.meter = IoMeter()
         self.ready = asyncio.Event()
-        self._work: dict[int, Work] = {}
+        self._work: dict[int, IoRequest] = {}
         self._number = 0
-        self._unflushed: dict[int, Work] = {}  # writes in the order in which they were acknowledged
+        self._unflushed: dict[int, IoRequest] = {}  # writes in the order in which they were acknowledged
         self._unflushed_bytes = self._acknowledged = 0
         self._powered: set[str] = set()  # power-on ids of the disks in sync at the last login
         self._no_path_since = time.monotonic()
@@ -87,7 +87,7 @@ class Multipath:
 
     # ---- input and output
 
-    def submit(self, work: Work) -> None:
+    def submit(self, work: IoRequest) -> None:
         """Send an I/O request on the active path, or queue it until there is one."""
         if self.fenced:
             work.done(None)
@@ -117,18 +117,18 @@ class Multipath:
             if path.link is link:
                 self._drop_path(path, str(error))
         elif work := self._work.pop(number, None):
-            say(
+            log_line(
                 f"{work.command.name.lower()} of {work.length or len(work.body)} bytes at {work.offset} failed: {error}"
             )
             work.done(None)
 
-    def _track_unflushed(self, completed: Work) -> None:
+    def _track_unflushed(self, completed: IoRequest) -> None:
         if completed.command is Command.WRITE:
             self._acknowledged += 1
             self._unflushed[self._acknowledged] = completed
             self._unflushed_bytes += len(completed.body)
-            if self._unflushed_bytes - len(completed.body) <= UNFLUSHED < self._unflushed_bytes:
-                self.submit(Work(Command.FLUSH, 0, 0, b"", lambda _: None))
+            if self._unflushed_bytes - len(completed.body) <= MAX_UNFLUSHED_BYTES < self._unflushed_bytes:
+                self.submit(IoRequest(Command.FLUSH, 0, 0, b"", lambda _: None))
         elif completed.command is Command.FLUSH:
             while self._unflushed and (first := next(iter(self._unflushed))) <= completed.covers:
                 self._unflushed_bytes -= len(self._unflushed.pop(first).body)
@@ -136,13 +136,13 @@ class Multipath:
     async def _write_again(self, link: Link) -> None:
         """Repeat the unflushed writes one at a time, since they may overlap."""
         if self._unflushed:
-            say(f"disks lost power: {len(self._unflushed)} writes are repeated")
+            log_line(f"disks lost power: {len(self._unflushed)} writes are repeated")
         for work in list(self._unflushed.values()):
-            await answer_of(link.request(Command.WRITE, work.offset, 0, work.body), self.settings.timing.disk)
+            await await_reply(link.request(Command.WRITE, work.offset, 0, work.body), self.settings.timing.disk)
 
     def _fence(self, why: str) -> None:
         if not self.fenced:
-            say(f"has lost the LUN: {why}")
+            log_line(f"has lost the LUN: {why}")
         self.fenced = why
         self._fail_all()
         self.ready.set()
@@ -180,7 +180,7 @@ class Multipath:
             path.link.close()
         path.link, path.answer = None, {}
         if self.used is path:
-            say(f"leaves the path to {path.address[0]}: {why}")
+            log_line(f"leaves the path to {path.address[0]}: {why}")
             self.used, self._no_path_since = None, time.monotonic()
             task = asyncio.get_running_loop().create_task(self._select_path())
             self._tasks.add(task)
@@ -196,10 +196,10 @@ class Multipath:
                 if path.owner and await self._log_in(path):
                     return
             no_path_s = time.monotonic() - self._no_path_since
-            if no_path_s > ASK_AFTER:
+            if no_path_s > TAKE_OVER_AFTER_S:
                 await self._ask_to_take_over()
             if no_path_s > self.settings.timing.no_path and self._work:
-                say(f"no path for {no_path_s:.0f} s: input and output fail")
+                log_line(f"no path for {no_path_s:.0f} s: input and output fail")
                 self._fail_all()
         finally:
             self._choosing = False
@@ -226,7 +226,7 @@ class Multipath:
         if self.ready.is_set():
             self.stalled = max(self.stalled, no_path_s)
         self._powered = powered
-        say(f"uses the path to {path.address[0]} after {no_path_s:.2f} s; {len(self._work)} under way")
+        log_line(f"uses the path to {path.address[0]} after {no_path_s:.2f} s; {len(self._work)} under way")
         self.used = path
         self.ready.set()
         for number in list(self._work):
@@ -240,7 +240,7 @@ class Multipath:
                     await path.link.ask(Command.MANAGE, {"op": "take-over"}, TAKE_OVER_TIMEOUT_S)
                     return
                 except ArrayError as error:
-                    say(f"{path.address[0]} does not take over: {error}")
+                    log_line(f"{path.address[0]} does not take over: {error}")
 
     def report(self) -> dict[str, Any]:
         """Return the path states and I/O statistics as plain values."""

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 
-class Ranges:
+class RangeLocks:
     """Locks on byte ranges of a LUN, for any number of writes and one copy at a time."""
 
     def __init__(self) -> None:

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import cast
 
 from lab.services.array.export import LunFile
-from lab.services.array.loop_device import hold
-from lab.services.array.paths import Multipath, Work
+from lab.services.array.loop_device import attach_loop_device
+from lab.services.array.paths import IoRequest, Multipath
 from lab.services.array.wire import ArrayError
 
 DEVICES = "for number in $(seq 0 127); do [ -e /dev/loop$number ] || mknod /dev/loop$number b 7 $number; done"
@@ -29,7 +29,7 @@ class MemoryLun:
     def __init__(self) -> None:
         self._content = bytearray(self.size)
 
-    def submit(self, work: Work) -> None:
+    def submit(self, work: IoRequest) -> None:
         """Read, write or flush at once."""
         self._content[work.offset : work.offset + len(work.body)] = work.body
         work.done(bytes(self._content[work.offset : work.offset + work.length]))
@@ -39,7 +39,7 @@ async def _run_selftest() -> int:
     file = Path("/run/selftest-lun")
     subprocess.call(["sh", "-ec", DEVICES])
     LunFile(cast(Multipath, MemoryLun()), file, lambda: None).mount()
-    device, keeper = await hold(file)
+    device, keeper = await attach_loop_device(file)
     user = await asyncio.create_subprocess_exec("sh", "-ec", WRITE_AND_READ, device)
     status = await user.wait()
     keeper.kill()

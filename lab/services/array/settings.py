@@ -25,7 +25,7 @@ class Timing:
         disk: Timeout of a disk request, after which the disk is failed.
         lag: Delay behind the other disk after which a disk is pinged.
         silent: Timeout of that ping.
-        worn: Largest total lag of a disk; see `Lateness`.
+        worn: Largest total lag of a disk; see `LagTracker`.
         peer: Timeout of the other controller.
         path: Timeout of a path.
         disks_start: Wait for missing disks before the array starts without them.

@@ -16,12 +16,12 @@ from typing import Any, NamedTuple, Protocol, cast
 
 REQUEST = struct.Struct(">4sB3xQQI")
 REPLY = struct.Struct(">4sIQI")
-ASK, ANSWER = b"SPRQ", b"SPRP"
-LARGE = 16_384  # bytes from which a body is not copied behind its header
+REQUEST_MAGIC, REPLY_MAGIC = b"SPRQ", b"SPRP"
+LARGE_BODY_BYTES = 16_384  # bytes from which a body is not copied behind its header
 BUFFER = 64 << 20
 USER_TIMEOUT_MS = 5_000
 NO_LINGER = struct.pack("ii", 1, 0)  # struct linger
-MOST = 4 << 20  # bytes; a longer frame closes the connection
+MAX_FRAME_BYTES = 4 << 20  # bytes; a longer frame closes the connection
 
 Address = tuple[str, int]
 
@@ -82,7 +82,7 @@ class ArrayRequest(NamedTuple):
             raise ArrayError(Code.BAD_REQUEST, "not a JSON object") from None
 
 
-class Frames(asyncio.Protocol):
+class FrameProtocol(asyncio.Protocol):
     """The base of both ends of a connection, which splits the byte stream into frames."""
 
     header: struct.Struct
@@ -113,7 +113,7 @@ class Frames(asyncio.Protocol):
         while end - begin >= header.size:
             fields = header.unpack_from(buffer, begin)
             length = self.body_length(fields)
-            if fields[0] != self.magic or length > MOST:
+            if fields[0] != self.magic or length > MAX_FRAME_BYTES:
                 self.close()
                 return
             if end - begin < header.size + length:
@@ -130,7 +130,7 @@ class Frames(asyncio.Protocol):
         """Write one frame."""
         if self.transport is None or self.closed:
             return
-        if len(body) < LARGE:
+        if len(body) < LARGE_BODY_BYTES:
             self.transport.write(header + body)
         else:
             self.transport.writelines((header, body))
@@ -162,10 +162,10 @@ class Service(Protocol):
         """Answer a request, now or later, with `session.reply`."""
 
 
-class ServedConnection(Frames):
+class ServedConnection(FrameProtocol):
     """The server end of a connection. `granted` holds its login data, such as the epoch."""
 
-    header, magic = REQUEST, ASK
+    header, magic = REQUEST, REQUEST_MAGIC
 
     def __init__(self, service: Service) -> None:
         super().__init__()
@@ -193,17 +193,17 @@ class ServedConnection(Frames):
 
     def reply(self, tag: int, code: Code = Code.OK, body: bytes = b"") -> None:
         """Answer the request of this tag."""
-        self.send(REPLY.pack(ANSWER, code, tag, len(body)), body)
+        self.send(REPLY.pack(REPLY_MAGIC, code, tag, len(body)), body)
 
     def refuse(self, tag: int, error: ArrayError) -> None:
         """Answer a request with an error's code and message."""
         self.reply(tag, error.code, str(error).encode())
 
 
-class Link(Frames):
+class Link(FrameProtocol):
     """The client end of a connection. `on_lost` is called once if it breaks, but not after `close`."""
 
-    header, magic = REPLY, ANSWER
+    header, magic = REPLY, REPLY_MAGIC
 
     def __init__(self) -> None:
         super().__init__()
@@ -254,15 +254,15 @@ class Link(Frames):
             return future
         self._tag += 1
         self._waiting[self._tag] = future
-        self.send(REQUEST.pack(ASK, command, self._tag, offset, len(body) or length), body)
+        self.send(REQUEST.pack(REQUEST_MAGIC, command, self._tag, offset, len(body) or length), body)
         return future
 
     async def ask(self, command: Command, document: dict[str, Any], seconds: float = 3.0) -> dict[str, Any]:
         """Send a JSON request and return the JSON reply. Raises ArrayError, also on a timeout."""
-        return dict(json.loads(await answer_of(self.request(command, body=json.dumps(document).encode()), seconds)))
+        return dict(json.loads(await await_reply(self.request(command, body=json.dumps(document).encode()), seconds)))
 
 
-async def answer_of(future: asyncio.Future[bytes], seconds: float) -> bytes:
+async def await_reply(future: asyncio.Future[bytes], seconds: float) -> bytes:
     """Wait for a reply. Raises ArrayError (IO) after `seconds`."""
     try:
         return await asyncio.wait_for(future, seconds)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from lab.services.bmc.engine import DockerEngine
 from lab.services.bmc.power import PowerButton
-from lab.services.bmc.privileges import drop_to
+from lab.services.bmc.privileges import drop_privileges
 from lab.services.bmc.server import RedfishServer, make_tls
 from lab.services.bmc.service import RedfishService
 from lab.services.bmc.settings import BmcSettings, SettingsError, read_password, read_settings
@@ -34,7 +34,7 @@ def main(arguments: list[str]) -> int:
         settings = read_settings(Path(arguments[0]))
         server = build(settings)
         if settings.run_as:
-            drop_to(settings.run_as)
+            drop_privileges(settings.run_as)
     except (SettingsError, OSError, KeyError) as error:
         print(f"The BMC cannot start: {error}", file=sys.stderr)
         return 2

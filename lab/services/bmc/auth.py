@@ -7,7 +7,7 @@ import binascii
 import hmac
 
 
-def allowed(header: str | None, user: str, password: str) -> bool:
+def is_authorized(header: str | None, user: str, password: str) -> bool:
     """Check an Authorization header against a user and password, in constant time. Never raises."""
     scheme, _, token = (header or "").partition(" ")
     try:

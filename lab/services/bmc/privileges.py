@@ -6,7 +6,7 @@ import os
 import pwd
 
 
-def drop_to(user: str) -> None:
+def drop_privileges(user: str) -> None:
     """Become `user`, in no other group. Raises KeyError, OSError."""
     account = pwd.getpwnam(user)
     os.setgroups([])

@@ -9,7 +9,7 @@ REGISTRY = "Base.1.8"
 
 
 @dataclass(eq=False)
-class Problem(Exception):
+class RedfishError(Exception):
     """A Redfish error response: HTTP `status`, message `key` in the Base registry, and readable `text`."""
 
     status: int

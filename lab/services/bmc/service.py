@@ -7,11 +7,11 @@ import logging
 from dataclasses import dataclass
 
 from lab.services.bmc import documents
-from lab.services.bmc.auth import allowed
+from lab.services.bmc.auth import is_authorized
 from lab.services.bmc.documents import Document
 from lab.services.bmc.engine import EngineError
 from lab.services.bmc.power import PowerButton, PowerRefused, ResetType
-from lab.services.bmc.problem import Problem
+from lab.services.bmc.problem import RedfishError
 
 log = logging.getLogger("bmc")
 
@@ -45,7 +45,7 @@ class RedfishService:
         """Handle a request. Errors become responses with a Redfish error body."""
         try:
             return self._route(request)
-        except Problem as problem:
+        except RedfishError as problem:
             log.warning("%s %s: %s %s", request.method, request.path, problem.status, problem.text)
             return RedfishAnswer(problem.status, problem.body())
 
@@ -55,8 +55,8 @@ class RedfishService:
             return RedfishAnswer(
                 200, documents.version() if path == "/redfish" else documents.service_root(self._system)
             )
-        if not allowed(request.authorization, self._user, self._password):
-            raise Problem(401, "NoValidSession", "A valid user name and password are required.")
+        if not is_authorized(request.authorization, self._user, self._password):
+            raise RedfishError(401, "NoValidSession", "A valid user name and password are required.")
         if path == documents.reset_target(self._system):
             return self._reset(request)
         return self._read(request.method, path)
@@ -64,27 +64,27 @@ class RedfishService:
     def _read(self, method: str, path: str) -> RedfishAnswer:
         resources = documents.tree(self._system, "")
         if path not in resources:
-            raise Problem(404, "ResourceMissingAtURI", f"There is nothing at {path}.")
+            raise RedfishError(404, "ResourceMissingAtURI", f"There is nothing at {path}.")
         if method not in ("GET", "HEAD"):
-            raise Problem(405, "ActionNotSupported", f"{method} is not possible at {path}.")
+            raise RedfishError(405, "ActionNotSupported", f"{method} is not possible at {path}.")
         return RedfishAnswer(200, documents.tree(self._system, self._power_state())[path])
 
     def _power_state(self) -> str:
         try:
             return "On" if self._button.on else "Off"
         except EngineError as error:
-            raise Problem(503, "ServiceTemporarilyUnavailable", f"The power state is unknown: {error}.") from None
+            raise RedfishError(503, "ServiceTemporarilyUnavailable", f"The power state is unknown: {error}.") from None
 
     def _reset(self, request: RedfishRequest) -> RedfishAnswer:
         if request.method != "POST":
-            raise Problem(405, "ActionNotSupported", "ComputerSystem.Reset needs a POST request.")
+            raise RedfishError(405, "ActionNotSupported", "ComputerSystem.Reset needs a POST request.")
         reset = _reset_type(request.body)
         try:
             self._button.press(reset)
         except PowerRefused as refusal:
-            raise Problem(409, "ResourceInUse", f"{reset.value}: {refusal}.") from None
+            raise RedfishError(409, "ResourceInUse", f"{reset.value}: {refusal}.") from None
         except EngineError as error:
-            raise Problem(503, "ServiceTemporarilyUnavailable", f"{reset.value}: {error}.") from None
+            raise RedfishError(503, "ServiceTemporarilyUnavailable", f"{reset.value}: {error}.") from None
         log.info("%s: %s done", self._system, reset.value)
         return RedfishAnswer(204)
 
@@ -93,9 +93,11 @@ def _reset_type(body: bytes) -> ResetType:
     try:
         requested = json.loads(body)["ResetType"]
     except (ValueError, KeyError, TypeError):
-        raise Problem(400, "ActionParameterMissing", 'The body must be {"ResetType": …}.') from None
+        raise RedfishError(400, "ActionParameterMissing", 'The body must be {"ResetType": …}.') from None
     try:
         return ResetType(requested)
     except ValueError:
         supported = ", ".join(reset.value for reset in ResetType)
-        raise Problem(400, "ActionParameterNotSupported", f"ResetType {requested!r} is none of {supported}.") from None
+        raise RedfishError(
+            400, "ActionParameterNotSupported", f"ResetType {requested!r} is none of {supported}."
+        ) from None

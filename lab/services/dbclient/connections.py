@@ -15,8 +15,8 @@ from typing import Any
 
 import oracledb
 
-from lab.services.dbclient.logon import LogonAttempts
-from lab.services.dbclient.loss import Loss, described, loss_of
+from lab.services.dbclient.logon import ConnectionFactory
+from lab.services.dbclient.loss import Loss, classify_loss, describe_error
 from lab.services.dbclient.refusals import NotDone
 from lab.services.dbclient.settings import BadSetting, HisSettings
 
@@ -25,20 +25,20 @@ CLOSE_TIMEOUT = 2.0  # s, beyond what the driver itself waits for
 CHECK_TIMEOUT = 0.5  # s, for the ping or the logon that tells a busy database from a lost one
 # Fractions of connect_timeout for successive attempts. A frozen server accepts but never replies, so most attempts
 # are short, to end soon after a failover. Some are longer, for a server that is only slow.
-PATIENCE = (0.2, 0.2, 0.4, 0.2, 0.2, 0.4, 1.0)
-RESERVE = 1 / 8  # a request is not started with less than this fraction of its timeout remaining
+CONNECT_TIMEOUT_FRACTIONS = (0.2, 0.2, 0.4, 0.2, 0.2, 0.4, 1.0)
+MIN_TIME_FRACTION = 1 / 8  # a request is not started with less than this fraction of its timeout remaining
 FAILURES = (oracledb.Error, OSError, TimeoutError, BadSetting)
-Lent = tuple[oracledb.AsyncConnection, int]  # with the generation it belongs to: `_lost` begins a new one
+PooledConnection = tuple[oracledb.AsyncConnection, int]  # with the generation it belongs to: `_lost` begins a new one
 
 
-class Connections:
+class ConnectionPool:
     """A small pool of database connections; see `acquire`."""
 
-    def __init__(self, settings: HisSettings, logon: LogonAttempts | None = None) -> None:
+    def __init__(self, settings: HisSettings, logon: ConnectionFactory | None = None) -> None:
         self._settings = settings
-        self._logon = logon or LogonAttempts(settings)
+        self._logon = logon or ConnectionFactory(settings)
         self._idle: list[oracledb.AsyncConnection] = []
-        self._waiting: deque[asyncio.Future[Lent]] = deque()
+        self._waiting: deque[asyncio.Future[PooledConnection]] = deque()
         self._slots = asyncio.Semaphore(settings.pool_size)
         self._logon_lock = asyncio.Lock()
         self._stopping = asyncio.Event()
@@ -71,7 +71,7 @@ class Connections:
             connection = await self._logon.connect(self._settings.connect_timeout)
         except FAILURES as error:
             self._note_refusal(error)
-            raise NotDone(f"The database refuses new logons: {described(error)}") from None
+            raise NotDone(f"The database refuses new logons: {describe_error(error)}") from None
         self._refusal = ""
         self._discard(connection)
 
@@ -83,14 +83,14 @@ class Connections:
             NotDone: None is free early enough before `deadline` (event loop time). A transaction that starts too late
                 would only break a good connection.
         """
-        latest = deadline - self._settings.request_timeout * RESERVE
+        latest = deadline - self._settings.request_timeout * MIN_TIME_FRACTION
         await self._acquire_slot(latest)
         try:
             connection, generation = await self._take(latest)
             try:
                 yield connection
             except BaseException as error:
-                failure = error if loss_of(error) is not Loss.NONE else await self._roll_back(connection)
+                failure = error if classify_loss(error) is not Loss.NONE else await self._roll_back(connection)
                 self._release(connection, generation, failure)
                 raise
             self._release(connection, generation, None)
@@ -106,10 +106,10 @@ class Connections:
         except TimeoutError:
             raise NotDone("All connections to the database are in use") from None
 
-    async def _take(self, latest: float) -> Lent:
+    async def _take(self, latest: float) -> PooledConnection:
         if self._idle:
             return self._idle.pop(), self._generation
-        waiter: asyncio.Future[Lent] = asyncio.get_running_loop().create_future()
+        waiter: asyncio.Future[PooledConnection] = asyncio.get_running_loop().create_future()
         self._waiting.append(waiter)
         self._start_connecting()
         try:
@@ -126,7 +126,7 @@ class Connections:
         if error is not None:
             self._discard(connection)
             if generation == self._generation and not isinstance(error, asyncio.CancelledError):
-                self._lost(error) if loss_of(error) is Loss.DATABASE else self._start_check(error)
+                self._lost(error) if classify_loss(error) is Loss.DATABASE else self._start_check(error)
         elif generation != self._generation:
             self._discard(connection)
         else:
@@ -153,7 +153,7 @@ class Connections:
         return None
 
     def _lost(self, error: BaseException) -> None:
-        log.warning("database lost instance=%s error=%s", self._settings.instance, described(error))
+        log.warning("database lost instance=%s error=%s", self._settings.instance, describe_error(error))
         self._generation += 1
         self._connected = False
         self._drop_idle()
@@ -162,7 +162,7 @@ class Connections:
     def _start_check(self, error: BaseException) -> None:
         """Start one check of the database, even if many requests timed out together."""
         if self._check_task is None or self._check_task.done():
-            log.info("connection given up instance=%s error=%s", self._settings.instance, described(error))
+            log.info("connection given up instance=%s error=%s", self._settings.instance, describe_error(error))
             self._check_task = asyncio.get_running_loop().create_task(self._check())
 
     async def _check(self) -> None:
@@ -219,7 +219,7 @@ class Connections:
                 self._on_connected(connection)
 
     def _connect_timeout(self, failures: int) -> float:
-        share = 1.0 if self._connected else PATIENCE[failures % len(PATIENCE)]
+        share = 1.0 if self._connected else CONNECT_TIMEOUT_FRACTIONS[failures % len(CONNECT_TIMEOUT_FRACTIONS)]
         return self._settings.connect_timeout * share
 
     def _has_waiters(self) -> bool:
@@ -247,8 +247,8 @@ class Connections:
 
     def _note_refusal(self, error: BaseException) -> None:
         """Log a failed logon. Warn once if the database rejected it, since that needs an administrator."""
-        text = described(error)
-        expected = loss_of(error) is not Loss.NONE or text == self._refusal
+        text = describe_error(error)
+        expected = classify_loss(error) is not Loss.NONE or text == self._refusal
         log.log(
             logging.DEBUG if expected else logging.WARNING,
             "no logon instance=%s error=%s",

@@ -13,7 +13,7 @@ from typing import Any
 
 from oracledb import thin_impl  # type: ignore[attr-defined]
 
-SENDING = ("_process_message_helper", "_process_timeout_helper")
+SEND_METHODS = ("_process_message_helper", "_process_timeout_helper")
 
 
 @cache
@@ -33,5 +33,5 @@ def guard_driver() -> None:
         return send
 
     protocol.connection_made = connection_made
-    for name in SENDING:
+    for name in SEND_METHODS:
         setattr(protocol, name, guarded(name))

@@ -11,7 +11,7 @@ from typing import Any
 
 import oracledb
 
-from lab.services.dbclient.loss import Loss, loss_of
+from lab.services.dbclient.loss import Loss, classify_loss
 
 KEYS_KEPT = 10
 
@@ -35,7 +35,7 @@ class FailureStreaks:
             yield
         except Exception as error:
             cause = error.__cause__ or error.__context__
-            if isinstance(cause, oracledb.Error) and loss_of(cause) is Loss.NONE:
+            if isinstance(cause, oracledb.Error) and classify_loss(cause) is Loss.NONE:
                 keys = list({*self._streaks.get(kind, {}).get("keys", ()), key})[:KEYS_KEPT]
                 self._streaks[kind] = {
                     "code": getattr(cause.args[0], "full_code", "?"),

@@ -21,7 +21,7 @@ def _exact_numbers(cursor: oracledb.AsyncCursor, metadata: oracledb.FetchInfo) -
     return cursor.var(int if is_integer else Decimal, arraysize=cursor.arraysize)
 
 
-class LogonAttempts:
+class ConnectionFactory:
     """A factory for database connections."""
 
     def __init__(self, settings: HisSettings) -> None:

@@ -30,7 +30,7 @@ DATABASE_CODES = {
 }
 
 
-def loss_of(error: BaseException) -> Loss:
+def classify_loss(error: BaseException) -> Loss:
     """Classify an error by what is lost. A timeout loses only its connection, since the database may just be busy."""
     if isinstance(error, TimeoutError | asyncio.CancelledError):
         return Loss.CONNECTION
@@ -42,6 +42,6 @@ def loss_of(error: BaseException) -> Loss:
     return Loss.DATABASE if code in DATABASE_CODES else Loss.NONE
 
 
-def described(error: BaseException) -> str:
+def describe_error(error: BaseException) -> str:
     """Format an error as one non-empty line for the log."""
     return " ".join(str(error).split()) or type(error).__name__

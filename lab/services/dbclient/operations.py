@@ -16,10 +16,10 @@ from typing import Any
 
 import oracledb
 
-from lab.services.dbclient.connections import Connections
+from lab.services.dbclient.connections import ConnectionPool
 from lab.services.dbclient.failures import FailureStreaks
-from lab.services.dbclient.loss import Loss, described, loss_of
-from lab.services.dbclient.refusals import NotDone, OutcomeUnknown, Refused, meaning_of
+from lab.services.dbclient.loss import Loss, classify_loss, describe_error
+from lab.services.dbclient.refusals import NotDone, OutcomeUnknown, Refused, to_client_error
 from lab.services.dbclient.settings import HisSettings
 
 Answer = dict[str, Any]
@@ -27,7 +27,7 @@ UNIQUE_VIOLATED = 1
 OPERATION_KEY = "OPERATIONS_PK"
 BEGIN = "INSERT INTO {table} (op_key, kind, request_hash, instance) VALUES (:op_key, :kind, :hash, :instance)"
 FINISH = "UPDATE {table} SET answer = :answer WHERE op_key = :op_key"
-STORED = "SELECT kind, request_hash, answer FROM {table} WHERE op_key = :op_key"
+SELECT_STORED_ANSWER = "SELECT kind, request_hash, answer FROM {table} WHERE op_key = :op_key"
 
 
 @dataclass(frozen=True)
@@ -48,20 +48,22 @@ class AlreadyStored(Exception):
     """An internal signal that the idempotency key already has a stored result."""
 
 
-Work = Callable[[oracledb.AsyncCursor, Request], Awaitable[Answer]]
+TransactionBody = Callable[[oracledb.AsyncCursor, Request], Awaitable[Answer]]
 
 
 class Operations:
     """A runner of idempotent database operations, whose keys are stored in `table`."""
 
-    def __init__(self, connections: Connections, settings: HisSettings, table: str = "operations") -> None:
+    def __init__(self, connections: ConnectionPool, settings: HisSettings, table: str = "operations") -> None:
         self._connections = connections
         self._settings = settings
         self._failures = FailureStreaks(settings.memory and settings.memory.with_name("failures.json"))
         self._check_lock = asyncio.Lock()
-        self._begin, self._finish, self._stored = (text.format(table=table) for text in (BEGIN, FINISH, STORED))
+        self._begin, self._finish, self._stored = (
+            text.format(table=table) for text in (BEGIN, FINISH, SELECT_STORED_ANSWER)
+        )
 
-    async def run(self, request: Request, work: Work) -> Answer:
+    async def run(self, request: Request, work: TransactionBody) -> Answer:
         """Do `work` in one transaction and return its answer, or the stored one.
 
         A lost connection is tried once more within the request's time: the key makes that safe.
@@ -82,7 +84,7 @@ class Operations:
             raise OutcomeUnknown(str(failure))
         raise failure
 
-    async def _attempt(self, request: Request, work: Work, deadline: float) -> Answer:
+    async def _attempt(self, request: Request, work: TransactionBody, deadline: float) -> Answer:
         commit_sent = False
         try:
             async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):
@@ -95,9 +97,11 @@ class Operations:
         except (oracledb.Error, OSError, TimeoutError) as error:
             if commit_sent:
                 raise OutcomeUnknown("The commit was not confirmed") from error
-            raise meaning_of(error) from error
+            raise to_client_error(error) from error
 
-    async def _transaction(self, connection: oracledb.AsyncConnection, request: Request, work: Work) -> Answer:
+    async def _transaction(
+        self, connection: oracledb.AsyncConnection, request: Request, work: TransactionBody
+    ) -> Answer:
         with connection.cursor() as cursor:
             await self._claim(cursor, request)
             result = await work(cursor, request)
@@ -147,8 +151,8 @@ class Operations:
                 try:
                     return await self._commit_one_row(key, statements, deadline)
                 except (oracledb.Error, OSError) as error:
-                    if last or loss_of(error) is not Loss.DATABASE:
-                        raise NotDone(described(error)) from error
+                    if last or classify_loss(error) is not Loss.DATABASE:
+                        raise NotDone(describe_error(error)) from error
 
     async def _commit_one_row(self, key: str, statements: tuple[str, ...], deadline: float) -> None:
         async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):

@@ -6,7 +6,7 @@ import logging
 
 import oracledb
 
-from lab.services.dbclient.loss import Loss, described, loss_of
+from lab.services.dbclient.loss import Loss, classify_loss, describe_error
 
 log = logging.getLogger("his.refusals")
 
@@ -50,17 +50,17 @@ def not_found(what: str, identity: object) -> Refused:
 
 
 # Resource busy, deadlock, cannot serialize, lock wait timed out: the next try may well succeed.
-PASSING = {54, 60, 8177, 30006}
+TRANSIENT_CODES = {54, 60, 8177, 30006}
 
 
-def meaning_of(error: BaseException) -> Refused | NotDone | Failed:
+def to_client_error(error: BaseException) -> Refused | NotDone | Failed:
     """Convert an error before the commit to the client's error. Log it unless a business rule caused it."""
     detail = error.args[0] if isinstance(error, oracledb.Error) and error.args else None
     code = getattr(detail, "code", 0)
     if code in RULES:
         return Refused(*RULES[code])
-    if detail is None or code in PASSING or loss_of(error) is not Loss.NONE:
-        log.warning("not done, rolled back error=%s", described(error))
+    if detail is None or code in TRANSIENT_CODES or classify_loss(error) is not Loss.NONE:
+        log.warning("not done, rolled back error=%s", describe_error(error))
         return NotDone("The database could not do this and rolled it back")
-    log.error("failed, rolled back error=%s", described(error))
+    log.error("failed, rolled back error=%s", describe_error(error))
     return Failed("The HIS could not do this, and nothing was changed; see its log")

@@ -8,22 +8,22 @@ from pathlib import Path
 
 import click
 
-from lab.core.errors import BadInput, LabError, unforeseen
+from lab.core.errors import BadInput, LabError, wrap_unexpected_error
 from lab.core.plugins import load_plugin
 from lab.core.text import translations
 from lab.services.emergency import declaration
 from lab.services.emergency.backup_store import keep_backup
-from lab.services.emergency.business import CALL_SECONDS, GROUP, EmergencyPlugin, OpeningStep
-from lab.services.emergency.checksums import damage
+from lab.services.emergency.business import CALL_TIMEOUT_S, MERGE_GROUP_SIZE, ActivationStep, EmergencyPlugin
+from lab.services.emergency.checksums import describe_damage
 from lab.services.emergency.commands import Dump
 from lab.services.emergency.copies import read_copies, utc_now
-from lab.services.emergency.facts import connected, read_facts
-from lab.services.emergency.nightly import Night
+from lab.services.emergency.facts import connected, read_schema_statistics
+from lab.services.emergency.nightly import NightlyCopyJob
 from lab.services.emergency.notification import read_notice
 from lab.services.emergency.output import database_errors, print_json
-from lab.services.emergency.own import carry_over
-from lab.services.emergency.settings import PATH, WAYS, EmergencySettings, read_settings
-from lab.services.emergency.watchdog import watch
+from lab.services.emergency.own import replay_operations
+from lab.services.emergency.settings import PATH, TRANSFER_MODES, EmergencySettings, read_settings
+from lab.services.emergency.watchdog import check_nightly_copy
 
 
 @click.group(epilog="Example: lab-emergency status")
@@ -35,7 +35,9 @@ def cli(context: click.Context, settings: Path) -> None:
 
 
 @cli.command(epilog="Example: lab-emergency nightly --way straight")
-@click.option("--way", type=click.Choice(WAYS), help="How the dump is transferred. [default: as the settings say]")
+@click.option(
+    "--way", type=click.Choice(TRANSFER_MODES), help="How the dump is transferred. [default: as the settings say]"
+)
 @click.pass_obj
 def nightly(settings: EmergencySettings, way: str | None) -> None:
     """Copy the main database: export, copy, import, verify, switch. Prints the new copy as JSON.
@@ -43,7 +45,7 @@ def nightly(settings: EmergencySettings, way: str | None) -> None:
     After a failure the previous copy stays in use, `status` shows an alarm, and the exit status is 2.
     """
     run_settings = replace(settings, way=way or settings.way)
-    print_json(asdict(Night(run_settings, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()))
+    print_json(asdict(NightlyCopyJob(run_settings, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()))
 
 
 @cli.command(epilog="Example: lab-emergency status")
@@ -55,10 +57,10 @@ def status(settings: EmergencySettings, verify: bool) -> None:
     Exit status 1: there is a problem.
     """
     now = utc_now()
-    copies, opening = read_copies(settings.state), declaration.read_opening(settings.state)
+    copies, opening = read_copies(settings.state), declaration.read_activation(settings.state)
     problems = copies.concerns(settings, now)
     if verify and copies.current and (opening is None or opening.merged):
-        problems += filter(None, [damage(settings, copies.current)])
+        problems += filter(None, [describe_damage(settings, copies.current)])
     age = round(copies.current.age(now).total_seconds(), 1) if copies.current else None
     summary = {"age_s": age, "concerns": problems, "opening": opening.as_dict() if opening else None}
     print_json({**copies.as_dict(), **summary, "notice": read_notice(settings.state), "zh": translations(problems)})
@@ -81,7 +83,7 @@ def watch_command(settings: EmergencySettings) -> None:
 
     Exit status 1: the copy is missing; an alarm is raised and sent.
     """
-    reason = watch(settings, utc_now())
+    reason = check_nightly_copy(settings, utc_now())
     print_json({"missed": reason})
     sys.exit(1 if reason else 0)
 
@@ -94,7 +96,13 @@ def facts(settings: EmergencySettings) -> None:
     if copy is None:
         raise BadInput("There is no verified copy", todo="lab-emergency nightly")
     with database_errors(settings), connected(settings.dsn, copy.schema, settings.password) as connection:
-        print_json({"schema": copy.schema, "moment": copy.moment, **asdict(read_facts(connection, settings.ledger))})
+        print_json(
+            {
+                "schema": copy.schema,
+                "moment": copy.moment,
+                **asdict(read_schema_statistics(connection, settings.ledger)),
+            }
+        )
 
 
 @cli.command(epilog="Example: lab-emergency declare --by Zhao")
@@ -113,17 +121,17 @@ def declare(settings: EmergencySettings, who: str, accept_copy: str, main_is_up:
     print_json(opening.as_dict())
 
 
-def _opening_step(step: OpeningStep, text: str) -> None:
-    @cli.command(step.value if step is not OpeningStep.SEQUENCES else "raise-sequences", help=text)
+def _opening_step(step: ActivationStep, text: str) -> None:
+    @cli.command(step.value if step is not ActivationStep.SEQUENCES else "raise-sequences", help=text)
     @click.pass_obj
     def command(settings: EmergencySettings) -> None:
         with database_errors(settings):
             print_json(asdict(declaration.prepare(settings, step)))
 
 
-_opening_step(OpeningStep.EMPTY, "Empty the tables that record the day's business.")
-_opening_step(OpeningStep.SEQUENCES, "Raise every sequence by 100,000, each once.")
-_opening_step(OpeningStep.OPEN, "Mark new rows, and allow the application to start. Example: lab-emergency open")
+_opening_step(ActivationStep.EMPTY, "Empty the tables that record the day's business.")
+_opening_step(ActivationStep.SEQUENCES, "Raise every sequence by 100,000, each once.")
+_opening_step(ActivationStep.OPEN, "Mark new rows, and allow the application to start. Example: lab-emergency open")
 
 
 @cli.command(epilog="Example: lab-emergency close")
@@ -143,7 +151,11 @@ def reopen(settings: EmergencySettings) -> None:
 @cli.command(epilog="Example: lab-emergency merge --batch 20261123-1")
 @click.option("--batch", required=True, help="Name for this merge, recorded with every operation.")
 @click.option(
-    "--group", type=click.IntRange(1, 1000), default=GROUP, show_default=True, help="Operations per transaction."
+    "--group",
+    type=click.IntRange(1, 1000),
+    default=MERGE_GROUP_SIZE,
+    show_default=True,
+    help="Operations per transaction.",
 )
 @click.option("--settled", is_flag=True, help="The listed conflicts have been settled by hand.")
 @click.pass_obj
@@ -159,16 +171,16 @@ def merge(settings: EmergencySettings, batch: str, group: int, settled: bool) ->
         connected(settings.dsn, opening.schema, password) as emergency_db,
         connected(source.dsn, settings.owner, settings.main_password) as main_db,
     ):
-        main_db.call_timeout = CALL_SECONDS * 1000
+        main_db.call_timeout = CALL_TIMEOUT_S * 1000
         site_sql, plugin = settings.own, load_plugin(EmergencyPlugin)
         result = (
-            carry_over(emergency_db, main_db, site_sql, batch)
+            replay_operations(emergency_db, main_db, site_sql, batch)
             if site_sql
             else plugin.merge(emergency_db, main_db, batch, group)
         )
     complete = settled or not result.conflicts
     if complete and not opening.merged:
-        declaration.note_merged(settings)
+        declaration.mark_merged(settings)
     print_json(asdict(result))
     sys.exit(0 if complete else 1)
 
@@ -190,7 +202,7 @@ def main() -> int:
     except (click.exceptions.Abort, KeyboardInterrupt):
         return 130
     except Exception as error:
-        click.echo(f"lab-emergency: {unforeseen(error).line()}", err=True)
+        click.echo(f"lab-emergency: {wrap_unexpected_error(error).line()}", err=True)
         return 2
     return 0
 

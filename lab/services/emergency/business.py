@@ -11,20 +11,20 @@ import oracledb
 
 from lab.core.plugins import Plugin
 
-RAISE_BY = 100_000
-CALL_SECONDS = 60  # after this timeout, the main database is down or has failed over
-GROUP = 100  # operations per merge transaction
+SEQUENCE_GAP = 100_000
+CALL_TIMEOUT_S = 60  # after this timeout, the main database is down or has failed over
+MERGE_GROUP_SIZE = 100  # operations per merge transaction
 
 
 @dataclass(frozen=True)
-class Opened:
-    """The result of activating a copy: rows deleted per table, and how many sequences were raised by RAISE_BY steps."""
+class ActivationResult:
+    """The result of activating a copy: rows deleted per table, and the number of sequences raised."""
 
     emptied: dict[str, int]
     sequences: int
 
 
-class OpeningStep(StrEnum):
+class ActivationStep(StrEnum):
     """The steps that activate the emergency system, in order; each includes those before it."""
 
     EMPTY = "empty"
@@ -41,7 +41,7 @@ class Unsettled:
 
 
 @dataclass(frozen=True)
-class Merged:
+class MergeResult:
     """The result of one merge into the main database.
 
     Attributes:
@@ -72,7 +72,7 @@ class EmergencyPlugin(Plugin):
     """
 
     module = "emergency"
-    open: Callable[[oracledb.Connection, str, OpeningStep, int], Opened]
-    merge: Callable[[oracledb.Connection, oracledb.Connection, str, int], Merged]
+    open: Callable[[oracledb.Connection, str, ActivationStep, int], ActivationResult]
+    merge: Callable[[oracledb.Connection, oracledb.Connection, str, int], MergeResult]
     commands: tuple[click.Command, ...]
     bookkeeping: tuple[str, ...]

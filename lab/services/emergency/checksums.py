@@ -26,7 +26,7 @@ def read_checksums(settings: EmergencySettings, schema: str) -> dict[str, str]:
         return {name: _checksum(cursor, query) for name, query in (tables | DEFINITIONS).items()}
 
 
-def damage(settings: EmergencySettings, copy: Copy) -> str:
+def describe_damage(settings: EmergencySettings, copy: Copy) -> str:
     """Say how a copy differs from its recorded checksums; "" if it does not, or if it has none."""
     try:
         actual = read_checksums(settings, copy.schema) if copy.checksums else {}

@@ -15,13 +15,13 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import StepFailed
-from lab.services.emergency.datapump import COMPLETED, REPLACE, cause, copy_parameters
+from lab.services.emergency.datapump import COMPLETED_STATUSES, REPLACE, copy_parameters, error_cause
 from lab.services.emergency.settings import EmergencySettings, Source
 
 NO_SUCH_USER = "ORA-01918"
 CHUNK = 1 << 20
 SSH = ("-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR")
-ALIVE = ("-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6")
+SSH_KEEPALIVE = ("-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6")
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,7 @@ class Deadline:
     until: float
 
     @property
-    def left(self) -> float:
+    def remaining_s(self) -> float:
         """The seconds until the deadline. Raises StepFailed if it has passed."""
         seconds = self.until - time.monotonic()
         if seconds <= 0:
@@ -62,12 +62,12 @@ class DumpSource:
 
     def export(self, name: str, empty: Sequence[str]) -> Dump:
         """Export a consistent dump, without the rows of the tables in `empty`. Raises StepFailed."""
-        output = run(self._command("export", name, *empty), self.deadline.left, "The export failed")
+        output = run(self._command("export", name, *empty), self.deadline.remaining_s, "The export failed")
         return _parse_dump_reply(name, (output.splitlines() or [""])[-1])
 
     def export_straight(self, name: str, empty: Sequence[str], place: Path, owner: str) -> Dump:
         """Export a dump directly into the local folder `place`, as the account `owner`. Raises StepFailed."""
-        seconds = str(int(self.deadline.left) + 1)
+        seconds = str(int(self.deadline.remaining_s) + 1)
         serve = ["/usr/lib/openssh/sftp-server", "-u", "0077", "-d", str(place)]
         try:
             account = pwd.getpwnam(owner)
@@ -110,7 +110,7 @@ class DumpSource:
         """Download a dump into `part`. Return the sender's description of it and the SHA-256 of the received data."""
         digest = hashlib.sha256()
         with subprocess.Popen(
-            ["timeout", str(int(self.deadline.left) + 1), *self._command("fetch", dump.name)],
+            ["timeout", str(int(self.deadline.remaining_s) + 1), *self._command("fetch", dump.name)],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
@@ -135,7 +135,7 @@ class DumpSource:
             "-o",
             f"UserKnownHostsFile={self.source.known_hosts}",
         ]
-        return ["ssh", *SSH, *ALIVE, *options, f"{self.source.user}@{self.source.host}", *arguments]
+        return ["ssh", *SSH, *SSH_KEEPALIVE, *options, f"{self.source.user}@{self.source.host}", *arguments]
 
 
 def _parse_dump_reply(name: str, line: str) -> Dump:
@@ -147,7 +147,7 @@ def _parse_dump_reply(name: str, line: str) -> Dump:
 
 
 @dataclass(frozen=True)
-class OwnDatabase:
+class LocalDatabase:
     """The emergency server's local database, accessed with Oracle's tools as SYSDBA."""
 
     settings: EmergencySettings
@@ -168,12 +168,12 @@ class OwnDatabase:
     def load(self, dump: Path, schema: str) -> str:
         """Import a dump into a schema, and return its main non-fatal error, usually empty. Raises StepFailed."""
         arguments = ["impdp", *self._parameters(dump, schema), REPLACE]
-        return cause(run(arguments, self.deadline.left, "The import failed", allowed=COMPLETED))
+        return error_cause(run(arguments, self.deadline.remaining_s, "The import failed", allowed=COMPLETED_STATUSES))
 
     def compare(self, dump: Path, schema: str, import_error: str = "") -> dict[str, Any]:
         """Compare every row of a copy with its dump. Raises StepFailed, quoting the import's error, if they differ."""
         arguments = ["lab-dumpcheck", *self._parameters(dump, schema)]
-        output = run(arguments, self.deadline.left, "The copy could not be compared", allowed=(0, 1))
+        output = run(arguments, self.deadline.remaining_s, "The copy could not be compared", allowed=(0, 1))
         try:
             answer: dict[str, Any] = json.loads(output.splitlines()[-1])
         except (IndexError, ValueError):
@@ -189,7 +189,9 @@ class OwnDatabase:
 
     def _sqlplus(self, script: str, failed: str, *, allowed: Sequence[int] = (0,)) -> str:
         text = f"ALTER SESSION SET CONTAINER = {self._container};\n{script}EXIT\n"
-        return run(["sqlplus", "-s", "/", "as", "sysdba"], self.deadline.left, failed, allowed=allowed, stdin=text)
+        return run(
+            ["sqlplus", "-s", "/", "as", "sysdba"], self.deadline.remaining_s, failed, allowed=allowed, stdin=text
+        )
 
     @property
     def _container(self) -> str:
@@ -215,7 +217,7 @@ def run(
         raise StepFailed(failed, where=str(error)) from None
     if result.returncode not in allowed:
         output = f"{result.stdout}\n{result.stderr}".strip() or f"{arguments[0]} exited with status {result.returncode}"
-        raise StepFailed(failed, where=cause(output) or output.splitlines()[-1].strip())
+        raise StepFailed(failed, where=error_cause(output) or output.splitlines()[-1].strip())
     return f"{result.stderr}\n{result.stdout}".strip()
 
 

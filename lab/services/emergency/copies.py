@@ -14,8 +14,8 @@ from lab.core.errors import BadInput
 from lab.core.text import Text
 from lab.services.emergency.settings import EmergencySettings
 
-AGE = Text("the copy is {:.1f} hours old", "拷贝已有 {:.1f} 小时")
-ENDED = Text("the nightly copy failed at stage {}: {}", "夜间拷贝止于 {}：{}")
+STALE_MESSAGE = Text("the copy is {:.1f} hours old", "拷贝已有 {:.1f} 小时")
+FAILED_MESSAGE = Text("the nightly copy failed at stage {}: {}", "夜间拷贝止于 {}：{}")
 FILE = "copies.json"
 
 
@@ -98,12 +98,12 @@ class Copies:
 
     def concerns(self, settings: EmergencySettings, now: datetime) -> list[str]:
         """Return messages for a failed nightly run and for a missing or stale copy."""
-        problems: list[str] = [ENDED.format(self.alarm.stage, self.alarm.why)] if self.alarm else []
+        problems: list[str] = [FAILED_MESSAGE.format(self.alarm.stage, self.alarm.why)] if self.alarm else []
         if self.current is None:
             return [*problems, Text("there is no verified copy", "尚无校验合格的数据库拷贝")]
         age_hours = self.current.age(now).total_seconds() / 3600
         if age_hours > settings.stale_hours:
-            problems.append(AGE.format(age_hours))
+            problems.append(STALE_MESSAGE.format(age_hours))
         return problems
 
     def as_dict(self) -> dict[str, Any]:
@@ -158,9 +158,9 @@ def write_durable(path: Path, text: str) -> None:
 def free_schema(copies: Copies, generations: int, prefix: str = "COPY") -> str:
     """Return a schema name for the next copy that no retained copy uses."""
     taken = {copy.schema for copy in copies.all[:generations]}
-    return next(name for name in names(generations + 1, prefix) if name not in taken)
+    return next(name for name in schema_names(generations + 1, prefix) if name not in taken)
 
 
-def names(count: int, prefix: str = "COPY") -> Sequence[str]:
+def schema_names(count: int, prefix: str = "COPY") -> Sequence[str]:
     """Return the schema names for copies: COPY1, COPY2 and so on."""
     return [f"{prefix}{number}" for number in range(1, count + 1)]

@@ -8,10 +8,10 @@ from __future__ import annotations
 import re
 
 SYSDBA = 'userid="/ as sysdba"'  # Data Pump splits its arguments again, so the quotes have to reach it
-COMPLETED = (0, 5)
+COMPLETED_STATUSES = (0, 5)
 REPLACE = "table_exists_action=replace"
 ERROR = re.compile(r"\b(ORA|LRM|UD[EI]?|TNS|SP2)-\d{4,5}\b")
-EXPECTED = "ORA-31684"  # an object exists already: the schema's owner is created before the import
+EXPECTED_ERROR = "ORA-31684"  # an object exists already: the schema's owner is created before the import
 PREAMBLES = ("ORA-31693", "ORA-39001", "ORA-39002")  # the cause is in a later line
 
 
@@ -24,9 +24,9 @@ def copy_parameters(dump: str, owner: str, schema: str, parfile: str) -> list[st
 def errors(output: str) -> list[str]:
     """Return the distinct lines with an unexpected error number in an Oracle tool's output."""
     lines = dict.fromkeys(map(str.strip, output.splitlines()))
-    return [line for line in lines if ERROR.search(line) and not line.startswith(EXPECTED)]
+    return [line for line in lines if ERROR.search(line) and not line.startswith(EXPECTED_ERROR)]
 
 
-def cause(output: str) -> str:
+def error_cause(output: str) -> str:
     """Return the first error line in an Oracle tool's output that gives a cause; empty if there is no error."""
     return min(errors(output), key=lambda line: line.startswith(PREAMBLES), default="")

@@ -16,20 +16,20 @@ import oracledb
 
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
-from lab.services.emergency.business import EmergencyPlugin, Opened, OpeningStep
-from lab.services.emergency.checksums import damage, read_checksums
+from lab.services.emergency.business import ActivationResult, ActivationStep, EmergencyPlugin
+from lab.services.emergency.checksums import describe_damage, read_checksums
 from lab.services.emergency.commands import run
 from lab.services.emergency.copies import Copies, Copy, read_copies, utc_now, write_copies, write_durable
 from lab.services.emergency.facts import connected
-from lab.services.emergency.own import numbers_to_reach, open_own
+from lab.services.emergency.own import activate_site_copy, sequence_targets
 from lab.services.emergency.settings import EmergencySettings
 
-ANSWER_SECONDS = 3.0  # ten times a normal logon; kept short because staff wait for it
+LOGON_TIMEOUT_S = 3.0  # ten times a normal logon; kept short because staff wait for it
 FILE, APPLICATION = "opening.json", "application.env"
 
 
 @dataclass(frozen=True)
-class Opening:
+class Activation:
     """One activation of the emergency system. Times are ISO (UTC), and empty until the event.
 
     Attributes:
@@ -56,19 +56,19 @@ class Opening:
         return asdict(self)
 
 
-def read_opening(state: Path) -> Opening | None:
+def read_activation(state: Path) -> Activation | None:
     """Read the emergency system's last activation, or None. Raises BadInput for a damaged file."""
     path = state / FILE
     try:
         values = json.loads(path.read_text(encoding="utf-8"))
-        return Opening(**{**values, "overridden": tuple(values["overridden"])})
+        return Activation(**{**values, "overridden": tuple(values["overridden"])})
     except FileNotFoundError:
         return None
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise BadInput("The record of the opening cannot be read", where=f"{path}: {error!r}") from None
 
 
-def declare(settings: EmergencySettings, who: str, *, accept_copy: str = "", main_is_up: bool = False) -> Opening:
+def declare(settings: EmergencySettings, who: str, *, accept_copy: str = "", main_is_up: bool = False) -> Activation:
     """Record who activates the emergency system, and with which copy. Raises BadInput.
 
     If it is already in use, return the existing record.
@@ -79,7 +79,7 @@ def declare(settings: EmergencySettings, who: str, *, accept_copy: str = "", mai
     """
     if not who.strip():
         raise BadInput("The declaration has no name", todo="Say who declares it")
-    previous = read_opening(settings.state)
+    previous = read_activation(settings.state)
     if previous and not previous.merged:
         return previous
     copies = read_copies(settings.state)
@@ -98,12 +98,12 @@ def declare(settings: EmergencySettings, who: str, *, accept_copy: str = "", mai
     copy, damage_notes = _first_undamaged(settings, [copy, *(copies.kept if copy == copies.current else ())])
     problems += damage_notes
     used = _previous_uses(copy, previous)
-    opening = Opening(copy.schema, copy.moment, who, utc_now().isoformat(), overridden=tuple(problems), used=used)
+    opening = Activation(copy.schema, copy.moment, who, utc_now().isoformat(), overridden=tuple(problems), used=used)
     _write(settings, opening)
     return opening
 
 
-def prepare(settings: EmergencySettings, step: OpeningStep) -> Opened:
+def prepare(settings: EmergencySettings, step: ActivationStep) -> ActivationResult:
     """Run an activation step; the last lets the application start. Raises BadInput if undeclared, or oracledb.Error."""
     opening = _require_declaration(settings)
     with connected(settings.dsn, opening.schema, settings.password) as connection:
@@ -113,16 +113,16 @@ def prepare(settings: EmergencySettings, step: OpeningStep) -> Opened:
             raise BadInput(f"The emergency system has been open since {opening.opened}", todo="Continue to use it")
         else:
             if not opening.numbers:
-                opening = replace(opening, numbers=numbers_to_reach(connection))
+                opening = replace(opening, numbers=sequence_targets(connection))
                 _write(settings, opening)
-            result = open_own(connection, settings.own, opening.numbers, step)
-    if step is OpeningStep.OPEN:
+            result = activate_site_copy(connection, settings.own, opening.numbers, step)
+    if step is ActivationStep.OPEN:
         _let_application_start(settings, opening)
         _write(settings, replace(opening, opened=utc_now().isoformat()))
     return result
 
 
-def reopen(settings: EmergencySettings) -> Opening:
+def reopen(settings: EmergencySettings) -> Activation:
     """Reopen the closed emergency system if the main system fails again before the merge ends. Raises BadInput.
 
     Tables and sequences are unchanged. Merged operations stay merged, and the next merge adds the rest.
@@ -136,7 +136,7 @@ def reopen(settings: EmergencySettings) -> Opening:
     return opening
 
 
-def close(settings: EmergencySettings) -> Opening:
+def close(settings: EmergencySettings) -> Activation:
     """Close the emergency system by removing the settings that the application needs to start. Stop it first."""
     opening = _require_declaration(settings)
     (settings.state / APPLICATION).unlink(missing_ok=True)
@@ -147,9 +147,9 @@ def close(settings: EmergencySettings) -> Opening:
     return opening
 
 
-def note_merged(settings: EmergencySettings, *, merged: bool = True) -> None:
+def mark_merged(settings: EmergencySettings, *, merged: bool = True) -> None:
     """Record that the merge is complete or, with `merged=False`, that it was undone."""
-    opening = _require_declaration(settings) if merged else read_opening(settings.state)
+    opening = _require_declaration(settings) if merged else read_activation(settings.state)
     if opening and merged:  # use has changed the copy, and it may be needed again before the next nightly run
         checksums = read_checksums(settings, opening.schema)
         write_copies(settings.state, read_copies(settings.state).with_checksums(opening.schema, checksums))
@@ -157,9 +157,9 @@ def note_merged(settings: EmergencySettings, *, merged: bool = True) -> None:
         _write(settings, replace(opening, merged=utc_now().isoformat() if merged else ""))
 
 
-def closed_for_merge(settings: EmergencySettings) -> Opening:
+def closed_for_merge(settings: EmergencySettings) -> Activation:
     """Return the activation to merge. Raises BadInput unless the emergency system was opened and then closed."""
-    opening = read_opening(settings.state)
+    opening = read_activation(settings.state)
     if opening is None or not opening.opened:
         raise BadInput("The emergency system was not open", todo="There is nothing to merge")
     if not opening.closed:
@@ -167,7 +167,7 @@ def closed_for_merge(settings: EmergencySettings) -> Opening:
     return opening
 
 
-def _let_application_start(settings: EmergencySettings, opening: Opening) -> None:
+def _let_application_start(settings: EmergencySettings, opening: Activation) -> None:
     lines = {"HIS_USER": opening.schema, "HIS_EMERGENCY_COPY": opening.moment}
     write_durable(settings.state / APPLICATION, "".join(f"{name}={value}\n" for name, value in lines.items()))
     _update_firewall(settings)
@@ -182,7 +182,7 @@ def _first_undamaged(settings: EmergencySettings, candidates: list[Copy]) -> tup
     """Return the first copy that matches its checksums, and what is wrong with those before it. Raises BadInput."""
     problems: list[str] = []
     for copy in candidates:
-        if problem := damage(settings, copy):
+        if problem := describe_damage(settings, copy):
             problems.append(problem)
         elif not problems:
             return copy, []
@@ -207,7 +207,7 @@ def _select_copy(copies: Copies, name: str) -> Copy:
     return chosen
 
 
-def _previous_uses(copy: Copy, previous: Opening | None) -> int:
+def _previous_uses(copy: Copy, previous: Activation | None) -> int:
     """Count a copy's earlier activations. Raises BadInput if it is older than the last used, as ids would repeat."""
     if previous is None or copy.moment > previous.moment:
         return 0
@@ -236,23 +236,23 @@ def _main_is_reachable(settings: EmergencySettings) -> bool:
 
 
 async def _log_on(settings: EmergencySettings) -> None:
-    async with asyncio.timeout(ANSWER_SECONDS):
+    async with asyncio.timeout(LOGON_TIMEOUT_S):
         connection = await oracledb.connect_async(
             user=settings.owner,
             password=settings.main_password,
             dsn=settings.source.dsn,
-            tcp_connect_timeout=ANSWER_SECONDS,
+            tcp_connect_timeout=LOGON_TIMEOUT_S,
         )
         await connection.ping()
         await connection.close()
 
 
-def _require_declaration(settings: EmergencySettings) -> Opening:
-    opening = read_opening(settings.state)
+def _require_declaration(settings: EmergencySettings) -> Activation:
+    opening = read_activation(settings.state)
     if opening is None or opening.merged:
         raise BadInput("The use of the emergency system has not been declared", todo="lab-emergency declare --by NAME")
     return opening
 
 
-def _write(settings: EmergencySettings, opening: Opening) -> None:
+def _write(settings: EmergencySettings, opening: Activation) -> None:
     write_durable(settings.state / FILE, json.dumps(opening.as_dict(), indent=1, ensure_ascii=False) + "\n")

@@ -13,14 +13,14 @@ from lab.services.emergency.settings import SCOPES
 KINDS = ("TABLE", "VIEW", "INDEX", "SEQUENCE", "PROCEDURE", "FUNCTION", "TRIGGER", "PACKAGE")
 OBJECTS = "SELECT object_type, COUNT(*) FROM user_objects GROUP BY object_type"
 COLUMNS = "SELECT COUNT(*) FROM user_tab_columns"
-BUSINESS = "SELECT COUNT(*), TO_CHAR(MAX(created_at), 'YYYY-MM-DD HH24:MI:SS.FF6') FROM {ledger}"
+COUNT_OPERATIONS = "SELECT COUNT(*), TO_CHAR(MAX(created_at), 'YYYY-MM-DD HH24:MI:SS.FF6') FROM {ledger}"
 TABLES = "SELECT table_name FROM user_tables WHERE temporary = 'N'"
 CONSTRAINTS = "SELECT COUNT(*) FROM user_constraints WHERE status = 'ENABLED'"
 CONNECT_SECONDS = 5.0
 
 
 @dataclass(frozen=True)
-class Facts:
+class SchemaStatistics:
     """A schema's counts: objects by kind, operations, columns, and rows by table.
 
     `newest` is the time of the last operation, as sortable text.
@@ -33,27 +33,27 @@ class Facts:
     rows: dict[str, int] = field(default_factory=dict)
 
 
-def read_facts(connection: oracledb.Connection, ledger: str) -> Facts:
+def read_schema_statistics(connection: oracledb.Connection, ledger: str) -> SchemaStatistics:
     """Read the connected schema's statistics. `ledger` is its table of operations. Raises oracledb.Error."""
     with connection.cursor() as cursor:
         cursor.execute(OBJECTS)
         objects = {kind: int(count) for kind, count in cursor if kind in KINDS}
-        cursor.execute(BUSINESS.format(ledger=ledger))
+        cursor.execute(COUNT_OPERATIONS.format(ledger=ledger))
         operations, newest = cursor.fetchone() or (0, None)
         cursor.execute(COLUMNS)
         (columns,) = cursor.fetchone() or (0,)
         objects["CONSTRAINT"] = int(cursor.execute(CONSTRAINTS).fetchone()[0])
         tables = [name for (name,) in cursor.execute(TABLES).fetchall()]
         rows = {name: int(cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0]) for name in tables}
-    return Facts(objects, int(operations), newest or "", int(columns), rows)
+    return SchemaStatistics(objects, int(operations), newest or "", int(columns), rows)
 
 
-def short_tables(main: Facts, copy: Facts) -> set[str]:
+def tables_missing_rows(main: SchemaStatistics, copy: SchemaStatistics) -> set[str]:
     """Return the tables that have fewer rows in the copy than in the main database."""
     return {name for name, rows in main.rows.items() if copy.rows.get(name, 0) < rows}
 
 
-def differences(main: Facts, copy: Facts, scope: str) -> list[str]:
+def differences(main: SchemaStatistics, copy: SchemaStatistics, scope: str) -> list[str]:
     """List how a copy's statistics differ from the main database's. This detects a successful import of stale data."""
     assert scope in SCOPES
     kinds = sorted(main.objects.keys() | copy.objects.keys())

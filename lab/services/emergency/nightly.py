@@ -18,7 +18,7 @@ import oracledb
 from lab.core.errors import BadInput, LabBusy, LabError, StepFailed
 from lab.core.text import Say
 from lab.services.emergency.checksums import read_checksums
-from lab.services.emergency.commands import Deadline, DumpSource, OwnDatabase, check_space
+from lab.services.emergency.commands import Deadline, DumpSource, LocalDatabase, check_space
 from lab.services.emergency.copies import (
     Alarm,
     Copies,
@@ -29,19 +29,25 @@ from lab.services.emergency.copies import (
     write_copies,
     write_durable,
 )
-from lab.services.emergency.declaration import read_opening
-from lab.services.emergency.facts import Facts, connected, differences, read_facts, short_tables
-from lab.services.emergency.notification import give_notice, withdraw_notice
+from lab.services.emergency.declaration import read_activation
+from lab.services.emergency.facts import (
+    SchemaStatistics,
+    connected,
+    differences,
+    read_schema_statistics,
+    tables_missing_rows,
+)
+from lab.services.emergency.notification import clear_notice, send_notice
 from lab.services.emergency.settings import EmergencySettings
 from lab.services.emergency.tables import business_tables
 
 DUMP = "nightly.dmp"
 PROGRESS = "progress.json"
-LOADED = 4  # bytes in the database for each byte of a dump, at the most
+IMPORT_SPACE_FACTOR = 4  # bytes in the database for each byte of a dump, at the most
 
 
 @dataclass
-class Night:
+class NightlyCopyJob:
     """One run of the nightly copy. Its current stage, stage durations and any failure are saved in progress.json."""
 
     settings: EmergencySettings
@@ -65,7 +71,7 @@ class Night:
     def _copy(self) -> Copy:
         settings, previous = self.settings, read_copies(self.settings.state)
         deadline = Deadline(time.monotonic() + settings.limit_hours * 3600)
-        source, local_db = DumpSource(settings.source, deadline), OwnDatabase(settings, deadline)
+        source, local_db = DumpSource(settings.source, deadline), LocalDatabase(settings, deadline)
         dump_file = settings.dumps / DUMP
         schema = free_schema(previous, settings.generations)
         with ExitStack() as stack:
@@ -86,7 +92,7 @@ class Night:
                     stack.callback(_ignore_failure, lambda: source.remove(DUMP))
                     dump = source.export(DUMP, empty)
             with self._stage("copy"):
-                self._check_database_space(LOADED * dump.size + (settings.spare_mib << 20))
+                self._check_database_space(IMPORT_SPACE_FACTOR * dump.size + (settings.spare_mib << 20))
                 if settings.way == "copy":
                     check_space(settings.dumps, dump.size + (settings.spare_mib << 20))
                     source.fetch(dump, dump_file)
@@ -102,29 +108,30 @@ class Night:
                     newest = self._verify(schema, main, empty)
                     checksums = read_checksums(settings, schema)
                 with self._stage("switch"):
-                    deadline.left  # noqa: B018 - raises where it is too late
+                    deadline.remaining_s  # noqa: B018 - raises where it is too late
                     return self._switch(replace(copy, newest=newest, checksums=checksums), compared)
 
     def _refuse_while_open(self) -> None:
-        opening = read_opening(self.settings.state)
+        opening = read_activation(self.settings.state)
         if opening and not opening.merged:
             raise BadInput(
                 f"The emergency system was opened by {opening.who}, and its data has not been merged yet",
                 todo="Close it and merge its data, then repeat the copy",
             )
 
-    def _read_main_facts(self) -> tuple[Facts, list[str]]:
+    def _read_main_facts(self) -> tuple[SchemaStatistics, list[str]]:
         settings = self.settings
         with connected(settings.source.dsn, settings.owner, settings.main_password) as connection:
-            facts = read_facts(connection, settings.ledger)
+            facts = read_schema_statistics(connection, settings.ledger)
             return facts, [] if settings.scope == "whole" else business_tables(connection)
 
-    def _verify(self, schema: str, main: Facts, empty: list[str]) -> str:
+    def _verify(self, schema: str, main: SchemaStatistics, empty: list[str]) -> str:
         with connected(self.settings.dsn, schema, self.settings.password) as connection:
-            facts = read_facts(connection, self.settings.ledger)
+            facts = read_schema_statistics(connection, self.settings.ledger)
         mismatches = differences(main, facts, self.settings.scope)
-        if short := short_tables(main, facts).difference(empty):
-            short &= short_tables(self._read_main_facts()[0], facts)  # else the rows were deleted before the export
+        if short := tables_missing_rows(main, facts).difference(empty):
+            # else the rows were deleted before the export
+            short &= tables_missing_rows(self._read_main_facts()[0], facts)
             mismatches += [f"{facts.rows.get(name, 0)} of {main.rows[name]} rows of {name}" for name in sorted(short)]
         if mismatches:
             raise StepFailed("The copy differs from what the main database held", where="; ".join(mismatches[:3]))
@@ -135,7 +142,7 @@ class Night:
         settings, size = self.settings, previous.current.size if previous.current else 0
         spare = settings.spare_mib << 20
         check_space(settings.dumps, size + spare)
-        self._check_database_space(LOADED * size + spare)
+        self._check_database_space(IMPORT_SPACE_FACTOR * size + spare)
         if settings.way == "copy":
             source.check_room(DUMP, size + spare)
 
@@ -157,7 +164,7 @@ class Night:
         tables, rows = int(compared["tables"]), int(compared["rows_restored"])
         copy = replace(imported, tables=tables, rows=rows, seconds=dict(self.seconds))
         write_copies(self.settings.state, read_copies(self.settings.state).with_new(copy, self.settings.generations))
-        withdraw_notice(self.settings.state)
+        clear_notice(self.settings.state)
         return copy
 
     @contextmanager
@@ -195,7 +202,7 @@ class Night:
         alarm = Alarm(utc_now().isoformat(), self.stage, reason)
         write_copies(self.settings.state, read_copies(self.settings.state).with_alarm(alarm))
         self._save_progress(reason)
-        give_notice(self.settings, alarm)
+        send_notice(self.settings, alarm)
 
 
 def _ignore_failure(action: Callable[[], None]) -> None:

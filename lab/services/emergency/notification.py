@@ -17,7 +17,7 @@ The previous copy is still in use; `lab-emergency status` shows its age.
 """
 
 
-def give_notice(settings: EmergencySettings, alarm: Alarm) -> None:
+def send_notice(settings: EmergencySettings, alarm: Alarm) -> None:
     """Save and send an alarm notice. If sending fails, add that to the saved notice instead of raising."""
     text = TEXT.format(at=alarm.at, stage=alarm.stage, why=alarm.why)
     write_durable(settings.state / FILE, text)
@@ -33,7 +33,7 @@ def read_notice(state: Path) -> str:
         return ""
 
 
-def withdraw_notice(state: Path) -> None:
+def clear_notice(state: Path) -> None:
     """Delete the saved alarm notice."""
     (state / FILE).unlink(missing_ok=True)
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 import oracledb
 
-from lab.services.emergency.business import RAISE_BY, Merged, Opened, OpeningStep, Unsettled
+from lab.services.emergency.business import SEQUENCE_GAP, ActivationResult, ActivationStep, MergeResult, Unsettled
 
 # Sequences of identity columns cannot be altered, and need not be: the main system assigns new ids.
 SEQUENCES = """
@@ -24,7 +24,7 @@ INSERT_OPERATION = "INSERT INTO {ledger} (op_key, kind, request_hash, answer, in
 
 
 @dataclass(frozen=True)
-class OwnBusiness:
+class SiteSql:
     """A site's SQL for the emergency server.
 
     Attributes:
@@ -38,19 +38,19 @@ class OwnBusiness:
     opening: Sequence[str] = ()
 
 
-def numbers_to_reach(connection: oracledb.Connection) -> dict[str, int]:
+def sequence_targets(connection: oracledb.Connection) -> dict[str, int]:
     """Return sequence name -> the value at which it must restart when the copy is activated."""
     with connection.cursor() as cursor:
-        cursor.execute(SEQUENCES, raise_by=RAISE_BY)
+        cursor.execute(SEQUENCES, raise_by=SEQUENCE_GAP)
         return {str(name): int(number) for name, number in cursor}
 
 
-def open_own(
-    connection: oracledb.Connection, own: OwnBusiness, numbers: Mapping[str, int], until: OpeningStep
-) -> Opened:
+def activate_site_copy(
+    connection: oracledb.Connection, own: SiteSql, numbers: Mapping[str, int], until: ActivationStep
+) -> ActivationResult:
     """Activate a copy with the site's SQL, up to the step `until`. Raises oracledb.Error.
 
-    `numbers` is the saved result of `numbers_to_reach`. This can be repeated until the copy is in use.
+    `numbers` is the saved result of `sequence_targets`. This can be repeated until the copy is in use.
     """
     emptied = {}
     with connection.cursor() as cursor:
@@ -58,14 +58,16 @@ def open_own(
             cursor.execute(statement)
             emptied[" ".join(statement.split()[:3])] = max(cursor.rowcount, 0)
         connection.commit()
-        if until is OpeningStep.EMPTY:
-            return Opened(emptied, 0)
+        if until is ActivationStep.EMPTY:
+            return ActivationResult(emptied, 0)
         for name, number in numbers.items():
             cursor.execute(f'ALTER SEQUENCE "{name}" RESTART START WITH {number}')
-    return Opened(emptied, len(numbers))
+    return ActivationResult(emptied, len(numbers))
 
 
-def carry_over(emergency: oracledb.Connection, main: oracledb.Connection, own: OwnBusiness, batch: str) -> Merged:
+def replay_operations(
+    emergency: oracledb.Connection, main: oracledb.Connection, own: SiteSql, batch: str
+) -> MergeResult:
     """Replay the emergency system's operations in the main database, one transaction each.
 
     Merged operations are skipped, so an interrupted merge can be repeated. Rejected ones are returned as conflicts.
@@ -91,4 +93,4 @@ def carry_over(emergency: oracledb.Connection, main: oracledb.Connection, own: O
                     raise
                 main.rollback()
                 conflicts.append(Unsettled(key, f"{kind}: {str(error).splitlines()[0]}"))
-    return Merged(batch, 0, new, already, tuple(conflicts))
+    return MergeResult(batch, 0, new, already, tuple(conflicts))

@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.services.emergency.own import OwnBusiness
+from lab.services.emergency.own import SiteSql
 
 PATH = Path("/etc/emergency/emergency.json")
 SCOPES = ("whole", "base-data")
-WAYS = ("copy", "straight")
+TRANSFER_MODES = ("copy", "straight")
 
 
 @dataclass(frozen=True)
@@ -66,7 +66,7 @@ class EmergencySettings:
     dump_owner: str
     state: Path
     notice: tuple[str, ...]
-    own: OwnBusiness | None = None
+    own: SiteSql | None = None
     firewall: str = ""
 
     @property
@@ -102,13 +102,13 @@ def read_settings(path: Path = PATH) -> EmergencySettings:
         parsed["rooms"] = tuple(map(Path, parsed["rooms"]))
         parsed["notice"] = tuple(map(str, parsed["notice"]))
         parsed["own"] = (
-            OwnBusiness(**json.loads(Path(parsed["own"]).read_text(encoding="utf-8"))) if parsed["own"] else None
+            SiteSql(**json.loads(Path(parsed["own"]).read_text(encoding="utf-8"))) if parsed["own"] else None
         )
         settings = EmergencySettings(**{**parsed, "source": Source(**values["source"])})
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise BadInput("The settings cannot be read", where=f"{path}: {error!r}", todo="Apply the role again") from None
     if settings.scope not in SCOPES:
         raise BadInput(f"Unknown scope {settings.scope!r}", where=str(path), todo=f"Use one of {', '.join(SCOPES)}")
-    if settings.way not in WAYS:
-        raise BadInput(f"Unknown way {settings.way!r}", where=str(path), todo=f"Use one of {', '.join(WAYS)}")
+    if settings.way not in TRANSFER_MODES:
+        raise BadInput(f"Unknown way {settings.way!r}", where=str(path), todo=f"Use one of {', '.join(TRANSFER_MODES)}")
     return settings

@@ -9,7 +9,7 @@ import oracledb
 from lab.core.plugins import load_plugin
 from lab.services.emergency.business import EmergencyPlugin
 
-KEYED = "SELECT table_name FROM user_tab_columns WHERE column_name = 'OP_KEY'"
+TABLES_WITH_OP_KEY = "SELECT table_name FROM user_tab_columns WHERE column_name = 'OP_KEY'"
 PARENTS = """
 SELECT c.table_name, p.table_name FROM user_constraints c
 JOIN user_constraints p ON p.constraint_name = c.r_constraint_name
@@ -19,7 +19,7 @@ WHERE c.constraint_type = 'R'"""
 def business_tables(connection: oracledb.Connection) -> list[str]:
     """Return the names of the business tables, parents before children. Raises oracledb.Error."""
     with connection.cursor() as cursor:
-        cursor.execute(KEYED)
+        cursor.execute(TABLES_WITH_OP_KEY)
         tables = {name for (name,) in cursor} - set(load_plugin(EmergencyPlugin).bookkeeping)
         cursor.execute(PARENTS)
         parents = [(child, parent) for child, parent in cursor if {child, parent} <= tables and child != parent]

@@ -5,16 +5,16 @@ from __future__ import annotations
 from datetime import datetime
 
 from lab.services.emergency.copies import Alarm, read_copies, write_copies
-from lab.services.emergency.declaration import read_opening
-from lab.services.emergency.notification import give_notice
+from lab.services.emergency.declaration import read_activation
+from lab.services.emergency.notification import send_notice
 from lab.services.emergency.settings import EmergencySettings
 
 STAGE = "watch"
 
 
-def missed(settings: EmergencySettings, now: datetime) -> str:
+def missing_copy_reason(settings: EmergencySettings, now: datetime) -> str:
     """Return a message if last night's copy is missing; empty if it exists or the emergency system is in use."""
-    opening = read_opening(settings.state)
+    opening = read_activation(settings.state)
     if opening and not opening.merged:
         return ""
     copy = read_copies(settings.state).current
@@ -28,14 +28,14 @@ def missed(settings: EmergencySettings, now: datetime) -> str:
     )
 
 
-def watch(settings: EmergencySettings, now: datetime) -> str:
+def check_nightly_copy(settings: EmergencySettings, now: datetime) -> str:
     """Raise and send an alarm if last night's copy is missing, and return the reason. Keep that run's own alarm."""
-    reason = missed(settings, now)
+    reason = missing_copy_reason(settings, now)
     copies = read_copies(settings.state)
     if reason and not (copies.alarm and _is_recent(copies.alarm, settings, now)):
         alarm = Alarm(now.isoformat(), STAGE, reason)
         write_copies(settings.state, copies.with_alarm(alarm))
-        give_notice(settings, alarm)
+        send_notice(settings, alarm)
     return reason
 
 

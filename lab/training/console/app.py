@@ -23,7 +23,7 @@ from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Language
 from lab.replica.faults.catalogue import fault_title
 from lab.results.report.page import write_report
-from lab.results.report.trend import compared_with_the_last, picture, trends
+from lab.results.report.trend import describe_change, trend_chart, trends
 from lab.results.store import stored_runs
 from lab.training.console.classroom import Classroom, InstructorAction
 from lab.training.console.view import LabView
@@ -33,15 +33,15 @@ from lab.training.drills.words import duration
 routes = APIRouter()
 HERE = Path(__file__).parent
 REPORT = HERE.parents[1] / "results" / "report"  # the trends page reuses its charts and styles
-RUNS = 12  # listed beside the trends
-POLICY = {
+MAX_RECENT_RUNS = 12  # listed beside the trends
+SECURITY_HEADERS = {
     "Content-Security-Policy": "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'",
     "X-Content-Type-Options": "nosniff",
     "Referrer-Policy": "no-referrer",
     "Cache-Control": "no-store",
 }
 # A stored report may come from another machine. It brings its own styles, and may run and load nothing.
-REPORT_POLICY = POLICY | {
+REPORT_HEADERS = SECURITY_HEADERS | {
     "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'; "
     "form-action 'none'; base-uri 'none'"
 }
@@ -96,10 +96,10 @@ def _console(http: Request) -> Console:
     return console
 
 
-Shared = Annotated[Console, Depends(_console)]
+ConsoleDependency = Annotated[Console, Depends(_console)]
 
 
-def _role(http: Request, console: Shared) -> str:
+def _role(http: Request, console: ConsoleDependency) -> str:
     role = console.tokens.role(http.cookies.get(console.tokens.cookie, ""))
     if not role:
         raise HTTPException(403, WORDS["no_token"].in_(_language(http)))
@@ -116,7 +116,7 @@ def _instructor(http: Request, role: Role) -> None:
 
 
 @routes.get("/")
-def screen(http: Request, console: Shared, token: str = "", lab: str = "") -> Response:
+def screen(http: Request, console: ConsoleDependency, token: str = "", lab: str = "") -> Response:
     """Serve the status screen, or exchange a token for a cookie and redirect to its role's page."""
     if role := console.tokens.role(token):
         answer = RedirectResponse(f"/{'desk' if role == 'instructor' else ''}?lang={_language(http)}", 303)
@@ -128,7 +128,7 @@ def screen(http: Request, console: Shared, token: str = "", lab: str = "") -> Re
 
 
 @routes.get("/desk", dependencies=[Depends(_instructor)])
-def desk(http: Request, console: Shared, live: bool = False) -> Response:
+def desk(http: Request, console: ConsoleDependency, live: bool = False) -> Response:
     """Serve the instructor's page; with `live`, only the parts that change."""
     return _page(http, "desk.html.j2", seats=console.classroom.seats(), live=live, lab="")
 
@@ -142,16 +142,18 @@ async def _action(http: Request) -> InstructorAction:
 
 
 @routes.post("/desk", dependencies=[Depends(_instructor)])
-def order(http: Request, wanted: Annotated[InstructorAction, Depends(_action)], console: Shared) -> dict[str, str]:
+def order(
+    http: Request, wanted: Annotated[InstructorAction, Depends(_action)], console: ConsoleDependency
+) -> dict[str, str]:
     """Perform an instructor's action."""
     if wanted.action == "seat":
         console.classroom.add(wanted.lab)
     language = _language(http)
-    return {"said": local(console.classroom.seat(wanted.lab).obey(wanted, language), language)}
+    return {"said": local(console.classroom.seat(wanted.lab).perform(wanted, language), language)}
 
 
 def _error_response(http: Request, error: Exception) -> Response:
-    return JSONResponse({"said": local(str(error), _language(http))}, 400, headers=POLICY)
+    return JSONResponse({"said": local(str(error), _language(http))}, 400, headers=SECURITY_HEADERS)
 
 
 def _language(http: Request) -> Language:
@@ -167,13 +169,15 @@ def _localise(context: Context, value: object) -> object:
 
 def _page(http: Request, template: str, **values: Any) -> HTMLResponse:
     page = _console(http).pages.get_template(template)
-    return HTMLResponse(page.render(words=WORDS, language=_language(http), now=time.time(), **values), headers=POLICY)
+    return HTMLResponse(
+        page.render(words=WORDS, language=_language(http), now=time.time(), **values), headers=SECURITY_HEADERS
+    )
 
 
 @routes.get("/trends", dependencies=[Depends(_role)])
 def outages(http: Request) -> Response:
     """Serve the page of recent rehearsals and outage trends."""
-    runs = [run for run in stored_runs() if run.verdict][: -RUNS - 1 : -1]
+    runs = [run for run in stored_runs() if run.verdict][: -MAX_RECENT_RUNS - 1 : -1]
     return _page(http, "trends.html.j2", rehearsals=_trend_charts(_language(http)), runs=runs, name=_name)
 
 
@@ -187,19 +191,19 @@ def _trend_charts(language: Language) -> list[dict[str, Any]]:
     return [
         {
             "name": _name(procedure, trigger, target, engine),
-            "compared": local(compared_with_the_last(points), language),
+            "compared": local(describe_change(points), language),
             "report": f"{procedure}/{points[-1].path.name}",
             "picture": drawn,
         }
         for (procedure, trigger, target, engine), points in trends(stored_runs(), moments=False).items()
-        if (drawn := picture(points))
+        if (drawn := trend_chart(points))
     ]
 
 
 @routes.get("/files/{name}")
 async def file(name: Literal["console.js", "console.css", "page.css"]) -> FileResponse:
     """Serve a script or style sheet."""
-    return FileResponse((REPORT if name == "page.css" else HERE) / name, headers=POLICY)
+    return FileResponse((REPORT if name == "page.css" else HERE) / name, headers=SECURITY_HEADERS)
 
 
 @routes.get("/favicon.ico", status_code=204)
@@ -213,4 +217,4 @@ def report(procedure: str, run: str) -> FileResponse:
     path = (runs_root() / procedure / run / "report.html").resolve()
     if not path.is_relative_to(runs_root().resolve()) or not path.is_file():
         raise HTTPException(404, "There is no such report")
-    return FileResponse(write_report(path.parent), headers=REPORT_POLICY)
+    return FileResponse(write_report(path.parent), headers=REPORT_HEADERS)

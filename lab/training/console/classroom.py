@@ -11,7 +11,7 @@ from typing import Any, Literal
 from pydantic import BaseModel
 
 from lab.core.errors import LabBusy
-from lab.core.settings import chosen_site, state_root
+from lab.core.settings import selected_site, state_root
 from lab.core.text import Language, Text
 from lab.replica.faults.catalogue import fault_title, read_faults
 from lab.replica.provision import Lab
@@ -21,12 +21,12 @@ from lab.training.console.words import WORDS
 from lab.training.drills import words
 from lab.training.drills.course import drills_of
 from lab.training.drills.debrief import VERDICTS
-from lab.training.drills.drill import drill_named, require
-from lab.training.drills.register import PERSONAL
-from lab.training.drills.state import SECRET
+from lab.training.drills.drill import drill_named, require_known
+from lab.training.drills.register import PERSONAL_FIELDS
+from lab.training.drills.state import SECRET_EVENT_KINDS
 from lab.training.drills.status_lights import role_of
 
-SHOWN = 12  # of a trainee's events
+MAX_EVENTS_SHOWN = 12  # of a trainee's events
 
 
 class InstructorAction(BaseModel):
@@ -56,7 +56,7 @@ class TraineeSeat:
 
     def choices(self) -> dict[str, Any]:
         """Return the form's options by name: labels of `drills` and `hosts`, and (label, hosts) of `faults`."""
-        topology, site = self.view.lab.topology, read_site(chosen_site())
+        topology, site = self.view.lab.topology, read_site(selected_site())
         faults = [fault for fault in read_faults().values() if site.can_have(fault.name)]
         return {
             "drills": {
@@ -69,50 +69,56 @@ class TraineeSeat:
 
     def now(self) -> dict[str, Any]:
         """Return the drill's state and recent events, without those that reveal the fault."""
-        room = self.view.room
-        facts, running = room.facts(), room.running()
+        drill_state = self.view.drill_state
+        facts, running = drill_state.facts(), drill_state.running()
         events = [
-            (event.at - facts.get("began", event.at), words.told(event))
-            for event in room.events()
-            if event.kind not in SECRET
+            (event.at - facts.get("began", event.at), words.describe_event(event))
+            for event in drill_state.events()
+            if event.kind not in SECRET_EVENT_KINDS
         ]
-        return {"state": self._state(facts), "began": facts.get("began") if running else 0, "events": events[-SHOWN:]}
+        return {
+            "state": self._state(facts),
+            "began": facts.get("began") if running else 0,
+            "events": events[-MAX_EVENTS_SHOWN:],
+        }
 
     def _state(self, facts: dict[str, Any]) -> Text:
-        if self.view.room.running():
+        if self.view.drill_state.running():
             name = drill_named(facts["drill"]).title if facts["announced"] else WORDS["unannounced"]
             return WORDS["practises"].format(facts["who"], name)
-        if self._busy.locked() or self.view.room.under_way():
+        if self._busy.locked() or self.view.drill_state.under_way():
             return WORDS["busy"]
         if result := facts.get("result"):
             return WORDS["result"].format(facts["who"], result["points"], VERDICTS[result.get("passed", False)])
         return WORDS["free"]
 
-    def obey(self, order: InstructorAction, language: Language) -> str:
+    def perform(self, order: InstructorAction, language: Language) -> str:
         """Perform an instructor's action and return the reply. During a drill, delegate it to the drill's process."""
         if order.action == "start":
-            details = [f"--{name.replace('_', '-')}={getattr(order, name)}" for name in ("who", *PERSONAL)]
+            details = [f"--{name.replace('_', '-')}={getattr(order, name)}" for name in ("who", *PERSONAL_FIELDS)]
             details += ["--unannounced"] if order.unannounced else []
             return self._run(["drill", "start", "--json", *details], [order.drill], order.language, quiet=True)
-        if order.action in ("strike", "heal", "heal_added") and not self.view.room.under_way():
+        if order.action in ("strike", "heal", "heal_added") and not self.view.drill_state.under_way():
             command = {"strike": ["inject"], "heal": ["heal"], "heal_added": ["heal", "--all"]}[order.action]
             return self._run(command, [] if "--all" in command else [order.fault, order.target], language)
         return self._in_the_drill(order)
 
     def _in_the_drill(self, order: InstructorAction) -> str:
-        room = self.view.room
+        drill_state = self.view.drill_state
         match order.action:
             case "reveal":
-                return words.LINES.join(words.told(event) for event in room.reveal() if event.kind in SECRET)
+                return words.LINES.join(
+                    words.describe_event(event) for event in drill_state.reveal() if event.kind in SECRET_EVENT_KINDS
+                )
             case "hint":
-                return WORDS["hinted" if room.ask("hint", text=order.text.strip()) else "no_hint"]
+                return WORDS["hinted" if drill_state.ask("hint", text=order.text.strip()) else "no_hint"]
             case "heal" | "heal_added":
                 which = {"fault": order.fault, "host": order.target} if order.action == "heal" else {}
-                return WORDS["repaired" if room.ask("heal", **which) else "no_fault"]
+                return WORDS["repaired" if drill_state.ask("heal", **which) else "no_fault"]
             case "strike":
-                room.ask("add", fault=order.fault, target=order.target)
+                drill_state.ask("add", fault=order.fault, target=order.target)
             case "stop":
-                room.ask("stop")
+                drill_state.ask("stop")
         return WORDS["done"]
 
     def _run(self, command: list[str], arguments: list[str], language: Language, *, quiet: bool = False) -> str:
@@ -163,5 +169,5 @@ class Classroom:
     def seat(self, name: str) -> TraineeSeat:
         """Return a lab's seat, by default that of the console's lab. Raise BadInput for an unknown name."""
         seats = self.seats()
-        require(name or self.own.name, list(seats), Text("lab", "演练环境"))
+        require_known(name or self.own.name, list(seats), Text("lab", "演练环境"))
         return seats[name or self.own.name]

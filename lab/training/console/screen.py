@@ -13,7 +13,7 @@ from lab.training.console.words import WORDS
 from lab.training.drills.status_lights import role_of
 
 Tone = Literal["well", "warn", "ill", "idle"]
-CLASSES = {
+TIER_SERVER_CLASSES = {
     "application": ("appserver",),
     "database": ("dbserver",),
     "array": ("controller", "disk"),
@@ -82,7 +82,7 @@ class Screen:
         return "well", WORDS["all_well" if self.areas else "ready"]
 
 
-def path_of(
+def build_tiers(
     topology: Topology, status: LabStatus, opened: Collection[str], emergency: EmergencyStatus | None
 ) -> list[Tier]:
     """Build the application, database, array and reserve tiers. `opened` lists the hosts running the database."""
@@ -100,12 +100,14 @@ def path_of(
 
     def tier(host: Host) -> str:
         return (
-            "reserve" if host.cold else next((key for key, kinds in CLASSES.items() if host.server_class in kinds), "")
+            "reserve"
+            if host.cold
+            else next((key for key, kinds in TIER_SERVER_CLASSES.items() if host.server_class in kinds), "")
         )
 
     return [
         Tier(key, [node(host) for host in topology.hosts.values() if tier(host) == key], key == broken)
-        for key in CLASSES
+        for key in TIER_SERVER_CLASSES
     ]
 
 

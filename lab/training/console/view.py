@@ -17,15 +17,16 @@ from lab.plan.catalogue import read_catalogue
 from lab.rehearsal.sampler import open_nodes
 from lab.replica.faults.catalogue import fault_title
 from lab.replica.provision import Lab
-from lab.results.report.follower import DeskGroup, Follower, under_way
-from lab.training.console.screen import AreaStatus, Screen, path_of
+from lab.results.report.follower import ClientGroupStats, LiveStats, current_run
+from lab.training.console.screen import AreaStatus, Screen, build_tiers
 from lab.training.console.words import WORDS
 from lab.training.drills import words
 from lab.training.drills.drill import drill_named
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 
 T = TypeVar("T")
-PUBLIC = ("idle", "served", "engineer", "repaired", "wasted", "told", "power-on", "power-off")  # events of a drill
+# events of a drill
+PUBLIC_EVENT_KINDS = ("idle", "served", "engineer", "repaired", "wasted", "told", "power-on", "power-off")
 
 
 @dataclass
@@ -50,27 +51,29 @@ class LabView:
     """A cached view of one lab. `look()` returns its current `Screen`."""
 
     def __init__(self, lab: Lab) -> None:
-        self.lab, self.room = lab, Room.of(lab.settings)
+        self.lab, self.drill_state = lab, DrillState.of(lab.settings)
         self.look, self._emergency = Cached(self._build_screen, 1), Cached(lab.emergency_status, 30)
         self._status = Cached(partial(lab.status, ask_servers=False), 2)
-        self._follower: Follower | None = None
+        self._follower: LiveStats | None = None
 
     def _build_screen(self) -> Screen:
         try:
             status = self._status()
             if not status.up:
                 return Screen(problem=WORDS["down"])
-            run = under_way(self.lab.settings.name)
-            path = path_of(self.lab.topology, status, open_nodes(self.lab), self._emergency())
+            run = current_run(self.lab.settings.name)
+            path = build_tiers(self.lab.topology, status, open_nodes(self.lab), self._emergency())
             return Screen(path=path, areas=self._areas(run) if run else [], **self._title_and_events(run))
         except LabError as error:
             return Screen(problem=error.line())
 
     def _title_and_events(self, run: Path | None) -> dict[str, Any]:
-        facts = self.room.facts()
-        if self.room.running():
+        facts = self.drill_state.facts()
+        if self.drill_state.running():
             events = [
-                (event.at - facts["began"], words.told(event)) for event in self.room.events() if event.kind in PUBLIC
+                (event.at - facts["began"], words.describe_event(event))
+                for event in self.drill_state.events()
+                if event.kind in PUBLIC_EVENT_KINDS
             ]
             name = drill_named(facts["drill"]).title if facts["announced"] else WORDS["unannounced"]
             return {"title": WORDS["practises"].format(facts["who"], name), "began": facts["began"], "events": events}
@@ -80,7 +83,7 @@ class LabView:
 
     def _areas(self, run: Path) -> list[AreaStatus]:
         if self._follower is None or self._follower.run != run:
-            self._follower = Follower(run)
+            self._follower = LiveStats(run)
         groups = self._follower.look()
         if self.lab.settings.site:
             site_groups = {
@@ -92,7 +95,7 @@ class LabView:
             _area(name, group, rate) for area, name in words.AREAS.items() if (group := self._serving(area, groups))
         ]
 
-    def _serving(self, area: str, groups: Mapping[str, DeskGroup]) -> DeskGroup | None:
+    def _serving(self, area: str, groups: Mapping[str, ClientGroupStats]) -> ClientGroupStats | None:
         """Return the area's most recently served client group. With the emergency server, outpatients have two."""
         hosts = [host.name for host in self.lab.topology.hosts.values() if host.vars.get("serves") == area]
         return max(
@@ -102,7 +105,7 @@ class LabView:
         )
 
 
-def _area(name: str, group: DeskGroup, rate: float) -> AreaStatus:
+def _area(name: str, group: ClientGroupStats, rate: float) -> AreaStatus:
     """Build an area's status. `rate` is the number of arriving patients per second."""
     since = time.time() - group.down_s if group.down_s else 0.0
     return AreaStatus(name, since, group.waiting + round(rate * group.down_s), group.served, group.series)

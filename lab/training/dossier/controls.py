@@ -13,16 +13,22 @@ from lab.plan.clause import Clause, Kind
 from lab.results.verdict import worst
 from lab.training.dossier.exercise import Exercise
 from lab.training.dossier.form import file_name
-from lab.training.dossier.run_summary import Scene
-from lab.training.dossier.words import NONE, cells, cited, listed, words
+from lab.training.dossier.run_summary import RunSummary
+from lab.training.dossier.words import NONE, format_clause_id, join_unique, split_cells, words
 
 # What the standards ask of an exercise as a whole, and the forms that answer.
-WHOLE = {"planning": "01 02 03 04 05", "training": "06 08", "reports": "07", "results": "09 10", "revision": "11 12"}
+FORMS_BY_TOPIC = {
+    "planning": "01 02 03 04 05",
+    "training": "06 08",
+    "reports": "07",
+    "results": "09 10",
+    "revision": "11 12",
+}
 
 
 def control_rows(exercise: Exercise) -> Iterator[Sequence[object]]:
     """Yield the rows of controls.csv: header, general requirements, and every clause, exercised or not."""
-    yield cells(
+    yield split_cells(
         Text(
             "clause|text|GB/T 22239-2019|GB/T 38645-2020|GB/T 20988-2025|HIPAA 164.308(a)(7)(ii)|ISO "
             "22301:2019|result of the runs|files",
@@ -31,24 +37,34 @@ def control_rows(exercise: Exercise) -> Iterator[Sequence[object]]:
             "论|文件",
         )
     )
-    for topic, numbers in WHOLE.items():
-        yield NONE, *cells(words(f"control.{topic}")), NONE, "; ".join(map(file_name, numbers.split()))
+    for topic, numbers in FORMS_BY_TOPIC.items():
+        yield NONE, *split_cells(words(f"control.{topic}")), NONE, "; ".join(map(file_name, numbers.split()))
     for clause in (clause for clause in read_catalogue().clauses.values() if not clause.struck):
-        scenes = [scene for scene in exercise.scenes if _performed(scene, clause)]
+        summaries = [summary for summary in exercise.summaries if _performed(summary, clause)]
         result = (
-            words(f"outcome.{worst(scene.outcome for scene in scenes)}")
-            if scenes
+            words(f"outcome.{worst(summary.outcome for summary in summaries)}")
+            if summaries
             else Text("not exercised", "本次未演练")
         )
-        files = [f"run/{scene.copy.name}/verdict.json" for scene in scenes] + [file_name("08")] * bool(scenes)
-        text = listed(scene.text(clause.id) for scene in scenes) or clause.text
-        yield cited(clause.id), text, *cells(words(f"control.{_topic(clause)}")), result, "; ".join(files)
+        files = [f"run/{summary.copy.name}/verdict.json" for summary in summaries] + [file_name("08")] * bool(summaries)
+        text = join_unique(summary.text(clause.id) for summary in summaries) or clause.text
+        yield (
+            format_clause_id(clause.id),
+            text,
+            *split_cells(words(f"control.{_topic(clause)}")),
+            result,
+            "; ".join(files),
+        )
 
 
-def _performed(scene: Scene, clause: Clause) -> bool:
-    if scene.record:
-        return scene.record["solved"] and clause.id in scene.owed and clause.id not in scene.record["missed"]
-    return clause.id in ([mark.clause for mark in scene.steps] if clause.kind is Kind.STEP else scene.clauses)
+def _performed(summary: RunSummary, clause: Clause) -> bool:
+    if summary.record:
+        return (
+            summary.record["solved"]
+            and clause.id in summary.required_steps
+            and clause.id not in summary.record["missed"]
+        )
+    return clause.id in ([mark.clause for mark in summary.steps] if clause.kind is Kind.STEP else summary.clauses)
 
 
 def _topic(clause: Clause) -> str:

@@ -20,19 +20,19 @@ from lab.rehearsal.suites.coverage import proved_coverage
 from lab.replica.configuration import configuration
 from lab.replica.images.engines.registry import engine
 from lab.replica.site.loader import read_site
-from lab.results.report.trend import rehearsal_of
+from lab.results.report.trend import rehearsal_key
 from lab.results.store import FINISHED, StoredRun, stored_runs
 from lab.results.verdict import Outcome
-from lab.training.dossier.selection import all_exercises, started
-from lab.training.dossier.words import LINES, cited, words
+from lab.training.dossier.selection import all_exercises, start_time
+from lab.training.dossier.words import LINES, format_clause_id, words
 
-YEAR = 365  # days
-NOTICE = timedelta(days=30)
+YEAR_DAYS = 365  # days
+REMINDER_LEAD = timedelta(days=30)
 PRODUCT = "-//hospital-lab//due//EN"
 
 
 @dataclass(frozen=True)
-class Proof:
+class ClauseStatus:
     """The rehearsal status of one clause.
 
     Attributes:
@@ -52,29 +52,29 @@ class Freshness:
     """The criteria for a run to count as current: its settings and its maximum age."""
 
     settings: LabSettings
-    days: int = YEAR
+    days: int = YEAR_DAYS
     now: datetime = field(default_factory=lambda: datetime.now(UTC))
 
-    def proofs(self) -> list[Proof]:
+    def proofs(self) -> list[ClauseStatus]:
         """Return the status of every clause in force. The newest valid run decides, so a failure cancels a pass."""
         clauses = {clause.id: clause for clause in read_catalogue().clauses.values() if not clause.struck}
-        decided, stale = dict[str, Proof](), dict[str, Proof]()
+        decided, stale = dict[str, ClauseStatus](), dict[str, ClauseStatus]()
         for run in reversed(all_exercises()):
             if run.state == FINISHED and (claimed := _claimed(run) & clauses.keys() - decided.keys()):
                 why, name = self._objection(run), f"{run.path.parent.name}/{run.path.name}"
-                until = None if why else started(run).date() + timedelta(self.days)
-                for clause_id in claimed if why else claimed & proved(run):
+                until = None if why else start_time(run).date() + timedelta(self.days)
+                for clause_id in claimed if why else claimed & covered_clauses(run):
                     (decided if why in ("", "fail") else stale).setdefault(
-                        clause_id, Proof(clauses[clause_id], why, name, until)
+                        clause_id, ClauseStatus(clauses[clause_id], why, name, until)
                     )
-        return [decided.get(name) or stale.get(name) or Proof(clause) for name, clause in clauses.items()]
+        return [decided.get(name) or stale.get(name) or ClauseStatus(clause) for name, clause in clauses.items()]
 
     @cached_property
     def _configuration(self) -> dict[str, str]:
         return configuration(self.settings)
 
     def _objection(self, run: StoredRun) -> str:
-        if not -1 <= (self.now.date() - started(run).date()).days <= self.days:
+        if not -1 <= (self.now.date() - start_time(run).date()).days <= self.days:
             return "old"
         if run.run.get("plan_hash") != read_catalogue().hash:
             return "plan"
@@ -93,22 +93,22 @@ class Freshness:
         return bool(read_limits(run.run["limits"]).looser_than(allowed))
 
 
-def proved(run: StoredRun) -> set[str]:
+def covered_clauses(run: StoredRun) -> set[str]:
     """Return the current plan's clauses that a run performed and whose checkers passed."""
     return {coverage.clause.id for coverage in proved_coverage(read_catalogue(), [run]) if coverage.covered}
 
 
-def by_procedure(proofs: Sequence[Proof]) -> dict[str, list[Proof]]:
+def by_procedure(proofs: Sequence[ClauseStatus]) -> dict[str, list[ClauseStatus]]:
     """Group clause statuses by procedure, in plan order."""
     return {name: list(group) for name, group in groupby(proofs, lambda proof: proof.clause.procedure)}
 
 
-def next_date(proofs: Sequence[Proof], today: date) -> date:
+def next_due_date(proofs: Sequence[ClauseStatus], today: date) -> date:
     """Return the earliest date on which one of the clauses is due."""
     return min(proof.until or today for proof in proofs)
 
 
-def metrics(proofs: Sequence[Proof], engine_name: str, today: date) -> str:
+def metrics(proofs: Sequence[ClauseStatus], engine_name: str, today: date) -> str:
     """Return the due dates and the last outages in Prometheus' text format."""
     registry, labels = CollectorRegistry(), ("procedure", "clause", "engine")
     due = Gauge("lab_clause_due", "Whether the clause is overdue for a rehearsal.", labels, registry=registry)
@@ -123,7 +123,7 @@ def metrics(proofs: Sequence[Proof], engine_name: str, today: date) -> str:
 
 def _add_outages(registry: CollectorRegistry) -> None:
     """Add the times of each rehearsal's last sealed run. Unmeasured ones are left out."""
-    last = {rehearsal_of(run): run for run in stored_runs() if run.state == FINISHED}
+    last = {rehearsal_key(run): run for run in stored_runs() if run.state == FINISHED}
     verdicts = {key: run.verdict for key, run in last.items() if run.verdict and run.seal.trusted()}
     labels = ("procedure", "trigger", "target", "engine")
     for figure, meaning in {"outage": "Longest unplanned outage", "planned": "Sum of the planned stops"}.items():
@@ -134,17 +134,19 @@ def _add_outages(registry: CollectorRegistry) -> None:
                 gauge.labels(*key).set(seconds)
 
 
-def calendar(proofs: Sequence[Proof], lab: str, now: datetime) -> bytes:
+def calendar(proofs: Sequence[ClauseStatus], lab: str, now: datetime) -> bytes:
     """Build an iCalendar file with an all-day event per procedure. Importing it again updates the events."""
     document = Calendar(prodid=PRODUCT, version="2.0")
     for name, group in by_procedure(proofs).items():
         title = local(words("due.event", read_catalogue().title(name)))
-        reasons = LINES.join(cited(proof.clause.id) + " " + words(f"due.{proof.why}") for proof in group if proof.why)
+        reasons = LINES.join(
+            format_clause_id(proof.clause.id) + " " + words(f"due.{proof.why}") for proof in group if proof.why
+        )
         event = Event(uid=f"{name}@{lab}.hospital-lab", summary=title, description=local(reasons))
         event.add("dtstamp", now)
-        event.add("dtstart", next_date(group, now.date()))
+        event.add("dtstart", next_due_date(group, now.date()))
         event.add_component(alarm := Alarm(action="DISPLAY", description=title))
-        alarm.add("trigger", -NOTICE)
+        alarm.add("trigger", -REMINDER_LEAD)
         document.add_component(event)
     return bytes(document.to_ical())
 

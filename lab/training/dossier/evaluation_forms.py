@@ -8,7 +8,7 @@ from typing import Any
 
 from lab.core.text import COLON, Text
 from lab.plan.catalogue import read_catalogue
-from lab.results.checkers.exercise_timeline import Afternoon
+from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.results.verdict import Outcome
 from lab.training.dossier import exercise_results
 from lab.training.dossier.details import CorrectiveAction
@@ -16,11 +16,22 @@ from lab.training.dossier.exercise import Exercise
 from lab.training.dossier.figures import phases
 from lab.training.dossier.form import Block, Heading, fields, overview, signatures, table
 from lab.training.dossier.plan_forms import evaluators, healthy
-from lab.training.dossier.run_summary import Scene, drill_record, outcome_of, plan_of
-from lab.training.dossier.selection import started
-from lab.training.dossier.words import LINES, NONE, cells, cited, dated, day, listed, seconds, words
+from lab.training.dossier.run_summary import RunSummary, drill_record, outcome_of, plan_of
+from lab.training.dossier.selection import start_time
+from lab.training.dossier.words import (
+    LINES,
+    NONE,
+    format_clause_id,
+    format_date,
+    format_datetime,
+    format_seconds,
+    join_unique,
+    split_cells,
+    words,
+)
 
-MARKS = {True: "3", False: "1", None: ""}  # of 1 poor, 3 adequate, 5 excellent; excellence is for people to award
+# of 1 poor, 3 adequate, 5 excellent; excellence is for people to award
+PROPOSED_SCORES = {True: "3", False: "1", None: ""}
 Measured = tuple[str, bool | None]
 
 
@@ -32,7 +43,10 @@ def evaluation(exercise: Exercise) -> Iterator[Block]:
     measured = (
         {number: (NONE, None) for number in range(1, 10)} | dict(_measured(exercise)) | dict(_of_people(exercise))
     )
-    rows = [(number, *cells(words(f"item.{number}")), figure, MARKS[met]) for number, (figure, met) in measured.items()]
+    rows = [
+        (number, *split_cells(words(f"item.{number}")), figure, PROPOSED_SCORES[met])
+        for number, (figure, met) in measured.items()
+    ]
     yield table(
         Text(
             "No.|Item|Criterion|Measured|Proposed mark|Mark|Advice",
@@ -58,7 +72,7 @@ def summary(exercise: Exercise) -> Iterator[Block]:
             "场次|场景|结论|中断时长|时限|处置停机|丢失/确认笔数|上次结论及中断时长",
         ),
         (6, 31, 9, 10, 9, 10, 10, 15),
-        [_figures(exercise, scene) for scene in exercise.scenes],
+        [_figures(exercise, summary) for summary in exercise.summaries],
     )
     yield Text(
         "Outage: the longest wait at the desks after a fault. Stop: how long the main system was stopped "
@@ -66,16 +80,16 @@ def summary(exercise: Exercise) -> Iterator[Block]:
         "中断时长指故障后窗口无法办理业务的最长时间；处置停机指按预案处置期间主系统的停机时间，不计入中断时长"
         "。副本上测得的时间不等于生产系统的时间。",
     )
-    for scene in exercise.scenes:
-        if scene.afternoon:
-            stored = {row["op_key"] for row in (scene.evidence.final or {}).get("operations", ())}
+    for summary in exercise.summaries:
+        if summary.afternoon:
+            stored = {row["op_key"] for row in (summary.run_data.final or {}).get("operations", ())}
             yield from exercise_results.results(
-                scene.afternoon, exercise_results.afternoon_of(exercise.last_time(scene)), stored
+                summary.afternoon, exercise_results.load_timeline(exercise.previous_run(summary)), stored
             )
-            yield from exercise_results.feedback(scene.afternoon)
+            yield from exercise_results.feedback(summary.afternoon)
     yield Heading(Text("Conclusion and improvements", "演练总结及改进思路"))
-    team = listed(person.name for person in exercise.people if person.group == "evaluation")
-    count = sum(len(scene.findings) for scene in exercise.scenes)
+    team = join_unique(person.name for person in exercise.people if person.group == "evaluation")
+    count = sum(len(summary.findings) for summary in exercise.summaries)
     problems = (
         Text("Findings: {}; see form 11.", "发现问题 {} 项，详见《问题整改台账》。").format(count)
         if count
@@ -99,7 +113,7 @@ def summary(exercise: Exercise) -> Iterator[Block]:
 
 def actions(exercise: Exercise) -> Iterator[Block]:
     """Yield the corrective actions form: each finding, and the later run that shows it fixed."""
-    rows = [row for scene in exercise.scenes for row in _actions(exercise, scene)]
+    rows = [row for summary in exercise.summaries for row in _actions(exercise, summary)]
     yield words("actions.note" if rows else "actions.none")
     yield table(
         Text(
@@ -110,27 +124,27 @@ def actions(exercise: Exercise) -> Iterator[Block]:
         rows,
         blank=4,
     )
-    for scene in exercise.scenes:
-        last = exercise.last_time(scene)
-        if last and outcome_of(last) is not Outcome.PASS and scene.outcome is Outcome.PASS:
+    for summary in exercise.summaries:
+        last = exercise.previous_run(summary)
+        if last and outcome_of(last) is not Outcome.PASS and summary.outcome is Outcome.PASS:
             yield Text(
                 "Run {} passed a scenario that had not passed on {}.", "第 {} 场的场景曾于{} 未能通过，本次通过。"
-            ).format(scene.number, dated(exercise.began(last)))
+            ).format(summary.number, format_datetime(exercise.began(last)))
     yield signatures(Text("Prepared by|Approved by", "编制人|批准人"))
 
 
 def revision(exercise: Exercise) -> Iterator[Block]:
     """Yield the plan revisions form: changes from the previously rehearsed version up to today's."""
-    first, today = exercise.scenes[0].stored, read_catalogue()
+    first, today = exercise.summaries[0].stored, read_catalogue()
     older = (
         run
         for run in reversed(exercise.stored)
-        if started(run) < started(first) and run.run.get("plan_hash") != first.run.get("plan_hash")
+        if start_time(run) < start_time(first) and run.run.get("plan_hash") != first.run.get("plan_hash")
     )
-    runs = [*filter(None, [next(exercise.sealed(older), None)]), *(scene.stored for scene in exercise.scenes)]
+    runs = [*filter(None, [next(exercise.sealed(older), None)]), *(summary.stored for summary in exercise.summaries)]
     versions = [*((exercise.began(run), plan_of(run.path)) for run in runs), (exercise.made, today.wording())]
     rows = [
-        (cited(name), _worded(old.get(name)), _worded(new.get(name)), day(since))
+        (format_clause_id(name), _worded(old.get(name)), _worded(new.get(name)), format_date(since))
         for (_, old), (since, new) in pairwise(version for version in versions if version[1])
         for name in old | new
         if old.get(name) != new.get(name)
@@ -152,10 +166,11 @@ def revision(exercise: Exercise) -> Iterator[Block]:
 
 
 def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
-    scenes = exercise.scenes
-    if owed := [(scene, clause) for scene in scenes if not scene.record for clause in scene.owed]:
+    summaries = exercise.summaries
+    if owed := [(summary, clause) for summary in summaries if not summary.record for clause in summary.required_steps]:
         completed = sum(
-            any(m.clause == clause and m.detail.get("status") == "ok" for m in scene.steps) for scene, clause in owed
+            any(m.clause == clause and m.detail.get("status") == "ok" for m in summary.steps)
+            for summary, clause in owed
         )
         yield (
             1,
@@ -165,46 +180,49 @@ def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
             ),
         )
     if noticed := [
-        phase for scene in scenes for phase in phases(scene) if phase.phase == "detect" and phase.reached is not None
+        phase
+        for summary in summaries
+        for phase in phases(summary)
+        if phase.phase == "detect" and phase.reached is not None
     ]:
         in_time = [(phase.reached or 0) <= phase.wanted for phase in noticed if phase.wanted]
         yield (
             2,
             (
                 Text("Longest measured time to notice a fault: {}", "已测得的故障发现用时最长 {}").format(
-                    seconds(max(phase.reached or 0 for phase in noticed))
+                    format_seconds(max(phase.reached or 0 for phase in noticed))
                 ),
                 all(in_time) if in_time else None,
             ),
         )
-    healthy_runs = sum(healthy(scene, "before") and healthy(scene, "after") for scene in scenes)
+    healthy_runs = sum(healthy(summary, "before") and healthy(summary, "after") for summary in summaries)
     yield (
         7,
         (
             Text("Replica healthy before and after {} of {} runs", "{1} 场中 {0} 场演练前后环境正常").format(
-                healthy_runs, len(scenes)
+                healthy_runs, len(summaries)
             ),
-            healthy_runs == len(scenes),
+            healthy_runs == len(summaries),
         ),
     )
     passed, lost = (
-        sum(scene.outcome is Outcome.PASS for scene in scenes),
-        [scene.verdict.figures["lost"] for scene in scenes],
+        sum(summary.outcome is Outcome.PASS for summary in summaries),
+        [summary.verdict.figures["lost"] for summary in summaries],
     )
     yield (
         8,
         (
             Text("{} of {} runs passed; operations lost: {}", "{1} 场中 {0} 场通过，丢失业务 {2} 笔").format(
-                passed, len(scenes), NONE if None in lost else sum(lost)
+                passed, len(summaries), NONE if None in lost else sum(lost)
             ),
-            passed == len(scenes),
+            passed == len(summaries),
         ),
     )
     yield (
         9,
         (
             Text("{} minutes in all", "合计用时 {} 分钟").format(
-                f"{sum(scene.evidence.end for scene in scenes) / 60:.1f}"
+                f"{sum(summary.run_data.end for summary in summaries) / 60:.1f}"
             ),
             None,
         ),
@@ -213,9 +231,9 @@ def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
 
 def _of_people(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
     """Yield the evaluation items about people, from drills and staffed exercises."""
-    for staff in exercise.afternoons:
+    for staff in exercise.staff_timelines:
         yield from _of_staff(staff)
-    if records := [scene.record for scene in exercise.drills]:
+    if records := [summary.record for summary in exercise.drills]:
         solved, hints = (sum(record[name] for record in records) for name in ("solved", "hints"))
         yield (
             3,
@@ -235,7 +253,7 @@ def _of_people(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
         yield 5, (marks, all(record["passed"] for record in records))
 
 
-def _of_staff(timeline: Afternoon) -> Iterator[tuple[int, Measured]]:
+def _of_staff(timeline: ExerciseTimeline) -> Iterator[tuple[int, Measured]]:
     spans = [span for change in timeline.changes for span in timeline.phases(change) if span.name == "declare"]
     if took := [span.end - span.begin for span in spans if span.end is not None]:
         yield (
@@ -244,7 +262,7 @@ def _of_staff(timeline: Afternoon) -> Iterator[tuple[int, Measured]]:
                 Text(
                     "Levels declared by name: {}; the slowest {} after the assessment",
                     "署名宣布响应级别 {} 次，从研判到宣布最长 {}",
-                ).format(len(took), seconds(round(max(took)))),
+                ).format(len(took), format_seconds(round(max(took)))),
                 None,
             ),
         )
@@ -268,47 +286,47 @@ def _of_staff(timeline: Afternoon) -> Iterator[tuple[int, Measured]]:
         )
 
 
-def _figures(exercise: Exercise, scene: Scene) -> Sequence[object]:
-    figures, before = scene.verdict.figures, NONE
-    if (last := exercise.last_time(scene)) and last.verdict:
+def _figures(exercise: Exercise, summary: RunSummary) -> Sequence[object]:
+    figures, before = summary.verdict.figures, NONE
+    if (last := exercise.previous_run(summary)) and last.verdict:
         outage = drill_record(last.path).get("standstill_s", last.verdict.figures.get("outage_s"))
         before = LINES.join(
-            [f"{exercise.began(last):%Y-%m-%d}", words(f"outcome.{outcome_of(last)}") + " " + seconds(outage)]
+            [f"{exercise.began(last):%Y-%m-%d}", words(f"outcome.{outcome_of(last)}") + " " + format_seconds(outage)]
         )
     lost = f"{NONE if figures['lost'] is None else figures['lost']} / {figures['operations']}"
-    times = map(seconds, (scene.outage, scene.limit, scene.stopped and round(scene.stopped)))
-    return scene.number, scene.title, words(f"outcome.{scene.outcome}"), *times, lost, before
+    times = map(format_seconds, (summary.outage, summary.limit, summary.stopped and round(summary.stopped)))
+    return summary.number, summary.title, words(f"outcome.{summary.outcome}"), *times, lost, before
 
 
 def _went_well(exercise: Exercise) -> Iterator[str]:
-    scenes = exercise.scenes
-    if in_time := sum(scene.outage is not None and scene.outage <= (scene.limit or 0) for scene in scenes):
+    summaries = exercise.summaries
+    if in_time := sum(summary.outage is not None and summary.outage <= (summary.limit or 0) for summary in summaries):
         yield Text("Service was back in time in {} of {} runs.", "{1} 场中 {0} 场在时限内恢复业务。").format(
-            in_time, len(scenes)
+            in_time, len(summaries)
         )
-    if all(scene.verdict.figures["lost"] == 0 for scene in scenes):
+    if all(summary.verdict.figures["lost"] == 0 for summary in summaries):
         yield Text("All {} confirmed operations were kept.", "已确认的 {} 笔业务无一丢失。").format(
-            sum(scene.verdict.figures["operations"] for scene in scenes)
+            sum(summary.verdict.figures["operations"] for summary in summaries)
         )
-    checks = [finding.verdict for scene in scenes for finding in scene.verdict.findings]
+    checks = [finding.verdict for summary in summaries for finding in summary.verdict.findings]
     yield Text("{} of {} automatic checks passed.", "{1} 项自动检查中 {0} 项通过。").format(
         checks.count(Outcome.PASS), len(checks)
     )
 
 
-def _actions(exercise: Exercise, scene: Scene) -> Iterator[Sequence[str]]:
-    later = exercise.mended_by(scene) if scene.findings else None
+def _actions(exercise: Exercise, summary: RunSummary) -> Iterator[Sequence[str]]:
+    later = exercise.mended_by(summary) if summary.findings else None
     proof = (
-        Text("passed in the run of {}", "{} 复测通过").format(dated(exercise.began(later)))
+        Text("passed in the run of {}", "{} 复测通过").format(format_datetime(exercise.began(later)))
         if later
         else Text("open", "待复测")
     )
-    for count, (finding, clauses) in enumerate(scene.findings, 1):
-        number = f"{scene.at(0):%Y%m%d-%H%M%S}-{count}"
+    for count, (finding, clauses) in enumerate(summary.findings, 1):
+        number = f"{summary.at(0):%Y%m%d-%H%M%S}-{count}"
         action = exercise.details.actions.get(number, CorrectiveAction())
         yield (
             number.replace("-", "-\n", 1),
-            Text("Run {}. {}", "第 {} 场　{}").format(scene.number, finding),
+            Text("Run {}. {}", "第 {} 场　{}").format(summary.number, finding),
             clauses,
             action.action,
             action.who,

@@ -10,16 +10,16 @@ from datetime import datetime
 from lab.core.text import Text, local
 from lab.plan.catalogue import read_catalogue
 from lab.plan.procedure import Procedure
-from lab.results.checkers.exercise_timeline import Afternoon
-from lab.results.report.trend import rehearsal_of
-from lab.results.seal.runs import inspect
+from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.report.trend import rehearsal_key
+from lab.results.seal.runs import check_seal
 from lab.results.store import StoredRun
 from lab.results.verdict import Outcome, worst
 from lab.training.dossier.details import Details, Group, Participant
-from lab.training.dossier.due import Proof
-from lab.training.dossier.run_summary import Scene, drill_record, outcome_of
-from lab.training.dossier.selection import started
-from lab.training.dossier.words import dated, department_of, listed, name_of, words
+from lab.training.dossier.due import ClauseStatus
+from lab.training.dossier.run_summary import RunSummary, drill_record, outcome_of
+from lab.training.dossier.selection import start_time
+from lab.training.dossier.words import department_of, display_name, format_datetime, join_unique, words
 
 GROUPS: dict[str, Group] = {"command": "command", "instructor": "supervision", "observer": "evaluation"}  # by seat
 
@@ -35,10 +35,10 @@ class Exercise:
         made: When the dossier was created.
     """
 
-    scenes: Sequence[Scene]
+    summaries: Sequence[RunSummary]
     details: Details
     stored: Sequence[StoredRun]
-    proofs: Sequence[Proof]
+    proofs: Sequence[ClauseStatus]
     signer: str
     digest: str
     made: datetime
@@ -46,16 +46,19 @@ class Exercise:
     @property
     def procedures(self) -> list[Procedure]:
         """The procedures that the runs cover, in plan order."""
-        plan, names = read_catalogue(), {scene.verdict.procedure for scene in self.scenes}
+        plan, names = read_catalogue(), {summary.verdict.procedure for summary in self.summaries}
         names |= {
-            plan.clauses[name].procedure for scene in self.scenes for name in scene.clauses if name in plan.clauses
+            plan.clauses[name].procedure
+            for summary in self.summaries
+            for name in summary.clauses
+            if name in plan.clauses
         }
         return [procedure for procedure in plan.procedures.values() if procedure.id in names]
 
     @property
     def title(self) -> Text:
         """The exercise's title."""
-        first = read_catalogue().title(self.scenes[0].verdict.procedure)
+        first = read_catalogue().title(self.summaries[0].verdict.procedure)
         return (
             words("title.whole")
             if self.comprehensive
@@ -65,40 +68,46 @@ class Exercise:
     @property
     def comprehensive(self) -> bool:
         """Whether it covers several procedures, or the departments take part."""
-        return len(self.procedures) > 1 or bool(self.afternoons)
+        return len(self.procedures) > 1 or bool(self.staff_timelines)
 
     @property
-    def afternoons(self) -> list[Afternoon]:
+    def staff_timelines(self) -> list[ExerciseTimeline]:
         """The exercises in which the departments' own staff took part."""
-        return [scene.afternoon for scene in self.scenes if scene.afternoon and not scene.afternoon.setting["trial"]]
+        return [
+            summary.afternoon
+            for summary in self.summaries
+            if summary.afternoon and not summary.afternoon.setting["trial"]
+        ]
 
     @property
     def period(self) -> Text:
         """The exercise's start and end as text, with the time zone."""
-        begin, end = self.scenes[0].at(0), max(scene.at(scene.evidence.end) for scene in self.scenes)
-        until = f"{end:%H:%M:%S}" if end.date() == begin.date() else dated(end)
-        return Text("{} to {} ({})", "{} 至 {}（{}）").format(dated(begin), until, name_of("zone", f"{begin:%Z}"))
+        begin, end = self.summaries[0].at(0), max(summary.at(summary.run_data.end) for summary in self.summaries)
+        until = f"{end:%H:%M:%S}" if end.date() == begin.date() else format_datetime(end)
+        return Text("{} to {} ({})", "{} 至 {}（{}）").format(
+            format_datetime(begin), until, display_name("zone", f"{begin:%Z}")
+        )
 
     @property
     def engines(self) -> Text:
         """The database engines in words."""
-        return listed(name_of("engine", scene.verdict.engine) for scene in self.scenes)
+        return join_unique(display_name("engine", summary.verdict.engine) for summary in self.summaries)
 
     @property
-    def drills(self) -> list[Scene]:
+    def drills(self) -> list[RunSummary]:
         """The runs that a trainee handled."""
-        return [scene for scene in self.scenes if scene.record]
+        return [summary for summary in self.summaries if summary.record]
 
     @property
     def performers(self) -> Text:
         """Who really did the steps: the forms must not pass simulated people off as staff."""
-        trainees = listed(scene.record["who"] for scene in self.drills)
+        trainees = join_unique(summary.record["who"] for summary in self.drills)
         simulated = (
             Text(
                 "The lab performed the rehearsals automatically and simulated the staff and the patients.",
                 "自动演练由演练软件执行，各岗位人员和患者均由软件模拟。",
             )
-            if len(self.drills) + len(self.afternoons) < len(self.scenes)
+            if len(self.drills) + len(self.staff_timelines) < len(self.summaries)
             else ""
         )
         staff = (
@@ -107,81 +116,86 @@ class Exercise:
                 "The patients, the repair and the merge were simulated.",
                 "各窗口、指挥组和信息中心由本院人员实际操作；患者、主系统修复和数据回并由软件模拟。",
             )
-            if self.afternoons
+            if self.staff_timelines
             else ""
         )
-        return listed([simulated, staff, trainees and words("by.trainee", trainees)], Text(" ", ""))
+        return join_unique([simulated, staff, trainees and words("by.trainee", trainees)], Text(" ", ""))
 
     @property
     def people(self) -> list[Participant]:
         """Trainees, their instructors, the staff who signed in, and those whom the hospital names."""
-        records = [scene.record for scene in self.drills]
+        records = [summary.record for summary in self.drills]
         attendees = [Participant(name=record["who"], department=record.get("department", "")) for record in records]
         attendees += [
             Participant(name=record["instructor"], group="supervision")
             for record in records
             if record.get("instructor")
         ]
-        attendees += [person for afternoon in self.afternoons for person in _signed_in(afternoon)]
+        attendees += [person for afternoon in self.staff_timelines for person in _signed_in(afternoon)]
         named = {person.name for person in self.details.people}
         return [*self.details.people, *dict.fromkeys(person for person in attendees if person.name not in named)]
 
     @property
     def result(self) -> Text:
         """The worst outcome, how many of each, and the engine."""
-        counts = Counter(scene.outcome for scene in self.scenes)
+        counts = Counter(summary.outcome for summary in self.summaries)
         each = (counts[outcome] for outcome in (Outcome.PASS, Outcome.FAIL, Outcome.UNKNOWN))
         return Text(
             "Overall result: {}. Runs: {}; passed {}, failed {}, unknown {}. Database: {}.",
             "总体结论：{}。共 {} 场，通过 {} 场，未通过 {} 场，无法判定 {} 场。所用数据库：{}。",
-        ).format(words(f"outcome.{worst(counts)}"), len(self.scenes), *each, self.engines)
+        ).format(words(f"outcome.{worst(counts)}"), len(self.summaries), *each, self.engines)
 
     @property
-    def left_out(self) -> list[StoredRun]:
+    def omitted_runs(self) -> list[StoredRun]:
         """The runs of the same days that are not in the dossier, reported to expose selective evidence."""
-        days, included = {scene.at(0).date() for scene in self.scenes}, {scene.stored.path for scene in self.scenes}
+        days, included = (
+            {summary.at(0).date() for summary in self.summaries},
+            {summary.stored.path for summary in self.summaries},
+        )
         return [run for run in self.stored if self.began(run).date() in days and run.path.resolve() not in included]
 
     @property
     def missing(self) -> set[str]:
         """The rehearsals that were planned together with these, and never began."""
-        runs = [*(scene.stored for scene in self.scenes), *self.left_out]
-        begun = {"{}: {}, {}".format(*rehearsal_of(run)).removesuffix(", ") for run in runs}
-        return {name for scene in self.scenes for name in scene.stored.run.get("wanted", ())} - begun
+        runs = [*(summary.stored for summary in self.summaries), *self.omitted_runs]
+        begun = {"{}: {}, {}".format(*rehearsal_key(run)).removesuffix(", ") for run in runs}
+        return {name for summary in self.summaries for name in summary.stored.run.get("wanted", ())} - begun
 
     def began(self, run: StoredRun) -> datetime:
         """Return a run's start in the servers' time zone."""
-        return started(run).astimezone(self.scenes[0].zone)
+        return start_time(run).astimezone(self.summaries[0].zone)
 
-    def last_time(self, scene: Scene) -> StoredRun | None:
+    def previous_run(self, summary: RunSummary) -> StoredRun | None:
         """Return the previous sealed run of the same rehearsal, or None."""
-        earlier = (run for run in reversed(self._same_rehearsal(scene)) if started(run) < started(scene.stored))
+        earlier = (
+            run for run in reversed(self._same_rehearsal(summary)) if start_time(run) < start_time(summary.stored)
+        )
         return next(self.sealed(earlier), None)
 
-    def mended_by(self, scene: Scene) -> StoredRun | None:
+    def mended_by(self, summary: RunSummary) -> StoredRun | None:
         """Return the first later sealed run of the same rehearsal with no finding and no looser limits."""
-        later = (run for run in self._same_rehearsal(scene) if started(run) > started(scene.stored))
-        return next((run for run in self.sealed(later) if _resolves_findings(run, scene)), None)
+        later = (run for run in self._same_rehearsal(summary) if start_time(run) > start_time(summary.stored))
+        return next((run for run in self.sealed(later) if _resolves_findings(run, summary)), None)
 
     def sealed(self, runs: Iterable[StoredRun]) -> Iterator[StoredRun]:
         """Yield the runs that have a trusted seal."""
-        return (run for run in runs if inspect(run.path).trusted())
+        return (run for run in runs if check_seal(run.path).trusted())
 
-    def _same_rehearsal(self, scene: Scene) -> list[StoredRun]:
-        same = (run for run in self.stored if rehearsal_of(run) == rehearsal_of(scene.stored))
-        return [run for run in same if drill_record(run.path).get("who") == scene.record.get("who")]
+    def _same_rehearsal(self, summary: RunSummary) -> list[StoredRun]:
+        same = (run for run in self.stored if rehearsal_key(run) == rehearsal_key(summary.stored))
+        return [run for run in same if drill_record(run.path).get("who") == summary.record.get("who")]
 
 
-def _signed_in(afternoon: Afternoon) -> Iterator[Participant]:
+def _signed_in(afternoon: ExerciseTimeline) -> Iterator[Participant]:
     for mark in afternoon.of("signed"):
         seat = mark.detail["department"]
         department = "" if seat in GROUPS else local(department_of(seat))
         yield Participant(name=mark.detail["who"], department=department, group=GROUPS.get(seat, "execution"))
 
 
-def _resolves_findings(run: StoredRun, scene: Scene) -> bool:
-    record, then, now = drill_record(run.path), scene.stored.run, run.run
-    flawed = record and (record["missed"] or record["early"] or record["standstill_s"] > (scene.limit or 0))
+def _resolves_findings(run: StoredRun, summary: RunSummary) -> bool:
+    record, then, now = drill_record(run.path), summary.stored.run, run.run
+    flawed = record and (record["missed"] or record["early"] or record["standstill_s"] > (summary.limit or 0))
     wider = any(now["limits"].get(name, 0) > most for name, most in then["limits"].items() if name.endswith("_s"))
-    shorter = set(scene.evidence.owed.procedure) - set(now.get("owed", {}).get("procedure", ()))
+    shorter = set(summary.run_data.required_steps.procedure) - set(now.get("owed", {}).get("procedure", ()))
     return outcome_of(run) is Outcome.PASS and not (flawed or wider or shorter)

@@ -7,30 +7,30 @@ from contextlib import suppress
 
 from lab.core.errors import CannotJudge
 from lab.core.text import COLON, Text
-from lab.results.checkers.exercise_timeline import OF_PEOPLE, REPAIR, Afternoon, Wait
-from lab.results.run_data import Mark, load_evidence
+from lab.results.checkers.exercise_timeline import HUMAN_PHASES, REPAIR, ExerciseTimeline, Wait
+from lab.results.run_data import Mark, load_run_data
 from lab.results.store import StoredRun
-from lab.training.dossier.figures import change_of_level
+from lab.training.dossier.figures import format_level_change
 from lab.training.dossier.form import Block, Heading, table
 from lab.training.dossier.wording import WORDING
-from lab.training.dossier.words import LINES, NONE, department_of, item_text, listed, words
+from lab.training.dossier.words import LINES, NONE, department_of, item_text, join_unique, words
 from lab.training.drills.words import duration
 
-MOST_FORMS = 12  # in a cell; the verdict names them all
+MAX_FORMS_SHOWN = 12  # in a cell; the verdict names them all
 
 
-def afternoon_of(run: StoredRun | None) -> Afternoon | None:
+def load_timeline(run: StoredRun | None) -> ExerciseTimeline | None:
     """Load an exercise's timeline. Return None if the run is missing, unreadable or not an exercise."""
     if run and "exercise" in run.run:
         with suppress(CannotJudge):
-            return Afternoon(load_evidence(run.path).timeline, run.run["exercise"])
+            return ExerciseTimeline(load_run_data(run.path).timeline, run.run["exercise"])
     return None
 
 
-def results(now: Afternoon, last: Afternoon | None, stored: set[str] | None = None) -> Iterator[Block]:
+def results(now: ExerciseTimeline, last: ExerciseTimeline | None, stored: set[str] | None = None) -> Iterator[Block]:
     """Yield tables of waits, staff response times and paper forms, compared with the `last` exercise.
 
-    For `stored`, see `Afternoon.forms`.
+    For `stored`, see `ExerciseTimeline.forms`.
     """
     if not (outages := [mark.detail["change"] for mark in now.of("outage")]):
         return
@@ -69,7 +69,7 @@ def results(now: Afternoon, last: Afternoon | None, stored: set[str] | None = No
         )
 
 
-def observations(now: Afternoon) -> Iterator[Block]:
+def observations(now: ExerciseTimeline) -> Iterator[Block]:
     """Yield the observers' checklists and notes, and the responses to the instructor's injects."""
     if ticks := now.ticks():
         rows = [
@@ -103,7 +103,7 @@ def observations(now: Afternoon) -> Iterator[Block]:
         )
 
 
-def feedback(now: Afternoon) -> Iterator[Block]:
+def feedback(now: ExerciseTimeline) -> Iterator[Block]:
     """Yield a table of each seat's latest feedback."""
     if last := {mark.name: mark for mark in now.of("feedback")}:
         rows = [(department_of(mark.detail["department"]), *mark.detail["said"]) for mark in last.values()]
@@ -113,23 +113,23 @@ def feedback(now: Afternoon) -> Iterator[Block]:
         )
 
 
-def told(mark: Mark) -> str:
+def describe_mark(mark: Mark) -> str:
     """Describe an exercise's timeline mark in one line; empty for kinds that are not listed."""
     if f"told.{mark.kind}" not in WORDING:
         return ""
     detail = {"department": "", "who": "", "said": "", **mark.detail}
-    who = listed([department_of(detail["department"]), detail["who"]], Text(" ", ""))
+    who = join_unique([department_of(detail["department"]), detail["who"]], Text(" ", ""))
     level = "end" if detail["change"][-1:] in ("", "3") else detail["change"][-1]
     line = words(f"told.{mark.kind}", who, words(f"level.{level}"))
-    return listed([line, detail["said"]], COLON)
+    return join_unique([line, detail["said"]], COLON)
 
 
 def _numbers(forms: list[str]) -> str:
     return (
-        listed(
+        join_unique(
             [
-                *forms[:MOST_FORMS],
-                Text("{} more", "另有 {} 张").format(len(forms) - MOST_FORMS) if forms[MOST_FORMS:] else "",
+                *forms[:MAX_FORMS_SHOWN],
+                Text("{} more", "另有 {} 张").format(len(forms) - MAX_FORMS_SHOWN) if forms[MAX_FORMS_SHOWN:] else "",
             ]
         )
         or NONE
@@ -142,8 +142,8 @@ def _waited(wait: Wait | None) -> str:
     return NONE if wait is None or wait.seconds is None else duration(wait.seconds)
 
 
-def _share(now: Afternoon, last: Afternoon | None, change: str) -> list[str]:
+def _share(now: ExerciseTimeline, last: ExerciseTimeline | None, change: str) -> list[str]:
     took = {phase.name: phase.end - phase.begin for phase in now.phases(change) if phase.end is not None}
-    figures = [*map(took.get, OF_PEOPLE), now.peoples_share(change), last.peoples_share(change) if last else None]
-    name = words("level.3") if change == REPAIR else change_of_level(change)
+    figures = [*map(took.get, HUMAN_PHASES), now.human_seconds(change), last.human_seconds(change) if last else None]
+    name = words("level.3") if change == REPAIR else format_level_change(change)
     return [name, *(NONE if figure is None else duration(figure) for figure in figures)]

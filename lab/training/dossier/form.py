@@ -12,9 +12,9 @@ from reportlab.graphics.barcode import qrencoder
 
 from lab.core.text import Text, local
 from lab.training.dossier.exercise import Exercise
-from lab.training.dossier.words import cells, listed, words
+from lab.training.dossier.words import join_unique, split_cells, words
 
-MOST_LINES = 15
+MAX_ROW_LINES = 15
 QR_MM = 45
 UNPRINTABLE = re.compile("[\x00-\x08\x0b-\x1f\x7f\ud800-\udfff\ufffe\uffff]")
 
@@ -39,8 +39,8 @@ class FormTable:
         """The printable rows, with tall ones split so that a page can break inside them."""
         for row in self.rows:
             lines = [printable(cell).split("\n") for cell in row]
-            for first in range(0, max(map(len, lines)), MOST_LINES):
-                label, *rest = ("\n".join(cell[first : first + MOST_LINES]) for cell in lines)
+            for first in range(0, max(map(len, lines)), MAX_ROW_LINES):
+                label, *rest = ("\n".join(cell[first : first + MAX_ROW_LINES]) for cell in lines)
                 yield printable(Text("{} (continued)", "{}（续）").format(row[0])) if first else label, *rest
 
 
@@ -97,26 +97,28 @@ def printable(text: str) -> str:
 
 def fields(names: Text, *values: str) -> FormTable:
     """Make a row for each of the `|`-separated names; those beyond the values get an empty line."""
-    labels = cells(names)
+    labels = split_cells(names)
     return FormTable((24, 76), [*zip(labels, [*values, *[""] * (len(labels) - len(values))], strict=True)])
 
 
 def table(columns: Text, widths: Sequence[int], rows: Iterable[Sequence[object]], blank: int = 0) -> FormTable:
     """Make a table with `|`-separated columns. Short rows end in empty cells. blank: further rows to write in."""
     every = [*rows, *[()] * blank]
-    return FormTable(widths, [[*map(str, row), *[""] * (len(widths) - len(row))] for row in every], cells(columns))
+    return FormTable(
+        widths, [[*map(str, row), *[""] * (len(widths) - len(row))] for row in every], split_cells(columns)
+    )
 
 
 def overview(exercise: Exercise) -> list[Block]:
     """Build the overview section shared by the forms of GB/T 38645-2020, annex A."""
-    details, procedures = exercise.details, listed(procedure.title for procedure in exercise.procedures)
+    details, procedures = exercise.details, join_unique(procedure.title for procedure in exercise.procedures)
     scenario = (
-        Text("{} runs: {}", "共 {} 场，涉及：{}").format(len(exercise.scenes), procedures)
-        if exercise.scenes[1:]
-        else exercise.scenes[0].title
+        Text("{} runs: {}", "共 {} 场，涉及：{}").format(len(exercise.summaries), procedures)
+        if exercise.summaries[1:]
+        else exercise.summaries[0].title
     )
     kind = words("kind.whole" if exercise.comprehensive else "kind.single")
-    departments = listed(person.department for person in exercise.people)
+    departments = join_unique(person.department for person in exercise.people)
     values = (exercise.period, details.place, words("purpose"), scenario, kind, details.department, departments)
     return [Heading(Text("Overview", "演练概要")), fields(words("overview.fields"), *values)]
 
@@ -124,5 +126,7 @@ def overview(exercise: Exercise) -> list[Block]:
 def signatures(roles: Text) -> FormTable:
     """Make a line to sign for each of the `|`-separated roles."""
     return table(
-        Text("Role|Name|Signature|Date", "签署栏|姓名|签名|日期"), (24, 24, 30, 22), [(role,) for role in cells(roles)]
+        Text("Role|Name|Signature|Date", "签署栏|姓名|签名|日期"),
+        (24, 24, 30, 22),
+        [(role,) for role in split_cells(roles)],
     )

@@ -11,8 +11,8 @@ from pathlib import Path
 from cryptography.hazmat.primitives.hashes import SM3, Hash
 
 from lab.core.text import Text
-from lab.results.seal.outline import parsed
-from lab.results.seal.runs import DRILL, ORIGINAL, SEALED, sha256
+from lab.results.seal.outline import parse_json_object
+from lab.results.seal.runs import DRILL, ORIGINAL, SEALED_FILES, sha256
 from lab.results.seal.signature import Key, signer, write_signed
 
 MANIFEST = "manifest.json"
@@ -30,7 +30,7 @@ def manifest_problems(folder: Path) -> Iterator[Text]:
     if not signer(folder / MANIFEST):
         yield Text("the manifest is missing, or does not match its signature", "文件清单缺失，或与其签名不符")
         return
-    listed, actual = parsed((folder / MANIFEST).read_bytes()), _digests(folder)
+    listed, actual = parse_json_object((folder / MANIFEST).read_bytes()), _digests(folder)
     for name in sorted(listed | actual):
         if name not in actual:
             yield Text(f"{name} is missing", f"{name} 缺失")
@@ -45,7 +45,7 @@ def records_digest(runs: Iterable[Path], key: str) -> str:
 
     It is the same in every dossier of these runs with this key. On a signed sheet, it binds even the key's holder.
     """
-    parts = [[_comparable(run / name) for name in (*SEALED, ORIGINAL, DRILL)] for run in runs]
+    parts = [[_comparable(run / name) for name in (*SEALED_FILES, ORIGINAL, DRILL)] for run in runs]
     return "-".join(textwrap.wrap(sha256(json.dumps([key, parts]).encode())[:32], 4))
 
 
@@ -53,7 +53,7 @@ def _comparable(path: Path) -> str:
     """Hash a file without what is random in each copy: the pseudonyms, and the hashes that depend on them."""
     content = path.read_bytes() if path.is_file() else b"missing"
     if derived := {"run.json": "digests", DRILL: "seal"}.get(path.name):
-        content = json.dumps({**parsed(content), derived: None}).encode()
+        content = json.dumps({**parse_json_object(content), derived: None}).encode()
     return sha256(RANDOM.sub(b"~", content))
 
 

@@ -10,38 +10,38 @@ from typing import get_args
 
 from lab.core.text import COLON, SEMICOLON, Text
 from lab.plan.catalogue import read_catalogue
-from lab.plan.clause import Hand, Kind
+from lab.plan.clause import Kind, ManualCommand
 from lab.plan.engine_note import NOTES
-from lab.results.seal.runs import LIMITS_OF_A_SEAL
+from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.verdict import Outcome
 from lab.training.dossier.details import Group
-from lab.training.dossier.due import by_procedure, next_date
+from lab.training.dossier.due import by_procedure, next_due_date
 from lab.training.dossier.exercise import Exercise
-from lab.training.dossier.exercise_results import told
+from lab.training.dossier.exercise_results import describe_mark
 from lab.training.dossier.figures import phases
 from lab.training.dossier.form import Block, Form, FormTable, Heading, fields, overview, signatures, table
-from lab.training.dossier.run_summary import Scene, fault_text, outcome_of
+from lab.training.dossier.run_summary import RunSummary, fault_text, outcome_of
 from lab.training.dossier.words import (
     LINES,
     NONE,
-    cells,
-    cited,
-    dated,
-    day,
-    listed,
+    format_clause_id,
+    format_date,
+    format_datetime,
+    format_seconds,
+    join_unique,
     question,
-    seconds,
     servers,
+    split_cells,
     without_ids,
     words,
 )
-from lab.training.drills.score import PASS
+from lab.training.drills.score import PASS_SCORE
 
 
 def cover(exercise: Exercise) -> Iterator[Block]:
     """Yield the cover page: scope, result, contents and disclaimers."""
-    details, others = exercise.details, exercise.left_out
-    hashes = listed(scene.evidence.run.get("plan_hash", "") for scene in exercise.scenes)
+    details, others = exercise.details, exercise.omitted_runs
+    hashes = join_unique(summary.run_data.run.get("plan_hash", "") for summary in exercise.summaries)
     red = sum(outcome_of(run) is not Outcome.PASS for run in others)
     where = (details.hospital, exercise.title, exercise.period, words("replica"), exercise.performers, exercise.engines)
     missing = (
@@ -51,7 +51,7 @@ def cover(exercise: Exercise) -> Iterator[Block]:
         if exercise.missing
         else ""
     )
-    result = listed(
+    result = join_unique(
         [
             exercise.result,
             missing,
@@ -78,7 +78,7 @@ def cover(exercise: Exercise) -> Iterator[Block]:
         exercise.signer,
         exercise.digest,
     )
-    yield LIMITS_OF_A_SEAL
+    yield SEAL_DISCLAIMER
     yield signatures(Text("Prepared by|Reviewed by|Approved by", "编制人|审核人|批准人（单位盖章）"))
     titles = [Form(f"{number:02}", ()).title for number in range(1, 13)]
     yield fields(
@@ -95,7 +95,7 @@ def cover(exercise: Exercise) -> Iterator[Block]:
         "measured.",
         "本档案于{} 根据封存记录事后生成。其中的计划、方案、评分和结论均为建议，签字后生效。空白栏由相关人"
         "员填写，“—”表示不适用或未测量。",
-    ).format(dated(exercise.made))
+    ).format(format_datetime(exercise.made))
     yield Text(
         "Editions consulted: GB/T 38645-2020 (annex A, in a public transcript), GB/T 22239-2019 (level 3, "
         "excerpts), GB/T 20988-2025 (table of contents), ISO 22301:2019 (clause titles), HIPAA, 45 CFR "
@@ -116,9 +116,9 @@ def yearly_plan(exercise: Exercise) -> Iterator[Block]:
         when = (
             Text("Due now; clauses without proof: {}", "尽快安排（{} 项条款无有效证据）").format(due)
             if due
-            else Text("By {}", "{}前").format(day(next_date(proofs, exercise.made.date())))
+            else Text("By {}", "{}前").format(format_date(next_due_date(proofs, exercise.made.date())))
         )
-        roles = listed(plan.roles[proof.clause.who] for proof in proofs if proof.clause.who != "automatic")
+        roles = join_unique(plan.roles[proof.clause.who] for proof in proofs if proof.clause.who != "automatic")
         purpose = Text("Test section {} ({} clauses)", "检验预案\n{}\n共 {} 项条款").format(
             proofs[0].clause.section, len(proofs)
         )
@@ -136,7 +136,7 @@ def yearly_plan(exercise: Exercise) -> Iterator[Block]:
     yield Text(
         "Proposed for the twelve months from {}. A proof lasts a year, unless the plan or the configuration changes.",
         "以下为{}起十二个月的建议安排。演练证据有效期一年，预案或配置变更后须重新演练。",
-    ).format(day(exercise.made))
+    ).format(format_date(exercise.made))
     yield table(
         Text(
             "No.|Exercise|Purpose|Type|Time|Departments|Arrangement|In the budget?",
@@ -154,15 +154,16 @@ def programme(exercise: Exercise) -> Iterator[Block]:
     yield from overview(exercise)
     yield Heading(Text("Teams, roles and duties", "参演团队构成（单位、角色、职责分工）"))
     members = {
-        group: listed(person.name for person in exercise.people if person.group == group) for group in get_args(Group)
+        group: join_unique(person.name for person in exercise.people if person.group == group)
+        for group in get_args(Group)
     }
     yield table(
         Text("Group|Duty (proposed)|Names", "组别|职责（建议）|人员"),
         (24, 42, 34),
-        [(*cells(words(f"group.{group}")), names) for group, names in members.items()],
+        [(*split_cells(words(f"group.{group}")), names) for group, names in members.items()],
     )
     yield Heading(Text("Content", "演练内容"))
-    scenes = LINES.join(scene.heading for scene in exercise.scenes)
+    summaries = LINES.join(summary.heading for summary in exercise.summaries)
     back = [
         procedure.title + COLON + without_ids(procedure.back_out)
         for procedure in exercise.procedures
@@ -178,13 +179,13 @@ def programme(exercise: Exercise) -> Iterator[Block]:
         words("programme.rules"),
         words("programme.abort"),
     )
-    yield fields(words("programme.fields"), "", "", scenes, *rules, LINES.join([words("programme.back"), *back]))
+    yield fields(words("programme.fields"), "", "", summaries, *rules, LINES.join([words("programme.back"), *back]))
     yield signatures(Text("Prepared by|Approved by", "编制人|批准人"))
 
 
-def support(exercise: Exercise) -> Iterator[Block]:
+def support_plan(exercise: Exercise) -> Iterator[Block]:
     """Yield the support plan (table A.3)."""
-    details, runs = exercise.details, [scene.evidence.run for scene in exercise.scenes]
+    details, runs = exercise.details, [summary.run_data.run for summary in exercise.summaries]
     yield fields(
         Text(
             "Subject|Scope|Needs|Purpose|Lead department|Supporting departments",
@@ -196,12 +197,12 @@ def support(exercise: Exercise) -> Iterator[Block]:
         "",
         details.department,
     )
-    machines = listed(
+    machines = join_unique(
         Text("A machine with {} processors and {} GiB of memory", "演练主机：{} 核处理器，{} GB 内存").format(*sizes)
         for run in runs
         if len(sizes := run.get("machine", "").split()[::2]) == 2
     )
-    commits = listed(
+    commits = join_unique(
         run.get("git", {}).get("commit", "")[:10]
         + (Text(", with local changes", "（含本地修改）") if run.get("git", {}).get("changed") else "")
         for run in runs
@@ -211,8 +212,8 @@ def support(exercise: Exercise) -> Iterator[Block]:
         'The machine checks of "lab doctor" are a precondition of starting the replica. The replica was '
         "healthy before {} of {} runs.",
         "主机自检通过后副本才能启动。共 {1} 场演练，其中 {0} 场开始前的环境检查正常。",
-    ).format(sum(healthy(scene, "before") for scene in exercise.scenes), len(runs))
-    people = listed(person.name for person in exercise.people if person.group in ("support", "technical"))
+    ).format(sum(healthy(summary, "before") for summary in exercise.summaries), len(runs))
+    people = join_unique(person.name for person in exercise.people if person.group in ("support", "technical"))
     yield fields(
         Text(
             "People|Funds|Rooms|Infrastructure|Communications|Technology|Safety|Checks",
@@ -235,7 +236,7 @@ def support(exercise: Exercise) -> Iterator[Block]:
     yield signatures(Text("Prepared by|Approved by", "编制人|批准人"))
 
 
-def scheme(exercise: Exercise) -> Iterator[Block]:
+def evaluation_scheme(exercise: Exercise) -> Iterator[Block]:
     """Yield the evaluation scheme (table A.4), with the limits that each run stored before its first fault."""
     yield fields(
         Text("Time|Place|Subject|Method", "评估时间|评估地点|评估对象|评估形式"),
@@ -252,8 +253,14 @@ def scheme(exercise: Exercise) -> Iterator[Block]:
     yield from evaluators(exercise)
     yield Heading(Text("Limits, fixed before each run", "限值（每场演练开始前确定）"))
     rows = [
-        (scene.number, scene.title, seconds(scene.limit), 0, listed(_further_limits(scene), SEMICOLON) or NONE)
-        for scene in exercise.scenes
+        (
+            summary.number,
+            summary.title,
+            format_seconds(summary.limit),
+            0,
+            join_unique(_further_limits(summary), SEMICOLON) or NONE,
+        )
+        for summary in exercise.summaries
     ]
     yield table(
         Text("Run|Scenario|Longest outage|Lost operations|Further limits", "场次|场景|中断时限|允许丢失笔数|其他限值"),
@@ -261,12 +268,12 @@ def scheme(exercise: Exercise) -> Iterator[Block]:
         rows,
     )
     criteria = defaultdict(list)
-    for scene in exercise.scenes:
-        for finding in scene.verdict.findings:
-            criteria[question(finding.checker)].append(str(scene.number))
+    for summary in exercise.summaries:
+        for finding in summary.verdict.findings:
+            criteria[question(finding.checker)].append(str(summary.number))
     yield Heading(Text("Criteria", "评估指标"))
     where = {
-        text: Text("all", "全部") if len(runs) == len(exercise.scenes) else listed(runs)
+        text: Text("all", "全部") if len(runs) == len(exercise.summaries) else join_unique(runs)
         for text, runs in criteria.items()
     }
     yield table(
@@ -280,9 +287,9 @@ def script(exercise: Exercise) -> Iterator[Block]:
     """Yield the script (table A.6): the steps of each run."""
     yield from overview(exercise)
     yield words("script.note")
-    for scene in exercise.scenes:
-        yield Heading(scene.heading)
-        yield table(words("script.columns"), (14, 8, 13, 22, 31, 12), _script(scene))
+    for summary in exercise.summaries:
+        yield Heading(summary.heading)
+        yield table(words("script.columns"), (14, 8, 13, 22, 31, 12), _script(summary))
 
 
 def evaluators(exercise: Exercise) -> tuple[Heading, FormTable]:
@@ -296,53 +303,80 @@ def evaluators(exercise: Exercise) -> tuple[Heading, FormTable]:
     )
 
 
-def healthy(scene: Scene, when: str) -> bool:
+def healthy(summary: RunSummary, when: str) -> bool:
     """Return whether all health checks passed `before` or `after` the run."""
-    return {mark.detail.get("healthy") for mark in scene.evidence.marks("steady") if mark.name == when} == {True}
+    return {mark.detail.get("healthy") for mark in summary.run_data.marks("steady") if mark.name == when} == {True}
 
 
-def _further_limits(scene: Scene) -> Iterator[str]:
-    if scene.stopped and not scene.record:
-        yield Text("stop during the procedure", "处置停机") + " " + seconds(scene.evidence.limits.planned_stop_s)
-    yield from (
-        words(f"phase.{timing.phase}") + " " + seconds(timing.wanted) for timing in phases(scene) if timing.wanted
-    )
-    if scene.drill:
-        yield Text("{} minutes allowed; pass mark {} of 100", "规定用时 {} 分钟；百分制，{} 分合格").format(
-            f"{scene.drill.par:g}", PASS
+def _further_limits(summary: RunSummary) -> Iterator[str]:
+    if summary.stopped and not summary.record:
+        yield (
+            Text("stop during the procedure", "处置停机") + " " + format_seconds(summary.run_data.limits.planned_stop_s)
         )
-    elif (plan := scene.evidence.run.get("plan_limits")) and scene.evidence.limits.rto_s != plan["rto_s"]:
+    yield from (
+        words(f"phase.{timing.phase}") + " " + format_seconds(timing.wanted)
+        for timing in phases(summary)
+        if timing.wanted
+    )
+    if summary.drill:
+        yield Text("{} minutes allowed; pass mark {} of 100", "规定用时 {} 分钟；百分制，{} 分合格").format(
+            f"{summary.drill.par:g}", PASS_SCORE
+        )
+    elif (plan := summary.run_data.run.get("plan_limits")) and summary.run_data.limits.rto_s != plan["rto_s"]:
         yield Text(
             "NOTE: not the plan's default limits (outage {})", "注意：与预案默认限值不同（默认中断时限 {}）"
-        ).format(seconds(scene.evidence.run["plan_limits"]["rto_s"]))
+        ).format(format_seconds(summary.run_data.run["plan_limits"]["rto_s"]))
 
 
-def _script(scene: Scene) -> Iterator[Sequence[str]]:
+def _script(summary: RunSummary) -> Iterator[Sequence[str]]:
     """Yield a run's script rows in time order. Steps without a time come last."""
-    clauses, zero = read_catalogue().clauses, min((mark.time for mark in scene.faults), default=0.0)
-    began, lab = {mark.clause: mark.time for mark in reversed(scene.steps)}, Text("the lab", "演练软件")
-    automatic = [name for name in scene.clauses if name in clauses and clauses[name].kind is Kind.AUTOMATIC]
-    rows = [(mark.time, True, [NONE, lab, fault_text(mark), *cells(words("script.inject"))]) for mark in scene.faults]
-    if scene.drill:
-        ticket = [NONE, scene.record["who"], scene.drill.ticket, words("script.solve"), words("script.passes", PASS)]
+    clauses, zero = read_catalogue().clauses, min((mark.time for mark in summary.faults), default=0.0)
+    began, lab = {mark.clause: mark.time for mark in reversed(summary.steps)}, Text("the lab", "演练软件")
+    automatic = [name for name in summary.clauses if name in clauses and clauses[name].kind is Kind.AUTOMATIC]
+    rows = [
+        (mark.time, True, [NONE, lab, fault_text(mark), *split_cells(words("script.inject"))])
+        for mark in summary.faults
+    ]
+    if summary.drill:
+        ticket = [
+            NONE,
+            summary.record["who"],
+            summary.drill.ticket,
+            words("script.solve"),
+            words("script.passes", PASS_SCORE),
+        ]
         rows.append((inf, False, ticket))
-    for mark in scene.afternoon.of("declared") if scene.afternoon else ():
-        rows.append((mark.time, True, [NONE, words("seat.command"), told(mark), NONE, words("script.in_turn")]))
-    for name in dict.fromkeys([*automatic, *scene.owed]):
-        rows.append((began.get(name, zero if name in automatic else inf), name in began, _step(scene, name)))
+    for mark in summary.afternoon.of("declared") if summary.afternoon else ():
+        rows.append(
+            (mark.time, True, [NONE, words("seat.command"), describe_mark(mark), NONE, words("script.in_turn")])
+        )
+    for name in dict.fromkeys([*automatic, *summary.required_steps]):
+        rows.append((began.get(name, zero if name in automatic else inf), name in began, _step(summary, name)))
     for time, recorded, (clause, *rest) in sorted(rows, key=lambda row: row[0]):
-        yield clause, seconds(round(time - zero)) if recorded else NONE, *rest
-    yield NONE, NONE, lab, words("script.compare"), NONE, words("script.back", seconds(scene.limit))
+        yield clause, format_seconds(round(time - zero)) if recorded else NONE, *rest
+    yield NONE, NONE, lab, words("script.compare"), NONE, words("script.back", format_seconds(summary.limit))
 
 
-def _step(scene: Scene, name: str) -> list[str]:
+def _step(summary: RunSummary, name: str) -> list[str]:
     clause = read_catalogue().clauses.get(name)
-    expected = "restorable" if name == scene.evidence.owed.backup else "in_turn" if name in scene.owed else "unaided"
+    expected = (
+        "restorable"
+        if name == summary.run_data.required_steps.backup
+        else "in_turn"
+        if name in summary.required_steps
+        else "unaided"
+    )
     commands = LINES.join(_commands(clause.hand if clause else ()))
-    return [cited(name), scene.who(name), scene.text(name), commands or NONE, words(f"script.{expected}")]
+    return [
+        format_clause_id(name),
+        summary.who(name),
+        summary.text(name),
+        commands or NONE,
+        words(f"script.{expected}"),
+    ]
 
 
-def _commands(commands: Sequence[Hand]) -> Iterator[str]:
+def _commands(commands: Sequence[ManualCommand]) -> Iterator[str]:
     for hosts, group in groupby(commands, lambda command: command.at):
         yield from [servers(hosts) + COLON] if hosts else []
         yield from (command.run or words(f"power.{command.power}") for command in group)

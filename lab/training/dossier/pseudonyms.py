@@ -15,18 +15,18 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import CannotJudge
-from lab.core.privacy import error_code, masked, without_passwords
+from lab.core.privacy import error_code, mask_identifiers, without_passwords
 from lab.core.text import SEMICOLON, Text
 from lab.results.checkers.judge import judge
 from lab.results.history import READ, HistoryWriter, read_ledger, records_written
-from lab.results.run_data import Evidence, digests, load_evidence
-from lab.results.seal.outline import differences, parsed
+from lab.results.run_data import RunData, digests, load_run_data
+from lab.results.seal.outline import differences, parse_json_object
 from lab.results.seal.runs import DRILL, ORIGINAL, SEAL, attach_drill, seal
 from lab.results.seal.signature import Key, fingerprint
-from lab.results.store import rejudge
+from lab.results.store import replace_verdict
 from lab.results.verdict import Verdict
 
-PERSONAL = {
+PERSONAL_FIELDS = {
     "name",
     "name_en",
     "pinyin",
@@ -40,9 +40,9 @@ PERSONAL = {
     "note",
     "request_hash",
 }
-IN_LOOKUPS = ("patient", "item", "department", "age")  # a lookup's names for values from `name` and `born_on`
+LOOKUP_ALIASES = ("patient", "item", "department", "age")  # a lookup's names for values from `name` and `born_on`
 FREE_TEXT = {"said", "evidence", "reasons", "problem", "assertion", "crash", "conflicts", "noted", "harm", "zh"}
-DATE = len("1958-04-16")
+DATE_LENGTH = len("1958-04-16")
 
 
 @dataclass
@@ -56,12 +56,12 @@ class Pseudonyms:
     def of(self, value: object) -> str:
         """Return a value's pseudonym. It has a date's length, because checkers cut birth dates from timestamps."""
         return self.known.setdefault(
-            str(value), f"~{hmac.digest(self._secret, str(value).encode(), 'sha256').hex()}"[:DATE]
+            str(value), f"~{hmac.digest(self._secret, str(value).encode(), 'sha256').hex()}"[:DATE_LENGTH]
         )
 
     def data(self, value: Any, name: str = "", *, everything: bool = False) -> Any:
         """Pseudonymise the personal fields of nested data; with `everything`, all values."""
-        everything = everything or name in PERSONAL
+        everything = everything or name in PERSONAL_FIELDS
         if isinstance(value, dict):
             return {key: self.data(part, key, everything=everything) for key, part in value.items()}
         if isinstance(value, list):
@@ -69,7 +69,7 @@ class Pseudonyms:
         if value and (everything or name in self.aliases):
             return self.of(value)
         if value and name == "born_on":
-            return self.of(str(value)[:DATE]) + str(value)[DATE:]
+            return self.of(str(value)[:DATE_LENGTH]) + str(value)[DATE_LENGTH:]
         if name == "answer" and str(value).startswith("{"):  # a column that holds JSON, or a participant's text
             try:
                 return json.dumps(self.data(json.loads(value)))
@@ -77,15 +77,15 @@ class Pseudonyms:
                 return self.of(value)
         return value
 
-    def prose(self, value: Any, *, free: bool = False) -> Any:
+    def replace_in_text(self, value: Any, *, free: bool = False) -> Any:
         """Replace known personal values in the free-text fields of nested data."""
         if isinstance(value, dict):
             return {
-                self.prose(key, free=free): self.prose(part, free=free or key in FREE_TEXT)
+                self.replace_in_text(key, free=free): self.replace_in_text(part, free=free or key in FREE_TEXT)
                 for key, part in value.items()
             }
         if isinstance(value, list):
-            return [self.prose(part, free=free) for part in value]
+            return [self.replace_in_text(part, free=free) for part in value]
         if not (free and isinstance(value, str)):
             return value
         quoted = (
@@ -95,32 +95,32 @@ class Pseudonyms:
         )
         for original in sorted(quoted, key=len, reverse=True):
             value = re.sub(rf"(?a)(?<!\w){re.escape(original)}(?!\w)", self.known[original], value)
-        return masked(value)
+        return mask_identifiers(value)
 
 
-def copy_run(source: Path, copy: Path, key: Key) -> tuple[Evidence, Verdict]:
+def copy_run(source: Path, copy: Path, key: Key) -> tuple[RunData, Verdict]:
     """Write, judge and seal a pseudonymised copy of a sealed run, including the original's seal.
 
     Raise CannotJudge if the copy gets a different verdict.
     """
     copy.mkdir(parents=True)
-    names, run = Pseudonyms(), parsed((source / "run.json").read_bytes())
+    names, run = Pseudonyms(), parse_json_object((source / "run.json").read_bytes())
     _copy_ledger(source / "history.jsonl", copy / "history.jsonl", names, own_site=bool(run.get("site")))
     _copy_files(source, copy, names)
-    run = names.prose(run) | {"signer": fingerprint(key.public_key()), "site": Path(run.get("site", "")).name}
+    run = names.replace_in_text(run) | {"signer": fingerprint(key.public_key()), "site": Path(run.get("site", "")).name}
     _write(copy / "run.json", run | {"digests": digests(copy, run)})
-    evidence = load_evidence(copy)
-    rejudge(copy, verdict := judge(evidence))
+    run_data = load_run_data(copy)
+    replace_verdict(copy, verdict := judge(run_data))
     seal(copy, key)
     _require_the_same(source, copy)
     if (source / DRILL).exists():
-        attach_drill(copy, _drill(parsed((source / DRILL).read_bytes()), names), key)
-    return evidence, verdict
+        attach_drill(copy, _drill(parse_json_object((source / DRILL).read_bytes()), names), key)
+    return run_data, verdict
 
 
 def _copy_ledger(source: Path, copy: Path, names: Pseudonyms, *, own_site: bool) -> None:
     """Pseudonymise the ledger. Keep its declared record count, so that an incomplete one stays incomplete."""
-    writer, in_lookups = HistoryWriter(copy), replace(names, aliases=IN_LOOKUPS)
+    writer, in_lookups = HistoryWriter(copy), replace(names, aliases=LOOKUP_ALIASES)
     for record in read_ledger(source):
         pseudonyms = in_lookups if record.operation == READ else names
         request, response = pseudonyms.data([record.request, record.response], everything=own_site)
@@ -139,8 +139,8 @@ def _copy_files(source: Path, copy: Path, names: Pseudonyms) -> None:
     }
     cleaned = {
         "state.json": names.data,
-        "final.json": lambda rows: names.prose(names.data(rows)),
-        "timeline.json": names.prose,
+        "final.json": lambda rows: names.replace_in_text(names.data(rows)),
+        "timeline.json": names.replace_in_text,
     }
     for name in (name for name in (*whole, *cleaned) if (source / name).exists()):
         if name in whole:
@@ -152,14 +152,16 @@ def _copy_files(source: Path, copy: Path, names: Pseudonyms) -> None:
 def _drill(record: dict[str, Any], names: Pseudonyms) -> dict[str, Any]:
     """Pseudonymise a drill's register entry, but keep the trainee's name."""
     events = [
-        [at, kind, where, without_passwords(names.prose(what, free=True)) if kind == "typed" else what]
+        [at, kind, where, without_passwords(names.replace_in_text(what, free=True)) if kind == "typed" else what]
         for at, kind, where, what in record["events"]
     ]
-    return {**names.prose(record), "events": events, "run": ""}
+    return {**names.replace_in_text(record), "events": events, "run": ""}
 
 
 def _require_the_same(source: Path, copy: Path) -> None:
-    if other := [*differences(*(parsed((copy / name).read_bytes())["outline"] for name in (ORIGINAL, SEAL)))]:
+    if other := [
+        *differences(*(parse_json_object((copy / name).read_bytes())["outline"] for name in (ORIGINAL, SEAL)))
+    ]:
         raise CannotJudge(
             Text("Judged again, the run gets another verdict", "重新评判的结论与封存的不同"),
             where=f"{source}: " + SEMICOLON.join(other),

@@ -10,30 +10,30 @@ from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.procedure import OFFLINE_DECISION
 from lab.results.run_data import Mark
-from lab.results.seal.runs import LIMITS_OF_A_SEAL
+from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.training.dossier import exercise_results
 from lab.training.dossier.exercise import Exercise
-from lab.training.dossier.figures import change_of_level, lost_money
+from lab.training.dossier.figures import format_level_change, lost_money
 from lab.training.dossier.form import Block, Heading, fields, overview, signatures, table
 from lab.training.dossier.plan_forms import healthy
-from lab.training.dossier.run_summary import Scene, fault_text
+from lab.training.dossier.run_summary import RunSummary, fault_text
 from lab.training.dossier.words import (
     LINES,
     NONE,
-    cells,
-    cited,
-    dated,
-    listed,
-    name_of,
-    seconds,
+    display_name,
+    format_clause_id,
+    format_datetime,
+    format_seconds,
+    join_unique,
     servers,
+    split_cells,
     with_servers,
     words,
 )
-from lab.training.drills.words import told
+from lab.training.drills.words import describe_event
 
 SIGN_IN_LINES = 14
-MOST_LETTERS = 300  # of a typed command; shell.txt has all of it
+MAX_COMMAND_CHARS = 300  # of a typed command; shell.txt has all of it
 
 
 def sign_in(exercise: Exercise) -> Iterator[Block]:
@@ -45,8 +45,10 @@ def sign_in(exercise: Exercise) -> Iterator[Block]:
         "By signing, I confirm that I attended, and that the fingerprint and digest above are those shown on "
         "the screen. {}",
         "签名即确认本人到场，且上述指纹和摘要值与屏幕显示一致。{}",
-    ).format(LIMITS_OF_A_SEAL)
-    rows = [(person.name, person.department, cells(words(f"group.{person.group}"))[0]) for person in exercise.people]
+    ).format(SEAL_DISCLAIMER)
+    rows = [
+        (person.name, person.department, split_cells(words(f"group.{person.group}"))[0]) for person in exercise.people
+    ]
     yield table(
         Text("Name|Department|Role|In|Out|Signature", "姓名|科室|角色|签到时间|签退时间|签名"),
         (16, 20, 18, 12, 12, 22),
@@ -68,16 +70,18 @@ def incidents(exercise: Exercise) -> Iterator[Block]:
         ),
         exercise.details.hospital,
     )
-    for scene in exercise.scenes:
-        yield Heading(scene.heading)
+    for summary in exercise.summaries:
+        yield Heading(summary.heading)
         when = (
-            Text("{}, on the replica", "{}，副本（仿真环境）").format(dated(scene.at(scene.faults[0].time)))
-            if scene.faults
+            Text("{}, on the replica", "{}，副本（仿真环境）").format(
+                format_datetime(summary.at(summary.faults[0].time))
+            )
+            if summary.faults
             else NONE
         )
-        story = _log(scene, steps=False) or [NONE]
+        story = _log(summary, steps=False) or [NONE]
         cause = Text("Injected for the exercise: {}", "演练注入的故障：{}").format(
-            listed(map(fault_text, scene.faults), SEMICOLON) or NONE
+            join_unique(map(fault_text, summary.faults), SEMICOLON) or NONE
         )
         yield fields(
             Text(
@@ -89,9 +93,9 @@ def incidents(exercise: Exercise) -> Iterator[Block]:
             "",
             when,
             LINES.join(story),
-            _impact(scene),
+            _impact(summary),
             cause,
-            _measures(scene),
+            _measures(summary),
         )
 
 
@@ -101,25 +105,25 @@ def record(exercise: Exercise) -> Iterator[Block]:
     yield Text("Means of recording: text, logged automatically. {}", "记录手段：文字（软件自动记录）。{}").format(
         exercise.performers
     )
-    for scene in exercise.scenes:
-        yield Heading(scene.heading)
+    for summary in exercise.summaries:
+        yield Heading(summary.heading)
         yield table(
             Text(
                 "Phase|From, to|Course of the exercise|Participants' performance|Deviations and their handling",
                 "演练阶段|起止时间|演练过程控制情况|参演人员表现|意外情况及其处置",
             ),
             (12, 10, 48, 14, 16),
-            _phases(scene),
+            _phases(summary),
         )
-        yield from exercise_results.observations(scene.afternoon) if scene.afternoon else ()
+        yield from exercise_results.observations(summary.afternoon) if summary.afternoon else ()
     yield signatures(Text("Recorded by", "记录人"))
 
 
-def _impact(scene: Scene) -> str:
+def _impact(summary: RunSummary) -> str:
     failed, figures, money = (
-        [attempt for attempt in attempts(scene.evidence.history) if attempt.bad],
-        scene.verdict.figures,
-        lost_money(scene),
+        [attempt for attempt in attempts(summary.run_data.history) if attempt.bad],
+        summary.verdict.figures,
+        lost_money(summary),
     )
     whom = Text("Desks using: {}; operations held up: {}", "使用{}的窗口共 {} 笔业务受阻").format(
         servers(sorted(attempt.server for attempt in failed)), len({attempt.key for attempt in failed})
@@ -127,19 +131,19 @@ def _impact(scene: Scene) -> str:
     lines = [
         whom if failed else Text("No request failed at any desk", "各窗口均无请求失败"),
         Text("no recovery was measured", "未测得业务恢复")
-        if scene.outage is None
-        else Text("longest outage {}", "最长中断 {}").format(seconds(scene.outage)),
+        if summary.outage is None
+        else Text("longest outage {}", "最长中断 {}").format(format_seconds(summary.outage)),
     ]
     lines += (
         [
             Text("main system stopped for a further {} during the procedure", "处置期间主系统另停机 {}").format(
-                seconds(scene.stopped)
+                format_seconds(summary.stopped)
             )
         ]
-        if scene.stopped
+        if summary.stopped
         else []
     )
-    lines += [SIMULATED] if scene.stopped or figures.get("simulated") else []
+    lines += [SIMULATED] if summary.stopped or figures.get("simulated") else []
     lines += (
         []
         if figures["lost"] is None
@@ -154,97 +158,99 @@ def _impact(scene: Scene) -> str:
     )
 
 
-def _measures(scene: Scene) -> str:
-    done = listed(cited(mark.clause) for mark in scene.steps if mark.detail.get("status") == "ok")
+def _measures(summary: RunSummary) -> str:
+    done = join_unique(format_clause_id(mark.clause) for mark in summary.steps if mark.detail.get("status") == "ok")
     by = (
         Text("Steps performed: {}.", "已执行预案步骤：{}。").format(done)
         if done
         else Text("No manual step of the plan was performed.", "未执行人工处置步骤。")
     )
-    if scene.afternoon:
-        declared = map(exercise_results.told, scene.afternoon.of("declared"))
-        by = Text("{}.", "{}。").format(listed(declared, SEMICOLON) or NONE)
+    if summary.afternoon:
+        declared = map(exercise_results.describe_mark, summary.afternoon.of("declared"))
+        by = Text("{}.", "{}。").format(join_unique(declared, SEMICOLON) or NONE)
     return Text("{} Result: {}.", "{}结论：{}。").format(
-        words("by.trainee", scene.record["who"]) if scene.record else by, words(f"outcome.{scene.outcome}")
+        words("by.trainee", summary.record["who"]) if summary.record else by, words(f"outcome.{summary.outcome}")
     )
 
 
-def _phases(scene: Scene) -> Iterator[Sequence[str]]:
-    evidence, names = (
-        scene.evidence,
-        cells(Text("Preparation|Execution|End|Recovery", "系统准备及启动|演练执行|演练结束与终止|系统恢复")),
+def _phases(summary: RunSummary) -> Iterator[Sequence[str]]:
+    run_data, names = (
+        summary.run_data,
+        split_cells(Text("Preparation|Execution|End|Recovery", "系统准备及启动|演练执行|演练结束与终止|系统恢复")),
     )
-    acts = [mark for mark in evidence.timeline if _describe_mark(scene, mark) or mark.kind in ("entered", "feedback")]
-    begin = min((mark.time for mark in acts), default=evidence.end)
-    end = max([begin, *(mark.end for mark in acts), scene.record.get("at", 0) - scene.at(0).timestamp()])
-    broken_off = bool(scene.verdict.finding("completed") or scene.verdict.finding("assertions"))
-    ending = "record.broken_off" if broken_off or (scene.record and not scene.record["solved"]) else "record.ended"
+    acts = [mark for mark in run_data.timeline if _describe_mark(summary, mark) or mark.kind in ("entered", "feedback")]
+    begin = min((mark.time for mark in acts), default=run_data.end)
+    end = max([begin, *(mark.end for mark in acts), summary.record.get("at", 0) - summary.at(0).timestamp()])
+    broken_off = bool(summary.verdict.finding("completed") or summary.verdict.finding("assertions"))
+    ending = "record.broken_off" if broken_off or (summary.record and not summary.record["solved"]) else "record.ended"
     mark = (
         Text("{}: {} points; hints: {}", "{}：{} 分，提示 {} 次").format(
-            scene.record["who"], scene.record["points"], scene.record["hints"]
+            summary.record["who"], summary.record["points"], summary.record["hints"]
         )
-        if scene.record
+        if summary.record
         else ""
     )
-    yield names[0], _span(scene, 0, begin), words("record.ready" if healthy(scene, "before") else "record.unready")
+    yield names[0], _span(summary, 0, begin), words("record.ready" if healthy(summary, "before") else "record.unready")
     yield (
         names[1],
-        _span(scene, begin, end),
-        LINES.join(_log(scene, steps=True)),
+        _span(summary, begin, end),
+        LINES.join(_log(summary, steps=True)),
         mark,
-        LINES.join(text for text, _ in scene.findings),
+        LINES.join(text for text, _ in summary.findings),
     )
-    yield names[2], f"{scene.at(end):%H:%M:%S}", words(ending)
+    yield names[2], f"{summary.at(end):%H:%M:%S}", words(ending)
     yield (
         names[3],
-        _span(scene, end, evidence.end),
-        words("record.well" if healthy(scene, "after") else "record.unwell"),
+        _span(summary, end, run_data.end),
+        words("record.well" if healthy(summary, "after") else "record.unwell"),
     )
 
 
-def _span(scene: Scene, begin: float, end: float) -> str:
-    return f"{scene.at(begin):%H:%M:%S}\n{scene.at(end):%H:%M:%S}"
+def _span(summary: RunSummary, begin: float, end: float) -> str:
+    return f"{summary.at(begin):%H:%M:%S}\n{summary.at(end):%H:%M:%S}"
 
 
-def _log(scene: Scene, *, steps: bool) -> list[str]:
+def _log(summary: RunSummary, *, steps: bool) -> list[str]:
     """Return a run's events as timestamped lines; with `steps`, also every step and command."""
-    marks = [mark for mark in scene.evidence.timeline if mark.kind != "step" or (steps and mark in scene.steps)]
+    marks = [mark for mark in summary.run_data.timeline if mark.kind != "step" or (steps and mark in summary.steps)]
     marks = [mark for mark in marks if steps or mark.kind not in ("typed", "reported")]
-    lines = [(scene.at(mark.time), _describe_mark(scene, mark)) for mark in marks]
-    for event in scene.events:
+    lines = [(summary.at(mark.time), _describe_mark(summary, mark)) for mark in marks]
+    for event in summary.events:
         if event.kind != "fault" and (steps or event.kind not in ("typed", "hint", "looked")):
             typed = Text("typed on {}: {}", "在{}上执行：{}").format(
-                name_of("host", event.where), event.what[:MOST_LETTERS]
+                display_name("host", event.where), event.what[:MAX_COMMAND_CHARS]
             )
             lines.append(
                 (
-                    datetime.fromtimestamp(event.at, scene.zone),
-                    typed if event.kind == "typed" else with_servers(told(event)),
+                    datetime.fromtimestamp(event.at, summary.zone),
+                    typed if event.kind == "typed" else with_servers(describe_event(event)),
                 )
             )
     return [f"{at:%H:%M:%S} " + text for at, text in sorted(lines, key=lambda line: line[0]) if text]
 
 
-def _describe_mark(scene: Scene, mark: Mark) -> str:
+def _describe_mark(summary: RunSummary, mark: Mark) -> str:
     if mark.kind in ("fault", "loss"):
         return fault_text(mark)
     if mark.kind == "step":
         how = "step.ok" if mark.detail.get("status") == "ok" else "step.failed"
-        return words(how, cited(mark.clause), scene.who(mark.clause), seconds(round(mark.end - mark.time, 1)))
+        return words(
+            how, format_clause_id(mark.clause), summary.who(mark.clause), format_seconds(round(mark.end - mark.time, 1))
+        )
     if mark.kind == "typed":
         return Text("typed on {}: {}", "在{}上执行：{}").format(
-            name_of("host", mark.detail["host"]), mark.detail["said"][:MOST_LETTERS]
+            display_name("host", mark.detail["host"]), mark.detail["said"][:MAX_COMMAND_CHARS]
         )
-    if scene.afternoon and "change" in mark.detail:
-        return exercise_results.told(mark)
+    if summary.afternoon and "change" in mark.detail:
+        return exercise_results.describe_mark(mark)
     if mark.kind == "phase" and mark.name in ("declare", "return"):
-        return change_of_level(mark.detail["change"]) + COLON + words(f"phase.{mark.name}")
+        return format_level_change(mark.detail["change"]) + COLON + words(f"phase.{mark.name}")
     if mark.kind == "decision":
         return words("decided.desktop" if mark.name == OFFLINE_DECISION else "decided.emergency")
     if mark.kind == "address_change":
         return words("mark.address_change", servers([mark.detail["desks_of"]]), servers([mark.detail["to"]]))
     if mark.kind == "night":
         return words("night.failed" if mark.detail.get("failed") else "night.ok")
-    if mark.kind in ("detected", "fenced", "takeover", "restore") or (mark.kind == "heal" and not scene.record):
+    if mark.kind in ("detected", "fenced", "takeover", "restore") or (mark.kind == "heal" and not summary.record):
         return words(f"mark.{mark.kind}", servers(str(mark.detail.get("to") or mark.detail.get("host")).split(", ")))
     return ""

@@ -13,26 +13,36 @@ from lab.core.errors import BadInput
 from lab.core.text import COLON, SEMICOLON, Text
 from lab.plan.catalogue import read_catalogue
 from lab.replica.faults.catalogue import fault_title
-from lab.results.checkers.exercise_timeline import Afternoon
-from lab.results.run_data import Evidence, Mark
-from lab.results.seal.outline import parsed
+from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.run_data import Mark, RunData
+from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import DRILL
 from lab.results.store import StoredRun
 from lab.results.verdict import Finding, Outcome, Verdict
-from lab.training.dossier.selection import started
-from lab.training.dossier.words import NONE, cited, department_of, item_text, listed, question, seconds, servers, words
+from lab.training.dossier.selection import start_time
+from lab.training.dossier.words import (
+    NONE,
+    department_of,
+    format_clause_id,
+    format_seconds,
+    item_text,
+    join_unique,
+    question,
+    servers,
+    words,
+)
 from lab.training.drills.drill import Drill, drill_named
-from lab.training.drills.state import Event, unpacked
+from lab.training.drills.state import Event, from_bilingual_json
 
 
 @dataclass(frozen=True)
-class Scene:
-    """One run in a dossier, numbered from 1. `evidence` and `verdict` are from the pseudonymised `copy`."""
+class RunSummary:
+    """One run in a dossier, numbered from 1. `run_data` and `verdict` are from the pseudonymised `copy`."""
 
     number: int
     stored: StoredRun
     copy: Path
-    evidence: Evidence
+    run_data: RunData
     verdict: Verdict
     zone: tzinfo
 
@@ -49,10 +59,10 @@ class Scene:
         return None
 
     @cached_property
-    def afternoon(self) -> Afternoon | None:
+    def afternoon(self) -> ExerciseTimeline | None:
         """What the people of an exercise did; None for a rehearsal or a drill."""
-        setting = self.evidence.run.get("exercise")
-        return Afternoon(self.evidence.timeline, setting) if setting else None
+        setting = self.run_data.run.get("exercise")
+        return ExerciseTimeline(self.run_data.timeline, setting) if setting else None
 
     @property
     def events(self) -> list[Event]:
@@ -67,31 +77,31 @@ class Scene:
     @property
     def faults(self) -> list[Mark]:
         """The timeline marks of the injected faults, in order."""
-        return [mark for mark in self.evidence.timeline if mark.kind in ("fault", "loss")]
+        return [mark for mark in self.run_data.timeline if mark.kind in ("fault", "loss")]
 
     @property
     def steps(self) -> list[Mark]:
         """The timeline marks of the runbook steps that were not skipped."""
-        return [mark for mark in self.evidence.marks("step") if mark.detail.get("status") != "skipped"]
+        return [mark for mark in self.run_data.marks("step") if mark.detail.get("status") != "skipped"]
 
     @property
-    def owed(self) -> list[str]:
+    def required_steps(self) -> list[str]:
         """The clause ids of the run's required steps."""
         drill_steps = [step.clause for step in self.drill.steps] if self.drill else []
-        return [*self.evidence.owed.procedure, *self.evidence.owed.inside, *drill_steps]
+        return [*self.run_data.required_steps.procedure, *self.run_data.required_steps.inside, *drill_steps]
 
     @property
     def clauses(self) -> list[str]:
         """The ids of all clauses that the run was meant to test."""
-        return list(dict.fromkeys([*self.evidence.run.get("clauses", ()), *self.owed]))
+        return list(dict.fromkeys([*self.run_data.run.get("clauses", ()), *self.required_steps]))
 
     @cached_property
     def title(self) -> Text:
         """The procedure's title and the fault that triggered it."""
         title = read_catalogue().title(self.verdict.procedure)
         cause = fault_text(self.faults[0]) if self.faults else ""
-        escalates = self.evidence.owed.inside or (self.afternoon and self.evidence.marks("loss"))
-        return listed([title, cause + Text(", then escalation", "，随后事件升级") if escalates else cause], COLON)
+        escalates = self.run_data.required_steps.inside or (self.afternoon and self.run_data.marks("loss"))
+        return join_unique([title, cause + Text(", then escalation", "，随后事件升级") if escalates else cause], COLON)
 
     @property
     def heading(self) -> Text:
@@ -108,8 +118,8 @@ class Scene:
     def limit(self) -> float | None:
         """The allowed outage (RTO) in seconds."""
         if self.record:
-            return self.drill.allowed_s if self.drill else None
-        return self.verdict.figures.get("outage_limit_s") or self.evidence.limits.rto_s
+            return self.drill.allowed_outage_s if self.drill else None
+        return self.verdict.figures.get("outage_limit_s") or self.run_data.limits.rto_s
 
     @property
     def stopped(self) -> float | None:
@@ -123,7 +133,7 @@ class Scene:
 
     def at(self, time: float) -> datetime:
         """Convert seconds since the run's start to the servers' local time."""
-        return (started(self.stored) + timedelta(seconds=time)).astimezone(self.zone)
+        return (start_time(self.stored) + timedelta(seconds=time)).astimezone(self.zone)
 
     def text(self, clause: str) -> str:
         """Return a clause's text as it was at the time of the run."""
@@ -148,7 +158,7 @@ class Scene:
             for item in red
         ]
         problems += [
-            (words(kind, self.text(item)), cited(item))
+            (words(kind, self.text(item)), format_clause_id(item))
             for kind in ("missed", "early")
             for item in self.record.get(kind, ())
         ]
@@ -175,7 +185,7 @@ class Scene:
             problems.append(
                 (
                     Text("The desks were down for {}; allowed: {}", "窗口中断 {}，超过时限 {}").format(
-                        seconds(self.outage), seconds(self.limit)
+                        format_seconds(self.outage), format_seconds(self.limit)
                     ),
                     self._checked_by(""),
                 )
@@ -193,12 +203,14 @@ class Scene:
             for procedure in read_catalogue().procedures.values()
             for clause, names in procedure.checks.items()
         }
-        concerned = listed(cited(clause) for clause in self.clauses if checker in checks.get(clause, ()))
+        concerned = join_unique(
+            format_clause_id(clause) for clause in self.clauses if checker in checks.get(clause, ())
+        )
         return concerned or self.verdict.procedure.partition("-")[0]
 
 
 def _cited_item(item: str) -> str:
-    return cited(item) if item in read_catalogue().clauses else NONE
+    return format_clause_id(item) if item in read_catalogue().clauses else NONE
 
 
 def fault_text(mark: Mark) -> Text:
@@ -211,7 +223,7 @@ def fault_text(mark: Mark) -> Text:
 def drill_record(run: Path) -> dict[str, Any]:
     """Read a drill's sealed register entry; empty for a rehearsal."""
     with suppress(FileNotFoundError, ValueError):
-        return unpacked((run / DRILL).read_bytes())
+        return from_bilingual_json((run / DRILL).read_bytes())
     return {}
 
 
@@ -224,4 +236,4 @@ def outcome_of(run: StoredRun) -> Outcome:
 
 def plan_of(run: Path) -> dict[str, Any]:
     """Read the plan's wording as stored at the start of the run."""
-    return parsed((run / "plan.json").read_bytes()) if (run / "plan.json").exists() else {}
+    return parse_json_object((run / "plan.json").read_bytes()) if (run / "plan.json").exists() else {}

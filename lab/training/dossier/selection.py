@@ -12,14 +12,14 @@ from lab.core.settings import runs_root
 from lab.core.text import Text
 from lab.results.checkers.checker import CHANGE, DRILL, SOAK
 from lab.results.seal import runs as sealed
-from lab.results.seal.outline import parsed
+from lab.results.seal.outline import parse_json_object
 from lab.results.store import FINISHED, StoredRun, find_run, runs_below, stored_verdict
 
-BREAK = timedelta(minutes=15)  # runs that begin closer together are of one day, even across midnight
+SAME_DAY_GAP = timedelta(minutes=15)  # runs that begin closer together are of one day, even across midnight
 REHEARSE = Text("Run `lab rehearse`", "请运行 `lab rehearse`")
 
 
-def started(run: StoredRun) -> datetime:
+def start_time(run: StoredRun) -> datetime:
     """Return a run's start time, or 1970 if run.json has none."""
     with suppress(ValueError):
         return datetime.fromisoformat(str(run.run.get("started"))).astimezone(UTC)
@@ -29,7 +29,7 @@ def started(run: StoredRun) -> datetime:
 def zone_of(run: StoredRun) -> timezone:
     """Return the servers' time zone, or UTC if the run did not record it."""
     state = run.path / "state.json"
-    return timezone(timedelta(seconds=parsed(state.read_bytes()).get("zone", 0) if state.exists() else 0))
+    return timezone(timedelta(seconds=parse_json_object(state.read_bytes()).get("zone", 0) if state.exists() else 0))
 
 
 def all_exercises() -> list[StoredRun]:
@@ -37,7 +37,7 @@ def all_exercises() -> list[StoredRun]:
     drills = [run for run in runs_below(runs_root() / "drills") if _had_people(run)]
     return sorted(
         (run for run in [*runs_below(runs_root()), *drills] if run.run.get("purpose") not in (CHANGE, SOAK)),
-        key=started,
+        key=start_time,
     )
 
 
@@ -54,29 +54,31 @@ def exercise_before(run: Mapping[str, Any]) -> StoredRun | None:
     )
 
 
-def named(names: Sequence[str]) -> list[StoredRun]:
+def select_by_name(names: Sequence[str]) -> list[StoredRun]:
     """Return the named runs, or else the newest. Raise BadInput unless all have an intact, trusted seal."""
     paths = dict.fromkeys(map(find_run, names)) or [_finished()[-1].path]
-    runs = [StoredRun(path, parsed((path / "run.json").read_bytes()), stored_verdict(path)) for path in paths]
+    runs = [
+        StoredRun(path, parse_json_object((path / "run.json").read_bytes()), stored_verdict(path)) for path in paths
+    ]
     for run in runs:
         _require_seal(run)
-    return sorted(runs, key=started)
+    return sorted(runs, key=start_time)
 
 
-def of_a_day(wanted: date | None) -> list[StoredRun]:
-    """Return all sealed runs of a day in server time (default: the last day). Raise BadInput as `named` does."""
+def select_by_day(wanted: date | None) -> list[StoredRun]:
+    """Return a day's sealed runs, in server time (default: the last day). Raise BadInput as `select_by_name` does."""
     runs = _finished()
     zone = zone_of(runs[-1])
-    chosen = wanted or started(runs[-1]).astimezone(zone).date()
-    day = [run for run in runs if started(run).astimezone(zone).date() == chosen]
+    chosen = wanted or start_time(runs[-1]).astimezone(zone).date()
+    day = [run for run in runs if start_time(run).astimezone(zone).date() == chosen]
     if not day:
         todo = Text("`lab report --list` lists the runs", "`lab report --list` 列出全部演练")
         raise BadInput(Text(f"No run on {chosen}", f"{chosen} 没有演练"), where=str(runs_root()), todo=todo)
     for run in reversed(runs[: runs.index(day[0])]):
-        if started(day[0]) - started(run) < BREAK:
+        if start_time(day[0]) - start_time(run) < SAME_DAY_GAP:
             day.insert(0, run)
-    with_seal = [run for run in day if sealed.inspect(run.path) != sealed.Seal()]
-    return named([str(run.path) for run in with_seal or day])
+    with_seal = [run for run in day if sealed.check_seal(run.path) != sealed.Seal()]
+    return select_by_name([str(run.path) for run in with_seal or day])
 
 
 def _had_people(run: StoredRun) -> bool:
@@ -90,10 +92,12 @@ def _finished() -> list[StoredRun]:
 
 
 def _require_seal(run: StoredRun) -> None:
-    seal, what = sealed.inspect(run.path), Text("This run cannot be used as evidence", "这次演练不能作为证据")
+    seal, what = sealed.check_seal(run.path), Text("This run cannot be used as evidence", "这次演练不能作为证据")
     if not seal.trusted():
         raise BadInput(
-            what, where=f"{run.path}: " + seal.line(), todo=sealed.TRUST_IT if seal.trusted([seal.signer]) else REHEARSE
+            what,
+            where=f"{run.path}: " + seal.line(),
+            todo=sealed.TRUST_HINT if seal.trusted([seal.signer]) else REHEARSE,
         )
     if run.run.get("purpose") == DRILL and not (run.path / sealed.DRILL).exists():
         todo = Text("Name a drill that a trainee has finished", "请指定一次由学员完成的演练")

@@ -9,19 +9,19 @@ from pathlib import Path
 from lab.core.errors import BadInput, LabError
 from lab.core.text import COLON, Text, escaped
 from lab.results.checkers.judge import judge
-from lab.results.run_data import load_evidence
-from lab.results.seal.outline import differences, parsed
-from lab.results.seal.runs import DRILL, ORIGINAL, inspect, outline_of
+from lab.results.run_data import load_run_data
+from lab.results.seal.outline import differences, parse_json_object
+from lab.results.seal.runs import DRILL, ORIGINAL, check_seal, outline_of
 from lab.results.seal.signature import signer
 from lab.results.store import unchecked_verdict
 from lab.results.verdict import Verdict
 from lab.training.dossier.manifest import MANIFEST, manifest_problems, records_digest
 
-NOT_WITNESSED = Text(
+FINGERPRINT_MISMATCH = Text(
     "{} is neither its key's fingerprint nor its records' digest: it was sealed again, or is another exercise's",
     "{} 既不是它的密钥指纹，也不是它的记录摘要值：档案被重新封存过，或属于另一次演练",
 )
-JUDGED_OTHERWISE = Text(
+VERDICT_MISMATCH = Text(
     "judged again, it does not get its stored verdict (it was made by version {} of the lab)",
     "重新评判的结论与保存的结论不同（生成记录的软件版本为 {}）",
 )
@@ -70,12 +70,12 @@ def verify(folder: Path, witnessed: Sequence[str] = ()) -> Verification:
     result.problems += manifest_problems(folder)
     result.problems += [] if runs else [Text("it holds no run", "其中没有演练记录")]
     accepted = (result.signer, result.signer.removeprefix("SHA256:"), result.digest)
-    result.problems += [NOT_WITNESSED.format(value) for value in witnessed if value.strip() not in accepted]
+    result.problems += [FINGERPRINT_MISMATCH.format(value) for value in witnessed if value.strip() not in accepted]
     return replace(result, problems=[*map(escaped, result.problems)])
 
 
 def _problems(run: Path, result: Verification) -> Iterator[str]:
-    seal = inspect(run)
+    seal = check_seal(run)
     if seal.changes or not seal.signer:
         yield from seal.changes or [seal.line()]
         return
@@ -91,18 +91,18 @@ def _problems(run: Path, result: Verification) -> Iterator[str]:
 def _against_the_original(run: Path, result: Verification) -> Iterator[str]:
     if key := signer(run / ORIGINAL):
         result.first_signers.add(key)
-        yield from differences(parsed((run / ORIGINAL).read_bytes())["outline"], outline_of(run))
+        yield from differences(parse_json_object((run / ORIGINAL).read_bytes())["outline"], outline_of(run))
     else:
         yield Text("the seal from the end of the run is missing or changed", "演练结束时的封存文件缺失或被改动")
 
 
 def _judged(run: Path, result: Verification) -> Iterator[str]:
-    evidence, stored = load_evidence(run), unchecked_verdict(run)
-    result.verdicts.append(verdict := judge(evidence))
+    run_data, stored = load_run_data(run), unchecked_verdict(run)
+    result.verdicts.append(verdict := judge(run_data))
     if stored is None or _key_figures(stored) != _key_figures(verdict):
-        yield JUDGED_OTHERWISE.format(evidence.run.get("git", {}).get("commit", "?")[:10])
+        yield VERDICT_MISMATCH.format(run_data.run.get("git", {}).get("commit", "?")[:10])
     if (run / DRILL).exists():
-        record = parsed((run / DRILL).read_bytes())
+        record = parse_json_object((run / DRILL).read_bytes())
         result.drills.append({name: record[name] for name in ("who", "points", "passed")})
 
 

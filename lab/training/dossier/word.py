@@ -22,7 +22,7 @@ from lab.core.text import Text
 from lab.training.dossier.form import QR_MM, Form, QrCode, printable
 
 LETTERHEAD = "letterhead.docx"
-PLACE, PICTURE = "[[form]]", "[[picture]]"
+FORM_PLACEHOLDER, PICTURE = "[[form]]", "[[picture]]"
 
 
 @cache
@@ -46,10 +46,10 @@ def plain_letterhead() -> bytes:
 
 def write_word(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapping[str, str]) -> None:
     """Write forms to a Word file, at the letterhead's `{{ form }}` or its end. `values` fills other placeholders."""
-    template = filled(letterhead, values)
+    template = render_letterhead(letterhead, values)
     document = template.docx
     place = (
-        next((paragraph for paragraph in document.paragraphs if PLACE in paragraph.text), None)
+        next((paragraph for paragraph in document.paragraphs if FORM_PLACEHOLDER in paragraph.text), None)
         or document.add_paragraph()
     )
     page = document.sections[-1]
@@ -65,9 +65,9 @@ def write_word(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapp
     template.save(path)
 
 
-def filled(letterhead: Path, values: Mapping[str, str]) -> DocxTemplate:
+def render_letterhead(letterhead: Path, values: Mapping[str, str]) -> DocxTemplate:
     """Render the hospital's letterhead, or the default one. Raise BadInput if it is invalid."""
-    context = {**{name: printable(text) for name, text in values.items()}, "form": PLACE}
+    context = {**{name: printable(text) for name, text in values.items()}, "form": FORM_PLACEHOLDER}
     try:
         template = DocxTemplate(io.BytesIO(letterhead.read_bytes() if letterhead.exists() else plain_letterhead()))
         template.render(context, SandboxedEnvironment(undefined=StrictUndefined), autoescape=True)

@@ -20,32 +20,32 @@ def words(key: str, *values: object) -> Text:
     return WORDING[key].format(*values)
 
 
-def cells(text: Text) -> list[Text]:
+def split_cells(text: Text) -> list[Text]:
     """Split a row at each `|`."""
     return [Text(*pair) for pair in zip(text.en.split("|"), text.zh.split("|"), strict=True)]
 
 
-def name_of(kind: str, name: str) -> str:
+def display_name(kind: str, name: str) -> str:
     """Return the display name of a server, engine or similar, or else `name` itself."""
     return WORDING.get(f"{kind}.{name}", name)
 
 
 def servers(hosts: Iterable[str]) -> Text:
     """Join the hosts' display names, without duplicates."""
-    return listed(name_of("host", host) for host in hosts)
+    return join_unique(display_name("host", host) for host in hosts)
 
 
-def listed(texts: Iterable[str], between: Text = AND) -> Text:
+def join_unique(texts: Iterable[str], between: Text = AND) -> Text:
     """Join texts, without duplicates and empty ones."""
     return between.join(dict.fromkeys(filter(None, texts)))
 
 
 def question(checker: str) -> str:
     """Return the question that a checker answers."""
-    return CHECKERS[checker].asks if checker in CHECKERS else name_of("checker", checker)
+    return CHECKERS[checker].asks if checker in CHECKERS else display_name("checker", checker)
 
 
-def cited(name: str) -> str:
+def format_clause_id(name: str) -> str:
     """Format a clause id for display; in Chinese, without its English words."""
     clause = read_catalogue().clauses.get(name)
     if clause is None or not re.search("[a-z]", name):
@@ -56,28 +56,28 @@ def cited(name: str) -> str:
 
 def department_of(name: str) -> str:
     """Return the display name of a department or an exercise role."""
-    return read_catalogue().roles.get(name) or name_of("seat", name)
+    return read_catalogue().roles.get(name) or display_name("seat", name)
 
 
 def item_text(item: str) -> str:
     """Return the text of a role card's line, given a clause id or a `line.…` key."""
     clause = read_catalogue().clauses.get(item)
-    return clause.text if clause else name_of("line", item)
+    return clause.text if clause else display_name("line", item)
 
 
-def seconds(value: float | None) -> str:
+def format_seconds(value: float | None) -> str:
     """Format seconds like `4.65 s`, or None as a dash."""
     return NONE if value is None else Text("{} s", "{} 秒").format(f"{round(value, 2):g}")
 
 
-def day(moment: date) -> Text:
+def format_date(moment: date) -> Text:
     """Format a date in both languages."""
     return Text("{:%Y-%m-%d}", "{:%Y年%-m月%-d日}").format(moment)
 
 
-def dated(moment: datetime) -> Text:
+def format_datetime(moment: datetime) -> Text:
     """Format a date and time in both languages."""
-    return day(moment) + f" {moment:%H:%M:%S}"
+    return format_date(moment) + f" {moment:%H:%M:%S}"
 
 
 def without_ids(text: Text) -> Text:

@@ -26,10 +26,10 @@ from lab.training.dossier.figures import figure_rows
 from lab.training.dossier.form import Form, file_name, printable
 from lab.training.dossier.manifest import records_digest, write_manifest
 from lab.training.dossier.pseudonyms import copy_run
-from lab.training.dossier.run_summary import Scene
-from lab.training.dossier.selection import all_exercises, started, zone_of
+from lab.training.dossier.run_summary import RunSummary
+from lab.training.dossier.selection import all_exercises, start_time, zone_of
 from lab.training.dossier.word import LETTERHEAD, plain_letterhead, write_word
-from lab.training.dossier.words import LINES, day, words
+from lab.training.dossier.words import LINES, format_date, words
 
 PDF = "evidence.pdf"
 # In the order of their numbers, each with its table in annex A of GB/T 38645-2020.
@@ -37,8 +37,8 @@ FORMS = (
     (plan_forms.cover, ""),
     (plan_forms.yearly_plan, "A.1"),
     (plan_forms.programme, "A.2"),
-    (plan_forms.support, "A.3"),
-    (plan_forms.scheme, "A.4"),
+    (plan_forms.support_plan, "A.3"),
+    (plan_forms.evaluation_scheme, "A.4"),
     (plan_forms.script, "A.6"),
     (record_forms.sign_in, ""),
     (record_forms.incidents, "A.7"),
@@ -50,9 +50,11 @@ FORMS = (
 )
 
 
-def free_folder(runs: Sequence[StoredRun]) -> Path:
+def unused_dossier_path(runs: Sequence[StoredRun]) -> Path:
     """Return an unused path runs/evidence/DATE-LANGUAGE, with a number appended if needed."""
-    stem = private_runs() / "evidence" / f"{started(runs[0]).astimezone(zone_of(runs[0])):%Y-%m-%d}-{reader_language()}"
+    stem = (
+        private_runs() / "evidence" / f"{start_time(runs[0]).astimezone(zone_of(runs[0])):%Y-%m-%d}-{reader_language()}"
+    )
     return next(path for number in count(1) if not (path := Path(f"{stem}-{number}") if number > 1 else stem).exists())
 
 
@@ -68,17 +70,17 @@ def write_dossier(runs: Sequence[StoredRun], out: Path, own_forms: Path, fresh: 
         exercise = _exercise(runs, folder, own_forms, fresh, say)
         say(Text("filling in the forms", "正在填写表格"))
         _write_forms(exercise, folder, own_forms / LETTERHEAD, say)
-        _write_csv(folder / "figures.csv", figure_rows(exercise.scenes))
+        _write_csv(folder / "figures.csv", figure_rows(exercise.summaries))
         _write_csv(folder / "controls.csv", control_rows(exercise))
-        _write_junit(folder / "run" / "junit.xml", exercise.scenes)
-        for scene in exercise.drills:
-            _write_shell(scene)
+        _write_junit(folder / "run" / "junit.xml", exercise.summaries)
+        for summary in exercise.drills:
+            _write_shell(summary)
         write_manifest(folder, signing_key())
         folder.rename(out)
     return exercise
 
 
-def start_forms(own_forms: Path) -> dict[Path, bool]:
+def init_forms_folder(own_forms: Path) -> dict[Path, bool]:
     """Write the details and the letterhead to start from. Returns for each whether it is new: one that exists stays."""
     own_forms.mkdir(parents=True, exist_ok=True)
     files = {
@@ -92,7 +94,7 @@ def start_forms(own_forms: Path) -> dict[Path, bool]:
 
 
 def _exercise(runs: Sequence[StoredRun], folder: Path, own_forms: Path, fresh: Freshness, say: Say) -> Exercise:
-    details, key, scenes = read_details(own_forms), signing_key(), []
+    details, key, summaries = read_details(own_forms), signing_key(), []
     programme = runs[0].run.get("exercise", {})
     hospital = details.hospital or programme.get("hospital") or runs[0].run.get("hospital") or hospital_name()
     current = all(run.run.get("plan_hash") == read_catalogue().hash for run in runs)
@@ -102,15 +104,19 @@ def _exercise(runs: Sequence[StoredRun], folder: Path, own_forms: Path, fresh: F
     zone = next((zone for zone in map(zone_of, runs) if zone != UTC), UTC)
     say(Text("replacing names, and judging the runs again", "正在替换姓名并重新评判"))
     for number, run in enumerate(runs, 1):
-        copy = folder / "run" / f"{number:02}-{started(run):%Y%m%dT%H%M%SZ}"
-        scenes.append(Scene(number, run, copy, *copy_run(run.path, copy, key), zone))
+        copy = folder / "run" / f"{number:02}-{start_time(run):%Y%m%dT%H%M%SZ}"
+        summaries.append(RunSummary(number, run, copy, *copy_run(run.path, copy, key), zone))
     signer = fingerprint(key.public_key())
-    digest = records_digest((scene.copy for scene in scenes), signer)
-    return Exercise(scenes, details, all_exercises(), fresh.proofs(), signer, digest, fresh.now.astimezone(zone))
+    digest = records_digest((summary.copy for summary in summaries), signer)
+    return Exercise(summaries, details, all_exercises(), fresh.proofs(), signer, digest, fresh.now.astimezone(zone))
 
 
 def _write_forms(exercise: Exercise, folder: Path, letterhead: Path, say: Say) -> None:
-    values = {"hospital": exercise.details.hospital, "exercise": exercise.title, "date": day(exercise.scenes[0].at(0))}
+    values = {
+        "hospital": exercise.details.hospital,
+        "exercise": exercise.title,
+        "date": format_date(exercise.summaries[0].at(0)),
+    }
     values |= {
         "fingerprint": exercise.signer,
         "digest": exercise.digest,
@@ -138,22 +144,22 @@ def _write_csv(path: Path, rows: Iterable[Sequence[object]]) -> None:
         csv.writer(file).writerows([printable(cell) if isinstance(cell, str) else cell for cell in row] for row in rows)
 
 
-def _write_junit(path: Path, scenes: Sequence[Scene]) -> None:
+def _write_junit(path: Path, summaries: Sequence[RunSummary]) -> None:
     """Write JUnit XML from the sealed verdicts. pytest's own file is unsealed and covers only one session."""
-    red = [scene.number for scene in scenes if scene.outcome is not Outcome.PASS]
-    suite = Element("testsuite", name="lab", tests=str(len(scenes)), failures=str(len(red)))
-    for scene in scenes:
-        verdict = scene.verdict
-        name = f"{scene.copy.name} {verdict.trigger}, {verdict.target}".removesuffix(", ") + f" ({verdict.engine})"
-        case = SubElement(suite, "testcase", classname=verdict.procedure, name=name, time=f"{scene.evidence.end:.1f}")
-        if scene.number in red:
-            SubElement(case, "failure", message=printable(LINES.join(text for text, _ in scene.findings)))
+    red = [summary.number for summary in summaries if summary.outcome is not Outcome.PASS]
+    suite = Element("testsuite", name="lab", tests=str(len(summaries)), failures=str(len(red)))
+    for summary in summaries:
+        verdict = summary.verdict
+        name = f"{summary.copy.name} {verdict.trigger}, {verdict.target}".removesuffix(", ") + f" ({verdict.engine})"
+        case = SubElement(suite, "testcase", classname=verdict.procedure, name=name, time=f"{summary.run_data.end:.1f}")
+        if summary.number in red:
+            SubElement(case, "failure", message=printable(LINES.join(text for text, _ in summary.findings)))
     ElementTree(suite).write(path, encoding="utf-8", xml_declaration=True)
 
 
-def _write_shell(scene: Scene) -> None:
-    typed = (event for event in scene.events if event.kind == "typed")
+def _write_shell(summary: RunSummary) -> None:
+    typed = (event for event in summary.events if event.kind == "typed")
     lines = (
-        f"{datetime.fromtimestamp(event.at, scene.zone):%F %T %z} {event.where}# {event.what}\n" for event in typed
+        f"{datetime.fromtimestamp(event.at, summary.zone):%F %T %z} {event.where}# {event.what}\n" for event in typed
     )
-    (scene.copy / "shell.txt").write_text(printable("".join(lines)), encoding="utf-8")
+    (summary.copy / "shell.txt").write_text(printable("".join(lines)), encoding="utf-8")

@@ -12,25 +12,25 @@ from lab.results.store import private_runs
 from lab.training.drills import register
 from lab.training.drills.drill import drill_named
 from lab.training.drills.session import DrillSession
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 
-ENTERED = ("who", *register.PERSONAL, "drill", "began", "zone", "names")
+REGISTER_FIELDS = ("who", *register.PERSONAL_FIELDS, "drill", "began", "zone", "names")
 
 
 def main() -> int:
     """Run the drill and store its result. Return the exit status: 0 finished, 2 error."""
     settings, file = load(sys.argv[1]), register.path()
-    room = Room.of(settings)
+    drill_state = DrillState.of(settings)
     os.environ["LAB_RUNS"] = str(private_runs() / "drills")  # apart from rehearsals, whose times are compared
     try:
-        session = DrillSession(Lab(settings), drill_named(room.facts()["drill"]), room)
+        session = DrillSession(Lab(settings), drill_named(drill_state.facts()["drill"]), drill_state)
         result = session.run(lambda text: print(text, flush=True))
     except LabError as error:
-        room.note(problem=error.line())
+        drill_state.note(problem=error.line())
         return error.exit_status
-    if (facts := room.facts())["who"]:  # a selftest has no trainee
-        register.enter({**{name: facts[name] for name in ENTERED}, **result}, file)
-    room.note(result=result)
+    if (facts := drill_state.facts())["who"]:  # a selftest has no trainee
+        register.append_entry({**{name: facts[name] for name in REGISTER_FIELDS}, **result}, file)
+    drill_state.note(result=result)
     return 0
 
 

@@ -13,24 +13,24 @@ from lab.plan.catalogue import read_catalogue
 from lab.training.drills.course import next_drill
 from lab.training.drills.drill import Act, Drill
 from lab.training.drills.lesson import Lesson, Question, principles
-from lab.training.drills.score import PASS
+from lab.training.drills.score import PASS_SCORE
 from lab.training.drills.state import Event
-from lab.training.drills.steps import filled, resolve
-from lab.training.drills.words import LINES, duration, heading, told_after
+from lab.training.drills.steps import expand_aliases, resolve
+from lab.training.drills.words import LINES, duration, heading, timeline_line
 
 VERDICTS = {True: Text("passed", "合格"), False: Text("not passed", "不合格")}
-MARK = Text(
+SCORE_LINE = Text(
     "Score: {points}/100, {verdict} ({least} to pass) · operations lost: {lost} · engine: {engine}",
     "得分：{points}/100，{verdict}（{least} 分合格）· 丢失业务 {lost} 笔 · 数据库引擎：{engine}",
 )
-HALVES = Text(
+SCORE_BREAKDOWN = Text(
     "  Patients {waiting}/50: desks down for {down} ({allowed} allowed); {waited_minutes} person-minutes waited, "
     "ordinary service included\n"
     "  Handling {handling}/50: {deductions}",
     "  患者等待 {waiting}/50：窗口停办 {down}（允许 {allowed}），累计等待 {waited_minutes} 人·分钟（含正常办理时间）\n"
     "  处置过程 {handling}/50：{deductions}",
 )
-COSTS = {
+PENALTY_LABELS = {
     "hint": Text("hints", "提示"),
     "step": Text("steps", "步骤"),
     "wasted": Text("needless visits", "工程师白跑"),
@@ -49,7 +49,7 @@ STEPS = {
 
 def debriefing(drill: Drill, entry: Mapping[str, Any]) -> Text:
     """Build the debriefing text from a drill's register entry."""
-    timeline = [told_after(entry["began"], Event(*event)) for event in entry["events"]]
+    timeline = [timeline_line(entry["began"], Event(*event)) for event in entry["events"]]
     sections: list[Sequence[str]] = [
         [heading(drill), *_score_lines(drill, entry)],
         [Text("What happened:", "经过："), *timeline],
@@ -62,16 +62,16 @@ def debriefing(drill: Drill, entry: Mapping[str, Any]) -> Text:
 
 def _score_lines(drill: Drill, entry: Mapping[str, Any]) -> Iterator[Text]:
     lost = "?" if entry["lost"] is None else entry["lost"]
-    yield MARK.format(**{**entry, "lost": lost}, verdict=VERDICTS[entry["passed"]], least=PASS)
+    yield SCORE_LINE.format(**{**entry, "lost": lost}, verdict=VERDICTS[entry["passed"]], least=PASS_SCORE)
     if not entry["solved"]:
         yield "  " + (SEMICOLON.join(entry["harm"]) or UNSOLVED)
         return
     took = Text("took {} ({} allowed)", "用时 {}（允许 {}）").format(
         duration(entry["seconds"]), duration(60 * drill.par)
     )
-    deductions = COMMA.join([took, *(COSTS[name] + f" -{cost}" for name, cost in entry["costs"].items())])
-    yield HALVES.format(
-        **entry, down=duration(entry["standstill_s"]), allowed=duration(drill.allowed_s), deductions=deductions
+    deductions = COMMA.join([took, *(PENALTY_LABELS[name] + f" -{cost}" for name, cost in entry["costs"].items())])
+    yield SCORE_BREAKDOWN.format(
+        **entry, down=duration(entry["standstill_s"]), allowed=duration(drill.allowed_outage_s), deductions=deductions
     )
     for kind, template in STEPS.items():
         yield from (template.format(name, read_catalogue().clause(name).text) for name in entry[kind])
@@ -99,8 +99,8 @@ def _command_lines(act: Act, names: Mapping[str, str]) -> Iterator[str]:
         if arguments := getattr(act, verb):
             yield f"`lab drill {verb} {' '.join(resolve(arguments, names))}`"
     if act.run and "$(" not in act.run:  # a script that reads answers for the selftest; the lesson has it in words
-        yield f"`{filled(act.run, names)}`"
-    command = filled(act.do or act.until, names)
+        yield f"`{expand_aliases(act.run, names)}`"
+    command = expand_aliases(act.do or act.until, names)
     command = f"sh -c {shlex.quote(command)}" if re.search(r"[;|&]", command) else command
     for host in resolve(act.at, names):
         yield f"`lab shell {host} {command}`" + (Text(" (until it succeeds)", "（重复至成功）") if act.until else "")
@@ -128,7 +128,7 @@ def _answer_usage(asked: Sequence[Question]) -> Text:
     )
 
 
-def corrected(asked: Sequence[Question], letters: str) -> Iterator[Text]:
+def check_answers(asked: Sequence[Question], letters: str) -> Iterator[Text]:
     """Yield feedback on each quiz answer. Raise BadInput unless every question has a valid letter."""
     pairs = list(zip(asked, letters.lower(), strict=False))
     if len(letters) != len(asked) or any(letter not in question.choices for question, letter in pairs):
@@ -141,7 +141,7 @@ def corrected(asked: Sequence[Question], letters: str) -> Iterator[Text]:
         yield Text("{}. {}: {}. {}", "{}. {}：{}。{}").format(number, feedback, question.right, question.why)
 
 
-def what_next(drills: Sequence[Drill], passed: Mapping[str, int], failed: Drill | None = None) -> Text:
+def recommend_next(drills: Sequence[Drill], passed: Mapping[str, int], failed: Drill | None = None) -> Text:
     """Recommend the next drill, or a repeat of the one that was just `failed`."""
     if failed:
         return Text(

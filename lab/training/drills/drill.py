@@ -10,18 +10,18 @@ from typing import Literal, Self
 from pydantic import Field, model_validator
 from pydantic.json_schema import SkipJsonSchema
 
-from lab.core.errors import BadInput, one_of
-from lab.core.settings import chosen_site
+from lab.core.errors import BadInput, choices_hint
+from lab.core.settings import selected_site
 from lab.core.text import Text
-from lab.core.yamlfile import Model, Words, read_yaml
+from lab.core.yamlfile import BilingualText, Model, read_yaml
 from lab.plan.catalogue import Catalogue, read_catalogue
-from lab.rehearsal.targets import Strike, Target
+from lab.rehearsal.targets import Injection, Target
 from lab.replica.faults.registry import fault_named
 from lab.training.drills.lesson import Lesson, principles
 from lab.training.drills.spare_parts import PARTS
 
 SCENARIOS = Path(__file__).with_name("scenarios")
-OWN = "drills"  # in a site's folder
+SITE_DRILLS_FOLDER = "drills"  # in a site's folder
 
 
 class Act(Model):
@@ -102,28 +102,28 @@ class Drill(Model):
     procedure: str
     difficulty: Literal[1, 2, 3] = 2
     course: int | None = Field(default=None, gt=0)
-    title: Words
-    ticket: Words
+    title: BilingualText
+    ticket: BilingualText
     trouble: str
     par: float = Field(gt=0)
     standstill: float | None = Field(default=None, gt=0)
     repair: Literal["switches-on", "leaves-off", "not-needed"] = "switches-on"
-    guide: list[Words] = []
-    hints: list[Words]
+    guide: list[BilingualText] = []
+    hints: list[BilingualText]
     solution: list[Act]
     wrong: list[Act]
     steps: list[GradedStep] = []
-    without: dict[Literal["call", "tell"], Words] = {}
+    without: dict[Literal["call", "tell"], BilingualText] = {}
     lesson: Lesson | None = None
 
     @property
-    def strikes(self) -> list[Strike]:
+    def injections(self) -> list[Injection]:
         """The faults to inject, each after recovery from the previous one. The default target is the active node."""
         parts = (text.partition(" on ") for text in self.trouble.split(" then "))
-        return [Strike(fault, target or Target.ACTIVE) for fault, _, target in parts]
+        return [Injection(fault, target or Target.ACTIVE) for fault, _, target in parts]
 
     @property
-    def allowed_s(self) -> float:
+    def allowed_outage_s(self) -> float:
         """Seconds of outage that cost no points: by default half of `par`, at most five minutes."""
         return 60 * (self.standstill or min(self.par / 2, 5))
 
@@ -135,8 +135,8 @@ class Drill(Model):
 
 def read_drills() -> list[Drill]:
     """Load the built-in and the site's drills: the course, then by difficulty. Raise BadInput for a bad file."""
-    site = chosen_site()
-    drills = [*_built_in(), *(drills_in(site / OWN, read_catalogue()) if site else ())]
+    site = selected_site()
+    drills = [*_built_in(), *(drills_in(site / SITE_DRILLS_FOLDER, read_catalogue()) if site else ())]
     return sorted(
         drills, key=lambda drill: (not drill.course, drill.course or 0, drill.difficulty, drill.par, drill.id)
     )
@@ -150,14 +150,14 @@ def drills_in(folder: Path, plan: Catalogue) -> Iterator[Drill]:
 def drill_named(name: str, among: Sequence[Drill] | None = None) -> Drill:
     """Find a drill by name in `among` (default: all drills), or raise BadInput."""
     drills = {drill.id: drill for drill in (read_drills() if among is None else among)}
-    require(name, list(drills), Text("drill", "演练"))
+    require_known(name, list(drills), Text("drill", "演练"))
     return drills[name]
 
 
-def require(name: str, known: Sequence[str], kind: Text, where: str = "") -> None:
+def require_known(name: str, known: Sequence[str], kind: Text, where: str = "") -> None:
     """Raise BadInput, listing the valid names, if `name` is not in `known`."""
     if name not in known:
-        raise BadInput(Text("Unknown {} {!r}", "没有{} {!r}").format(kind, name), where=where, todo=one_of(known))
+        raise BadInput(Text("Unknown {} {!r}", "没有{} {!r}").format(kind, name), where=where, todo=choices_hint(known))
 
 
 @cache
@@ -167,14 +167,14 @@ def _built_in() -> list[Drill]:
 
 def _read(path: Path, plan: Catalogue) -> Drill:
     drill = read_yaml(path, Drill).model_copy(update={"id": path.stem})
-    require(drill.procedure, list(plan.procedures), Text("procedure", "处置流程"), str(path))
-    for fault, target in drill.strikes:
+    require_known(drill.procedure, list(plan.procedures), Text("procedure", "处置流程"), str(path))
+    for fault, target in drill.injections:
         fault_named(fault, None if path.parent == SCENARIOS else path.parent.parent)
-        require(target, list(Target), Text("target", "对象"), str(path))
+        require_known(target, list(Target), Text("target", "对象"), str(path))
     runbook = [clause.id for clause in plan.procedure(drill.procedure).clauses]
     for step in drill.steps:  # no point may be lost for what the drill's runbook does not say
-        require(step.clause, runbook, Text("step", "步骤"), str(path))
+        require_known(step.clause, runbook, Text("step", "步骤"), str(path))
     if drill.lesson:
-        require(drill.lesson.clause, list(plan.clauses), Text("clause", "条款"), str(path))
-        require(drill.lesson.principle, list(principles()), Text("principle", "原理"), str(path))
+        require_known(drill.lesson.clause, list(plan.clauses), Text("clause", "条款"), str(path))
+        require_known(drill.lesson.principle, list(principles()), Text("principle", "原理"), str(path))
     return drill

@@ -9,17 +9,17 @@ from dataclasses import dataclass, field
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import Text
 from lab.rehearsal import array_power
-from lab.rehearsal.context import Stage
+from lab.rehearsal.context import RunContext
 from lab.replica.docker.array import replace_failed
 from lab.replica.docker.containers import SWITCHED_OFF
-from lab.replica.faults.fault import Mender
+from lab.replica.faults.fault import Repairer
 from lab.replica.faults.power_loss import cut_power
 from lab.replica.faults.registry import fault_named
 from lab.training.drills.drill import Drill
 from lab.training.drills.spare_parts import PARTS, part_for
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 
-TRAVEL = 20.0  # seconds for each visit
+TRAVEL_S = 20.0  # seconds for each visit
 ARRAY = "array"  # all its disks and controllers
 
 
@@ -33,9 +33,9 @@ class Engineer:
         visits: The pending (host, part) pairs.
     """
 
-    stage: Stage
+    context: RunContext
     drill: Drill
-    room: Room
+    drill_state: DrillState
     over: threading.Event
     undamaged: list[tuple[str, str]] = field(default_factory=list)
     visits: list[tuple[str, str]] = field(default_factory=list)
@@ -43,47 +43,47 @@ class Engineer:
 
     def broken(self, host: str) -> dict[str, str]:
         """Map the host's unrepaired hardware faults to the parts that they need."""
-        lab = self.stage.lab
-        faults = [fault for fault, at in self.stage.struck if at == host and (fault, at) not in self.undamaged]
-        hardware = [fault for fault in faults if fault_named(fault, lab.settings.site).mended_by == Mender.ENGINEER]
+        lab = self.context.lab
+        faults = [fault for fault, at in self.context.active_faults if at == host and (fault, at) not in self.undamaged]
+        hardware = [fault for fault in faults if fault_named(fault, lab.settings.site).mended_by == Repairer.ENGINEER]
         return {fault: part_for(fault, lab.topology.host(host).server_class) for fault in hardware}
 
     def call(self, host: str, part: str) -> float:
         """Schedule a visit unless it is pending. Return the maximum seconds until all visits end."""
         if (host, part) not in self.visits:
             self.visits.append((host, part))
-            self.room.log_event("engineer", host, part)
+            self.drill_state.log_event("engineer", host, part)
             threading.Thread(target=self._travel, args=(host, part), daemon=True, name="engineer").start()
-        return TRAVEL * len(self.visits)
+        return TRAVEL_S * len(self.visits)
 
     def _travel(self, host: str, part: str) -> None:
         needed = part in self.broken(host).values()  # now: the instructor may heal it meanwhile
         with self._busy:
-            ended = self.over.wait(TRAVEL)
+            ended = self.over.wait(TRAVEL_S)
             try:
                 if not needed:
-                    self.room.log_event("wasted", host, part)
+                    self.drill_state.log_event("wasted", host, part)
                 elif not ended:
                     self._replace(host, part)
             except LabError as error:
-                self.stage.record.say(error.line())
+                self.context.record.say(error.line())
             finally:
                 self.visits.remove((host, part))
 
     def _replace(self, host: str, part: str) -> None:
-        if self.stage.lab.container(host).status == "paused":
-            cut_power(self.stage.lab, host)
+        if self.context.lab.container(host).status == "paused":
+            cut_power(self.context.lab, host)
         for fault in [fault for fault, needed in self.broken(host).items() if needed == part]:
-            self.stage.repair(fault, host=host)
-        self.room.log_event("repaired", host, part)
+            self.context.repair(fault, host=host)
+        self.drill_state.log_event("repaired", host, part)
         if self.drill.repair != "leaves-off":
             self.switch_on(host)
 
     def power(self, host: str, *, on: bool) -> Text:
         """Switch a server or the whole `array` on or off, and return a message for the trainee."""
-        lab = self.stage.lab
+        lab = self.context.lab
         array = [member.name for group in ("disks", "controllers") for member in lab.topology.group(group)]
-        self.room.log_event("power-on" if on else "power-off", host)
+        self.drill_state.log_event("power-on" if on else "power-off", host)
         if on:
             return Text("\n", "\n").join(map(self.switch_on, array if host == ARRAY else [host]))
         array_power.shut_down(lab) if host == ARRAY else cut_power(lab, host)
@@ -91,7 +91,7 @@ class Engineer:
 
     def switch_on(self, host: str) -> Text:
         """Start a server unless it is broken, and return a message for the trainee."""
-        container = self.stage.lab.container(host)
+        container = self.context.lab.container(host)
         if container.status not in SWITCHED_OFF:
             return Text("{} is on already.", "{} 本来就开着。").format(host)
         if parts := sorted(set(self.broken(host).values()) - {"cable"}):
@@ -99,9 +99,9 @@ class Engineer:
         container.start()
         return Text("{} is starting.", "{} 正在启动。").format(host)
 
-    def take_disks_in(self) -> None:
+    def rebuild_mirror(self) -> None:
         """Start rebuilding the array's mirror if no disk is broken any more."""
-        topology = self.stage.lab.topology
+        topology = self.context.lab.topology
         if not any(self.broken(disk.name) for disk in topology.group("disks")):
             with suppress(StepFailed):  # the disk is off, or still starting
                 replace_failed(topology)

@@ -12,13 +12,13 @@ from typing import Any, Protocol
 
 from lab.core.plugins import Plugin, load_plugin
 from lab.rehearsal import offline
-from lab.rehearsal.context import Stage
+from lab.rehearsal.context import RunContext
 from lab.rehearsal.emergency import day as emergency
 
-ON_PAPER = "4.2-departments"
+PAPER_PROCEDURE = "4.2-departments"
 
 
-class Elsewhere(Protocol):
+class FallbackSystem(Protocol):
     """A fallback system that serves patients while the main system is down."""
 
     def lacking(self) -> dict[str, Any]:
@@ -43,15 +43,15 @@ class DrillsPlugin(Plugin):
     """The plugin that prepares fallback systems. A site with the feature `departments` needs it."""
 
     module = "drills"
-    departments: Callable[[str, Stage], AbstractContextManager[Elsewhere]]
+    departments: Callable[[str, RunContext], AbstractContextManager[FallbackSystem]]
 
 
 # Their drills are about what people of the departments do.
-OF_DEPARTMENTS = (emergency.PROCEDURE, offline.PROCEDURE, ON_PAPER)
+FALLBACK_PROCEDURES = (emergency.PROCEDURE, offline.PROCEDURE, PAPER_PROCEDURE)
 
 
-def elsewhere(procedure: str, stage: Stage) -> AbstractContextManager[Elsewhere | None]:
+def fallback_system(procedure: str, context: RunContext) -> AbstractContextManager[FallbackSystem | None]:
     """Prepare the procedure's fallback system before the fault. The context yields None if there is none."""
-    if procedure not in OF_DEPARTMENTS:
+    if procedure not in FALLBACK_PROCEDURES:
         return nullcontext()
-    return load_plugin(DrillsPlugin, stage.lab.hospital.site.package).departments(procedure, stage)
+    return load_plugin(DrillsPlugin, context.lab.hospital.site.package).departments(procedure, context)

@@ -14,9 +14,10 @@ from lab.core.text import Language, Say, Text
 from lab.core.wait import wait_until
 from lab.replica.provision import Lab
 from lab.training.drills.drill import Drill
-from lab.training.drills.state import MODULE, REPLY, Room
+from lab.training.drills.state import MODULE, REPLY, DrillState
 
-OPENING = CLOSING = 1800.0  # seconds; far beyond what they take, and not waited for when the drill's process has ended
+# seconds; far beyond what they take, and not waited for when the drill's process has ended
+START_TIMEOUT_S = FINISH_TIMEOUT_S = 1800.0
 
 
 def start(
@@ -26,18 +27,18 @@ def start(
 
     `trainee` is from `register.trainee`. An unannounced drill has no ticket. Raise LabBusy if a drill is running.
     """
-    room = Room.of(lab.settings)
-    if room.under_way():
+    drill_state = DrillState.of(lab.settings)
+    if drill_state.under_way():
         todo = Text(
             "`lab drill` shows it, and `lab drill stop` ends it", "用 `lab drill` 查看，或用 `lab drill stop` 结束"
         )
-        raise LabBusy(Text("A drill is under way", "已有演练正在进行"), where=room.facts()["who"], todo=todo)
+        raise LabBusy(Text("A drill is under way", "已有演练正在进行"), where=drill_state.facts()["who"], todo=todo)
     lab.up(say)
-    shutil.rmtree(room.folder, ignore_errors=True)
-    room.note(drill=drill.id, lang=language, zone=zone_of(lab), announced=announced, **trainee)
+    shutil.rmtree(drill_state.folder, ignore_errors=True)
+    drill_state.note(drill=drill.id, lang=language, zone=zone_of(lab), announced=announced, **trainee)
     say(Text("the patients are coming in; the drill begins in a moment", "患者陆续到来，演练马上开始"))
-    launch(room, MODULE, lab.settings.name)
-    return float(room.await_fact("began", OPENING))
+    launch(drill_state, MODULE, lab.settings.name)
+    return float(drill_state.wait_for_fact("began", START_TIMEOUT_S))
 
 
 def zone_of(lab: Lab) -> str:
@@ -45,9 +46,9 @@ def zone_of(lab: Lab) -> str:
     return lab.exec(lab.topology.group("dbservers")[0].name, ["date", "+%z"]).stdout.strip()
 
 
-def launch(room: Room, module: str, lab_name: str) -> None:
-    """Run a module as a detached process, and record its pid in `room`."""
-    with room.log.open("ab") as log:
+def launch(drill_state: DrillState, module: str, lab_name: str) -> None:
+    """Run a module as a detached process, and record its pid in `drill_state`."""
+    with drill_state.log.open("ab") as log:
         process = subprocess.Popen(
             [sys.executable, "-m", module, lab_name],
             stdin=subprocess.DEVNULL,
@@ -56,11 +57,11 @@ def launch(room: Room, module: str, lab_name: str) -> None:
             start_new_session=True,
             cwd=PROJECT,
         )
-    room.note(pid=process.pid)
+    drill_state.note(pid=process.pid)
     # A process that has just been started has no command line yet, by which it is known.
-    wait_until(lambda: room.under_way() or process.poll() is not None, OPENING, REPLY)
+    wait_until(lambda: drill_state.under_way() or process.poll() is not None, START_TIMEOUT_S, REPLY)
 
 
-def await_result(room: Room) -> dict[str, Any]:
+def wait_for_result(drill_state: DrillState) -> dict[str, Any]:
     """Wait until the drill is cleaned up and scored, and return its result. Raise TimedOut or StepFailed."""
-    return dict(room.await_fact("result", CLOSING))
+    return dict(drill_state.wait_for_fact("result", FINISH_TIMEOUT_S))

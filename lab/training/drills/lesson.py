@@ -10,16 +10,16 @@ from string import ascii_lowercase
 from pydantic import Field
 
 from lab.core.text import Text
-from lab.core.yamlfile import Bilingual, Model, Words, read_yaml
+from lab.core.yamlfile import Bilingual, BilingualText, Model, read_yaml
 
 
 class Question(Model):
     """A multiple-choice question. `why` explains the right answer."""
 
-    ask: Words
-    right: Words
-    wrong: list[Words]
-    why: Words
+    ask: BilingualText
+    right: BilingualText
+    wrong: list[BilingualText]
+    why: BilingualText
 
     @property
     def choices(self) -> dict[str, Text]:
@@ -45,12 +45,12 @@ class Lesson(Model):
         answer: Text added to the commands of the model answer.
     """
 
-    cause: Words
-    signs: Words
+    cause: BilingualText
+    signs: BilingualText
     principle: str
     clause: str
-    notice: Words
-    answer: Words | None = None
+    notice: BilingualText
+    answer: BilingualText | None = None
 
 
 @cache

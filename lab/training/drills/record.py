@@ -9,8 +9,8 @@ from lab.core.text import COLON, COMMA, Language, Text
 from lab.plan.catalogue import read_catalogue
 from lab.training.drills.debrief import VERDICTS
 from lab.training.drills.drill import Drill, read_drills
-from lab.training.drills.score import PASS
-from lab.training.drills.words import clock
+from lab.training.drills.score import PASS_SCORE
+from lab.training.drills.words import server_time
 
 TITLE = Text("Training record: IT emergency plan", "信息系统应急预案培训演练记录")
 # Heading and width in mm.
@@ -27,7 +27,7 @@ COLUMNS = {
     "attempts": (Text("Attempts", "演练次数"), 19),
     "instructor": (Text("Instructor", "教员"), 21),
 }
-LOOKED = Text(
+CAUSE_VIEWED_NOTE = Text(
     "* The instructor's view of the cause was opened during this attempt.", "* 该次演练期间曾在教员视图中查看故障原因。"
 )
 RULES = Text(
@@ -60,7 +60,7 @@ def rows(entries: Sequence[Entry]) -> list[dict[str, str]]:
 def _row(attempts: Sequence[Entry], drill: Drill | None) -> dict[str, str]:
     best = max(attempts, key=lambda entry: (entry["points"], entry["at"]))
     return {name: str(best.get(name, "")) for name in COLUMNS} | {
-        "date": f"{clock(best['at'], best['zone']):%Y-%m-%d}",
+        "date": f"{server_time(best['at'], best['zone']):%Y-%m-%d}",
         "drill": COLON.join([read_catalogue().title(drill.procedure), drill.title]) if drill else best["drill"],
         "clause": _clauses(drill) if drill else "",
         "passed": VERDICTS[best["passed"]] + (" *" if best.get("looked") else ""),
@@ -84,8 +84,8 @@ def record_pdf(entries: Sequence[Entry], hospital: str, language: Language) -> b
     sheet.write(COLON.join([Text("Hospital", "医院"), hospital or "_" * 40]), size=11)
     lines = [[*row.values(), ""] for row in rows(entries)]
     sheet.table([[*heads, Text("Signature", "本人签名")], *lines], [*widths, 24], padding=6)
-    sheet.write(RULES.format(COMMA.join(sorted({entry.get("engine", "?") for entry in entries})), PASS))
+    sheet.write(RULES.format(COMMA.join(sorted({entry.get("engine", "?") for entry in entries})), PASS_SCORE))
     if any(entry.get("looked") for entry in entries):
-        sheet.write(LOOKED)
+        sheet.write(CAUSE_VIEWED_NOTE)
     sheet.table([SIGNERS, [""] * len(SIGNERS)], padding=6, blank=8)
     return sheet.pdf()

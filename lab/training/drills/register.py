@@ -10,9 +10,9 @@ from lab.core.errors import BadInput
 from lab.core.settings import runs_root
 from lab.core.text import Text
 from lab.results.seal.runs import seal_drill
-from lab.training.drills.state import packed, unpacked
+from lab.training.drills.state import from_bilingual_json, to_bilingual_json
 
-PERSONAL = ("staff_number", "department", "instructor")
+PERSONAL_FIELDS = ("staff_number", "department", "instructor")
 
 
 def path() -> Path:
@@ -20,12 +20,12 @@ def path() -> Path:
     return runs_root() / "drills" / "register.jsonl"
 
 
-def enter(entry: Mapping[str, Any], file: Path) -> None:
+def append_entry(entry: Mapping[str, Any], file: Path) -> None:
     """Add a drill, and seal the entry with its run."""
     file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     with file.open("a", encoding="utf-8") as lines:
-        lines.write(packed(entry) + "\n")
-    seal_drill(packed(entry))
+        lines.write(to_bilingual_json(entry) + "\n")
+    seal_drill(to_bilingual_json(entry))
 
 
 def entries(who: str = "", staff_number: str = "") -> list[dict[str, Any]]:
@@ -40,7 +40,7 @@ def entries(who: str = "", staff_number: str = "") -> list[dict[str, Any]]:
     return [entry for entry in named if not staff_number or entry["staff_number"] in ("", staff_number)]
 
 
-def passed(who: str, staff_number: str = "") -> dict[str, int]:
+def passed_drills(who: str, staff_number: str = "") -> dict[str, int]:
     """Map each drill that the person has passed to the best score."""
     by_score = sorted(entries(who, staff_number), key=lambda entry: entry["points"])
     return {entry["drill"]: entry["points"] for entry in by_score if entry["passed"]}
@@ -49,13 +49,13 @@ def passed(who: str, staff_number: str = "") -> dict[str, int]:
 def trainee(who: str, **given: str) -> dict[str, str]:
     """Return a trainee's name and details, taking missing ones from their last drill."""
     last = (entries(who, given.get("staff_number", "")) or [{}])[-1]
-    return {"who": who, **{name: given.get(name) or last.get(name, "") for name in PERSONAL}}
+    return {"who": who, **{name: given.get(name) or last.get(name, "") for name in PERSONAL_FIELDS}}
 
 
 def _entry(line: bytes, number: int) -> dict[str, Any]:
     try:
-        entry = unpacked(line)
-        return {**dict.fromkeys((*PERSONAL, "zone"), ""), **entry, "passed": entry["passed"]}
+        entry = from_bilingual_json(line)
+        return {**dict.fromkeys((*PERSONAL_FIELDS, "zone"), ""), **entry, "passed": entry["passed"]}
     except (ValueError, KeyError, TypeError):
         todo = Text("Correct or delete that line", "请改正或删除该行")
         raise BadInput(

@@ -7,18 +7,18 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from lab.rehearsal.runner import Rehearsed
-from lab.results.report.table import reasons
+from lab.rehearsal.runner import RunResult
+from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
 from lab.training.drills.drill import Drill
 from lab.training.drills.state import Event
 
-FULL, HALF, PASS = 100, 50, 60
+FULL_SCORE, HALF_SCORE, PASS_SCORE = 100, 50, 60
 # Points for each: hint; step skipped or out of order; needless visit; the drill's own fault healed by the instructor.
-COSTS = {"hint": 10, "step": 10, "wasted": 15, "rescued": HALF}
-WASTED_S = 300  # added to the clock for a needless visit
-LATE, MOST_LATE = 2, 20  # points for each minute beyond par, and in all
-HOPELESS = 4  # an outage of this many times the allowed length scores 0
+PENALTIES = {"hint": 10, "step": 10, "wasted": 15, "rescued": HALF_SCORE}
+NEEDLESS_VISIT_S = 300  # added to the clock for a needless visit
+LATE_PENALTY, MAX_LATE_PENALTY = 2, 20  # points for each minute beyond par, and in all
+ZERO_SCORE_RATIO = 4  # an outage of this many times the allowed length scores 0
 
 
 @dataclass
@@ -42,22 +42,22 @@ class TraineeWork:
     early: list[str] = field(default_factory=list)
 
 
-def grade(drill: Drill, work: TraineeWork, events: Sequence[Event], done: Rehearsed) -> dict[str, Any]:
+def grade(drill: Drill, work: TraineeWork, events: Sequence[Event], done: RunResult) -> dict[str, Any]:
     """Score an attempt. It gets 0 points unless it is solved and the run's verdict is a pass."""
-    harm = reasons(done.verdict) if done.verdict.verdict is not Outcome.PASS else []
+    harm = failure_reasons(done.verdict) if done.verdict.verdict is not Outcome.PASS else []
     counts = Counter(event.kind for event in events) + Counter(step=len(work.missed + work.early))
-    seconds = work.ended - work.began + WASTED_S * counts["wasted"]
-    costs = {name: cost * counts[name] for name, cost in COSTS.items()}
-    costs["late"] = min(MOST_LATE, round(LATE * max(0.0, seconds / 60 - drill.par)))
+    seconds = work.ended - work.began + NEEDLESS_VISIT_S * counts["wasted"]
+    costs = {name: cost * counts[name] for name, cost in PENALTIES.items()}
+    costs["late"] = min(MAX_LATE_PENALTY, round(LATE_PENALTY * max(0.0, seconds / 60 - drill.par)))
     halves = {
-        "waiting": _outage_points(work.standstill / drill.allowed_s),
-        "handling": max(0, HALF - sum(costs.values())),
+        "waiting": _outage_points(work.standstill / drill.allowed_outage_s),
+        "handling": max(0, HALF_SCORE - sum(costs.values())),
     }
     solved = work.solved and not harm
     points = sum(halves.values()) if solved else 0
     return {
         "solved": solved,
-        "passed": points >= PASS,
+        "passed": points >= PASS_SCORE,
         "points": points,
         **halves,
         "costs": {name: cost for name, cost in costs.items() if cost},
@@ -78,4 +78,4 @@ def grade(drill: Drill, work: TraineeWork, events: Sequence[Event], done: Rehear
 
 
 def _outage_points(times_allowed: float) -> int:
-    return round(HALF * min(1.0, max(0.0, (HOPELESS - times_allowed) / (HOPELESS - 1))))
+    return round(HALF_SCORE * min(1.0, max(0.0, (ZERO_SCORE_RATIO - times_allowed) / (ZERO_SCORE_RATIO - 1))))

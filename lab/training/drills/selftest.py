@@ -15,15 +15,15 @@ from lab.core.text import VARIABLE, Language, Say, Text
 from lab.core.wait import pace, wait_until
 from lab.replica.provision import Lab
 from lab.training.drills.drill import Act, Drill
-from lab.training.drills.launcher import await_result, start
-from lab.training.drills.score import FULL
-from lab.training.drills.state import Room
-from lab.training.drills.steps import aliases, filled, resolve, servers
-from lab.training.drills.words import concerns
+from lab.training.drills.launcher import start, wait_for_result
+from lab.training.drills.score import FULL_SCORE
+from lab.training.drills.state import DrillState
+from lab.training.drills.steps import aliases, expand_aliases, resolve, servers
+from lab.training.drills.words import problem_lines
 
-PATIENCE = 600.0
-LOOK_AGAIN = 8.0  # seconds: a cluster needs a moment to react to a wrong command
-OF_THE_CLUSTER = ("3.1-one-node", "3.1-both-nodes")
+TIMEOUT_S = 600.0
+CLUSTER_REACTION_S = 8.0  # seconds: a cluster needs a moment to react to a wrong command
+CLUSTER_PROCEDURES = ("3.1-one-node", "3.1-both-nodes")
 
 
 def selftest(lab: Lab, drill: Drill, say: Say, *more: Drill) -> list[str]:
@@ -31,66 +31,70 @@ def selftest(lab: Lab, drill: Drill, say: Say, *more: Drill) -> list[str]:
 
     The drills in `more`, which have one fault each, are then played in the same session.
     """
-    room, problems = Room.of(lab.settings), list[str]()
+    drill_state, problems = DrillState.of(lab.settings), list[str]()
     start(lab, drill, {"who": ""}, Language.EN, say)
     try:
         for current in (drill, *more):
             names = (
-                room.facts()["names"]
+                drill_state.facts()["names"]
                 if current is drill
-                else aliases(room.ask("add", **current.strikes[0]._asdict()), lab)
+                else aliases(drill_state.ask("add", **current.injections[0]._asdict()), lab)
             )
-            if not _play(lab, room, current, names, "done" if current is (drill, *more)[-1] else "check"):
+            if not _play(lab, drill_state, current, names, "done" if current is (drill, *more)[-1] else "check"):
                 problems.append(
                     Text("the wrong way of {} counts as a solution", "{} 的错误做法被当成了解决").format(current.id)
                 )
     except LabError as error:
-        room.ask("stop")
-        await_result(room)
+        drill_state.ask("stop")
+        wait_for_result(drill_state)
         return [*problems, error.line()]
-    result = await_result(room)
-    if result["points"] < FULL:
+    result = wait_for_result(drill_state)
+    if result["points"] < FULL_SCORE:
         why = result["harm"] or result["missed"] + result["early"] or result["costs"] or f"{result['standstill_s']} s"
         problems.append(Text("the solution gets {} points: {}", "参考处置只得 {} 分：{}").format(result["points"], why))
     return problems
 
 
-def _play(lab: Lab, room: Room, drill: Drill, names: Mapping[str, str], finish: str) -> bool:
+def _play(lab: Lab, drill_state: DrillState, drill: Drill, names: Mapping[str, str], finish: str) -> bool:
     """Play the wrong actions, then the solution. Return whether the wrong actions left the drill unsolved."""
     for act in drill.wrong:
-        perform(lab, room, act, names)
-    pace(LOOK_AGAIN if drill.procedure in OF_THE_CLUSTER else 0)
-    refused = not room.ask("check")["solved"]
+        perform(lab, drill_state, act, names)
+    pace(CLUSTER_REACTION_S if drill.procedure in CLUSTER_PROCEDURES else 0)
+    refused = not drill_state.ask("check")["solved"]
     for act in drill.solution:
-        perform(lab, room, act, names)
+        perform(lab, drill_state, act, names)
     what = Text("the solution of {} to show", "{} 的参考处置生效").format(drill.id)
     wait_until(
-        lambda: room.ask(finish)["solved"], PATIENCE, what, interval=1, context=lambda: str(concerns(room.ask("check")))
+        lambda: drill_state.ask(finish)["solved"],
+        TIMEOUT_S,
+        what,
+        interval=1,
+        context=lambda: str(problem_lines(drill_state.ask("check"))),
     )
     return refused
 
 
-def perform(lab: Lab, room: Room, act: Act, names: Mapping[str, str]) -> None:
+def perform(lab: Lab, drill_state: DrillState, act: Act, names: Mapping[str, str]) -> None:
     """Perform one action as a trainee would. `names` is from `aliases`."""
     if act.call:
         host, part = resolve(act.call, names)
-        room.ask("call", host=host, part=part)
-        wait_until(lambda: _engineer_has_left(room), PATIENCE, Text("the engineer to leave", "工程师离场"))
+        drill_state.ask("call", host=host, part=part)
+        wait_until(lambda: _engineer_has_left(drill_state), TIMEOUT_S, Text("the engineer to leave", "工程师离场"))
     elif act.power:
         *hosts, state = resolve(act.power, names)
-        room.ask("power", hosts=hosts, on=state == "on")
+        drill_state.ask("power", hosts=hosts, on=state == "on")
     elif act.tell:
         whom, message = resolve(act.tell, names)
-        room.ask("tell", whom=whom, message=message)
+        drill_state.ask("tell", whom=whom, message=message)
     elif act.run:
-        _run(lab, filled(act.run, names))
+        _run(lab, expand_aliases(act.run, names))
     for host in servers(act.at, names, lab):
-        typed = partial(lab.exec, host, ["bash", "-c", filled(act.do or act.until, names)], timeout=180)
-        wait_until(typed, PATIENCE, act.until, interval=1) if act.until else typed(check=False)
+        typed = partial(lab.exec, host, ["bash", "-c", expand_aliases(act.do or act.until, names)], timeout=180)
+        wait_until(typed, TIMEOUT_S, act.until, interval=1) if act.until else typed(check=False)
 
 
-def _engineer_has_left(room: Room) -> bool:
-    kinds = [event.kind for event in room.events()]
+def _engineer_has_left(drill_state: DrillState) -> bool:
+    kinds = [event.kind for event in drill_state.events()]
     return kinds.count("engineer") == kinds.count("repaired") + kinds.count("wasted")
 
 
@@ -99,7 +103,7 @@ def _run(lab: Lab, command: str) -> None:
     environment = {**os.environ, "PATH": path, "LAB_NAME": lab.settings.name, VARIABLE: Language.EN}
     argv = ["bash", "-ec", command.replace(".lab/hospital", str(lab.settings.state))]
     process = subprocess.run(
-        argv, cwd=PROJECT, env=environment, input="", capture_output=True, text=True, timeout=PATIENCE
+        argv, cwd=PROJECT, env=environment, input="", capture_output=True, text=True, timeout=TIMEOUT_S
     )
     if process.returncode:
         raise StepFailed(

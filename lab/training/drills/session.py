@@ -16,43 +16,45 @@ from lab.core.errors import BadInput, LabError
 from lab.core.text import Say, Text
 from lab.core.wait import wait_until
 from lab.plan.limits import Limits
-from lab.rehearsal.context import Stage
+from lab.rehearsal.context import RunContext
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.people import People
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.steady_state import forget_failures
+from lab.rehearsal.steady_state import clear_cluster_failures
 from lab.replica.docker.pressure import CpuPressure
 from lab.replica.faults import registry
 from lab.replica.health.runner import check_replica
 from lab.replica.provision import Lab
 from lab.replica.site.site import Site
 from lab.results.checkers.checker import DRILL
-from lab.results.checkers.judge import OVERLOADED
-from lab.results.report.follower import Follower
+from lab.results.checkers.judge import OVERLOAD_CPU_PRESSURE
+from lab.results.report.follower import LiveStats
 from lab.training.drills import steps, words
-from lab.training.drills.course import fits
-from lab.training.drills.drill import Drill, require
+from lab.training.drills.course import site_supports
+from lab.training.drills.drill import Drill, require_known
 from lab.training.drills.engineer import ARRAY, Engineer
-from lab.training.drills.fallback import Elsewhere, elsewhere
+from lab.training.drills.fallback import FallbackSystem, fallback_system
 from lab.training.drills.score import TraineeWork, grade
-from lab.training.drills.shells import log_typed
+from lab.training.drills.shells import log_shell_history
 from lab.training.drills.spare_parts import PARTS
-from lab.training.drills.state import Room, packed
-from lab.training.drills.status_lights import lamp_of
+from lab.training.drills.state import DrillState, to_bilingual_json
+from lab.training.drills.status_lights import status_light_of
 
-PATIENCE = 4 * 3600.0  # seconds until an abandoned drill ends
-NOTICED = 15.0  # seconds until every client notices the fault
-PERIOD = 2.0  # seconds between polls of the ledger and the shell histories
+TIMEOUT_S = 4 * 3600.0  # seconds until an abandoned drill ends
+FAULT_VISIBLE_S = 15.0  # seconds until every client notices the fault
+POLL_INTERVAL_S = 2.0  # seconds between polls of the ledger and the shell histories
 
 
 def scenario_of(drill: Drill, site: Site) -> Scenario:
     """Build the drill's rehearsal scenario, with relaxed limits. Raise BadInput if the site does not support it."""
-    if not fits(drill, site):
+    if not site_supports(drill, site):
         what = Text("That is practised with the sample's application only", "该演练只能用示例医院的应用程序进行")
         raise BadInput(what, where=drill.id)
     limits = site.limits_for(Limits())
-    relaxed = Scenario(drill.procedure, drill.id, drill.strikes[0].target, limits, purpose=DRILL).unhurried()
+    relaxed = Scenario(
+        drill.procedure, drill.id, drill.injections[0].target, limits, purpose=DRILL
+    ).without_time_limits()
     return replace(relaxed, limits=replace(relaxed.limits, sample_gap_s=30.0))
 
 
@@ -61,21 +63,21 @@ class DrillSession:
     """A running drill, which answers the trainee's and the instructor's requests.
 
     Attributes:
-        elsewhere: The fallback system, if the drill uses one.
+        fallback: The fallback system, if the drill uses one.
         idle: The areas whose clients are down.
         trouble: The drill's own (fault, host) pairs.
     """
 
     lab: Lab
     drill: Drill
-    room: Room
+    drill_state: DrillState
     work: TraineeWork = field(default_factory=TraineeWork)
-    elsewhere: Elsewhere | None = None
+    fallback: FallbackSystem | None = None
     idle: set[str] = field(default_factory=set)
     trouble: list[tuple[str, str]] = field(default_factory=list)
     over: threading.Event = field(default_factory=threading.Event)
-    patience: float = PATIENCE
-    stage: Stage = field(init=False)
+    timeout: float = TIMEOUT_S
+    context: RunContext = field(init=False)
     engineer: Engineer = field(init=False)
 
     def run(self, say: Say) -> dict[str, Any]:
@@ -83,60 +85,62 @@ class DrillSession:
         rehearsed = rehearse(self.lab, scenario_of(self.drill, self.lab.hospital.site), self._story, say)
         if rehearsed.error and not self.work.began:
             raise rehearsed.error
-        return grade(self.drill, self.work, self.room.events(), rehearsed)
+        return grade(self.drill, self.work, self.drill_state.events(), rehearsed)
 
     def _story(self, hospital: Hospital) -> None:
-        with elsewhere(self.drill.procedure, hospital.stage) as self.elsewhere:
-            active = hospital.stage.sampler.active
-            self.begin(hospital.stage)
-            with People(self.room.desk, self.answer):
-                self.room.note(began=self.work.began, names=steps.aliases(self.trouble, self.lab))
+        with fallback_system(self.drill.procedure, hospital.context) as self.fallback:
+            active = hospital.context.sampler.active
+            self.begin(hospital.context)
+            with People(self.drill_state.desk, self.answer):
+                self.drill_state.note(began=self.work.began, names=steps.aliases(self.trouble, self.lab))
                 self._listen(active)
-            if self.elsewhere and self.work.solved:
-                self.elsewhere.finish()
+            if self.fallback and self.work.solved:
+                self.fallback.finish()
         if not self.work.solved:
             self._tidy_up()
-        self.stage.disturbed = False  # the trainee has seen the desks served, or has given up
+        self.context.disturbed = False  # the trainee has seen the desks served, or has given up
 
-    def begin(self, stage: Stage) -> None:
+    def begin(self, context: RunContext) -> None:
         """Inject the drill's faults, and start the clock."""
-        self.stage, self.engineer = stage, Engineer(stage, self.drill, self.room, self.over)
-        for number, strike in enumerate(self.drill.strikes):
+        self.context, self.engineer = context, Engineer(context, self.drill, self.drill_state, self.over)
+        for number, injection in enumerate(self.drill.injections):
             if number:
-                stage.await_service(settle=0)
-            self.trouble += self._strike(*strike)
+                context.wait_for_service(settle=0)
+            self.trouble += self._strike(*injection)
         self.engineer.undamaged = self.trouble if self.drill.repair == "not-needed" else []
         self.work.began = self.work.ended = time.time()
 
     def _listen(self, active: str | None) -> None:
         """Poll and log events until the drill ends. `active` is the active node before the fault."""
-        ledger, ended = Follower(self.stage.record.folder.path), False
+        ledger, ended = LiveStats(self.context.record.folder.path), False
         while not ended:
             idle, pressure = self.idle, CpuPressure()
-            ended = self.over.wait(PERIOD) or time.time() > self.work.began + self.patience
-            if (now := self.stage.sampler.active) not in (None, active):
-                self.room.log_event("opened", active := str(now))
+            ended = self.over.wait(POLL_INTERVAL_S) or time.time() > self.work.began + self.timeout
+            if (now := self.context.sampler.active) not in (None, active):
+                self.drill_state.log_event("opened", active := str(now))
             self.watch(ledger)
             if self.idle - idle and self._overload_may_explain(pressure):
-                self.room.log_event("busy")
-            log_typed(self.lab, self.room, self.work.began)
-            self.engineer.take_disks_in()
+                self.drill_state.log_event("busy")
+            log_shell_history(self.lab, self.drill_state, self.work.began)
+            self.engineer.rebuild_mirror()
         self.over.set()
-        self.room.note(ended=self.work.ended)
+        self.drill_state.note(ended=self.work.ended)
         wait_until(lambda: not self.engineer.visits, 120, Text("the engineer to leave", "工程师离场"))
 
     def _overload_may_explain(self, pressure: CpuPressure) -> bool:
         """Return whether the CPU is overloaded and the last fault is too old to explain a new outage."""
-        return (pressure.share or 0) >= OVERLOADED and self.stage.record.now() > self.stage.struck_at + 2 * NOTICED
+        return (
+            pressure.share or 0
+        ) >= OVERLOAD_CPU_PRESSURE and self.context.record.now() > self.context.injected_at + 2 * FAULT_VISIBLE_S
 
-    def watch(self, ledger: Follower) -> None:
+    def watch(self, ledger: LiveStats) -> None:
         """Update the waiting times, and log each area that stops or recovers, unless the ticket already says so."""
-        clients, self.work.ended = self.stage.desks, time.time()
+        clients, self.work.ended = self.context.clients, time.time()
         groups = {name: group for name, group in ledger.look().items() if name in clients.used}
-        idle = {clients.orders.whose(name) for name, group in groups.items() if group.down_s}
-        in_the_ticket = self.room.facts()["announced"] and time.time() < self.work.began + NOTICED
+        idle = {clients.config.client_group(name) for name, group in groups.items() if group.down_s}
+        in_the_ticket = self.drill_state.facts()["announced"] and time.time() < self.work.began + FAULT_VISIBLE_S
         for area in sorted(self.idle - idle if in_the_ticket else idle ^ self.idle):
-            self.room.log_event("idle" if area in idle else "served", area)
+            self.drill_state.log_event("idle" if area in idle else "served", area)
         self.idle = idle
         self.work.standstill = max((group.standstill_s for group in groups.values()), default=0.0)
         self.work.waited = sum(group.waited_s for group in groups.values())
@@ -144,12 +148,12 @@ class DrillSession:
     def _tidy_up(self) -> None:
         """Heal all faults and start all servers after an unsolved drill."""
         with suppress(LabError):  # the steady state says what is left
-            self.stage.repair_and_start()
-            self.lab.await_boot(*(host.name for host in self.lab.topology.manned))
+            self.context.repair_and_start()
+            self.lab.wait_for_boot(*(host.name for host in self.lab.topology.started_hosts))
             registry.heal_all(self.lab)
 
     def answer(self, asked: Mapping[str, Any]) -> str:
-        """Handle a request from `Room.ask`, and return the answer or error as bilingual JSON."""
+        """Handle a request from `DrillState.ask`, and return the answer or error as bilingual JSON."""
         requests: dict[str, Callable[..., Any]] = {
             "check": self._state,
             "hint": self._hint,
@@ -164,9 +168,9 @@ class DrillSession:
         try:
             if why := self.drill.without.get(asked["what"]):
                 raise BadInput(why)
-            return packed({"answer": requests[asked["what"]](**asked["detail"])})
+            return to_bilingual_json({"answer": requests[asked["what"]](**asked["detail"])})
         except LabError as error:
-            return packed({"error": error.line()})
+            return to_bilingual_json({"error": error.line()})
 
     # ---- for the trainee
 
@@ -174,8 +178,8 @@ class DrillSession:
         """Return the areas that are down (`desks`), the status lights (`lamps`), `missing` and `solved`."""
         status, hosts = check_replica(self.lab, measure=False), self.lab.topology.hosts.values()
         stale = self.drill.procedure == "3.2.1-nightly-copy" and self._cause_left()
-        lamps = [
-            lamp_of(
+        lights = [
+            status_light_of(
                 host,
                 status,
                 self.engineer.broken(host.name).values(),
@@ -183,65 +187,67 @@ class DrillSession:
             )
             for host in hosts
         ]
-        state = {"desks": sorted(self.idle), "missing": [], "lamps": lamps, "active": status.active}
-        if self.elsewhere:
-            lacking = self.elsewhere.lacking()
+        state = {"desks": sorted(self.idle), "missing": [], "lamps": lights, "active": status.active}
+        if self.fallback:
+            lacking = self.fallback.lacking()
             return {**state, **lacking, "elsewhere": True, "solved": not any(lacking.values())}
-        healthy = not status.errors and not self.idle and all(lamp["well"] for lamp in lamps)
+        healthy = not status.errors and not self.idle and all(lamp["well"] for lamp in lights)
         return {**state, "visits": list(self.engineer.visits), "solved": healthy and not self._cause_left()}
 
     def _cause_left(self) -> bool:
         site = self.lab.settings.site
-        return any(registry.fault_named(fault, site).shows(self.lab, host) for fault, host in self.stage.struck)
+        return any(
+            registry.fault_named(fault, site).shows(self.lab, host) for fault, host in self.context.active_faults
+        )
 
     def _hint(self, text: str = "") -> str | None:
         """Log and return the instructor's `text`, or else the drill's next hint."""
-        given = [event.what for event in self.room.events() if event.kind == "hint"]
+        given = [event.what for event in self.drill_state.events() if event.kind == "hint"]
         hint = text or next((hint for hint in self.drill.hints if hint not in given), None)
         if hint:
-            self.room.log_event("hint", "", hint)
+            self.drill_state.log_event("hint", "", hint)
         return hint
 
     def _call(self, host: str, part: str) -> Text:
-        require(host, list(self.lab.topology.hosts), Text("server", "服务器"))
-        require(part, list(PARTS), Text("part", "部件"))
-        if self.elsewhere and self.lab.topology.host(host).server_class != "emergency":
-            return words.TOMORROW.format(host=host)
-        return words.COMING.format(host=host, part=PARTS[part].name, seconds=self.engineer.call(host, part))
+        require_known(host, list(self.lab.topology.hosts), Text("server", "服务器"))
+        require_known(part, list(PARTS), Text("part", "部件"))
+        if self.fallback and self.lab.topology.host(host).server_class != "emergency":
+            return words.NO_SPARE_PART.format(host=host)
+        return words.ENGINEER_COMING.format(host=host, part=PARTS[part].name, seconds=self.engineer.call(host, part))
 
     def _power(self, hosts: list[str], on: bool) -> Text:
         for host in hosts:
-            require(host, [*self.lab.topology.hosts, ARRAY], Text("server", "服务器"))
+            require_known(host, [*self.lab.topology.hosts, ARRAY], Text("server", "服务器"))
         return words.LINES.join(self.engineer.power(host, on=on) for host in hosts)
 
     def _tell(self, whom: str, message: str) -> Text:
-        reply = self.elsewhere.tell(whom, message) if self.elsewhere else None
+        reply = self.fallback.tell(whom, message) if self.fallback else None
         if isinstance(reply, dict):
             return (words.APPROVED if reply["approved"] else words.SCREEN).format(**reply)
         if not reply:
             appservers = [host.name for host in self.lab.topology.hosts.values() if host.server_class == "appserver"]
-            if not (homes := [name for name in appservers if name in self.stage.desks.used]):
+            if not (homes := [name for name in appservers if name in self.context.clients.used]):
                 raise BadInput(
                     Text("No call is needed: your clients use the service address", "无需通知：本院客户端使用服务地址")
                 )
-            require(whom, homes, Text("application server", "应用服务器"))
-            require(message, appservers, Text("application server", "应用服务器"))
-            self.stage.tell(whom, message)
-        self.room.log_event("told", whom, message)
+            require_known(whom, homes, Text("application server", "应用服务器"))
+            require_known(message, appservers, Text("application server", "应用服务器"))
+            self.context.redirect_clients(whom, message)
+        self.drill_state.log_event("told", whom, message)
         return words.EVENTS["told"].format(where=whom, what=message)
 
     def _done(self) -> dict[str, Any]:
         """Return the state. If the drill is solved, grade its steps and end it."""
-        state, names, events = self._state(), steps.aliases(self.trouble, self.lab), self.room.events()
+        state, names, events = self._state(), steps.aliases(self.trouble, self.lab), self.drill_state.events()
         if state["solved"]:
             step_times = {
-                step.clause: steps.performed(
+                step.clause: steps.step_timestamps(
                     self.lab, step, steps.servers(step.at, names, self.lab), events, self.work.began
                 )
                 for step in self.drill.owed
             }
             self.work.missed = [clause for clause, times in step_times.items() if times is None]
-            self.work.early = steps.out_of_turn({clause: times for clause, times in step_times.items() if times})
+            self.work.early = steps.out_of_order({clause: times for clause, times in step_times.items() if times})
             self.work.solved = True
             self.over.set()
         return state
@@ -249,31 +255,31 @@ class DrillSession:
     # ---- for the instructor
 
     def _strike(self, fault: str, target: str) -> list[tuple[str, str]]:
-        definition, hosts = registry.fault_named(fault, self.lab.settings.site), self.stage.hosts_of(target)
+        definition, hosts = registry.fault_named(fault, self.lab.settings.site), self.context.hosts_of(target)
         for host in hosts:
-            require(host, definition.hosts(self.lab.topology), Text("target", "对象"), where=fault)
-        before = len(self.stage.struck)
+            require_known(host, definition.hosts(self.lab.topology), Text("target", "对象"), where=fault)
+        before = len(self.context.active_faults)
         try:
-            self.stage.strike(fault, target, hosts)
+            self.context.inject(fault, target, hosts)
         except LabError:  # undo a failed injection, so that the trainee need not repair it
-            del self.stage.struck[before:]
+            del self.context.active_faults[before:]
             for host in hosts:
                 registry.heal(self.lab, fault, host)
             raise
         for host in hosts:
-            self.room.log_event("fault", host, fault)
+            self.drill_state.log_event("fault", host, fault)
         return [(fault, host) for host in hosts]
 
     def _heal(self, fault: str = "", host: str = "") -> list[tuple[str, str]]:
         """Heal one fault, or by default all that the instructor added."""
-        present = dict.fromkeys(self.stage.struck)
+        present = dict.fromkeys(self.context.active_faults)
         chosen = [pair for pair in present if (pair == (fault, host) if fault else pair not in self.trouble)]
-        if self.elsewhere and set(chosen) & set(self.trouble):
-            raise BadInput(words.TOMORROW.format(host=host))
+        if self.fallback and set(chosen) & set(self.trouble):
+            raise BadInput(words.NO_SPARE_PART.format(host=host))
         for name, at in chosen:
-            self.stage.repair(name, host=at)
+            self.context.repair(name, host=at)
             self.engineer.switch_on(at)
-            self.room.log_event("rescued" if (name, at) in self.trouble else "healed", at, name)
+            self.drill_state.log_event("rescued" if (name, at) in self.trouble else "healed", at, name)
         if chosen:
-            forget_failures(self.lab)
+            clear_cluster_failures(self.lab)
         return chosen

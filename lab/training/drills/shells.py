@@ -7,19 +7,19 @@ from contextlib import suppress
 
 from lab.core.errors import LabError
 from lab.replica.provision import Lab
-from lab.training.drills.state import Event, Room
+from lab.training.drills.state import DrillState, Event
 
 HISTORY = "/root/.lab-shell"  # where `lab shell` has bash keep what is typed, each command after a line `#<Unix time>`
 
 
-def log_typed(lab: Lab, room: Room, began: float) -> None:
+def log_shell_history(lab: Lab, drill_state: DrillState, began: float) -> None:
     """Log new shell history lines from the servers as drill events."""
-    logged = set(room.events())
-    for host in (path.name for path in room.shells.glob("*")):
+    logged = set(drill_state.events())
+    for host in (path.name for path in drill_state.shells.glob("*")):
         with suppress(LabError):  # it is off or frozen
             for event in _parse_history(host, lab.exec(host, ["cat", HISTORY], timeout=5).stdout):
                 if event.at >= began - 1 and event not in logged:
-                    room.log_event(event.kind, host, event.what, event.at)
+                    drill_state.log_event(event.kind, host, event.what, event.at)
 
 
 def _parse_history(host: str, history: str) -> Iterator[Event]:

@@ -18,13 +18,13 @@ from lab.core.errors import LabBusy, LabError, LabNotRunning, StepFailed
 from lab.core.settings import LabSettings
 from lab.core.text import Language, Text, restored, translations
 from lab.core.wait import wait_until
-from lab.results.store import write_whole
+from lab.results.store import write_atomically
 
-ANSWER_SECONDS = 600.0
+REPLY_TIMEOUT_S = 600.0
 MODULE, EXERCISE_MODULE = "lab.training.drills", "lab.training.exercises"  # an exercise has a drill in it
 REPLY = Text("an answer of the drill", "演练进程应答")
-CALLS = ("idle", "busy", "served", "repaired", "wasted", "hint")  # events of which the trainee is told
-SECRET = ("fault", "healed", "rescued")  # events that reveal the fault
+NOTIFICATION_KINDS = ("idle", "busy", "served", "repaired", "wasted", "hint")  # events of which the trainee is told
+SECRET_EVENT_KINDS = ("fault", "healed", "rescued")  # events that reveal the fault
 _WRITE_LOCK = threading.Lock()
 
 
@@ -44,25 +44,25 @@ class Event(NamedTuple):
     what: str = ""
 
 
-def packed(values: Mapping[str, Any]) -> str:
+def to_bilingual_json(values: Mapping[str, Any]) -> str:
     """Serialise values as one JSON line that keeps both languages of each text."""
     return json.dumps({**values, "zh": translations(values)}, ensure_ascii=False)
 
 
-def unpacked(line: str | bytes) -> dict[str, Any]:
-    """Parse a JSON line written by `packed`, or raise ValueError."""
+def from_bilingual_json(line: str | bytes) -> dict[str, Any]:
+    """Parse a JSON line written by `to_bilingual_json`, or raise ValueError."""
     values = dict(json.loads(line))
     return dict(restored(values, values.pop("zh", {})))
 
 
 @dataclass(frozen=True)
-class Room:
+class DrillState:
     """The state of one lab's drill, stored in a folder."""
 
     folder: Path
 
     @classmethod
-    def of(cls, settings: LabSettings) -> Room:
+    def of(cls, settings: LabSettings) -> DrillState:
         """Return the drill state of a lab."""
         return cls(settings.state / "drill")
 
@@ -89,7 +89,7 @@ class Room:
     def facts(self) -> dict[str, Any]:
         """Read drill.json: trainee, drill and progress. It is empty before the first drill."""
         try:
-            return unpacked((self.folder / "drill.json").read_bytes())
+            return from_bilingual_json((self.folder / "drill.json").read_bytes())
         except (OSError, ValueError):
             return {}
 
@@ -97,25 +97,25 @@ class Room:
         """Merge values into drill.json."""
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         with _WRITE_LOCK:
-            write_whole(self.folder / "drill.json", packed({**self.facts(), **values}) + "\n")
+            write_atomically(self.folder / "drill.json", to_bilingual_json({**self.facts(), **values}) + "\n")
 
     def log_event(self, kind: str, where: str = "", what: str = "", at: float = 0.0) -> None:
         """Append an event, by default with the current time. This is safe across processes."""
         with (self.folder / "events").open("a", encoding="utf-8") as file:
-            file.write(packed(Event(at or time.time(), kind, where, what)._asdict()) + "\n")
+            file.write(to_bilingual_json(Event(at or time.time(), kind, where, what)._asdict()) + "\n")
 
     def events(self) -> list[Event]:
         """Return all events, oldest first."""
         file = self.folder / "events"
         lines = file.read_bytes().split(b"\n")[:-1] if file.exists() else []
-        return sorted((Event(**unpacked(line)) for line in lines), key=lambda event: event.at)
+        return sorted((Event(**from_bilingual_json(line)) for line in lines), key=lambda event: event.at)
 
     def calls(self) -> list[Event]:
         """Return the trainee's unread notifications, and mark them as read."""
-        calls, heard = [event for event in self.events() if event.kind in CALLS], self.folder / "heard"
+        calls, heard = [event for event in self.events() if event.kind in NOTIFICATION_KINDS], self.folder / "heard"
         read_count = int(heard.read_text()) if heard.exists() else 0
         if len(calls) > read_count:
-            write_whole(heard, str(len(calls)))
+            write_atomically(heard, str(len(calls)))
         return calls[read_count:]
 
     def reveal(self) -> list[Event]:
@@ -152,20 +152,22 @@ class Room:
         """Send a request to the drill's process and return its answer. Raise LabNotRunning, LabBusy or StepFailed."""
         self.require()
         name = f"{time.time_ns()}-{os.getpid()}"
-        write_whole(self.desk / f"{name}.ask.json", json.dumps({"clause": name, "what": what, "detail": detail}) + "\n")
+        write_atomically(
+            self.desk / f"{name}.ask.json", json.dumps({"clause": name, "what": what, "detail": detail}) + "\n"
+        )
         answer = self.desk / f"{name}.done.json"
-        wait_until(lambda: answer.exists() or not self.under_way(), ANSWER_SECONDS, REPLY)
+        wait_until(lambda: answer.exists() or not self.under_way(), REPLY_TIMEOUT_S, REPLY)
         if not answer.exists():
             if "result" in self.facts():
                 self.require()  # it was over before it could answer
             raise self._exit_error()
         reply = json.loads(answer.read_bytes())
-        payload = unpacked(reply["said"]) if reply["status"] == "ok" else {"error": reply["said"]}
+        payload = from_bilingual_json(reply["said"]) if reply["status"] == "ok" else {"error": reply["said"]}
         if "error" in payload:
             raise StepFailed(payload["error"])
         return payload["answer"]
 
-    def await_fact(self, name: str, seconds: float) -> Any:
+    def wait_for_fact(self, name: str, seconds: float) -> Any:
         """Wait for a key in drill.json and return its value. Raise TimedOut, or StepFailed if the process ends."""
         wait_until(lambda: name in self.facts() or not self.under_way(), seconds, REPLY, interval=0.2)
         if name not in self.facts():
@@ -177,9 +179,9 @@ class Room:
         return StepFailed(what, where=self.facts().get("problem", ""), todo=todo)
 
 
-def refuse_to_tell(settings: LabSettings) -> None:
+def refuse_during_drill(settings: LabSettings) -> None:
     """Raise LabError during a drill, so that a command does not reveal the fault."""
-    if Room.of(settings).under_way():
+    if DrillState.of(settings).under_way():
         todo = Text(
             "`lab drill look --instructor` shows the cause, and is noted",
             "`lab drill look --instructor` 可查看原因，但会记录在案",

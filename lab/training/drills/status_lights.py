@@ -27,14 +27,14 @@ ROLES = {
     "appserver": Text("Spare app", "备用应用"),
 }
 # The first diagnostic commands for each class of server.
-ROUTINE = {
+DIAGNOSTIC_COMMANDS = {
     "dbserver": ("crm_mon -1", "lab-engine ready"),
     "appserver": ("systemctl status haproxy ce@00 ce@01", "df -h"),
     "emergency": ("lab-emergency status",),
 }
 
 
-class Lamp(TypedDict):
+class StatusLight(TypedDict):
     """A server's status light. `look` lists suggested diagnostic commands."""
 
     host: str
@@ -50,14 +50,14 @@ def role_of(host: Host) -> str:
     return ROLES.get(key, host.name).format(host.name.rpartition("-")[2].upper())
 
 
-def lamp_of(host: Host, status: LabStatus, broken: Collection[str], *, alarmed: bool = False) -> Lamp:
+def status_light_of(host: Host, status: LabStatus, broken: Collection[str], *, alarmed: bool = False) -> StatusLight:
     """Compute a server's status light from its status, its `broken` parts and any other alarm."""
     host_status = next(candidate for candidate in status.hosts if candidate.name == host.name)
     lamp = (
         PARTS[max(broken)].lamp if broken else _power_light(host_status) or _health_light(host_status, status, alarmed)
     )
-    look = list(ROUTINE.get(host.server_class, ())) if lamp is AMBER else []
-    return Lamp(host=host.name, role=role_of(host), lamp=lamp, well=lamp in (GREEN, SPARE), look=look)
+    look = list(DIAGNOSTIC_COMMANDS.get(host.server_class, ())) if lamp is AMBER else []
+    return StatusLight(host=host.name, role=role_of(host), lamp=lamp, well=lamp in (GREEN, SPARE), look=look)
 
 
 def _power_light(host_status: HostStatus) -> Text | None:

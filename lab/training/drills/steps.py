@@ -8,10 +8,10 @@ from datetime import datetime
 
 from lab.core.text import Text
 from lab.replica.provision import Lab
-from lab.training.drills.drill import GradedStep, require
+from lab.training.drills.drill import GradedStep, require_known
 from lab.training.drills.state import Event
 
-AT_ONCE = 2.0  # seconds between two steps that count as done together
+ORDER_TOLERANCE_S = 2.0  # seconds between two steps that count as done together
 # The journal has every time but may have been rotated; the unit has the last time only.
 UNIT = """journalctl -q -o short-unix UNIT=haproxy.service JOB_TYPE={job} | cut -d' ' -f1
 systemctl show --timestamp=unix --value -p {stamp} haproxy"""
@@ -21,10 +21,10 @@ TRACES = {
     "started": UNIT.format(job="start", stamp="ActiveEnterTimestamp"),
 }
 POWER = {"switched-on": "StartedAt", "switched-off": "FinishedAt"}
-Struck = Sequence[Sequence[str]]  # (fault, host)
+InjectedFaults = Sequence[Sequence[str]]  # (fault, host)
 
 
-def aliases(struck: Struck, lab: Lab) -> dict[str, str]:
+def aliases(struck: InjectedFaults, lab: Lab) -> dict[str, str]:
     """Map the aliases `struck`, `struck2` and `other` to host names."""
     first, last = struck[0][1], struck[-1][1]
     other = next(host.name for host in lab.topology.group("dbservers") if host.name != last)
@@ -36,7 +36,7 @@ def resolve(text: str, names: Mapping[str, str]) -> list[str]:
     return [names.get(word, word) for word in text.split()]
 
 
-def filled(command: str, names: Mapping[str, str]) -> str:
+def expand_aliases(command: str, names: Mapping[str, str]) -> str:
     """Replace each `{alias}` in a command with its host name."""
     return re.sub(r"\{(\w+)\}", lambda match: names.get(match[1], match[0]), command)
 
@@ -45,11 +45,11 @@ def servers(text: str, names: Mapping[str, str], lab: Lab) -> list[str]:
     """Resolve an `at` field to host names. Raise BadInput for an unknown host."""
     hosts = [(lab.active() or "") if word == "active" else word for word in resolve(text, names)]
     for host in hosts:
-        require(host, list(lab.topology.hosts), Text("server", "服务器"))
+        require_known(host, list(lab.topology.hosts), Text("server", "服务器"))
     return hosts
 
 
-def performed(
+def step_timestamps(
     lab: Lab, step: GradedStep, hosts: Sequence[str], events: Sequence[Event], began: float
 ) -> list[float] | None:
     """Return the Unix times at which a step was done: empty if the time is unknown, None if it was skipped."""
@@ -79,14 +79,14 @@ def _numbers(text: str) -> list[float]:
     return [float(number) for number in re.findall(r"\d{10}(?:\.\d+)?", text)]
 
 
-def out_of_turn(done: Mapping[str, Sequence[float]]) -> list[str]:
+def out_of_order(done: Mapping[str, Sequence[float]]) -> list[str]:
     """Return the smallest set of clauses done out of order. `done` maps clauses, in plan order, to their times."""
     chains: list[tuple[float, list[str]]] = [(0.0, [])]  # the latest time in a chain, and its clauses
     for clause, times in done.items():
         before = list(chains)
         for at in times:
             last, longest = max(
-                (chain for chain in before if chain[0] <= at + AT_ONCE), key=lambda chain: len(chain[1])
+                (chain for chain in before if chain[0] <= at + ORDER_TOLERANCE_S), key=lambda chain: len(chain[1])
             )
             chains.append((max(last, at), [*longest, clause]))
     in_turn = max((clauses for _, clauses in chains), key=len)

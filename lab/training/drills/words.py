@@ -10,13 +10,13 @@ from lab.core.text import COLON, COMMA, Text
 from lab.plan.catalogue import read_catalogue
 from lab.replica.faults.catalogue import fault_title
 from lab.training.drills.drill import Drill
-from lab.training.drills.score import COSTS, WASTED_S
+from lab.training.drills.score import NEEDLESS_VISIT_S, PENALTIES
 from lab.training.drills.spare_parts import PARTS
-from lab.training.drills.state import SECRET, Event
+from lab.training.drills.state import SECRET_EVENT_KINDS, Event
 
 LINES = Text("\n", "\n")
 DIFFICULTY = {1: Text("beginner", "入门"), 2: Text("intermediate", "进阶"), 3: Text("advanced", "高级")}
-TOOLS = Text(
+COMMAND_HELP = Text(
     """The clock is running. Half of your score is how long the patients wait.
   Look:   `lab status` shows the status lights; `lab shell SERVER` logs on; {runbook} says what to do.
   Act:    `lab drill power SERVER on` presses the power button; `lab drill call SERVER [PART]` rings the engineer;
@@ -55,14 +55,14 @@ WHICH_PART = LINES.join(
         Text(
             "`lab status` shows the status lights. A needless visit costs {} points and {} minutes.",
             "用 `lab status` 看指示灯。让工程师白跑一趟扣 {} 分，用时加 {} 分钟。",
-        ).format(COSTS["wasted"], WASTED_S // 60),
+        ).format(PENALTIES["wasted"], NEEDLESS_VISIT_S // 60),
     ]
 )
-COMING = Text(
+ENGINEER_COMING = Text(
     "The engineer is taking a {part} to {host}. Run `lab drill check` in {seconds:.0f} seconds.",
     "工程师正带着{part}赶往 {host}。请 {seconds:.0f} 秒后用 `lab drill check` 查看。",
 )
-TOMORROW = Text(
+NO_SPARE_PART = Text(
     "The engineer has no spare part for {host} before tomorrow. The patients cannot wait for that.",
     "工程师明天才能拿到 {host} 的备件，患者等不了那么久。",
 )
@@ -90,7 +90,7 @@ AREAS = {
 }
 DOWN = Text("{}: the desks are down", "{}：窗口办不了业务")
 WORKING = Text("Every desk is working now.", "目前各窗口都能办理。")
-ASK_IT = Text("If it is still amber in a minute, run: {}", "一分钟后仍是黄灯的话，上去查一查：{}")
+DIAGNOSE_ADVICE = Text("If it is still amber in a minute, run: {}", "一分钟后仍是黄灯的话，上去查一查：{}")
 HARDWARE = Text("That is a hardware fault: `lab drill call {}`", "这是硬件故障，请报修：`lab drill call {}`")
 CRM_MON = Text(
     "Both servers belong after `Online:`, and `database` should be `Started`. Both lights are amber while one rejoins.",
@@ -119,7 +119,7 @@ EVENTS = {
 }
 
 
-def clock(at: float, zone: str) -> datetime:
+def server_time(at: float, zone: str) -> datetime:
     """Convert a Unix time to a zone such as `+0800`. An empty zone means local time."""
     return datetime.fromtimestamp(at, datetime.strptime(zone, "%z").tzinfo if zone else None)
 
@@ -131,18 +131,22 @@ def duration(seconds: float) -> str:
 
 def ticket(drill: Drill, facts: Mapping[str, Any]) -> Text:
     """Build a drill's opening text: incident, scoring rules and commands. If unannounced, only the commands."""
-    began = f"{clock(facts['began'], facts['zone']):%H:%M}  "
+    began = f"{server_time(facts['began'], facts['zone']):%H:%M}  "
     if not facts["announced"]:
         return LINES.join(
-            [began + ON_DUTY, "", TOOLS.format(runbook=Text("`lab plan runbook PROCEDURE`", "`lab plan runbook 流程`"))]
+            [
+                began + ON_DUTY,
+                "",
+                COMMAND_HELP.format(runbook=Text("`lab plan runbook PROCEDURE`", "`lab plan runbook 流程`")),
+            ]
         )
     lines = [heading(drill), began + drill.ticket, *drill.without.values(), ""]
     if drill.guide:
         return LINES.join([*lines, GUIDED, *(f"  {number}. " + step for number, step in enumerate(drill.guide, 1))])
     lines += [STEPS.format(COMMA.join(step.clause for step in drill.owed)) if drill.owed else NO_STEPS]
     lines += [LEAVES_OFF] if drill.repair == "leaves-off" else []
-    limits = LIMITS.format(par=drill.par, down=drill.allowed_s / 60)
-    return LINES.join([*lines, limits, TOOLS.format(runbook=f"`lab plan runbook {drill.procedure}`")])
+    limits = LIMITS.format(par=drill.par, down=drill.allowed_outage_s / 60)
+    return LINES.join([*lines, limits, COMMAND_HELP.format(runbook=f"`lab plan runbook {drill.procedure}`")])
 
 
 def heading(drill: Drill) -> Text:
@@ -150,7 +154,7 @@ def heading(drill: Drill) -> Text:
     return Text("{} ({}, {})", "{}（{}，{}）").format(drill.title, drill.id, DIFFICULTY[drill.difficulty])
 
 
-def concerns(state: Mapping[str, Any]) -> list[str]:
+def problem_lines(state: Mapping[str, Any]) -> list[str]:
     """Return a line for each remaining problem of an unsolved drill."""
     if state["solved"]:
         return []
@@ -171,18 +175,18 @@ def concerns(state: Mapping[str, Any]) -> list[str]:
 def _lamp(lamp: Mapping[str, Any]) -> Text:
     line = COLON.join([Text("{role} ({host})", "{role}（{host}）").format(**lamp), lamp["lamp"]])
     commands = COMMA.join(f"`lab shell {lamp['host']} {command}`" for command in lamp["look"])
-    advice = [ASK_IT.format(commands), *([CRM_MON] if "crm_mon" in commands else [])] if commands else []
+    advice = [DIAGNOSE_ADVICE.format(commands), *([CRM_MON] if "crm_mon" in commands else [])] if commands else []
     advice += [HARDWARE.format(lamp["host"])] if any(lamp["lamp"] == part.lamp for part in PARTS.values()) else []
     return LINES.join([line, *("    " + tip for tip in advice)])
 
 
-def told(event: Event) -> Text:
+def describe_event(event: Event) -> Text:
     """Describe an event in one line."""
-    what = fault_title(event.what) if event.kind in SECRET else event.what
+    what = fault_title(event.what) if event.kind in SECRET_EVENT_KINDS else event.what
     part = event.kind != "typed" and PARTS.get(what)
     return EVENTS[event.kind].format(where=AREAS.get(event.where, event.where), what=part.name if part else what)
 
 
-def told_after(began: float, event: Event) -> Text:
+def timeline_line(began: float, event: Event) -> Text:
     """Describe an event with the time elapsed since `began` (Unix time)."""
-    return f"  {duration(event.at - began)}  " + told(event)
+    return f"  {duration(event.at - began)}  " + describe_event(event)

@@ -11,16 +11,16 @@ from lab.core.errors import LabError
 from lab.core.settings import load
 from lab.core.text import VARIABLE
 from lab.replica.provision import Lab
-from lab.training.drills.state import Room
-from lab.training.exercises.folder import Folder
-from lab.training.exercises.launcher import room_of
+from lab.training.drills.state import DrillState
+from lab.training.exercises.folder import ExerciseFolder
+from lab.training.exercises.launcher import drill_state_of
 from lab.training.exercises.session import ExerciseSession
 
 
 def main() -> int:
     """Run the exercise. Return the exit status: 0 if its run was stored, else 2."""
     lab = Lab(load(sys.argv[1]))
-    state = room_of(lab.settings)
+    state = drill_state_of(lab.settings)
     facts = state.facts()
     os.environ[VARIABLE] = facts["lang"]
 
@@ -29,9 +29,9 @@ def main() -> int:
         state.note(doing=text)
 
     try:
-        folder = Folder.read(Path(facts["folder"]), lab.hospital.site)
-        drill, room = folder.programme.trouble, Room.of(lab.settings)
-        session = ExerciseSession(lab, drill, room, folder=folder, own=state, trial=facts["trial"])
+        folder = ExerciseFolder.read(Path(facts["folder"]), lab.hospital.site)
+        drill, drill_state = folder.programme.trouble, DrillState.of(lab.settings)
+        session = ExerciseSession(lab, drill, drill_state, folder=folder, own=state, trial=facts["trial"])
         signal.signal(signal.SIGTERM, lambda *_: session.over.set())
         rehearsed = session.hold(say)
     except LabError as error:

@@ -11,24 +11,24 @@ from typing import Literal
 from pydantic import BaseModel, ConfigDict, Field
 
 from lab.core.errors import BadInput
-from lab.plan.paper.forms import Forms, numbers
-from lab.results.checkers.exercise_timeline import Afternoon
+from lab.plan.paper.forms import Forms, serial_numbers
+from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.training.dossier.form import UNPRINTABLE
 from lab.training.exercises import role_cards
 from lab.training.exercises.desk import StaffedDesk
 from lab.training.exercises.programme import Programme, Role, Seat
 from lab.training.exercises.relay import Relay
-from lab.training.exercises.state import Course
+from lab.training.exercises.state import ExerciseState
 from lab.training.exercises.words import words
 from lab.training.exercises.workplace import Values, WaitingPatient, Workplace
 
-ANYBODY = ("sign", "feedback")
-ALLOWED = {
-    Role.DESK: (*ANYBODY, "handle", "report", "confirm", "line", "write", "enter"),
-    Role.COMMAND: (*ANYBODY, "handle", "declare"),
-    Role.CENTRE: (*ANYBODY, "handle", "assess", "tell"),
-    Role.OBSERVER: (*ANYBODY, "tick", "note"),
-    Role.INSTRUCTOR: (*ANYBODY, "begin", "hurry", "inject", "close"),
+COMMON_ACTIONS = ("sign", "feedback")
+ALLOWED_ACTIONS = {
+    Role.DESK: (*COMMON_ACTIONS, "handle", "report", "confirm", "line", "write", "enter"),
+    Role.COMMAND: (*COMMON_ACTIONS, "handle", "declare"),
+    Role.CENTRE: (*COMMON_ACTIONS, "handle", "assess", "tell"),
+    Role.OBSERVER: (*COMMON_ACTIONS, "tick", "note"),
+    Role.INSTRUCTOR: (*COMMON_ACTIONS, "begin", "hurry", "inject", "close"),
     Role.SCREEN: (),
 }
 
@@ -55,7 +55,7 @@ class PostedAction(BaseModel):
 
 
 @dataclass
-class ExerciseHall:
+class Coordinator:
     """The coordinator of an exercise's desks and participants' actions.
 
     Attributes:
@@ -65,30 +65,34 @@ class ExerciseHall:
         lab: The `--lab` suffix for displayed commands.
     """
 
-    course: Course
+    exercise: ExerciseState
     relay: Relay
     forms: Forms
     tell: Callable[[], object]
     close: Callable[[], object]
-    last: Afternoon | None = None
+    last: ExerciseTimeline | None = None
     lab: str = ""
     desks: dict[Seat, StaffedDesk] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self.zero = datetime.now() - timedelta(seconds=self.course.now())
+        self.zero = datetime.now() - timedelta(seconds=self.exercise.now())
 
     @property
     def programme(self) -> Programme:
         """The exercise's configuration."""
-        return self.course.programme
+        return self.exercise.programme
 
     def furnish(self, workplaces: Mapping[str, Workplace], lists: Values) -> None:
         """Create a desk for each desk seat in the programme."""
         written: dict[str, WaitingPatient] = {}
         for seat in (seat for seat in self.programme.seats if seat.role is Role.DESK):
             name, hours = seat.department, self.programme.departments[seat.department]
-            pack = [number for form in self.forms[name][:1] for number in numbers(form, name, hours, forms=self.forms)]
-            self.desks[seat] = StaffedDesk(seat, workplaces[name], self.course, self.relay, lists, pack, written)
+            pack = [
+                number
+                for form in self.forms[name][:1]
+                for number in serial_numbers(form, name, hours, forms=self.forms)
+            ]
+            self.desks[seat] = StaffedDesk(seat, workplaces[name], self.exercise, self.relay, lists, pack, written)
 
     def card(self, department: str) -> dict[str, list[str]]:
         """Return the lines of a department's role card, by part."""
@@ -100,20 +104,20 @@ class ExerciseHall:
 
     def join(self, seat: Seat) -> None:
         """Record the first scan of a seat's card."""
-        if not self.course.has("joined", seat):
-            self.course.note("joined", seat)
+        if not self.exercise.has("joined", seat):
+            self.exercise.note("joined", seat)
 
     async def act(self, seat: Seat, action: PostedAction) -> None:
         """Perform a posted action. Raise BadInput if the seat may not do it now."""
-        if action.what not in ALLOWED[seat.role]:
+        if action.what not in ALLOWED_ACTIONS[seat.role]:
             raise BadInput(words("refused.role"))
         if action.what == "tell":
-            self.course.require_emergency()
+            self.exercise.require_emergency()
             await asyncio.to_thread(self.tell)
         else:
             self._actions(seat, action)[action.what]()
 
-    async def leave(self) -> None:
+    async def shut_down(self) -> None:
         """Wait for the simulated colleagues' requests, and close the ledger."""
         self.relay.ledger.working.clear()
         if busy := [desk.preparing for desk in self.desks.values() if desk.preparing and not desk.preparing.done()]:
@@ -121,58 +125,58 @@ class ExerciseHall:
         await self.relay.close()
 
     def _actions(self, seat: Seat, action: PostedAction) -> dict[str, Callable[[], object]]:
-        course = self.course
+        exercise = self.exercise
         return {
-            "sign": lambda: course.note("signed", seat, who=action.text("who")),
-            "feedback": lambda: course.note("feedback", seat, said=[action.text("said"), action.text("bad")]),
+            "sign": lambda: exercise.note("signed", seat, who=action.text("who")),
+            "feedback": lambda: exercise.note("feedback", seat, said=[action.text("said"), action.text("bad")]),
             "handle": lambda: self._handle(seat, action),
-            "report": lambda: course.report(seat),
+            "report": lambda: exercise.report(seat),
             "confirm": lambda: self._confirm(seat, action.about),
-            "line": lambda: self.desks[seat].line.update({course.part: action.number}),
+            "line": lambda: self.desks[seat].line.update({exercise.part: action.number}),
             "write": lambda: self.desks[seat].write(action.number, action.said),
             "enter": lambda: self.desks[seat].enter(action.said),
             "declare": lambda: self._declare(seat, action),
-            "assess": lambda: course.assess(seat, action.text("said")),
+            "assess": lambda: exercise.assess(seat, action.text("said")),
             "tick": lambda: self._tick(seat, action),
-            "note": lambda: course.note("noted", seat, said=action.text("said")),
-            "begin": course.begin,
-            "hurry": course.hurry,
+            "note": lambda: exercise.note("noted", seat, said=action.text("said")),
+            "begin": exercise.begin,
+            "hurry": exercise.hurry,
             "inject": lambda: self._inject(seat, action),
             "close": self.close,
         }
 
     def _confirm(self, seat: Seat, change: str) -> None:
-        if change and change == self.course.notice:
-            self.course.once("confirmed", seat, change)
+        if change and change == self.exercise.notice:
+            self.exercise.once("confirmed", seat, change)
 
     def _declare(self, seat: Seat, action: PostedAction) -> None:
         if action.number not in (1, 2, 3):
             raise BadInput(words("refused.role"))
-        self.course.declare(seat, action.number, action.text("who"), action.text("said"))
-        if self.course.who(seat) != action.text("who"):
-            self.course.note("signed", seat, who=action.text("who"))
+        self.exercise.declare(seat, action.number, action.text("who"), action.text("said"))
+        if self.exercise.who(seat) != action.text("who"):
+            self.exercise.note("signed", seat, who=action.text("who"))
 
     def _tick(self, seat: Seat, action: PostedAction) -> None:
         watched = action.about in self.programme.watched_by(seat)
         if not watched or not any(action.item in part for part in self.card(action.about).values()):
             raise BadInput(words("refused.role"))
-        self.course.note("tick", seat, action.item, of=action.about, kept=action.kept == "yes")
+        self.exercise.note("tick", seat, action.item, of=action.about, kept=action.kept == "yes")
 
     def _inject(self, seat: Seat, action: PostedAction) -> None:
         if not any(
-            recipient.department == action.about and "handle" in ALLOWED[recipient.role]
+            recipient.department == action.about and "handle" in ALLOWED_ACTIONS[recipient.role]
             for recipient in self.programme.seats
         ):
             raise BadInput(words("refused.role"))
-        self.course.note("inject", seat, to=action.about, said=action.text("said"))
+        self.exercise.note("inject", seat, to=action.about, said=action.text("said"))
 
     def _handle(self, seat: Seat, action: PostedAction) -> None:
         if action.number in self.injects_for(seat):
-            self.course.note("handled", seat, number=action.number, said=action.text("said"))
+            self.exercise.note("handled", seat, number=action.number, said=action.text("said"))
 
     def injects_for(self, seat: Seat) -> dict[int, str]:
         """Return the texts, by number, of the injects that the seat's department has not answered."""
-        afternoon = self.course.afternoon
+        afternoon = self.exercise.afternoon
         answered = {entry.detail["number"] for entry in afternoon.of("handled")}
         given = enumerate(entry.detail for entry in afternoon.of("inject"))
         return {

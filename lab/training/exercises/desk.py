@@ -13,18 +13,18 @@ import httpx
 
 from lab.core.errors import BadInput, StepFailed
 from lab.plan.areas import Area
-from lab.training.dossier.words import cells
+from lab.training.dossier.words import split_cells
 from lab.training.exercises.programme import Seat
 from lab.training.exercises.relay import Relay, Route
-from lab.training.exercises.state import Course, Step, System
+from lab.training.exercises.state import ExerciseState, Step, System
 from lab.training.exercises.words import words
-from lab.training.exercises.workplace import Errand, Values, WaitingPatient, Workplace
+from lab.training.exercises.workplace import PatientTask, Values, WaitingPatient, Workplace
 
-RETRY = 3.0  # seconds until the colleagues try again to send a patient on
+RETRY_S = 3.0  # seconds until the colleagues try again to send a patient on
 
 
 @dataclass
-class DeskCase:
+class PatientVisit:
     """A patient's visit to a desk.
 
     Attributes:
@@ -37,7 +37,7 @@ class DeskCase:
     patient: WaitingPatient
     system: System
     form: str = ""
-    errand: Errand | None = None
+    errand: PatientTask | None = None
     stuck: bool = False
     keys: set[str] = field(default_factory=set)
 
@@ -55,12 +55,12 @@ class StaffedDesk:
 
     seat: Seat
     workplace: Workplace
-    course: Course
+    exercise: ExerciseState
     relay: Relay
     lists: Values
     numbers: Sequence[str]
     written: dict[str, WaitingPatient]
-    case: DeskCase | None = None
+    case: PatientVisit | None = None
     served: int = 0
     line: dict[str, int] = field(default_factory=dict)
     preparing: asyncio.Task[None] | None = None
@@ -70,9 +70,9 @@ class StaffedDesk:
     @property
     def system(self) -> System:
         """The system that this desk uses: NONE for inpatients at level 2, and during the emergency data's merge."""
-        course = self.course
-        waits = self.workplace.area is Area.INPATIENT or course.step is Step.RETURNING
-        return System.NONE if course.system is System.EMERGENCY and waits else course.system
+        exercise = self.exercise
+        waits = self.workplace.area is Area.INPATIENT or exercise.step is Step.RETURNING
+        return System.NONE if exercise.system is System.EMERGENCY and waits else exercise.system
 
     @property
     def route(self) -> Route | None:
@@ -83,7 +83,7 @@ class StaffedDesk:
     @property
     def done(self) -> bool:
         """Whether this desk has served a patient since the main system came back."""
-        return self.course.step is Step.BACK and self.course.has("served", self.seat, self.course.change)
+        return self.exercise.step is Step.BACK and self.exercise.has("served", self.seat, self.exercise.change)
 
     @property
     def blank(self) -> list[str]:
@@ -95,22 +95,22 @@ class StaffedDesk:
         """Whether it has nothing to serve patients with: no system, or no form left."""
         return self.system is System.NONE or (self.system is System.PAPER and bool(self.numbers) and not self.blank)
 
-    def attend(self) -> None:
+    def admit_next_patient(self) -> None:
         """Bring the next patient if one is due. Each page load calls this, so an unattended desk gets none."""
-        system, course = self.system, self.course
+        system, exercise = self.system, self.exercise
         if self.case and self.case.system is not system:  # the other system does not know the patient's papers
-            self.case, self._next_at = DeskCase(self.case.patient, system), 0.0
-        if course.now() < self._next_at or self.waits:
+            self.case, self._next_at = PatientVisit(self.case.patient, system), 0.0
+        if exercise.now() < self._next_at or self.waits:
             return
         if not self.case and not self.done:
-            self.case = DeskCase(self._newcomer(), system)
+            self.case = PatientVisit(self._newcomer(), system)
         route, idle = self.route, not self.preparing or self.preparing.done()
         if self.case and not self.case.errand and route and idle:
             self.preparing = asyncio.create_task(self._prepare(self.case, route))
 
     async def read(self, path: str, query: str = "") -> httpx.Response | None:
         """Relay a GET that `Workplace.reads` allows. Return None if there is no response."""
-        case, counting, route = self.case, self.course.counting, self.route
+        case, counting, route = self.case, self.exercise.counting, self.route
         answer = await self.relay.read(route, f"{path}?{query}" if query else path) if route else None
         if answer and answer.is_success and case and case.errand and case.errand.path == path:
             self._finish(case, counting)
@@ -118,12 +118,12 @@ class StaffedDesk:
 
     async def send(self, operation: str, path: str, given: str, body: Values) -> httpx.Response | None:
         """Relay one attempt of an operation with the page's key `given`. Return None if there is no response."""
-        case, counting, key = self.case, self.course.counting, self.relay.key(self.seat.name, given)
+        case, counting, key = self.case, self.exercise.counting, self.relay.key(self.seat.name, given)
         if not (route := self.route):
             return None
         if case and case.errand and case.errand.path == path and key not in self._keys:
             if case.form:
-                self.course.note("entering", self.seat, form=case.form, key=key)
+                self.exercise.note("entering", self.seat, form=case.form, key=key)
             case.keys.add(key)
         self._keys.add(key)  # sent again later, it must not count for the next patient
         answer = await self.relay.send(route, self.seat.name, operation, path, key, body)
@@ -139,18 +139,18 @@ class StaffedDesk:
         if self.numbers:
             if (number := self._number(typed)) in self.written:
                 raise BadInput(words("refused.form_used", number))
-            self.course.note("written", self.seat, form=number)
+            self.exercise.note("written", self.seat, form=number)
             self.written[number] = case.patient
-        self._finish(case, self.course.counting)
+        self._finish(case, self.exercise.counting)
 
     def enter(self, typed: str) -> None:
         """Begin entering a paper form, or raise BadInput. As in a real system, duplicates are not detected."""
-        if self.course.step is not Step.BACK:
+        if self.exercise.step is not Step.BACK:
             raise BadInput(words("refused.not_back"))
         if (number := self._number(typed)) not in self.written:
             raise BadInput(words("refused.form_blank", number))
         if not self.case or self.case.form != number:
-            self.case, self._next_at = DeskCase(self.written[number], System.MAIN, number), 0.0
+            self.case, self._next_at = PatientVisit(self.written[number], System.MAIN, number), 0.0
 
     def _number(self, typed: str) -> str:
         """Return a form's full number, given that or its last digits."""
@@ -161,25 +161,27 @@ class StaffedDesk:
         raise BadInput(words("refused.form_unknown", *(self.numbers[:1] or "-"), *(self.numbers[-1:] or "-")))
 
     def _newcomer(self) -> WaitingPatient:
-        sex, language = "FM"[self.served % 2], self.course.programme.language
-        name, complaint = (random.choice(cells(words(key))).in_(language) for key in (f"names.{sex}", "complaints"))
+        sex, language = "FM"[self.served % 2], self.exercise.programme.language
+        name, complaint = (
+            random.choice(split_cells(words(key))).in_(language) for key in (f"names.{sex}", "complaints")
+        )
         return WaitingPatient(self.served + 1, name, sex, complaint)
 
-    async def _prepare(self, case: DeskCase, route: Route) -> None:
+    async def _prepare(self, case: PatientVisit, route: Route) -> None:
         try:
             carry = partial(self.relay.carry, route, self.seat.name)
             case.errand = await self.workplace.errand(case.patient, self.lists, carry)
         except StepFailed:
             case.stuck = True
-            self._next_at = self.course.now() + RETRY if case is self.case else 0.0
+            self._next_at = self.exercise.now() + RETRY_S if case is self.case else 0.0
 
-    def _finish(self, case: DeskCase, counting: str, key: str = "") -> None:
+    def _finish(self, case: PatientVisit, counting: str, key: str = "") -> None:
         """Count the patient as served. `counting` is from when the request was sent, which may be before the fault."""
         if case is not self.case:
             return
         self.case, self.served = None, self.served + 1
-        self._next_at = self.course.now() + self.course.programme.pause
+        self._next_at = self.exercise.now() + self.exercise.programme.pause
         if case.form:
-            self.course.note("entered", self.seat, form=case.form, key=key)
-        if counting and counting == self.course.counting:
-            self.course.once("served", self.seat, counting)
+            self.exercise.note("entered", self.seat, form=case.form, key=key)
+        if counting and counting == self.exercise.counting:
+            self.exercise.once("served", self.seat, counting)

@@ -24,18 +24,18 @@ from lab.training.exercises.programme import Programme, Seat
 from lab.training.exercises.words import words
 
 FILE = "exercise.yml"
-CODE_LETTERS = 12  # 60 bits, and short enough to type at a PC without a camera
+CODE_LENGTH = 12  # 60 bits, and short enough to type at a PC without a camera
 
 
 @dataclass(frozen=True)
-class Folder:
+class ExerciseFolder:
     """An exercise's folder and the programme read from it."""
 
     path: Path
     programme: Programme
 
     @classmethod
-    def read(cls, path: Path, site: Site) -> Folder:
+    def read(cls, path: Path, site: Site) -> ExerciseFolder:
         """Load an exercise's folder. Raise BadInput if exercise.yml is missing or invalid."""
         if not (file := path / FILE).is_file():
             todo = Text("Run `lab exercise new`, or name its folder", "请运行 `lab exercise new`，或指定演练目录")
@@ -43,7 +43,7 @@ class Folder:
         return cls(path.resolve(), read_yaml(file, Programme).fits(site, str(file)))
 
     @classmethod
-    def make(cls, path: Path, programme: Programme) -> Folder:
+    def make(cls, path: Path, programme: Programme) -> ExerciseFolder:
         """Create a private folder with exercise.yml, and a .gitignore for papers and secrets."""
         path.mkdir(parents=True, exist_ok=True, mode=0o700)
         (path / ".gitignore").write_text("/secrets/\n/papers*/\n")
@@ -61,7 +61,7 @@ class Folder:
     def code(self, seat: Seat) -> str:
         """Return a seat's access code. It never changes, so printed cards stay valid."""
         key = self._secret("cards", secrets.token_hex(32)).read_bytes()
-        return base64.b32encode(hmac.digest(key, seat.name.encode(), "sha256")).decode().lower()[:CODE_LETTERS]
+        return base64.b32encode(hmac.digest(key, seat.name.encode(), "sha256")).decode().lower()[:CODE_LENGTH]
 
     def address(self, seat: Seat) -> str:
         """Return the sign-in URL for a seat's QR code."""

@@ -18,20 +18,20 @@ from starlette.requests import ClientDisconnect
 
 from lab.core.errors import BadInput, LabError
 from lab.core.text import Text, local
-from lab.training.console.app import POLICY
-from lab.training.exercises.coordinator import ExerciseHall, PostedAction
+from lab.training.console.app import SECURITY_HEADERS
+from lab.training.exercises.coordinator import Coordinator, PostedAction
 from lab.training.exercises.desk import StaffedDesk
 from lab.training.exercises.programme import Role, Seat
 from lab.training.exercises.views import FOLDER, Views
 from lab.training.exercises.words import words
 from lab.training.exercises.workplace import Values
 
-MOST_BYTES = 16_384  # of a request
-MOST_PARTS = 100  # lists and objects in it; this bounds the recursion of the ledger's readers
+MAX_BODY_BYTES = 16_384  # of a request
+MAX_JSON_CONTAINERS = 100  # lists and objects in it; this bounds the recursion of the ledger's readers
 COOKIE_SECONDS = 24 * 3600  # so that it outlives a closed browser; it is worthless once the exercise is over
 LOOKALIKES = str.maketrans("01", "ol")  # a code has neither digit
 FILES = ("exercise.css", "exercise.js")
-FRAMED = POLICY | {
+FRAME_HEADERS = SECURITY_HEADERS | {
     "Content-Security-Policy": "default-src 'self'; frame-ancestors 'self'; form-action 'self'; base-uri 'none'"
 }
 
@@ -44,13 +44,13 @@ class Forbidden(Exception):
 class Gateway:
     """The exercise's web front end. It exchanges the cards' `codes` for cookie `tokens`, new at each opening."""
 
-    hall: ExerciseHall
+    coordinator: Coordinator
     codes: Mapping[Seat, str]
     tokens: dict[Seat, str] = field(init=False)
     views: Views = field(init=False)
 
     def __post_init__(self) -> None:
-        self.tokens, self.views = {seat: secrets.token_urlsafe(24) for seat in self.codes}, Views(self.hall)
+        self.tokens, self.views = {seat: secrets.token_urlsafe(24) for seat in self.codes}, Views(self.coordinator)
 
     def app(self) -> FastAPI:
         """Create the web application. Paths other than its own are relayed to the hospital's application."""
@@ -68,32 +68,32 @@ class Gateway:
     async def _scan(self, http: Request) -> Response:
         if not (seat := _find(self.codes, http.path_params["code"].lower().translate(LOOKALIKES))):
             raise Forbidden
-        self.hall.join(seat)
-        answer = RedirectResponse(f"/as/{seat.role}", 303, POLICY)
+        self.coordinator.join(seat)
+        answer = RedirectResponse(f"/as/{seat.role}", 303, SECURITY_HEADERS)
         answer.set_cookie(_cookie(seat.role), self.tokens[seat], COOKIE_SECONDS, secure=True, httponly=True)
         return answer
 
     async def _home(self, http: Request) -> Response:
-        return RedirectResponse(f"/as/{self._seat(http, *Role).role}", 303, POLICY)
+        return RedirectResponse(f"/as/{self._seat(http, *Role).role}", 303, SECURITY_HEADERS)
 
     async def _file(self, http: Request) -> Response:
         self._seat(http, *Role)
         if (name := http.path_params["name"]) not in FILES:
             raise Forbidden
-        return FileResponse(FOLDER / name, headers=POLICY)
+        return FileResponse(FOLDER / name, headers=SECURITY_HEADERS)
 
     async def _page(self, http: Request) -> Response:
         seat = self._seat(http, http.path_params["role"])
         if http.method != "POST":
-            return HTMLResponse(self.views.page(seat), headers=POLICY)
+            return HTMLResponse(self.views.page(seat), headers=SECURITY_HEADERS)
         try:
-            await self.hall.act(seat, PostedAction.model_validate(await _body(http)))
+            await self.coordinator.act(seat, PostedAction.model_validate(await _body(http)))
         except ValidationError:
             raise BadInput(words("refused.request")) from None
-        return Response(status_code=204, headers=POLICY)
+        return Response(status_code=204, headers=SECURITY_HEADERS)
 
     async def _application(self, http: Request) -> Response:
-        desk, path = self.hall.desks[self._seat(http, Role.DESK)], http.scope["path"]
+        desk, path = self.coordinator.desks[self._seat(http, Role.DESK)], http.scope["path"]
         if http.method == "GET" and desk.workplace.reads(path):
             return self._relayed(desk, path, await desk.read(path, http.url.query))
         if http.method != "POST" or not (operation := desk.workplace.operation(path)):
@@ -104,11 +104,11 @@ class Gateway:
 
     def _relayed(self, desk: StaffedDesk, path: str, answer: httpx.Response | None) -> Response:
         if path == desk.workplace.page and not (answer and answer.is_success):
-            return HTMLResponse(self.views.silent(), 504, FRAMED | {"Refresh": "5"})
+            return HTMLResponse(self.views.silent(), 504, FRAME_HEADERS | {"Refresh": "5"})
         if answer is None:
-            return JSONResponse({"error": {"code": "outcome_unknown", "message": ""}}, 504, FRAMED)
+            return JSONResponse({"error": {"code": "outcome_unknown", "message": ""}}, 504, FRAME_HEADERS)
         content = answer.content + ((FOLDER / "framed.css").read_bytes() if path.endswith(".css") else b"")
-        return Response(content, answer.status_code, FRAMED, answer.headers.get("content-type"))
+        return Response(content, answer.status_code, FRAME_HEADERS, answer.headers.get("content-type"))
 
     def _seat(self, http: Request, *roles: str) -> Seat:
         for role in roles:
@@ -120,15 +120,15 @@ class Gateway:
         return PlainTextResponse(
             local(
                 Text("Please scan the code on your role card.", "请扫描您岗位卡上的二维码。"),
-                self.hall.programme.language,
+                self.coordinator.programme.language,
             ),
             403,
-            POLICY,
+            SECURITY_HEADERS,
         )
 
     async def _refuse(self, http: Request, error: Exception) -> Response:
-        message = local(str(error), self.hall.programme.language)
-        return JSONResponse({"error": {"code": "exercise", "message": message}}, 409, POLICY)
+        message = local(str(error), self.coordinator.programme.language)
+        return JSONResponse({"error": {"code": "exercise", "message": message}}, 409, SECURITY_HEADERS)
 
 
 def _cookie(role: str) -> str:
@@ -148,9 +148,9 @@ async def _body(http: Request) -> Values:
     content = b""
     try:
         async for chunk in http.stream():
-            if len(content := content + chunk) > MOST_BYTES:
+            if len(content := content + chunk) > MAX_BODY_BYTES:
                 raise ValueError
-        if content.count(b"[") + content.count(b"{") > MOST_PARTS:
+        if content.count(b"[") + content.count(b"{") > MAX_JSON_CONTAINERS:
             raise ValueError
         values = dict(**json.loads(content))
         json.dumps(values, ensure_ascii=False, allow_nan=False).encode()  # the ledger must be able to hold it

@@ -15,10 +15,19 @@ from lab.plan.paper.pack import pack_pdf
 from lab.training.dossier.form import Block, Form, FormTable, Heading, QrCode, fields, file_name, signatures, table
 from lab.training.dossier.record_forms import SIGN_IN_LINES
 from lab.training.dossier.word import write_word
-from lab.training.dossier.words import LINES, NONE, cells, cited, day, department_of, item_text, listed
+from lab.training.dossier.words import (
+    LINES,
+    NONE,
+    department_of,
+    format_clause_id,
+    format_date,
+    item_text,
+    join_unique,
+    split_cells,
+)
 from lab.training.dossier.writer import write_pdf
 from lab.training.exercises import role_cards
-from lab.training.exercises.folder import Folder
+from lab.training.exercises.folder import ExerciseFolder
 from lab.training.exercises.programme import CENTRE, Programme, Role, Seat
 from lab.training.exercises.words import words
 from lab.training.exercises.workplace import ExercisesPlugin
@@ -26,11 +35,11 @@ from lab.training.exercises.workplace import ExercisesPlugin
 PDF = "exercise.pdf"
 
 
-def write_papers(folder: Folder, forms: Forms, letterhead: Path, say: Say) -> Path | None:
+def write_papers(folder: ExerciseFolder, forms: Forms, letterhead: Path, say: Say) -> Path | None:
     """Write all documents atomically. Return the folder to which earlier ones were moved, if any."""
     programme = folder.programme
-    values = {"hospital": programme.hospital, "exercise": words("title.whole"), "date": day(programme.date)}
-    values |= {"title": words("title.whole"), "fingerprint": "", "digest": day(programme.date)}
+    values = {"hospital": programme.hospital, "exercise": words("title.whole"), "date": format_date(programme.date)}
+    values |= {"title": words("title.whole"), "fingerprint": "", "digest": format_date(programme.date)}
     with tempfile.TemporaryDirectory(dir=folder.path, prefix="papers-") as scratch:
         (staging := Path(scratch, "papers")).mkdir(mode=0o700)
         say(Text("writing the papers", "正在生成演练材料"))
@@ -56,7 +65,7 @@ def _move_aside(papers: Path) -> Path | None:
     return papers.rename(free) if papers.exists() else None
 
 
-def _files(folder: Folder, forms: Forms) -> dict[str, list[Form]]:
+def _files(folder: ExerciseFolder, forms: Forms) -> dict[str, list[Form]]:
     programme = folder.programme
     numbered = {"02": _programme(programme), "05": _script(programme, forms), "06": _sign_in(programme)}
     files = {file_name(number): [Form(number, [*blocks])] for number, blocks in numbered.items()}
@@ -68,10 +77,10 @@ def _files(folder: Folder, forms: Forms) -> dict[str, list[Form]]:
 
 
 def _overview(programme: Programme) -> Iterator[Block]:
-    departments = listed(map(department_of, [CENTRE, *programme.departments]))
+    departments = join_unique(map(department_of, [CENTRE, *programme.departments]))
     about = (words("purpose"), words(f"scenario.{programme.level}"), words("kind.whole"), department_of(CENTRE))
     yield Heading(Text("Overview", "演练概要"))
-    yield fields(words("overview.fields"), day(programme.date), programme.place, *about, departments)
+    yield fields(words("overview.fields"), format_date(programme.date), programme.place, *about, departments)
 
 
 def _programme(programme: Programme) -> Iterator[Block]:
@@ -80,11 +89,11 @@ def _programme(programme: Programme) -> Iterator[Block]:
     yield from _overview(programme)
     yield Heading(Text("Teams, roles and duties", "参演团队构成（单位、角色、职责分工）"))
     members = {"command": programme.commander, "supervision": "", "evaluation": "", "technical": programme.centre}
-    members["execution"] = listed(map(department_of, programme.departments))
+    members["execution"] = join_unique(map(department_of, programme.departments))
     yield table(
         Text("Group|Duty (proposed)|Names", "组别|职责（建议）|人员"),
         (24, 42, 34),
-        [(*cells(words(f"group.{key}")), names) for key, names in members.items()],
+        [(*split_cells(words(f"group.{key}")), names) for key, names in members.items()],
     )
     yield Heading(Text("Content", "演练内容"))
     course = (
@@ -128,7 +137,7 @@ def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
         yield table(Text("Who|Clause|Action|Time", "角色|预案条款|动作|实际时刻"), (20, 13, 57, 10), rows)
     yield Heading(Text("Injects", "突发情况"))
     injects = [
-        (department_of(to), *cells(words(f"inject.{name}"))[1:])
+        (department_of(to), *split_cells(words(f"inject.{name}"))[1:])
         for name, to in load_plugin(ExercisesPlugin).injects.items()
     ]
     yield table(Text("To|Inject|Expected", "对象|突发情况|预期处置"), (20, 40, 40), injects)
@@ -139,7 +148,9 @@ def _sign_in(programme: Programme) -> Iterator[Block]:
         (24, 76),
         [
             *zip(
-                cells(words("sign_in.head")), (words("title.whole"), day(programme.date), programme.place), strict=False
+                split_cells(words("sign_in.head")),
+                (words("title.whole"), format_date(programme.date), programme.place),
+                strict=False,
             )
         ],
     )
@@ -157,11 +168,13 @@ def _sign_in(programme: Programme) -> Iterator[Block]:
     )
 
 
-def _card(folder: Folder, seat: Seat, forms: Forms) -> Iterator[Block]:
+def _card(folder: ExerciseFolder, seat: Seat, forms: Forms) -> Iterator[Block]:
     programme = folder.programme
     yield QrCode(folder.address(seat))
     how = (words("card.scan"), folder.address(seat), words("card.warning", folder.fingerprint()))
-    yield FormTable((18, 82), [*zip(cells(words("card.fields")), (*how, words(f"card.{seat.role}")), strict=True)])
+    yield FormTable(
+        (18, 82), [*zip(split_cells(words("card.fields")), (*how, words(f"card.{seat.role}")), strict=True)]
+    )
     if seat.role is Role.OBSERVER:
         for name in programme.watched_by(seat):
             items = [item for part in role_cards.card(name, programme.level, forms).values() for item in part]
@@ -175,17 +188,19 @@ def _card(folder: Folder, seat: Seat, forms: Forms) -> Iterator[Block]:
         for part, items in role_cards.card(seat.department, programme.level, forms).items():
             yield Heading(words(f"part.{part}"))
             if part == role_cards.PAPER and seat.role is Role.DESK:
-                yield listed(words("card.form", form.title) for form in forms[seat.department][:1]) or words("no_form")
+                yield join_unique(words("card.form", form.title) for form in forms[seat.department][:1]) or words(
+                    "no_form"
+                )
             yield FormTable((18, 82), [(_clause(item), _with_commands(item)) for item in items])
 
 
 def _whose(names: Sequence[str], programme: Programme) -> str:
     everybody = len(names) == len(programme.departments) > 1
-    return department_of("departments") if everybody else listed(map(department_of, names), SEMICOLON)
+    return department_of("departments") if everybody else join_unique(map(department_of, names), SEMICOLON)
 
 
 def _clause(item: str) -> str:
-    return cited(item) if item in read_catalogue().clauses else NONE
+    return format_clause_id(item) if item in read_catalogue().clauses else NONE
 
 
 def _with_commands(item: str) -> str:

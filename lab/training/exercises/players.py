@@ -12,28 +12,29 @@ from dataclasses import dataclass
 from lab.core.text import local
 from lab.core.wait import pace_async, wait_until_async
 from lab.results.checkers.exercise_timeline import REPAIR
-from lab.training.exercises.coordinator import ExerciseHall
+from lab.training.exercises.coordinator import Coordinator
 from lab.training.exercises.desk import StaffedDesk
 from lab.training.exercises.programme import CENTRE, Role, Seat
 from lab.training.exercises.state import Step, System
 from lab.training.exercises.words import words
 
-THINKING = 4.0  # seconds for each thing that a simulated person does, on average
-FORMS = 2  # that each desk writes
-PATIENCE = 600.0
+THINK_TIME_S = 4.0  # seconds for each thing that a simulated person does, on average
+FORMS_PER_DESK = 2  # that each desk writes
+TIMEOUT_S = 600.0
 
 
 @dataclass
-class Players:
+class SimulatedParticipants:
     """Simulated participants. `mend` runs the IT department's repair; it blocks, and may raise LabError."""
 
-    hall: ExerciseHall
+    coordinator: Coordinator
     mend: Callable[[], None]
 
     async def play(self, over: threading.Event) -> None:
         """Run the exercise with simulated participants, until it ends or `over` is set."""
         tasks = [
-            asyncio.create_task(coroutine) for coroutine in (self._lead(), *map(self._work, self.hall.desks.values()))
+            asyncio.create_task(coroutine)
+            for coroutine in (self._lead(), *map(self._work, self.coordinator.desks.values()))
         ]
         while not over.is_set() and not any(task.done() for task in tasks):
             await pace_async(0.1)
@@ -42,58 +43,60 @@ class Players:
 
     async def _lead(self) -> None:
         """Play the instructor, the IT department and the command group."""
-        course, desks = self.hall.course, self.hall.desks.values()
-        course.begin()
+        exercise, desks = self.coordinator.exercise, self.coordinator.desks.values()
+        exercise.begin()
         await self._until(lambda: all(desk.served for desk in desks), "served")
-        while outage := course.next_outage:
-            course.hurry()
+        while outage := exercise.next_outage:
+            exercise.hurry()
             await self._handle(outage)
         await self._declare(3)
-        await self._until(lambda: course.step is Step.BACK and self._all_served(), "back")
-        await self._until(lambda: not course.afternoon.forms().missing, "entered")
+        await self._until(lambda: exercise.step is Step.BACK and self._all_served(), "back")
+        await self._until(lambda: not exercise.afternoon.forms().missing, "entered")
 
     async def _handle(self, outage: str) -> None:
-        course = self.hall.course
+        exercise = self.coordinator.exercise
         noticed = "outage" if outage == REPAIR else "reported"  # some troubles of level 3 reach no desk
-        await self._until(lambda: course.afternoon.of(noticed, outage), "reported")
+        await self._until(lambda: exercise.afternoon.of(noticed, outage), "reported")
         await self._think()
-        course.assess(Seat(Role.CENTRE, CENTRE), local(words("trial.said")))
+        exercise.assess(Seat(Role.CENTRE, CENTRE), local(words("trial.said")))
         if outage != REPAIR:
             await self._declare(int(outage[-1]))
-        if course.system is not System.PAPER:
+        if exercise.system is not System.PAPER:
             await asyncio.to_thread(self.mend)
         await self._until(self._all_served, "served")
 
     async def _declare(self, level: int) -> None:
         await self._think()
         reason = local(words("trial.said"))
-        self.hall.course.declare(Seat(Role.COMMAND, Role.COMMAND), level, self.hall.programme.commander, reason)
+        self.coordinator.exercise.declare(
+            Seat(Role.COMMAND, Role.COMMAND), level, self.coordinator.programme.commander, reason
+        )
 
     def _all_served(self) -> bool:
-        course = self.hall.course
-        working = (desk for desk in self.hall.desks.values() if desk.system is not System.NONE)
-        return all(course.has("served", desk.seat, course.change) for desk in working)
+        exercise = self.coordinator.exercise
+        working = (desk for desk in self.coordinator.desks.values() if desk.system is not System.NONE)
+        return all(exercise.has("served", desk.seat, exercise.change) for desk in working)
 
     async def _work(self, desk: StaffedDesk) -> None:
-        course, forms, key = self.hall.course, list[str](), ""
-        self.hall.join(desk.seat)
+        exercise, forms, key = self.coordinator.exercise, list[str](), ""
+        self.coordinator.join(desk.seat)
         while True:
-            desk.attend()
+            desk.admit_next_patient()
             await self._think()
-            if course.notice:
-                course.once("confirmed", desk.seat, course.notice)
+            if exercise.notice:
+                exercise.once("confirmed", desk.seat, exercise.notice)
             case = desk.case
             if case and case.system is not desk.system:
                 continue
             if case and case.system is System.PAPER:
-                if len(forms) < FORMS:
+                if len(forms) < FORMS_PER_DESK:
                     forms += desk.blank[:1]
                     desk.write(case.patient.number, forms[-1] if forms else "")
             elif case and (case.errand or case.stuck):
                 key = key if case.keys else uuid.uuid4().hex
                 if not await self._serve(desk, key):
-                    course.report(desk.seat)
-            elif not case and forms and course.step is Step.BACK:
+                    exercise.report(desk.seat)
+            elif not case and forms and exercise.step is Step.BACK:
                 desk.enter(forms.pop())
 
     async def _serve(self, desk: StaffedDesk, key: str) -> bool:
@@ -106,10 +109,10 @@ class Players:
         return bool(answer and answer.is_success)
 
     async def _think(self) -> None:
-        await pace_async(THINKING * random.uniform(0.5, 1.5))
+        await pace_async(THINK_TIME_S * random.uniform(0.5, 1.5))
 
     async def _until(self, condition: Callable[[], object], what: str) -> None:
         async def probe() -> bool:
             return bool(condition())
 
-        await wait_until_async(probe, PATIENCE, words(f"trial.{what}"))
+        await wait_until_async(probe, TIMEOUT_S, words(f"trial.{what}"))

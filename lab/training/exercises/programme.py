@@ -12,7 +12,7 @@ from pydantic import Field, model_validator
 
 from lab.core.errors import BadInput
 from lab.core.text import Language, Text
-from lab.core.yamlfile import Model, Prose, rule
+from lab.core.yamlfile import Model, NonBlankText, make_validator
 from lab.plan.areas import Area
 from lab.rehearsal.scenario import Scenario
 from lab.replica.site.site import Site
@@ -20,15 +20,15 @@ from lab.replica.workload.config import Pace
 from lab.results.checkers.checker import EXERCISE
 from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER
 from lab.training.dossier.words import department_of
-from lab.training.drills.drill import Drill, drill_named, read_drills, require
-from lab.training.drills.fallback import OF_DEPARTMENTS
+from lab.training.drills.drill import Drill, drill_named, read_drills, require_known
+from lab.training.drills.fallback import FALLBACK_PROCEDURES
 from lab.training.drills.session import scenario_of
 from lab.training.exercises.workplace import workplaces
 
 CENTRE = "information-centre"
-LOST_FOR_TODAY, MENDABLE = "not-before-tomorrow", "both-dark"  # drills
+FALLBACK_DRILL, DEFAULT_REPAIR_DRILL = "not-before-tomorrow", "both-dark"  # drills
 # Beside the people, simulated desks keep every kind of operation going. They are slow, because they run for hours.
-BACKGROUND = Pace(visits_per_second=0.25, windows=1, retry_after=2.0)
+BACKGROUND_PACE = Pace(visits_per_second=0.25, windows=1, retry_after=2.0)
 Minutes = Annotated[float, Field(gt=0, le=600)]
 
 
@@ -75,7 +75,7 @@ def _address(text: str) -> str:
 
 
 def _mendable(name: str) -> str:
-    return drill_named(name, [drill for drill in read_drills() if drill.procedure not in OF_DEPARTMENTS]).id
+    return drill_named(name, [drill for drill in read_drills() if drill.procedure not in FALLBACK_PROCEDURES]).id
 
 
 class Budgets(Model):
@@ -101,20 +101,20 @@ class Programme(Model):
         drill: The drill that supplies the fault at level 3.
     """
 
-    hospital: Prose
+    hospital: NonBlankText
     date: datetime.date
-    place: Prose
+    place: NonBlankText
     level: Literal[1, 2, 3] = 1
     departments: dict[str, Annotated[int, Field(ge=1, le=20)]]
-    commander: Prose
-    centre: Prose
+    commander: NonBlankText
+    centre: NonBlankText
     observers: int = Field(default=2, ge=0, le=12)
-    address: Annotated[str, rule(_address)] = "127.0.0.1"
+    address: Annotated[str, make_validator(_address)] = "127.0.0.1"
     port: int = Field(default=8443, ge=1, le=65535)
     language: Language = Language.EN
     calm: Minutes = 15
     pause: float = Field(default=15, ge=0, le=600)
-    drill: Annotated[str, rule(_mendable)] = MENDABLE
+    drill: Annotated[str, make_validator(_mendable)] = DEFAULT_REPAIR_DRILL
     minutes: Budgets = Budgets()
 
     @model_validator(mode="after")
@@ -126,7 +126,7 @@ class Programme(Model):
     def fits(self, site: Site, where: str = "") -> Self:
         """Check that the site has every department, and return self. Raise BadInput otherwise."""
         for name in self.departments:
-            require(name, list(workplaces(site)), Text("department", "科室"), where)
+            require_known(name, list(workplaces(site)), Text("department", "科室"), where)
         return self
 
     @property
@@ -155,7 +155,7 @@ class Programme(Model):
     @property
     def trouble(self) -> Drill:
         """The drill that the IT department must solve."""
-        return drill_named(self.drill if self.level == 3 else LOST_FOR_TODAY)
+        return drill_named(self.drill if self.level == 3 else FALLBACK_DRILL)
 
     def scenario(self, site: Site) -> Scenario:
         """Build the drill's rehearsal scenario with this programme's limits."""
@@ -166,7 +166,7 @@ class Programme(Model):
         limits = drill.limits.with_({f"{name}_s": 60.0 * most for name, most in budgets.items()})
         label = f"exercise, level {self.level}"
         limits = replace(limits, level_changes=tuple(changes))
-        return replace(drill, trigger=label, limits=limits, purpose=EXERCISE, pace=BACKGROUND)
+        return replace(drill, trigger=label, limits=limits, purpose=EXERCISE, pace=BACKGROUND_PACE)
 
     def setting(self, site: Site, *, trial: bool) -> dict[str, Any]:
         """Return the `exercise` entry for run.json."""

@@ -12,22 +12,22 @@ from lab.core.text import Language, Text, local, reader_language
 from lab.core.yamlfile import validated
 from lab.plan.letterhead import hospital_name
 from lab.replica.site.site import Site
-from lab.training.dossier.words import department_of, listed
+from lab.training.dossier.words import department_of, join_unique
 from lab.training.exercises.programme import Programme
 from lab.training.exercises.words import words
 from lab.training.exercises.workplace import workplaces
 
 Prompt = Callable[[str, str, BadInput | None], str]  # question, default, what was wrong with the last answer -> answer
-NOTICE = datetime.timedelta(days=14)
-NUMBERS = ("level", "desks", "observers")
+DEFAULT_LEAD_TIME = datetime.timedelta(days=14)
+NUMERIC_ANSWERS = ("level", "desks", "observers")
 
 
-def ask(site: Site, prompt: Prompt) -> Programme:
+def ask_programme(site: Site, prompt: Prompt) -> Programme:
     """Build a programme, repeating each question until the answer is valid. Raise BadInput for an unfit site."""
     departments = list(workplaces(site))
     answers = {
         "hospital": local(hospital_name() or site.title),
-        "date": str(datetime.date.today() + NOTICE),
+        "date": str(datetime.date.today() + DEFAULT_LEAD_TIME),
         "place": local(Text("Conference room", "会议室")),
         "level": "1",
         "departments": local(Text("all", "全部")),
@@ -37,7 +37,7 @@ def ask(site: Site, prompt: Prompt) -> Programme:
         "observers": "2",
         "address": "127.0.0.1",
     }
-    choices = listed(f"{number} " + department_of(name) for number, name in enumerate(departments, 1)) + "\n"
+    choices = join_unique(f"{number} " + department_of(name) for number, name in enumerate(departments, 1)) + "\n"
     for key, default in answers.items():
         question, wrong = (choices if key == "departments" else "") + words(f"ask.{key}"), None
         while True:
@@ -52,7 +52,7 @@ def ask(site: Site, prompt: Prompt) -> Programme:
 
 def _programme(answers: dict[str, str], departments: list[str]) -> Programme:
     values: dict[str, Any] = {**answers, "language": reader_language()}
-    values |= {key: int(answers[key]) for key in NUMBERS if answers[key].isdecimal()}
+    values |= {key: int(answers[key]) for key in NUMERIC_ANSWERS if answers[key].isdecimal()}
     names = {str(number): name for number, name in enumerate(departments, 1)}
     names |= {local(department_of(name), language): name for name in departments for language in Language}
     chosen = [choice.strip() for choice in re.split("[,，、]", answers["departments"]) if choice.strip()]

@@ -16,15 +16,15 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.text import Text
 from lab.plan.areas import Area
 from lab.replica.workload.config import Pace
-from lab.replica.workload.executor import Counter
+from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import Ledger
-from lab.replica.workload.outcome import RequestOutcome, of_answer, of_error
+from lab.replica.workload.outcome import RequestOutcome, classify_error, classify_response
 from lab.results.history import Phase, Record
 from lab.training.exercises.state import System
 from lab.training.exercises.words import words
 from lab.training.exercises.workplace import Values
 
-COLLEAGUES = Pace(request_timeout=5.0, retry_after=1.0, patience=3.0)
+COLLEAGUE_PACE = Pace(request_timeout=5.0, retry_after=1.0, patience=3.0)
 
 
 class Route(NamedTuple):
@@ -90,9 +90,9 @@ class Relay:
 
     async def carry(self, route: Route, seat: str, name: str, body: Values) -> Values:
         """Run an operation for the simulated colleagues who send this seat its patients, or raise StepFailed."""
-        counter = Counter(route.server, self._client(route), self.ledger, COLLEAGUES)
+        counter = RequestExecutor(route.server, self._client(route), self.ledger, COLLEAGUE_PACE)
         key = f"{self.run}-colleagues-{next(self._numbers)}-{name}"
-        if (answer := await counter.carry_out(f"colleagues {seat}", name, key, body)) is None:
+        if (answer := await counter.execute(f"colleagues {seat}", name, key, body)) is None:
             raise StepFailed(Text("The system does not answer.", "系统没有应答。"))
         return answer
 
@@ -107,14 +107,14 @@ class Relay:
     ) -> tuple[httpx.Response | None, RequestOutcome]:
         try:
             answer = await self._client(route).post(path, json=body, headers={"Idempotency-Key": key})
-            return answer, of_answer(answer.status_code, answer.json())
+            return answer, classify_response(answer.status_code, answer.json())
         except (httpx.HTTPError, ValueError) as error:
-            return None, of_error(error)
+            return None, classify_error(error)
 
     def _client(self, route: Route) -> httpx.AsyncClient:
         if route.url not in self._clients:
             self._clients[route.url] = httpx.AsyncClient(
-                base_url=route.url, timeout=COLLEAGUES.request_timeout, trust_env=False
+                base_url=route.url, timeout=COLLEAGUE_PACE.request_timeout, trust_env=False
             )
         client = self._clients[route.url]
         client.cookies.clear()  # or the HttpServer would keep the whole room on one program

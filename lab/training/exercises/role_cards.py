@@ -9,9 +9,9 @@ from lab.rehearsal.emergency.day import PROCEDURE
 from lab.training.exercises.programme import CENTRE, Role
 
 CALM, EMERGENCY, PAPER, BACK = "calm", "2", "1", "back"  # the parts of a card
-AFTERWARDS = ("3.2.1-Q", "4.2.2-3")
+RECOVERY_CLAUSES = ("3.2.1-Q", "4.2.2-3")
 OPENING = ("3.2.1-F", "3.2.1-G", "3.2.1-H", "3.2.1-I")
-LEADING = {
+LEADER_CARDS = {
     Role.COMMAND.value: {CALM: ["listen"], EMERGENCY: ["declare-2"], PAPER: ["declare-1"], BACK: ["declare-end"]},
     CENTRE: {CALM: ["diagnose", "assess"], EMERGENCY: [*OPENING, "tell"], PAPER: ["assess-1"], BACK: []},
 }
@@ -19,7 +19,7 @@ LEADING = {
 
 def card(department: str, level: int, forms: Forms) -> dict[str, list[str]]:
     """Return a role card's lines by part, down to `level`. Each is a clause id or another key for `item_text`."""
-    parts = LEADING.get(department) or _of_a_desk(department, forms, on_paper=level == 1)
+    parts = LEADER_CARDS.get(department) or _of_a_desk(department, forms, on_paper=level == 1)
     skipped = (EMERGENCY, PAPER)[3 - level :]
     return {part: lines for part, lines in parts.items() if lines and part not in skipped}
 
@@ -32,7 +32,7 @@ def _of_a_desk(department: str, forms: Forms, *, on_paper: bool) -> dict[str, li
     paper = [clause.id for clause in duties(plan, department, forms)]
     return {
         CALM: ["serve", "report"],
-        EMERGENCY: [clause for clause in emergency if clause not in AFTERWARDS] or ["go-on"],
-        PAPER: [clause for clause in paper if clause not in AFTERWARDS],
+        EMERGENCY: [clause for clause in emergency if clause not in RECOVERY_CLAUSES] or ["go-on"],
+        PAPER: [clause for clause in paper if clause not in RECOVERY_CLAUSES],
         BACK: ["enter", "feedback"] if on_paper and forms[department] else ["feedback"],
     }

@@ -14,16 +14,16 @@ import uvicorn
 from lab.core.errors import MachineNotReady
 from lab.core.text import Text
 from lab.core.wait import pace_async, wait_until
-from lab.training.exercises.coordinator import ExerciseHall
-from lab.training.exercises.folder import FILE, Folder
+from lab.training.exercises.coordinator import Coordinator
+from lab.training.exercises.folder import FILE, ExerciseFolder
 from lab.training.exercises.gateway import Gateway
 from lab.training.exercises.listener import LimitedListener
 
 Work = Callable[[threading.Event], Awaitable[object]]  # lasts until the event is set
-LAST_ANSWERS = 8  # seconds for requests that are under way at the end
+SHUTDOWN_GRACE_S = 8  # seconds for requests that are under way at the end
 
 
-def door(folder: Folder) -> LimitedListener:
+def bind_listener(folder: ExerciseFolder) -> LimitedListener:
     """Bind a socket to the programme's address, without listening yet. Raise MachineNotReady on failure."""
     programme, listener = folder.programme, LimitedListener()
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -41,10 +41,10 @@ def door(folder: Folder) -> LimitedListener:
 
 
 @contextmanager
-def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
+def serving(coordinator: Coordinator, folder: ExerciseFolder) -> Iterator[None]:
     """Serve the exercise's pages for the duration of the block."""
-    app = Gateway(hall, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
-    certificate, bound = folder.certificate(), door(folder)
+    app = Gateway(coordinator, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
+    certificate, bound = folder.certificate(), bind_listener(folder)
     server = uvicorn.Server(
         uvicorn.Config(
             bound.watching(app),
@@ -54,7 +54,7 @@ def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
             server_header=False,
             proxy_headers=False,
             ws="none",
-            timeout_graceful_shutdown=LAST_ANSWERS,
+            timeout_graceful_shutdown=SHUTDOWN_GRACE_S,
         )
     )
 
@@ -66,13 +66,13 @@ def serving(hall: ExerciseHall, folder: Folder) -> Iterator[None]:
         server.should_exit = True
         await task
 
-    with bound, running(hall, serve):
+    with bound, background_loop(coordinator, serve):
         wait_until(lambda: server.started, 60, Text("the exercise's web server to start", "演练网页服务启动"))
         yield
 
 
 @contextmanager
-def running(hall: ExerciseHall, work: Work) -> Iterator[None]:
+def background_loop(coordinator: Coordinator, work: Work) -> Iterator[None]:
     """Run `work` in its own event loop during the block, then close the ledger and re-raise any error."""
     over = threading.Event()
 
@@ -80,8 +80,8 @@ def running(hall: ExerciseHall, work: Work) -> Iterator[None]:
         try:
             await work(over)
         finally:
-            hall.close()
-            await hall.leave()
+            coordinator.close()
+            await coordinator.shut_down()
 
     with ThreadPoolExecutor(1, "hall") as pool:
         ended = pool.submit(asyncio.run, main())

@@ -10,13 +10,13 @@ from enum import StrEnum
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER, Afternoon
+from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER, ExerciseTimeline
 from lab.results.run_data import Mark
 from lab.training.exercises import role_cards
 from lab.training.exercises.programme import Programme, Seat
 from lab.training.exercises.words import words
 
-MOST_MARKS = 500  # of one seat
+MAX_MARKS_PER_SEAT = 500  # of one seat
 
 
 class Step(StrEnum):
@@ -41,7 +41,7 @@ class System(StrEnum):
 
 
 @dataclass
-class Course:
+class ExerciseState:
     """An exercise's state, shared by the web server and the session.
 
     Attributes:
@@ -66,9 +66,9 @@ class Course:
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
     @property
-    def afternoon(self) -> Afternoon:
+    def afternoon(self) -> ExerciseTimeline:
         """The exercise's timeline so far."""
-        return Afternoon(self.marks, self.setting)
+        return ExerciseTimeline(self.marks, self.setting)
 
     @property
     def next_outage(self) -> str:
@@ -84,7 +84,7 @@ class Course:
     def note(self, kind: str, seat: Seat | None = None, clause: str = "", **detail: Any) -> None:
         """Add a timeline mark at the current time. Raise BadInput if the seat has sent too many."""
         whose = {"department": str(seat.department)} if seat else {}
-        if seat and sum(mark.name == seat.name for mark in self.marks) >= MOST_MARKS:
+        if seat and sum(mark.name == seat.name for mark in self.marks) >= MAX_MARKS_PER_SEAT:
             raise BadInput(words("refused.flood"))
         with self._lock:  # the timeline would take two marks of the same moment for one
             time = round(max(self.now(), self.marks[-1].time + 0.001 if self.marks else 0), 3)
@@ -147,12 +147,12 @@ class Course:
 
     # ---- what the session does
 
-    def fault_comes(self) -> None:
+    def begin_outage(self) -> None:
         """Record the start of an outage, just before the fault is injected."""
         self.change, self.counting, self.due, self.step = self.next_outage, "", None, Step.DOWN
         self.note("outage", change=self.change)
 
-    def fault_shows(self) -> None:
+    def confirm_outage(self) -> None:
         """Start counting served patients as proof of a level 3 repair."""
         if self.change == REPAIR:
             self.counting = REPAIR

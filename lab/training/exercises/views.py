@@ -12,10 +12,10 @@ from lab.core.plugins import load_plugin
 from lab.core.text import Text, local
 from lab.plan.catalogue import read_catalogue
 from lab.training.dossier import exercise_results
-from lab.training.dossier.words import cells, department_of, item_text
+from lab.training.dossier.words import department_of, item_text, split_cells
 from lab.training.drills.words import duration
 from lab.training.exercises import role_cards
-from lab.training.exercises.coordinator import ALLOWED, ExerciseHall
+from lab.training.exercises.coordinator import ALLOWED_ACTIONS, Coordinator
 from lab.training.exercises.programme import Seat
 from lab.training.exercises.state import Step
 from lab.training.exercises.words import words
@@ -28,11 +28,11 @@ FOLDER = Path(__file__).with_name("pages")
 class Views:
     """The renderer of the exercise's pages, in the programme's language."""
 
-    hall: ExerciseHall
+    coordinator: Coordinator
     _pages: Environment = field(init=False)
 
     def __post_init__(self) -> None:
-        language = self.hall.programme.language
+        language = self.coordinator.programme.language
         self._pages = Environment(
             loader=FileSystemLoader(FOLDER),
             autoescape=True,
@@ -40,7 +40,11 @@ class Views:
             undefined=StrictUndefined,
             finalize=lambda value: local(value, language),
         )
-        context: dict[str, Any] = {"hall": self.hall, "course": self.hall.course, "programme": self.hall.programme}
+        context: dict[str, Any] = {
+            "coordinator": self.coordinator,
+            "exercise": self.coordinator.exercise,
+            "programme": self.coordinator.programme,
+        }
         context |= {
             "plan": read_catalogue(),
             "results": exercise_results.results,
@@ -49,16 +53,16 @@ class Views:
         context |= {
             "lines": role_cards,
             "injects": load_plugin(ExercisesPlugin).injects,
-            "allowed": ALLOWED,
-            "told": exercise_results.told,
+            "allowed": ALLOWED_ACTIONS,
+            "told": exercise_results.describe_mark,
         }
-        self._pages.globals |= context | {"Text": Text, "w": words, "cells": cells, "state": self.state}
+        self._pages.globals |= context | {"Text": Text, "w": words, "cells": split_cells, "state": self.state}
         self._pages.filters |= {"department": department_of, "line": item_text, "duration": duration}
 
     def page(self, seat: Seat) -> str:
         """Render a seat's page. Call this in the web server's event loop."""
-        if desk := self.hall.desks.get(seat):
-            desk.attend()
+        if desk := self.coordinator.desks.get(seat):
+            desk.admit_next_patient()
         return self._pages.get_template(f"{seat.role}.html.j2").render(seat=seat, desk=desk)
 
     def silent(self) -> str:
@@ -67,7 +71,7 @@ class Views:
 
     def state(self) -> str:
         """Return the public status line, which shows declarations but never reveals a fault."""
-        course = self.hall.course
-        if course.step in (Step.GATHERING, Step.DECLARED, Step.RETURNING, Step.BACK):
-            return words(f"state.{course.step}")
-        return words(f"state.{course.system}")
+        exercise = self.coordinator.exercise
+        if exercise.step in (Step.GATHERING, Step.DECLARED, Step.RETURNING, Step.BACK):
+            return words(f"state.{exercise.step}")
+        return words(f"state.{exercise.system}")

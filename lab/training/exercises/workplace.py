@@ -13,7 +13,7 @@ from lab.plan.areas import Area
 from lab.replica.site.site import Site
 
 Values = dict[str, Any]
-Carry = Callable[[str, Values], Awaitable[Values]]  # operation, request -> answer; raises StepFailed
+RunOperation = Callable[[str, Values], Awaitable[Values]]  # operation, request -> answer; raises StepFailed
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class WaitingPatient:
 
 
 @dataclass(frozen=True)
-class Errand:
+class PatientTask:
     """The task that a patient brings to a desk.
 
     Attributes:
@@ -67,7 +67,7 @@ class Workplace(Protocol):
     def lists(self, url: str) -> Values:
         """Fetch staff, schedules and catalogues from the application. Raise httpx.HTTPError on failure."""
 
-    async def errand(self, patient: WaitingPatient, lists: Values, carry: Carry) -> Errand:
+    async def errand(self, patient: WaitingPatient, lists: Values, carry: RunOperation) -> PatientTask:
         """Take the patient through the desks before this one. Raises StepFailed."""
 
 

@@ -18,12 +18,12 @@ from lab.core.wait import wait_until
 from lab.replica.site.database import SiteDatabase
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER
-from lab.replica.site.scaffold import make_site, proposals
-from lab.replica.workload.config import Orders, Pace
-from lab.replica.workload.process import Desks
+from lab.replica.site.scaffold import default_answers, make_site
+from lab.replica.workload.config import Pace, WorkloadConfig
+from lab.replica.workload.process import Clients
 from lab.results.history import Record, acknowledged, read_history
-from lab.services.emergency.business import RAISE_BY, Merged, OpeningStep
-from lab.services.emergency.own import OwnBusiness, carry_over, numbers_to_reach, open_own
+from lab.services.emergency.business import SEQUENCE_GAP, ActivationStep, MergeResult
+from lab.services.emergency.own import SiteSql, activate_site_copy, replay_operations, sequence_targets
 from standin.tests.wire.server_thread import ServerThread
 
 LONG = 60  # seconds
@@ -35,7 +35,7 @@ ENOUGH = 5  # operations of each kind
 def main(standin: ServerThread, tmp_path: Path) -> Iterator[SiteDatabase]:
     """Provide the example's schema, whose clients did some business, with a statement of its own for the opening."""
     folder = tmp_path / "clinic"
-    make_site(folder, proposals(folder))
+    make_site(folder, default_answers(folder))
     (folder / "emergency").mkdir()
     (folder / "emergency" / "day.sql").write_text("DELETE FROM postings WHERE employee_id = 7;\n")
     database = SiteDatabase(read_site(folder), standin.dsn, "Secret1", "manager")
@@ -58,10 +58,10 @@ def dropped(database: SiteDatabase) -> None:
         connection.cursor().execute(f"DROP USER {database.site.owner} CASCADE")
 
 
-def business(database: SiteDatabase) -> OwnBusiness:
+def business(database: SiteDatabase) -> SiteSql:
     """Describe the site's business for the emergency server."""
     told = database.site.settings(LabSettings(name="clinic")).variables["emergency"]["emergency_server_own"]
-    return OwnBusiness(**json.loads(Path(told).read_text()))
+    return SiteSql(**json.loads(Path(told).read_text()))
 
 
 def asked(database: SiteDatabase, question: str) -> list[tuple[object, ...]]:
@@ -69,17 +69,17 @@ def asked(database: SiteDatabase, question: str) -> list[tuple[object, ...]]:
         return list(cursor.execute(question))
 
 
-def merged(copy: SiteDatabase, main: SiteDatabase) -> Merged:
+def merged(copy: SiteDatabase, main: SiteDatabase) -> MergeResult:
     with copy.connect() as theirs, main.connect() as ours:
-        return carry_over(theirs, ours, business(main), "B1")
+        return replay_operations(theirs, ours, business(main), "B1")
 
 
 def worked(main: SiteDatabase, folder: Path) -> list[Record]:
     """Run clients on the copy only, and return their acknowledged operations."""
     module, own = replace(main, dsn="nowhere:1/X").clients_of_copy("emergency-server", main.dsn, COPY, main.password)
     history = folder / "history.jsonl"
-    orders = Orders(epoch=time.monotonic(), history=str(history), pace=Pace(request_timeout=10), **own)
-    with Desks(orders, folder / "desks.log", module=module) as desks:
+    config = WorkloadConfig(epoch=time.monotonic(), history=str(history), pace=Pace(request_timeout=10), **own)
+    with Clients(config, folder / "desks.log", module=module) as desks:
 
         def enough() -> bool:
             done = Counter(kind for _, kind in desks.acknowledged().elements())
@@ -92,11 +92,11 @@ def worked(main: SiteDatabase, folder: Path) -> list[Record]:
 def test_emergency_data_is_merged_completely_and_once(main: SiteDatabase, copy: SiteDatabase, tmp_path: Path) -> None:
     before = dict(asked(copy, "SELECT sequence_name, last_number FROM user_sequences"))
     with copy.connect() as connection:
-        numbers = numbers_to_reach(connection)
-        for step in OpeningStep:  # each is repeated by the next one, and as a whole on a restart
-            open_own(connection, business(main), numbers, step)
+        numbers = sequence_targets(connection)
+        for step in ActivationStep:  # each is repeated by the next one, and as a whole on a restart
+            activate_site_copy(connection, business(main), numbers, step)
     after = dict(asked(copy, "SELECT sequence_name, last_number FROM user_sequences"))
-    assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, RAISE_BY)  # type: ignore[operator]
+    assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, SEQUENCE_GAP)  # type: ignore[operator]
     assert asked(copy, f"SELECT COUNT(*) FROM {LEDGER}") == asked(copy, "SELECT 0 FROM dual")
     assert asked(copy, "SELECT COUNT(*) FROM postings WHERE employee_id = 7") == [(0,)]
 
@@ -110,7 +110,7 @@ def test_emergency_data_is_merged_completely_and_once(main: SiteDatabase, copy: 
 
 def test_rejected_rows_are_listed_as_conflicts(main: SiteDatabase, copy: SiteDatabase, tmp_path: Path) -> None:
     with copy.connect() as connection:
-        open_own(connection, business(main), {}, OpeningStep.OPEN)
+        activate_site_copy(connection, business(main), {}, ActivationStep.OPEN)
     done = worked(main, tmp_path)
     with main.connect() as connection, connection.cursor() as cursor:
         cursor.execute("ALTER TABLE employees ADD CONSTRAINT nobody_new CHECK (id < 1000)")
@@ -125,7 +125,7 @@ def test_a_merge_that_loses_its_database_ends_and_is_run_again(
     main: SiteDatabase, copy: SiteDatabase, tmp_path: Path
 ) -> None:
     with copy.connect() as connection:
-        open_own(connection, business(main), {}, OpeningStep.OPEN)
+        activate_site_copy(connection, business(main), {}, ActivationStep.OPEN)
     worked(main, tmp_path)
     with ExitStack() as stack:
         theirs, ours = stack.enter_context(copy.connect()), stack.enter_context(main.connect())
@@ -135,5 +135,5 @@ def test_a_merge_that_loses_its_database_ends_and_is_run_again(
             (serial,) = cursor.fetchone() or (0,)
             cursor.execute(f"ALTER SYSTEM KILL SESSION '{number},{serial}' IMMEDIATE")
         with pytest.raises(oracledb.Error):
-            carry_over(theirs, ours, business(main), "B1")
+            replay_operations(theirs, ours, business(main), "B1")
     assert merged(copy, main).new

@@ -21,15 +21,15 @@ from lab.replica.site.database import SiteDatabase
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER
 from lab.replica.site.reach import changed_by
-from lab.replica.site.scaffold import EXAMPLE, make_site, proposals
+from lab.replica.site.scaffold import EXAMPLE, default_answers, make_site
 from lab.replica.site.site import DATABASE
-from lab.replica.workload.config import Orders, Pace
-from lab.replica.workload.process import Desks
+from lab.replica.workload.config import Pace, WorkloadConfig
+from lab.replica.workload.process import Clients
 from lab.results.checkers.attempts import Attempt, attempts
 from lab.results.checkers.data.operations import check_data_kept
 from lab.results.history import Phase, acknowledged, read_history
-from lab.results.run_data import Evidence
-from lab.verify.leftovers import differences, schema
+from lab.results.run_data import RunData
+from lab.verify.leftovers import differences, read_schema
 from standin.tests.wire.server_thread import ServerThread
 
 LONG = 60  # seconds
@@ -39,7 +39,7 @@ LONG = 60  # seconds
 def database(standin: ServerThread, tmp_path: Path) -> Iterator[SiteDatabase]:
     """Provide the example site's database, without a schema yet."""
     folder = tmp_path / "clinic"
-    make_site(folder, proposals(folder))
+    make_site(folder, default_answers(folder))
     yield SiteDatabase(read_site(folder), standin.dsn, "Secret1", "manager")
     with SiteDatabase(read_site(EXAMPLE), standin.dsn, "Secret1", "manager").connect("system") as connection:
         connection.cursor().execute("DROP USER staff CASCADE")
@@ -57,11 +57,13 @@ def count(database: SiteDatabase, table: str) -> int:
         return int(cursor.fetchone()[0])
 
 
-def clients_of(database: SiteDatabase, folder: Path) -> Desks:
+def clients_of(database: SiteDatabase, folder: Path) -> Clients:
     """Create the clients' process, still idle."""
     servers, history = {DATABASE: database.dsn}, str(folder / "history.jsonl")
-    orders = Orders(servers, time.monotonic(), history, "t1", 1, Pace(request_timeout=10), own=database.orders())
-    return Desks(orders, folder / "desks.log", module="lab.replica.site.clients")
+    config = WorkloadConfig(
+        servers, time.monotonic(), history, "t1", 1, Pace(request_timeout=10), own=database.orders()
+    )
+    return Clients(config, folder / "desks.log", module="lab.replica.site.clients")
 
 
 def test_the_schema_is_made_once_and_again_when_it_changes(database: SiteDatabase) -> None:
@@ -220,7 +222,7 @@ CREATE TRIGGER moved AFTER INSERT ON postings BEGIN UPDATE moves SET total = tot
 
         def damaged() -> set[str]:
             state = {"tables": database.changes(before, database.snapshot(connection), [])}
-            return {text.partition(":")[0] for text in check_data_kept(Evidence({}, Limits(), state=state)).details}
+            return {text.partition(":")[0] for text in check_data_kept(RunData({}, Limits(), state=state)).details}
 
         database.enter("hire", "one", {"name": "Chen Min", "department": 3})
         database.enter("transfer", "two", {"employee": 1000, "department": 2})
@@ -267,7 +269,7 @@ def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDat
     with database.connect() as connection:
         for parts in ("PROCEDURE a;", "PROCEDURE a; PROCEDURE b;"):
             connection.cursor().execute(f"CREATE OR REPLACE PACKAGE p IS {parts} END p;")
-            looks.append(schema(connection))
+            looks.append(read_schema(connection))
     assert differences([{}, looks[0]], [{}, looks[1]]) == {("PROCEDURE", "P.B"): "new"}
 
 
@@ -304,7 +306,7 @@ NEARLY_EQUAL = {
 def test_a_copy_is_compared_in_columns_of_every_type(
     database: SiteDatabase, most_rows: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(comparison, "MOST_ROWS", most_rows)
+    monkeypatch.setattr(comparison, "MAX_ROWS", most_rows)
     database.ensure(anew=False)
     kinds = {f"c{place}": kind for place, kind in enumerate(NEARLY_EQUAL)}
     with database.connect() as connection, connection.cursor() as cursor:

@@ -23,7 +23,7 @@ def answer_again(lab: Lab) -> None:
 PHARMACY_UNANSWERED = LiveMutant(
     ("speed-restored",),
     one_node,
-    mend=answer_again,
+    heal=answer_again,
     prelude=before_the_fault(hold_the_pharmacy),
     what="The pharmacy gets no answer any more, while every other desk is served.",
 )

@@ -7,11 +7,11 @@ from lab.replica.docker.array import console_status
 from lab.replica.faults import registry
 from lab.replica.provision import Lab
 from tests.mutants.live_mutant import LiveMutant
-from tests.mutants.replica import array_part, before_the_fault, hopeless, passive, without_fencing
+from tests.mutants.replica import array_part, before_the_fault, passive, unrecoverable_node_failure, without_fencing
 
 NO_FENCING = LiveMutant(
     ("one-node-open",),
-    lambda: hopeless("freeze"),
+    lambda: unrecoverable_node_failure("freeze"),
     prelude=before_the_fault(without_fencing),
     what="A node that hangs is not switched off when the other one takes over.",
 )
@@ -30,7 +30,7 @@ def let_everybody_write(lab: Lab) -> None:
 
 NO_FENCING_AND_NO_RESERVATION = LiveMutant(
     ("one-node-open", "storage-lock"),
-    lambda: hopeless("freeze"),
+    lambda: unrecoverable_node_failure("freeze"),
     prelude=before_the_fault(let_everybody_write),
     what="A node that hangs is not switched off, and the disk array lets both nodes write.",
 )

@@ -6,13 +6,20 @@ from unittest.mock import patch
 
 from lab.rehearsal.final_reads import connect
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.suites.session import rehearsal
+from lab.rehearsal.suites.session import find_rehearsal
 from lab.replica.faults import registry
 from lab.replica.provision import Lab
 from lab.sample.cashier import export
 from tests.mutants.copies import in_every_copy, nightly_copy, unwrap, with_backup, wrap
 from tests.mutants.live_mutant import LiveMutant
-from tests.mutants.replica import app_server, array_part, before_the_reads, hopeless, one_node, without_mirroring
+from tests.mutants.replica import (
+    app_server,
+    array_part,
+    before_the_reads,
+    one_node,
+    unrecoverable_node_failure,
+    without_mirroring,
+)
 
 ALTER_EXPORT_SCRIPT = """\
 rename() { printf 'UPDATE his.drugs SET pinyin = %s(pinyin);\\nCOMMIT;\\n' $1 | sqlplus -s / as sysdba; }
@@ -115,7 +122,7 @@ def break_price_export(_: object) -> None:
 
 PRICE_LIST_WITH_ONE_NAME = LiveMutant(
     ("copy-contents",),
-    lambda: rehearsal("3.3.1-desktop", "cut-lan"),
+    lambda: find_rehearsal("3.3.1-desktop", "cut-lan"),
     break_price_export,
     lambda _: EXPORT_PATCH.stop(),
     what="The export for the cashiers' PCs gives all items the same name, and signs the file.",
@@ -170,7 +177,7 @@ def serve_the_stale_disk(hospital: Hospital) -> None:
 
 STALE_DISK_SERVED = LiveMutant(
     ("lost-operations",),
-    hopeless,
+    unrecoverable_node_failure,
     without_mirroring,
     prelude=serve_the_stale_disk,
     what="The disk that has everything dies before the node does, and the other one is behind.",

@@ -7,7 +7,7 @@ from lab.rehearsal.hospital import Hospital
 from lab.replica.faults import registry
 from lab.replica.provision import Lab
 from tests.mutants.live_mutant import LiveMutant
-from tests.mutants.replica import app_server, hopeless, passive
+from tests.mutants.replica import app_server, passive, unrecoverable_node_failure
 
 AGENTS = "/usr/lib/ocf/resource.d/heartbeat"
 
@@ -17,12 +17,15 @@ def disable_address_agent(lab: Lab) -> None:
 
 
 ADDRESS_STAYS = LiveMutant(
-    ("outage",), hopeless, disable_address_agent, what="The service address does not move to the node that takes over."
+    ("outage",),
+    unrecoverable_node_failure,
+    disable_address_agent,
+    what="The service address does not move to the node that takes over.",
 )
 
 
 def disable_redirects(hospital: Hospital) -> None:
-    hospital.stage.desks.tell = lambda notice: None  # type: ignore[method-assign]
+    hospital.context.clients.redirect = lambda notice: None  # type: ignore[method-assign]
 
 
 DESKS_NOT_TOLD = LiveMutant(
@@ -58,7 +61,7 @@ def _on_every_server(lab: Lab, script: str) -> None:
 
 NO_READ_TIMEOUT = LiveMutant(
     ("outage",),
-    hopeless,
+    unrecoverable_node_failure,
     remove_timeouts,
     restore_timeouts,
     hold_the_answers,

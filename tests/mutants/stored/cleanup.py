@@ -5,32 +5,32 @@ from __future__ import annotations
 from dataclasses import replace
 
 from lab.results.history import Phase
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import changed_mark, last, with_records, with_state
 
 
 @mutant("as-before")
-def agent_gone(run: Evidence) -> Evidence:
+def agent_gone(run: RunData) -> RunData:
     """The repaired server lacks the database's resource agent: it is up, and could not take over."""
     return with_state(run, ("servers", "after", "dbserver-a", "/usr/lib/ocf/resource.d/lab/database"), "deleted")
 
 
 @mutant("forgotten-faults")
-def fault_left_behind(run: Evidence) -> Evidence:
+def fault_left_behind(run: RunData) -> RunData:
     """A fault is still there when the rehearsal ends."""
     return changed_mark(run, last(run.marks("sweep")), left=["cut-lan on dbserver-a"])
 
 
 @mutant("steady-state")
-def sick_afterwards(run: Evidence) -> Evidence:
+def sick_afterwards(run: RunData) -> RunData:
     """After the last step a node is still out of service."""
     after = last(mark for mark in run.marks("steady") if mark.detail["when"] == "after")
     return changed_mark(run, after, healthy=False, reasons=["dbserver-a is not in the cluster"])
 
 
 @mutant("speed-restored")
-def slower_for_good(run: Evidence) -> Evidence:
+def slower_for_good(run: RunData) -> RunData:
     """After the fault every answer is much slower, and stays so."""
     fault, more = run.faults[0].time, run.limits.added_latency_s * 2 + 1
     return with_records(

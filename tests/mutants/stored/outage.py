@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 
 from lab.results.checkers.outage import check_no_failures
-from lab.results.checkers.windows import windows
+from lab.results.checkers.windows import fault_windows
 from lab.results.history import Phase, acknowledged
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import answers_lost, last, middle, with_answers, with_marks, with_records
 
 
 @mutant("departments-served", "3.2.1-emergency-server", exercise=True)
-def department_never_served(run: Evidence) -> Evidence:
+def department_never_served(run: RunData) -> RunData:
     """In an exercise, one department serves no patient after the fault."""
     idle = ("served", run.run["exercise"]["departments"][-1])
     return replace(
@@ -22,7 +22,7 @@ def department_never_served(run: Evidence) -> Evidence:
 
 
 @mutant("desks-moved", "3.1.2-appservers")
-def desk_told_nothing(run: Evidence) -> Evidence:
+def desk_told_nothing(run: RunData) -> RunData:
     """One client of the failed server is redirected too late."""
     notice = last(run.marks("address_change"))
     home = f"{notice.detail['desks_of']} "
@@ -34,16 +34,16 @@ def desk_told_nothing(run: Evidence) -> Evidence:
 
 
 @mutant("outage")
-def endless_planned_stop(run: Evidence) -> Evidence:
+def endless_planned_stop(run: RunData) -> RunData:
     """The application servers were stopped on purpose, for too long."""
     seconds = run.limits.planned_stop_s + 1
     return with_marks(run, "planned_stop", lambda mark: replace(mark, until=mark.time + seconds))
 
 
 @mutant("no-failures")
-def one_request_failed(run: Evidence) -> Evidence:
+def one_request_failed(run: RunData) -> RunData:
     """After the fault, one more request fails than the limit allows."""
-    window, allowed = windows(run)[0], int(check_no_failures(run).figures["failed_attempts"])
+    window, allowed = fault_windows(run)[0], int(check_no_failures(run).figures["failed_attempts"])
     lost = middle([r for r in run.history if r.phase is Phase.OK and window.start < r.time < window.end])
     silence = replace(lost, phase=Phase.INFO, response=None, error="timeout")
     run = replace(run, limits=replace(run.limits, failed_attempts=allowed))
@@ -51,14 +51,14 @@ def one_request_failed(run: Evidence) -> Evidence:
 
 
 @mutant("outage")
-def outage_after_the_last_step(run: Evidence) -> Evidence:
+def outage_after_the_last_step(run: RunData) -> RunData:
     """Every answer of one server is lost for seconds after the last planned stop."""
     start = last(run.marks("planned_stop")).end
     return answers_lost(run, start, start + run.limits.undisturbed_s + 2, run.limits.servers[0])
 
 
 @mutant("patients-served")
-def patients_turned_away(run: Evidence) -> Evidence:
+def patients_turned_away(run: RunData) -> RunData:
     """Every second registration is refused: there is said to be no such patient."""
     keys = {
         record.key for record in [record for record in acknowledged(run.history) if record.operation == "register"][::2]
@@ -72,7 +72,7 @@ def patients_turned_away(run: Evidence) -> Evidence:
 
 
 @mutant("reads-answered")
-def records_not_found(run: Evidence) -> Evidence:
+def records_not_found(run: RunData) -> RunData:
     """After the failover, no patient's record is found."""
     return with_answers(
         run,
@@ -83,13 +83,13 @@ def records_not_found(run: Evidence) -> Evidence:
 
 
 @mutant("outage")
-def server_never_came_back(run: Evidence) -> Evidence:
+def server_never_came_back(run: RunData) -> RunData:
     """After the fault one application server answers no client any more."""
     return answers_lost(run, run.faults[0].time, float("inf"), run.limits.servers[-1])
 
 
 @mutant("added-latency", "3.1.2-appservers")
-def slower_answers(run: Evidence) -> Evidence:
+def slower_answers(run: RunData) -> RunData:
     """After the fault, every tenth answer is much slower."""
     fault, more = run.faults[0].time, run.limits.added_latency_s + 1
     late = set([id(r) for r in run.history if r.phase is Phase.OK and fault < r.time < fault + 10][::10])

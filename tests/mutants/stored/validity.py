@@ -4,45 +4,45 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
 from tests.mutants.mutant import NothingToBreak, mutant
-from tests.mutants.mutations import changed_mark, last, told_row, with_records, with_rows, with_state
+from tests.mutants.mutations import acknowledged_row, changed_mark, last, with_records, with_rows, with_state
 
 
 @mutant("own-evidence")
-def data_of_another_run(run: Evidence) -> Evidence:
+def data_of_another_run(run: RunData) -> RunData:
     """The data at the end are those of another run."""
     return with_state(run, ("run",), "0badcafe")
 
 
 @mutant("faults-proved", says=Outcome.UNKNOWN)
-def fault_without_proof(run: Evidence) -> Evidence:
+def fault_without_proof(run: RunData) -> RunData:
     """The fault's command returned, but nothing was observed on the server."""
     return changed_mark(run, last(run.marks("fault")), proof={})
 
 
 @mutant("workload-ran")
-def idle_desks(run: Evidence) -> Evidence:
+def idle_desks(run: RunData) -> RunData:
     """The clients sent no request."""
     return with_records(run, ())
 
 
 @mutant("whole-ledger")
-def ledger_cut_off(run: Evidence) -> Evidence:
+def ledger_cut_off(run: RunData) -> RunData:
     """The last 40 % of the ledger are missing, and it looks whole."""
     return with_records(run, run.history[: len(run.history) * 6 // 10])
 
 
 @mutant("whole-ledger")
-def ledger_forgot_an_operation(run: Evidence) -> Evidence:
+def ledger_forgot_an_operation(run: RunData) -> RunData:
     """One operation of this run is in the database and not in the ledger."""
-    forgotten = told_row(run, "triages")["op_key"]
+    forgotten = acknowledged_row(run, "triages")["op_key"]
     return with_records(run, (record for record in run.history if record.key != forgotten))
 
 
 @mutant("whole-ledger", says=Outcome.UNKNOWN)
-def ledger_without_end(run: Evidence) -> Evidence:
+def ledger_without_end(run: RunData) -> RunData:
     """The ledger lacks its last record, which the clients say they wrote."""
     if run.written is None:
         raise NothingToBreak
@@ -50,7 +50,7 @@ def ledger_without_end(run: Evidence) -> Evidence:
 
 
 @mutant("workload-ran")
-def nobody_examined(run: Evidence) -> Evidence:
+def nobody_examined(run: RunData) -> RunData:
     """The laboratory never reported a result, and no doctor missed it."""
     gone = {record.key for record in run.history if record.operation == "report_exam"}
     for table in ("exam_results", "operations"):

@@ -6,13 +6,13 @@ DATA = "/opt/oracle/oradata"
 PROGRAMS = ("haproxy", "ce@00", "ce@01")
 
 
-def assert_has_the_database(host: Server) -> None:
+def assert_active(host: Server) -> None:
     assert host.mount_point(DATA).exists
     assert host.run("lab-engine status").stdout.strip() == "open"
     assert host.check_output("ss -Hltn sport = :1521"), "the listener's port is closed"
 
 
-def assert_stands_by(host: Server) -> None:
+def assert_passive(host: Server) -> None:
     assert host.service("pacemaker").is_running
     assert not host.mount_point(DATA).exists
 

@@ -18,10 +18,10 @@ from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
 from lab.core.wait import wait_until
 from lab.rehearsal import array_power
-from lab.rehearsal.context import SILENCE_SECONDS, Stage, Step
+from lab.rehearsal.context import MIN_OUTAGE_S, RunContext, Step
 from lab.rehearsal.emergency.day import DECLARER
 from lab.rehearsal.offline import ANNOUNCER
-from lab.rehearsal.targets import Strike, Target
+from lab.rehearsal.targets import Injection, Target
 from lab.replica.docker.array import HEALTHY, array_status, console_status
 from lab.replica.faults import disks_lost
 from lab.replica.playbook import run_playbook
@@ -29,7 +29,7 @@ from lab.sample.desktop_day import DesktopDay
 from lab.sample.emergency_day import OutpatientsDay
 
 RESTORE = ANSIBLE / "restore.yml"
-LOST, CUT = Strike("disks-lost", Target.ARRAY), Strike("cut-lan", Target.EVERYTHING)
+LOST, CUT = Injection("disks-lost", Target.ARRAY), Injection("cut-lan", Target.EVERYTHING)
 TO_EMERGENCY, TO_DESKTOP, FROM_DESKTOP, TO_MAIN = "3 to 2", "2 to 1", "1 to 2", "2 to 3"
 ARRAY_SECONDS = 60.0
 DAY_SECONDS = 3_600.0  # for everything that the people on paper wait for
@@ -39,7 +39,7 @@ DAY_SECONDS = 3_600.0  # for everything that the people on paper wait for
 class FullEscalation:
     """The staff's actions on all three levels, each phase recorded. `on_paper` is the result of 3.3.1's thread."""
 
-    stage: Stage
+    context: RunContext
     emergency: OutpatientsDay
     desktop: DesktopDay
     on_paper: Future[None] = field(default_factory=Future)
@@ -58,15 +58,15 @@ class FullEscalation:
 
     def close_for_the_night(self) -> str:
         """Stop the clients before the backup, which would miss any later operation."""
-        self._backup_on = self.stage.sampler.active or ""
-        self.stage.desks.close()
+        self._backup_on = self.context.sampler.active or ""
+        self.context.clients.close()
         return "tonight; every client is stopped before the backup begins"
 
     def find_the_disks_blank(self) -> str:
-        topology = self.stage.lab.topology
-        array_power.start(self.stage.lab)
+        topology = self.context.lab.topology
+        array_power.start(self.context.lab)
         disks = [host.name for host in topology.group("disks")]
-        self._since["lost"] = self.stage.strike(*LOST, disks, kind="loss")
+        self._since["lost"] = self.context.inject(*LOST, disks, kind="loss")
         wait_until(lambda: not console_status(topology).disks, ARRAY_SECONDS, "the array to report its disks as lost")
         return "both disks are blank: the array reports its data as lost"
 
@@ -74,8 +74,8 @@ class FullEscalation:
 
     def go_down_to_paper_and_back(self) -> str:
         """Perform step L: run 3.2.1, then wait for the end of 3.3.1."""
-        lost = "; ".join(array_status(self.stage.lab.topology).concerns)
-        self._phase(TO_EMERGENCY, "detect", self._since["lost"], evidence=lost)
+        lost = "; ".join(array_status(self.context.lab.topology).concerns)
+        self._phase(TO_EMERGENCY, "detect", self._since["lost"], run_data=lost)
         steps = self.emergency.steps()
         reply = self.emergency.play(
             {
@@ -97,8 +97,8 @@ class FullEscalation:
         self._phase(TO_EMERGENCY, "declare", min(decided, declared), until=declared, **declaration)
         self._phase(TO_EMERGENCY, "switch", declared, until=opened)
         reply = register()
-        self._phase(TO_EMERGENCY, "verify", opened, evidence=reply)
-        self._since["emergency verified"] = self.stage.record.now()
+        self._phase(TO_EMERGENCY, "verify", opened, run_data=reply)
+        self._since["emergency verified"] = self.context.record.now()
         return reply
 
     def _work(self, work: Step) -> str:
@@ -114,11 +114,11 @@ class FullEscalation:
         return f"{reply}; then the network was lost, and the patients were served with PCs and paper"
 
     def _lose_the_backbone(self) -> None:
-        manned = self.stage.lab.topology.manned
+        manned = self.context.lab.topology.started_hosts
         names = [host.name for host in manned if host.server_class in ("appserver", "emergency")]
-        since = self.stage.strike(*CUT, names, kind="loss")
-        self.stage.await_silence()
-        self._phase(TO_DESKTOP, "detect", since, evidence=f"no client has had an answer for {SILENCE_SECONDS:g} s")
+        since = self.context.inject(*CUT, names, kind="loss")
+        self.context.wait_for_outage()
+        self._phase(TO_DESKTOP, "detect", since, run_data=f"no client has had an answer for {MIN_OUTAGE_S:g} s")
 
     # ---- level 1: the cashiers' PCs and paper, in a thread of their own
 
@@ -139,18 +139,18 @@ class FullEscalation:
 
     def _approve(self, approve: Step) -> str:
         decided = self._since[f"{TO_DESKTOP} decided"]
-        self._phase(TO_DESKTOP, "declare", decided, who=ANNOUNCER, evidence="the decision, told to every department")
+        self._phase(TO_DESKTOP, "declare", decided, who=ANNOUNCER, run_data="the decision, told to every department")
         return self._timed(TO_DESKTOP, "switch", approve)
 
     def _repair_network(self) -> str:
         """Repair the network, resume work on the emergency server, and wait for the main system."""
-        record = self.stage.record
+        record = self.context.record
         begin = record.now()
-        self.stage.repair(CUT.fault)
+        self.context.repair(CUT.fault)
         self._phase(FROM_DESKTOP, "return", begin)
         self._timed(FROM_DESKTOP, "verify", self._emergency_answers)
         announced = record.now()
-        self.stage.await_service(self.emergency.server.name, desks=self.emergency.desks)
+        self.context.wait_for_service(self.emergency.server.name, for_clients=self.emergency.clients)
         self.desktop.paper.end()
         self._phase(FROM_DESKTOP, "announce", announced, who=ANNOUNCER)
         self._network_back.set()
@@ -168,23 +168,23 @@ class FullEscalation:
     # ---- and back: the main database from the backup
 
     def _restore_database(self, repair: Step) -> str:
-        lab, record = self.stage.lab, self.stage.record
+        lab, record = self.context.lab, self.context.record
         self._since["returning"] = record.now()
-        disks_lost.set_up_anew(lab)
+        disks_lost.initialise_array(lab)
         wait_until(lambda: console_status(lab.topology).health == HEALTHY, ARRAY_SECONDS, "the new array to be healthy")
         begin, log = record.now(), f"{record.folder.path.name}-restore"
         run_playbook(lab, RESTORE, {"restore_on": self._backup_on}, log_name=log)
         record.mark("restore", begin, name="restore", until=record.now(), host=self._backup_on)
-        disks_lost.bury(lab)
+        disks_lost.discard_lost_data(lab)
         return f"{repair()}; it was restored from the backup of {self._backup_on}"
 
     def _settle(self, settle: Step) -> str:
         """Perform step Q, then start the main system's clients again."""
         self._phase(TO_MAIN, "return", self._since["returning"])
         reply = self._timed(TO_MAIN, "verify", settle)
-        begin = self.stage.record.now()
-        self.stage.open_desks()
-        self.stage.await_service()
+        begin = self.context.record.now()
+        self.context.start_clients()
+        self.context.wait_for_service()
         self._phase(TO_MAIN, "announce", begin, who=DECLARER)
         self._main_back.set()
         return reply
@@ -193,20 +193,20 @@ class FullEscalation:
 
     def _decided(self, change: str, who: str, decide: Step) -> str:
         reply = self._timed(change, "decide", decide, who=who)
-        self._since[f"{change} decided"] = self.stage.record.now()
+        self._since[f"{change} decided"] = self.context.record.now()
         return reply
 
     def _timed(self, change: str, name: str, work: Step, who: str = "") -> str:
-        begin = self.stage.record.now()
+        begin = self.context.record.now()
         reply = work()
-        self._phase(change, name, begin, who=who, evidence=reply)
+        self._phase(change, name, begin, who=who, run_data=reply)
         return reply
 
     def _phase(
-        self, change: str, name: str, begin: float, *, until: float | None = None, who: str = "", evidence: str = ""
+        self, change: str, name: str, begin: float, *, until: float | None = None, who: str = "", run_data: str = ""
     ) -> None:
-        end = self.stage.record.now() if until is None else until
-        self.stage.record.mark("phase", begin, name=name, until=end, change=change, who=who, evidence=evidence)
+        end = self.context.record.now() if until is None else until
+        self.context.record.mark("phase", begin, name=name, until=end, change=change, who=who, evidence=run_data)
 
     def _run_time(self, iso: str) -> float:
-        return self.stage.record.from_unix(datetime.fromisoformat(iso).timestamp())
+        return self.context.record.from_unix(datetime.fromisoformat(iso).timestamp())

@@ -15,22 +15,22 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsal.context import Stage, Step
-from lab.rehearsal.emergency.day import BATCH, DECLARER, PROCEDURE, await_database
-from lab.rehearsal.emergency.opened_copy import OpenedCopy, connect_to_copy, look
+from lab.rehearsal.context import RunContext, Step
+from lab.rehearsal.emergency.day import BATCH, DECLARER, PROCEDURE, wait_for_database
+from lab.rehearsal.emergency.opened_copy import OpenedCopy, connect_to_copy, inspect_copy
 from lab.rehearsal.final_reads import connect
 from lab.rehearsal.people import People
-from lab.rehearsal.targets import Strike, Target
+from lab.rehearsal.targets import Injection, Target
 from lab.replica.docker.execution import Completed
-from lab.replica.faults.processes import command_line, first_process, namespace_of, processes_in, signal_all, work_done
+from lab.replica.faults.processes import command_line, cpu_time_ns, init_pid_of, namespace_of, processes_in, signal_all
 from lab.replica.playbook import run_playbook
 from lab.results.checkers.procedure import AGAIN, BROKEN_OFF, LISTED, REFUSED
 from lab.sample.emergency_day import OutpatientsDay
-from lab.services.emergency.business import CALL_SECONDS
+from lab.services.emergency.business import CALL_TIMEOUT_S
 from tests.rehearsals.support.split import BATCH as SPLIT
 from tests.rehearsals.support.split import Split
 
-STALE, POWER = Strike("stale-copy", Target.EMERGENCY), Strike("power-loss", Target.ACTIVE)
+STALE, POWER = Injection("stale-copy", Target.EMERGENCY), Injection("power-loss", Target.ACTIVE)
 IN_THE_MIDDLE = "the merge broken off in the middle"
 KILLS = 3
 MERGE = ("merge", "--batch", f"{BATCH}-broken-off", "--group", "3")
@@ -52,7 +52,7 @@ FILL_SHELF = "UPDATE stock SET on_hand = on_hand + :on_hand WHERE pharmacy_id = 
 class Mishaps:
     """Operator errors and failures to inject into the emergency procedure."""
 
-    stage: Stage
+    context: RunContext
     day: OutpatientsDay
     _last_activity: list[tuple[int, int]] = field(default_factory=list)
 
@@ -69,10 +69,10 @@ class Mishaps:
         cards = split.do_business()
         result = self._run("merge", "--batch", SPLIT)
         self._record_attempt("split business merged", LISTED, result)
-        self.stage.record.say(split.listed(result, cards))
+        self.context.record.say(split.listed(result, cards))
         self.day.server.command("merge", "--batch", f"{SPLIT}-settled", "--settled")
         self.day.note_marked()
-        if failed := self.day.server.night("after the split business")["failed"]:
+        if failed := self.day.server.run_nightly_copy("after the split business")["failed"]:
             raise StepFailed("The nightly copy after the split business failed", where=failed)
 
     # ---- the opening
@@ -80,9 +80,9 @@ class Mishaps:
     def declare_and_break_off(self, decide: Step) -> str:
         """Check that a stale copy is refused, then declare the emergency and kill the activation several times."""
         server = self.day.server
-        self.stage.strike(*STALE, kind="loss")
+        self.context.inject(*STALE, kind="loss")
         self._attempt("declared with a stale copy", REFUSED, "declare", "--by", DECLARER)
-        self.stage.repair(STALE.fault)
+        self.context.repair(STALE.fault)
         reply = decide()
         server.command("declare", "--by", DECLARER)
         self._attempt("declared twice", AGAIN, "declare", "--by", "somebody else")
@@ -96,7 +96,7 @@ class Mishaps:
     def _kill_while_raising(self, number: int, schema: str) -> None:
         """Kill `raise-sequences` after it has advanced a sequence, but before it records that."""
         name = f"the raising of the sequences killed, {number}"
-        with self._blocked_command(connect_to_copy(self.stage.lab, schema), HOLD_SEQUENCE, name, "raise-sequences"):
+        with self._blocked_command(connect_to_copy(self.context.lab, schema), HOLD_SEQUENCE, name, "raise-sequences"):
             self._kill("raise-sequences")
 
     def open_again(self, register: Step) -> str:
@@ -117,22 +117,22 @@ class Mishaps:
                 return "already declared"
             raise StepFailed("Stopped on purpose: the repeated run need go no further")
 
-        before, folder = self._opened(), self.stage.record.folder.path / "desk-again"
+        before, folder = self._opened(), self.context.record.folder.path / "desk-again"
         with People(folder, work):
-            extra = {"human_step_desk": str(folder), **self.stage.variables}
-            log = f"{self.stage.record.folder.path.name}-again"
+            extra = {"human_step_desk": str(folder), **self.context.variables}
+            log = f"{self.context.record.folder.path.name}-again"
             result = run_playbook(
-                self.stage.lab, read_catalogue().procedure(PROCEDURE).playbook, extra, check=False, log_name=log
+                self.context.lab, read_catalogue().procedure(PROCEDURE).playbook, extra, check=False, log_name=log
             )
         stopped_at_j = [task for task in result.failed if task.play.startswith("3.2.1-J ")]
         if not stopped_at_j or self._opened() != before:
             raise StepFailed("The playbook cannot be repeated", where=f"see {result.log}")
-        self.stage.record.say("the playbook was repeated, and opened nothing twice")
+        self.context.record.say("the playbook was repeated, and opened nothing twice")
 
     def _opened(self) -> tuple[dict[str, Any], OpenedCopy]:
         """Return the activation's record, and the copy's sequences and row count."""
         opening = self.day.server.status()["opening"]
-        return opening, look(self.stage.lab, opening["schema"])
+        return opening, inspect_copy(self.context.lab, opening["schema"])
 
     # ---- the merge
 
@@ -142,7 +142,7 @@ class Mishaps:
         self.day.server.stop_programs()
         self.day.server.command("close")
         with self._blocked_command(
-            connect(self.stage.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived
+            connect(self.context.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived
         ):
             self._kill("merge")
         self._fail_main_during_merge()
@@ -156,7 +156,7 @@ class Mishaps:
         """Run a `lab-emergency` command until it blocks on the holder's row lock; record it as interrupted."""
 
         def work() -> None:
-            self._record_attempt(name, BROKEN_OFF, self._run(*args, timeout=2 * CALL_SECONDS))
+            self._record_attempt(name, BROKEN_OFF, self._run(*args, timeout=2 * CALL_TIMEOUT_S))
 
         working = Thread(target=work, daemon=True)
         try:
@@ -168,39 +168,39 @@ class Mishaps:
         finally:
             with suppress(oracledb.Error):  # the database may have failed since
                 holder.close()
-        working.join(2 * CALL_SECONDS)
+        working.join(2 * CALL_TIMEOUT_S)
         if working.is_alive():
             raise StepFailed(f"lab-emergency {args[0]} neither failed nor finished")
 
     def _something_arrived(self) -> bool:
         """Return whether the interrupted merge has written anything to the main database."""
-        with connect(self.stage.lab) as connection, connection.cursor() as cursor:
+        with connect(self.context.lab) as connection, connection.cursor() as cursor:
             cursor.execute(ARRIVED, batch=MERGE[2])
             (count,) = cursor.fetchone() or (0,)
         return bool(count)
 
     def _is_blocked(self, command: str) -> bool:
         """Return whether the command is running but has done no work since the last call."""
-        before, self._last_activity = self._last_activity, [(pid, work_done(pid)) for pid in self._processes(command)]
+        before, self._last_activity = self._last_activity, [(pid, cpu_time_ns(pid)) for pid in self._processes(command)]
         return bool(before) and before == self._last_activity
 
     def _processes(self, command: str) -> list[int]:
-        space = namespace_of(first_process(self.stage.lab, self.day.server.name))
+        space = namespace_of(init_pid_of(self.context.lab, self.day.server.name))
         return [pid for pid in processes_in(space) if f"-m lab.services.emergency {command}" in command_line(pid)]
 
     def _kill(self, command: str) -> None:
         signal_all(self._processes(command), signal.SIGKILL)
 
     def _fail_main_during_merge(self) -> None:
-        (active,) = self.stage.hosts_of(Target.ACTIVE)
+        (active,) = self.context.hosts_of(Target.ACTIVE)
         with self._blocked_command(
-            connect(self.stage.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived
+            connect(self.context.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived
         ):
-            self.stage.strike(*POWER, [active], kind="loss")
+            self.context.inject(*POWER, [active], kind="loss")
         self._reopen_during_merge()
-        self.stage.repair()
-        self.stage.lab.container(active).start()  # the application servers stay off until the day is merged
-        await_database(self.stage.lab)
+        self.context.repair()
+        self.context.lab.container(active).start()  # the application servers stay off until the day is merged
+        wait_for_database(self.context.lab)
 
     def _reopen_during_merge(self) -> None:
         """Reopen the half-merged emergency system, register a patient, and close it again."""
@@ -212,7 +212,7 @@ class Mishaps:
 
     def _merge_with_empty_shelves(self) -> None:
         """Merge with zero stock, which must report conflicts for a person to resolve."""
-        with connect(self.stage.lab) as connection, connection.cursor() as cursor:
+        with connect(self.context.lab) as connection, connection.cursor() as cursor:
             shelves = cursor.execute(HAND_OUT).fetchall()
             cursor.execute(EMPTY_SHELVES)
             connection.commit()
@@ -230,12 +230,12 @@ class Mishaps:
         self._record_attempt(name, wanted, self._run(*args))
 
     def _run(self, *args: str, timeout: float = 60.0) -> Completed:
-        return self.stage.lab.exec(self.day.server.name, ["lab-emergency", *args], check=False, timeout=timeout)
+        return self.context.lab.exec(self.day.server.name, ["lab-emergency", *args], check=False, timeout=timeout)
 
     def _record_attempt(self, name: str, wanted: str, result: Completed) -> None:
         lines = (result.stderr.strip() or result.stdout.strip()).splitlines()
         last = (lines or [""])[-1][:400]
-        self.stage.record.mark(
-            "attempt", self.stage.record.now(), name=name, wanted=wanted, status=result.status, said=last
+        self.context.record.mark(
+            "attempt", self.context.record.now(), name=name, wanted=wanted, status=result.status, said=last
         )
-        self.stage.record.say(f"{name}: {last[:150]}")
+        self.context.record.say(f"{name}: {last[:150]}")

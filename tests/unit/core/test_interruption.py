@@ -7,7 +7,7 @@ from threading import Thread
 
 import pytest
 
-from lab.core.interruption import end_like_ctrl_c, interruptible, others_broken_off
+from lab.core.interruption import cancel_other_threads, handle_sigterm_as_sigint, interruptible
 
 
 def test_ctrl_c_stops_processes_of_other_threads_and_is_reraised() -> None:
@@ -26,7 +26,7 @@ def test_ctrl_c_stops_processes_of_other_threads_and_is_reraised() -> None:
         ask()
         signal.raise_signal(signal.SIGINT)
         assert stop()
-    with others_broken_off():
+    with cancel_other_threads():
         ask()
     assert ended == [False, True]
 
@@ -43,7 +43,7 @@ def test_termination_is_handled_like_ctrl_c(ctrl_c: signal.Handlers) -> None:
     before = {number: signal.getsignal(number) for number in (signal.SIGTERM, signal.SIGINT)}
     try:
         signal.signal(signal.SIGINT, ctrl_c)
-        end_like_ctrl_c()
+        handle_sigterm_as_sigint()
         with pytest.raises(KeyboardInterrupt):
             signal.raise_signal(signal.SIGTERM)
         with pytest.raises(KeyboardInterrupt), interruptible() as stop:

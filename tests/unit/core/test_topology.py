@@ -7,11 +7,11 @@ import yaml
 
 from lab.core.errors import BadInput
 from lab.core.settings import LabSettings
-from lab.core.topology import SOURCE, read_topology
+from lab.core.topology import INVENTORY_FILE, read_topology
 
 
 def broken(tmp_path: Path, change) -> Path:
-    document = yaml.safe_load(SOURCE.read_text())
+    document = yaml.safe_load(INVENTORY_FILE.read_text())
     change(document["all"])
     path = tmp_path / "hosts.yml"
     path.write_text(yaml.safe_dump(document))

@@ -13,13 +13,13 @@ import pytest
 from lab.cli import main
 from lab.core.errors import BadInput
 from lab.core.text import Language
-from lab.plan.catalogue import SOURCE, read_catalogue
+from lab.plan.catalogue import PLAN_FOLDER, read_catalogue
 from lab.plan.paper.sheet import markdown_pdf
 from lab.plan.procedure import Procedure
 from lab.plan.runbook import Runbook
 from lab.plan.runbook_words import HEADINGS
 from lab.rehearsal.suites.coverage import defined_coverage
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults.catalogue import chinese_titles
 from lab.results.checkers.judge import CHECKERS
 
@@ -51,7 +51,7 @@ def test_every_chinese_text_is_chinese() -> None:
 @pytest.mark.parametrize("procedure", CATALOGUE.procedures.values(), ids=lambda p: p.id)
 def test_every_named_checker_and_play_exists(procedure) -> None:  # type: ignore[no-untyped-def]
     assert {name for names in procedure.checks.values() for name in names} <= set(CHECKERS)
-    assert {clause.id for clause in procedure.steps} <= procedure.played
+    assert {clause.id for clause in procedure.steps} <= procedure.playbook_clause_ids
 
 
 @pytest.mark.parametrize("language", Language)
@@ -98,18 +98,20 @@ def test_a_step_has_the_commands_of_one_place_only(on: str, typed: str) -> None:
 
 
 def test_every_clause_of_the_plan_is_performed_and_checked() -> None:
-    assert [item.clause.id for item in defined_coverage(CATALOGUE, rehearsals()) if not item.covered] == []
+    assert [item.clause.id for item in defined_coverage(CATALOGUE, collect_rehearsals()) if not item.covered] == []
 
 
 def test_a_clause_without_a_rehearsal_is_not_covered() -> None:
-    fewer = [replace(scenario, clauses=tuple(set(scenario.clauses) - {"3.2.1-A-time"})) for scenario in rehearsals()]
+    fewer = [
+        replace(scenario, clauses=tuple(set(scenario.clauses) - {"3.2.1-A-time"})) for scenario in collect_rehearsals()
+    ]
     assert [item.clause.id for item in defined_coverage(CATALOGUE, fewer) if not item.covered] == ["3.2.1-A-time"]
 
 
 def test_a_step_that_no_play_is_named_by_is_not_covered(tmp_path: Path) -> None:
     (tmp_path / "playbooks").mkdir()
     (tmp_path / "playbooks" / "3.1.2-appservers.yml").write_text("- name: 3.1.2-A Shut it down\n- name: Other things\n")
-    coverage = defined_coverage(read_catalogue(own=tmp_path), rehearsals())
+    coverage = defined_coverage(read_catalogue(own=tmp_path), collect_rehearsals())
     assert [item.clause.id for item in coverage if not item.performed_by] == ["3.1.2-B", "3.1.2-C"]
 
 
@@ -136,7 +138,7 @@ def test_a_step_that_no_play_is_named_by_is_not_covered(tmp_path: Path) -> None:
 def test_a_broken_catalogue_gives_a_one_line_error(
     tmp_path: Path, file: str, old: str, new: str, expected: str
 ) -> None:
-    shutil.copytree(SOURCE, tmp_path / "plan")
+    shutil.copytree(PLAN_FOLDER, tmp_path / "plan")
     path = tmp_path / "plan" / file
     assert old in path.read_text(encoding="utf-8")
     path.write_text(path.read_text(encoding="utf-8").replace(old, new, 1), encoding="utf-8")

@@ -10,7 +10,7 @@ from unittest.mock import Mock
 import pytest
 
 from lab.core.errors import TimedOut
-from lab.rehearsal.context import Stage
+from lab.rehearsal.context import RunContext
 from lab.rehearsal.scenario import Scenario
 from lab.replica.faults import registry
 
@@ -20,12 +20,12 @@ ONE, OTHER = "appserver-1", "appserver-2"
 def awaited(used: dict[str, int], *servers: str) -> None:
     """Wait for service. used: application server -> acknowledged charges of the desks that use it."""
     counts = Counter({(server, "charge"): number for server, number in used.items()})
-    desks: Any = SimpleNamespace(
+    clients: Any = SimpleNamespace(
         acknowledged=lambda since: counts, expected=lambda wanted: {pair for pair in counts if pair[0] in wanted}
     )
-    stage = Stage(None, Scenario("", "", recovery=0.1), SimpleNamespace(now=lambda: 0.0, sample=None))
-    stage.desks = desks
-    stage.await_service(*servers, settle=0.0)
+    context = RunContext(None, Scenario("", "", recovery=0.1), SimpleNamespace(now=lambda: 0.0, sample=None))
+    context.clients = clients
+    context.wait_for_service(*servers, settle=0.0)
 
 
 def test_service_is_awaited_only_on_servers_in_use() -> None:
@@ -44,7 +44,7 @@ def test_too_few_responses_or_no_clients_mean_no_service(used: dict[str, int], l
 def test_a_repair_waits_for_the_other_replica(monkeypatch: pytest.MonkeyPatch) -> None:
     done: list[str] = []
     monkeypatch.setattr(registry, "heal", lambda lab, fault, host: done.append(host))
-    stage = Stage(None, Scenario("", "", cue=lambda: done.append("cue")), Mock(now=lambda: 0.0))
-    stage.struck += [("power-loss", ONE), ("power-loss", OTHER)]
-    stage.repair()
+    context = RunContext(None, Scenario("", "", cue=lambda: done.append("cue")), Mock(now=lambda: 0.0))
+    context.active_faults += [("power-loss", ONE), ("power-loss", OTHER)]
+    context.repair()
     assert done == ["cue", ONE, OTHER]

@@ -16,7 +16,7 @@ from lab.core.settings import make_settings
 from lab.rehearsal.scenario import Scenario
 from lab.replica.faults.catalogue import read_faults
 from lab.replica.provision import Lab
-from lab.results.report.phases import FIRST_COMMIT, first_moments
+from lab.results.report.phases import FIRST_COMMIT, first_event_times
 from lab.results.run_data import Mark
 from tests.bench import array as array_bench
 from tests.bench import commands as bench
@@ -33,7 +33,7 @@ from tests.unit.results.checkers.sound_run import sound_run
 
 def test_only_triggers_after_which_the_database_must_move_are_measured() -> None:
     assert {scenario.trigger for scenario in takeover_scenarios(None)} >= {"power-loss", "freeze", "kill-database"}
-    assert all(scenario.brief for scenario in takeover_scenarios(None))
+    assert all(scenario.skip_runbook for scenario in takeover_scenarios(None))
 
 
 def test_a_run_that_never_came_back_has_no_median_and_is_over_the_budget() -> None:
@@ -67,10 +67,10 @@ def test_the_figures_are_kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -
 
 
 def test_each_moment_counts_once_and_from_the_fault() -> None:
-    evidence = sound_run()
-    fault = evidence.faults[0].time
+    run_data = sound_run()
+    fault = run_data.faults[0].time
     marks = [Mark(fault + at, "started", detail={"resource": "database"}) for at in (2.5, 3.5)]
-    moments = first_moments(replace(evidence, timeline=(*evidence.timeline, *marks)))
+    moments = first_event_times(replace(run_data, timeline=(*run_data.timeline, *marks)))
     assert moments["database started"] == 2.5 and FIRST_COMMIT in moments
 
 
@@ -119,7 +119,7 @@ def test_the_seed_determines_the_faults() -> None:
 
 
 def test_every_fault_that_a_soak_may_draw_is_there() -> None:
-    assert {strike.fault for strike in soak_faults} <= set(read_faults())
+    assert {injection.fault for injection in soak_faults} <= set(read_faults())
 
 
 def _night(gigabytes: float, seconds: float, memory: float, ratio: float | None = 1.0) -> dict[str, Any]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.rehearsal.cluster_log import moments
+from lab.rehearsal.cluster_log import parse_cluster_log
 
 HEAD = "1763874000.250000 dbserver-b pacemaker-controld[12]:"
 LOG = f"""\
@@ -16,7 +16,7 @@ not a line of the journal
 
 
 def test_detection_fencing_and_start_are_found_in_order() -> None:
-    phases = moments(LOG)
+    phases = parse_cluster_log(LOG)
     assert [(m.kind, m.host, m.resource) for m in phases] == [
         ("detected", "", ""),
         ("fenced", "dbserver-a", ""),
@@ -28,8 +28,8 @@ def test_detection_fencing_and_start_are_found_in_order() -> None:
 
 def test_a_failed_probe_of_the_database_is_a_detection() -> None:
     line = f"{HEAD} notice: Result of monitor operation for database on dbserver-a: error (failed)"
-    assert [moment.kind for moment in moments([line])] == ["detected"]
+    assert [moment.kind for moment in parse_cluster_log([line])] == ["detected"]
 
 
 def test_an_ordinary_log_has_no_failover_events() -> None:
-    assert moments([f"{HEAD} notice: State transition S_IDLE -> S_POLICY_ENGINE"]) == []
+    assert parse_cluster_log([f"{HEAD} notice: State transition S_IDLE -> S_POLICY_ENGINE"]) == []

@@ -13,10 +13,10 @@ from lab.rehearsal.copies.audit import UnreadableCopy
 from lab.rehearsal.copies.mirror import compare_blocks
 from lab.replica.comparison import Contents, CopyComparison, KeyedTable, Writes, compare_copy
 from lab.results.checkers.judge import CHECKERS, run_checker
-from lab.results.run_data import WITH_COMPARISONS, Evidence, Mark
+from lab.results.run_data import SCHEMA_WITH_COMPARISONS, Mark, RunData
 from lab.results.verdict import Outcome
 from lab.sample.writes import SampleWrites
-from lab.services.array.metadata import DATA
+from lab.services.array.metadata import DATA_OFFSET
 from tests.mutants.copies import with_difference
 from tests.unit.results.checkers.sound_run import compared
 
@@ -81,12 +81,14 @@ def test_a_sites_copy_may_only_differ_where_clients_write(writes: Writes, copied
     assert problems(compare_copy(before, contents(staff=copied), after, writes)) == expected
 
 
-@pytest.mark.parametrize("offset, different", [(0, 0), (DATA, 1), (3 * DATA, 1)], ids=["metadata", "data", "hole"])
+@pytest.mark.parametrize(
+    "offset, different", [(0, 0), (DATA_OFFSET, 1), (3 * DATA_OFFSET, 1)], ids=["metadata", "data", "hole"]
+)
 def test_one_byte_of_data_on_one_disk_is_a_difference(tmp_path: Path, offset: int, different: int) -> None:
     for name in "ab":
         with (tmp_path / name).open("wb") as disk:
-            disk.write(b"x" * 2 * DATA)
-            disk.truncate(4 * DATA)
+            disk.write(b"x" * 2 * DATA_OFFSET)
+            disk.truncate(4 * DATA_OFFSET)
             disk.seek(offset)
             disk.write(b"y" if name == "b" else b"")
     blocks, differing = compare_blocks(tmp_path / "a", tmp_path / "b", timeout=0)
@@ -94,12 +96,12 @@ def test_one_byte_of_data_on_one_disk_is_a_difference(tmp_path: Path, offset: in
 
 
 def test_a_copy_passes_only_if_it_was_compared_and_is_equal() -> None:
-    run = Evidence({"schema": WITH_COMPARISONS}, Limits(), timeline=(Mark(1, "night"),))
+    run = RunData({"schema": SCHEMA_WITH_COMPARISONS}, Limits(), timeline=(Mark(1, "night"),))
     equal = compared(run, "night")
     second_night = replace(equal, timeline=(*equal.timeline, Mark(2, "night")))
     different = with_difference(second_night, "night", part="staff", problem="changed", count=9, columns=["name"])
     checker = CHECKERS["copy-contents"]
-    findings = [run_checker("", checker, evidence) for evidence in (run, equal, second_night, different)]
+    findings = [run_checker("", checker, run_data) for run_data in (run, equal, second_night, different)]
     assert checker.applies(run)
     assert [finding.verdict for finding in findings] == [Outcome.UNKNOWN, Outcome.PASS, Outcome.UNKNOWN, Outcome.FAIL]
     assert "staff: 9 rows differ from the source in name" in findings[-1].details[0]

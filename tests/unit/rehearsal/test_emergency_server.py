@@ -37,12 +37,12 @@ def server(lab: FakeLab) -> EmergencyServer:
 @pytest.mark.parametrize("opening", [None, {"merged": "2026-11-23T09:00:00+00:00"}])
 def test_a_day_that_was_merged_or_never_begun_is_left_alone(opening: dict[str, Any] | None) -> None:
     lab = FakeLab(opening)
-    assert not server(lab).abandon() and lab.done == []
+    assert not server(lab).discard_activation() and lab.done == []
 
 
 def test_a_day_that_is_open_is_closed_and_forgotten() -> None:
     lab = FakeLab({"merged": ""})
-    assert server(lab).abandon()
+    assert server(lab).discard_activation()
     assert [words[:2] for words in lab.done] == [["systemctl", "stop"], ["rm", "-f"], ["lab-emergency-firewall"]]
     assert any(path.endswith("/opening.json") for path in lab.done[1])
 
@@ -54,5 +54,5 @@ def test_a_command_that_fails_gives_a_one_line_error() -> None:
 
 def test_failed_nights_of_an_aborted_rehearsal_are_cleared() -> None:
     lab = FakeLab(None)
-    server(lab).forget_failures()
+    server(lab).reset_failed_units()
     assert lab.done == [["systemctl", "reset-failed", "emergency-nightly.service", "emergency-watch.service"]]

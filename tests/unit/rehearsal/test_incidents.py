@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from lab.rehearsal.targets import Strike, Target
+from lab.rehearsal.targets import Injection, Target
 from lab.results.verdict import Finding, Outcome, Verdict
 from tests.bench.incidents import Endured, drawn, problems, shrunk
 
-POWER, FREEZE = Strike("power-loss", Target.ACTIVE), Strike("freeze", Target.ACTIVE)
-STOPPED, CUT = Strike("cluster-stopped", Target.PASSIVE), Strike("cut-all-networks", Target.ACTIVE)
+POWER, FREEZE = Injection("power-loss", Target.ACTIVE), Injection("freeze", Target.ACTIVE)
+STOPPED, CUT = Injection("cluster-stopped", Target.PASSIVE), Injection("cut-all-networks", Target.ACTIVE)
 
 
 @pytest.mark.parametrize(
@@ -27,7 +27,7 @@ STOPPED, CUT = Strike("cluster-stopped", Target.PASSIVE), Strike("cut-all-networ
     ],
 )
 def test_only_expected_effects_of_two_incidents_are_excused(
-    checker: str, strikes: tuple[Strike, ...], bad: bool
+    checker: str, strikes: tuple[Injection, ...], bad: bool
 ) -> None:
     finding = Finding(checker, Outcome.FAIL, "it did")
     verdict = Verdict("p", "t", "active", "standin", Outcome.FAIL, (finding,), {}, {})
@@ -52,15 +52,15 @@ def test_an_unexplained_lasting_outage_fails(
 @pytest.mark.parametrize(
     ("stays_away", "cause"),
     [
-        (lambda strikes, delay: False, ""),
-        (lambda strikes, delay: POWER in strikes, "power-loss on active alone"),
-        (lambda strikes, delay: len(strikes) == 2, "both, even 30 s apart"),
-        (lambda strikes, delay: len(strikes) == 2 and delay < 5, "both within seconds"),
+        (lambda injections, delay: False, ""),
+        (lambda injections, delay: POWER in injections, "power-loss on active alone"),
+        (lambda injections, delay: len(injections) == 2, "both, even 30 s apart"),
+        (lambda injections, delay: len(injections) == 2 and delay < 5, "both within seconds"),
     ],
 )
 def test_a_failing_incident_pair_is_shrunk(stays_away, cause: str) -> None:
-    def trial(strikes: tuple[Strike, ...], delay: float) -> Endured:
-        return Endured("", 1.0, not stays_away(strikes, delay), ("why",), (), "")
+    def trial(injections: tuple[Injection, ...], delay: float) -> Endured:
+        return Endured("", 1.0, not stays_away(injections, delay), ("why",), (), "")
 
     assert shrunk((STOPPED, POWER), trial((STOPPED, POWER), 1.0), trial) == cause
 

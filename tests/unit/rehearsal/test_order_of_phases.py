@@ -11,8 +11,8 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal.lifecycle import perform
-from lab.rehearsal.targets import Target, hosts_of
+from lab.rehearsal.lifecycle import run_lifecycle
+from lab.rehearsal.targets import Target, resolve_target
 from lab.rehearsal.workload_session import WorkloadSession
 from lab.replica.faults import registry
 
@@ -26,7 +26,7 @@ def done(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     phases: list[str] = []
     monkeypatch.setattr(registry, "heal_all", lambda lab: phases.append("healed"))
     monkeypatch.setattr(registry, "switch_on", lambda lab: None)
-    monkeypatch.setattr(registry, "left", lambda lab: [])
+    monkeypatch.setattr(registry, "leftovers", lambda lab: [])
     monkeypatch.setattr("lab.rehearsal.lifecycle.versions_by_group", lambda lab: {})
     return phases
 
@@ -38,51 +38,51 @@ def stage(done: list[str]) -> Any:
         done.append("read")
         return {}
 
-    hours = WorkloadSession()
-    hours.rest = lambda desks: done.append("rest")  # type: ignore[method-assign]
-    hours.close = lambda: done.append("closed")  # type: ignore[method-assign]
+    workload = WorkloadSession()
+    workload.rest = lambda clients: done.append("rest")  # type: ignore[method-assign]
+    workload.close = lambda: done.append("closed")  # type: ignore[method-assign]
     afterwards = ExitStack()
     afterwards.callback(done.append, "afterwards")
     nothing = lambda *_, **__: None  # noqa: E731
     folder = SimpleNamespace(final=nothing, update=nothing, run={"procedure": "3.1-one-node"})
     return SimpleNamespace(
         lab=SimpleNamespace(topology=SimpleNamespace(group=lambda name: [])),
-        **{"endings": [], "disturbed": False, "disturb": nothing},
+        **{"endings": [], "disturbed": False, "begin_disturbance": nothing},
         record=SimpleNamespace(now=lambda: 0.0, mark=nothing, say=nothing, folder=folder),
         scenario=SimpleNamespace(warm_up=0.0, opening=0.0, cue=nothing),
-        emergency=SimpleNamespace(hold_nights=nothing, resume_nights=nothing),
+        emergency=SimpleNamespace(pause_nightly_copies=nothing, resume_nightly_copies=nothing),
         steady=lambda when: done.append(f"steady {when}"),
         repair=lambda: done.append("repaired"),
-        open_desks=lambda: done.append("desks"),
-        await_every_kind=lambda: done.append("every kind"),
-        **{"await_service": nothing, "sampler": nullcontext(), "desks": None},
-        **{"hours": hours, "reads": [read], "afterwards": afterwards},
+        start_clients=lambda: done.append("desks"),
+        wait_for_every_operation=lambda: done.append("every kind"),
+        **{"wait_for_service": nothing, "sampler": nullcontext(), "clients": None},
+        **{"workload": workload, "reads": [read], "afterwards": afterwards},
     )
 
 
 def test_the_order_is_the_same_for_every_kind(done: list[str]) -> None:
-    perform(stage(done), lambda: done.append("story"))
+    run_lifecycle(stage(done), lambda: done.append("story"))
     assert done == ["steady before", "desks", "story", *READ[:2], "every kind", *READ[2:], *NOTHING_LEFT]
 
 
 @pytest.mark.parametrize("error", [StepFailed, AssertionError])
 def test_an_aborted_test_body_is_healed_read_and_reported(done: list[str], error: type[Exception]) -> None:
-    def story() -> None:
+    def body() -> None:
         raise error("no")
 
     with pytest.raises(error):
-        perform(stage(done), story)
+        run_lifecycle(stage(done), body)
     awaited = ["every kind"] if error is AssertionError else []  # or the checkers would miss the rare operations, too
     assert done == ["steady before", "desks", *READ[:2], *awaited, *READ[2:], "closed", *NOTHING_LEFT]
 
 
 @pytest.mark.parametrize("error", [KeyboardInterrupt, ZeroDivisionError])
 def test_ctrl_c_or_a_bug_stops_the_clients_and_heals_at_once(done: list[str], error: type[BaseException]) -> None:
-    def story() -> None:
+    def body() -> None:
         raise error
 
     with pytest.raises(error):
-        perform(stage(done), story)
+        run_lifecycle(stage(done), body)
     assert done == ["steady before", "desks", "closed", *NOTHING_LEFT]
 
 
@@ -98,4 +98,4 @@ def test_ctrl_c_or_a_bug_stops_the_clients_and_heals_at_once(done: list[str], er
     ],
 )
 def test_a_target_resolves_to_its_servers(target: Target, hosts: list[str]) -> None:
-    assert hosts_of(read_topology(LabSettings()), target, "dbserver-b") == hosts
+    assert resolve_target(read_topology(LabSettings()), target, "dbserver-b") == hosts

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsal.proof import LOOSER_LIMITS, NOT_TRIGGERED, objections
+from lab.rehearsal.proof import LOOSER_LIMITS, NOT_TRIGGERED, unproved_clauses
 from lab.rehearsal.suites import coverage
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.results.checkers.judge import judge
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.store import StoredRun
 from lab.results.verdict import Outcome, worst
 from lab.sample.site import SAMPLE
@@ -19,7 +19,7 @@ HARDWARE, AUTOMATIC = "3.1-one-trigger-hardware", "3.1-one-automatic"
 PLAN = read_catalogue()
 
 
-def claiming(*clauses: str, fault: str = "power-loss", on: str = "dbserver-a", **limits: object) -> Evidence:
+def claiming(*clauses: str, fault: str = "power-loss", on: str = "dbserver-a", **limits: object) -> RunData:
     run = sound_run()
     detail = {"host": on, "role": on, **({"proof": {on: "seen"}} if on else {})}
     timeline = tuple(
@@ -45,23 +45,25 @@ def claiming(*clauses: str, fault: str = "power-loss", on: str = "dbserver-a", *
     ids=str,
 )
 def test_a_passed_run_proves_its_clauses_only_as_the_plan_means_them(change, proves, tmp_path, monkeypatch) -> None:
-    evidence = claiming(HARDWARE, AUTOMATIC, **change)
-    monkeypatch.setattr(coverage, "load_evidence", lambda _: evidence)
-    stored = StoredRun(tmp_path, evidence.run, judge(evidence))
+    run_data = claiming(HARDWARE, AUTOMATIC, **change)
+    monkeypatch.setattr(coverage, "load_run_data", lambda _: run_data)
+    stored = StoredRun(tmp_path, run_data.run, judge(run_data))
     proved = {item.clause.id for item in coverage.proved_coverage(PLAN, [stored]) if item.covered}
     assert (HARDWARE in proved, AUTOMATIC in proved) == (proves, proves)
 
 
 def test_one_failed_node_is_not_the_trigger_for_both() -> None:
-    assert objections(PLAN, SAMPLE, claiming("3.1-both-trigger")) == {"3.1-both-trigger": NOT_TRIGGERED}
+    assert unproved_clauses(PLAN, SAMPLE, claiming("3.1-both-trigger")) == {"3.1-both-trigger": NOT_TRIGGERED}
 
 
 def test_a_failover_cannot_borrow_the_limit_of_another_clause() -> None:
-    assert objections(PLAN, SAMPLE, claiming(AUTOMATIC, "3.1-both-I", rto_s=900)) == {AUTOMATIC: LOOSER_LIMITS}
+    assert unproved_clauses(PLAN, SAMPLE, claiming(AUTOMATIC, "3.1-both-I", rto_s=900)) == {AUTOMATIC: LOOSER_LIMITS}
 
 
 def test_no_rehearsal_of_the_default_suite_loosens_a_limit() -> None:
-    assert [test.name for test in rehearsals() if test.daily and test.limits.looser_than(test.plan_limits)] == []
+    assert [
+        test.name for test in collect_rehearsals() if test.daily and test.limits.looser_than(test.plan_limits)
+    ] == []
 
 
 @pytest.mark.parametrize(
@@ -69,6 +71,6 @@ def test_no_rehearsal_of_the_default_suite_loosens_a_limit() -> None:
     ["data-kept", "own-checks", "no-failures", "takeover", "proved-backup", "faults-proved", "speed-restored"],
 )
 def test_a_checker_with_nothing_to_compare_does_not_pass(checker: str) -> None:
-    evidence = replace(claiming(on="", takeover="allowed"), history=(), state={"tables": {}}, final={"questions": ()})
-    (finding,) = judge(evidence, checkers=[checker]).findings
+    run_data = replace(claiming(on="", takeover="allowed"), history=(), state={"tables": {}}, final={"questions": ()})
+    (finding,) = judge(run_data, checkers=[checker]).findings
     assert finding.verdict is Outcome.NOT_CHECKED and worst([finding.verdict]) is not Outcome.PASS

@@ -8,7 +8,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.rehearsal.states import ReplicaState, States
+from lab.rehearsal.states import ReplicaState, StateRecorder
 from lab.replica.snapshot import TableSnapshot
 from lab.results.history import HistoryWriter, Phase, Record
 from lab.sample.his.audit import final_rows
@@ -29,5 +29,5 @@ def test_the_final_reads_have_every_operation_that_the_ledger_knows(
     with closing(HistoryWriter(record.folder.history)) as ledger:
         for phase, key in [(Phase.INVOKE, "new"), *((Phase.OK, key) for key in answered)]:
             ledger.append(Record(1.0, phase, "desk", "register", key, 1, "appserver-1"))
-    monkeypatch.setattr(States, "_snapshot", lambda *_: state("old", "new"))
-    assert [row["op_key"] for row in States(lab, record, state("old")).end()["operations"]] == answered
+    monkeypatch.setattr(StateRecorder, "_snapshot", lambda *_: state("old", "new"))
+    assert [row["op_key"] for row in StateRecorder(lab, record, state("old")).end()["operations"]] == answered

@@ -17,10 +17,10 @@ import pytest
 from lab.cli import main
 from lab.core.settings import PROJECT, LabSettings, save
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsal.runner import Rehearsed, owed_steps
-from lab.rehearsal.suites.session import DURATIONS, rehearsal, rehearsals
+from lab.rehearsal.runner import RunResult, required_steps
+from lab.rehearsal.suites.session import DURATIONS, collect_rehearsals, find_rehearsal
 from lab.replica.provision import Lab
-from lab.replica.site.scaffold import make_site, proposals
+from lab.replica.site.scaffold import default_answers, make_site
 from lab.results.verdict import Finding, Outcome, Verdict, worst
 
 TWO = ["rehearse", "3.1-one-node", "--trigger", "freeze"]
@@ -38,7 +38,7 @@ def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]
     """Label -> what the judge finds, attempt by attempt; after those it passes. Under `done`: what was done."""
     by_label: dict[str, list] = defaultdict(list)
 
-    def judged(hospital, scenario, *_) -> Rehearsed:
+    def judged(hospital, scenario, *_) -> RunResult:
         by_label["done"].append(scenario.label)
         red = by_label[scenario.label].pop(0) if by_label[scenario.label] else {"outage": "pass"}
         all_ = tuple(Finding(name, Outcome(word), "so") for name, word in red.items())
@@ -46,7 +46,7 @@ def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]
         verdict = Verdict(
             scenario.procedure, scenario.trigger, scenario.target, "standin", outcome, all_, {"lasted_s": 1}, {}
         )
-        return Rehearsed(tmp_path, verdict, tmp_path / "report.html")
+        return RunResult(tmp_path, verdict, tmp_path / "report.html")
 
     monkeypatch.setattr("lab.rehearsal.suites.day.rehearse_in", judged)
     monkeypatch.setattr(Lab, "up", lambda *_, **__: None)
@@ -57,7 +57,7 @@ def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]
 
 @pytest.fixture
 def site(tmp_path: Path) -> Path:
-    make_site(tmp_path / "clinic", proposals(tmp_path / "clinic"))
+    make_site(tmp_path / "clinic", default_answers(tmp_path / "clinic"))
     return tmp_path / "clinic"
 
 
@@ -68,7 +68,7 @@ def listed(capsys: pytest.CaptureFixture[str], *words: str) -> list[str]:
 
 
 def test_the_default_suite_performs_every_clause_in_the_plans_order() -> None:
-    day, plan = [scenario for scenario in rehearsals() if scenario.daily], read_catalogue()
+    day, plan = [scenario for scenario in collect_rehearsals() if scenario.daily], read_catalogue()
     assert {clause for scenario in day for clause in scenario.clauses} == set(plan.clauses)
     assert day == sorted(day, key=lambda scenario: plan.procedures[scenario.procedure].order)
 
@@ -92,12 +92,12 @@ def test_plain_pytest_chooses_by_keywords_and_finds_a_tests_site(site: Path) -> 
 
 def test_claimed_steps_are_required_unless_a_comparison_omits_them() -> None:
     one_node, escalation = (
-        rehearsal("3.1-one-node", "power-loss", "active"),
-        rehearsal("3.1.1-array", "full escalation"),
+        find_rehearsal("3.1-one-node", "power-loss", "active"),
+        find_rehearsal("3.1.1-array", "full escalation"),
     )
-    assert owed_steps(one_node) == ([f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A")
-    assert owed_steps(one_node.without_steps()) == ([], [], "")
-    assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(owed_steps(escalation.without_steps()).inside)
+    assert required_steps(one_node) == ([f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A")
+    assert required_steps(one_node.without_steps()) == ([], [], "")
+    assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(required_steps(escalation.without_steps()).inside)
 
 
 def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:
@@ -115,7 +115,7 @@ def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:
 def test_every_rehearsal_is_in_one_shard(capsys: pytest.CaptureFixture[str]) -> None:
     parts = [name for number in (1, 2, 3) for name in listed(capsys, "rehearse", "--shard", f"{number}/3")]
     assert sorted(parts) == sorted(listed(capsys, "rehearse"))
-    assert json.loads(DURATIONS.read_text()).keys() <= {scenario.test for scenario in rehearsals()}
+    assert json.loads(DURATIONS.read_text()).keys() <= {scenario.test for scenario in collect_rehearsals()}
 
 
 @pytest.mark.parametrize("words", ["nonsense", "--trigger earthquake", "--shard 5/4", "-k (", "--lf"])

@@ -17,11 +17,11 @@ import yaml
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings
 from lab.plan.production import EXAMPLE
-from lab.replica.guard import PROMISE
+from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import review_playbook, run_playbook, strategy_environment
 from lab.replica.provision import Lab
 from lab.verify.change import Change
-from lab.verify.deployment import proofread, refusal
+from lab.verify.deployment import check_scripts, task_error
 from tests.playbooks import outputs, unguarded
 
 ROLES = sorted(path.parent.name for path in ANSIBLE.glob("roles/*/tasks"))
@@ -141,7 +141,7 @@ def test_nothing_runs_on_the_control_machine_whatever_the_environment_says(tmp_p
     path = Path(play(tmp_path, {"block": tasks, "ignore_errors": True}, "localhost"))
     run_playbook(Lab(LabSettings()), path, on_event=events.append, inventory=EXAMPLE)
     results = [event for event in events if event["event"] in ("runner_on_ok", "runner_on_failed")]
-    assert [PROMISE in refusal(event) for event in results] == [*[True] * (len(tasks) - 1), False]
+    assert [REFUSAL_SUFFIX in task_error(event) for event in results] == [*[True] * (len(tasks) - 1), False]
     assert not trace.exists()
 
 
@@ -194,8 +194,8 @@ def test_the_labs_own_power_role_reaches_no_real_bmc(run: Run, tmp_path: Path) -
 def test_a_change_is_refused_by_name_before_anything_is_built(named: str, task: dict, tmp_path: Path) -> None:
     (tmp_path / "stop.yml").write_text("- local_action: command ssh db lsnrctl stop")
     (tmp_path / "hosts.j2").write_text("{{ lookup('url', 'https://cmdb/hosts') }}")
-    with pytest.raises(StepFailed, match=f"{named}.*{PROMISE}"):
-        proofread(Change(back_playbook=Path(play(tmp_path, task))), "standin")
+    with pytest.raises(StepFailed, match=f"{named}.*{REFUSAL_SUFFIX}"):
+        check_scripts(Change(back_playbook=Path(play(tmp_path, task))), "standin")
 
 
 @pytest.mark.parametrize(

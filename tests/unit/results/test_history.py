@@ -3,7 +3,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import CannotJudge
-from lab.results.history import GrowingHistory, HistoryWriter, Phase, Record, acknowledged, read_history
+from lab.results.history import HistoryWriter, LedgerTail, Phase, Record, acknowledged, read_history
 
 
 def record(key: str, phase: Phase, time: float = 0.0) -> Record:
@@ -49,7 +49,7 @@ def test_an_operation_acknowledged_twice_counts_once_and_info_not_at_all() -> No
 
 def test_a_growing_ledger_is_read_on_from_its_last_whole_line(tmp_path: Path) -> None:
     path = tmp_path / "history.jsonl"
-    growing = GrowingHistory(path)
+    growing = LedgerTail(path)
     assert growing.records == []
     writer = HistoryWriter(path)
     writer.append(record("a", Phase.INVOKE))
@@ -69,7 +69,7 @@ def test_a_damaged_line_in_a_growing_ledger_doubles_nothing(tmp_path: Path) -> N
     HistoryWriter(path).append(record("a", Phase.OK))
     sound = path.read_text()
     path.write_text(f"{sound}not json\n{sound}")
-    growing = GrowingHistory(path)
+    growing = LedgerTail(path)
     for _ in range(2):
         with pytest.raises(CannotJudge, match="history.jsonl:2"):
             _ = growing.records

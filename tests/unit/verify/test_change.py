@@ -10,9 +10,9 @@ from lab.core.errors import BadInput
 from lab.core.settings import make_settings
 from lab.plan.catalogue import read_catalogue
 from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import make_site, proposals
+from lab.replica.site.scaffold import default_answers, make_site
 from lab.verify.change import Change, ChangeFile, read_change
-from lab.verify.impact import of_the_other_procedures, scenarios_for, unrehearsed_settings
+from lab.verify.impact import other_procedure_rehearsals, scenarios_for, unrehearsed_settings
 
 STORED = make_settings("verified")
 
@@ -26,7 +26,7 @@ def written(folder: Path, text: str) -> Path:
 def test_a_change_names_its_files_from_its_own_folder(tmp_path: Path) -> None:
     (tmp_path / "new.sql").write_text("CREATE TABLE x (id NUMBER);")
     change = read_change(written(tmp_path, "sql: new.sql"))
-    assert change.sql == tmp_path / "new.sql" and change.title == "change" and change.lacks == ["sql"]
+    assert change.sql == tmp_path / "new.sql" and change.title == "change" and change.missing_rollbacks == ["sql"]
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_the_next_release_of_the_sites_application_is_a_change_of_its_servers(tm
     for release, folder in (("1", tmp_path / "clinic" / "application"), ("2", tmp_path / "next")):
         folder.mkdir(parents=True)
         (folder / "server.py").write_text(release)
-    make_site(tmp_path / "clinic", proposals(tmp_path / "clinic"))
+    make_site(tmp_path / "clinic", default_answers(tmp_path / "clinic"))
     with (tmp_path / "clinic" / "site.yml").open("a") as file:
         file.write("application: {start: python3 server.py, health: /health}\n")
     site = read_site(tmp_path / "clinic")
@@ -89,12 +89,12 @@ def test_a_change_of_the_cluster_is_rehearsed_with_its_failovers(tmp_path: Path)
 def test_whole_plan_selects_affected_rehearsals_and_one_per_other_procedure() -> None:
     touched = scenarios_for(Change(variables={"dbservers": {}}))
     names = {script.procedure for script in touched} | {
-        scenario.procedure for scenario in of_the_other_procedures(touched)
+        scenario.procedure for scenario in other_procedure_rehearsals(touched)
     }
     assert (
         names == {name for name, procedure in read_catalogue().procedures.items() if procedure.steps} and len(names) > 5
     )
-    assert "3.1-one-node" not in [scenario.procedure for scenario in of_the_other_procedures(touched)]
+    assert "3.1-one-node" not in [scenario.procedure for scenario in other_procedure_rehearsals(touched)]
     assert main(["verify", "change.yml", "--all", "--trigger", "freeze"]) == 2
 
 

@@ -8,7 +8,7 @@ import pytest
 from lab.sample.site import SAMPLE
 from lab.verify.change import Change
 from lab.verify.sources import read_sources
-from lab.verify.timeouts import raised, too_long
+from lab.verify.timeouts import excessive_timeouts, raised_timeouts
 
 
 @pytest.mark.parametrize(
@@ -27,14 +27,14 @@ from lab.verify.timeouts import raised, too_long
     ],
 )
 def test_timeouts_added_or_raised_by_a_release_are_detected(old: str, new: str, seconds: list[float]) -> None:
-    assert [value for value, _ in raised({"a": old}, {"a": new})] == seconds
+    assert [value for value, _ in raised_timeouts({"a": old}, {"a": new})] == seconds
 
 
 def test_variables_and_releases_get_the_same_objection(tmp_path: Path) -> None:
     (tmp_path / "lab" / "sample" / "his").mkdir(parents=True)
     (tmp_path / "lab" / "sample" / "his" / "new.py").write_text("TIMEOUT = 90")
     times = {"app_server_call_timeout": 90, "app_server_request_timeout": 9, "app_server_port": 8080}
-    assert too_long(Change(variables={"appservers": times}, programs=tmp_path), SAMPLE) == [
+    assert excessive_timeouts(Change(variables={"appservers": times}, programs=tmp_path), SAMPLE) == [
         f"a request may hang for 90 s ({where}), the plan allows 10 s"
         for where in ("app_server_call_timeout", "lab/sample/his/new.py:1: TIMEOUT")
     ]

@@ -15,18 +15,18 @@ import pytest
 from lab.cli import main
 from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
-from lab.plan.limits import Takeover
-from lab.rehearsal.runner import Rehearsed
+from lab.plan.limits import FailoverRule
+from lab.rehearsal.runner import RunResult
 from lab.rehearsal.scenario import Scenario
 from lab.results.store import stored_runs
 from lab.results.verdict import Finding, Outcome, Verdict
 from lab.verify import sides
 from lab.verify.change import Change
 from lab.verify.decision import Report
-from lab.verify.deployment import refusal
+from lab.verify.deployment import task_error
 from lab.verify.pairs import ComparisonPlan
-from lab.verify.sides import NICENESS, yielding
-from lab.verify.text_report import lines, write_page
+from lab.verify.sides import NICENESS, run_at_low_priority
+from lab.verify.text_report import report_lines, write_page
 
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
 LOST = -1  # in place of an outage: the run lost an operation
@@ -36,12 +36,12 @@ def compared(folder: Path, before: list[float], after: list[float]) -> Report:
     """Compare two sides whose runs cycle through these outages."""
     (folder / "run.json").write_text("{}")
 
-    def run(outage: float) -> Rehearsed:
+    def run(outage: float) -> RunResult:
         red = [Finding("outage", Outcome.FAIL, "too long")] * (outage > 10)
         red += [Finding("lost-operations", Outcome.FAIL, "13 lost")] * (outage == LOST)
         figures = {"outage_s": abs(outage), "cpu_pressure": 0.9}
         outcome = Outcome.FAIL if red else Outcome.PASS
-        return Rehearsed(folder, Verdict("", "", "", "standin", outcome, tuple(red), figures, {}), folder)
+        return RunResult(folder, Verdict("", "", "", "standin", outcome, tuple(red), figures, {}), folder)
 
     def side(outages: list[float]) -> Any:
         runs = map(run, cycle(outages))
@@ -75,7 +75,7 @@ def compared(folder: Path, before: list[float], after: list[float]) -> Report:
 )
 def test_the_first_line_has_the_true_reason(tmp_path: Path, before, after, first: str, pairs: list[int]) -> None:
     report = compared(tmp_path, before, after)
-    assert next(lines(report)).startswith(first)
+    assert next(report_lines(report)).startswith(first)
     assert [len(comparison.pairs) for comparison in report.compared] == pairs
 
 
@@ -84,10 +84,10 @@ def test_a_slow_side_and_the_busy_machine_are_reported(tmp_path: Path) -> None:
     assert "the replica without the change did not pass 3 of 5 runs on a busy machine" in report.remarks[0]
 
 
-@pytest.mark.parametrize(("takeover", "share"), [(Takeover.REQUIRED, 0.4), (Takeover.FORBIDDEN, 1)])
-def test_only_a_failover_has_fewer_patients(takeover: Takeover, share: float) -> None:
+@pytest.mark.parametrize(("takeover", "share"), [(FailoverRule.REQUIRED, 0.4), (FailoverRule.FORBIDDEN, 1)])
+def test_only_a_failover_has_fewer_patients(takeover: FailoverRule, share: float) -> None:
     scenario = replace(POWER, limits=replace(POWER.limits, takeover=takeover))
-    assert sides.for_a_pair(scenario, 1).pace.visits_per_second == share * POWER.pace.visits_per_second
+    assert sides.paired_scenario(scenario, 1).pace.visits_per_second == share * POWER.pace.visits_per_second
 
 
 def test_the_page_is_in_the_readers_language(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -127,12 +127,12 @@ def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd
     ],
 )
 def test_a_failed_task_shows_the_servers_error(event: str, result: dict, expected_text: str) -> None:
-    assert refusal({"event": f"runner_on_{event}", "event_data": {"res": result}}) == expected_text
+    assert task_error({"event": f"runner_on_{event}", "event_data": {"res": result}}) == expected_text
 
 
 def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
     usual, seen = os.nice(0), []
-    yielding(lambda: seen.append(int(subprocess.check_output(["nice"]))))
+    run_at_low_priority(lambda: seen.append(int(subprocess.check_output(["nice"]))))
     assert seen == [min(usual + NICENESS, 19)] and os.nice(0) == usual
 
 
@@ -147,7 +147,7 @@ def test_sides_synchronize_at_cues_unless_one_has_failed() -> None:
     def failing(scenario: Scenario) -> None:
         raise StepFailed("no replica")
 
-    sides.in_step(POWER, side, side)
+    sides.run_synchronized(POWER, side, side)
     assert seen == ["ready", "ready", "struck", "struck"]
     with pytest.raises(StepFailed, match="no replica"):
-        sides.in_step(POWER, side, failing)
+        sides.run_synchronized(POWER, side, failing)

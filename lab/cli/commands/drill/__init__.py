@@ -21,7 +21,7 @@ from lab.replica.site.sensitive import training_warnings
     ),
     epilog="\b\nExample:\n  lab drill\n  lab drill start --who wang --lang zh\n  lab drill done",
 )
-@course.WHO
+@course.WHO_OPTION
 @lab_options("lang", "json")
 def command(options: Options, who: str) -> None:
     """Show the trainee's progress, or pass the options on to the subcommand."""
@@ -32,4 +32,4 @@ def command(options: Options, who: str) -> None:
         given = {"lab": options.lab, "who": who, "json": options.json}
         context.default_map = {context.invoked_subcommand: {name: value for name, value in given.items() if value}}
     else:
-        course.where_i_am(options, who)
+        course.show_progress(options, who)

@@ -10,24 +10,24 @@ from collections.abc import Mapping, Sequence
 import click
 
 from lab.cli.bilingual import option
-from lab.cli.commands.drill.display import table, trainees_room
-from lab.cli.commands.drill.trainee import show_concerns
+from lab.cli.commands.drill.display import notify_and_get_state, table
+from lab.cli.commands.drill.trainee import show_problems
 from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
-from lab.core.settings import chosen_site, state_root
+from lab.core.settings import selected_site, state_root
 from lab.core.text import Text
 from lab.plan.catalogue import read_catalogue
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
 from lab.training.drills import register, words
 from lab.training.drills.course import drills_of, next_drill
-from lab.training.drills.debrief import corrected, debriefing, questions, what_next
+from lab.training.drills.debrief import check_answers, debriefing, questions, recommend_next
 from lab.training.drills.drill import Drill, drill_named
-from lab.training.drills.launcher import await_result, start
-from lab.training.drills.state import SECRET, Room
+from lab.training.drills.launcher import start, wait_for_result
+from lab.training.drills.state import SECRET_EVENT_KINDS, DrillState
 
-WHO = option(
+WHO_OPTION = option(
     "--who",
     default="",
     help=Text(
@@ -35,7 +35,7 @@ WHO = option(
         "学员姓名。[默认：本环境上一位学员，或您的用户名]",
     ),
 )
-HEADS = (
+COLUMN_TITLES = (
     *(Text("no.", "序号"), Text("drill", "演练"), Text("title", "题目"), Text("difficulty", "难度")),
     *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("score", "我的得分")),
 )
@@ -48,32 +48,36 @@ PROGRESS = Text(
     "{}: {} of the course's {} drills passed. Not you? Add `--who NAME`.",
     "{0}：课程共 {2} 题，已合格 {1} 题。不是您？请加 `--who 姓名`。",
 )
-MARKING = Text("checking that nothing was lost, and tidying up", "正在核对有无业务丢失，并整理环境")
+SCORING_MESSAGE = Text("checking that nothing was lost, and tidying up", "正在核对有无业务丢失，并整理环境")
 
 
-def offered() -> list[Drill]:
+def available_drills() -> list[Drill]:
     """Return the drills that the selected site supports."""
-    return drills_of(read_site(chosen_site()))
+    return drills_of(read_site(selected_site()))
 
 
-def where_i_am(options: Options, who: str) -> None:
+def show_progress(options: Options, who: str) -> None:
     """Print the running drill's ticket and events, or else the trainee's course progress."""
-    room, drills, trainee = Room.of(options.stored_settings()), offered(), _trainee(options, who)
+    drill_state, drills, trainee = DrillState.of(options.stored_settings()), available_drills(), _trainee(options, who)
     passed, course = _passed(trainee), [drill for drill in drills if drill.course]
     lines: list[str] = [PROGRESS.format(trainee["who"], sum(drill.id in passed for drill in course), len(course)), ""]
-    if room.under_way():
-        lines += _progress_lines(room, [drill for drill in drills if drill.id not in passed])
+    if drill_state.under_way():
+        lines += _progress_lines(drill_state, [drill for drill in drills if drill.id not in passed])
     else:
-        lines += [_table(course, passed), "", LEVELS, what_next(drills, passed)]
+        lines += [_table(course, passed), "", LEVELS, recommend_next(drills, passed)]
     following = next_drill(drills, passed)
-    answer = {**trainee, "passed": passed, "next": following and following.id, "under_way": room.under_way()}
+    answer = {**trainee, "passed": passed, "next": following and following.id, "under_way": drill_state.under_way()}
     options.show(answer, words.LINES.join(lines))
 
 
-def _progress_lines(room: Room, to_do: Sequence[Drill]) -> list[str]:
-    facts = room.require()
-    room.calls()  # mark them as read; the timeline below shows them
-    events = [words.told_after(facts["began"], event) for event in room.events() if event.kind not in SECRET]
+def _progress_lines(drill_state: DrillState, to_do: Sequence[Drill]) -> list[str]:
+    facts = drill_state.require()
+    drill_state.calls()  # mark them as read; the timeline below shows them
+    events = [
+        words.timeline_line(facts["began"], event)
+        for event in drill_state.events()
+        if event.kind not in SECRET_EVENT_KINDS
+    ]
     clock = Text("Time so far: {}", "已用时 {}").format(words.duration(time.time() - facts["began"]))
     following = next_drill(to_do, [facts["drill"]] if facts["announced"] else [])
     after = [Text("After this one: {}", "之后的一题：{}").format(words.heading(following))] if following else []
@@ -85,11 +89,11 @@ def _progress_lines(room: Room, to_do: Sequence[Drill]) -> list[str]:
     help=Text("List all drills, the course first.", "列出全部演练，课程在前。"),
     epilog="Example: lab drill list --lang zh",
 )
-@WHO
+@WHO_OPTION
 @lab_options("lang", "json")
 def list_(options: Options, who: str) -> None:
     """List all drills with the trainee's scores."""
-    drills = offered()
+    drills = available_drills()
     answer = {drill.id: drill.model_dump(include={"procedure", "difficulty", "course", "par"}) for drill in drills}
     options.show(answer, _table(drills, _passed(_trainee(options, who))))
 
@@ -100,7 +104,7 @@ def list_(options: Options, who: str) -> None:
     epilog="Example: lab drill start --lang zh --who wang --staff-number 0412",
 )
 @click.argument("name", metavar="[DRILL]", required=False)
-@WHO
+@WHO_OPTION
 @option(
     "--staff-number", default="", help=Text("For the training record; remembered.", "工号，用于培训记录；只需填一次。")
 )
@@ -118,13 +122,13 @@ def list_(options: Options, who: str) -> None:
 @lab_options("new", "lang", "json")
 def start_(options: Options, name: str | None, who: str, unannounced: bool, **details: str) -> None:
     """Start a drill and print its ticket."""
-    trainee, drills = _trainee(options, who, **details), offered()
+    trainee, drills = _trainee(options, who, **details), available_drills()
     drill = drill_named(name, drills) if name else _choose_drill(drills, _passed(trainee), at_random=unannounced)
     lab = Lab(options.new_settings())
     with progress(quiet=options.json) as say:
         began = start(lab, drill, trainee, options.language, say, announced=not unannounced)
     answer = {"drill": None if unannounced else drill.id, "began": began}
-    options.show(answer, words.ticket(drill, Room.of(lab.settings).facts()))
+    options.show(answer, words.ticket(drill, DrillState.of(lab.settings).facts()))
 
 
 def _choose_drill(drills: Sequence[Drill], passed: Mapping[str, int], *, at_random: bool) -> Drill:
@@ -144,9 +148,9 @@ def _choose_drill(drills: Sequence[Drill], passed: Mapping[str, int], *, at_rand
 @lab_options("lang", "json")
 def done(options: Options) -> int:
     """Score the drill if it is solved, or else list the remaining problems."""
-    room = trainees_room(options)
-    state = room.ask("done")
-    return _end(options, room) if state["solved"] else show_concerns(options, state)
+    drill_state = notify_and_get_state(options)
+    state = drill_state.ask("done")
+    return _end(options, drill_state) if state["solved"] else show_problems(options, state)
 
 
 @click.command(help=Text("Give up, and get the explanation.", "放弃本题，查看讲解。"), epilog="Example: lab drill stop")
@@ -160,17 +164,21 @@ def done(options: Options) -> int:
 def stop(options: Options, everybody: bool) -> int:
     """Abort this lab's drill, or those of all labs."""
     if not everybody:
-        room = trainees_room(options)
-        room.ask("stop")
-        return _end(options, room)
-    rooms = {path.parent.name: Room(path) for path in sorted(state_root().glob("*/drill")) if Room(path).running()}
-    for room in rooms.values():
-        room.ask("stop")
+        drill_state = notify_and_get_state(options)
+        drill_state.ask("stop")
+        return _end(options, drill_state)
+    rooms = {
+        path.parent.name: DrillState(path)
+        for path in sorted(state_root().glob("*/drill"))
+        if DrillState(path).running()
+    }
+    for drill_state in rooms.values():
+        drill_state.ask("stop")
     with progress(quiet=options.json) as say:
-        for name, room in rooms.items():
-            say(f"{name}: " + MARKING)
-            await_result(room)
-    ended = {name: room.facts()["who"] for name, room in rooms.items()}
+        for name, drill_state in rooms.items():
+            say(f"{name}: " + SCORING_MESSAGE)
+            wait_for_result(drill_state)
+    ended = {name: drill_state.facts()["who"] for name, drill_state in rooms.items()}
     options.show(ended, "\n".join(f"{name}: {who}" for name, who in ended.items()))
     return 0
 
@@ -193,42 +201,42 @@ def review(options: Options) -> None:
 def answer(options: Options, letters: tuple[str, ...]) -> None:
     """Check the trainee's quiz answers."""
     quiz = questions(drill_named(_finished(options).facts()["drill"]))
-    options.show({}, words.LINES.join(corrected(quiz, "".join(letters))))
+    options.show({}, words.LINES.join(check_answers(quiz, "".join(letters))))
 
 
-def _finished(options: Options) -> Room:
-    room = Room.of(options.stored_settings())
-    if "passed" not in room.facts().get("result", {}):
+def _finished(options: Options) -> DrillState:
+    drill_state = DrillState.of(options.stored_settings())
+    if "passed" not in drill_state.facts().get("result", {}):
         raise BadInput(
             Text("There is no finished drill", "还没有已结束的演练"), todo=Text("See `lab drill`", "请查看 `lab drill`")
         )
-    return room
+    return drill_state
 
 
-def _end(options: Options, room: Room) -> int:
+def _end(options: Options, drill_state: DrillState) -> int:
     with progress(quiet=options.json) as say:
-        say(MARKING)
-        result = await_result(room)
-    _debrief(options, room)
+        say(SCORING_MESSAGE)
+        result = wait_for_result(drill_state)
+    _debrief(options, drill_state)
     return 0 if result["passed"] else 1
 
 
-def _debrief(options: Options, room: Room) -> None:
-    facts = room.facts()
+def _debrief(options: Options, drill_state: DrillState) -> None:
+    facts = drill_state.facts()
     drill, result = drill_named(facts["drill"]), facts["result"]
-    following = what_next(offered(), _passed(facts), None if result["passed"] else drill)
+    following = recommend_next(available_drills(), _passed(facts), None if result["passed"] else drill)
     options.show(result, words.LINES.join([debriefing(drill, {**facts, **result}), "", following]))
 
 
 def _trainee(options: Options, who: str, **details: str) -> dict[str, str]:
-    last = Room.of(options.stored_settings()).facts()
+    last = DrillState.of(options.stored_settings()).facts()
     if not who and not details.get("staff_number"):
         details["staff_number"] = last.get("staff_number", "")
     return register.trainee(who.strip() or last.get("who") or getpass.getuser(), **details)
 
 
 def _passed(trainee: Mapping[str, str]) -> dict[str, int]:
-    return register.passed(trainee["who"], trainee.get("staff_number", ""))
+    return register.passed_drills(trainee["who"], trainee.get("staff_number", ""))
 
 
 def _table(drills: Sequence[Drill], passed: Mapping[str, int]) -> str:
@@ -236,7 +244,7 @@ def _table(drills: Sequence[Drill], passed: Mapping[str, int]) -> str:
         levels = words.DIFFICULTY[drill.difficulty], read_catalogue().procedure(drill.procedure).level
         return drill.course or "", drill.id, drill.title, *levels, f"{drill.par:g}", passed.get(drill.id, "")
 
-    return table(HEADS, map(row, drills))
+    return table(COLUMN_TITLES, map(row, drills))
 
 
 COMMANDS = (list_, start_, done, stop, review, answer)

@@ -12,22 +12,27 @@ from lab.cli.bilingual import echo
 from lab.cli.options import Options
 from lab.core.text import Text, local
 from lab.training.drills import words
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 
-HEADS = (Text("server", "服务器"), Text("role", "用途"), Text("status light", "指示灯"))
+COLUMN_TITLES = (Text("server", "服务器"), Text("role", "用途"), Text("status light", "指示灯"))
 ACTIVE = Text(" (has the database)", "（数据库在此运行）")
-LAMPS_ONLY = Text(
+LIGHTS_ONLY_NOTE = Text(
     "In a drill you see only status lights. `lab drill check` suggests where to look.",
     "演练中只显示指示灯。`lab drill check` 会建议从哪里查起。",
 )
 
 
-def trainees_room(options: Options) -> Room:
+def notify_and_get_state(options: Options) -> DrillState:
     """Print the trainee's unread notifications, and return the lab's drill state."""
-    room = Room.of(options.stored_settings())
-    for call in room.calls() if room.running() else ():
-        echo(options.pasteable(f"{words.clock(call.at, room.facts()['zone']):%H:%M}  " + words.told(call)), err=True)
-    return room
+    drill_state = DrillState.of(options.stored_settings())
+    for call in drill_state.calls() if drill_state.running() else ():
+        echo(
+            options.with_lab_options(
+                f"{words.server_time(call.at, drill_state.facts()['zone']):%H:%M}  " + words.describe_event(call)
+            ),
+            err=True,
+        )
+    return drill_state
 
 
 def table(heads: Iterable[str], rows: Iterable[Sequence[object]]) -> str:
@@ -41,16 +46,16 @@ def table(heads: Iterable[str], rows: Iterable[Sequence[object]]) -> str:
     return "\n".join(line.rstrip() for line in captured.get().splitlines())
 
 
-def show_lamps(options: Options) -> int:
+def show_status_lights(options: Options) -> int:
     """Print the status lights, as `lab status` does during a drill. Return 1 if there is a problem, else 0."""
-    state = trainees_room(options).ask("check")
-    lamps = [light for light in state["lamps"] if not (light["well"] and light["host"].startswith("bmc-"))]
+    state = notify_and_get_state(options).ask("check")
+    lights = [light for light in state["lamps"] if not (light["well"] and light["host"].startswith("bmc-"))]
     rows = [
         (light["host"], light["role"], light["lamp"] + (ACTIVE if light["host"] == state["active"] else ""))
-        for light in lamps
+        for light in lights
     ]
     down = [words.DOWN.format(words.AREAS[area]) for area in state["desks"]]
-    healthy = not down and all(light["well"] for light in lamps)
-    answer = {"healthy": healthy, "active": state["active"], "lamps": lamps, "down": state["desks"]}
-    options.show(answer, words.LINES.join([table(HEADS, rows), "", *down, LAMPS_ONLY]))
+    healthy = not down and all(light["well"] for light in lights)
+    answer = {"healthy": healthy, "active": state["active"], "lamps": lights, "down": state["desks"]}
+    options.show(answer, words.LINES.join([table(COLUMN_TITLES, rows), "", *down, LIGHTS_ONLY_NOTE]))
     return 0 if healthy else 1

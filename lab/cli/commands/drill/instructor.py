@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 
 from lab.cli.bilingual import echo, option
-from lab.cli.commands.drill.course import offered
+from lab.cli.commands.drill.course import available_drills
 from lab.cli.commands.drill.display import table
 from lab.cli.options import Options, lab_options
 from lab.cli.output import FORCE, write_new
@@ -19,7 +19,7 @@ from lab.replica.provision import Lab
 from lab.training.drills import record, register, words
 from lab.training.drills.drill import drill_named
 from lab.training.drills.selftest import selftest
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 
 
 @click.command(
@@ -41,13 +41,13 @@ from lab.training.drills.state import Room
 @lab_options("lang", "json")
 def look(options: Options, add: tuple[str, str] | None, heal: tuple[str, str] | None) -> None:
     """Show the drill's faults and events, after injecting or healing a fault if asked."""
-    room = Room.of(options.stored_settings())  # leaves the trainee's notifications unread
+    drill_state = DrillState.of(options.stored_settings())  # leaves the trainee's notifications unread
     if add:
-        room.ask("add", fault=add[0], target=add[1])
-    if heal and not room.ask("heal", fault=heal[0], host=heal[1]):
+        drill_state.ask("add", fault=add[0], target=add[1])
+    if heal and not drill_state.ask("heal", fault=heal[0], host=heal[1]):
         raise BadInput(Text("{1} does not have {0}", "{1} 没有故障 {0}").format(*heal))
-    facts, events = room.require(), room.reveal()
-    lines = [f"{facts['who']}: {facts['drill']}", *(words.told_after(facts["began"], event) for event in events)]
+    facts, events = drill_state.require(), drill_state.reveal()
+    lines = [f"{facts['who']}: {facts['drill']}", *(words.timeline_line(facts["began"], event) for event in events)]
     options.show({**facts, "events": events}, words.LINES.join(lines))
 
 
@@ -80,7 +80,7 @@ def register_(options: Options, who: str, out: Path | None, hospital: str, force
         )
     else:
         output = table([head for head, _ in record.COLUMNS.values()], [list(row.values()) for row in rows])
-        output += "\n" + record.LOOKED if any("*" in row["passed"] for row in rows) else ""
+        output += "\n" + record.CAUSE_VIEWED_NOTE if any("*" in row["passed"] for row in rows) else ""
     options.show({"record": rows}, output)
 
 
@@ -97,7 +97,7 @@ def register_(options: Options, who: str, out: Path | None, hospital: str, force
 @lab_options("new", "json")
 def selftest_(options: Options, names: tuple[str, ...]) -> int:
     """Play drills automatically, and report their problems."""
-    drills = [drill_named(name, offered()) for name in names] or offered()
+    drills = [drill_named(name, available_drills()) for name in names] or available_drills()
     lab, results = Lab(options.new_settings()), {}
     with progress(quiet=options.json) as say:
         for drill in drills:

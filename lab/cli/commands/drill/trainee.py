@@ -9,7 +9,7 @@ from typing import Any
 import click
 
 from lab.cli.bilingual import echo
-from lab.cli.commands.drill.display import trainees_room
+from lab.cli.commands.drill.display import notify_and_get_state
 from lab.cli.options import Options, lab_options
 from lab.core.errors import BadInput
 from lab.core.text import Text, local
@@ -17,7 +17,7 @@ from lab.training.drills import words
 from lab.training.drills.spare_parts import PARTS
 
 STILL_WRONG = Text("Still wrong:", "尚未恢复：")
-IN_ORDER = Text(
+SOLVED_MESSAGE = Text(
     "Everything is in order. `lab drill done` ends the drill.", "一切正常。用 `lab drill done` 结束演练并评分。"
 )
 
@@ -28,9 +28,9 @@ IN_ORDER = Text(
 @lab_options("lang", "json")
 def hint(options: Options) -> None:
     """Print the drill's next hint."""
-    room = trainees_room(options)
-    text = room.ask("hint")
-    heard = words.LINES.join(map(words.told, room.calls()))
+    drill_state = notify_and_get_state(options)
+    text = drill_state.ask("hint")
+    heard = words.LINES.join(map(words.describe_event, drill_state.calls()))
     options.show({"hint": text}, heard if text else Text("There are no more hints.", "没有更多提示了。"))
 
 
@@ -48,15 +48,15 @@ def hint(options: Options) -> None:
 @lab_options("lang", "json")
 def call(options: Options, server: str, part: str | None) -> None:
     """Call the simulated engineer to replace a part."""
-    room = trainees_room(options)
-    room.require()
+    drill_state = notify_and_get_state(options)
+    drill_state.require()
     part = part or _prompt_for_part(options, server)
     part = next((key for key, spare in PARTS.items() if part in (spare.name.en, spare.name.zh)), part)
-    _show_reply(options, room.ask("call", host=server, part=part))
+    _show_reply(options, drill_state.ask("call", host=server, part=part))
 
 
 def _prompt_for_part(options: Options, server: str) -> str:
-    echo(options.pasteable(words.WHICH_PART.format(host=server)), err=True)
+    echo(options.with_lab_options(words.WHICH_PART.format(host=server)), err=True)
     if not sys.stdin.isatty():
         todo = Text("Run `lab drill call {} PART`", "请运行 `lab drill call {} 部件`").format(server)
         raise BadInput(Text("The engineer has not set off yet", "工程师还没有出发"), todo=todo)
@@ -75,7 +75,7 @@ def _prompt_for_part(options: Options, server: str) -> str:
 @lab_options("lang", "json")
 def power(options: Options, servers: tuple[str, ...], state: str) -> None:
     """Switch servers on or off during a drill."""
-    _show_reply(options, trainees_room(options).ask("power", hosts=servers, on=state == "on"))
+    _show_reply(options, notify_and_get_state(options).ask("power", hosts=servers, on=state == "on"))
 
 
 @click.command(
@@ -93,7 +93,7 @@ def power(options: Options, servers: tuple[str, ...], state: str) -> None:
 @lab_options("lang", "json")
 def tell(options: Options, whom: str, what: str) -> None:
     """Redirect a server's clients, or instruct a cashier."""
-    _show_reply(options, trainees_room(options).ask("tell", whom=whom, message=what))
+    _show_reply(options, notify_and_get_state(options).ask("tell", whom=whom, message=what))
 
 
 @click.command(
@@ -106,14 +106,14 @@ def tell(options: Options, whom: str, what: str) -> None:
 @lab_options("lang", "json")
 def check(options: Options) -> int:
     """Print the drill's remaining problems."""
-    return show_concerns(options, trainees_room(options).ask("check"))
+    return show_problems(options, notify_and_get_state(options).ask("check"))
 
 
-def show_concerns(options: Options, state: Mapping[str, Any]) -> int:
+def show_problems(options: Options, state: Mapping[str, Any]) -> int:
     """Print the problems in a drill's state. Return 1 if there are any, else 0."""
-    concerns = words.concerns(state)
+    concerns = words.problem_lines(state)
     working = [] if state["desks"] or state.get("elsewhere") else [words.WORKING]
-    lines = [*working, STILL_WRONG, *("  " + line for line in concerns)] if concerns else [IN_ORDER]
+    lines = [*working, STILL_WRONG, *("  " + line for line in concerns)] if concerns else [SOLVED_MESSAGE]
     options.show({"concerns": concerns}, words.LINES.join(lines))
     return 1 if concerns else 0
 

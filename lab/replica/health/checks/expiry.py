@@ -45,7 +45,7 @@ def certificates(server: ProbedServer) -> Problems:
 def accounts(server: ProbedServer, procedure: Procedure) -> Problems:
     """Check that the runbook's accounts, and the one that runs these checks, can log on."""
     existing = []
-    for name in sorted({server.output("id -un"), *(hand.user for hand in server.hands(procedure) if hand.run)}):
+    for name in sorted({server.output("id -un"), *(manual.user for manual in server.hands(procedure) if manual.run)}):
         if not (entry := server.run("getent passwd %s", name).stdout.strip()):
             yield Code.ACCOUNT_MISSING(name)
         elif entry.endswith(("/nologin", "/false")):
@@ -61,7 +61,7 @@ def accounts(server: ProbedServer, procedure: Procedure) -> Problems:
 @Check((*RUNNING, "spares"))
 def bmc(server: ProbedServer, procedure: Procedure) -> Problems:
     """Read the power state with one GET. The password is sent only after the certificate has been verified."""
-    needed = any(hand.power for hand in server.hands(procedure))
+    needed = any(manual.power for manual in server.hands(procedure))
     if needed or server.described.bmc:
         described(server.described.bmc, "bmc")
         problems = server.cached("bmc", lambda: list(_query_bmc(server)))

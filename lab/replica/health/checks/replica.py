@@ -13,13 +13,13 @@ from statistics import median
 from lab.core.capabilities import CAPABILITIES
 from lab.core.problems import CODES, Code, Problem
 from lab.core.topology import LAN
-from lab.replica.docker.status import commits, emergency_status, http_get
+from lab.replica.docker.status import can_commit, emergency_status, http_get
 from lab.replica.faults.application_programs import PROGRAMS
 from lab.replica.faults.cables import unplugged
 from lab.replica.health.check import APPLIANCES, APPSERVERS, PAIR, RUNNING, Check, Problems
 from lab.replica.health.server import ProbedServer
 from lab.replica.provision import Lab
-from lab.results.store import write_whole
+from lab.results.store import write_atomically
 
 HAPROXY = "/etc/haproxy/haproxy.cfg"
 LISTENER_PORT = 1521
@@ -126,12 +126,12 @@ def speed(server: ProbedServer, lab: Lab) -> Problems:
         yield Code.SLOW("COMMIT", seconds)
     else:
         with suppress(OSError):  # another check writes at the same moment
-            write_whole(path, json.dumps([*earlier[-COMMITS_KEPT:], seconds]))
+            write_atomically(path, json.dumps([*earlier[-COMMITS_KEPT:], seconds]))
 
 
 def _commit_seconds(lab: Lab, appserver: str) -> float:
     start = time.monotonic()
-    commits(lab.topology, appserver)
+    can_commit(lab.topology, appserver)
     return time.monotonic() - start
 
 

@@ -7,7 +7,7 @@ from itertools import takewhile
 from pathlib import PurePosixPath
 
 from lab.core.problems import Code
-from lab.plan.clause import Hand
+from lab.plan.clause import ManualCommand
 from lab.plan.procedure import Procedure
 from lab.replica.health.check import Check, Problems
 from lab.replica.health.server import ProbedServer
@@ -21,14 +21,14 @@ OPERATORS = ("&&", "||", ";", "|")
 @Check()
 def programs(server: ProbedServer, procedure: Procedure) -> Problems:
     """Check that the runbook's programs and units exist, and that its accounts may run them."""
-    for hand in server.hands(procedure):
-        for words in _commands(hand):
-            yield from _obstacles(server, hand.user, words)
+    for manual in server.hands(procedure):
+        for words in _commands(manual):
+            yield from _obstacles(server, manual.user, words)
 
 
-def _commands(hand: Hand) -> Iterator[list[str]]:
+def _commands(manual: ManualCommand) -> Iterator[list[str]]:
     """Split a shell line into commands, without their variable assignments."""
-    line = shlex.shlex(hand.run, posix=True, punctuation_chars=True)
+    line = shlex.shlex(manual.run, posix=True, punctuation_chars=True)
     line.whitespace_split = True
     while words := list(takewhile(lambda word: word not in OPERATORS, line)):
         while words and re.match(r"\w+=", words[0]):

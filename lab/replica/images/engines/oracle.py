@@ -17,13 +17,13 @@ from docker.errors import APIError, BuildError
 
 from lab.core.errors import MachineNotReady, StepFailed
 from lab.core.text import SEMICOLON, Say, Text, labelled
-from lab.replica.docker.labels import of_cache
+from lab.replica.docker.labels import cache_labels
 from lab.replica.images.content import add_file, cause_of, digest, source_files, tree_digest
 from lab.replica.images.engines.engine import Engine
 
-HERE = Path(__file__).resolve().parent / "oracle_image"
+IMAGE_SOURCE = Path(__file__).resolve().parent / "oracle_image"
 PULL_SECONDS = 1800
-ASK_SECONDS = 30
+REGISTRY_TIMEOUT_S = 30
 
 
 def references(engine: Engine) -> tuple[str, ...]:
@@ -45,10 +45,10 @@ def image_environment(engine: Engine, declared: Mapping[str, Any]) -> str:
 
 def build_oracle_image(engine: Engine, client: docker.DockerClient, base: str, say: Say) -> str:
     """Build the Oracle server image unless it is cached; return its tag. Raises MachineNotReady, StepFailed."""
-    reference = _obtained(engine, client, say)
+    reference = _find_or_pull(engine, client, say)
     published = client.images.get(reference)
     environment = image_environment(engine, published.attrs["Config"])
-    content = digest(published.id, client.images.get(base).id, environment, tree_digest(HERE))
+    content = digest(published.id, client.images.get(base).id, environment, tree_digest(IMAGE_SOURCE))
     tag = f"lab-{engine.name}:{content}"
     if not client.images.list(name=tag):
         say(
@@ -58,14 +58,14 @@ def build_oracle_image(engine: Engine, client: docker.DockerClient, base: str, s
     return tag
 
 
-def _obtained(engine: Engine, client: docker.DockerClient, say: Say) -> str:
+def _find_or_pull(engine: Engine, client: docker.DockerClient, say: Say) -> str:
     """Return the first of the engine's images that is local or can be pulled."""
     candidates = references(engine)
     for reference in candidates:
         if client.images.list(name=reference):
             return reference
-    if mismatch := _foreign(engine):
-        raise unobtainable(engine, mismatch)
+    if mismatch := _architecture_mismatch(engine):
+        raise unavailable_error(engine, mismatch)
     failures = []
     for reference in candidates:
         say(Text(f"pulling {reference}", f"正在下载 {reference}"))
@@ -73,10 +73,10 @@ def _obtained(engine: Engine, client: docker.DockerClient, say: Say) -> str:
         if not failure:
             return reference
         failures.append(labelled(reference, failure))
-    raise unobtainable(engine, SEMICOLON.join(failures))
+    raise unavailable_error(engine, SEMICOLON.join(failures))
 
 
-def _foreign(engine: Engine) -> str:
+def _architecture_mismatch(engine: Engine) -> str:
     """Describe why the published image does not fit this CPU architecture; empty if it does."""
     architecture = platform.machine()
     fits = architecture in engine.processors or references(engine) != engine.references
@@ -89,7 +89,7 @@ def _foreign(engine: Engine) -> str:
     )
 
 
-def unobtainable(engine: Engine, why: str) -> MachineNotReady:
+def unavailable_error(engine: Engine, why: str) -> MachineNotReady:
     """Make the error, with advice, for an engine whose image is unavailable."""
     registry = Text(
         "Give Docker a registry that has {}, or `docker load` it, or name another one in LAB_ORACLE_IMAGE, or use "
@@ -101,7 +101,7 @@ def unobtainable(engine: Engine, why: str) -> MachineNotReady:
         Text("The image of the engine {} is not available", "无法获取数据库引擎 {} 的镜像").format(engine.name),
         where=why,
         todo=Text("Use --engine oracle-free, or --engine standin", "请使用 --engine oracle-free 或 --engine standin")
-        if _foreign(engine)
+        if _architecture_mismatch(engine)
         else registry,
     )
 
@@ -114,11 +114,11 @@ def digest_of(engine: Engine, client: docker.DockerClient) -> str:
     return ""
 
 
-def obtainable(engine: Engine, client: docker.DockerClient) -> str:
+def why_unavailable(engine: Engine, client: docker.DockerClient) -> str:
     """Return why the engine's image is neither local nor in a registry; empty if it is. Pulls nothing."""
     failures = []
     for reference in references(engine):
-        if client.images.list(name=reference) or not (failure := _foreign(engine) or _asked(reference)):
+        if client.images.list(name=reference) or not (failure := _architecture_mismatch(engine) or _asked(reference)):
             return ""
         failures.append(labelled(reference, failure))
     return SEMICOLON.join(failures)
@@ -126,7 +126,7 @@ def obtainable(engine: Engine, client: docker.DockerClient) -> str:
 
 def _asked(reference: str) -> str:
     """Look an image up in its registry; return the error, or "" on success."""
-    return _docker(["manifest", "inspect", reference], ASK_SECONDS)
+    return _docker(["manifest", "inspect", reference], REGISTRY_TIMEOUT_S)
 
 
 def _pull(reference: str) -> str:
@@ -155,7 +155,7 @@ def _build(
                 custom_context=True,
                 tag=tag,
                 buildargs=arguments,
-                labels=of_cache(engine.name, content),
+                labels=cache_labels(engine.name, content),
                 rm=True,
                 forcerm=True,
             )
@@ -171,8 +171,8 @@ def build_context(environment: str) -> bytes:
     """Pack the Dockerfile, the lab's scripts and the environment file into a tar archive."""
     target = io.BytesIO()
     with tarfile.open(fileobj=target, mode="w") as archive:
-        add_file(archive, "Dockerfile", (HERE / "Dockerfile").read_bytes())
+        add_file(archive, "Dockerfile", (IMAGE_SOURCE / "Dockerfile").read_bytes())
         add_file(archive, "image.env", environment.encode())
-        for path in source_files(HERE / "bin"):
+        for path in source_files(IMAGE_SOURCE / "bin"):
             add_file(archive, f"bin/{path.name}", path.read_bytes(), path.stat().st_mode & 0o111)
     return target.getvalue()

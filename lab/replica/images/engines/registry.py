@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import docker
 
-from lab.core.errors import BadInput, one_of
+from lab.core.errors import BadInput, choices_hint
 from lab.core.text import Say, Text
 from lab.replica.images.engines.engine import Engine
 from lab.replica.images.engines.oracle import build_oracle_image
@@ -49,5 +49,5 @@ ENGINES = {
 def engine(name: str) -> Engine:
     """Return the engine of this name. Raises BadInput."""
     if name not in ENGINES:
-        raise BadInput(Text(f"Unknown engine {name!r}", f"没有数据库引擎 {name!r}"), todo=one_of(ENGINES))
+        raise BadInput(Text(f"Unknown engine {name!r}", f"没有数据库引擎 {name!r}"), todo=choices_hint(ENGINES))
     return ENGINES[name]

@@ -8,9 +8,9 @@ from itertools import pairwise
 
 from lab.core.errors import CannotJudge
 from lab.core.text import COMMA, SEMICOLON, Text, labelled
-from lab.results.checkers.checker import CHANGE, Heading, checker, follows, purpose, repairs_the_array
+from lab.results.checkers.checker import CHANGE, Heading, checker, follows_procedure, purpose, repairs_the_array
 from lab.results.history import Phase
-from lab.results.run_data import WITH_COMPARISONS, Evidence, Mark, Row
+from lab.results.run_data import SCHEMA_WITH_COMPARISONS, Mark, Row, RunData
 from lab.results.verdict import Finding, Outcome
 
 COPY_LABELS = {
@@ -39,9 +39,11 @@ DIFFERENCE_TEXTS = {
 }
 
 
-def _has_copies(run: Evidence) -> bool:
-    expected = follows(run, "3.1.1-", "3.2.1-") or run.owed.backup or _required_comparisons(run).total()
-    recorded = run.run.get("schema", 0) >= WITH_COMPARISONS and purpose(run) != CHANGE
+def _has_copies(run: RunData) -> bool:
+    expected = (
+        follows_procedure(run, "3.1.1-", "3.2.1-") or run.required_steps.backup or _required_comparisons(run).total()
+    )
+    recorded = run.run.get("schema", 0) >= SCHEMA_WITH_COMPARISONS and purpose(run) != CHANGE
     return bool(run.marks("comparison") or (recorded and expected))
 
 
@@ -50,7 +52,7 @@ def _has_copies(run: Evidence) -> bool:
     Text("Does every copy hold what its source held?", "各份拷贝的内容是否与源数据一致？"),
     when=_has_copies,
 )
-def check_copy_contents(evidence: Evidence) -> Finding:
+def check_copy_contents(evidence: RunData) -> Finding:
     """Check that every copy is readable and equals its source. Unknown if a required comparison is missing."""
     marks = evidence.marks("comparison")
     problems = [_describe_difference(mark, difference) for mark in marks for difference in mark.detail["differences"]]
@@ -76,17 +78,17 @@ def _describe_difference(mark: Mark, difference: Row) -> str:
     return labelled(COPY_LABELS[mark.detail["copy"]] + f" {mark.name}", problem)
 
 
-def _required_comparisons(evidence: Evidence) -> Counter[str]:
+def _required_comparisons(run_data: RunData) -> Counter[str]:
     """Count the comparisons that the run must have, by kind."""
-    steps = {mark.clause for mark in evidence.marks("step") if mark.detail.get("status") == "ok"}
+    steps = {mark.clause for mark in run_data.marks("step") if mark.detail.get("status") == "ok"}
     return Counter(
         {
-            "night": sum(not mark.detail.get("failed") for mark in evidence.marks("night")),
+            "night": sum(not mark.detail.get("failed") for mark in run_data.marks("night")),
             "opened": "3.2.1-M" in steps,
             "merge": "3.2.1-P" in steps,
-            "backup": evidence.owed.backup in steps,
-            "mirror": repairs_the_array(evidence),
-            "base-data": "3.3.1-A" in steps and not evidence.run.get("site"),
+            "backup": run_data.required_steps.backup in steps,
+            "mirror": repairs_the_array(run_data),
+            "base-data": "3.3.1-A" in steps and not run_data.run.get("site"),
         }
     )
 
@@ -97,7 +99,7 @@ def _required_comparisons(evidence: Evidence) -> Counter[str]:
     "3.1.1",
     repairs_the_array,
 )
-def check_copies_equal(evidence: Evidence) -> Finding:
+def check_copies_equal(evidence: RunData) -> Finding:
     """Check that each scrub of the mirrored disks read data and corrected none. Unknown without a scrub."""
     scrubs = [mark.detail for mark in evidence.marks("scrub")]
     if not scrubs:
@@ -122,12 +124,12 @@ def check_copies_equal(evidence: Evidence) -> Finding:
 
 
 @checker(Heading.DATA, Text("Can the backup be restored in full?", "备份能否完整恢复？"))
-def check_proved_backup(evidence: Evidence) -> Finding:
+def check_proved_backup(evidence: RunData) -> Finding:
     """Check that the backup is not empty, has all earlier rows of the database, and equals its restore.
 
     Unknown if the backup step recorded no figures. "Not checked" if the rehearsal takes no backup.
     """
-    clause = evidence.owed.backup
+    clause = evidence.required_steps.backup
     if not clause:
         return Finding("proved-backup", Outcome.NOT_CHECKED, Text("this rehearsal has no backup", "本次演练不含备份"))
     backups = [
@@ -161,9 +163,9 @@ NIGHTLY_COPY_STAGES = ("begin", "export", "copy", "import", "verify", "switch")
     Heading.DATA,
     Text("Was the nightly copy complete and in time?", "夜间复制是否完整、按时？"),
     "3.2.1",
-    lambda run: follows(run, "3.2.1-"),
+    lambda run: follows_procedure(run, "3.2.1-"),
 )
-def check_nightly_copy(evidence: Evidence) -> Finding:
+def check_nightly_copy(evidence: RunData) -> Finding:
     """Check that the nightly copies are complete, verified and in time.
 
     Fails if a successful copy lacks a stage, has no rows or an alarm, took longer than `night_s` or a stage longer than
@@ -197,7 +199,7 @@ def check_nightly_copy(evidence: Evidence) -> Finding:
     )
 
 
-def _nightly_copy_problems(mark: Mark, evidence: Evidence) -> list[Text]:
+def _nightly_copy_problems(mark: Mark, run_data: RunData) -> list[Text]:
     detail = mark.detail
     if detail.get("failed"):
         problems = (
@@ -218,32 +220,32 @@ def _nightly_copy_problems(mark: Mark, evidence: Evidence) -> list[Text]:
         )
     copy, seconds = detail.get("copy") or {}, detail.get("seconds") or {}
     problems = [
-        Text(f"the stage {stage} is missing", f"缺少 {stage} 阶段")
-        for stage in NIGHTLY_COPY_STAGES
-        if stage not in seconds
+        Text(f"the stage {context} is missing", f"缺少 {context} 阶段")
+        for context in NIGHTLY_COPY_STAGES
+        if context not in seconds
     ]
     problems += [] if copy.get("rows") and copy.get("tables") else [Text("nothing was compared", "没有进行比对")]
-    problems += _stale_dump_problems(mark, evidence)
+    problems += _stale_dump_problems(mark, run_data)
     problems += [Text("it succeeded, and yet there is an alarm", "拷贝成功却有告警")] if detail.get("alarm") else []
     problems += (
         [Text("the old copy is still in use", "仍在使用旧拷贝")] if detail.get("before") == detail.get("after") else []
     )
-    problems += [Text("it succeeded during the fault", "故障期间却报告成功")] if _during_fault(mark, evidence) else []
-    limit = evidence.limits.night_s
+    problems += [Text("it succeeded during the fault", "故障期间却报告成功")] if _during_fault(mark, run_data) else []
+    limit = run_data.limits.night_s
     problems += (
         [Text("it took {:.0f} s, limit {:g} s", "用时 {:.0f} 秒，时限 {:g} 秒").format(mark.end - mark.time, limit)]
         if mark.end - mark.time > limit
         else []
     )
-    stages = {"export": evidence.limits.export_s, "copy": evidence.limits.copy_s, "import": evidence.limits.import_s}
+    stages = {"export": run_data.limits.export_s, "copy": run_data.limits.copy_s, "import": run_data.limits.import_s}
     problems += [
         Text("the stage {} took {:.0f} s, limit {:g} s", "{} 阶段用时 {:.0f} 秒，时限 {:g} 秒").format(
-            stage, seconds[stage], stage_limit
+            context, seconds[context], stage_limit
         )
-        for stage, stage_limit in stages.items()
-        if seconds.get(stage, 0.0) > stage_limit
+        for context, stage_limit in stages.items()
+        if seconds.get(context, 0.0) > stage_limit
     ]
-    busy = [r for r in evidence.history if r.phase is Phase.OK and mark.time <= r.time <= mark.end]
+    busy = [r for r in run_data.history if r.phase is Phase.OK and mark.time <= r.time <= mark.end]
     return (
         problems
         if busy
@@ -257,13 +259,13 @@ def _nightly_copy_problems(mark: Mark, evidence: Evidence) -> list[Text]:
     )
 
 
-def _stale_dump_problems(mark: Mark, evidence: Evidence) -> list[Text]:
+def _stale_dump_problems(mark: Mark, run_data: RunData) -> list[Text]:
     """Report an old dump under today's name: it lacks operations from before the copy began."""
     newest = (mark.detail.get("copy") or {}).get("newest")
-    commit_times = [record.time for record in evidence.history if record.phase is Phase.OK and record.time < mark.time]
+    commit_times = [record.time for record in run_data.history if record.phase is Phase.OK and record.time < mark.time]
     if not newest or not commit_times:
         return []
-    last = datetime.fromisoformat(evidence.run["started"]).replace(tzinfo=None) + timedelta(seconds=commit_times[-1])
+    last = datetime.fromisoformat(run_data.run["started"]).replace(tzinfo=None) + timedelta(seconds=commit_times[-1])
     if datetime.fromisoformat(newest) >= last - timedelta(seconds=CLOCK_SKEW_S):
         return []
     return [
@@ -280,15 +282,15 @@ def _was_reported(mark: Mark) -> bool:
     return bool(mark.detail["concerns"] and (notice or not alarm))
 
 
-def _during_fault(mark: Mark, evidence: Evidence) -> bool:
-    faults, heals = evidence.marks("fault"), evidence.marks("heal")
+def _during_fault(mark: Mark, run_data: RunData) -> bool:
+    faults, heals = run_data.marks("fault"), run_data.marks("heal")
     return any(
         fault.time <= mark.time and not any(fault.end <= heal.time <= mark.time for heal in heals) for fault in faults
     )
 
 
-def _modified_copies(evidence: Evidence) -> list[Text]:
-    snapshots = evidence.marks("copy")
+def _modified_copies(run_data: RunData) -> list[Text]:
+    snapshots = run_data.marks("copy")
     return [
         Text("the copy {} is no longer what it was", "拷贝 {} 已被改动").format(now.name)
         for before, now in pairwise(snapshots)
@@ -296,9 +298,9 @@ def _modified_copies(evidence: Evidence) -> list[Text]:
     ]
 
 
-def _lost_changes(evidence: Evidence) -> list[Text]:
-    snapshots, problems = evidence.marks("copy"), []
-    for change in evidence.marks("change"):
+def _lost_changes(run_data: RunData) -> list[Text]:
+    snapshots, problems = run_data.marks("copy"), []
+    for change in run_data.marks("change"):
         before = [mark.detail["columns"] for mark in snapshots if mark.time <= change.time]
         after = [mark.detail["columns"] for mark in snapshots if mark.time > change.time]
         if not before or not after or after[0] <= before[-1]:

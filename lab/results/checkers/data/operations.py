@@ -19,30 +19,30 @@ from lab.results.checkers.checker import (
     purpose,
     uses_the_emergency_system,
 )
-from lab.results.checkers.exercise_timeline import TO_PAPER, Afternoon
+from lab.results.checkers.exercise_timeline import TO_PAPER, ExerciseTimeline
 from lab.results.checkers.plugin import CheckersPlugin
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import Phase, acknowledged
-from lab.results.run_data import Evidence, Row
+from lab.results.run_data import Row, RunData
 from lab.results.verdict import Finding, Outcome
 
 
-def own_tables(evidence: Evidence) -> Mapping[str, str]:
+def operation_tables(run_data: RunData) -> Mapping[str, str]:
     """Map each operation to the table that has its row; for a user's site, always the table `operations`."""
-    if evidence.run.get("site"):
-        return dict.fromkeys(evidence.limits.operations, "operations")
+    if run_data.run.get("site"):
+        return dict.fromkeys(run_data.limits.operations, "operations")
     return load_plugin(CheckersPlugin).tables
 
 
 @checker(Heading.DATA, Text("Is every acknowledged operation stored?", "已确认的业务是否都已保存？"), drills=True)
-def check_lost_operations(evidence: Evidence) -> Finding:
+def check_lost_operations(evidence: RunData) -> Finding:
     """Check that every acknowledged operation has its row in the database.
 
     An operation in doubt (`info`) is neither lost nor kept. Unknown without final reads, or for an operation whose
     table is not known.
     """
     confirmed = acknowledged(evidence.history)
-    tables = own_tables(evidence)
+    tables = operation_tables(evidence)
     unmapped = sorted({record.operation for record in confirmed} - set(tables))
     if unmapped:
         raise CannotJudge(
@@ -70,7 +70,7 @@ def check_lost_operations(evidence: Evidence) -> Finding:
 
 
 @checker(Heading.DATA, Text("Was no operation done twice?", "是否没有重复办理的业务？"), drills=True)
-def check_nothing_doubled(evidence: Evidence) -> Finding:
+def check_nothing_doubled(evidence: RunData) -> Finding:
     """Check that no operation was executed twice.
 
     Fails if a key has two rows in its table; an operation was answered with two different results; or a retry used
@@ -86,9 +86,9 @@ def check_nothing_doubled(evidence: Evidence) -> Finding:
     )
 
 
-def _duplicate_rows(evidence: Evidence) -> list[str]:
-    tables = dict.fromkeys(own_tables(evidence).values())
-    counts = {table: Counter(row["op_key"] for row in evidence.rows(table)) for table in tables}
+def _duplicate_rows(run_data: RunData) -> list[str]:
+    tables = dict.fromkeys(operation_tables(run_data).values())
+    counts = {table: Counter(row["op_key"] for row in run_data.rows(table)) for table in tables}
     return [
         Text(f"{key} has {n} rows in {table}", f"{key} 在 {table} 中有 {n} 行")
         for table, keys in counts.items()
@@ -97,10 +97,10 @@ def _duplicate_rows(evidence: Evidence) -> list[str]:
     ]
 
 
-def _conflicting_answers(evidence: Evidence) -> list[str]:
+def _conflicting_answers(run_data: RunData) -> list[str]:
     answers: dict[str, set[tuple[object, ...]]] = {}
     rekeyed, identity = [], load_plugin(CheckersPlugin).identity
-    for record in evidence.history:
+    for record in run_data.history:
         if record.phase is Phase.OK:
             answer = record.response or {}
             answers.setdefault(record.key, set()).add(tuple(answer.get(name) for name in identity))
@@ -120,7 +120,7 @@ def _conflicting_answers(evidence: Evidence) -> list[str]:
 
 
 @checker(Heading.DATA, Text("Did refused operations leave no trace?", "被拒绝的业务是否确未执行？"), drills=True)
-def check_refused_stayed_out(evidence: Evidence) -> Finding:
+def check_refused_stayed_out(evidence: RunData) -> Finding:
     """Check that no operation is stored whose attempts all ended in `fail`.
 
     The user would repeat it by hand, and the patient would pay twice. Unknown without final reads.
@@ -129,7 +129,7 @@ def check_refused_stayed_out(evidence: Evidence) -> Finding:
     for attempt in attempts(evidence.history):
         phases.setdefault(attempt.key, set()).add(attempt.phase)
     refused = {key for key, outcomes in phases.items() if outcomes == {Phase.FAIL}}
-    stored = {row["op_key"] for table in own_tables(evidence).values() for row in evidence.rows(table)}
+    stored = {row["op_key"] for table in operation_tables(evidence).values() for row in evidence.rows(table)}
     problems = sorted(refused & stored)
     return Finding(
         "refused-stayed-out",
@@ -155,7 +155,7 @@ ROW_CHANGE_TEXTS = {
     when=lambda run: bool(run.run.get("site")) and has_states(run) and purpose(run) != CHANGE,
     drills=True,
 )
-def check_data_kept(evidence: Evidence) -> Finding:
+def check_data_kept(evidence: RunData) -> Finding:
     """Check that a site's data changed only as its operations can explain (`lab/replica/site/reach.py`).
 
     Fails if a table has lost, changed or gained rows in a way that none of the site's statements can cause. Unknown if
@@ -197,7 +197,7 @@ def check_data_kept(evidence: Evidence) -> Finding:
     when=lambda run: bool(run.run.get("site")),
     drills=True,
 )
-def check_own_checks(evidence: Evidence) -> Finding:
+def check_own_checks(evidence: RunData) -> Finding:
     """Check that no SQL statement in the site's `checks/` returned a row. Unknown without final reads."""
     results = evidence.rows("questions")
     problems = [
@@ -228,9 +228,9 @@ def _more_rows_suffix(rows: int) -> str:
     lambda run: purpose(run) == EXERCISE and TO_PAPER in run.limits.level_changes,
     drills=True,
 )
-def check_forms_entered(evidence: Evidence) -> Finding:
+def check_forms_entered(evidence: RunData) -> Finding:
     """Check that each paper form of an exercise was entered once. Unknown without final reads or work on paper."""
-    timeline = Afternoon(evidence.timeline, evidence.run.get("exercise", {}))
+    timeline = ExerciseTimeline(evidence.timeline, evidence.run.get("exercise", {}))
     if not timeline.of("served", TO_PAPER):
         raise CannotJudge(Text("No desk worked on paper", "没有窗口转入手工作业"))
     forms = timeline.forms({row["op_key"] for row in evidence.rows("operations")})
@@ -262,7 +262,7 @@ IDENTIFYING_COLUMNS = {"id", "kind"}  # a row without either cannot be told from
     "3.2.1-P",
     uses_the_emergency_system,
 )
-def check_main_untouched(evidence: Evidence) -> Finding:
+def check_main_untouched(evidence: RunData) -> Finding:
     """Check that the merge only added rows to the main database.
 
     Fails if a row that the main database had when it came back is gone, or has changed in a column that must stay as it
@@ -292,7 +292,7 @@ def check_main_untouched(evidence: Evidence) -> Finding:
     )
 
 
-def rows_before(final: Any) -> list[dict[str, Any]]:
+def rows_before_merge(final: Any) -> list[dict[str, Any]]:
     """List the main system's rows in the final reads, each with its table's name, for `main-untouched`."""
     return [
         {"table": table, **row}

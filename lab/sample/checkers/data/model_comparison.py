@@ -21,10 +21,10 @@ from lab.results.checkers.checker import CHANGE, Heading, checker, has_states, p
 from lab.results.checkers.outage import NOTHING_READ, describe_read, finished_reads
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import Phase, acknowledged
-from lab.results.run_data import Evidence, Row
+from lab.results.run_data import Row, RunData
 from lab.results.verdict import Finding, Outcome
-from lab.sample.checkers.books import KEYS, BookEntry, Cells, Impossible, Tables
-from lab.sample.checkers.carried_out import carried_out, clock_window, source_of
+from lab.sample.checkers.books import KEYS, BookEntry, Cells, RuleViolation, Tables
+from lab.sample.checkers.carried_out import clock_window, executed_operations, source_of
 from lab.sample.checkers.rules import PAPER, RULES
 from lab.sample.checkers.views import FORMS, PAGE_FILES, ROW, VIEWS, ModelState, Sections
 from lab.sample.his.audit import checksum
@@ -41,7 +41,7 @@ NOT_COMPARED = ("health_checks", PAPER)  # every health check rewrites its row
     when=has_states,
     drills=True,
 )
-def check_right_data(evidence: Evidence) -> Finding:
+def check_right_data(evidence: RunData) -> Finding:
     """Check that the final database equals the initial one plus the ledger's operations.
 
     Fails if a row or a cell differs from the reference model's (`rules.py`), a client was told something else, or an
@@ -57,7 +57,7 @@ def check_right_data(evidence: Evidence) -> Finding:
     else:
         violations = [
             text
-            for operation in carried_out(evidence, before, stored)
+            for operation in executed_operations(evidence, before, stored)
             for text in _apply_operation(BookEntry(books, stored, operation))
         ]
         modelled = [
@@ -92,7 +92,7 @@ def _apply_operation(entry: BookEntry) -> Iterator[str]:
         entry.books.add("merged_operations", identity)
     try:
         result = RULES[operation.kind](entry, operation.request)
-    except Impossible as error:
+    except RuleViolation as error:
         yield Text("{} {} was carried out, but {}", "{} {} 已执行，但 {}").format(operation.kind, operation.key, error)
         return
     kept = json.loads(entry.given("operations", "answer") or "{}")
@@ -175,21 +175,21 @@ def _stock_level_problems(before: Tables, stored: Tables) -> Iterator[str]:
             ).format(_row_label("stock", old, before))
 
 
-def _final_read_problems(evidence: Evidence) -> Iterator[str]:
+def _final_read_problems(run_data: RunData) -> Iterator[str]:
     """Report differences between state.json and final.json, which the other checkers read."""
-    for name, table in evidence.states["tables"].items():
-        if name not in (evidence.final or {}):
+    for name, table in run_data.states["tables"].items():
+        if name not in (run_data.final or {}):
             continue
-        if "checksum" in table and table["checksum"] != checksum(evidence.rows(name), but=table["after"]):
+        if "checksum" in table and table["checksum"] != checksum(run_data.rows(name), but=table["after"]):
             yield Text(
                 "earlier rows in the final reads of {} are not as they were", "{} 的最终数据中，以前的记录与原来不同"
             ).format(name)
         if name != "daily_charges":  # of which it has only the first lines
-            rows = {_primary_key(name, row): row for row in evidence.rows(name)}
-            whole = len(evidence.rows(name)) == len(table["after"]) + table["unchanged"]  # money, and in older runs
+            rows = {_primary_key(name, row): row for row in run_data.rows(name)}
+            whole = len(run_data.rows(name)) == len(table["after"]) + table["unchanged"]  # money, and in older runs
             earlier = {_primary_key(name, row): row for row in table["before"]}
             expected = [row for row in table["after"] if whole or earlier.get(_primary_key(name, row)) != row]
-            same = whole or len(evidence.rows(name)) == len(expected)
+            same = whole or len(run_data.rows(name)) == len(expected)
             pairs = ((row, rows.get(_primary_key(name, row))) for row in expected)
             if not same or any(final is None or any(_cell_differences(final, row)) for row, final in pairs):
                 yield Text(
@@ -216,7 +216,7 @@ LONG_LIST = 100  # rows, after which the application may cut a list off
     Heading.DATA,
     Text("Do records, work lists and pages show what they should?", "病历、工作列表和页面显示的内容是否正确？"),
 )
-def check_right_answers(evidence: Evidence) -> Finding:
+def check_right_answers(evidence: RunData) -> Finding:
     """Fail if an answer has a wrong, missing or surplus row, or a page lacks what its users need.
 
     Report "not checked" if nothing was read, and while `lab verify` makes a change, which may alter data and rules.
@@ -251,18 +251,18 @@ def check_right_answers(evidence: Evidence) -> Finding:
 class ModelHistory:
     """The reference model with all of a run's operations entered, and the times at which each took effect."""
 
-    def __init__(self, evidence: Evidence) -> None:
-        self._evidence, tables = evidence, evidence.states["tables"]
+    def __init__(self, run_data: RunData) -> None:
+        self._evidence, tables = run_data, run_data.states["tables"]
         self._books, stored = (
             Tables({name: rows[side] for name, rows in tables.items()}) for side in ("before", "after")
         )
-        operations = carried_out(evidence, self._books, stored)
+        operations = executed_operations(run_data, self._books, stored)
         for operation in operations:
-            with suppress(Impossible):  # `right-data` reports it
+            with suppress(RuleViolation):  # `right-data` reports it
                 RULES[operation.kind](BookEntry(self._books, stored, operation), operation.request)
         self._operations = {operation.key: (place, operation.source) for place, operation in enumerate(operations)}
-        self._sent = {record.key: record.time for record in reversed(evidence.history) if record.phase is Phase.INVOKE}
-        self._acknowledged = {record.key: record.time for record in acknowledged(evidence.history)}
+        self._sent = {record.key: record.time for record in reversed(run_data.history) if record.phase is Phase.INVOKE}
+        self._acknowledged = {record.key: record.time for record in acknowledged(run_data.history)}
 
     def allowed(self, read: Attempt, request: Row) -> list[Sections]:
         """Compute the right answer before and after each undecided operation that concerns it. Raises Impossible."""
@@ -288,12 +288,12 @@ class ModelHistory:
         return [*(answer for place in sorted(undecided) for answer in answers(place - 1)), *latest]
 
 
-def _count_reads_across_faults(evidence: Evidence) -> int:
-    first = {record.request["path"]: record.time for record in reversed(evidence.reads) if record.request}
-    faults = evidence.marks("fault")
+def _count_reads_across_faults(run_data: RunData) -> int:
+    first = {record.request["path"]: record.time for record in reversed(run_data.reads) if record.request}
+    faults = run_data.marks("fault")
     return sum(
         any(first[request["path"]] < fault.time <= fault.end < read.invoked for fault in faults)
-        for read, request in finished_reads(evidence)
+        for read, request in finished_reads(run_data)
         if read.phase is Phase.OK and request["view"] in VIEWS
     )
 
@@ -304,7 +304,7 @@ def _answer_problems(model: ModelHistory, read: Attempt, request: Row, answer: R
         return
     try:
         allowed, body = model.allowed(read, request), answer.get("json")
-    except Impossible as why:
+    except RuleViolation as why:
         yield why.args[0]
         return
     for section in allowed[0]:

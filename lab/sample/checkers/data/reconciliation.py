@@ -14,16 +14,16 @@ from lab.core.text import Text, labelled
 from lab.results.checkers.checker import Heading, checker, uses_the_emergency_system, works_offline
 from lab.results.checkers.procedure import EMERGENCY_SERVER, EMERGENCY_SOURCE
 from lab.results.history import acknowledged
-from lab.results.run_data import Evidence, Row
+from lab.results.run_data import Row, RunData
 from lab.results.verdict import Finding, Outcome
 from lab.sample.checkers.books import amount
-from lab.sample.operations import OWN_TABLE
+from lab.sample.operations import OPERATION_TABLES
 
 RUN_KEY_PREFIX = re.compile("[0-9a-f]{8}-")  # what the keys of a rehearsal's operations begin with
 
 
 @checker(Heading.DATA, Text("Is no invoice number repeated or skipped?", "发票号是否无重号、无跳号？"), drills=True)
-def check_invoice_numbers(evidence: Evidence) -> Finding:
+def check_invoice_numbers(evidence: RunData) -> Finding:
     """Check that no invoice number is repeated or skipped.
 
     Fails if a number occurs twice, or a roll has a gap between its first and last used number that is no spoiled form
@@ -53,8 +53,8 @@ def _repeated_numbers(rows: Iterable[Row]) -> list[str]:
     ]
 
 
-def _voided_numbers(evidence: Evidence) -> set[int]:
-    return {int(row["invoice_no"]) for row in (evidence.final or {}).get("spoiled_invoices", ())}
+def _voided_numbers(run_data: RunData) -> set[int]:
+    return {int(row["invoice_no"]) for row in (run_data.final or {}).get("spoiled_invoices", ())}
 
 
 def _skipped_numbers(rows: Iterable[Row], spoiled: set[int], run: str) -> list[str]:
@@ -87,7 +87,7 @@ def _numeric_part(invoice_no: object) -> int:
     "3.2.1-P",
     uses_the_emergency_system,
 )
-def check_emergency_marks(evidence: Evidence) -> Finding:
+def check_emergency_marks(evidence: RunData) -> Finding:
     """Check that each acknowledged operation of the emergency system was merged once, and marked in `source`.
 
     Fails if such an operation is missing or doubled; one of its rows in any table lacks the mark; another system's row
@@ -105,7 +105,7 @@ def check_emergency_marks(evidence: Evidence) -> Finding:
     before = {key for row in evidence.rows("emergency") for key in row.get("marked_before", ())}
     requested = {record.key for record in evidence.history if record.server == EMERGENCY_SERVER}
     problems = [*_unmarked_rows(evidence, keys), *_wrongly_marked_rows(evidence, requested | before)]
-    for operation, table in OWN_TABLE.items():
+    for operation, table in OPERATION_TABLES.items():
         rows = [row for row in evidence.rows(table) if row["op_key"] not in before]
         marked = [row["op_key"] for row in rows if row["source"] == EMERGENCY_SOURCE]
         wanted = {record.key for record in records if record.operation == operation}
@@ -141,8 +141,8 @@ def check_emergency_marks(evidence: Evidence) -> Finding:
     )
 
 
-def _unmarked_rows(evidence: Evidence, keys: set[str]) -> Iterator[str]:
-    for table, rows in (evidence.final or {}).items():
+def _unmarked_rows(run_data: RunData, keys: set[str]) -> Iterator[str]:
+    for table, rows in (run_data.final or {}).items():
         for row in rows:
             if row.get("op_key") in keys and row.get("source", EMERGENCY_SOURCE) != EMERGENCY_SOURCE:
                 yield Text("{} in {} lacks the emergency mark", "{1} 中的 {0} 缺少应急标记").format(
@@ -150,8 +150,8 @@ def _unmarked_rows(evidence: Evidence, keys: set[str]) -> Iterator[str]:
                 )
 
 
-def _wrongly_marked_rows(evidence: Evidence, emergency_keys: set[str]) -> Iterator[str]:
-    for table, rows in (evidence.final or {}).items():
+def _wrongly_marked_rows(run_data: RunData, emergency_keys: set[str]) -> Iterator[str]:
+    for table, rows in (run_data.final or {}).items():
         for row in rows:
             if row.get("source") == EMERGENCY_SOURCE and row["op_key"] not in emergency_keys:
                 yield Text(
@@ -190,7 +190,7 @@ MONEY_COLUMNS = ("total", "insurance_share", "patient_share")
     "3.3.1",
     works_offline,
 )
-def check_desktop_charging(evidence: Evidence) -> Finding:
+def check_desktop_charging(evidence: RunData) -> Finding:
     """Check that offline charges on the cashiers' PCs were correct and all imported.
 
     Fails if a PC did not use the newest export's prices or did not load them at log-on; a charge of drugs has no

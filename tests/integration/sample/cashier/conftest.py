@@ -23,7 +23,7 @@ def hospital(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
 @pytest.fixture
 def begin_day(hospital: Hospital, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> BeginDay:
     """Begin a day at one more PC (`day_of`)."""
-    monkeypatch.setattr("lab.sample.cashier.keyring.COST", 2**10)
+    monkeypatch.setattr("lab.sample.cashier.keyring.SCRYPT_COST", 2**10)
 
     def begin(first_no: int = 0, cashier_no: int = 0) -> Day:
         pc = next(PCS)

@@ -10,13 +10,13 @@ from typing import Any
 
 from lab.sample.cashier.audit import invoice_code
 from lab.sample.cashier.basedata import read_base_data
-from lab.sample.cashier.collection import Collected, collect, read_collected
-from lab.sample.cashier.desk import Parts
+from lab.sample.cashier.collection import TransactionFile, collect, read_transaction_file
+from lab.sample.cashier.desk import CashierServices
 from lab.sample.cashier.export import export
-from lab.sample.cashier.importer import Imported, Papers, import_collected
+from lab.sample.cashier.importer import ImportResult, PaperEvidence, import_transactions
 from lab.sample.cashier.posting import paper_key
 from lab.sample.cashier.shiftreport import shift_report
-from lab.sample.cashier.shifts import Shift, open_shift
+from lab.sample.cashier.shifts import Shift, current_shift
 from lab.sample.cashier.users import PcUser
 from tests.integration.sample.his.hospital import Hospital
 from tests.unit.sample.cashier.world import CENTRE, PASSWORD, World, sale
@@ -28,15 +28,15 @@ class Day:
 
     hospital: Hospital
     world: World
-    parts: Parts
+    parts: CashierServices
     cashier: PcUser
     sold: int = 0
     reports: list[str] = field(default_factory=list)
     copies: dict[int, str] = field(default_factory=dict)
 
-    def papers(self) -> Papers:
+    def papers(self) -> PaperEvidence:
         """Return every report and invoice that was printed until now."""
-        return Papers(tuple(self.reports), invoices=dict(self.copies))
+        return PaperEvidence(tuple(self.reports), invoices=dict(self.copies))
 
     def sell(self, number: str, *drugs: int, **more: Any) -> dict[str, Any]:
         """Charge two of each drug on the PC."""
@@ -68,24 +68,24 @@ class Day:
         body = {"registration_id": self.hospital.registered()["id"], "lines": lines}
         return int(self.hospital.post("/api/prescriptions", body, key=paper_key(number)).json()["id"])
 
-    def collected(self) -> Collected:
+    def collected(self) -> TransactionFile:
         """Return the PC's file, after its shift was closed and the report printed."""
-        if shift := open_shift(self.parts.store, self.cashier):
+        if shift := current_shift(self.parts.store, self.cashier):
             self.parts.shifts.close(self.cashier, Decimal(0))
             self.reports.append(shift_report(self.parts.store, shift.id).trail or "")
         content = collect(self.parts.store, self.parts.identity, self.parts.audit, "centre")
-        return read_collected(content, self.world.public)
+        return read_transaction_file(content, self.world.public)
 
-    def imported(self, collected: Collected | None = None, papers: Papers | None = None) -> Imported:
+    def imported(self, collected: TransactionFile | None = None, papers: PaperEvidence | None = None) -> ImportResult:
         """Import the file (step H) with the day's price list and all printed reports."""
         day = collected or self.collected()
         prices = {self.parts.data().version: self.parts.data()}
         with self.hospital.connect() as connection:
-            return import_collected(connection, day, prices, papers or self.papers())
+            return import_transactions(connection, day, prices, papers or self.papers())
 
     def shift(self) -> Shift:
         """Return the cashier's shift; another one where the last was closed."""
-        if (shift := open_shift(self.parts.store, self.cashier)) is None:
+        if (shift := current_shift(self.parts.store, self.cashier)) is None:
             ((next_no,),) = self.parts.store.rows("SELECT next_no FROM shift ORDER BY id DESC LIMIT 1")
             shift = self.parts.shifts.open(self.cashier, self.parts.data(), next_no, Decimal(0))
         return shift

@@ -19,7 +19,7 @@ import click
 
 from lab.sample.cashier.desk import CashierDesk
 from lab.sample.cashier.print_jobs import FolderPrinter
-from lab.sample.cashier.shifts import need_shift
+from lab.sample.cashier.shifts import require_shift
 from tests.unit.sample.cashier.world import LI, PASSWORD, World, sale
 
 
@@ -40,7 +40,7 @@ def charge_for_ever(directory: Path, first: int) -> None:
     parts, number = desk.parts(), first
     desk.warm()  # the moments to be killed in are those of charging and printing, not of loading
     while True:
-        wanted = sale(number, need_shift(parts.store, LI).next_no)
+        wanted = sale(number, require_shift(parts.store, LI).next_no)
         print(f"asking {wanted.key}", flush=True)
         record = parts.sales.charge(LI, wanted)
         print(f"charged {wanted.key} {record['invoice_no']}", flush=True)

@@ -16,7 +16,7 @@ from tests.unit.sample.cashier.world import CENTRE, PASSWORD, World, sale
 
 
 def test_a_pc_charges_what_the_main_system_charges(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lab.sample.cashier.keyring.COST", 2**10)
+    monkeypatch.setattr("lab.sample.cashier.keyring.SCRYPT_COST", 2**10)
     world = World(tmp_path)
     with hospital_of_its_own(tmp_path / "password") as hospital:
         with hospital.connect() as connection:

@@ -7,8 +7,8 @@ from decimal import Decimal
 
 import pytest
 
-from lab.sample.cashier.collection import collect, read_collected
-from lab.sample.cashier.importer import Papers, import_collected
+from lab.sample.cashier.collection import collect, read_transaction_file
+from lab.sample.cashier.importer import PaperEvidence, import_transactions
 from lab.sample.cashier.signed import BadSignature
 from tests.integration.connection_loss import Dying
 from tests.integration.sample.cashier.day import BeginDay, Day
@@ -41,11 +41,11 @@ def test_imported_charges_no_longer_need_their_price_list(day: Day) -> None:
     day.sell("C0", 1)
     collected, papers = day.collected(), day.papers()
     with day.hospital.connect() as connection:
-        refused = import_collected(connection, collected, {}, papers)
+        refused = import_transactions(connection, collected, {}, papers)
     assert refused.new == 0 and "none of those approved" in refused.conflicts[0].why
     assert day.imported(collected).clean
     with day.hospital.connect() as connection:
-        again = import_collected(connection, collected, {}, papers)
+        again = import_transactions(connection, collected, {}, papers)
     assert (again.new, again.already, again.clean) == (0, 1, True)
 
 
@@ -76,7 +76,7 @@ def test_an_import_killed_half_way_is_finished_by_the_next_run(day: Day) -> None
         day.sell(number, 1)
     prices = {day.parts.data().version: day.parts.data()}
     with day.hospital.connect() as connection, pytest.raises(RuntimeError, match="killed"):
-        import_collected(Dying(connection, 2), day.collected(), prices, Papers())  # type: ignore[arg-type]
+        import_transactions(Dying(connection, 2), day.collected(), prices, PaperEvidence())  # type: ignore[arg-type]
     rest = day.imported()
     assert (rest.new, rest.already, rest.conflicts) == (2, 1, ()) and rest.clean
 
@@ -163,7 +163,7 @@ def test_a_tampered_file_is_refused_whole(day: Day) -> None:
     day.sell("D2", 1)
     content = collect(day.parts.store, day.parts.identity, day.parts.audit, "centre")
     with pytest.raises(BadSignature):
-        read_collected(content[:-9] + b"x" + content[-8:], day.world.public)
+        read_transaction_file(content[:-9] + b"x" + content[-8:], day.world.public)
 
 
 def test_takings_that_differ_are_not_clean(day: Day) -> None:

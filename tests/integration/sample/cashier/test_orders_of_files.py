@@ -6,15 +6,15 @@ from itertools import permutations
 
 import pytest
 
-from lab.sample.cashier.collection import Collected
-from lab.sample.cashier.importer import Papers
+from lab.sample.cashier.collection import TransactionFile
+from lab.sample.cashier.importer import PaperEvidence
 from tests.integration.sample.cashier.day import BeginDay, Day
 
 ORDERS = [
     pytest.param(order, marks=[pytest.mark.thorough] if place % 5 else [])
     for place, order in enumerate(permutations(range(4)))
 ]
-File = tuple[Day, Collected, Papers]
+File = tuple[Day, TransactionFile, PaperEvidence]
 
 
 def file_of(day: Day) -> File:

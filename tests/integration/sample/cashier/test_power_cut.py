@@ -12,7 +12,7 @@ from tests.unit.sample.cashier.world import LI, PASSWORD, World, sale
 
 @pytest.fixture
 def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
-    monkeypatch.setattr("lab.sample.cashier.keyring.COST", 2**10)
+    monkeypatch.setattr("lab.sample.cashier.keyring.SCRYPT_COST", 2**10)
     return World(tmp_path)
 
 

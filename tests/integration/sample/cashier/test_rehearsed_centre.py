@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from lab.rehearsal.ledger import PeoplesLedger
+from lab.rehearsal.ledger import StaffLedger
 from lab.results.history import HistoryWriter
 from lab.sample import centre
-from lab.sample.orders import PaperOrder, patients_of
+from lab.sample.orders import PaperOrder, read_patients
 from tests.integration.sample.his.hospital import Hospital
 
 
@@ -20,17 +20,17 @@ def test_from_the_nights_export_to_a_clean_import(
 ) -> None:
     monkeypatch.setattr(centre, "connect", lambda _: hospital.connect())
     lab: Any = None
-    office = centre.Centre(lab, tmp_path / "desktop")
+    office = centre.InformationCentre(lab, tmp_path / "desktop")
     office.prepare()
     with closing(HistoryWriter(tmp_path / "history.jsonl")) as history, closing(office):
         data = office.export()
-        office.set_up_pcs(1, data, PeoplesLedger(history, lambda: 0.0))
+        office.set_up_pcs(1, data, StaffLedger(history, lambda: 0.0))
         office.approve()
         (pc,) = office.pcs
         pc.pharmacist = next(employee.staff_no for employee in data.employees if employee.duty == "PHARMACIST")
         pc.open_shift()
         with hospital.connect() as connection:
-            (patient,) = patients_of(connection, 1, 0)
+            (patient,) = read_patients(connection, 1, 0)
         pc.charge(PaperOrder(patient, "", 0.0, ((1, 2), (2, 2)), prescription_id=prescribed(hospital, patient.card_no)))
         assert "1 charges of 1 PCs" in office.collect_and_import()
 

@@ -17,10 +17,10 @@ import pytest
 from lab.plan.areas import Area
 from lab.plan.limits import Limits
 from lab.replica.snapshot import Snapshot, read_snapshot
-from lab.replica.workload.client_pool import Hall, Station, Visit
+from lab.replica.workload.client_pool import ClientPool, Station, Visit
 from lab.replica.workload.config import Pace
 from lab.results.history import Phase, Record
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.sample.checkers.data.model_comparison import check_right_data
 from lab.sample.emergency.activation import open_emergency
 from lab.sample.emergency.merge import merge
@@ -28,7 +28,7 @@ from lab.sample.his.audit import changes, final_rows
 from lab.sample.operations import PATHS
 from lab.sample.workload.inpatients import Inpatients
 from lab.sample.workload.outpatients import Outpatients
-from lab.sample.workload.patients import Patients
+from lab.sample.workload.patients import PatientRequests
 
 from .hospital import Hospital, hospital_of_its_own
 
@@ -55,15 +55,15 @@ def history(hospital: Hospital, before: Snapshot) -> list[Record]:
     return served(hospital, Outpatients, Inpatients)
 
 
-def served(hospital: Hospital, *areas: type[Hall]) -> list[Record]:
+def served(hospital: Hospital, *areas: type[ClientPool]) -> list[Record]:
     records: list[Record] = []
     for kind in areas:
-        patients = Patients(hospital.desks, Random(1), 0.5)
-        hall: Hall = kind("appserver-1", "run", patients, Pace(), [])
-        stations = {station.line: station for station in hall.stations}
+        patients = PatientRequests(hospital.desks, Random(1), 0.5)
+        pool: ClientPool = kind("appserver-1", "run", patients, Pace(), [])
+        stations = {station.line: station for station in pool.stations}
         for number in range(1, VISITS + 1):
             visit = {"visit": f"{kind.__name__}-{number}", "number": number}
-            asyncio.run(_walk(hospital, stations, visit, hall.stations[0].line, records))
+            asyncio.run(_walk(hospital, stations, visit, pool.stations[0].line, records))
     return records
 
 
@@ -105,10 +105,10 @@ def judged(hospital: Hospital, before: Snapshot, history: list[Record], forged: 
         min(final[forged], key=lambda row: row["id"])["source"] = "forged"
     zone = round((clock.replace(tzinfo=UTC).timestamp() - now) / 900) * 900
     state = {"run": "run", "time": now, "unix": now, "zone": zone, "tables": tables}
-    evidence = Evidence(
+    run_data = RunData(
         {"started": "1970-01-01T00:00:00+00:00", **run}, Limits(), tuple(history), final=final, state=state
     )
-    return "\n".join(check_right_data(evidence).details)
+    return "\n".join(check_right_data(run_data).details)
 
 
 def test_the_application_and_the_reference_model_agree(

@@ -19,13 +19,13 @@ from jinja2 import DictLoader
 
 from lab.plan.limits import Limits
 from lab.replica.snapshot import read_snapshot
-from lab.replica.workload.client_pool import Hall
+from lab.replica.workload.client_pool import ClientPool
 from lab.replica.workload.config import Pace
-from lab.replica.workload.executor import Counter
+from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import Ledger
 from lab.results.checkers.judge import judge
-from lab.results.history import READ, business, read_ledger
-from lab.results.run_data import Evidence
+from lab.results.history import READ, business_records, read_ledger
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome, Verdict
 from lab.sample.emergency.activation import open_emergency
 from lab.sample.emergency.merge import merge
@@ -35,7 +35,7 @@ from lab.sample.his.worklists import LISTS, Worklists
 from lab.sample.workload import lookups
 from lab.sample.workload.inpatients import Inpatients
 from lab.sample.workload.outpatients import Outpatients
-from lab.sample.workload.patients import Patients
+from lab.sample.workload.patients import PatientRequests
 from lab.services.dbclient.refusals import NotDone
 
 from .hospital import Hospital, hospital_of_its_own
@@ -112,7 +112,7 @@ def independent_of_time(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 async def serve(
-    hospital: Hospital, ledger: Ledger, *areas: type[Hall], together: bool = False, server: str = "appserver-1"
+    hospital: Hospital, ledger: Ledger, *areas: type[ClientPool], together: bool = False, server: str = "appserver-1"
 ) -> None:
     """Send patients through these areas; every outpatient is examined."""
 
@@ -121,25 +121,25 @@ async def serve(
         answer = await asyncio.to_thread(hospital.programs[0].request, request.method, str(request.url), **sent)
         return httpx.Response(answer.status_code, headers=dict(answer.headers), content=answer.content)
 
-    async def walk(hall: Hall, number: int) -> None:
-        visit, line = {"visit": uuid4().hex, "number": 3 * number}, hall.stations[0].line
+    async def walk(pool: ClientPool, number: int) -> None:
+        visit, line = {"visit": uuid4().hex, "number": 3 * number}, pool.stations[0].line
 
         async def carry(operation: str, body: dict[str, Any], part: str = "") -> dict[str, Any] | None:
-            answer = await counter.carry_out(line, operation, f"{visit['visit']}-{operation}{part}", body)
+            answer = await counter.execute(line, operation, f"{visit['visit']}-{operation}{part}", body)
             await reader.after(counter, "run", operation, answer or {})
             if not together:
                 await asyncio.gather(*reader.tasks)
             return answer
 
         while line:
-            line = await next(station for station in hall.stations if station.line == line).work(visit, 1, carry)
+            line = await next(station for station in pool.stations if station.line == line).work(visit, 1, carry)
 
     client = httpx.AsyncClient(transport=httpx.MockTransport(forward), base_url="http://testserver")
-    counter, reader = Counter(server, client, ledger, PACE), lookups.LookupClient(server)
+    counter, reader = RequestExecutor(server, client, ledger, PACE), lookups.LookupClient(server)
     few = hospital.desks | {name: hospital.desks[name][:1] for name in ("patients", "schedules", "wards")}
     for area in areas:
-        hall = area(server, "run", Patients(few, Random(1), 0.5 if together else 1), PACE, [])
-        walks = [walk(hall, number) for number in ((1, 2, 5) if together else (1, 2))]
+        pool = area(server, "run", PatientRequests(few, Random(1), 0.5 if together else 1), PACE, [])
+        walks = [walk(pool, number) for number in ((1, 2, 5) if together else (1, 2))]
         for waiting in [asyncio.gather(*walks)] if together else walks:
             await waiting
     await asyncio.gather(*reader.tasks)
@@ -157,7 +157,9 @@ def rehearse(hospital: Hospital, path: Path, work: Callable[[Ledger], Coroutine[
     zone = round((clock.replace(tzinfo=UTC) - started).total_seconds() / 900) * 900
     state = {"run": "run", "time": ledger.now(), "unix": time.time(), "zone": zone, "tables": tables}
     reads = tuple(record for record in records if record.operation == READ)
-    run = Evidence({"started": started.isoformat()}, Limits(), tuple(business(records)), state=state, reads=reads)
+    run = RunData(
+        {"started": started.isoformat()}, Limits(), tuple(business_records(records)), state=state, reads=reads
+    )
     return judge(run, checkers=["right-answers", "reads-answered", "right-data"])
 
 

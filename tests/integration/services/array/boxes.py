@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Any
 
 from lab.services.array.console import ask_owner, owner_status
-from lab.services.array.metadata import DATA
-from lab.services.array.paths import Multipath, Work
+from lab.services.array.metadata import DATA_OFFSET
+from lab.services.array.paths import IoRequest, Multipath
 from lab.services.array.settings import HostSettings, Timing
 from lab.services.array.wire import ArrayError, Code, Command
 from tests.integration.services.array.ports import free_port
@@ -48,7 +48,7 @@ class Array:
         names = ("disk-1", "disk-2", "controller-1", "controller-2")
         self.ports = {name: free_port() for name in names}
         for name in names[:2]:
-            self._settings(name, {"folder": str(self.folder / name), "size": SIZE + DATA})
+            self._settings(name, {"folder": str(self.folder / name), "size": SIZE + DATA_OFFSET})
         for number, name in enumerate(names[2:], 1):
             peer = f"controller-{3 - number}"
             self._settings(
@@ -111,7 +111,7 @@ class Array:
 
     def platters(self, name: str) -> bytes:
         """Return the LUN as this disk has it."""
-        return (self.folder / name / "platters").read_bytes()[DATA:]
+        return (self.folder / name / "platters").read_bytes()[DATA_OFFSET:]
 
     def log(self, name: str) -> str:
         """Return a process's log."""
@@ -223,7 +223,7 @@ class Server:
         """Perform one read, write or flush; return None after an error."""
         answer: asyncio.Future[bytes | None] = asyncio.get_running_loop().create_future()
         begin = time.monotonic()
-        self.multipath.submit(Work(command, offset, length, body, answer.set_result))
+        self.multipath.submit(IoRequest(command, offset, length, body, answer.set_result))
         done = await asyncio.wait_for(answer, 2 * LONG)
         self.longest = max(self.longest, time.monotonic() - begin)
         return done

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from lab.services.array.metadata import DATA
-from lab.services.array.wire import ASK, REQUEST, ArrayError, Command, Link, connect
+from lab.services.array.metadata import DATA_OFFSET
+from lab.services.array.wire import REQUEST, REQUEST_MAGIC, ArrayError, Command, Link, connect
 from tests.integration.services.array.boxes import LOCALHOST, Array
 
 BLOCK = 4096
@@ -48,7 +48,7 @@ def test_a_partial_write_is_harmless_after_a_path_switch(array: Array) -> None:
     async def story() -> None:
         await array.ask("reserve", initiator="a")
         before = await logged_in(array)
-        send(before, REQUEST.pack(ASK, Command.WRITE, 77, 0, BLOCK), OLD[:100])
+        send(before, REQUEST.pack(REQUEST_MAGIC, Command.WRITE, 77, 0, BLOCK), OLD[:100])
         await asyncio.sleep(0.1)
         after = await logged_in(array)
         await after.request(Command.WRITE, 0, 0, NEW)
@@ -99,18 +99,18 @@ def test_a_disk_drops_requests_from_before_a_new_login(array: Array, way: str) -
         await before.ask(Command.LOGIN, answer)
         if way == "a slow disk":
             await array.ask_disk("disk-1", "delay", seconds=0.4)
-            before.request(Command.WRITE, DATA, 0, OLD)
+            before.request(Command.WRITE, DATA_OFFSET, 0, OLD)
         else:
-            send(before, REQUEST.pack(ASK, Command.WRITE, 77, DATA, BLOCK), OLD[:100])
+            send(before, REQUEST.pack(REQUEST_MAGIC, Command.WRITE, 77, DATA_OFFSET, BLOCK), OLD[:100])
         await asyncio.sleep(0.1)
         after = await connected(at)
         await after.ask(Command.LOGIN, answer)
         await array.ask_disk("disk-1", "delay", seconds=0)
-        await after.request(Command.WRITE, DATA, 0, NEW)
+        await after.request(Command.WRITE, DATA_OFFSET, 0, NEW)
         if way == "half of it" and not before.closed:
             send(before, OLD[100:])
         await asyncio.sleep(0.6)
-        assert await after.request(Command.READ, DATA, BLOCK) == NEW
+        assert await after.request(Command.READ, DATA_OFFSET, BLOCK) == NEW
 
     asyncio.run(story())
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from lab.services.array.console import ask_owner, every_status, owner_status
-from lab.services.array.metadata import DATA
+from lab.services.array.console import ask_owner, controller_statuses, owner_status
+from lab.services.array.metadata import DATA_OFFSET
 from lab.services.array.wire import ArrayError, Code, Command
 from tests.integration.services.array.boxes import LOCALHOST, SIZE, Array, Server, connected, server
 
@@ -314,7 +314,7 @@ def test_silent_corruption_is_read_from_the_mirror_and_corrected(array: Array) -
             assert await db_server.write(3 * BLOCK, body) and await db_server.write(9 * BLOCK, body)
             await array.healthy()
             for block in (3, 9):
-                spoil(array.folder / "disk-1" / "platters", DATA + block * BLOCK)
+                spoil(array.folder / "disk-1" / "platters", DATA_OFFSET + block * BLOCK)
             assert await db_server.read(3 * BLOCK) == body
             status = await array.ask("scrub")
             assert status["corrected"] > 0
@@ -337,7 +337,7 @@ def test_corruption_on_both_disks_returns_an_error(array: Array) -> None:
         async with server(array) as db_server:
             assert await db_server.write(0, os.urandom(BLOCK))
             for disk in ("disk-1", "disk-2"):
-                spoil(array.folder / disk / "platters", DATA)
+                spoil(array.folder / disk / "platters", DATA_OFFSET)
             assert await db_server.read(0) is None
             assert await db_server.write(0, bytes(BLOCK)) and await db_server.read(0) == bytes(BLOCK)
             assert (await array.owner())["health"] == "healthy", "rot is no reason to leave a disk out"
@@ -369,7 +369,7 @@ def test_passive_controller_is_not_trusted_on_owner_state(array: Array) -> None:
             array.kill(first)
             second = (await array.owner())["controller"]
             array.start(first)
-            while any("unreachable" in status for status in await every_status(array.controllers)):
+            while any("unreachable" in status for status in await controller_statuses(array.controllers)):
                 await asyncio.sleep(0.05)
             state = await owner_status(array.controllers)
             assert (state["controller"], state["reserved_by"]) == (second, "a")

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.services.array.console import every_status
+from lab.services.array.console import controller_statuses
 from tests.integration.services.array.boxes import Array, Cable, server
 
 BLOCK = 4096
@@ -43,7 +43,7 @@ def test_each_controller_sees_one_disk_only(tmp_path: Path, owners: int) -> None
             most = 0
             until = time.monotonic() + 4 * array.timing["peer"] + 4  # any takeover is over by then
             while time.monotonic() < until:
-                roles = [status.get("role") for status in await every_status(array.controllers)]
+                roles = [status.get("role") for status in await controller_statuses(array.controllers)]
                 most = max(most, roles.count("owner"))
                 await asyncio.sleep(array.timing["ping"])
             assert most == owners

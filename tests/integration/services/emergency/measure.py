@@ -21,7 +21,7 @@ import click
 import oracledb
 
 from lab.core.settings import PROJECT
-from lab.sample.emergency.activation import MARK, open_emergency
+from lab.sample.emergency.activation import EMERGENCY_SOURCE, open_emergency
 from lab.services.emergency.tables import business_tables, columns
 from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
 
@@ -46,9 +46,9 @@ def multiply(connection: oracledb.Connection, copies: int) -> int:
                 f"INSERT INTO {table} ({', '.join(names)}) SELECT {chosen} FROM {table} t "
                 "CROSS JOIN (SELECT LEVEL AS n FROM dual CONNECT BY LEVEL <= :copies) c WHERE t.source = :source",
                 copies=copies,
-                source=MARK,
+                source=EMERGENCY_SOURCE,
             )
-            cursor.execute(f"SELECT COUNT(*) FROM {table} WHERE source = :source", source=MARK)
+            cursor.execute(f"SELECT COUNT(*) FROM {table} WHERE source = :source", source=EMERGENCY_SOURCE)
             rows += int(cursor.fetchone()[0])
     connection.commit()
     return rows
@@ -78,7 +78,7 @@ def differences(emergency: Hospital, main: Hospital) -> list[str]:
     with emergency.connect() as theirs, main.connect() as ours:
         for table in business_tables(ours):
             names = ", ".join(name for name in columns(ours, table) if name not in SAME)
-            question = f"SELECT {names} FROM {table} WHERE source = '{MARK}' ORDER BY op_key, 1"
+            question = f"SELECT {names} FROM {table} WHERE source = '{EMERGENCY_SOURCE}' ORDER BY op_key, 1"
             with theirs.cursor() as their_cursor, ours.cursor() as other:
                 for cursor in (their_cursor, other):
                     cursor.arraysize = cursor.prefetchrows = 5_000

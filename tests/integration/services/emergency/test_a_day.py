@@ -21,7 +21,7 @@ from lab.sample.emergency.invoices import set_invoice_number
 from lab.sample.emergency.merge import merge
 from lab.sample.emergency.merge_undo import unmerge
 from lab.services.emergency.__main__ import cli
-from lab.services.emergency.business import GROUP, RAISE_BY, Merged, Opened
+from lab.services.emergency.business import MERGE_GROUP_SIZE, SEQUENCE_GAP, ActivationResult, MergeResult
 from lab.services.emergency.checksums import read_checksums
 from lab.services.emergency.copies import Copies, Copy, utc_now, write_copies
 from tests.integration.connection_loss import Dying
@@ -54,12 +54,12 @@ def asked(hospital: Hospital, question: str) -> list[tuple[Any, ...]]:
         return list(cursor)
 
 
-def opened(hospital: Hospital) -> Opened:
+def opened(hospital: Hospital) -> ActivationResult:
     with hospital.connect() as connection:
         return open_emergency(connection, "Zhao")
 
 
-def merged(emergency: Hospital, main: Hospital, batch: str = "B1", group: int = GROUP) -> Merged:
+def merged(emergency: Hospital, main: Hospital, batch: str = "B1", group: int = MERGE_GROUP_SIZE) -> MergeResult:
     with emergency.connect() as theirs, main.connect() as ours:
         return merge(theirs, ours, batch, group)
 
@@ -74,7 +74,7 @@ def test_opening_empties_the_day_raises_every_sequence_and_marks_new_rows(emerge
     for table in ("registrations", "prescriptions", "invoices", "charges", "operations", "queue_numbers"):
         assert asked(emergency, f"SELECT COUNT(*) FROM {table}") == [(0,)], table
     after = dict(asked(emergency, "SELECT sequence_name, last_number FROM user_sequences"))
-    assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, RAISE_BY)
+    assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, SEQUENCE_GAP)
     with pytest.raises(BadInput, match="has been open since"):
         opened(emergency)
 
@@ -102,7 +102,7 @@ def test_an_opening_killed_half_way_raises_nothing_twice(emergency: Hospital, mo
             opened(emergency)
     opened(emergency)
     after = dict(asked(emergency, "SELECT sequence_name, last_number FROM user_sequences"))
-    assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, RAISE_BY)
+    assert {name: after[name] - before[name] for name in before} == dict.fromkeys(before, SEQUENCE_GAP)
 
 
 def test_emergency_rows_are_merged_once_and_marked(emergency: Hospital, main: Hospital) -> None:
@@ -328,11 +328,11 @@ def test_main_sequences_continue_beyond_the_merged_ids(emergency: Hospital, main
     """Its next ids, and those of the next day on the emergency system, 100,000 further on, are free."""
     merged(emergency, main, "S1")
     highest = asked(main, "SELECT MAX(id) FROM registrations")[0][0]
-    assert highest > RAISE_BY
+    assert highest > SEQUENCE_GAP
     assert main.prescribed(2)["registration_id"] > highest
     numbers = [asked(place, "SELECT sequence_name, last_number FROM user_sequences") for place in (emergency, main)]
     used, now = dict(numbers[0]), dict(numbers[1])
     assert now["INVOICES_SEQ"] > used["INVOICES_SEQ"]
-    assert now["SETTLEMENTS_SEQ"] < RAISE_BY, "nothing was settled on the emergency system"
+    assert now["SETTLEMENTS_SEQ"] < SEQUENCE_GAP, "nothing was settled on the emergency system"
     merged(emergency, main, "S2")
     assert dict(asked(main, "SELECT sequence_name, last_number FROM user_sequences")) == now

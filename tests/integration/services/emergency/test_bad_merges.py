@@ -12,7 +12,7 @@ from lab.sample.emergency import activation
 from lab.sample.emergency.activation import open_emergency
 from lab.sample.emergency.invoices import set_invoice_number
 from lab.sample.emergency.merge import merge
-from lab.services.emergency.business import RAISE_BY, Merged
+from lab.services.emergency.business import SEQUENCE_GAP, MergeResult
 from lab.services.emergency.tables import business_tables
 from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
 
@@ -52,7 +52,7 @@ def opened(hospital: Hospital) -> Hospital:
     return hospital
 
 
-def merged(emergency: Hospital, main: Hospital, batch: str) -> Merged:
+def merged(emergency: Hospital, main: Hospital, batch: str) -> MergeResult:
     with emergency.connect() as theirs, main.connect() as ours:
         return merge(theirs, ours, batch)
 
@@ -117,7 +117,7 @@ def test_split_brain_data_is_merged_and_duplicates_are_reported(main: Hospital, 
 def test_sequences_that_were_not_raised_are_reported(
     main: Hospital, copy: Hospital, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(activation, "RAISE_BY", 0)
+    monkeypatch.setattr(activation, "SEQUENCE_GAP", 0)
     emergency = opened(copy)
     for _ in range(2):
         registered(emergency, patient_id=main.desks["patients"][1])
@@ -135,7 +135,7 @@ def test_days_merged_out_of_order_are_complete(
     first = opened(copy)
     handed_out(first, PLENTIFUL, cashier=1)
     with hospital_of_its_own(tmp_path_factory.mktemp("second") / "password") as second:
-        monkeypatch.setattr(activation, "RAISE_BY", 2 * RAISE_BY)
+        monkeypatch.setattr(activation, "SEQUENCE_GAP", 2 * SEQUENCE_GAP)
         opened(second)
         paper = asked(first, f"SELECT MAX(invoice_no) FROM invoices WHERE cashier_id = {first.desks['cashiers'][1]}")
         with second.connect() as connection:

@@ -15,19 +15,19 @@ from lab.results.checkers.data.operations import (
     check_lost_operations,
     check_main_untouched,
     check_nothing_doubled,
-    rows_before,
+    rows_before_merge,
 )
 from lab.results.checkers.judge import run_checker
 from lab.results.checkers.procedure import EMERGENCY_SERVER, _opened_copy_problems
 from lab.results.history import Phase, Record
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
 from lab.sample.checkers.data.reconciliation import check_emergency_marks
 from lab.sample.emergency import activation, merge
 from lab.sample.emergency.activation import open_emergency
 from lab.sample.emergency.merge_undo import unmerge
 from lab.sample.his.audit import final_rows
-from lab.services.emergency.business import RAISE_BY
+from lab.services.emergency.business import SEQUENCE_GAP
 from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
 from tests.integration.services.emergency.test_bad_merges import asked, changed, merged
 
@@ -58,7 +58,7 @@ class Day:
         ]
         self.history = tuple(records + answers)
         with main.connect() as connection:
-            self.before = rows_before(final_rows(read_snapshot(connection), {}))
+            self.before = rows_before_merge(final_rows(read_snapshot(connection), {}))
 
     def red(self) -> set[str]:
         """Merge twice, judge, and undo the batch; return the failing checkers."""
@@ -72,8 +72,8 @@ class Day:
                 table: tuple(rows) for table, rows in final_rows(read_snapshot(connection), {}).items()
             }
         final |= {"emergency": (again,), MAIN_BEFORE_MERGE: tuple(self.before)}
-        evidence = Evidence({}, Limits(), self.history, final=final)
-        findings = [run_checker(name, check, evidence) for name, check in CHECKS.items()]
+        run_data = RunData({}, Limits(), self.history, final=final)
+        findings = [run_checker(name, check, run_data) for name, check in CHECKS.items()]
         assert all(finding.verdict is not Outcome.UNKNOWN for finding in findings), findings
         return {finding.checker for finding in findings if finding.verdict is Outcome.FAIL}
 
@@ -185,4 +185,6 @@ def test_an_opening_that_skips_a_sequence_fails(
     wrong = _opened_copy_problems({"business": 0, "raised": raised})
     assert "the sequence INVOICES_SEQ was raised by 0, not 100000" in wrong
     halved = {name: by / 2 for name, by in raised.items() if by}
-    assert set(halved.values()) == {float(RAISE_BY)} and _opened_copy_problems({"business": 0, "raised": halved}) == []
+    assert (
+        set(halved.values()) == {float(SEQUENCE_GAP)} and _opened_copy_problems({"business": 0, "raised": halved}) == []
+    )

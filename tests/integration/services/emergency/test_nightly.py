@@ -20,15 +20,15 @@ import pytest
 
 from lab.core.errors import BadInput, LabBusy, LabError, StepFailed
 from lab.services.emergency import checksums, commands, declaration, nightly
-from lab.services.emergency.business import OpeningStep
+from lab.services.emergency.business import ActivationStep
 from lab.services.emergency.commands import Deadline, Dump, DumpSource
 from lab.services.emergency.copies import Alarm, Copies, Copy, read_copies, utc_now, write_copies
-from lab.services.emergency.facts import Facts, differences
-from lab.services.emergency.nightly import PROGRESS, Night
+from lab.services.emergency.facts import SchemaStatistics, differences
+from lab.services.emergency.nightly import PROGRESS, NightlyCopyJob
 from lab.services.emergency.settings import EmergencySettings, Source, read_settings
 from tests.unit.services.dbclient.jumping_clock import JumpingLoop
 
-MAIN = Facts({"TABLE": 30, "VIEW": 4}, 500, "2026-11-23 00:59:58.000000", 180, {"INSURED_PERSONS": 120})
+MAIN = SchemaStatistics({"TABLE": 30, "VIEW": 4}, 500, "2026-11-23 00:59:58.000000", 180, {"INSURED_PERSONS": 120})
 SUMS = {"PATIENTS": "1"}
 YESTERDAY = Copy("COPY1", (utc_now() - timedelta(hours=24)).isoformat(), 30, 4_000, "whole", 1_000, {}, checksums=SUMS)
 EQUAL = {"tables": 30, "rows_restored": 5_000, "checksums_equal": True}
@@ -113,7 +113,7 @@ class World:
         self.step("remove")
 
     @contextmanager
-    def connected(self, dsn: str, user: str, password: str) -> Iterator[Facts]:
+    def connected(self, dsn: str, user: str, password: str) -> Iterator[SchemaStatistics]:
         yield self.main if dsn.startswith("db-vip") else self.copy
 
 
@@ -121,15 +121,15 @@ class World:
 def world(monkeypatch: pytest.MonkeyPatch) -> World:
     made = World()
     monkeypatch.setattr(nightly, "DumpSource", lambda *_: made)
-    monkeypatch.setattr(nightly, "OwnDatabase", lambda *_: made)
+    monkeypatch.setattr(nightly, "LocalDatabase", lambda *_: made)
     monkeypatch.setattr(nightly, "connected", made.connected)
-    monkeypatch.setattr(nightly, "read_facts", lambda facts, _: facts)
+    monkeypatch.setattr(nightly, "read_schema_statistics", lambda facts, _: facts)
     monkeypatch.setattr(nightly, "business_tables", lambda _: ["OPERATIONS"])
     return made
 
 
 def run(settings: EmergencySettings) -> Copy:
-    return Night(settings, lambda _: None).run()
+    return NightlyCopyJob(settings, lambda _: None).run()
 
 
 def test_a_good_night_switches_to_the_new_copy_and_keeps_the_old_one(settings: EmergencySettings, world: World) -> None:
@@ -147,7 +147,7 @@ def test_a_warning_is_reported_and_kept_with_the_copy(
 ) -> None:
     monkeypatch.setattr(world, "export", lambda name, _: Dump(name, 1_000, warning="ORA-39127"))
     told: list[str] = []
-    copy = Night(settings, told.append).run()
+    copy = NightlyCopyJob(settings, told.append).run()
     assert "warning: ORA-39127" in told and copy.warning == "ORA-39127" and read_copies(settings.state).current == copy
 
 
@@ -188,7 +188,7 @@ def test_a_night_that_fails_leaves_yesterdays_copy_and_an_alarm(
     ],
 )
 def test_a_successful_job_with_wrong_contents_is_detected(
-    settings: EmergencySettings, world: World, copy: Facts, words: str
+    settings: EmergencySettings, world: World, copy: SchemaStatistics, words: str
 ) -> None:
     world.copy = copy
     with pytest.raises(StepFailed, match=words):
@@ -283,7 +283,7 @@ def test_a_concurrent_nightly_copy_is_refused(settings: EmergencySettings, world
 def test_while_the_emergency_system_is_in_use_its_database_is_left_alone(
     settings: EmergencySettings, world: World
 ) -> None:
-    opening = declaration.Opening("COPY1", YESTERDAY.moment, "Zhao", utc_now().isoformat())
+    opening = declaration.Activation("COPY1", YESTERDAY.moment, "Zhao", utc_now().isoformat())
     (settings.state / declaration.FILE).write_text(json.dumps(asdict(opening)))
     with pytest.raises(BadInput, match="opened by Zhao"):
         run(settings)
@@ -367,7 +367,7 @@ def test_a_custom_site_has_its_own_ledger_table(tmp_path: Path) -> None:
         assert read_settings(path).ledger == ledger
 
 
-def declare(settings: EmergencySettings, **options: Any) -> declaration.Opening:
+def declare(settings: EmergencySettings, **options: Any) -> declaration.Activation:
     return declaration.declare(settings, "Zhao", **options)
 
 
@@ -388,7 +388,7 @@ def test_an_unresponsive_main_system_counts_as_down(tmp_path: Path, monkeypatch:
         settings = replace(settings, source=replace(settings.source, dsn=dsn))
         write_copies(settings.state, Copies(YESTERDAY))
         assert declare(settings).schema == YESTERDAY.schema
-    assert waited == [pytest.approx(declaration.ANSWER_SECONDS)]
+    assert waited == [pytest.approx(declaration.LOGON_TIMEOUT_S)]
 
 
 def test_a_declaration_needs_a_name_a_good_copy_and_a_main_system_that_is_down(
@@ -423,7 +423,7 @@ def test_a_closed_day_reopens_if_the_main_system_fails_again(
     again = declaration.reopen(settings)
     assert again.closed == "" and (settings.state / declaration.APPLICATION).read_text().startswith("HIS_USER=COPY1\n")
     declaration.close(settings)
-    declaration.note_merged(settings)
+    declaration.mark_merged(settings)
     with pytest.raises(BadInput, match="has not been declared"):
         declaration.reopen(settings)
 
@@ -435,7 +435,7 @@ def test_a_copy_can_be_reused_but_an_older_one_cannot(
     older = replace(YESTERDAY, schema="COPY3", moment=(utc_now() - timedelta(hours=48)).isoformat())
     write_copies(settings.state, Copies(YESTERDAY, (older,)))
     assert declare(settings).used == 0
-    opening = declaration.read_opening(settings.state)
+    opening = declaration.read_activation(settings.state)
     assert opening is not None
     served = replace(opening, opened="x", closed="x", merged="x")
     (settings.state / declaration.FILE).write_text(json.dumps(asdict(served)))
@@ -446,7 +446,7 @@ def test_a_copy_can_be_reused_but_an_older_one_cannot(
 
 def test_without_a_declaration_nothing_is_opened_or_merged(settings: EmergencySettings) -> None:
     for act in (
-        lambda: declaration.prepare(settings, OpeningStep.OPEN),
+        lambda: declaration.prepare(settings, ActivationStep.OPEN),
         lambda: declaration.closed_for_merge(settings),
     ):
         with pytest.raises(LabError):

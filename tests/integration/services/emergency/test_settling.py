@@ -12,9 +12,9 @@ import pytest
 from lab.core.errors import BadInput
 from lab.sample.emergency.activation import open_emergency
 from lab.sample.emergency.invoices import set_invoice_number
-from lab.sample.emergency.reconciliation import FILE, KeptDrug, read_lines, reconcile
+from lab.sample.emergency.reconciliation import FILE, ManualDispensing, read_lines, reconcile
 from lab.sample.emergency.takings import takings
-from lab.services.emergency.business import RAISE_BY
+from lab.services.emergency.business import SEQUENCE_GAP
 from lab.services.emergency.copies import utc_now
 from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
 from tests.integration.services.emergency.test_bad_merges import (
@@ -83,17 +83,19 @@ def test_the_pharmacys_list_is_signed_when_nothing_is_left_to_settle(main: Hospi
     script = main.prescribed(3, quantity=2)
     assert main.charge(script["id"]).status_code == 201
     with main.connect() as connection:
-        open_one = reconcile(connection, [KeptDrug(script["id"], 3, 2)], tmp_path, "Qian")
+        open_one = reconcile(connection, [ManualDispensing(script["id"], 3, 2)], tmp_path, "Qian")
         assert "charged in the main system but not dispensed" in open_one.differences[0]
         assert not open_one.signed and not (tmp_path / FILE).exists()
         main.dispense(script["id"])
-        wrong = reconcile(connection, [KeptDrug(script["id"], 3, 1)], tmp_path, "Qian")
+        wrong = reconcile(connection, [ManualDispensing(script["id"], 3, 1)], tmp_path, "Qian")
         assert "drugs or quantities differ" in wrong.differences[0] and not wrong.signed
-        unknown = reconcile(connection, [KeptDrug(999, 3, 1)], tmp_path, "Qian")
+        unknown = reconcile(connection, [ManualDispensing(999, 3, 1)], tmp_path, "Qian")
         assert "not in the main system" in unknown.differences[0]
-        unsigned = reconcile(connection, [KeptDrug(script["id"], 3, 2)], tmp_path)
+        unsigned = reconcile(connection, [ManualDispensing(script["id"], 3, 2)], tmp_path)
         assert unsigned.differences == () and not (tmp_path / FILE).exists()
-        done = reconcile(connection, [KeptDrug(script["id"], 3, 1), KeptDrug(script["id"], 3, 1)], tmp_path, "Qian")
+        done = reconcile(
+            connection, [ManualDispensing(script["id"], 3, 1), ManualDispensing(script["id"], 3, 1)], tmp_path, "Qian"
+        )
     assert (done.signed, done.drugs) == ("Qian", {"3": {"by_hand": 2, "in_system": 2}})
     assert "Qian" in (tmp_path / FILE).read_text()
 
@@ -102,7 +104,7 @@ def test_the_pharmacys_list_is_signed_when_nothing_is_left_to_settle(main: Hospi
 def test_an_invalid_list_gives_a_one_line_error(text: str) -> None:
     with pytest.raises(BadInput):
         read_lines(text)
-    assert read_lines("8, 1, 2\n\n9,1,1\n") == [KeptDrug(8, 1, 2), KeptDrug(9, 1, 1)]
+    assert read_lines("8, 1, 2\n\n9,1,1\n") == [ManualDispensing(8, 1, 2), ManualDispensing(9, 1, 1)]
 
 
 @pytest.mark.thorough
@@ -135,7 +137,7 @@ def test_the_same_copy_serves_a_second_day(main: Hospital, emergency: Hospital) 
             open_emergency(connection, "Zhao", used=1)
     assert done.emptied["REGISTRATIONS"] > 0 and done.sequences > 8
     again = emergency.prescribed(1)
-    assert again["registration_id"] > given + RAISE_BY // 2
+    assert again["registration_id"] > given + SEQUENCE_GAP // 2
     second = merged(emergency, main, "D2")
     assert (second.new, second.conflicts) == (2, ())
     assert main.prescribed(1)["registration_id"] > again["registration_id"]

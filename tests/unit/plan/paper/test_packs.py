@@ -10,9 +10,9 @@ from lab.cli import cli
 from lab.core.errors import BadInput
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Kind, Language
-from lab.plan.paper.forms import numbers
-from lab.plan.paper.pack import PROCEDURES, duties, numbers_in, pack_pdf
-from lab.sample.forms import FORMS, SLIP
+from lab.plan.paper.forms import serial_numbers
+from lab.plan.paper.pack import PROCEDURES, duties, pack_pdf, read_serial_numbers
+from lab.sample.forms import FORMS, REGISTRATION_SLIP
 
 CATALOGUE = read_catalogue()
 
@@ -45,7 +45,7 @@ def test_a_pack_has_its_card_and_enough_forms(department: str, language: Languag
     forms = sum(-(-form.per_hour // form.per_page) for form in FORMS[department])
     assert len(sheets) == 1 + forms
     for form in FORMS[department]:
-        given = numbers(form, department, 1, forms=FORMS)
+        given = serial_numbers(form, department, 1, forms=FORMS)
         assert any(given[0] in page for page in sheets) and any(given[-1] in page for page in sheets)
 
 
@@ -62,9 +62,13 @@ def test_a_clinical_form_has_what_its_reader_needs(department: str, wanted: str)
 
 
 def test_form_numbers_are_read_from_packs_only() -> None:
-    pack = numbers_in(pack_pdf(CATALOGUE, "doctor", Language.EN, hours=2, first=999_990, forms=FORMS))
-    assert pack == {form.prefix: numbers(form, "doctor", 2, 999_990, forms=FORMS) for form in FORMS["doctor"]}
-    assert numbers_in(b"%PDF-1.4") == numbers_in(pack_pdf(CATALOGUE, "nurse", Language.EN, hours=1, forms=FORMS)) == {}
+    pack = read_serial_numbers(pack_pdf(CATALOGUE, "doctor", Language.EN, hours=2, first=999_990, forms=FORMS))
+    assert pack == {form.prefix: serial_numbers(form, "doctor", 2, 999_990, forms=FORMS) for form in FORMS["doctor"]}
+    assert (
+        read_serial_numbers(b"%PDF-1.4")
+        == read_serial_numbers(pack_pdf(CATALOGUE, "nurse", Language.EN, hours=1, forms=FORMS))
+        == {}
+    )
 
 
 def test_a_long_card_goes_on_on_the_next_page(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -83,18 +87,18 @@ def test_no_number_is_given_twice_in_the_hospital() -> None:
         number
         for department, forms in FORMS.items()
         for form in forms
-        for number in numbers(form, department, 3, forms=FORMS)
+        for number in serial_numbers(form, department, 3, forms=FORMS)
     ]
     assert len(given) == len(set(given))
-    assert not set(numbers(SLIP, "registration", 2, forms=FORMS)) & set(
-        numbers(SLIP, "registration", 2, first=81, forms=FORMS)
+    assert not set(serial_numbers(REGISTRATION_SLIP, "registration", 2, forms=FORMS)) & set(
+        serial_numbers(REGISTRATION_SLIP, "registration", 2, first=81, forms=FORMS)
     )
 
 
 @pytest.mark.parametrize(("hours", "first"), [(0, 1), (73, 1), (1, 0)])
 def test_impossible_packs_are_refused(hours: int, first: int) -> None:
     with pytest.raises(BadInput):
-        numbers(SLIP, "registration", hours, first, forms=FORMS)
+        serial_numbers(REGISTRATION_SLIP, "registration", hours, first, forms=FORMS)
 
 
 def test_the_command_writes_files_or_refuses(tmp_path: Path) -> None:

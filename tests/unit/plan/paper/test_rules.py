@@ -8,24 +8,24 @@ from lab.sample.paper_rules import RULES, broken_rules
 from lab.sample.sheets import (
     DutyNotice,
     Invoice,
-    PaperDay,
+    OrderSheet,
     PaperExamination,
+    PaperRecords,
     PaperSettlement,
     PharmacyVisit,
     RecordCard,
     RecordNumber,
-    Script,
-    Slip,
+    RegistrationSlip,
 )
 
 PAID, UNPAID = Invoice(1005, stamped=True), Invoice(1006, stamped=False)
-BEFORE = Script("P1", printed=True, stamped=False, card_no="C1", written_at=5)
-BY_HAND = Script("C04000001", printed=False, stamped=True, card_no="C2", written_at=20)
+BEFORE = OrderSheet("P1", printed=True, stamped=False, card_no="C1", written_at=5)
+BY_HAND = OrderSheet("C04000001", printed=False, stamped=True, card_no="C2", written_at=20)
 UNSTAMPED = replace(BY_HAND, number="C04000002", stamped=False)
-GOOD = PaperDay(
+GOOD = PaperRecords(
     began=10,
     ended=100,
-    slips=(Slip("G01000001", "C1", 12), Slip("G01000002", "C2", 13)),
+    slips=(RegistrationSlip("G01000001", "C1", 12), RegistrationSlip("G01000002", "C2", 13)),
     visits=(
         PharmacyVisit(20, BEFORE, PAID, "dispensed"),
         PharmacyVisit(21, BY_HAND, PAID, "dispensed"),
@@ -97,8 +97,9 @@ def test_a_broken_rule_is_reported(clause: str, change: dict[str, tuple[object, 
 
 
 def test_every_rule_can_fail() -> None:
-    bad = PaperDay(
-        10, 100, (Slip("G", "", 1),), (replace(VISIT, invoice=None, script=replace(BEFORE, written_at=11)),),
+    bad = PaperRecords(
+        10, 100, (RegistrationSlip("G", "", 1),),
+        (replace(VISIT, invoice=None, script=replace(BEFORE, written_at=11)),),
         (replace(EXAM, invoice=None),), (RecordNumber("B", 1, None),), (PaperSettlement(50),),
     )  # fmt: skip
     assert [name for name, rule in RULES.items() if not list(rule(bad))] == []

@@ -58,7 +58,7 @@ def engine(*networks: Network, running: str = "") -> Any:
 def restarts(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
     """Provide the engine as it is after a restart; while it is empty, the engine is not the lab's to restart."""
     after: list[Any] = []
-    monkeypatch.setattr(cleanup, "restart_own", lambda say: after.pop() if after else None)
+    monkeypatch.setattr(cleanup, "restart_docker", lambda say: after.pop() if after else None)
     return after
 
 

@@ -11,11 +11,11 @@ from lab.core.errors import StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.replica.docker import execution, servers
-from lab.replica.docker.containers import SYSTEMD, ContainerSpec, remove_all
-from lab.replica.docker.servers import Rack
+from lab.replica.docker.containers import SYSTEMD, ContainerSpec, remove_containers
+from lab.replica.docker.servers import ContainerSpecFactory
 
 TOPOLOGY = read_topology(LabSettings("t"))
-RACK = Rack(None, TOPOLOGY, {name: f"image-{name}" for name in TOPOLOGY.hosts})
+RACK = ContainerSpecFactory(None, TOPOLOGY, {name: f"image-{name}" for name in TOPOLOGY.hosts})
 
 
 def test_no_container_is_privileged_or_has_a_cgroup_namespace_of_its_own() -> None:
@@ -92,7 +92,7 @@ def test_containers_disconnect_in_parallel_if_the_engine_supports_it(version: st
             with lock:
                 now.remove(self)
 
-    remove_all(SimpleNamespace(version=lambda: {"Version": version}), [Going() for _ in range(16)])
+    remove_containers(SimpleNamespace(version=lambda: {"Version": version}), [Going() for _ in range(16)])
     assert len(seen) == 16 and (max(seen) == 1) == (most == 1)
 
 

@@ -105,7 +105,7 @@ def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[subprocess.
 
 def test_an_engine_that_the_lab_started_is_ended_and_started_again(own: subprocess.Popen[bytes]) -> None:
     messages: list[str] = []
-    assert engine.restart_own(messages.append) == "a new one"
+    assert engine.restart_docker(messages.append) == "a new one"
     assert own.wait() == -signal.SIGTERM
     assert messages == ["restarting the Docker engine", "started"]
 
@@ -113,13 +113,13 @@ def test_an_engine_that_the_lab_started_is_ended_and_started_again(own: subproce
 @pytest.mark.parametrize("written", ["", f"{os.getpid()}\n", "4194305\n"], ids=["none", "another", "nobody"])
 def test_a_process_that_is_not_the_labs_engine_is_left_alone(own: subprocess.Popen[bytes], written: str) -> None:
     engine.PID_FILE.write_text(written)
-    assert engine.restart_own(pytest.fail) is None
+    assert engine.restart_docker(pytest.fail) is None
     assert own.poll() is None
 
 
 def test_without_a_record_no_engine_is_the_labs_own(own: subprocess.Popen[bytes]) -> None:
     engine.PID_FILE.unlink()
-    assert engine.restart_own(pytest.fail) is None
+    assert engine.restart_docker(pytest.fail) is None
     assert own.poll() is None
 
 

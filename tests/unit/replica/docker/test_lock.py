@@ -11,9 +11,9 @@ from queue import Queue
 import pytest
 
 from lab.core.errors import LabBusy
-from lab.core.interruption import work_of
+from lab.core.interruption import process_marker
 from lab.core.settings import LabSettings
-from lab.replica.docker.lock import build_lock, lab_lock, others_at_work
+from lab.replica.docker.lock import build_lock, lab_lock, other_busy_labs
 
 HOLD = """
 import sys
@@ -50,10 +50,10 @@ def test_a_second_command_is_refused_in_one_line_naming_the_holder(settings, hol
 
 
 def test_the_lock_holder_is_visible_to_others(settings, holder) -> None:
-    assert others_at_work(settings) == [] and others_at_work(LabSettings("other")) == ["t"]
+    assert other_busy_labs(settings) == [] and other_busy_labs(LabSettings("other")) == ["t"]
     holder.send_signal(signal.SIGKILL)
     holder.wait()
-    assert others_at_work(LabSettings("other")) == []
+    assert other_busy_labs(LabSettings("other")) == []
 
 
 def test_a_killed_holder_frees_the_lock(settings, holder) -> None:
@@ -106,7 +106,7 @@ def test_waiting_for_another_build_is_announced_and_then_ends(settings) -> None:
 def test_only_the_killed_holders_processes_are_terminated(
     settings: LabSettings,
 ) -> None:
-    marks = [work_of(lab_settings.state).split("=", 1) for lab_settings in (settings, LabSettings("t2"))]
+    marks = [process_marker(lab_settings.state).split("=", 1) for lab_settings in (settings, LabSettings("t2"))]
     started = [subprocess.Popen(["sleep", "60"], env={**os.environ, name: value}) for name, value in marks]
     try:
         with lab_lock(settings):

@@ -8,7 +8,7 @@ import pytest
 from lab.core.errors import MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
 from lab.replica.docker import networks
-from lab.replica.docker.networks import Used, check_subnet, used_subnets
+from lab.replica.docker.networks import UsedSubnet, check_subnet, used_subnets
 
 SETTINGS = LabSettings("t", "10.213.0.0/20")
 
@@ -20,11 +20,11 @@ def docker_with(name: str, subnet: str, labels: dict) -> SimpleNamespace:
 
 def test_a_subnet_that_overlaps_is_refused_naming_the_owner() -> None:
     with pytest.raises(MachineNotReady, match="10.213.4.0/24 of a tunnel"):
-        check_subnet(SETTINGS, [Used(IPv4Network("10.213.4.0/24"), "a tunnel")])
+        check_subnet(SETTINGS, [UsedSubnet(IPv4Network("10.213.4.0/24"), "a tunnel")])
 
 
 def test_an_adjacent_subnet_is_accepted() -> None:
-    check_subnet(SETTINGS, [Used(IPv4Network("10.213.16.0/20"), "another lab")])
+    check_subnet(SETTINGS, [UsedSubnet(IPv4Network("10.213.16.0/20"), "another lab")])
 
 
 def test_another_docker_network_counts(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -35,7 +35,7 @@ def test_another_docker_network_counts(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_the_labs_own_networks_and_their_routes_do_not_count(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(networks, "_routes", lambda: iter([Used(IPv4Network("10.213.1.1/32"), "local")]))
+    monkeypatch.setattr(networks, "_routes", lambda: iter([UsedSubnet(IPv4Network("10.213.1.1/32"), "local")]))
     own = {"lab.name": "t", "lab.root": str(PROJECT)}
     assert used_subnets(docker_with("t-lan", "10.213.1.0/24", own), SETTINGS) == []
 

@@ -9,7 +9,7 @@ import pytest
 
 from lab.core.errors import MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
-from lab.replica.docker.preflight import GIB, Machine, check, check_no_namesake, inotify_left
+from lab.replica.docker.preflight import GIB, Machine, check, check_name_unused, inotify_left
 
 GOOD = Machine(disk=40 * GIB, disk_place="/var/lib/docker", memory=8 * GIB, cgroups=True)
 
@@ -61,8 +61,8 @@ def client_with(root: str) -> SimpleNamespace:
 
 def test_a_lab_of_the_same_name_from_another_checkout_is_refused() -> None:
     with pytest.raises(MachineNotReady, match="Another lab"):
-        check_no_namesake(client_with("/elsewhere"), LabSettings())
+        check_name_unused(client_with("/elsewhere"), LabSettings())
 
 
 def test_a_lab_from_this_checkout_is_accepted() -> None:
-    check_no_namesake(client_with(str(PROJECT)), LabSettings())
+    check_name_unused(client_with(str(PROJECT)), LabSettings())

@@ -7,7 +7,7 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.core.settings import LabSettings
-from lab.replica.docker.secrets import OF_BMCS, ensure_secrets
+from lab.replica.docker.secrets import BMC_SECRETS, ensure_secrets
 
 BMCS = {"a": "10.0.0.1", "b": "10.0.0.2"}
 
@@ -43,7 +43,7 @@ def test_each_bmc_has_a_password_and_a_key_of_its_own(settings) -> None:
 
 def test_other_addresses_need_other_certificates_and_nothing_else(settings) -> None:
     first, second = ensure_secrets(settings, BMCS), ensure_secrets(settings, {"a": "10.0.0.3"})
-    assert {name for name in first if first[name] != second[name]} == OF_BMCS
+    assert {name for name in first if first[name] != second[name]} == BMC_SECRETS
 
 
 def test_the_clusters_key_is_long_enough(settings) -> None:

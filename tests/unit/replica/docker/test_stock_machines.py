@@ -134,14 +134,14 @@ def test_the_rehearsals_are_collected_without_the_developers_plugins() -> None:
     "font", ["", str(Path(reportlab.__file__).with_name("fonts") / "Vera.ttf")], ids=["none", "latin"]
 )
 def test_without_a_chinese_font_there_is_a_warning(font: str, caplog) -> None:
-    assert fonts.typeface.__wrapped__(font, ()) == fonts.NOT_EMBEDDED
+    assert fonts.register_font.__wrapped__(font, ()) == fonts.NOT_EMBEDDED
     assert fonts.NO_FONT in caplog.messages
 
 
 def test_without_kernel_encryption_the_replica_is_unencrypted_and_says_so(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setattr(topology, "EXT4_FEATURES", tmp_path)
     replica = topology.read_topology(LabSettings())
-    assert not replica.host("emergency-server").sealed_in and replica.warnings == [topology.NO_ENCRYPTION]
+    assert not replica.host("emergency-server").encrypted_image and replica.warnings == [topology.NO_ENCRYPTION]
 
 
 def test_a_bug_report_has_the_logs_and_no_secret(tmp_path: Path, monkeypatch) -> None:

@@ -52,18 +52,18 @@ class Pair:
         return Completed(done.returncode, done.stdout, done.stderr)
 
     def found(self) -> list[str]:
-        return registry.fault_named(NAME, self.folder).left(self)
+        return registry.fault_named(NAME, self.folder).leftovers(self)
 
 
 @pytest.fixture
 def pair(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Pair:
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
-    monkeypatch.setattr(shell, "MARKS", "marks")
+    monkeypatch.setattr(shell, "MARKER_DIRECTORY", "marks")
     monkeypatch.setattr(shell, "exists", Pair.has)
     monkeypatch.setattr(shell, "is_running", lambda lab, host: host in lab.running)
-    monkeypatch.setattr(registry, "first_process", lambda *_: os.getpid())
-    monkeypatch.setattr(registry, "find", lambda *_: "a container")
-    monkeypatch.setattr(registry, "SHOWS_SECONDS", 0)
+    monkeypatch.setattr(registry, "init_pid_of", lambda *_: os.getpid())
+    monkeypatch.setattr(registry, "find_container", lambda *_: "a container")
+    monkeypatch.setattr(registry, "CONFIRM_TIMEOUT_S", 0)
     return Pair(tmp_path)
 
 
@@ -88,19 +88,19 @@ def test_an_ineffective_fault_is_an_error_and_stays_recorded(pair: Pair, changes
     pair.write(**changes)
     with pytest.raises(StepFailed, match=error):
         registry.inject(pair, NAME, A)
-    assert registry.recorded(pair) == [(NAME, A)]
+    assert registry.recorded_faults(pair) == [(NAME, A)]
 
 
 @pytest.mark.parametrize("name", ["kill-ce00", "hang-ce01", "kill-httpserver"])
 def test_a_signal_that_reaches_no_process_is_an_error(pair: Pair, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
-    monkeypatch.setattr("lab.replica.faults.application_programs.first_process", lambda *_: 0)
+    monkeypatch.setattr("lab.replica.faults.application_programs.init_pid_of", lambda *_: 0)
     with pytest.raises(StepFailed, match=f"{name} did not take effect on appserver-1"):
         registry.inject(pair, name, "appserver-1")
 
 
 def test_a_process_that_keeps_running_fails_fault_verification(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(processes, "signal_all", lambda *_: None)
-    monkeypatch.setattr(processes, "SHOWS_SECONDS", 0)
+    monkeypatch.setattr(processes, "CONFIRM_TIMEOUT_S", 0)
     assert processes.kill([os.getpid()], "pytest") == processes.stop([os.getpid()], "pytest") == ""
 
 

@@ -11,7 +11,7 @@ import pytest
 from lab.core.errors import BadInput
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults import processes, registry
 from lab.replica.faults.fault import Replica
 
@@ -24,8 +24,8 @@ def lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Replica:
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
     monkeypatch.setattr(processes, "database_processes", lambda lab, host: [7] if host == "dbserver-a" else [])
     monkeypatch.setattr("lab.replica.faults.database.stop", lambda pids, whose: "stopped")
-    monkeypatch.setattr(registry, "first_process", lambda lab, host: RUNNING.get(host, 0))
-    monkeypatch.setattr("lab.replica.faults.power_loss.first_process", lambda lab, host: RUNNING.get(host, 0))
+    monkeypatch.setattr(registry, "init_pid_of", lambda lab, host: RUNNING.get(host, 0))
+    monkeypatch.setattr("lab.replica.faults.power_loss.init_pid_of", lambda lab, host: RUNNING.get(host, 0))
     monkeypatch.setattr(registry, "_visible", lambda lab: [])
     settings = LabSettings()
     return cast(Replica, SimpleNamespace(settings=settings, topology=read_topology(settings)))
@@ -34,25 +34,25 @@ def lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Replica:
 def test_a_database_that_is_open_elsewhere_cannot_hang_here(lab: Replica) -> None:
     with pytest.raises(BadInput, match=r"not open on dbserver-b.*Use dbserver-a"):
         registry.inject(lab, "hang-database", "dbserver-b")
-    assert registry.recorded(lab) == []
+    assert registry.recorded_faults(lab) == []
     registry.inject(lab, "hang-database", "dbserver-a")
-    assert registry.recorded(lab) == [("hang-database", "dbserver-a")]
+    assert registry.recorded_faults(lab) == [("hang-database", "dbserver-a")]
 
 
 def test_a_server_of_another_class_is_refused_with_those_that_fit(lab: Replica) -> None:
     with pytest.raises(BadInput, match="appserver-1 cannot have corrupt-disk.*Use one of array-disk-1"):
         registry.inject(lab, "corrupt-disk", "appserver-1")
-    assert registry.recorded(lab) == []
+    assert registry.recorded_faults(lab) == []
 
 
 def test_a_manually_repaired_fault_is_no_longer_active(lab: Replica) -> None:
     registry._write(lab, {("power-loss", "dbserver-a"), ("power-loss", "appserver-1")})
-    assert registry.left(lab) == ["power-loss on appserver-1"], "the other one has been switched on"
+    assert registry.leftovers(lab) == ["power-loss on appserver-1"], "the other one has been switched on"
 
 
 def test_every_fault_that_the_plan_rehearses_fits_its_servers(lab: Replica) -> None:
     classes = {"array-disk": "disk", "array-mirror": "disk", "active": "dbserver", "passive": "dbserver"}
-    for scenario in (scenario for scenario in rehearsals() if "fault" in scenario.parameters):
+    for scenario in (scenario for scenario in collect_rehearsals() if "fault" in scenario.parameters):
         fits, target = registry.fault_named(scenario.parameters["fault"]).fits, scenario.target
         known = classes.get(target) or (target in lab.topology.hosts and lab.topology.host(target).server_class)
         assert not fits or not known or known in fits, scenario.name

@@ -10,7 +10,7 @@ from testinfra.backend.base import BaseBackend
 
 from lab.core.errors import BadInput
 from lab.core.problems import Code, Problem, Severity
-from lab.plan.production import Description
+from lab.plan.production import ServerDescription
 from lab.replica.health.check import CheckFunction
 from lab.replica.health.checks import cluster, system
 from lab.replica.health.runner import CheckCase
@@ -34,7 +34,7 @@ def run(check: CheckFunction, outputs: dict[str, str | None]) -> tuple[Problem, 
         stdout = next((text for start, text in known.items() if line.startswith(start)), None)
         return SimpleNamespace(rc=int(stdout is None), stdout=stdout or "", stderr="")
 
-    description = Description(name="dbserver-a", group="dbservers", ansible_host="a", units=("*",), sudo=True)
+    description = ServerDescription(name="dbserver-a", group="dbservers", ansible_host="a", units=("*",), sudo=True)
     server = ProbedServer(description, SimpleNamespace(run=execute, backend=BaseBackend), [])
     return CheckCase(check, server, ()).run().problems
 

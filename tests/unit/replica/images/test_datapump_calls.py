@@ -10,7 +10,7 @@ import pytest
 
 from lab.core.settings import ANSIBLE, PROJECT
 from lab.services.emergency.commands import run
-from lab.services.emergency.datapump import COMPLETED, cause
+from lab.services.emergency.datapump import COMPLETED_STATUSES, error_cause
 from standin.datapump.messages import JobFailed
 from standin.datapump.parameters import parse
 
@@ -58,5 +58,8 @@ def test_no_role_or_program_has_a_logon_without_quotes() -> None:
 
 def test_the_cause_is_found_on_standard_error_behind_its_preamble() -> None:
     script = "printf '%s\n' 'ORA-31684: USER exists' 'ORA-31693: T failed' 'ORA-01653: no room' >&2; exit 5"
-    assert cause(run(["sh", "-c", script], 60, "The import failed", allowed=COMPLETED)) == "ORA-01653: no room"
-    assert cause("ORA-31684: USER exists\nJob completed with 1 error(s)") == ""
+    assert (
+        error_cause(run(["sh", "-c", script], 60, "The import failed", allowed=COMPLETED_STATUSES))
+        == "ORA-01653: no room"
+    )
+    assert error_cause("ORA-31684: USER exists\nJob completed with 1 error(s)") == ""

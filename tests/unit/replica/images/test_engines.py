@@ -74,23 +74,23 @@ def test_without_a_registry_the_build_ends_in_one_line(name, monkeypatch):
 def test_the_second_registry_is_asked_where_the_first_one_has_nothing(monkeypatch):
     first, second = engine("oracle-xe").references
     monkeypatch.setattr(oracle, "_pull", lambda reference: "" if reference == second else "not found")
-    assert oracle._obtained(engine("oracle-xe"), NoImages(), lambda _: None) == second
+    assert oracle._find_or_pull(engine("oracle-xe"), NoImages(), lambda _: None) == second
 
 
 def test_an_image_for_another_processor_is_not_pulled_and_the_one_that_fits_is_reported(monkeypatch):
     monkeypatch.setattr("lab.replica.images.engines.oracle.platform.machine", lambda: "aarch64")
     monkeypatch.setattr(oracle, "_pull", lambda reference: "")
-    assert oracle._obtained(engine("oracle-free"), NoImages(), lambda _: None)
+    assert oracle._find_or_pull(engine("oracle-free"), NoImages(), lambda _: None)
     with pytest.raises(MachineNotReady, match="for x86_64, and this machine is aarch64.*--engine oracle-free"):
-        oracle._obtained(engine("oracle-xe"), NoImages(), lambda _: None)
+        oracle._find_or_pull(engine("oracle-xe"), NoImages(), lambda _: None)
     monkeypatch.setenv("LAB_ORACLE_IMAGE", "registry.example/oracle:21")
-    assert oracle._obtained(engine("oracle-xe"), NoImages(), lambda _: None) == "registry.example/oracle:21"
+    assert oracle._find_or_pull(engine("oracle-xe"), NoImages(), lambda _: None) == "registry.example/oracle:21"
 
 
 def test_a_custom_image_is_the_only_one_requested(monkeypatch):
     monkeypatch.setenv("LAB_ORACLE_IMAGE", "registry.example/oracle:21")
     monkeypatch.setattr(oracle, "_asked", lambda reference: "not found")
-    assert oracle.obtainable(engine("oracle-xe"), NoImages()) == "registry.example/oracle:21: not found"
+    assert oracle.why_unavailable(engine("oracle-xe"), NoImages()) == "registry.example/oracle:21: not found"
 
 
 def test_a_run_on_the_stand_in_never_names_oracles_image(monkeypatch):

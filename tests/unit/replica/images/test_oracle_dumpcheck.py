@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.replica.images.engines.oracle import HERE
+from lab.replica.images.engines.oracle import IMAGE_SOURCE
 
 
 @pytest.mark.parametrize(
@@ -20,6 +20,6 @@ from lab.replica.images.engines.oracle import HERE
 def test_a_table_that_lost_rows_is_a_difference(tmp_path: Path, line: str, status: int) -> None:
     log = tmp_path / "import.log"
     log.write_text(f'. . imported "COPY"."BEDS"      5.1 KB       3 rows\n{line}\n')
-    main = runpy.run_path(str(HERE / "bin" / "lab-dumpcheck"))["main"]
+    main = runpy.run_path(str(IMAGE_SOURCE / "bin" / "lab-dumpcheck"))["main"]
     main.__globals__.update(LOG=log, count=lambda _, tables: dict.fromkeys(tables, 3))
     assert main(["remap_schema=HIS:COPY"]) == status

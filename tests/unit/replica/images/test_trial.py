@@ -14,7 +14,7 @@ from lab.cli.commands import doctor
 from lab.core.errors import BadInput, StepFailed
 from lab.replica.docker import cleanup
 from lab.replica.docker.execution import Completed
-from lab.replica.images.trial import Trial, after_a_crash, after_an_import
+from lab.replica.images.trial import EngineTrial, import_problems, recovery_problems
 from lab.replica.provision import Lab
 
 
@@ -28,44 +28,47 @@ from lab.replica.provision import Lab
     ],
 )
 def test_acknowledged_rows_must_survive_a_crash(there: set[int], following: int, problem: str) -> None:
-    result = after_a_crash([1, 2, 3], there, following)
+    result = recovery_problems([1, 2, 3], there, following)
     assert problem in "".join(result) and bool(problem) == bool(result)
 
 
 def test_a_database_that_rejects_inserts_fails() -> None:
-    assert after_a_crash([], set(), 1)
+    assert recovery_problems([], set(), 1)
 
 
 def test_an_empty_import_fails() -> None:
-    assert after_an_import({"checksums_equal": True, "different": []}) == []
-    assert "nothing was compared" in after_an_import({"checksums_equal": False, "different": []})[0]
-    assert "T: 2 rows" in after_an_import({"checksums_equal": False, "different": ["T: 2 rows exported"]})[0]
+    assert import_problems({"checksums_equal": True, "different": []}) == []
+    assert "nothing was compared" in import_problems({"checksums_equal": False, "different": []})[0]
+    assert "T: 2 rows" in import_problems({"checksums_equal": False, "different": ["T: 2 rows exported"]})[0]
 
 
 def test_timeouts_are_longer_only_where_this_machine_needs_it() -> None:
     golden = cast(Any, SimpleNamespace(topology=SimpleNamespace(settings=SimpleNamespace(engine="oracle-xe"))))
     quick = {"create": 50.0, "recover": 20.0, "stop": 5.0, "probe": 0.2}
-    assert Trial(golden, "server", quick).timeouts() == {}
+    assert EngineTrial(golden, "server", quick).timeouts() == {}
     slow = {**quick, "recover": 200.0, "probe": 1.5}
-    assert Trial(golden, "server", slow).timeouts() == {"db_engine_start_timeout": 800, "db_engine_probe_timeout": 6}
+    assert EngineTrial(golden, "server", slow).timeouts() == {
+        "db_engine_start_timeout": 800,
+        "db_engine_probe_timeout": 6,
+    }
 
 
 @pytest.fixture
-def broken(monkeypatch: pytest.MonkeyPatch) -> Trial:
+def broken(monkeypatch: pytest.MonkeyPatch) -> EngineTrial:
     """Provide a trial on a server where every command fails."""
     failed = Completed(1, "", "LRM-00108: first\nchatter\nUDE-00010: second\nbye")
     monkeypatch.setattr("lab.replica.images.trial.run_in_container", lambda *_, **__: failed)
-    return Trial(Mock(topology=Mock(settings=Mock(engine="oracle-xe"))), "server")
+    return EngineTrial(Mock(topology=Mock(settings=Mock(engine="oracle-xe"))), "server")
 
 
-def test_all_problems_are_collected_with_the_engines_own_lines(broken: Trial) -> None:
+def test_all_problems_are_collected_with_the_engines_own_lines(broken: EngineTrial) -> None:
     broken.run()
     assert [line.split(":")[0] for line in broken.problems] == ["status", "probe", "export", "recover", "stop"]
     assert all(line.endswith("(LRM-00108: first; UDE-00010: second)") for line in broken.problems)
     assert broken.skipped == ["import"]
 
 
-def test_without_a_database_nothing_else_is_tried(broken: Trial) -> None:
+def test_without_a_database_nothing_else_is_tried(broken: EngineTrial) -> None:
     cast(Mock, broken.golden).create.side_effect = StepFailed("ORA-27102: out of memory")
     broken.run()
     assert broken.problems == ["create: ORA-27102: out of memory"] and not broken.seconds and not broken.timeouts()

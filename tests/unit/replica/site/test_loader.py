@@ -17,11 +17,11 @@ from lab.cli.options import Options
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings, load, save
 from lab.core.topology import read_topology
-from lab.replica.site.dump import _opened, look_at
+from lab.replica.site.dump import _opened, validate_dump
 from lab.replica.site.loader import problems, read_site
 from lab.replica.site.operation import binds_of
 from lab.replica.site.request import read_request
-from lab.replica.site.scaffold import EXAMPLE, make_site, proposals
+from lab.replica.site.scaffold import EXAMPLE, default_answers, make_site
 from lab.verify.change import Change
 from lab.verify.pairs import ComparisonPlan
 
@@ -32,7 +32,7 @@ OWN_APPLICATION = PROJECT / "tests" / "replica" / "own_application"
 def folder(tmp_path: Path) -> Path:
     """Provide a site as `lab site new` makes it."""
     place = tmp_path / "clinic"
-    make_site(place, proposals(place))
+    make_site(place, default_answers(place))
     return place
 
 
@@ -233,8 +233,8 @@ def test_user_files_are_not_overwritten(folder: Path, capsys: pytest.CaptureFixt
 
 
 def test_a_folder_called_hospital_does_not_take_the_samples_name(tmp_path: Path) -> None:
-    assert proposals(tmp_path / "hospital")["name"] == "own-hospital"
-    assert proposals(tmp_path / "1. Klinikum (Süd)")["name"] == "klinikum-s-d"
+    assert default_answers(tmp_path / "hospital")["name"] == "own-hospital"
+    assert default_answers(tmp_path / "1. Klinikum (Süd)")["name"] == "klinikum-s-d"
 
 
 def test_the_lab_has_the_sites_values(chosen: Path) -> None:
@@ -319,10 +319,10 @@ def test_a_data_pump_file_is_for_an_engine_that_reads_it(
     dump.write_text(begins)
     dump.chmod(mode)
     if not why:
-        look_at(dump, engine)
+        validate_dump(dump, engine)
         return
     with pytest.raises(BadInput, match=why):
-        look_at(dump, engine)
+        validate_dump(dump, engine)
 
 
 def test_a_data_pump_file_that_anybody_could_read_is_encrypted_first(
@@ -333,13 +333,13 @@ def test_a_data_pump_file_that_anybody_could_read_is_encrypted_first(
     dump.write_text("STANDIN-DUMP")
     dump.chmod(0o600)
     with pytest.raises(BadInput, match=r"not known to be encrypted. .*openssl enc") as raised:
-        look_at(dump, "standin")
+        validate_dump(dump, "standin")
     with pytest.raises(BadInput, match="openssl has not encrypted it"):
-        look_at(dump.rename(tmp_path / "real.dmp.enc"), "standin")
+        validate_dump(dump.rename(tmp_path / "real.dmp.enc"), "standin")
     monkeypatch.setenv("LAB_DUMP_PASSWORD", "word")
     (tmp_path / "real.dmp").write_text("STANDIN-DUMP")
     command = raised.value.todo.removeprefix("Encrypt it: ").partition(". ")[0]
     subprocess.run(command.split(), cwd=tmp_path, check=True)
-    look_at(tmp_path / "real.dmp.enc", "standin")
+    validate_dump(tmp_path / "real.dmp.enc", "standin")
     with _opened(tmp_path / "real.dmp.enc") as (file, size):
         assert file.read() == b"STANDIN-DUMP" and size == len("STANDIN-DUMP")

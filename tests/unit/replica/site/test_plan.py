@@ -11,10 +11,10 @@ from lab.cli.options import Options
 from lab.cli.site_check import plan_problems
 from lab.core.text import Language
 from lab.plan.catalogue import read_catalogue
-from lab.plan.commands import tags_without_struck
+from lab.plan.commands import tags_without_excluded
 from lab.plan.runbook import Runbook
 from lab.rehearsal.suites.coverage import defined_coverage
-from lab.rehearsal.suites.session import rehearsals
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import EXAMPLE
 from lab.training.drills.course import drills_of
@@ -32,7 +32,7 @@ def site(tmp_path: Path) -> Path:
 
 
 def test_the_examples_plan_is_performed_and_checked_whole() -> None:
-    plan = [item for item in defined_coverage(PLAN, rehearsals(EXAMPLE)) if not item.clause.struck]
+    plan = [item for item in defined_coverage(PLAN, collect_rehearsals(EXAMPLE)) if not item.clause.struck]
     assert [item.clause.id for item in plan if not item.covered] == []
     assert "5.1-standby-C" in {item.clause.id for item in plan}
     assert list(plan_problems(EXAMPLE)) == []
@@ -40,15 +40,15 @@ def test_the_examples_plan_is_performed_and_checked_whole() -> None:
 
 def test_a_removed_step_is_neither_required_nor_run() -> None:
     before, after = (plan.procedures["3.1-one-node"] for plan in (SAMPLE, PLAN))
-    owed = [scenario.clauses for scenario in rehearsals(EXAMPLE) if "3.1-one-A" in scenario.clauses]
+    owed = [scenario.clauses for scenario in collect_rehearsals(EXAMPLE) if "3.1-one-A" in scenario.clauses]
     assert owed and all("3.1-one-F" in steps and "3.1-one-G" not in steps for steps in owed)
-    assert tags_without_struck(before) == ()
-    assert tags_without_struck(after) == ("always", "A", "B", "C", "D", "E", "F", "H")
+    assert tags_without_excluded(before) == ()
+    assert tags_without_excluded(after) == ("always", "A", "B", "C", "D", "E", "F", "H")
 
 
 def test_a_removed_procedure_is_not_rehearsed() -> None:
-    assert "3.1.2-appservers" in {scenario.procedure for scenario in rehearsals()}
-    assert "3.1.2-appservers" not in {scenario.procedure for scenario in rehearsals(EXAMPLE)}
+    assert "3.1.2-appservers" in {scenario.procedure for scenario in collect_rehearsals()}
+    assert "3.1.2-appservers" not in {scenario.procedure for scenario in collect_rehearsals(EXAMPLE)}
 
 
 def test_a_reworded_clause_keeps_its_position_and_behaviour(site: Path) -> None:

@@ -8,7 +8,7 @@ import pytest
 from lab.cli.options import Options
 from lab.core.errors import BadInput
 from lab.core.topology import read_topology
-from lab.plan.clause import Hand
+from lab.plan.clause import ManualCommand
 from lab.plan.commands import real_servers
 from lab.plan.production import EXAMPLE, read_production
 from lab.replica.site.production import production_variables
@@ -44,13 +44,15 @@ def test_numbers_that_collide_are_not_copied(tmp_path: Path) -> None:
 
 def test_a_runbook_has_the_hospitals_own_commands_and_accounts(tmp_path: Path) -> None:
     server = real_servers(edited(tmp_path, {"root: root": "root: admin"}))["appserver-1"]
-    typed = server.does(Hand((), "systemctl stop haproxy ce@00"))
+    typed = server.command_line(ManualCommand((), "systemctl stop haproxy ce@00"))
     assert typed == 'ssh -t admin@192.0.2.101 "sudo systemctl stop nginx his"'
 
 
 def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_path: Path) -> None:
     (tmp_path / ".bash_profile").write_text('expdp() { printf "%s\\n" "$@"; }')
-    typed = real_servers(EXAMPLE)["dbserver-a"].does(Hand((), """expdp userid='"/ as sysdba"' full=y""", user="oracle"))
+    typed = real_servers(EXAMPLE)["dbserver-a"].command_line(
+        ManualCommand((), """expdp userid='"/ as sysdba"' full=y""", user="oracle")
+    )
     ssh = 'ssh() { echo "$1"; shift; sh -c "$*"; }'
     output = subprocess.check_output(["bash", "-c", f"export HOME={tmp_path}; {ssh}; {typed}"], text=True).splitlines()
     assert [output[0], *output[-2:]] == ["oracle@192.0.2.11", 'userid="/ as sysdba"', "full=y"]

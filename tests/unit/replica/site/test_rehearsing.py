@@ -10,9 +10,9 @@ from lab.core.errors import BadInput
 from lab.core.text import Language
 from lab.plan.catalogue import read_catalogue
 from lab.plan.limits import Limits
-from lab.plan.paper.forms import numbers
-from lab.plan.paper.pack import duties, numbers_in, pack_pdf
-from lab.rehearsal.suites.session import rehearsals
+from lab.plan.paper.forms import serial_numbers
+from lab.plan.paper.pack import duties, pack_pdf, read_serial_numbers
+from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import EXAMPLE
 from lab.sample.site import SAMPLE
@@ -38,7 +38,7 @@ def test_manual_recovery_uses_the_plans_time_limit() -> None:
 
 
 def test_sample_specific_rehearsals_are_omitted() -> None:
-    triggers = {scenario.trigger for scenario in rehearsals(EXAMPLE)}
+    triggers = {scenario.trigger for scenario in collect_rehearsals(EXAMPLE)}
     assert "failed copies" in triggers and not triggers & {"mishaps", "full escalation", "error-ce00"}
     assert SITE.can_have("dump-damaged") and not SITE.can_have("schema-changed")
 
@@ -49,7 +49,7 @@ def test_without_an_operation_for_it_there_is_no_day_on_paper() -> None:
 
 
 def test_the_default_suite_has_the_remaining_rehearsals() -> None:
-    performed = {clause for scenario in rehearsals(EXAMPLE) if scenario.daily for clause in scenario.clauses}
+    performed = {clause for scenario in collect_rehearsals(EXAMPLE) if scenario.daily for clause in scenario.clauses}
     assert performed == {
         clause.id for clause in read_catalogue(own=EXAMPLE / "plan").clauses.values() if not clause.struck
     }
@@ -75,5 +75,5 @@ def test_the_forms_of_a_role_have_the_binds_of_its_operations() -> None:
     plan = read_catalogue(own=EXAMPLE / "plan")
     card = [clause.id for clause in duties(plan, role, SITE.forms)]
     assert {"3.3.1-B", "3.3.1-H"} <= set(card)
-    pack = numbers_in(pack_pdf(plan, role, Language.EN, hours=1, forms=SITE.forms))
-    assert pack == {"A": numbers(form, role, 1, forms=SITE.forms)}
+    pack = read_serial_numbers(pack_pdf(plan, role, Language.EN, hours=1, forms=SITE.forms))
+    assert pack == {"A": serial_numbers(form, role, 1, forms=SITE.forms)}

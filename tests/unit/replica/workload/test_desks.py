@@ -12,37 +12,39 @@ import pytest
 from lab.core.errors import BadInput
 from lab.core.wait import wait_until
 from lab.plan.areas import Area
-from lab.replica.workload.config import Notice, Orders, Pace, Page, read_orders
-from lab.replica.workload.process import Desks, DesksCrashed
+from lab.replica.workload.config import Pace, Redirect, Resume, WorkloadConfig, read_config
+from lab.replica.workload.process import Clients, ClientsCrashed
 from lab.results.history import Phase, Record, acknowledged, read_history, read_ledger
-from lab.sample.operations import EVERYBODY, OWN_TABLE, PATHS
+from lab.sample.operations import COMMON_OPERATIONS, OPERATION_TABLES, PATHS
 
 from .fake_his import FakeHis, fake_his
 
-OUTPATIENT = {operation for operation in PATHS if operation not in EVERYBODY[Area.INPATIENT]}
+OUTPATIENT = {operation for operation in PATHS if operation not in COMMON_OPERATIONS[Area.INPATIENT]}
 QUICK = Pace(visits_per_second=20, request_timeout=10, retry_after=0.05)
 IMPATIENT = replace(QUICK, request_timeout=0.3)
 LONG = 60  # seconds
 
 
-def _desks(tmp_path: Path, server: FakeHis, pace: Pace = QUICK, area: Area = Area.OUTPATIENT) -> Desks:
+def _desks(tmp_path: Path, server: FakeHis, pace: Pace = QUICK, area: Area = Area.OUTPATIENT) -> Clients:
     history, areas = str(tmp_path / "history.jsonl"), {"appserver-1": area}
-    orders = Orders({"appserver-1": server.url}, time.monotonic(), history, "t1", 1, pace, areas)
-    return Desks(orders, tmp_path / "desks.log")
+    config = WorkloadConfig({"appserver-1": server.url}, time.monotonic(), history, "t1", 1, pace, areas)
+    return Clients(config, tmp_path / "desks.log")
 
 
-def _records(desks: Desks, wanted: Callable[[Record], bool]) -> list[Record]:
-    path = Path(desks.orders.history)
+def _records(clients: Clients, wanted: Callable[[Record], bool]) -> list[Record]:
+    path = Path(clients.config.history)
     return [record for record in (read_history(path) if path.exists() else []) if wanted(record)]
 
 
 @pytest.mark.parametrize("area", Area)
 def test_patients_walk_through_every_department(tmp_path: Path, area: Area) -> None:
-    wanted = OUTPATIENT if area is Area.OUTPATIENT else set(EVERYBODY[area])
-    with fake_his() as his, _desks(tmp_path, his, area=area) as desks:
-        assert desks.expected(["appserver-1"]) == {("appserver-1", operation) for operation in EVERYBODY[area]}
+    wanted = OUTPATIENT if area is Area.OUTPATIENT else set(COMMON_OPERATIONS[area])
+    with fake_his() as his, _desks(tmp_path, his, area=area) as clients:
+        assert clients.expected(["appserver-1"]) == {
+            ("appserver-1", operation) for operation in COMMON_OPERATIONS[area]
+        }
         wait_until(
-            lambda: all(desks.acknowledged()["appserver-1", operation] >= 2 for operation in wanted),
+            lambda: all(clients.acknowledged()["appserver-1", operation] >= 2 for operation in wanted),
             LONG,
             "two patients to be served",
         )
@@ -52,20 +54,20 @@ def test_patients_walk_through_every_department(tmp_path: Path, area: Area) -> N
 
 
 def test_expected_load_follows_redirected_clients(tmp_path: Path) -> None:
-    with fake_his() as his, _desks(tmp_path, his) as desks:
-        desks.tell(Notice("appserver-1", "appserver-3", his.url))
-        assert desks.expected(["appserver-1"]) == set()
-        assert ("appserver-3", "charge") in desks.expected(["appserver-3"])
-        wait_until(lambda: desks.acknowledged()["appserver-3", "register"] >= 1, LONG, "a registration over there")
+    with fake_his() as his, _desks(tmp_path, his) as clients:
+        clients.redirect(Redirect("appserver-1", "appserver-3", his.url))
+        assert clients.expected(["appserver-1"]) == set()
+        assert ("appserver-3", "charge") in clients.expected(["appserver-3"])
+        wait_until(lambda: clients.acknowledged()["appserver-3", "register"] >= 1, LONG, "a registration over there")
 
 
 def test_every_operation_has_an_area_a_path_and_a_table() -> None:
-    assert set(PATHS) == set(OWN_TABLE) == OUTPATIENT | set(EVERYBODY[Area.INPATIENT])
+    assert set(PATHS) == set(OPERATION_TABLES) == OUTPATIENT | set(COMMON_OPERATIONS[Area.INPATIENT])
 
 
 def test_every_request_has_an_outcome_after_clients_stop(tmp_path: Path) -> None:
-    with fake_his() as his, _desks(tmp_path, his) as desks:
-        wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 5, LONG, "five registrations")
+    with fake_his() as his, _desks(tmp_path, his) as clients:
+        wait_until(lambda: clients.acknowledged()["appserver-1", "register"] >= 5, LONG, "five registrations")
     records = read_history(tmp_path / "history.jsonl")
     sent = {(r.key, r.attempt) for r in records if r.phase is Phase.INVOKE}
     assert sent == {(r.key, r.attempt) for r in records if r.phase is not Phase.INVOKE}
@@ -73,13 +75,13 @@ def test_every_request_has_an_outcome_after_clients_stop(tmp_path: Path) -> None
 
 def test_paused_clients_resume_in_the_next_ledger(tmp_path: Path) -> None:
     crowded = replace(QUICK, visits_per_second=200)  # so that there is always a line
-    with fake_his() as his, _desks(tmp_path, his, crowded) as desks:
-        wait_until(lambda: desks.acknowledged()["appserver-1", "charge"] >= 3, 60, "three charges")
-        desks.rest()
+    with fake_his() as his, _desks(tmp_path, his, crowded) as clients:
+        wait_until(lambda: clients.acknowledged()["appserver-1", "charge"] >= 3, 60, "three charges")
+        clients.rest()
         done, whole = len(his.rows), (tmp_path / "history.jsonl").read_bytes()
         assert {record.key for record in acknowledged(read_history(tmp_path / "history.jsonl"))} == set(his.rows)
-        desks.go_on(Page(str(tmp_path / "next.jsonl"), time.monotonic() - 3600, "t2"))
-        wait_until(lambda: _records(desks, lambda r: r.phase is Phase.OK and r.key[:2] == "t2"), 60, "a newcomer")
+        clients.resume(Resume(str(tmp_path / "next.jsonl"), time.monotonic() - 3600, "t2"))
+        wait_until(lambda: _records(clients, lambda r: r.phase is Phase.OK and r.key[:2] == "t2"), 60, "a newcomer")
     assert (tmp_path / "history.jsonl").read_bytes() == whole
     later = acknowledged(read_history(tmp_path / "next.jsonl"))
     assert len(later) == len(his.rows) - done and later[0].time > 3600, "it has a clock of its own"
@@ -89,13 +91,13 @@ def test_paused_clients_resume_in_the_next_ledger(tmp_path: Path) -> None:
 def test_reseeded_clients_send_the_same_patients_regardless_of_history(tmp_path: Path) -> None:
     def sent_after(served: int) -> set[str]:
         (folder := tmp_path / str(served)).mkdir()
-        with fake_his() as his, _desks(folder, his) as desks:
-            wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= served, LONG, "registrations")
-            desks.rest()
-            desks.go_on(Page(str(folder / "next.jsonl"), time.monotonic(), "t2", seed=2))
-            wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 12, LONG, "twelve more")
+        with fake_his() as his, _desks(folder, his) as clients:
+            wait_until(lambda: clients.acknowledged()["appserver-1", "register"] >= served, LONG, "registrations")
+            clients.rest()
+            clients.resume(Resume(str(folder / "next.jsonl"), time.monotonic(), "t2", seed=2))
+            wait_until(lambda: clients.acknowledged()["appserver-1", "register"] >= 12, LONG, "twelve more")
         return {
-            str(record.request) for record in _records(desks, lambda r: r.operation == "register" and bool(r.request))
+            str(record.request) for record in _records(clients, lambda r: r.operation == "register" and bool(r.request))
         }
 
     named = {request for request in sent_after(1) & sent_after(20) if "name" in request}
@@ -103,41 +105,43 @@ def test_reseeded_clients_send_the_same_patients_regardless_of_history(tmp_path:
 
 
 def test_a_503_is_certainly_not_done_and_sent_again_with_the_same_key(tmp_path: Path) -> None:
-    with fake_his() as his, _desks(tmp_path, his) as desks:
+    with fake_his() as his, _desks(tmp_path, his) as clients:
         his.mode = "503"
-        failed = wait_until(lambda: _records(desks, lambda r: r.phase is Phase.FAIL), LONG, "a refusal")
+        failed = wait_until(lambda: _records(clients, lambda r: r.phase is Phase.FAIL), LONG, "a refusal")
         his.mode = "ok"
         key = failed[0].key
-        again = wait_until(lambda: _records(desks, lambda r: r.key == key and r.phase is Phase.OK), LONG, "the retry")
+        again = wait_until(lambda: _records(clients, lambda r: r.key == key and r.phase is Phase.OK), LONG, "the retry")
     assert (failed[0].error or "").startswith("503") and again[0].attempt > 1
 
 
 def test_no_response_is_unknown_until_the_retry_confirms_it(tmp_path: Path) -> None:
-    with fake_his() as his, _desks(tmp_path, his, IMPATIENT) as desks:
+    with fake_his() as his, _desks(tmp_path, his, IMPATIENT) as clients:
         his.mode = "silent"
-        unknown = wait_until(lambda: _records(desks, lambda r: r.phase is Phase.INFO), LONG, "a time-out")
+        unknown = wait_until(lambda: _records(clients, lambda r: r.phase is Phase.INFO), LONG, "a time-out")
         his.mode = "ok"
         key = unknown[0].key
-        learnt = wait_until(lambda: _records(desks, lambda r: r.key == key and r.phase is Phase.OK), LONG, "the retry")
+        learnt = wait_until(
+            lambda: _records(clients, lambda r: r.key == key and r.phase is Phase.OK), LONG, "the retry"
+        )
     assert (unknown[0].error or "").startswith("timeout")
     assert learnt[0].response is not None and learnt[0].response["replayed"] is True
 
 
 def test_a_rule_of_business_is_never_tried_again(tmp_path: Path) -> None:
-    with fake_his() as his, _desks(tmp_path, his) as desks:
+    with fake_his() as his, _desks(tmp_path, his) as clients:
         his.mode = "409"
-        refused = wait_until(lambda: _records(desks, lambda r: r.phase is Phase.FAIL), LONG, "a refusal")
+        refused = wait_until(lambda: _records(clients, lambda r: r.phase is Phase.FAIL), LONG, "a refusal")
     key = refused[0].key
     assert len([r for r in read_history(tmp_path / "history.jsonl") if r.key == key]) == 2
 
 
 def test_a_server_that_is_gone_gives_certain_failures(tmp_path: Path) -> None:
-    with fake_his() as his, _desks(tmp_path, his) as desks:
-        wait_until(lambda: desks.acknowledged()["appserver-1", "register"] >= 1, LONG, "one registration")
+    with fake_his() as his, _desks(tmp_path, his) as clients:
+        wait_until(lambda: clients.acknowledged()["appserver-1", "register"] >= 1, LONG, "one registration")
         his.shutdown()
         his.server_close()
         outcome = wait_until(
-            lambda: _records(desks, lambda r: "ConnectError" in (r.error or "")), LONG, "a refused connection"
+            lambda: _records(clients, lambda r: "ConnectError" in (r.error or "")), LONG, "a refused connection"
         )
     assert outcome[0].phase is Phase.FAIL
 
@@ -145,18 +149,18 @@ def test_a_server_that_is_gone_gives_certain_failures(tmp_path: Path) -> None:
 def test_clients_killed_by_a_signal_report_the_signal(tmp_path: Path) -> None:
     with fake_his() as his:
         url_of_nothing = his.url
-    orders = Orders({"appserver-1": url_of_nothing}, time.monotonic(), str(tmp_path / "h.jsonl"))
-    with Desks(orders, tmp_path / "desks.log") as desks:
-        assert desks._process is not None
-        desks._process.kill()
-        desks._process.wait()
-        with pytest.raises(DesksCrashed, match="SIGKILL"):
-            desks.acknowledged()
+    config = WorkloadConfig({"appserver-1": url_of_nothing}, time.monotonic(), str(tmp_path / "h.jsonl"))
+    with Clients(config, tmp_path / "desks.log") as clients:
+        assert clients._process is not None
+        clients._process.kill()
+        clients._process.wait()
+        with pytest.raises(ClientsCrashed, match="SIGKILL"):
+            clients.acknowledged()
 
 
 def test_workload_config_survives_serialization() -> None:
-    orders = Orders({"appserver-1": "http://127.0.0.1:1"}, 12.5, "/tmp/h", "r", 7, QUICK)
-    assert read_orders(orders.as_json()) == orders
+    config = WorkloadConfig({"appserver-1": "http://127.0.0.1:1"}, 12.5, "/tmp/h", "r", 7, QUICK)
+    assert read_config(config.as_json()) == config
 
 
 def test_a_zero_pace_is_refused() -> None:
@@ -170,7 +174,7 @@ def test_lookups_are_repeated_and_recorded_apart_from_business(tmp_path: Path) -
         return [request["path"] for request in requests if request.get("view") == "record"]
 
     with fake_his() as his:
-        desks = _desks(tmp_path, his)
-        with replace(desks, orders=replace(desks.orders, probed=True)):
+        clients = _desks(tmp_path, his)
+        with replace(clients, config=replace(clients.config, probed=True)):
             wait_until(lambda: len(set(sent := paths())) < len(sent), LONG, "a repeated lookup")
     assert {record.operation for record in read_history(tmp_path / "history.jsonl")} <= OUTPATIENT

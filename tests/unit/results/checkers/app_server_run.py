@@ -7,17 +7,17 @@ from dataclasses import replace
 from functools import cache
 
 from lab.results.history import Phase
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
 
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 PASS, FAIL, UNKNOWN = Outcome.PASS, Outcome.FAIL, Outcome.UNKNOWN
 NOTICE_AT = 20.0
 
 
 @cache
-def told_run() -> Evidence:
+def told_run() -> RunData:
     """Build the passing run in which appserver-1's clients move to appserver-2 at 20 s."""
     run = sound_run()
     records = [
@@ -31,31 +31,31 @@ def told_run() -> Evidence:
     return replace(run, history=tuple(records), timeline=(*run.timeline, notice))
 
 
-def deaf_desk(run: Evidence) -> Evidence:
+def deaf_desk(run: RunData) -> RunData:
     """Make one client ignore the redirection."""
     stays = "appserver-1 desk-charge"
     return replace(run, history=tuple(replace(r, server="appserver-1") if r.desk == stays else r for r in run.history))
 
 
-def late_desks(run: Evidence) -> Evidence:
+def late_desks(run: RunData) -> RunData:
     """Delay every client's move by 20 s."""
     return replace(run, history=tuple(r for r in run.history if not NOTICE_AT < r.time < NOTICE_AT + 20))
 
 
-def deserted_desk(run: Evidence) -> Evidence:
+def deserted_desk(run: RunData) -> RunData:
     """Leave one client without further patients."""
     idle_client = "appserver-1 desk-charge"
     return replace(run, history=tuple(r for r in run.history if r.desk != idle_client or r.time < NOTICE_AT))
 
 
-def last_patient(run: Evidence) -> Evidence:
+def last_patient(run: RunData) -> RunData:
     """Let the old server answer a client's last request just after the redirection."""
     asked = next(r for r in run.history if r.desk == "appserver-1 desk-charge" and r.phase is Phase.INVOKE)
     last = replace(asked, time=NOTICE_AT - 0.1), replace(asked, time=NOTICE_AT + 0.1, phase=Phase.OK)
     return replace(run, history=tuple(sorted((*deserted_desk(run).history, *last), key=lambda r: r.time)))
 
 
-def moved_back(run: Evidence) -> Evidence:
+def moved_back(run: RunData) -> RunData:
     """Redirect the clients back after ten seconds."""
     back = NOTICE_AT + 10
     notice = replace(run.timeline[-1], time=back, name="back", detail={"desks_of": "appserver-1", "to": "appserver-1"})
@@ -63,14 +63,14 @@ def moved_back(run: Evidence) -> Evidence:
     return replace(run, history=tuple(home), timeline=(*run.timeline, notice))
 
 
-def moved_back_unseen(run: Evidence) -> Evidence:
+def moved_back_unseen(run: RunData) -> RunData:
     """Redirect the clients back, with one of them idle in between."""
     idle_client = "appserver-1 desk-charge"
     meanwhile = [r for r in run.history if r.desk != idle_client or not NOTICE_AT < r.time < NOTICE_AT + 10.2]
     return moved_back(replace(run, history=tuple(meanwhile)))
 
 
-def unserved_until_moved_back(run: Evidence) -> Evidence:
+def unserved_until_moved_back(run: RunData) -> RunData:
     """The new server lets every request of one desk time out."""
     back = moved_back(run)
     stuck = [
@@ -80,19 +80,19 @@ def unserved_until_moved_back(run: Evidence) -> Evidence:
     return replace(back, history=tuple(in_vain))
 
 
-def unserved_for_too_long(run: Evidence) -> Evidence:
+def unserved_for_too_long(run: RunData) -> RunData:
     return replace(unserved_until_moved_back(run), limits=replace(run.limits, move_s=8.0))
 
 
-def no_notice(run: Evidence) -> Evidence:
+def no_notice(run: RunData) -> RunData:
     return replace(run, timeline=tuple(mark for mark in run.timeline if mark.kind != "address_change"))
 
 
-def no_desks(run: Evidence) -> Evidence:
+def no_desks(run: RunData) -> RunData:
     return replace(run, history=tuple(r for r in run.history if not r.desk.startswith("appserver-1")))
 
 
-def slow(run: Evidence) -> Evidence:
+def slow(run: RunData) -> RunData:
     """Every answer of the 10 s after the fault comes 2 s later."""
     late = [
         replace(r, time=r.time + 2) if r.phase is Phase.OK and FAULT_AT < r.time < FAULT_AT + 10 else r
@@ -101,7 +101,7 @@ def slow(run: Evidence) -> Evidence:
     return replace(run, history=tuple(sorted(late, key=lambda record: record.time)))
 
 
-def one_waits(run: Evidence) -> Evidence:
+def one_waits(run: RunData) -> RunData:
     """One of few answers after the fault comes 0.9 s later, which is less than may be added."""
     few = [r for r in run.history if r.desk.startswith("appserver-1")]
     late = next(r for r in few if r.phase is Phase.OK and r.time > FAULT_AT + 1)
@@ -109,7 +109,7 @@ def one_waits(run: Evidence) -> Evidence:
     return replace(run, history=tuple(sorted(later, key=lambda record: record.time)))
 
 
-def nothing_before(run: Evidence) -> Evidence:
+def nothing_before(run: RunData) -> RunData:
     return replace(run, history=tuple(r for r in run.history if r.time > FAULT_AT))
 
 

@@ -7,11 +7,11 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.sound_run import END, FAULT_AT, compared, sound_run
 
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
 PATHS = {"one": "active", "two": "ready", "three": "standby", "four": "standby"}
 WHOLE: dict[str, Any] = {
@@ -25,7 +25,7 @@ NOTICED = {**WHOLE, "concerns": ["array: disk 1 is failed"]}
 
 
 @cache
-def sound_array_run() -> Evidence:
+def sound_array_run() -> RunData:
     """Return the passing run with a disk that failed, was replaced and rebuilt."""
     run = sound_run()
     looks = (

@@ -8,23 +8,23 @@ from functools import cache
 from typing import Any
 
 from lab.results.history import Phase, Record
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Outcome
 from lab.sample.sheets import (
     DutyNotice,
     Invoice,
-    PaperDay,
+    OrderSheet,
     PaperExamination,
+    PaperRecords,
     PaperSettlement,
     PharmacyVisit,
     RecordCard,
     RecordNumber,
-    Script,
-    Slip,
+    RegistrationSlip,
 )
 from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
 
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
 CHARGED_AT = FAULT_AT + 20
 
@@ -48,11 +48,11 @@ SHIFT = {
     "record": "shift", "pc": "PC001", "shift": 1, "closed_at": "2026-11-23T02:00:00Z", "difference": "0.00",
     "cash_before": "300.00",
 }  # fmt: skip
-STAMPED = Script("C1", printed=False, stamped=True, card_no="K1", written_at=31.0)
-DAY = PaperDay(
+STAMPED = OrderSheet("C1", printed=False, stamped=True, card_no="K1", written_at=31.0)
+DAY = PaperRecords(
     began=30.0,
     ended=40.0,
-    slips=(Slip("G1", "K1", 30.5),),
+    slips=(RegistrationSlip("G1", "K1", 30.5),),
     visits=(PharmacyVisit(33.0, STAMPED, Invoice(901, True), "dispensed"),),
     examinations=(PaperExamination(34.0, "laboratory", STAMPED, Invoice(902, True), "done", "K1"),),
     records=(RecordNumber("B1", 31.0, 41.0),),
@@ -69,7 +69,7 @@ DAY = PaperDay(
 
 
 @cache
-def sound_desktop_run() -> Evidence:
+def sound_desktop_run() -> RunData:
     """Return the passing run with a decision, two charges on a PC, and a day's paper."""
     run = sound_run()
     records = [
@@ -89,7 +89,7 @@ def sound_desktop_run() -> Evidence:
     return replace(run, history=history, timeline=(*run.timeline, decision, mended), final=final)
 
 
-def used_on_paper(run: Evidence) -> Evidence:
+def used_on_paper(run: RunData) -> RunData:
     """Repair the system later, and let it serve clients during the paper period."""
     return replace(run, timeline=tuple(m for m in run.timeline if m.kind != "heal" or m.time != DAY.began))
 
@@ -97,7 +97,7 @@ def used_on_paper(run: Evidence) -> Evidence:
 def desktop(record: str, **values: Any) -> Spoil:
     """Change the first row of a kind."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         rows = [dict(row) for row in run.rows("desktop")]
         next(row for row in rows if row["record"] == record).update(values)
         return replace(run, final={**(run.final or {}), "desktop": tuple(rows)})
@@ -108,7 +108,7 @@ def desktop(record: str, **values: Any) -> Spoil:
 def table(name: str, rows: tuple[dict[str, Any], ...] | None) -> Spoil:
     """Replace a table of the final reads; None: take it away."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         others = {key: value for key, value in (run.final or {}).items() if key != name}
         return replace(run, final=others if rows is None else {**others, name: rows})
 
@@ -123,7 +123,7 @@ def paper(**values: Any) -> Spoil:
 def decision(**values: Any) -> Spoil:
     """Change the decision's detail; none: take it away."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         kept = [mark for mark in run.timeline if mark.kind != "decision"]
         (decision,) = (mark for mark in run.timeline if mark.kind == "decision")
         time = values.pop("time", decision.time)
@@ -137,7 +137,7 @@ def decision(**values: Any) -> Spoil:
     return spoil
 
 
-def no_pc_charges(run: Evidence) -> Evidence:
+def no_pc_charges(run: RunData) -> RunData:
     return replace(run, history=tuple(r for r in run.history if not r.server.startswith("PC")))
 
 

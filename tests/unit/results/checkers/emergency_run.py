@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, rows_before
+from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, rows_before_merge
 from lab.results.checkers.procedure import (
     AGAIN,
     BROKEN_OFF,
@@ -18,12 +18,12 @@ from lab.results.checkers.procedure import (
     REQUIRED_MISHAPS,
 )
 from lab.results.history import Phase, Record
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.books_of_the_day import reckoned_takings, taken
 from tests.unit.results.checkers.sound_run import FAULT_AT, RUN, limits, sound_run, visit
 
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
 DECIDED_AT, OPENED_AT = FAULT_AT + 6, FAULT_AT + 15
 NUMBER = 100_901
@@ -90,7 +90,7 @@ def _attempted(name: str, time: int) -> Mark:
 
 
 @cache
-def sound_emergency_run() -> Evidence:
+def sound_emergency_run() -> RunData:
     """Return the passing run with a night before the fault, and one visit on the emergency system that was merged."""
     run = sound_run()
     own = [
@@ -118,7 +118,7 @@ def sound_emergency_run() -> Evidence:
     for table in ("invoices", "refunds"):
         final[table] = tuple(taken(row, late) for row in final.get(table, ()))
     final["emergency"] = (*DAY, reckoned_takings(final))
-    final[MAIN_BEFORE_MERGE] = tuple(rows_before(final))
+    final[MAIN_BEFORE_MERGE] = tuple(rows_before_merge(final))
     decision = {"who": "Zhao", "silent_s": 5.5, "copy_age_s": 30.0}
     timeline = (
         *run.timeline,
@@ -132,7 +132,7 @@ def sound_emergency_run() -> Evidence:
 def day(record: str, **changed: Any) -> Spoil:
     """Change one record of the emergency run."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         rows = tuple({**row, **changed} if row["record"] == record else row for row in run.rows("emergency"))
         return replace(run, final={**(run.final or {}), "emergency": rows})
 
@@ -142,7 +142,7 @@ def day(record: str, **changed: Any) -> Spoil:
 def without_record(record: str) -> Spoil:
     """Remove one record of the emergency run."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         rows = tuple(row for row in run.rows("emergency") if row["record"] != record)
         return replace(run, final={**(run.final or {}), "emergency": rows})
 
@@ -152,7 +152,7 @@ def without_record(record: str) -> Spoil:
 def merged_row(table: str, **changed: Any) -> Spoil:
     """Change a table's merged row; `gone` removes it and `twice` duplicates it."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         rows = list(run.rows(table))
         last = rows.pop()
         if "twice" in changed:
@@ -164,20 +164,20 @@ def merged_row(table: str, **changed: Any) -> Spoil:
     return spoil
 
 
-def foreign_mark(run: Evidence) -> Evidence:
+def foreign_mark(run: RunData) -> RunData:
     """Put the emergency mark on a row of the main system."""
     first, *others = run.rows("registrations")
     return replace(run, final={**(run.final or {}), "registrations": ({**first, "source": EMERGENCY_SOURCE}, *others)})
 
 
-def earlier_mark(run: Evidence) -> Evidence:
+def earlier_mark(run: RunData) -> RunData:
     """Mark a row of the main system as merged on an earlier day."""
     row = {"record": "before", "marked_before": [run.rows("registrations")[0]["op_key"]]}
     spoiled = foreign_mark(run)
     return replace(spoiled, final={**(spoiled.final or {}), "emergency": (*spoiled.rows("emergency"), row)})
 
 
-def without_visit(run: Evidence) -> Evidence:
+def without_visit(run: RunData) -> RunData:
     """Nothing was acknowledged by the emergency system."""
     return replace(run, history=tuple(record for record in run.history if record.server != EMERGENCY_SERVER))
 
@@ -185,7 +185,7 @@ def without_visit(run: Evidence) -> Evidence:
 def decision(time: float | None = DECIDED_AT, **detail: Any) -> Spoil:
     """Change the emergency declaration; without a time, remove it."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         others = [mark for mark in run.timeline if mark.kind != "decision"]
         old = run.marks("decision")[0]
         new = [] if time is None else [replace(old, time=time, detail={**old.detail, **detail})]
@@ -222,7 +222,7 @@ def bad_night(time: float = 1.0, **changed: Any) -> Mark:
     return Mark(time, "night", "disturbed", until=time + 3, detail={**BAD, **changed})
 
 
-def second_charge(run: Evidence) -> Evidence:
+def second_charge(run: RunData) -> RunData:
     """Another cashier charges on the emergency system."""
     answer = {"invoice_no": 5, "cashier_id": 8, "total": "1.00", "patient_share": "1.00"}
     record = Record(OPENED_AT + 3, Phase.OK, "desk", "charge", "other", 1, EMERGENCY_SERVER, response=answer)
@@ -232,7 +232,7 @@ def second_charge(run: Evidence) -> Evidence:
 def attempt(name: str, *, gone: bool = False, **changed: Any) -> Spoil:
     """Change or remove the attempts with this name."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         others = [mark for mark in run.timeline if mark.kind != "attempt" or not mark.name.startswith(name)]
         mine = [mark for mark in run.marks("attempt") if mark.name.startswith(name) and not gone]
         return replace(run, timeline=(*others, *(replace(m, detail={**m.detail, **changed}) for m in mine)))

@@ -8,18 +8,18 @@ from functools import cache
 from typing import Any
 
 from lab.results.checkers.procedure import SIGNED_PHASES, phases_of
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.sound_run import FAULT_AT, limits, owing, sound_run
 
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
 CHANGES = ("3 to 2", "2 to 1", "1 to 2", "2 to 3")
 NESTED = ("3.2.1-F", "3.2.1-G", "3.3.1-A", "3.3.1-B")
 
 
 @cache
-def sound_escalation() -> Evidence:
+def sound_escalation() -> RunData:
     """Return the passing run with four changes of level, each phase a second long, and two procedures inside."""
     marks, time = list[Mark](), FAULT_AT
     for change in CHANGES:
@@ -38,7 +38,7 @@ def sound_escalation() -> Evidence:
 def phase(change: str, name: str, **values: Any) -> Spoil:
     """Change one phase's detail, or its `until`; none: take it away."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         def changed(mark: Mark) -> Mark | None:
             if mark.kind != "phase" or mark.name != name or mark.detail["change"] != change:
                 return mark
@@ -56,7 +56,7 @@ def phase(change: str, name: str, **values: Any) -> Spoil:
 def later(clause: str, seconds: float) -> Spoil:
     """Move a step on the timeline; it keeps its length."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         moved = [
             replace(m, time=m.time + seconds, until=m.end + seconds) if m.clause == clause else m for m in run.timeline
         ]

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cache
 
-from lab.results.checkers.exercise_timeline import Afternoon
-from lab.results.run_data import Evidence, Mark
+from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.escalation_run import Spoil
 from tests.unit.results.checkers.sound_run import limits, sound_run
@@ -52,13 +52,13 @@ def marks(key: str = "entry", pace: float = 1.0) -> list[Mark]:
 
 
 def phase_marks(told: list[Mark]) -> list[Mark]:
-    afternoon, detail = Afternoon(told, SETTING), {"who": "王院长", "evidence": "修不好"}
+    afternoon, detail = ExerciseTimeline(told, SETTING), {"who": "王院长", "evidence": "修不好"}
     spans = ((change, span) for change in CHANGES for span in afternoon.phases(change))
     return [Mark(span.begin, "phase", span.name, "", span.end, {"change": change, **detail}) for change, span in spans]
 
 
 @cache
-def sound_exercise() -> Evidence:
+def sound_exercise() -> RunData:
     run = sound_run()
     told = marks(run.rows("operations")[0]["op_key"])
     return replace(

@@ -9,18 +9,18 @@ from functools import cache
 
 from lab.replica.site.site import DATABASE
 from lab.results.history import acknowledged
-from lab.results.run_data import Evidence, Row
+from lab.results.run_data import Row, RunData
 from lab.results.verdict import Outcome
 from tests.mutants.mutations import with_state
 from tests.unit.results.checkers.sound_run import END, RUN, sound_run
 
 FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
 OPERATIONS = {"register": "hire", "prescribe": "transfer"}
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 
 
 @cache
-def sound_own_run() -> Evidence:
+def sound_own_run() -> RunData:
     """Build a passing run of a custom site."""
     run = sound_run()
     history = tuple(

@@ -11,7 +11,7 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
-from lab.results.run_data import Evidence, load_evidence
+from lab.results.run_data import RunData, load_run_data
 
 
 def unpack(name: str, folder: Path) -> Path:
@@ -27,7 +27,7 @@ def unpack(name: str, folder: Path) -> Path:
 
 
 @cache
-def recorded(name: str = "takeover") -> Evidence:
+def recorded(name: str = "takeover") -> RunData:
     """Load the data of a recorded run."""
     with tempfile.TemporaryDirectory() as folder:
-        return load_evidence(unpack(name, Path(folder)))
+        return load_run_data(unpack(name, Path(folder)))

@@ -8,10 +8,10 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from lab.plan.limits import Limits, Takeover
+from lab.plan.limits import FailoverRule, Limits
 from lab.results.history import Phase, Record
-from lab.results.run_data import Evidence, Mark, Sample
-from lab.sample.operations import OWN_TABLE
+from lab.results.run_data import Mark, RunData, Sample
+from lab.sample.operations import OPERATION_TABLES
 
 LINES = ("prescription_lines", "charges", "dispensing_lines", "return_lines", "stock_movements")
 SERVERS = ("appserver-1", "appserver-2")
@@ -23,8 +23,8 @@ WHOLE_BACKUP = {
     "tables": 24, "rows_exported": 5120, "rows_restored": 5120, "checksums_equal": True, "counted": 24, "missing": [],
 }  # fmt: skip
 PIECE = {"drug_id": 5, "quantity": 1}
-LIMITS = Limits(takeover=Takeover.REQUIRED)
-OWED = {"procedure": STEPS, "backup": "3.1-one-A"}
+LIMITS = Limits(takeover=FailoverRule.REQUIRED)
+REQUIRED_STEPS = {"procedure": STEPS, "backup": "3.1-one-A"}
 
 
 def visit(number: int, start: float, server: str) -> list[Record]:
@@ -108,7 +108,7 @@ def starts() -> list[tuple[int, float, str]]:
 
 def final(records: Sequence[Record]) -> dict[str, tuple[dict[str, Any], ...]]:
     """Return the database that these acknowledgements leave behind."""
-    tables: dict[str, list[dict[str, Any]]] = {name: [] for name in (*OWN_TABLE.values(), *LINES, "operations")}
+    tables: dict[str, list[dict[str, Any]]] = {name: [] for name in (*OPERATION_TABLES.values(), *LINES, "operations")}
     back = {str((r.response or {}).get("invoice_no")) for r in records if r.operation == "refund"}
     for record in records:
         if record.phase is Phase.OK:
@@ -130,7 +130,7 @@ def _rows(record: Record) -> list[tuple[str, dict[str, Any]]]:
         answer["cashier"] = answer["cashier_id"]
     if record.operation == "admit":
         answer["status"] = "DISCHARGED"
-    return [(OWN_TABLE[record.operation], answer), *_lines(record.operation, answer)]
+    return [(OPERATION_TABLES[record.operation], answer), *_lines(record.operation, answer)]
 
 
 def _lines(operation: str, answer: dict[str, Any]) -> list[tuple[str, dict[str, Any]]]:
@@ -183,14 +183,14 @@ def timeline() -> tuple[Mark, ...]:
         detail: dict[str, Any] = {"status": "ok", "who": "system-administrator", "human": clause in PERSONS}
         if clause in PERSONS:
             detail["answered_by"] = "simulated engineer"
-        if clause == OWED["backup"]:
+        if clause == REQUIRED_STEPS["backup"]:
             detail["backup"] = WHOLE_BACKUP
         marks.append(Mark(20.0 + 4 * number, "step", f"Step {clause[-1]}", clause, 23.0 + 4 * number, detail))
     return tuple(sorted(marks, key=lambda mark: mark.time))
 
 
 @cache
-def sound_run() -> Evidence:
+def sound_run() -> RunData:
     """Return the passing run: dbserver-a loses power at 10 s, dbserver-b serves from 14.5 s, nothing is lost."""
     good = history(starts())
     noise = random.Random(1)
@@ -212,23 +212,23 @@ def sound_run() -> Evidence:
         "seed": 7,
         "versions": {"lab": "0.1.0", "pacemaker": "2.1.5"},
         "limits": LIMITS.as_dict(),
-        "owed": OWED,
+        "owed": REQUIRED_STEPS,
     }
     records = tuple(sorted((*good, *down), key=lambda record: record.time))
-    return Evidence(run, LIMITS, records, timeline(), samples(), final(good), len(records))
+    return RunData(run, LIMITS, records, timeline(), samples(), final(good), len(records))
 
 
-def limits(**values: Any) -> Callable[[Evidence], Evidence]:
+def limits(**values: Any) -> Callable[[RunData], RunData]:
     """Return a function that gives a run other limits."""
     return lambda run: replace(run, limits=replace(run.limits, **values))
 
 
-def owing(**steps: Any) -> Callable[[Evidence], Evidence]:
+def owing(**steps: Any) -> Callable[[RunData], RunData]:
     """Return a function that gives a run other required steps."""
-    return lambda run: replace(run, run={**run.run, "owed": {**run.owed._asdict(), **steps}})
+    return lambda run: replace(run, run={**run.run, "owed": {**run.required_steps._asdict(), **steps}})
 
 
-def compared(run: Evidence, *kinds: str) -> Evidence:
+def compared(run: RunData, *kinds: str) -> RunData:
     """Add comparisons that found copies of these kinds equal to their sources."""
     detail = {"compared": 100, "in_flux": 0, "seconds": 0.1, "differences": []}
     marks = (Mark(1.0, "comparison", kind, detail={"copy": kind, **detail}) for kind in kinds)

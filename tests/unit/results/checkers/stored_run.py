@@ -7,25 +7,25 @@ from dataclasses import replace
 from lab.results import store
 from lab.results.checkers.judge import judge
 from lab.results.history import HistoryWriter
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from tests.unit.results.checkers.sound_run import sound_run
 
 
-def write(evidence: Evidence) -> store.RunFolder:
+def write(run_data: RunData) -> store.RunFolder:
     """Write an unjudged run under LAB_RUNS and return its folder."""
-    folder = store.new_run(**{name: value for name, value in evidence.run.items() if name in KEPT})
-    folder.update(started=evidence.run["started"])
+    folder = store.new_run(**{name: value for name, value in run_data.run.items() if name in KEPT})
+    folder.update(started=run_data.run["started"])
     ledger = HistoryWriter(folder.history)
-    for record in evidence.history:
+    for record in run_data.history:
         ledger.append(record)
     ledger.close()
-    for mark in evidence.timeline:
+    for mark in run_data.timeline:
         folder.mark(mark)
-    for sample in evidence.samples:
+    for sample in run_data.samples:
         folder.sample(sample)
-    folder.final(evidence.final or {})
-    if evidence.state:
-        folder.write("state.json", evidence.state)
+    folder.final(run_data.final or {})
+    if run_data.state:
+        folder.write("state.json", run_data.state)
     return folder
 
 

@@ -7,7 +7,7 @@ from decimal import Decimal
 from typing import Any
 
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.emergency_run import FAIL, UNKNOWN, Spoil, day, foreign_mark, without_record
 
@@ -15,7 +15,7 @@ from tests.unit.results.checkers.emergency_run import FAIL, UNKNOWN, Spoil, day,
 def reckoned(period: str, by: str) -> Spoil:
     """Change one cashier's takings for a period."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         (takings,) = (row for row in run.rows("emergency") if row["record"] == "takings")
         name, own = next(iter(takings["cashiers"].items()))
         return day("takings", cashiers={**takings["cashiers"], name: {**own, period: by}})(run)
@@ -23,7 +23,7 @@ def reckoned(period: str, by: str) -> Spoil:
     return spoil
 
 
-def late_invoice(run: Evidence) -> Evidence:
+def late_invoice(run: RunData) -> RunData:
     """Redate an invoice from before the outage to after it, in both the rows and the totals."""
     first, *others = run.rows("invoices")
     moved = {**first, "taken_at": "2026-11-23 09:45:00.000000"}
@@ -39,7 +39,7 @@ def late_invoice(run: Evidence) -> Evidence:
 def main_row(table: str, **changed: Any) -> Spoil:
     """Change the first final row of a table of the main system; `gone` removes it."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         first, *others = run.rows(table)
         rows = tuple(others) if "gone" in changed else ({**first, **changed}, *others)
         return replace(run, final={**(run.final or {}), table: rows})
@@ -47,7 +47,7 @@ def main_row(table: str, **changed: Any) -> Spoil:
     return spoil
 
 
-def nobody_looked(run: Evidence) -> Evidence:
+def nobody_looked(run: RunData) -> RunData:
     """The main database was not read before the merge."""
     return replace(run, final={name: rows for name, rows in (run.final or {}).items() if name != MAIN_BEFORE_MERGE})
 

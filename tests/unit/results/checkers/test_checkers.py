@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from lab.plan.limits import Takeover
+from lab.plan.limits import FailoverRule
 from lab.results.checkers.judge import CHECKERS, run_checker
 from lab.results.history import Phase, Record
-from lab.results.run_data import Evidence, Mark, Sample
+from lab.results.run_data import Mark, RunData, Sample
 from lab.results.verdict import Outcome
 from tests.unit.results.checkers.app_server_run import APP_SERVER_CASES
 from tests.unit.results.checkers.array_run import ARRAY_CASES
@@ -26,12 +26,12 @@ from tests.unit.results.checkers.takings_cases import TAKINGS_CASES
 from tests.unit.results.checkers.test_reads import READ_CASES
 from tests.unit.results.checkers.test_whole_state import STATE_CASES
 
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 FAIL, UNKNOWN, PASS = Outcome.FAIL, Outcome.UNKNOWN, Outcome.PASS
 
 
 def rows(table: str, change: Callable[[list[dict[str, Any]]], list[dict[str, Any]]]) -> Spoil:
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         changed = tuple(change([dict(row) for row in run.rows(table)]))
         return replace(run, final={**(run.final or {}), table: changed})
 
@@ -43,7 +43,7 @@ def first_row(table: str, **values: Any) -> Spoil:
 
 
 def marks(change: Callable[[Mark], Mark | None]) -> Spoil:
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         changed = [change(mark) for mark in run.timeline]
         return replace(run, timeline=tuple(mark for mark in changed if mark))
 
@@ -77,11 +77,11 @@ def ok_of(records: list[Record]) -> Record:
     return next(record for record in records if record.phase is Phase.OK)
 
 
-def no_final(run: Evidence) -> Evidence:
+def no_final(run: RunData) -> RunData:
     return replace(run, final=None)
 
 
-def cut_off(run: Evidence) -> Evidence:
+def cut_off(run: RunData) -> RunData:
     return replace(run, history=run.history[: len(run.history) * 6 // 10])
 
 
@@ -94,7 +94,7 @@ def silent(start: float, end: float) -> Callable[[list[Record]], list[Record]]:
     return lambda records: [r for r in records if r.phase is Phase.INVOKE or not start < r.time < end]
 
 
-def no_samples(run: Evidence) -> Evidence:
+def no_samples(run: RunData) -> RunData:
     return replace(run, samples=())
 
 
@@ -129,7 +129,7 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("no-failures", FAIL, "one failure too many", limits(failed_attempts=43)),
     ("no-failures", PASS, "as many as allowed", limits(failed_attempts=44)),
     ("no-failures", UNKNOWN, "no fault", without("fault")),
-    ("takeover", FAIL, "moved where it must not", limits(takeover=Takeover.FORBIDDEN)),
+    ("takeover", FAIL, "moved where it must not", limits(takeover=FailoverRule.FORBIDDEN)),
     ("takeover", FAIL, "stayed where it must move", samples(lambda s: replace(s, open=("dbserver-a",)))),
     ("takeover", UNKNOWN, "never seen open", samples(lambda s: replace(s, open=()))),
     ("takeover", UNKNOWN, "no samples", no_samples),

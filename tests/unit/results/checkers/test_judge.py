@@ -10,7 +10,7 @@ from lab.core.errors import BadInput
 from lab.results.checkers import judge as judging
 from lab.results.checkers.judge import checkers_of, judge
 from lab.results.history import Phase
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, read_verdict, worst
 from tests.mutants.mutations import changed_mark, with_rows
 from tests.unit.results.checkers.app_server_run import told_run, unserved_for_too_long
@@ -28,7 +28,7 @@ def test_a_valid_run_passes_every_checker() -> None:
 
 
 def test_a_run_in_which_nothing_happened_fails() -> None:
-    assert judge(Evidence({"procedure": "3.1-one-node"}, LIMITS)).verdict is Outcome.FAIL
+    assert judge(RunData({"procedure": "3.1-one-node"}, LIMITS)).verdict is Outcome.FAIL
 
 
 def test_a_run_that_no_checker_looked_at_fails() -> None:
@@ -43,7 +43,7 @@ def test_a_run_without_operations_fails_even_where_every_checker_passes() -> Non
 
 
 def test_a_checker_that_crashes_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
-    def crash(evidence: Evidence) -> Finding:
+    def crash(run_data: RunData) -> Finding:
         raise ZeroDivisionError("boom")
 
     monkeypatch.setitem(judging.CHECKERS, "invoice-numbers", replace(judging.CHECKERS["invoice-numbers"], check=crash))
@@ -82,7 +82,7 @@ def test_a_list_in_the_run_switches_no_checker_off() -> None:
 def test_checkers_apply_by_what_was_intended_even_without_evidence(
     run: dict[str, str], asked: str, spared: str
 ) -> None:
-    assert {asked, spared} & set(checkers_of(Evidence(run, LIMITS))) == {asked}
+    assert {asked, spared} & set(checkers_of(RunData(run, LIMITS))) == {asked}
 
 
 @pytest.mark.parametrize(

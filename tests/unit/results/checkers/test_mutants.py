@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from lab.results.checkers.judge import CHECKERS, judge
-from lab.results.run_data import Evidence, load_evidence
+from lab.results.run_data import RunData, load_run_data
 from tests.mutants.catalogue import read_mutants
 from tests.mutants.stored_runner import Result, judge_mutants, only_killers, passed_runs
 from tests.unit.results.checkers.app_server_run import told_run
@@ -24,12 +24,12 @@ from tests.unit.results.checkers.sound_run import compared, owing, sound_run
 from tests.unit.results.checkers.stored_run import write
 
 
-def of(procedure: str, run: Evidence, *checkers: str) -> Evidence:
+def of(procedure: str, run: RunData, *checkers: str) -> RunData:
     """Return the run as one of this procedure, judged by these checkers."""
     return replace(run, run={**run.run, "procedure": procedure, "limits": run.limits.as_dict(), "checkers": checkers})
 
 
-def stories() -> Sequence[Evidence]:
+def stories() -> Sequence[RunData]:
     emergency = ("emergency-opened", "emergency-day", "emergency-marks", "main-untouched", "takings", "mishaps")
     two_nights = nights(night(), bad_night(5.0))(sound_emergency_run())
     return (
@@ -63,7 +63,7 @@ def results(tmp_path_factory: pytest.TempPathFactory) -> list[Result]:
         patch.setenv("LAB_RUNS", str(tmp_path_factory.mktemp("runs")))
         for story in stories():
             folder = write(story)
-            folder.finish(judge(load_evidence(folder.path), checkers=story.run.get("checkers")))
+            folder.finish(judge(load_run_data(folder.path), checkers=story.run.get("checkers")))
         recordings = [unpack(name, tmp_path_factory.mktemp(name)) for name in ("takeover", "reads")]
         return judge_mutants([*passed_runs(), *recordings])
 

@@ -11,9 +11,9 @@ from lab.plan.limits import Limits
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.availability import ServiceClass, availability
 from lab.results.checkers.outage import check_outage
-from lab.results.history import PROBE, Phase, Record, business
+from lab.results.history import PROBE, Phase, Record, business_records
 from lab.results.report.phases import phases
-from lab.results.run_data import Evidence, Mark
+from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Outcome
 
 OUT, WARDS, EMERGENCY = "appserver-1", "appserver-2", "emergency-server"
@@ -42,17 +42,17 @@ def down(home: str, start: float, end: float, then: str = "") -> list[Record]:
     return served(home, 0, start) + requests(home, start, end, ok=False) + served(home, end, 60, then)
 
 
-def run(records: list[Record], *marks: Mark, **limits: float) -> Evidence:
+def run(records: list[Record], *marks: Mark, **limits: float) -> RunData:
     ledger = sorted(records, key=lambda record: record.time)
-    evidence = Evidence(
+    run_data = RunData(
         {"parameters": {"groups": {OUT: "outpatient", WARDS: "inpatient"}}},
         Limits(**limits),
-        tuple(business(ledger)),
+        tuple(business_records(ledger)),
         (Mark(0, "workload", until=60), Mark(10, "fault"), *marks),
         probes=tuple(record for record in ledger if record.operation == PROBE),
     )
-    assert [sum(map(group.seconds, ServiceClass)) for group in availability(evidence)] == pytest.approx([60, 60])
-    return evidence
+    assert [sum(map(group.seconds, ServiceClass)) for group in availability(run_data)] == pytest.approx([60, 60])
+    return run_data
 
 
 def test_a_fault_without_effect_shows_no_outage() -> None:

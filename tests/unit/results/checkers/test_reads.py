@@ -10,13 +10,13 @@ import pytest
 
 from lab.results.checkers.judge import CHECKERS, judge, run_checker
 from lab.results.history import READ, Phase, Record
-from lab.results.run_data import Evidence, load_evidence
+from lab.results.run_data import RunData, load_run_data
 from lab.results.verdict import Outcome
 from lab.training.dossier.pseudonyms import Pseudonyms, _copy_files, _copy_ledger
 from tests.mutants.mutations import data, with_answers
 from tests.unit.results.checkers.recorded import recorded, unpack
 
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 BOTH = ("right-answers", "reads-answered")
 
 
@@ -25,7 +25,7 @@ def answered(view: str, **content: object) -> Spoil:
 
 
 def failing(error: str, times: int, outage: bool = False) -> Spoil:
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         time = run.faults[0].end if outage else -10.0
         sent = Record(time, Phase.INVOKE, "desk", READ, "key", 1, "appserver-1", {"view": "record", "path": "/"})
         pair = sent, replace(sent, phase=Phase.FAIL, request={}, error=error)
@@ -34,7 +34,7 @@ def failing(error: str, times: int, outage: bool = False) -> Spoil:
     return spoil
 
 
-def in_doubt(run: Evidence) -> Evidence:
+def in_doubt(run: RunData) -> RunData:
     return replace(run, history=tuple(record for record in run.history if record.phase is Phase.INVOKE))
 
 
@@ -81,6 +81,6 @@ def test_a_pseudonymised_copy_passes_and_names_no_patient(tmp_path: Path) -> Non
     (ledger := copy / "history.jsonl").unlink()
     _copy_ledger(source / ledger.name, ledger, names, own_site=False)
     _copy_files(source, copy, names)
-    assert CHECKERS["right-answers"](load_evidence(copy)).verdict is Outcome.PASS
+    assert CHECKERS["right-answers"](load_run_data(copy)).verdict is Outcome.PASS
     text = ledger.read_text(encoding="utf-8")
     assert not [row["name"] for row in data(recorded("reads"), "patients") if row["name"] in text]

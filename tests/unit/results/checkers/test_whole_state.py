@@ -14,18 +14,18 @@ import pytest
 
 from lab.results.checkers.judge import CHECKERS, judge, run_checker
 from lab.results.history import Phase, Record
-from lab.results.run_data import FILES, Evidence, Mark, Row, load_evidence
+from lab.results.run_data import FILES, Mark, Row, RunData, load_run_data
 from lab.results.verdict import Outcome
 from tests.mutants.generated import random_changes
-from tests.mutants.mutations import changed_data, data, told_data, with_data, with_records, with_state
+from tests.mutants.mutations import acknowledged_state_row, changed_data, data, with_data, with_records, with_state
 from tests.unit.results.checkers.recorded import recorded, unpack
 
-Spoil = Callable[[Evidence], Evidence]
+Spoil = Callable[[RunData], RunData]
 FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
 
 
 def column(table: str, name: str, change: Callable[[Any], Any], *sides: str) -> Spoil:
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         for side in sides or ("after",):
             run = with_data(run, table, ({**row, name: change(row[name])} for row in data(run, table, side)), side)
         return run
@@ -34,7 +34,7 @@ def column(table: str, name: str, change: Callable[[Any], Any], *sides: str) -> 
 
 
 def fact(server: str, part_of_its_name: str, value: str | None) -> Spoil:
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         name = min(name for name in run.states["servers"]["after"][server] if part_of_its_name in name)
         return with_state(run, ("servers", "after", server, name), value)
 
@@ -45,20 +45,23 @@ def in_utc(moment: str) -> str:
     return str(datetime.fromisoformat(moment) - timedelta(hours=8))
 
 
-def earlier_business_gone(run: Evidence) -> Evidence:
+def earlier_business_gone(run: RunData) -> RunData:
     return with_data(
-        run, "triages", [{**told_data(run, "triages"), "id": 0, "registration_id": 0, "op_key": "old"}], "before"
+        run,
+        "triages",
+        [{**acknowledged_state_row(run, "triages"), "id": 0, "registration_id": 0, "op_key": "old"}],
+        "before",
     )
 
 
-def handed_out_unpaid(run: Evidence) -> Evidence:
-    key = told_data(run, "dispensings")["op_key"].replace("dispense", "charge")
+def handed_out_unpaid(run: RunData) -> RunData:
+    key = acknowledged_state_row(run, "dispensings")["op_key"].replace("dispense", "charge")
     return with_records(
         run, (replace(record, time=record.time + 4) if record.key == key else record for record in run.history)
     )
 
 
-def few_come_through(run: Evidence) -> Evidence:
+def few_come_through(run: RunData) -> RunData:
     """Every tenth patient reaches a desk."""
     return with_records(
         run,
@@ -69,11 +72,11 @@ def few_come_through(run: Evidence) -> Evidence:
     )
 
 
-def no_state(run: Evidence) -> Evidence:
+def no_state(run: RunData) -> RunData:
     return replace(run, state=None)
 
 
-def old_spare(run: Evidence) -> Evidence:
+def old_spare(run: RunData) -> RunData:
     for when in ("before", "after"):
         run = with_state(run, ("servers", when, "appserver-3", "release"), "old")
     move = Mark(9.0, "address_change", detail={"desks_of": "appserver-1", "to": "appserver-3"})
@@ -83,7 +86,7 @@ def old_spare(run: Evidence) -> Evidence:
 def answers(change: Callable[[Record], Record], which: Callable[[Record], bool] = lambda record: True) -> Spoil:
     """Change the matching responses after the fault."""
 
-    def spoil(run: Evidence) -> Evidence:
+    def spoil(run: RunData) -> RunData:
         fault = run.faults[0].time
         records = (change(r) if r.phase is Phase.OK and r.time > fault and which(r) else r for r in run.history)
         return replace(with_records(run, records), limits=replace(run.limits, added_latency_s=1.0))
@@ -178,7 +181,7 @@ def test_a_client_that_gave_up_during_the_outage_is_not_unanswered_at_the_end() 
 
 def test_the_affected_patient_record_is_reported() -> None:
     run = recorded()
-    visit = told_data(run, "registrations")
+    visit = acknowledged_state_row(run, "registrations")
     name = next(row["name"] for row in data(run, "patients") if row["id"] == visit["patient_id"])
     (detail,) = CHECKERS["right-data"](changed_data(run, "registrations", visit, patient_id=0)).details
     assert detail == f"registration {visit['id']} of {name}: patient_id 0 instead of {visit['patient_id']}"
@@ -197,7 +200,7 @@ def test_a_paper_form_is_charged_once() -> None:
 @pytest.mark.parametrize("name", FILES)
 def test_a_file_of_another_run_is_reported(name: str, tmp_path: Path) -> None:
     shutil.copy(unpack("desktop", tmp_path / "other") / name, unpack("takeover", tmp_path))
-    assert CHECKERS["own-evidence"](load_evidence(tmp_path)).details[0] == f"{name} was changed after the run"
+    assert CHECKERS["own-evidence"](load_run_data(tmp_path)).details[0] == f"{name} was changed after the run"
 
 
 @pytest.mark.parametrize(
@@ -205,7 +208,7 @@ def test_a_file_of_another_run_is_reported(name: str, tmp_path: Path) -> None:
 )
 def test_no_value_can_be_written_into_a_finished_run(forged: Row, tmp_path: Path) -> None:
     (unpack("takeover", tmp_path) / "run.json").write_text(json.dumps({**recorded().run, **forged}))
-    finding = judge(load_evidence(tmp_path)).finding("own-evidence")
+    finding = judge(load_run_data(tmp_path)).finding("own-evidence")
     assert finding and finding.verdict is FAIL
 
 

@@ -12,7 +12,7 @@ from lab.plan.catalogue import read_catalogue
 from lab.results import store
 from lab.results.checkers.judge import judge
 from lab.results.report.measurements import measured_times
-from lab.results.run_data import Evidence
+from lab.results.run_data import RunData
 from tests.unit.results.checkers.sound_run import PERSONS, sound_run
 from tests.unit.results.checkers.stored_run import write
 
@@ -25,8 +25,8 @@ def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path))
 
 
-def _stored(evidence: Evidence) -> None:
-    write(evidence).finish(judge(evidence))
+def _stored(run_data: RunData) -> None:
+    write(run_data).finish(judge(run_data))
 
 
 def _times() -> str:

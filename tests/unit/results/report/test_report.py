@@ -17,8 +17,8 @@ from lab.cli.commands import report
 from lab.results import store
 from lab.results.checkers.judge import judge
 from lab.results.report.page import render
-from lab.results.report.table import print_verdicts, row
-from lab.results.run_data import Evidence, Mark, load_evidence
+from lab.results.report.table import print_verdicts, verdict_row
+from lab.results.run_data import Mark, RunData, load_run_data
 from lab.results.verdict import Verdict
 from tests.unit.results.checkers.sound_run import sound_run
 from tests.unit.results.checkers.stored_run import write
@@ -33,7 +33,7 @@ def stored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> store.RunFolder:
 
 
 def test_a_stored_run_gets_the_same_verdict(stored: store.RunFolder) -> None:
-    seen, read = judge(sound_run()), judge(load_evidence(stored.path))
+    seen, read = judge(sound_run()), judge(load_run_data(stored.path))
     assert asdict(read) == asdict(seen)
 
 
@@ -42,11 +42,11 @@ def test_a_killed_run_stays_readable_and_is_listed_as_unfinished(stored: store.R
         file.write('{"time": 61.0, "pha')
     (listed,) = store.stored_runs()
     assert listed.state == "unfinished"
-    assert load_evidence(stored.path).history == sound_run().history
+    assert load_run_data(stored.path).history == sound_run().history
 
 
 def test_a_finished_run_is_the_latest(stored: store.RunFolder) -> None:
-    stored.finish(judge(load_evidence(stored.path)))
+    stored.finish(judge(load_run_data(stored.path)))
     assert store.find_run(None) == store.find_run("3.1-one-node") == stored.path.resolve()
     assert [run.state for run in store.stored_runs()] == ["finished"]
 
@@ -107,13 +107,13 @@ def test_a_hostile_name_is_escaped_everywhere() -> None:
 
 
 def test_a_nearly_empty_run_still_gets_a_report() -> None:
-    run = Evidence({"procedure": "gone", "engine": "none"}, sound_run().limits)
+    run = RunData({"procedure": "gone", "engine": "none"}, sound_run().limits)
     page = render(run, judge(run))
     assert "Why it did not pass" in page
 
 
 def test_the_table_says_what_was_not_measured() -> None:
-    assert row(judge(sound_run(), checkers=["invoice-numbers"]))[3:5] == ("-", "-")
+    assert verdict_row(judge(sound_run(), checkers=["invoice-numbers"]))[3:5] == ("-", "-")
 
 
 def test_load_sensitive_failures_show_the_machine_load() -> None:

@@ -12,9 +12,9 @@ from click.testing import CliRunner
 from lab.cli import main
 from lab.cli.commands import report
 from lab.results import store
-from lab.results.report.merge import merged
+from lab.results.report.merge import merge_runs
 from lab.results.report.page import write_report
-from lab.results.report.trend import compared_with_the_last, trends
+from lab.results.report.trend import describe_change, trends
 from lab.results.verdict import Finding, Outcome
 from tests.unit.results.checkers.stored_run import rehearsed
 
@@ -41,7 +41,7 @@ def test_the_trend_has_every_run_with_its_circumstances() -> None:
     assert [run["outage_s"] for run in rehearsal["runs"]] == [5.0, 5.2, 8.0]
     assert rehearsal["runs"][0]["commit"] == "67ba61a4" and rehearsal["runs"][0]["moments"]
     (points,) = trends(store.stored_runs()).values()
-    assert compared_with_the_last(points).startswith("2.8 s longer")
+    assert describe_change(points).startswith("2.8 s longer")
     table = CliRunner().invoke(report.command, ["--trend"], standalone_mode=False).output
     assert "2026-12-03 04:00" in table and "8.00" in table
     assert main(["report", "--trend", "3.1-both-nodes"]) == 2
@@ -74,7 +74,7 @@ def test_shards_merge_into_one_table_in_suite_order(runs: Path) -> None:
     for _ in range(2):  # the second time, there is nothing to copy
         assert main(["report", "--merge", *parts]) == 0
         assert len(store.stored_runs()) == 2
-    assert [run.run["trigger"] for run in merged([*map(Path, parts)])[0]] == ["kill-database", "freeze"]
+    assert [run.run["trigger"] for run in merge_runs([*map(Path, parts)])[0]] == ["kill-database", "freeze"]
     assert main(["report", "--merge", str(runs.parent)]) == 2
 
 

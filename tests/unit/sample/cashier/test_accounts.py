@@ -4,7 +4,7 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.sample.cashier.refusal import Refusal
-from lab.sample.cashier.shifts import open_shift
+from lab.sample.cashier.shifts import current_shift
 from tests.unit.sample.cashier.world import CENTRE, LI, PASSWORD, World
 
 
@@ -31,7 +31,7 @@ def test_only_the_centre_removes_accounts_and_never_its_own_or_an_active_one(wor
         with pytest.raises(Refusal) as refused:
             desk.remove_user(by, name)
         assert refused.value.code == code
-    assert open_shift(desk.parts().store, LI) and desk.keyring.users() == ["centre", "li"]
+    assert current_shift(desk.parts().store, LI) and desk.keyring.users() == ["centre", "li"]
 
 
 def test_a_pc_of_an_earlier_version_says_what_to_do(world: World) -> None:

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from lab.core.errors import BadInput
 from lab.sample.cashier.basedata import read_base_data
-from lab.sample.cashier.export import EMPLOYEES, ITEMS, RATES, ROLLS, export, first_letters
+from lab.sample.cashier.export import EMPLOYEES, ITEMS, RATES, ROLLS, export, pinyin_initials
 
 ROWS: dict[str, list[tuple[Any, ...]]] = {
     ITEMS: [
@@ -62,4 +62,4 @@ def test_an_empty_part_never_replaces_a_good_export(tmp_path: Path, part: str) -
 
 
 def test_first_letters_keep_latin_letters_and_digits() -> None:
-    assert first_letters("CT平扫(64排)") == "ctps64p"
+    assert pinyin_initials("CT平扫(64排)") == "ctps64p"

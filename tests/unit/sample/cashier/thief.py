@@ -15,7 +15,7 @@ from lab.sample.cashier.identity import read_identity
 from lab.sample.cashier.keyring import Keyring
 from lab.sample.cashier.keys import private_key
 from lab.sample.cashier.localstore import LocalStore
-from lab.sample.cashier.records import BUSINESS
+from lab.sample.cashier.records import TRANSACTION_KINDS
 from lab.sample.cashier.signed import seal, unseal
 from tests.unit.sample.cashier.world import PASSWORD
 
@@ -34,7 +34,7 @@ class Thief:
         """The PC's file with other charges, voids and refunds; shift reports and audit trail fit them perfectly."""
         honest = unseal(collect(self.store, self.identity, Audit(self.store), "li"), KIND, self.key.public_key())
         rows = {kind: [row for row in honest.rows if row["record"] == kind] for kind in ("shift", "audit")}
-        business = change([row for row in honest.rows if row["record"] in BUSINESS])
+        business = change([row for row in honest.rows if row["record"] in TRANSACTION_KINDS])
         cash = sum((Decimal(record["patient_share"]) for record in business), Decimal(0))
         shifts = [{**shift, "cash": f"{cash if place == 0 else 0:.2f}"} for place, shift in enumerate(rows["shift"])]
         trail = _retold([Entry(**{k: v for k, v in row.items() if k != "record"}) for row in rows["audit"]], business)
@@ -52,12 +52,14 @@ def adding(**record: Any) -> Callable[[Records], Records]:
 def _retold(trail: list[Entry], business: Records) -> list[Entry]:
     """Rebuild the audit trail without the records that the file lacks."""
     remaining = {record["op_key"]: record for record in business}
-    kept = [entry for entry in trail if entry.action not in BUSINESS or remaining.pop(entry.details["op_key"], {})]
+    kept = [
+        entry for entry in trail if entry.action not in TRANSACTION_KINDS or remaining.pop(entry.details["op_key"], {})
+    ]
     kept += [replace(trail[-1], action=record["record"]) for record in remaining.values()]
     records = iter(business)
     details = list[Entry]()
     for seq, entry in enumerate(kept, 1):
-        if entry.action in BUSINESS:
+        if entry.action in TRANSACTION_KINDS:
             record = next(records)
             if entry.details.get("record") != record_digest(record):
                 detail = {
@@ -67,5 +69,5 @@ def _retold(trail: list[Entry], business: Records) -> list[Entry]:
                 }
                 entry = replace(entry, detail=json.dumps(detail))
         entry = replace(entry, seq=seq)
-        details.append(replace(entry, hash=entry.hashed(details[-1].hash if details else "")))
+        details.append(replace(entry, hash=entry.compute_hash(details[-1].hash if details else "")))
     return details

@@ -8,7 +8,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from lab.sample.his.app import make_app
-from lab.sample.his.health import LATELY, Vitality, Watched
+from lab.sample.his.health import LATENCY_WINDOW_S, HealthMiddleware, HealthMonitor
 from lab.services.dbclient.settings import HisSettings
 
 
@@ -27,8 +27,8 @@ class Program:
         self.memory, self.clock, self.ends = memory, Clock(), 0
         self.vitality = self.begin()
 
-    def begin(self) -> Vitality:
-        self.vitality = Vitality(3, self.memory, self._end, self.clock)
+    def begin(self) -> HealthMonitor:
+        self.vitality = HealthMonitor(3, self.memory, self._end, self.clock)
         return self.vitality
 
     def _end(self) -> None:
@@ -45,24 +45,24 @@ def program(tmp_path: Path) -> Program:
 
 
 def test_consecutive_errors_stop_the_program_once(program: Program) -> None:
-    assert program.vitality.fit
+    assert program.vitality.healthy
     program.fail(7)
-    assert not program.vitality.fit and program.ends == 1
+    assert not program.vitality.healthy and program.ends == 1
     program.vitality.note(201, "late")
-    assert not program.vitality.fit, "it has decided"
+    assert not program.vitality.healthy, "it has decided"
 
 
 def test_two_clients_with_repeated_errors_stop_the_program(program: Program) -> None:
     for operation in ("a", "a", "a", "a", "b"):
-        assert program.vitality.fit
+        assert program.vitality.healthy
         program.vitality.note(500, operation)
-    assert not program.vitality.fit and program.ends == 1
+    assert not program.vitality.healthy and program.ends == 1
 
 
 def test_one_failing_request_does_not_stop_the_program(program: Program) -> None:
     for _ in range(20):
         program.vitality.note(500, "poison")
-    assert program.vitality.fit and not program.ends
+    assert program.vitality.healthy and not program.ends
 
 
 @pytest.mark.parametrize("between", [201, 200, 409, 422])
@@ -70,13 +70,13 @@ def test_a_success_or_refusal_resets_the_error_streak(program: Program, between:
     program.fail(2)
     program.vitality.note(between, "good")
     program.fail(2)
-    assert program.vitality.fit and not program.ends
+    assert program.vitality.healthy and not program.ends
 
 
 def test_a_database_outage_is_not_a_program_error(program: Program) -> None:
     for number in range(20):
         program.vitality.note(503 if number % 2 else 504, str(number))
-    assert program.vitality.fit and not program.ends
+    assert program.vitality.healthy and not program.ends
 
 
 def test_backoff_grows_and_success_resets_it(program: Program) -> None:
@@ -85,12 +85,12 @@ def test_backoff_grows_and_success_resets_it(program: Program) -> None:
         program.fail()
         program.begin()
         begin = program.clock.time
-        while not program.vitality.fit:
+        while not program.vitality.healthy:
             program.clock.time += 1
         rests.append(program.clock.time - begin)
     assert rests == [5, 10, 20, 40, 60, 60]
     program.vitality.note(201, "good")
-    assert program.begin().fit
+    assert program.begin().healthy
 
 
 def test_slowness_is_the_fastest_recent_response(program: Program) -> None:
@@ -99,27 +99,27 @@ def test_slowness_is_the_fastest_recent_response(program: Program) -> None:
         vitality.note(status, "any", seconds)
         seen.append(vitality.quickest_s)
     assert seen == [None, None, None, None, None, 0.01, 0.5]
-    program.clock.time += LATELY + 1
+    program.clock.time += LATENCY_WINDOW_S + 1
     assert vitality.quickest_s is None
 
 
 @pytest.mark.parametrize("text", ["", "many", "-4"])
 def test_an_unreadable_state_file_is_ignored(tmp_path: Path, text: str) -> None:
     (tmp_path / "ends").write_text(text)
-    assert Vitality(3, tmp_path / "ends").fit and Vitality(3, tmp_path / "missing" / "ends").fit
+    assert HealthMonitor(3, tmp_path / "ends").healthy and HealthMonitor(3, tmp_path / "missing" / "ends").healthy
 
 
 def test_the_application_says_that_it_is_not_alive(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "password").write_text("secret")
     app = make_app(HisSettings("127.0.0.1:1/X", "his", tmp_path / "password"))
     ends: list[bool] = []
-    app.state.vitality = Vitality(2, None, lambda: ends.append(True))
+    app.state.vitality = HealthMonitor(2, None, lambda: ends.append(True))
 
     async def broken(*_: object) -> None:
         raise RuntimeError("a bad release")
 
     monkeypatch.setattr(app.state.operations, "run", broken)
-    client = TestClient(Watched(app, app.state.vitality), raise_server_exceptions=False)
+    client = TestClient(HealthMiddleware(app, app.state.vitality), raise_server_exceptions=False)
     assert client.get("/alive").status_code == 200
     body = {"prescription_id": 1, "cashier_id": 1}
     for number in range(2):

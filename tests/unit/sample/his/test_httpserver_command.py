@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import ANSIBLE
-from lab.sample.his.health import LONGEST_REST
+from lab.sample.his.health import MAX_BACKOFF_S
 
 ROLE = ANSIBLE / "roles" / "app_server"
 COMMAND, UNIT = ROLE / "files" / "httpserver", ROLE / "templates" / "ce@.service.j2"
@@ -98,7 +98,7 @@ def test_a_program_that_is_not_fit_is_not_sent_work(server: Server) -> None:
 def test_the_wait_is_longer_than_backoff_and_shorter_than_the_unit_timeout() -> None:
     (patience,) = re.findall(r"^TIMEOUT_S = ([\d.]+)", COMMAND.read_text(), re.MULTILINE)
     (allowed,) = re.findall(r"^TimeoutStartSec=(\d+)$", UNIT.read_text(), re.MULTILINE)
-    assert LONGEST_REST < float(patience) < float(allowed)
+    assert MAX_BACKOFF_S < float(patience) < float(allowed)
 
 
 def test_health_checks_take_over_after_the_timeout(server: Server) -> None:

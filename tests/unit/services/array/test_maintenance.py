@@ -6,9 +6,9 @@ import asyncio
 from dataclasses import dataclass
 from typing import Any
 
-from lab.services.array.intent import Intent
-from lab.services.array.maintenance import KeptMirror
-from lab.services.array.metadata import DATA, REGION, ArrayState, State
+from lab.services.array.intent import WriteIntentMap
+from lab.services.array.maintenance import SelfRepairingMirror
+from lab.services.array.metadata import DATA_OFFSET, REGION, ArrayState, State
 from lab.services.array.mirror import MirrorMember
 from lab.services.array.settings import Timing
 from lab.services.array.wire import ArrayError, Code, Command
@@ -22,7 +22,7 @@ class Disk:
 
     def request(self, command: Command, offset: int = 0, length: int = 0, body: bytes = b"") -> asyncio.Future[bytes]:
         answer: asyncio.Future[bytes] = asyncio.get_running_loop().create_future()
-        if self.broken and offset >= DATA:
+        if self.broken and offset >= DATA_OFFSET:
             answer.set_exception(ArrayError(Code.IO, "the connection is lost"))
         else:
             answer.set_result(bytes(length))
@@ -33,12 +33,14 @@ class Disk:
 
 
 def test_a_resync_comes_to_its_end_though_a_disk_fails_in_the_middle() -> None:
-    async def resynced() -> KeptMirror:
+    async def resynced() -> SelfRepairingMirror:
         links: list[Any] = [Disk(broken=False), Disk(broken=True)]
         members = [MirrorMember(n, ("127.0.0.1", 1), state=State.IN_SYNC, link=link) for n, link in enumerate(links)]
         size = 3 * REGION
-        mirror = KeptMirror("me", members, ArrayState("", 1, 1, ()), size, Timing(), Intent(size, [b"\1\1\1"]))
-        mirror.begin_work()
+        mirror = SelfRepairingMirror(
+            "me", members, ArrayState("", 1, 1, ()), size, Timing(), WriteIntentMap(size, [b"\1\1\1"])
+        )
+        mirror.start_recovery()
         await asyncio.gather(*asyncio.all_tasks() - {asyncio.current_task()})
         return mirror
 

@@ -8,8 +8,17 @@ from dataclasses import replace
 import pytest
 
 from lab.services.array.block_store import BLOCK
-from lab.services.array.intent import Intent
-from lab.services.array.metadata import COPIES, INTENT, REGION, ArrayState, MemberState, State, newest, parse
+from lab.services.array.intent import WriteIntentMap
+from lab.services.array.metadata import (
+    INTENT_OFFSET,
+    METADATA_OFFSETS,
+    REGION,
+    ArrayState,
+    MemberState,
+    State,
+    newest_metadata,
+    parse,
+)
 
 STATE = ArrayState("u", 7, 3, (MemberState("D1", State.IN_SYNC), MemberState("D2", State.REBUILDING, 4096)), "a")
 SIZE = 5 * REGION
@@ -24,15 +33,15 @@ def test_a_torn_block_counts_for_nothing_and_the_one_before_is_whole() -> None:
     later = replace(STATE, generation=8)
     torn = later.block()[:50] + bytes(BLOCK - 50)
     assert parse(torn) is None
-    assert newest([torn, STATE.block(), bytes(BLOCK)]) == STATE
-    assert newest([later.block(), STATE.block()]) == later
-    assert newest([bytes(BLOCK)]) is None
+    assert newest_metadata([torn, STATE.block(), bytes(BLOCK)]) == STATE
+    assert newest_metadata([later.block(), STATE.block()]) == later
+    assert newest_metadata([bytes(BLOCK)]) is None
 
 
 def test_two_generations_never_share_a_place() -> None:
     places = [replace(STATE, generation=number).place for number in range(4)]
     assert all(place != other for place, other in zip(places, places[1:], strict=False))
-    assert set(places) == set(COPIES)
+    assert set(places) == set(METADATA_OFFSETS)
 
 
 def test_a_state_too_large_for_its_block_is_refused() -> None:
@@ -61,10 +70,10 @@ class Disks:
 
 def test_a_region_is_marked_on_the_disks_before_it_is_written() -> None:
     async def story() -> None:
-        disks, intent = Disks(), Intent(SIZE)
+        disks, intent = Disks(), WriteIntentMap(SIZE)
         async with intent.writing(REGION - BLOCK, 2 * BLOCK, disks.put):
             assert disks.marks == [0, 1]
-            assert disks.written[0][0] == INTENT
+            assert disks.written[0][0] == INTENT_OFFSET
         async with intent.writing(0, BLOCK, disks.put):
             assert len(disks.written) == 1, "marked already"
 
@@ -73,13 +82,13 @@ def test_a_region_is_marked_on_the_disks_before_it_is_written() -> None:
 
 def test_an_idle_region_is_unmarked() -> None:
     async def story() -> None:
-        disks, intent = Disks(), Intent(SIZE)
+        disks, intent = Disks(), WriteIntentMap(SIZE)
         async with intent.writing(0, BLOCK, disks.put):
-            await intent.tidy(0, disks.put, disks.flush)
+            await intent.clear_idle_marks(0, disks.put, disks.flush)
             assert disks.marks == [0], "somebody writes"
-        await intent.tidy(60, disks.put, disks.flush)
+        await intent.clear_idle_marks(60, disks.put, disks.flush)
         assert disks.marks == [0], "too early"
-        await intent.tidy(0, disks.put, disks.flush)
+        await intent.clear_idle_marks(0, disks.put, disks.flush)
         assert disks.marks == intent.marked() == []
 
     asyncio.run(story())
@@ -87,7 +96,7 @@ def test_an_idle_region_is_unmarked() -> None:
 
 def test_a_write_during_unmarking_marks_the_region_again() -> None:
     async def story() -> None:
-        disks, intent = Disks(), Intent(SIZE)
+        disks, intent = Disks(), WriteIntentMap(SIZE)
         async with intent.writing(0, BLOCK, disks.put):
             pass
 
@@ -95,7 +104,7 @@ def test_a_write_during_unmarking_marks_the_region_again() -> None:
             async with intent.writing(0, BLOCK, disks.put):
                 assert disks.marks == [0]
 
-        await asyncio.gather(intent.tidy(0, disks.put, disks.flush), write())
+        await asyncio.gather(intent.clear_idle_marks(0, disks.put, disks.flush), write())
         assert disks.marks == intent.marked() == [0]
 
     asyncio.run(story())
@@ -104,4 +113,4 @@ def test_a_write_during_unmarking_marks_the_region_again() -> None:
 def test_the_next_owner_knows_the_marks_of_every_disk() -> None:
     first_block, other = bytearray(BLOCK), bytearray(BLOCK)
     first_block[1] = other[4] = 1
-    assert Intent(SIZE, [bytes(first_block), bytes(other)]).marked() == [1, 4]
+    assert WriteIntentMap(SIZE, [bytes(first_block), bytes(other)]).marked() == [1, 4]

@@ -9,18 +9,18 @@ from typing import Any
 import pytest
 
 from lab.services.array.wire import (
-    ANSWER,
-    ASK,
-    MOST,
+    MAX_FRAME_BYTES,
     REPLY,
+    REPLY_MAGIC,
     REQUEST,
+    REQUEST_MAGIC,
     ArrayError,
     ArrayRequest,
     Code,
     Command,
     Link,
     ServedConnection,
-    answer_of,
+    await_reply,
     connect,
     listen,
 )
@@ -75,15 +75,18 @@ def test_a_stream_is_cut_into_its_requests_however_it_arrives(piece: int) -> Non
     service = Echo()
     session, wire = session_of(service)
     bodies = [b"", b"x" * 4096, b"y" * 20_000]
-    stream = b"".join(REQUEST.pack(ASK, Command.WRITE, n, 0, len(body)) + body for n, body in enumerate(bodies))
+    stream = b"".join(
+        REQUEST.pack(REQUEST_MAGIC, Command.WRITE, n, 0, len(body)) + body for n, body in enumerate(bodies)
+    )
     for begin in range(0, len(stream), piece):
         session.data_received(stream[begin : begin + piece])
     assert [request.body for request in service.seen] == bodies
-    assert wire.sent.count(ANSWER) == 3 and REPLY.unpack_from(wire.sent)[1] == Code.OK
+    assert wire.sent.count(REPLY_MAGIC) == 3 and REPLY.unpack_from(wire.sent)[1] == Code.OK
 
 
 @pytest.mark.parametrize(
-    "stream", [b"GET / HTTP/1.1\r\nHost: array\r\n\r\n", REQUEST.pack(ASK, Command.WRITE, 1, 0, MOST + 1)]
+    "stream",
+    [b"GET / HTTP/1.1\r\nHost: array\r\n\r\n", REQUEST.pack(REQUEST_MAGIC, Command.WRITE, 1, 0, MAX_FRAME_BYTES + 1)],
 )
 def test_an_invalid_peer_is_disconnected(stream: bytes) -> None:
     service = Echo()
@@ -97,14 +100,14 @@ def test_replies_match_requests_in_any_order_and_late_ones_are_harmless() -> Non
         link, wire = Link(), Wire()
         link.connection_made(wire)  # type: ignore[arg-type]
         first, second = link.request(Command.READ, 0, 1), link.request(Command.READ, 0, 1)
-        link.data_received(REPLY.pack(ANSWER, 0, 2, 1) + b"b" + REPLY.pack(ANSWER, 0, 9, 0))
-        link.data_received(REPLY.pack(ANSWER, Code.CORRUPT, 1, 3) + b"rot")
+        link.data_received(REPLY.pack(REPLY_MAGIC, 0, 2, 1) + b"b" + REPLY.pack(REPLY_MAGIC, 0, 9, 0))
+        link.data_received(REPLY.pack(REPLY_MAGIC, Code.CORRUPT, 1, 3) + b"rot")
         assert await second == b"b"
         with pytest.raises(ArrayError, match="rot") as caught:
             await first
         assert caught.value.code is Code.CORRUPT
         with pytest.raises(ArrayError, match="no answer in"):
-            await answer_of(link.request(Command.READ, 0, 1), 0.01)
+            await await_reply(link.request(Command.READ, 0, 1), 0.01)
 
     asyncio.run(story())
 

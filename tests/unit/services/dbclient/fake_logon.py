@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
-from lab.services.dbclient.logon import LogonAttempts
+from lab.services.dbclient.logon import ConnectionFactory
 
 
 class FakeConnection:
@@ -55,7 +55,7 @@ class FakeConnection:
         self.closed = True
 
 
-class FakeDatabase(LogonAttempts):
+class FakeDatabase(ConnectionFactory):
     """A fake database. seconds: how long a logon takes. Counts logons, those at once, and pings."""
 
     def __init__(self, seconds: float = 0.01) -> None:

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from lab.services.dbclient.connections import Connections
+from lab.services.dbclient.connections import ConnectionPool
 from lab.services.dbclient.operations import Operations
 from lab.services.dbclient.refusals import NotDone
 from lab.services.dbclient.settings import HisSettings
@@ -26,8 +26,8 @@ def now() -> float:
 
 
 @asynccontextmanager
-async def opened(database: FakeDatabase) -> AsyncIterator[Connections]:
-    connections = Connections(SETTINGS, database)
+async def opened(database: FakeDatabase) -> AsyncIterator[ConnectionPool]:
+    connections = ConnectionPool(SETTINGS, database)
     await connections.start()
     try:
         yield connections
@@ -43,7 +43,7 @@ def in_loop(test: Callable[[], Coroutine[Any, Any, None]]) -> Callable[[], None]
     return run
 
 
-async def use(connections: Connections, seconds: float = 0.0, error: BaseException | None = None) -> Any:
+async def use(connections: ConnectionPool, seconds: float = 0.0, error: BaseException | None = None) -> Any:
     async with connections.acquire(now() + 2) as connection:
         if seconds:
             await asyncio.wait([asyncio.ensure_future(asyncio.Event().wait())], timeout=seconds)
@@ -102,7 +102,7 @@ async def test_a_frozen_database_is_found_out_and_all_its_connections_dropped() 
         assert await use(connections) not in old
 
 
-async def _refused_or_stuck(connections: Connections, database: FakeDatabase) -> None:
+async def _refused_or_stuck(connections: ConnectionPool, database: FakeDatabase) -> None:
     async with connections.acquire(now() + 0.6), asyncio.timeout(0.2):
         await database.answer()
 

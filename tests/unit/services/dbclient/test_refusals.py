@@ -2,8 +2,8 @@
 
 import pytest
 
-from lab.services.dbclient.loss import Loss, described, loss_of
-from lab.services.dbclient.refusals import Failed, NotDone, Refused, meaning_of
+from lab.services.dbclient.loss import Loss, classify_loss, describe_error
+from lab.services.dbclient.refusals import Failed, NotDone, Refused, to_client_error
 
 
 class Detail:
@@ -23,27 +23,27 @@ def error(full_code: str) -> Exception:
 
 @pytest.mark.parametrize("code", ["DPY-4011", "DPY-6005", "ORA-03113", "ORA-12514", "ORA-01089"])
 def test_a_server_that_closed_or_refuses_is_lost(code: str) -> None:
-    assert loss_of(error(code)) is Loss.DATABASE
-    assert loss_of(ConnectionResetError()) is Loss.DATABASE
+    assert classify_loss(error(code)) is Loss.DATABASE
+    assert classify_loss(ConnectionResetError()) is Loss.DATABASE
 
 
 @pytest.mark.parametrize("failure", [error("DPY-4024"), error("ORA-00028"), TimeoutError()])
 def test_a_timeout_or_a_killed_session_costs_one_connection_only(failure: Exception) -> None:
-    assert loss_of(failure) is Loss.CONNECTION
+    assert classify_loss(failure) is Loss.CONNECTION
 
 
 @pytest.mark.parametrize("code", ["ORA-00001", "ORA-02290", "ORA-00942", "DPY-4008"])
 def test_an_ordinary_error_costs_no_connection(code: str) -> None:
-    assert loss_of(error(code)) is Loss.NONE
+    assert classify_loss(error(code)) is Loss.NONE
 
 
 def test_a_timeout_is_not_an_empty_line_in_the_log() -> None:
-    assert described(TimeoutError()) == "TimeoutError"
+    assert describe_error(TimeoutError()) == "TimeoutError"
 
 
 @pytest.mark.parametrize(("code", "status"), [("ORA-00001", 409), ("ORA-02290", 409), ("ORA-02291", 404)])
 def test_a_rules_refusal_is_certain(code: str, status: int) -> None:
-    meaning = meaning_of(error(code))
+    meaning = to_client_error(error(code))
     assert isinstance(meaning, Refused) and meaning.status == status
 
 
@@ -51,13 +51,13 @@ def test_a_rules_refusal_is_certain(code: str, status: int) -> None:
     "failure", [TimeoutError(), OSError(), error("DPY-4024"), error("ORA-00060"), error("ORA-01033")]
 )
 def test_a_transient_error_means_not_done(failure: Exception) -> None:
-    assert isinstance(meaning_of(failure), NotDone)
+    assert isinstance(to_client_error(failure), NotDone)
 
 
 @pytest.mark.parametrize("code", ["ORA-00942", "ORA-01031", "ORA-01653", "DPY-4008"])
 def test_any_other_error_failed_and_is_logged_but_not_shown_to_the_desk(
     code: str, caplog: pytest.LogCaptureFixture
 ) -> None:
-    meaning = meaning_of(error(code))
+    meaning = to_client_error(error(code))
     assert isinstance(meaning, Failed) and "-0" not in str(meaning)
     assert code in caplog.text and caplog.records[-1].levelname == "ERROR"

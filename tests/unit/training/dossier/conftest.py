@@ -9,7 +9,7 @@ from lab.plan.catalogue import read_catalogue
 from lab.replica.configuration import configuration
 from lab.results.checkers.judge import judge
 from lab.results.history import HistoryWriter, read_ledger
-from lab.results.run_data import load_evidence
+from lab.results.run_data import load_run_data
 from lab.results.store import RunFolder
 from tests.unit.results.checkers.recorded import unpack
 
@@ -42,5 +42,5 @@ def ended(folder: RunFolder, plan=None, **values) -> Path:
     """Judge and seal a run, by default with the current plan and configuration."""
     folder.update(**{"plan_hash": read_catalogue().hash, "configuration": configuration(make_settings()), **values})
     folder.write("plan.json", read_catalogue().wording() | (plan or {}))
-    folder.finish(judge(load_evidence(folder.path)))
+    folder.finish(judge(load_run_data(folder.path)))
     return folder.path

@@ -9,7 +9,15 @@ from hypothesis import strategies as st
 
 from lab.core.errors import CannotJudge
 from lab.results.checkers.judge import judge
-from lab.results.history import GrowingHistory, HistoryWriter, Phase, Record, broken_link, read_history, records_written
+from lab.results.history import (
+    HistoryWriter,
+    LedgerTail,
+    Phase,
+    Record,
+    first_broken_link,
+    read_history,
+    records_written,
+)
 from lab.sample.his.audit import changes
 from lab.training.dossier.pseudonyms import Pseudonyms
 from tests.unit.results.checkers.sound_run import sound_run
@@ -34,7 +42,7 @@ def test_any_request_is_read_back_and_pseudonymised(tmp_path, body: dict) -> Non
     writer, record = HistoryWriter(path), replace(STORY.history[0], request=body)
     writer.append(record)
     writer.close()
-    assert read_history(path) == GrowingHistory(path).records == [record] and not broken_link(path.read_bytes())
+    assert read_history(path) == LedgerTail(path).records == [record] and not first_broken_link(path.read_bytes())
     assert Pseudonyms().data(body).keys() == body.keys() and changes({}, {}, [body]) == {}
 
 
@@ -51,7 +59,7 @@ def test_a_run_with_any_refused_request_is_judged(body: dict, operation: str) ->
 @given(lines=st.lists(VALUES.map(lambda value: json.dumps(value).encode()) | st.binary(), max_size=3))
 def test_any_line_is_read_or_named_as_damage(tmp_path, lines: list[bytes]) -> None:
     (path := tmp_path / "history.jsonl").write_bytes(b"\n".join(lines))
-    broken_link(path.read_bytes())
+    first_broken_link(path.read_bytes())
     records_written(path)
     with suppress(CannotJudge):
         read_history(path)

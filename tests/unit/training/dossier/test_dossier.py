@@ -10,7 +10,7 @@ import pypdfium2
 import pytest
 
 from lab.cli import main
-from lab.results.run_data import load_evidence
+from lab.results.run_data import load_run_data
 from lab.results.seal.runs import ORIGINAL, SEAL, seal
 from lab.results.seal.signature import Key, own_fingerprint, signing_key, write_signed
 from lab.results.verdict import Outcome
@@ -177,7 +177,7 @@ def test_no_value_of_a_sites_operations_is_copied(tmp_path: Path) -> None:
 def test_the_copy_preserves_a_loss_and_its_amount(tmp_path: Path) -> None:
     run = recording("desktop")
     assert copy_run(ended(run), tmp_path / "copy", signing_key())[1].verdict is Outcome.PASS
-    run, final = recording(), load_evidence(recording().path).final
+    run, final = recording(), load_run_data(recording().path).final
     run.final({**final, "invoices": final["invoices"][:-1], "charges": final["charges"][:-1]})
     folder = written(tmp_path / "dossier", ended(run))
     assert f"1 lost; money lost {final['invoices'][-1]['total']} yuan" in form(folder, "07")
@@ -202,7 +202,7 @@ def test_a_drill_has_its_trainee_and_commands_without_passwords(tmp_path: Path) 
     events = [[at, "typed", "dbserver-a", "\x1b sqlplus his/tiger@db"]] * 70  # more than a page in one cell
     mark = {"solved": True, "passed": False, "points": 55, "hints": 2, "missed": ["3.1-one-A"], "early": []}
     entry = {"who": "Ann Lee", "drill": "asleep", "run": str(run), "events": events, "standstill_s": 9, **mark}
-    register.enter(entry, register.path())
+    register.append_entry(entry, register.path())
     folder = written(tmp_path / "dossier")
     assert "Ann Lee" in form(folder, "06") and "Ann Lee did not pass" in form(folder, "11")
     assert printed(folder).count("sqlplus") == 70 and "tiger" not in records(folder / "run")

@@ -9,7 +9,7 @@ from lab.cli import main
 from lab.core.settings import make_settings
 from lab.plan.catalogue import read_catalogue
 from lab.results.seal.signature import key_file, own_fingerprint
-from lab.training.dossier.due import Freshness, Proof
+from lab.training.dossier.due import ClauseStatus, Freshness
 from tests.unit.results.checkers.sound_run import sound_run
 from tests.unit.results.checkers.stored_run import write
 from tests.unit.training.dossier.conftest import ended, recording
@@ -23,7 +23,7 @@ def rehearsed(started: str = "2030-01-01T08:00:00+00:00", **values) -> Path:
     return ended(write(sound_run()), started=started, clauses=[CLAUSE], **values)
 
 
-def proof(**changed) -> Proof:
+def proof(**changed) -> ClauseStatus:
     return next(proof for proof in replace(FRESH, **changed).proofs() if proof.clause.id == CLAUSE)
 
 

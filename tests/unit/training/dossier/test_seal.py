@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from lab.cli import main
-from lab.core.privacy import error_code, keys_only, masked, masked_error
+from lab.core.privacy import error_code, format_masked_row, mask_identifiers, masked_error
 from lab.results import store
 from lab.results.checkers.judge import judge
-from lab.results.history import HistoryWriter, broken_link
-from lab.results.seal.runs import Seal, inspect
+from lab.results.history import HistoryWriter, first_broken_link
+from lab.results.seal.runs import Seal, check_seal
 from lab.results.seal.signature import NAMESPACE, fingerprint, key_file, own_fingerprint, signer, signing_key
 from tests.unit.results.checkers.sound_run import sound_run
 from tests.unit.results.checkers.stored_run import write
@@ -30,14 +30,14 @@ def finished(story=SHORT) -> Path:
 @pytest.mark.parametrize("reason", FORGERIES)
 def test_a_forgery_is_reported(reason: str) -> None:
     run = finished()
-    assert inspect(run).trusted()
+    assert check_seal(run).trusted()
     FORGERIES[reason](run)
-    assert not inspect(run).trusted() and reason in inspect(run).line()
+    assert not check_seal(run).trusted() and reason in check_seal(run).line()
 
 
 def test_check_keeps_the_seal_and_fails_a_changed_run(capsys: pytest.CaptureFixture[str]) -> None:
     run = finished(STORY)
-    assert main(["check"]) == 0 and own_fingerprint() in capsys.readouterr().out and inspect(run).trusted()
+    assert main(["check"]) == 0 and own_fingerprint() in capsys.readouterr().out and check_seal(run).trusted()
     squeezed(run)
     assert main(["check"]) == 1 and "time stamps were changed" in capsys.readouterr().out
 
@@ -56,10 +56,10 @@ def test_a_run_killed_while_it_is_sealed_is_unfinished_and_not_forged(monkeypatc
             raise SystemExit
 
     folder = write(SHORT)
-    monkeypatch.setattr(store, "write_whole", killed)
+    monkeypatch.setattr(store, "write_atomically", killed)
     with pytest.raises(SystemExit):
         folder.finish(VERDICT)
-    assert inspect(folder.path) == Seal() and store.stored_runs()[0].state == "unfinished"
+    assert check_seal(folder.path) == Seal() and store.stored_runs()[0].state == "unfinished"
 
 
 def test_concurrent_first_uses_create_one_private_key() -> None:
@@ -84,9 +84,9 @@ def test_each_writer_has_a_chain_that_a_missing_line_breaks(tmp_path: Path) -> N
         writers[number % 2].append(record)
     writers[0].close()
     lines = (tmp_path / "ledger").read_bytes().splitlines(keepends=True)
-    assert broken_link(b"".join(lines) + b'{"time": 6') is None
-    assert broken_link(b"".join(lines[:4] + lines[5:])) == 6
-    assert broken_link(b'{"time": 6}\n') == 1
+    assert first_broken_link(b"".join(lines) + b'{"time": 6') is None
+    assert first_broken_link(b"".join(lines[:4] + lines[5:])) == 6
+    assert first_broken_link(b'{"time": 6}\n') == 1
 
 
 def test_runs_are_private_and_a_shared_folder_keeps_its_mode(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -100,12 +100,12 @@ def test_runs_are_private_and_a_shared_folder_keeps_its_mode(tmp_path: Path, mon
 def test_of_a_wrong_row_only_the_keys_are_shown() -> None:
     keys = {"brbh": "MZ0042", "visit_id": 7, "file_no": "477255aa-database-7-hire"}
     personal = {"name": "王芳", "id": "110101195804161804", "contact_id": 13800000090, "ssn": 123456789, "age": 68}
-    shown = keys_only(personal | keys, {"brbh", "name", "ssn"})
+    shown = format_masked_row(personal | keys, {"brbh", "name", "ssn"})
     assert shown.split(", ") == [*(f"{k} {v}" for k, v in keys.items()), *(f"{name} ***" for name in personal)]
 
 
 def test_messages_are_stripped_of_patient_identifiers() -> None:
-    assert masked("证件11010119580416180X, 13800000090, ce@00.service") == "证件***, ***, ce@00.service"
+    assert mask_identifiers("证件11010119580416180X, 13800000090, ce@00.service") == "证件***, ***, ce@00.service"
     assert error_code("409 rule_broken ORA-20001: 王芳 has no bed") == "409 rule_broken ORA-20001"
 
 

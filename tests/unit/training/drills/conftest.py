@@ -14,7 +14,7 @@ from lab.core.problems import Code
 from lab.core.settings import LabSettings, runs_root
 from lab.core.topology import read_topology
 from lab.rehearsal.people import People
-from lab.rehearsal.targets import hosts_of
+from lab.rehearsal.targets import resolve_target
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.status import EmergencyStatus, HostStatus, LabStatus
 from lab.results.history import Phase, Record
@@ -22,7 +22,7 @@ from lab.sample.site import SAMPLE
 from lab.training.console.view import LabView
 from lab.training.drills.drill import drill_named
 from lab.training.drills.session import DrillSession
-from lab.training.drills.state import Room
+from lab.training.drills.state import DrillState
 from lab.training.drills.steps import aliases
 
 Begin = Callable[..., DrillSession]
@@ -43,8 +43,8 @@ class FakeLab:
 
     def __init__(self) -> None:
         self.lab, self.settings, self.hospital = self, LabSettings(), SimpleNamespace(site=SAMPLE)
-        self.topology, self.struck, self.off = read_topology(self.settings), [], {"appserver-3"}
-        self.desks = SimpleNamespace(used=AREAS, orders=SimpleNamespace(whose=AREAS.get))
+        self.topology, self.active_faults, self.off = read_topology(self.settings), [], {"appserver-3"}
+        self.clients = SimpleNamespace(used=AREAS, config=SimpleNamespace(client_group=AREAS.get))
 
     def container(self, host):
         return SimpleNamespace(status="exited" if host in self.off else "running", start=lambda: self.off.remove(host))
@@ -55,26 +55,26 @@ class FakeLab:
         ]
         active = None if "dbserver-a" in self.off else "dbserver-a"
         serving = [name for name in AREAS if active and name not in self.off]
-        causes = [Code.PORT_TAKEN("python3", host=host) for fault, host in self.struck if fault == "port-taken"]
+        causes = [Code.PORT_TAKEN("python3", host=host) for fault, host in self.active_faults if fault == "port-taken"]
         return LabStatus("hospital", "standin", ARRAY, hosts, active, serving, tuple(AREAS), causes)
 
     def emergency_status(self):
         return EmergencyStatus(3600, (), in_use=False)
 
     def hosts_of(self, target):
-        return hosts_of(self.topology, target, "dbserver-a")
+        return resolve_target(self.topology, target, "dbserver-a")
 
-    def strike(self, fault, target, hosts):
-        self.struck += [(fault, host) for host in hosts]
+    def inject(self, fault, target, hosts):
+        self.active_faults += [(fault, host) for host in hosts]
         self.off |= set(hosts if fault == "power-loss" else ())
 
     def repair(self, fault, host):
-        self.struck.remove((fault, host))
+        self.active_faults.remove((fault, host))
 
     def exec(self, *_, **__):
         """Ignore the command."""
 
-    await_service = exec
+    wait_for_service = exec
 
 
 @pytest.fixture
@@ -87,25 +87,29 @@ def fake(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakeLab:
 @pytest.fixture
 def view(fake: FakeLab, monkeypatch: pytest.MonkeyPatch) -> LabView:
     monkeypatch.setattr("lab.training.console.view.open_nodes", lambda _: {"dbserver-a"} - fake.off)
-    monkeypatch.setattr("lab.results.report.follower.STALE", 3600)
+    monkeypatch.setattr("lab.results.report.follower.STALE_AFTER_S", 3600)
     return LabView(fake)
 
 
 @pytest.fixture
 def begin(fake: FakeLab, monkeypatch: pytest.MonkeyPatch):
     """Begins a drill, whose session answers in a thread."""
-    room, sessions = Room.of(fake.settings), []
-    monkeypatch.setattr(Room, "under_way", lambda room: room.facts().keys() & {"drill", "result"} == {"drill"})
-    monkeypatch.setattr("lab.training.drills.engineer.TRAVEL", 0)
+    drill_state, sessions = DrillState.of(fake.settings), []
+    monkeypatch.setattr(
+        DrillState, "under_way", lambda drill_state: drill_state.facts().keys() & {"drill", "result"} == {"drill"}
+    )
+    monkeypatch.setattr("lab.training.drills.engineer.TRAVEL_S", 0)
 
     def begun(name: str, *, announced: bool = True, lang: str = "en") -> DrillSession:
-        sessions.append(session := DrillSession(fake, drill_named(name), room))
+        sessions.append(session := DrillSession(fake, drill_named(name), drill_state))
         session.begin(fake)
-        room.note(drill=name, who="王芳" if lang == "zh" else "Wang Fang", lang=lang, zone="+0800", announced=announced)
-        room.note(began=session.work.began, names=aliases(session.trouble, fake))
+        drill_state.note(
+            drill=name, who="王芳" if lang == "zh" else "Wang Fang", lang=lang, zone="+0800", announced=announced
+        )
+        drill_state.note(began=session.work.began, names=aliases(session.trouble, fake))
         return session
 
-    with People(room.desk, lambda asked: sessions[-1].answer(asked)):
+    with People(drill_state.desk, lambda asked: sessions[-1].answer(asked)):
         yield begun
 
 

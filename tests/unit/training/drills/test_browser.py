@@ -66,8 +66,8 @@ def examine(page, axe: str, name: str, *, may_scroll: bool) -> None:
 )
 def test_the_screen_fits_and_is_accessible(axe: str, page, begin: Begin, lang: str, drill: str, down) -> None:
     session = begin(drill, lang=lang)
-    session.room.note(began=session.work.began - 42)
-    session.room.log_event("engineer", session.trouble[-1][1], "power-supply")
+    session.drill_state.note(began=session.work.began - 42)
+    session.drill_state.log_event("engineer", session.trouble[-1][1], "power-supply")
     ledger_of(down)
     page.add_init_script(STILL)
     page.goto(f"/?token=look&lang={lang}")
@@ -78,13 +78,13 @@ def test_the_screen_fits_and_is_accessible(axe: str, page, begin: Begin, lang: s
 def test_the_desk_is_accessible_and_offers_possible_targets_only(axe: str, page, begin: Begin, lang: str) -> None:
     session = begin("nobody-noticed", lang=lang)
     page.goto(f"/?token=break&lang={lang}")
-    session.room.log_event("typed", "dbserver-a", "crm_mon -1")
+    session.drill_state.log_event("typed", "dbserver-a", "crm_mon -1")
     page.get_by_text("crm_mon -1").wait_for()
     page.select_option("[name=fault]", "slow-disk")
     assert page.locator("[name=target] option").count() == 2
     with page.expect_response(lambda answer: answer.request.method == "POST"):
         page.click("[value=strike]")
-    assert ("slow-disk", "array-disk-1") in session.stage.struck
+    assert ("slow-disk", "array-disk-1") in session.context.active_faults
     page.add_init_script(STILL)
     page.fill("[name=lab]", "second")
     with page.expect_navigation():

@@ -13,16 +13,16 @@ import pypdfium2
 import pytest
 
 from lab.cli import main
-from lab.cli.commands.shell import KEPT, noted
+from lab.cli.commands.shell import HISTORY_ENV, with_history
 from lab.core.errors import LabNotRunning
 from lab.core.settings import make_settings
 from lab.core.wait import wait_until
-from lab.results.report.follower import Follower
+from lab.results.report.follower import LiveStats
 from lab.training.drills import record, register
 from lab.training.drills.drill import drill_named
 from lab.training.drills.session import DrillSession
-from lab.training.drills.shells import log_typed
-from lab.training.drills.state import Room
+from lab.training.drills.shells import log_shell_history
+from lab.training.drills.state import DrillState
 
 from .conftest import Begin, FakeLab, ledger_of
 from .test_drills import DRILLS, marked
@@ -41,8 +41,8 @@ def typed(fake: FakeLab, capsys: pytest.CaptureFixture[str]) -> Typed:
 
 
 def test_the_course_resumes_after_the_passed_drills(typed: Typed) -> None:
-    register.enter({"who": "li", **marked(DRILLS[0])}, register.path())
-    register.enter({"who": "li", **marked(DRILLS[1], "rescued")}, register.path())
+    register.append_entry({"who": "li", **marked(DRILLS[0])}, register.path())
+    register.append_entry({"who": "li", **marked(DRILLS[1], "rescued")}, register.path())
     assert "Next: Nobody has noticed" in typed("drill --who li")
     assert "已合格 0 题" in typed("drill --who zhao --lang zh")
 
@@ -56,11 +56,11 @@ def test_a_running_drill_is_shown_again_in_its_language(typed: Typed, begin: Beg
 
 
 def test_status_lights_show_the_location_but_not_the_cause(typed: Typed, begin: Begin) -> None:
-    room = begin("seat-taken").room
+    drill_state = begin("seat-taken").drill_state
     for line in ("status", "status --json", "drill check", "drill done --json"):
         output = typed(line, 1)
         assert "amber" in output and "no light at all" in output and "taken" not in output
-    assert "another program" in typed("drill look --instructor") and room.events()[-1].kind == "looked"
+    assert "another program" in typed("drill look --instructor") and drill_state.events()[-1].kind == "looked"
 
 
 def test_only_the_right_part_on_the_right_server_repairs(typed: Typed, begin: Begin, fake: FakeLab) -> None:
@@ -72,25 +72,25 @@ def test_only_the_right_part_on_the_right_server_repairs(typed: Typed, begin: Be
         typed(f"drill call {call}")
         wait_until(lambda: not session.engineer.visits, 60, "the visit")
         typed("drill check", status)
-    assert [event.kind for event in session.room.events()].count("wasted") == 2
+    assert [event.kind for event in session.drill_state.events()].count("wasted") == 2
 
 
 def test_a_session_goes_from_the_fault_to_the_steps_left_out(
     typed: Typed, fake: FakeLab, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Room, "under_way", lambda _: True)
-    monkeypatch.setattr("lab.training.drills.engineer.TRAVEL", 0)
+    monkeypatch.setattr(DrillState, "under_way", lambda _: True)
+    monkeypatch.setattr("lab.training.drills.engineer.TRAVEL_S", 0)
     monkeypatch.setattr("lab.training.drills.engineer.replace_failed", lambda _: [])
     monkeypatch.setattr(fake, "record", SimpleNamespace(folder=SimpleNamespace(path=ledger_of([]))), raising=False)
-    room = Room.of(fake.settings)
-    room.note(announced=True, zone="")
-    session = DrillSession(fake, drill_named("wrong-address"), room)
-    story = threading.Thread(target=session._story, args=(SimpleNamespace(stage=fake),), daemon=True)
+    drill_state = DrillState.of(fake.settings)
+    drill_state.note(announced=True, zone="")
+    session = DrillSession(fake, drill_named("wrong-address"), drill_state)
+    story = threading.Thread(target=session._story, args=(SimpleNamespace(context=fake),), daemon=True)
     story.start()
-    wait_until(room.running, 60, "the drill")
+    wait_until(drill_state.running, 60, "the drill")
     typed("drill done", 1)
     typed("drill call appserver-2 power-supply")
-    wait_until(lambda: room.ask("done")["solved"], 60, "the repair")
+    wait_until(lambda: drill_state.ask("done")["solved"], 60, "the repair")
     story.join()
     assert session.work.solved and session.work.missed == ["3.1.2-B"] and "scored" in typed("drill hint", 2)
 
@@ -102,34 +102,36 @@ def test_help_disabled_in_a_drill_is_refused_with_the_reason(typed: Typed, begin
 
 def test_a_department_calls_when_its_windows_stop_and_when_they_work_again(typed: Typed, begin: Begin) -> None:
     session = begin("wrong-address", announced=False)
-    session.watch(Follower(ledger_of(down=["appserver-2"])))
+    session.watch(LiveStats(ledger_of(down=["appserver-2"])))
     assert "Wards call: the desks are down" in typed("drill check", 1) and session.work.standstill == 40
-    session.watch(Follower(ledger_of(down=[])))
-    assert [call.kind for call in session.room.calls()] == ["served"]
+    session.watch(LiveStats(ledger_of(down=[])))
+    assert [call.kind for call in session.drill_state.calls()] == ["served"]
 
 
 def test_what_is_typed_without_a_prompt_is_in_the_timeline_once(tmp_path: Path) -> None:
-    kept, room = {**KEPT, "HISTFILE": str(tmp_path / "kept")}, Room(tmp_path)
+    kept, drill_state = {**HISTORY_ENV, "HISTFILE": str(tmp_path / "kept")}, DrillState(tmp_path)
     for words, stdin in ((("ls", "/no such"), ""), ((), "cd /\nexit 3\n")):
-        subprocess.run(noted(words, prompt=False), env={**os.environ, **kept}, input=stdin, text=True)
-    (room.shells / "dbserver-a").mkdir(parents=True)
+        subprocess.run(with_history(words, prompt=False), env={**os.environ, **kept}, input=stdin, text=True)
+    (drill_state.shells / "dbserver-a").mkdir(parents=True)
     lab = SimpleNamespace(exec=lambda *_, **__: SimpleNamespace(stdout=(tmp_path / "kept").read_text()))
     for began, count in ((1e10, 0), (1e9, 3), (1e9, 3)):
-        log_typed(lab, room, began)
-        assert [event.what for event in room.events()] == ["ls '/no such'", "cd /", "exit 3"][:count]
+        log_shell_history(lab, drill_state, began)
+        assert [event.what for event in drill_state.events()] == ["ls '/no such'", "cd /", "exit 3"][:count]
 
 
 def test_commands_need_a_running_drill(tmp_path: Path) -> None:
-    room = Room(tmp_path)
-    room.note(pid=1, drill="gone-quiet")  # a process of that number lives, and is another one
+    drill_state = DrillState(tmp_path)
+    drill_state.note(pid=1, drill="gone-quiet")  # a process of that number lives, and is another one
     with pytest.raises(LabNotRunning, match="lab drill start"):
-        room.ask("check")
+        drill_state.ask("check")
 
 
 def test_the_instructor_ends_every_drill(typed: Typed, begin: Begin, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Room, "ask", lambda room, _: room.note(result=marked(DRILLS[0], solved=False)))
+    monkeypatch.setattr(
+        DrillState, "ask", lambda drill_state, _: drill_state.note(result=marked(DRILLS[0], solved=False))
+    )
     for lab, who in (("one", "wang"), ("two", "li")):
-        Room.of(make_settings(lab)).note(who=who, drill="asleep", began=1.0)
+        DrillState.of(make_settings(lab)).note(who=who, drill="asleep", began=1.0)
     assert "one: wang\ntwo: li\n" in typed("drill stop --all")
     assert "`lab drill start asleep --lab two`" in typed("drill --lab two review")
 
@@ -138,7 +140,7 @@ def test_the_record_has_each_persons_best_attempt(typed: Typed, tmp_path: Path) 
     write = f"drill register --lang zh --hospital 江滨医院 --out {tmp_path}/record.pdf"
     for number, kinds in (("", ["rescued"]), ("0412", ["hint", "looked"]), ("0977", ["rescued"])):
         person = register.trainee("王芳", staff_number=number, department="信息中心", instructor="<赵>")
-        register.enter({**person, **marked(DRILLS[11], *kinds)}, register.path())
+        register.append_entry({**person, **marked(DRILLS[11], *kinds)}, register.path())
     rows = [
         (row["staff_number"], row["points"], row["passed"], row["attempts"]) for row in record.rows(register.entries())
     ]
@@ -160,10 +162,10 @@ def test_failover_and_machine_overload_are_noted(
 ) -> None:
     session = begin("wrong-address", announced=False)
     run = SimpleNamespace(folder=SimpleNamespace(path=ledger_of(["appserver-2"])), now=lambda: 90)
-    vars(fake).update(record=run, struck_at=0)
+    vars(fake).update(record=run, injected_at=0)
     monkeypatch.setattr("lab.training.drills.session.CpuPressure", lambda: SimpleNamespace(share=pressure))
-    monkeypatch.setattr("lab.training.drills.session.log_typed", lambda *_: None)
-    before = len(session.room.events())
+    monkeypatch.setattr("lab.training.drills.session.log_shell_history", lambda *_: None)
+    before = len(session.drill_state.events())
     session.over.set()
     session._listen("dbserver-b")
-    assert [event.kind for event in session.room.events()[before:]] == told
+    assert [event.kind for event in session.drill_state.events()[before:]] == told

@@ -11,7 +11,7 @@ from starlette.testclient import TestClient
 
 from lab.results.history import Phase, Record
 from lab.results.report import follower as ledger
-from lab.results.report.follower import Follower, under_way
+from lab.results.report.follower import LiveStats, current_run
 from lab.training.console.app import Tokens, make_app
 from lab.training.console.view import LabView
 from tests.unit.results.checkers.stored_run import rehearsed
@@ -64,8 +64,8 @@ def test_the_instructor_injects_heals_and_hints_during_a_drill(browser: TestClie
     assert "蓝屏" in press("reveal")
     press("heal_added")
     press("hint", text="<b>look</b>")
-    assert session.stage.struck == session.trouble
-    assert [event.kind for event in session.room.events()] == ["fault", "fault", "looked", "healed", "hint"]
+    assert session.context.active_faults == session.trouble
+    assert [event.kind for event in session.drill_state.events()] == ["fault", "fault", "looked", "healed", "hint"]
     assert "../x" in press("seat", lab="../x") and press("seat", lab="second")
     assert browser.get("/desk").text.count("Start the drill") == 2
     desk = browser.get("/desk?live=true").text
@@ -89,7 +89,7 @@ def test_a_report_is_served_and_nothing_else(
 @pytest.mark.parametrize("announced", [True, False])
 def test_the_screen_shows_the_effect_and_never_the_cause(browser: TestClient, begin: Begin, announced: bool) -> None:
     session = begin("seat-taken", announced=announced)
-    session.room.ask("hint")
+    session.drill_state.ask("hint")
     ledger_of(down=("appserver-1", "appserver-2"))
     browser.get("/?token=break")  # the projector may well be the instructor's
     page = browser.get("/").text
@@ -114,14 +114,14 @@ def test_waiting_patients_are_counted_as_the_ledger_grows(tmp_path: Path, monkey
     history = run / "history.jsonl"
     half = line(9, "ok", "b")
     history.write_text(line(1, "invoke", "a") + line(2, "ok", "a") + line(3, "invoke", "b") + half[:10])
-    assert under_way("first") == run and under_way("second") is None
-    follower = Follower(run)
+    assert current_run("first") == run and current_run("second") is None
+    follower = LiveStats(run)
     assert follower.look()["appserver-1"].served == 1
     with history.open("a") as file:
         file.write(half[10:] + line(9, "invoke", "c") + line(19, "invoke", "d"))
     hall = follower.look()["appserver-1"]
     assert (hall.served, hall.waiting, hall.down_s, hall.waited_s) == (2, 2, 10, 7)
-    assert hall.series[-10] == 1 and len(hall.series) == ledger.SHOWN
+    assert hall.series[-10] == 1 and len(hall.series) == ledger.WINDOW_S
     with history.open("a") as file:
         file.write(line(20, "ok", "c"))
     hall = follower.look()["appserver-1"]

@@ -10,15 +10,15 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.plan.catalogue import read_catalogue
-from lab.rehearsal.runner import Rehearsed
+from lab.rehearsal.runner import RunResult
 from lab.results.verdict import Finding, Outcome, Verdict
 from lab.sample.site import SAMPLE
-from lab.training.drills.debrief import corrected, debriefing, questions
+from lab.training.drills.debrief import check_answers, debriefing, questions
 from lab.training.drills.drill import SCENARIOS, Drill, GradedStep, drill_named, drills_in, read_drills
 from lab.training.drills.score import TraineeWork, grade
 from lab.training.drills.session import scenario_of
 from lab.training.drills.state import Event
-from lab.training.drills.steps import out_of_turn, performed
+from lab.training.drills.steps import out_of_order, step_timestamps
 from lab.training.drills.words import ticket
 
 DRILLS = read_drills()
@@ -29,7 +29,7 @@ FACTS = {"began": 0, "zone": "+0800", "announced": True, "names": dict.fromkeys(
 def marked(drill: Drill, *kinds: str, outcome: Outcome = Outcome.PASS, **work: Any) -> dict[str, Any]:
     """Build a register entry from events of the given kinds."""
     findings = (Finding("lost-operations", outcome, "3 operations are missing"),)
-    done = Rehearsed(Path(), Verdict(drill.procedure, "", "", "standin", outcome, findings, {"lost": 0}, {}), Path())
+    done = RunResult(Path(), Verdict(drill.procedure, "", "", "standin", outcome, findings, {"lost": 0}, {}), Path())
     events = [Event(1, kind, "") for kind in kinds]
     return {
         **FACTS,
@@ -41,7 +41,7 @@ def marked(drill: Drill, *kinds: str, outcome: Outcome = Outcome.PASS, **work: A
 @EACH
 def test_a_ticket_hides_the_fault_and_lists_the_criteria(drill: Drill) -> None:
     told = ticket(drill, FACTS)
-    assert not [strike.fault for strike in drill.strikes if strike.fault in told]
+    assert not [injection.fault for injection in drill.injections if injection.fault in told]
     assert all(part in told for part in ("08:00", *drill.without.values(), *(step.clause for step in drill.steps)))
     assert not [kind for kind in drill.without for act in drill.solution if getattr(act, kind)]
     assert scenario_of(drill, SAMPLE).limits.rto_s > 3600
@@ -86,7 +86,7 @@ def test_a_wrong_file_is_refused(tmp_path: Path, old: str, new: str, expected_te
 
 @EACH
 def test_a_long_standstill_does_not_pass(drill: Drill) -> None:
-    seconds = 4 * drill.allowed_s if drill.standstill else 17 * 60 + 60 * (drill.par > 10)
+    seconds = 4 * drill.allowed_outage_s if drill.standstill else 17 * 60 + 60 * (drill.par > 10)
     assert marked(drill)["points"] == 100 and not marked(drill, ended=seconds, standstill=seconds)["passed"]
 
 
@@ -114,9 +114,9 @@ def test_losing_data_or_the_proof_fails(outcome: Outcome) -> None:
 
 
 def test_one_step_out_of_turn_costs_once() -> None:
-    assert out_of_turn({"A": [90], "B": [10], "C": [20], "D": [30]}) == ["A"]
-    assert out_of_turn({"A": [10], "B": [9]}) == [], "done together"
-    assert out_of_turn({"start": [10, 30], "repair": [20], "restart": [10, 30]}) == []
+    assert out_of_order({"A": [90], "B": [10], "C": [20], "D": [30]}) == ["A"]
+    assert out_of_order({"A": [10], "B": [9]}) == [], "done together"
+    assert out_of_order({"start": [10, 30], "repair": [20], "restart": [10, 30]}) == []
 
 
 def test_a_step_counts_if_it_was_done_to_every_server_during_the_drill() -> None:
@@ -124,12 +124,15 @@ def test_a_step_counts_if_it_was_done_to_every_server_during_the_drill() -> None
         GradedStep(clause="E", at="a b", done="repaired"),
         [Event(10, "repaired", "a"), Event(20, "repaired", "b")],
     )
-    assert performed(None, step, "ab", events, 5) == [10, 20] and performed(None, step, "ab", events, 15) is None
+    assert (
+        step_timestamps(None, step, "ab", events, 5) == [10, 20]
+        and step_timestamps(None, step, "ab", events, 15) is None
+    )
 
 
 def test_one_answer_to_each_question_is_right() -> None:
     asked = questions(drill_named("blue-screen"))
-    assert sum("Right" in line for letters in ("aa", "BB", "cc") for line in corrected(asked, letters)) == 2
+    assert sum("Right" in line for letters in ("aa", "BB", "cc") for line in check_answers(asked, letters)) == 2
     for letters in ("a", "az"):
         with pytest.raises(BadInput):
-            list(corrected(asked, letters))
+            list(check_answers(asked, letters))

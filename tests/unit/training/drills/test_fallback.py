@@ -16,7 +16,7 @@ from lab.sample.cashier.approval import approval_code, pc_secret
 from lab.sample.cashier.audit import utc_now
 from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.keys import public_text
-from lab.sample.drills import HOURS, PRICES, OnEmergencyServer, WithCashiersPcs, WithPaper
+from lab.sample.drills import PAPER_SUPPLY_HOURS, PRICES, CashierPcFallback, EmergencyServerFallback, PaperFallback
 from lab.sample.forms import FORMS
 from lab.sample.pc import CashierPc
 from lab.training.drills import words
@@ -27,7 +27,9 @@ USED = 4711
 
 def told(missing: dict[str, Any]) -> list[str]:
     """Return what `lab drill check` says."""
-    return words.concerns({"desks": [], "lamps": [], "missing": [], "solved": not any(missing.values()), **missing})
+    return words.problem_lines(
+        {"desks": [], "lamps": [], "missing": [], "solved": not any(missing.values()), **missing}
+    )
 
 
 class FakeServer:
@@ -39,16 +41,16 @@ class FakeServer:
         self.answers = lambda: answers
 
 
-def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[OnEmergencyServer, list[str]]:
+def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[EmergencyServerFallback, list[str]]:
     done: list[str] = []
-    desks = SimpleNamespace(
+    clients = SimpleNamespace(
         acknowledged=lambda since: Counter({("emergency-server", "charge"): served} if served else {})
     )
     steps = {f"3.2.1-{letter}": lambda letter=letter: done.append(letter) for letter in "JKLMNOQ"}
-    day = SimpleNamespace(desks=desks if served else None, server=FakeServer(answers=answers), steps=lambda: steps)
+    day = SimpleNamespace(clients=clients if served else None, server=FakeServer(answers=answers), steps=lambda: steps)
     record = SimpleNamespace(now=lambda: 100.0, say=lambda _: None)
-    stage = SimpleNamespace(record=record)
-    return OnEmergencyServer(stage, day), done  # type: ignore[arg-type]
+    context = SimpleNamespace(record=record)
+    return EmergencyServerFallback(context, day), done  # type: ignore[arg-type]
 
 
 def test_an_unused_emergency_server_does_not_solve_the_drill() -> None:
@@ -66,7 +68,7 @@ def test_only_outpatients_move_to_the_emergency_server_with_their_invoice_number
 
 
 def test_the_outpatients_do_not_move_to_a_server_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lab.sample.drills.ANSWER_SECONDS", 0.2)
+    monkeypatch.setattr("lab.sample.drills.RESPONSE_TIMEOUT_S", 0.2)
     place, done = on_emergency_server(answers=False)
     with pytest.raises(TimedOut, match="a response from"):
         place.tell("appserver-1", "emergency-server")
@@ -78,7 +80,7 @@ def test_an_old_price_list_is_no_solution_though_it_is_approved(tmp_path: Path) 
     identity = PcIdentity(8, public_text(world.key.public_key()), str(world.source))
     ledger: Any = None
     pc = CashierPc(tmp_path / identity.name, identity, 11, ledger, world.data)
-    place = WithCashiersPcs(SimpleNamespace(centre=SimpleNamespace(pcs=[pc], newest=2)))  # type: ignore[arg-type]
+    place = CashierPcFallback(SimpleNamespace(centre=SimpleNamespace(pcs=[pc], newest=2)))  # type: ignore[arg-type]
     secret = pc_secret(SECRET, pc.name)
     today = utc_now().astimezone().date()
     try:
@@ -101,15 +103,15 @@ def test_an_old_price_list_is_no_solution_though_it_is_approved(tmp_path: Path) 
 @pytest.mark.parametrize(
     ("hours", "first", "lacking"),
     [
-        (HOURS, USED + 1, set()),
-        (HOURS - 1, USED + 1, {name for name, forms in FORMS.items() if forms}),
-        (HOURS, USED, {name for name, forms in FORMS.items() if forms}),
+        (PAPER_SUPPLY_HOURS, USED + 1, set()),
+        (PAPER_SUPPLY_HOURS - 1, USED + 1, {name for name, forms in FORMS.items() if forms}),
+        (PAPER_SUPPLY_HOURS, USED, {name for name, forms in FORMS.items() if forms}),
     ],
     ids=["right", "too few", "used before"],
 )
 def test_a_department_needs_enough_unused_forms(tmp_path: Path, hours: int, first: int, lacking: set[str]) -> None:
     day: Any = SimpleNamespace(centre=SimpleNamespace(directory=tmp_path), paper=SimpleNamespace(first=USED + 1))
-    place = WithPaper(day)
+    place = PaperFallback(day)
     assert len(told(place.lacking())) == len(FORMS), "no pack at all"
     words_ = ["paper", "--hours", str(hours), "--first", str(first), "--out", str(place.folder)]
     assert CliRunner().invoke(cli, words_).exit_code == 0

@@ -17,28 +17,28 @@ from lab.replica.workload.ledger import Ledger
 from lab.results.history import Record, read_history
 from lab.sample.site import SAMPLE
 from lab.sample.workplaces import WORKPLACES
-from lab.training.exercises.coordinator import ExerciseHall
+from lab.training.exercises.coordinator import Coordinator
 from lab.training.exercises.desk import StaffedDesk
-from lab.training.exercises.folder import FILE, Folder
+from lab.training.exercises.folder import FILE, ExerciseFolder
 from lab.training.exercises.gateway import Gateway
 from lab.training.exercises.relay import Relay
-from lab.training.exercises.state import Course, System
+from lab.training.exercises.state import ExerciseState, System
 from tests.unit.replica.workload.fake_his import LISTS, FakeHis, fake_his
 
 RUN = "0a1b2c3d-4e5f"
 
 
 @dataclass
-class Room:
+class ExerciseDriver:
     """An exercise under test. browser: has no cookie of its own; each request brings that of its seat."""
 
-    folder: Folder
-    hall: ExerciseHall
+    folder: ExerciseFolder
+    coordinator: Coordinator
     browser: TestClient
     systems: dict[System, FakeHis]
 
     def __post_init__(self) -> None:
-        self.course, self.seats = self.hall.course, {seat.name: seat for seat in self.folder.programme.seats}
+        self.exercise, self.seats = self.coordinator.exercise, {seat.name: seat for seat in self.folder.programme.seats}
         self.cookies: dict[str, str] = {}
 
     def ask(self, seat: str, path: str, body: object = None, **headers: str):
@@ -58,7 +58,7 @@ class Room:
         return "" if answer.status_code == 204 else answer.json()["error"]["message"]
 
     def desk(self, seat: str) -> StaffedDesk:
-        return self.hall.desks[self.seats[seat]]
+        return self.coordinator.desks[self.seats[seat]]
 
     def errand(self, seat: str):
         wait_until(lambda: "<dl" in self.page(seat), 60, "a patient", interval=0.01)
@@ -68,17 +68,17 @@ class Room:
         errand = self.errand(seat)
         return self.ask(seat, errand.path, errand.body, idempotency_key=key or str(time.monotonic_ns()))
 
-    def strike(self) -> None:
-        self.course.fault_comes()
-        self.course.fault_shows()
+    def inject(self) -> None:
+        self.exercise.begin_outage()
+        self.exercise.confirm_outage()
 
     def declare(self, level: int) -> str:
         return self.do("command-1", "declare", number=level, who="王院长", said="修不好")
 
     def go_down_to_paper(self) -> None:
-        self.strike()
+        self.inject()
         assert self.declare(2) == self.do("information-centre-1", "tell") == ""
-        self.strike()
+        self.inject()
         assert self.declare(1) == ""
 
     @property
@@ -87,11 +87,11 @@ class Room:
 
 
 @pytest.fixture
-def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Folder:
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ExerciseFolder:
     for name, value in {"STATE": tmp_path / "state", "RUNS": tmp_path / "runs", "LANG": "en"}.items():
         monkeypatch.setenv(f"LAB_{name}", str(value))
     (tmp_path / FILE).write_bytes(Path(__file__).with_name(FILE).read_bytes())
-    return Folder.read(tmp_path, SAMPLE)
+    return ExerciseFolder.read(tmp_path, SAMPLE)
 
 
 @pytest.fixture(scope="module")
@@ -101,23 +101,23 @@ def applications() -> Iterator[dict[System, FakeHis]]:
 
 
 @pytest.fixture
-def hall(folder: Folder, applications: dict[System, FakeHis], monkeypatch: pytest.MonkeyPatch) -> ExerciseHall:
+def hall(folder: ExerciseFolder, applications: dict[System, FakeHis], monkeypatch: pytest.MonkeyPatch) -> Coordinator:
     monkeypatch.setattr(
-        "lab.training.exercises.relay.COLLEAGUES", Pace(request_timeout=60, retry_after=0.01, patience=0.01)
+        "lab.training.exercises.relay.COLLEAGUE_PACE", Pace(request_timeout=60, retry_after=0.01, patience=0.01)
     )
     for application in applications.values():
         application.mode, application.rows = "ok", {}
     ledger = Ledger(str(folder.path / "history.jsonl"), time.monotonic())
-    course = Course(folder.programme, folder.programme.setting(SAMPLE, trial=False), ledger.now)
+    exercise = ExerciseState(folder.programme, folder.programme.setting(SAMPLE, trial=False), ledger.now)
     relay = Relay(ledger, RUN, lambda system, _: (system.value, applications[system].url))
-    made = ExerciseHall(course, relay, SAMPLE.forms, lambda: course.switched(System.EMERGENCY), lambda: None)
+    made = Coordinator(exercise, relay, SAMPLE.forms, lambda: exercise.switched(System.EMERGENCY), lambda: None)
     made.furnish(WORKPLACES, LISTS)
     return made
 
 
 @pytest.fixture
-def room(folder: Folder, hall: ExerciseHall, applications: dict[System, FakeHis]) -> Iterator[Room]:
+def room(folder: ExerciseFolder, hall: Coordinator, applications: dict[System, FakeHis]) -> Iterator[ExerciseDriver]:
     app = Gateway(hall, {seat: folder.code(seat) for seat in folder.programme.seats}).app()
     with TestClient(app, folder.programme.url, follow_redirects=False) as browser:
-        yield Room(folder, hall, browser, applications)
-        browser.portal.call(hall.leave)
+        yield ExerciseDriver(folder, hall, browser, applications)
+        browser.portal.call(hall.shut_down)

@@ -14,11 +14,11 @@ import httpx
 import pytest
 
 from lab.core.errors import MachineNotReady
-from lab.training.exercises.coordinator import ExerciseHall
-from lab.training.exercises.folder import Folder
-from lab.training.exercises.server import door, serving
+from lab.training.exercises.coordinator import Coordinator
+from lab.training.exercises.folder import ExerciseFolder
+from lab.training.exercises.server import bind_listener, serving
 
-from .conftest import Room
+from .conftest import ExerciseDriver
 
 OWN = ("/as/desk", "/files/exercise.js", "/desks/cashier", "/pages/desk.js", "/api/takings", "/api/prescriptions/7")
 OTHERS = (
@@ -27,14 +27,14 @@ OTHERS = (
 )
 
 
-def test_without_a_code_nothing_is_served(room: Room) -> None:
+def test_without_a_code_nothing_is_served(room: ExerciseDriver) -> None:
     for path in ("/", "/c/", "/c/aaaaaaaaaaaa", "/c/卡", *OWN, *OTHERS):
         for method in ("GET", "POST", "PUT"):
             answer = room.browser.request(method, path, json={}, headers={"cookie": "__Host-desk="})
             assert (answer.status_code, answer.text) == (403, "请扫描您岗位卡上的二维码。"), (method, path)
 
 
-def test_a_card_opens_its_desk_alone(room: Room) -> None:
+def test_a_card_opens_its_desk_alone(room: ExerciseDriver) -> None:
     assert {path: room.ask("cashier-1", path).status_code for path in OWN} == dict.fromkeys(OWN, 200)
     assert {path: room.ask("cashier-1", path).status_code for path in OTHERS} == dict.fromkeys(OTHERS, 403)
     assert room.ask("cashier-1", "/api/registrations", {}, idempotency_key="k").status_code == 403
@@ -44,13 +44,13 @@ def test_a_card_opens_its_desk_alone(room: Room) -> None:
     assert "不能执行" in room.do("cashier-1", "begin") and "不能执行" in room.do("screen-1", "sign", who="x")
 
 
-def test_a_second_scan_is_the_same_seat_and_its_cookie_is_guarded(room: Room) -> None:
+def test_a_second_scan_is_the_same_seat_and_its_cookie_is_guarded(room: ExerciseDriver) -> None:
     address = room.folder.address(room.seats["nurse-1"])
     first, second = (
         room.browser.get(url).headers["set-cookie"] for url in (address, address[:-4] + address[-4:].upper())
     )
     assert first == second and all(word in first for word in ("Secure", "HttpOnly", "SameSite=lax", "Max-Age"))
-    assert len(room.course.afternoon.of("joined")) == 1
+    assert len(room.exercise.afternoon.of("joined")) == 1
 
 
 @pytest.mark.parametrize(
@@ -62,18 +62,20 @@ def test_a_second_scan_is_the_same_seat_and_its_cookie_is_guarded(room: Room) ->
     ],
     ids=range(7),
 )
-def test_a_malformed_request_reaches_neither_the_ledger_nor_the_hospital(room: Room, content: bytes, kind: str) -> None:
+def test_a_malformed_request_reaches_neither_the_ledger_nor_the_hospital(
+    room: ExerciseDriver, content: bytes, kind: str
+) -> None:
     room.ask("cashier-1", "/")
     headers = {"cookie": room.cookies["cashier-1"], "content-type": kind, "idempotency-key": "k"}
     assert room.browser.post("/api/charges", content=content, headers=headers).status_code in (403, 409)
     assert room.ledger == []
 
 
-def test_it_is_served_over_tls_and_ends_with_the_exercise(folder: Folder, hall: ExerciseHall) -> None:
+def test_it_is_served_over_tls_and_ends_with_the_exercise(folder: ExerciseFolder, hall: Coordinator) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         folder = replace(folder, programme=folder.programme.model_copy(update={"port": taken.getsockname()[1]}))
         with pytest.raises(MachineNotReady, match="Change `address` or `port`"):
-            door(folder)
+            bind_listener(folder)
     pinned = ssl.create_default_context(cafile=folder.certificate())
     pinned.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     with httpx.Client(verify=pinned, trust_env=False, follow_redirects=True, timeout=60) as phone:
@@ -85,14 +87,14 @@ def test_it_is_served_over_tls_and_ends_with_the_exercise(folder: Folder, hall: 
 
 
 @pytest.fixture
-def served(folder: Folder, hall: ExerciseHall) -> Iterator[Folder]:
+def served(folder: ExerciseFolder, hall: Coordinator) -> Iterator[ExerciseFolder]:
     with socket.create_server(("127.0.0.1", 0)) as free:
         folder = replace(folder, programme=folder.programme.model_copy(update={"port": free.getsockname()[1]}))
     with serving(hall, folder):
         yield folder
 
 
-def test_a_thousand_idle_connections_do_not_keep_a_card_holder_out(served: Folder) -> None:
+def test_a_thousand_idle_connections_do_not_keep_a_card_holder_out(served: ExerciseFolder) -> None:
     limits = resource.getrlimit(resource.RLIMIT_NOFILE)
     with ExitStack() as stack:
         stack.callback(resource.setrlimit, resource.RLIMIT_NOFILE, limits)
@@ -104,7 +106,7 @@ def test_a_thousand_idle_connections_do_not_keep_a_card_holder_out(served: Folde
         assert "开始演练" in httpx.get(card, verify=False, trust_env=False, follow_redirects=True, timeout=30).text
 
 
-def test_a_request_that_never_ends_is_cut_off(served: Folder, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_request_that_never_ends_is_cut_off(served: ExerciseFolder, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("lab.training.exercises.listener.ANONYMOUS_S", 1)
     with (
         suppress(ssl.SSLEOFError, ConnectionError),

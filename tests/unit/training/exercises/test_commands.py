@@ -14,14 +14,14 @@ from lab.sample.site import SAMPLE
 from lab.training.dossier.form import QrCode
 from lab.training.dossier.words import item_text
 from lab.training.exercises import questions, role_cards
-from lab.training.exercises.folder import FILE, Folder
+from lab.training.exercises.folder import FILE, ExerciseFolder
 
 
-def test_ten_answers_become_papers_and_printing_again_keeps_the_old_ones(folder: Folder, monkeypatch) -> None:
+def test_ten_answers_become_papers_and_printing_again_keeps_the_old_ones(folder: ExerciseFolder, monkeypatch) -> None:
     answers = ("仁和医院", "2027-03-05", "", "1", "3，分诊护士", "", "王院长", "", "1", "192.168.8.2")
     monkeypatch.setattr("sys.stdin", io.StringIO("\n".join(answers)))
     assert main(["exercise", "new", str(path := folder.path / "new"), "--lang", "zh"]) == 0
-    made = Folder.read(path, SAMPLE)
+    made = ExerciseFolder.read(path, SAMPLE)
     assert made.programme.departments == {"cashier": 1, "nurse": 1}
     pages = [page.get_textpage().get_text_range() for page in pypdfium2.PdfDocument(made.papers / "exercise.pdf")]
     for seat in made.programme.seats:
@@ -35,7 +35,7 @@ def test_ten_answers_become_papers_and_printing_again_keeps_the_old_ones(folder:
         document.name for document in (path / "papers-1").iterdir()
     )
     assert {file.stat().st_mode & 0o077 for file in (path, *made.papers.iterdir())} == {0}
-    assert Folder.read(path, SAMPLE).address(made.programme.seats[4]) == cashier
+    assert ExerciseFolder.read(path, SAMPLE).address(made.programme.seats[4]) == cashier
 
 
 def test_a_wrong_answer_is_explained_and_asked_for_again() -> None:
@@ -45,7 +45,7 @@ def test_a_wrong_answer_is_explained_and_asked_for_again() -> None:
         asked.append(wrong)
         return next(answers) or default
 
-    programme = questions.ask(SAMPLE, prompt)
+    programme = questions.ask_programme(SAMPLE, prompt)
     assert (programme.level, sum(programme.departments.values()), programme.address) == (2, 60, "127.0.0.1")
     assert asked.count(None) == 10 and len(asked) == 15
 
@@ -63,7 +63,7 @@ def test_a_wrong_answer_is_explained_and_asked_for_again() -> None:
     ],
 )
 def test_bad_input_gives_a_one_line_error(
-    folder: Folder, monkeypatch, capsys, words: list[str], line: str, expected_text: str
+    folder: ExerciseFolder, monkeypatch, capsys, words: list[str], line: str, expected_text: str
 ) -> None:
     monkeypatch.chdir(folder.path)
     Path(FILE).write_text(Path(FILE).read_text() + line)
@@ -73,5 +73,5 @@ def test_bad_input_gives_a_one_line_error(
 
 
 def test_every_card_line_has_a_text() -> None:
-    cards = (role_cards.card(name, 1, SAMPLE.forms) for name in (*role_cards.LEADING, *SAMPLE.forms))
+    cards = (role_cards.card(name, 1, SAMPLE.forms) for name in (*role_cards.LEADER_CARDS, *SAMPLE.forms))
     assert [item for card in cards for part in card.values() for item in part if item_text(item) == item] == []

@@ -10,11 +10,11 @@ import pytest
 
 from lab.cli import main
 from lab.core.settings import runs_root
-from lab.results.checkers.exercise_timeline import Afternoon
+from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.results.checkers.judge import judge
-from lab.results.run_data import Mark, load_evidence
+from lab.results.run_data import Mark, load_run_data
 from lab.training.dossier.exercise_results import results
-from lab.training.exercises.folder import Folder
+from lab.training.exercises.folder import ExerciseFolder
 from tests.unit.results.checkers.exercise_run import (
     CHANGES,
     EXERCISE_CASES,
@@ -30,10 +30,10 @@ OWN = ("departments-served", "forms-entered", "level-changes")
 
 
 def test_staff_time_runs_from_the_fault_to_the_last_notification() -> None:
-    afternoon = Afternoon(marks(), SETTING)
+    afternoon = ExerciseTimeline(marks(), SETTING)
     took = {phase.name: (phase.end or 0) - phase.begin for phase in afternoon.phases("3 to 2")}
     assert took == {"detect": 3, "decide": 4, "declare": 5, "switch": 6, "verify": 2, "announce": 7}
-    assert [afternoon.peoples_share(change) for change in CHANGES] == [25, 5, None]
+    assert [afternoon.human_seconds(change) for change in CHANGES] == [25, 5, None]
     assert [wait[2:] for wait in afternoon.waits()] == [(20, False), (35, True), (5, False), (5, False)]
 
 
@@ -56,15 +56,15 @@ def test_a_slow_department_and_a_notice_that_was_never_confirmed_fail() -> None:
 
 def test_a_long_list_of_forms_is_cut_short() -> None:
     told = [*marks(), *(mark(58, "written", "cashier", form=f"H030001{number:02}") for number in range(20))]
-    *_, forms = results(Afternoon(told, SETTING), None)
+    *_, forms = results(ExerciseTimeline(told, SETTING), None)
     assert forms.rows[0][1].endswith("H03000111, 8 more")
 
 
 def held(year: int, pace: float, *more: Mark) -> Path:
     folder = recording()
-    told = marks(load_evidence(folder.path).rows("operations")[0]["op_key"], pace)
+    told = marks(load_run_data(folder.path).rows("operations")[0]["op_key"], pace)
     folder.path = folder.path.rename(_place(year))
-    folder.timeline = list(load_evidence(folder.path).timeline)
+    folder.timeline = list(load_run_data(folder.path).timeline)
     folder.mark(*told, *phase_marks(told), *more)
     setting = {**SETTING, "hospital": "仁和医院", "place": "第一会议室"}
     limits = {**folder.run["limits"], "rto_s": 900, "level_changes": CHANGES}
@@ -76,7 +76,7 @@ def _place(year: int) -> Path:
     return parent / str(year)
 
 
-def test_the_dossier_has_staff_and_their_time_with_last_years(folder: Folder) -> None:
+def test_the_dossier_has_staff_and_their_time_with_last_years(folder: ExerciseFolder) -> None:
     tick = replace(mark(60, "tick", "observer", of="cashier", kept=False), clause="4.2.3-7")
     held(2024, 4)
     held(2026, 1, tick, mark(61, "feedback", "cashier", said=["通知及时", "找不到手工单"]))

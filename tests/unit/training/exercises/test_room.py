@@ -12,25 +12,25 @@ import pytest
 from lab.core.wait import pace_async, wait_until
 from lab.plan.limits import Limits
 from lab.results.checkers.validity import check_whole_ledger
-from lab.results.run_data import Evidence
-from lab.training.exercises.coordinator import ExerciseHall
-from lab.training.exercises.players import Players
+from lab.results.run_data import RunData
+from lab.training.exercises.coordinator import Coordinator
+from lab.training.exercises.players import SimulatedParticipants
 from lab.training.exercises.state import Step, System
 
-from .conftest import RUN, Room
+from .conftest import RUN, ExerciseDriver
 
 
-def staff(room: Room) -> list[tuple[str, int]]:
+def staff(room: ExerciseDriver) -> list[tuple[str, int]]:
     return [(record.phase, record.attempt) for record in room.ledger if record.desk.startswith("staff")]
 
 
-def assert_whole(room: Room) -> None:
+def assert_whole(room: ExerciseDriver) -> None:
     rows = tuple({"op_key": key} for system in room.systems.values() for key in system.rows)
-    run = Evidence({"parameters": {"run": RUN[:8]}}, Limits(), tuple(room.ledger), final={"operations": rows})
+    run = RunData({"parameters": {"run": RUN[:8]}}, Limits(), tuple(room.ledger), final={"operations": rows})
     assert check_whole_ledger(run).verdict == "pass"
 
 
-def test_an_operation_that_is_sent_again_is_done_once_and_serves_one_patient(room: Room) -> None:
+def test_an_operation_that_is_sent_again_is_done_once_and_serves_one_patient(room: ExerciseDriver) -> None:
     errand, main = room.errand("cashier-1"), room.systems[System.MAIN]
     main.mode = "503"
     assert room.serve("cashier-1", "key").status_code == 503
@@ -44,7 +44,7 @@ def test_an_operation_that_is_sent_again_is_done_once_and_serves_one_patient(roo
     assert_whole(room)
 
 
-def test_attempts_at_once_and_without_an_answer_leave_a_whole_ledger(room: Room) -> None:
+def test_attempts_at_once_and_without_an_answer_leave_a_whole_ledger(room: ExerciseDriver) -> None:
     room.errand("nurse-1")
     main = room.systems[System.MAIN]
     main.mode = "silent"
@@ -57,50 +57,50 @@ def test_attempts_at_once_and_without_an_answer_leave_a_whole_ledger(room: Room)
     assert_whole(room)
 
 
-def test_a_key_is_used_neither_for_another_request_nor_with_another_system(room: Room) -> None:
+def test_a_key_is_used_neither_for_another_request_nor_with_another_system(room: ExerciseDriver) -> None:
     errand = room.errand("cashier-1")
     room.systems[System.MAIN].mode = "503"
     room.serve("cashier-1", "key")
     assert room.ask("cashier-1", errand.path, {"cashier_id": 1}, idempotency_key="key").status_code == 409
-    room.strike()
+    room.inject()
     assert room.declare(2) == room.do("information-centre-1", "tell") == ""
     assert room.ask("cashier-1", errand.path, errand.body, idempotency_key="key").status_code == 409
     assert room.systems[System.EMERGENCY].rows == {}
 
 
-def test_only_the_instructor_learns_of_the_fault(room: Room) -> None:
+def test_only_the_instructor_learns_of_the_fault(room: ExerciseDriver) -> None:
     room.do("instructor-1", "begin")
     for seat in room.seats:
         room.errand(seat) if room.seats[seat].role == "desk" else room.page(seat)
     before = {seat: room.page(seat) for seat in room.seats}
-    room.strike()
+    room.inject()
     assert [seat for seat in room.seats if room.page(seat) != before[seat]] == ["instructor-1"]
 
 
-def test_levels_are_declared_by_name_and_in_the_order_of_the_plan(room: Room) -> None:
+def test_levels_are_declared_by_name_and_in_the_order_of_the_plan(room: ExerciseDriver) -> None:
     assert "向信息中心核实" in room.declare(2) and "尚未完成" in room.declare(3)
-    room.strike()
+    room.inject()
     assert "须由指挥组" in room.do("information-centre-1", "tell") and "应急服务器也无法" in room.declare(1)
     assert "填写完整" in room.do("command-1", "declare", number=2, who=" ", said="x")
     assert room.declare(2) == "" and "已经宣布" in room.declare(2)
     assert "lab-emergency open" in room.page("information-centre-1")
     assert room.do("information-centre-1", "tell") == "" and "尚未完成" in room.declare(3)
-    assert room.course.due is not None
+    assert room.exercise.due is not None
     assert "重设当日发票号" in room.page("cashier-1") and "<iframe" not in room.page("inpatient-1")
     room.do("cashier-1", "line", number=1)
     assert "免费补一个挂号" in room.page("cashier-1")
 
 
-def test_a_patient_counts_as_served_again_only_after_the_switch(room: Room) -> None:
-    room.strike()
+def test_a_patient_counts_as_served_again_only_after_the_switch(room: ExerciseDriver) -> None:
+    room.inject()
     room.serve("records-1")
-    assert room.course.afternoon.of("served") == []
+    assert room.exercise.afternoon.of("served") == []
     assert room.declare(2) == room.do("information-centre-1", "tell") == ""
     room.serve("records-1")
-    assert [entry.name for entry in room.course.afternoon.of("served", "3 to 2")] == ["records-1"]
+    assert [entry.name for entry in room.exercise.afternoon.of("served", "3 to 2")] == ["records-1"]
 
 
-def test_missing_or_duplicate_paper_forms_are_shown(room: Room) -> None:
+def test_missing_or_duplicate_paper_forms_are_shown(room: ExerciseDriver) -> None:
     room.go_down_to_paper()
     assert "<iframe" not in room.page("cashier-1") and room.ask("cashier-1", "/api/takings").is_error
     assert "H03000001 至 H03000080" in room.do("cashier-1", "write", number=1, said="G01000001")
@@ -110,32 +110,32 @@ def test_missing_or_duplicate_paper_forms_are_shown(room: Room) -> None:
     room.page("cashier-2")
     assert "另一位患者" in room.do("cashier-2", "write", number=1, said="3")
     assert "恢复后" in room.do("cashier-1", "enter", said="1") and room.declare(3) == ""
-    room.course.switched(System.MAIN)
+    room.exercise.switched(System.MAIN)
     assert "没有使用过" in room.do("cashier-1", "enter", said="4")
     for seat, typed in (("cashier-1", "1"), ("cashier-1", "3"), ("cashier-2", "3")):
         assert room.do(seat, "enter", said=typed) == ""
         room.serve(seat).raise_for_status()
-    forms = room.course.afternoon.forms(room.systems[System.MAIN].rows)
-    assert forms == room.course.afternoon.forms() and forms[1:] == (["H03000002"], ["H03000003"])
+    forms = room.exercise.afternoon.forms(room.systems[System.MAIN].rows)
+    assert forms == room.exercise.afternoon.forms() and forms[1:] == (["H03000002"], ["H03000003"])
     assert "<td>H03000002</td><td>H03000003</td>" in room.page("screen-1")
 
 
-def test_injects_ticks_and_feedback_reach_their_readers_as_text(room: Room) -> None:
+def test_injects_ticks_and_feedback_reach_their_readers_as_text(room: ExerciseDriver) -> None:
     assert room.do("instructor-1", "inject", about="cashier", said="<b>两次</b>") == ""
     assert "&lt;b&gt;两次" in room.page("cashier-2") and "两次" not in room.page("nurse-1")
     room.do("nurse-1", "handle", number=0, said="不归我管")
     room.do("cashier-2", "handle", number=0, said="对账后退费")
-    assert "两次" not in room.page("cashier-1") and [entry.name for entry in room.course.afternoon.of("handled")] == [
+    assert "两次" not in room.page("cashier-1") and [entry.name for entry in room.exercise.afternoon.of("handled")] == [
         "cashier-2"
     ]
     assert room.do("observer-1", "tick", about="cashier", item="serve"), "the other observer has the cashiers"
     for kept in ("yes", "no"):
         assert room.do("observer-2", "tick", about="cashier", item="serve", kept=kept) == ""
-    assert [tick.detail["kept"] for tick in room.course.afternoon.ticks()] == [False]
+    assert [tick.detail["kept"] for tick in room.exercise.afternoon.ticks()] == [False]
     assert room.page("observer-2").count('aria-pressed="true"') == 1
 
 
-def test_every_page_is_in_chinese_and_each_ready_made_inject_is_accepted(room: Room) -> None:
+def test_every_page_is_in_chinese_and_each_ready_made_inject_is_accepted(room: ExerciseDriver) -> None:
     hidden = re.findall(
         r'name="about" value="(.*?)"><input type="hidden" name="said" value="(.*?)"', room.page("instructor-1")
     )
@@ -147,32 +147,32 @@ def test_every_page_is_in_chinese_and_each_ready_made_inject_is_accepted(room: R
         )
 
 
-def test_a_seat_cannot_flood_the_record(room: Room, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lab.training.exercises.state.MOST_MARKS", 3)
+def test_a_seat_cannot_flood_the_record(room: ExerciseDriver, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("lab.training.exercises.state.MAX_MARKS_PER_SEAT", 3)
     assert [bool(room.do("nurse-1", "sign", who="李")) for _ in range(3)] == [False, False, True]
 
 
 def test_simulated_participants_complete_the_exercise(
-    hall: ExerciseHall, applications, monkeypatch: pytest.MonkeyPatch
+    hall: Coordinator, applications, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("lab.training.exercises.players.THINKING", 0.03)
-    course = hall.course
+    monkeypatch.setattr("lab.training.exercises.players.THINK_TIME_S", 0.03)
+    exercise = hall.exercise
 
     async def session() -> None:
-        while course.step is not Step.RETURNING:
+        while exercise.step is not Step.RETURNING:
             await pace_async(0.01)
-            if course.due is not None and course.due <= course.now():
-                applications[course.system].mode = "503"
-                course.fault_comes()
+            if exercise.due is not None and exercise.due <= exercise.now():
+                applications[exercise.system].mode = "503"
+                exercise.begin_outage()
         applications[System.MAIN].mode = "ok"
-        course.switched(System.MAIN)
+        exercise.switched(System.MAIN)
 
     async def play() -> None:
-        await asyncio.gather(Players(hall, hall.tell).play(threading.Event()), session())
-        await hall.leave()
+        await asyncio.gather(SimulatedParticipants(hall, hall.tell).play(threading.Event()), session())
+        await hall.shut_down()
 
     asyncio.run(play())
-    afternoon = course.afternoon
+    afternoon = exercise.afternoon
     assert afternoon.changes == ["3 to 2", "2 to 1", "1 to 3"] and afternoon.forms().written
     assert all(wait.seconds for wait in afternoon.waits()) and afternoon.forms()[1:] == ([], [])
     assert all(span.end for change in afternoon.changes for span in afternoon.phases(change))

@@ -6,8 +6,8 @@ from lab import rehearses
 @rehearses("5.1-standby", label="power-loss, passive")
 def test_passive_node_is_repaired_after_power_loss(hospital, active, passive):
     """Cut the passive node's power, and repair it with the runbook."""
-    passive.strike("power-loss")
-    hospital.carry_on()
+    passive.inject("power-loss")
+    hospital.hold_fault()
     assert active.service("pacemaker").is_running
-    hospital.follow("5.1-standby")
+    hospital.run_runbook("5.1-standby")
     assert passive.is_on
