@@ -37,7 +37,6 @@ LATENT = {
     "cluster-disabled": ("passive", "unit-disabled"),
     "agent-missing": ("passive", "agent-missing"),
     "cluster-key-differs": ("passive", "servers-differ"),
-    "password-file-stale": ("appserver-1", "servers-differ"),
     "monitor-off": ("active", "monitor-off"),
     "database-pinned": ("active", "resource-pinned"),
     "quorum-ignored": ("active", "quorum-ignored"),
@@ -87,11 +86,15 @@ def codes(inventory: Path) -> set[str]:
     report = json.loads(result.stdout)
     problems = [problem for kind in ("problems", "warnings", "not_checked") for problem in report[kind]]
     print(*(problem["text"] for problem in problems if not problem["code"].startswith("not-")), sep="\n")
-    return {problem["code"] for problem in problems}
+    return {problem["subject" if problem["code"] == "no-right" else "code"] for problem in problems}
 
 
 def test_the_documented_rights_are_enough(inventory: Path) -> None:
-    assert codes(inventory) <= {"not-described", "not-rehearsed"}
+    """The replica's application servers cannot run sudo, so there the rights are named: see `password-file-stale`."""
+    missing_rights = {"sudo chage -l readiness", "sudo chage -l root", "sudo sha256sum /etc/his/password"}
+    assert (
+        {"sudo sha256sum /etc/his/password"} <= codes(inventory) <= {"not-described", "not-rehearsed", *missing_rights}
+    )
 
 
 @pytest.mark.parametrize("fault", LATENT)

@@ -9,6 +9,7 @@ import httpx
 import pytest
 
 from lab import Hospital
+from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import connect, connect_as_system
 from lab.rehearsal.runner import rehearse
 from lab.replica.docker.changes import changed_files
@@ -63,7 +64,7 @@ def plant(lab: Lab, where: str, command: str) -> None:
     if where in ("sql", "each"):
         with (connect if where == "each" else connect_as_system)(lab) as session, session.cursor() as cursor:
             for (statement,) in cursor.execute(command).fetchall() if where == "each" else [(command,)]:
-                cursor.execute(statement)
+                wait_until(lambda sql=statement: cursor.execute(sql) is None, 60, statement)  # clients hold locks
         return
     host = {"active": str(lab.active()), "passive": passive(lab)}.get(where, where)
     lab.container(host).start()
