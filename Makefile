@@ -14,7 +14,7 @@ unexport PYTHONDONTWRITEBYTECODE
 COMPILE = $(BIN)/uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-emit-index-url --no-header \
 	--no-emit-package lab-standin
 
-.PHONY: schemas help setup environment rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock clean
+.PHONY: schemas messages help setup environment rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
@@ -160,3 +160,6 @@ clean: ## Remove the lab of this checkout, its images and the Python environment
 
 schemas: setup ## Write the JSON schemas of the YAML files to docs/schemas
 	@$(BIN)/python -m tests.docs.test_schemas
+
+messages: setup ## Bring the Chinese catalogue in step with the source, and list what is to be translated
+	@$(BIN)/python -m tests.docs.messages

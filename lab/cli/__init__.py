@@ -14,39 +14,37 @@ import click
 from lab.cli.bilingual import HELP_OPTION, Option, echo, localise_command, option, use_language
 from lab.core.errors import LabError, wrap_unexpected_error
 from lab.core.interruption import handle_sigterm_as_sigint
-from lab.core.text import Text, local
+from lab.core.text import _, local
 
 # Each command is the `command` of the module of its name in lab/cli/commands, which is imported only when it is used.
 GROUPS = {
-    Text("Rehearse", "演练"): {
-        "rehearse": Text("Rehearse the emergency plan on the replica.", "在副本上演练应急预案。"),
-        "up": Text("Build and start the replica.", "构建并启动副本。"),
-        "down": Text("Remove the replica.", "删除副本。"),
-        "site": Text("Use your hospital instead of the sample.", "用贵院的系统代替示例医院。"),
+    _("Rehearse"): {
+        "rehearse": _("Rehearse the emergency plan on the replica."),
+        "up": _("Build and start the replica."),
+        "down": _("Remove the replica."),
+        "site": _("Use your hospital instead of the sample."),
     },
-    Text("Verify", "验证"): {
-        "verify": Text("Find out whether a change is safe.", "验证一项变更是否安全。"),
-        "ready": Text(
-            "Check, read-only, that the plan would work on your servers.", "只读检查预案在真实服务器上是否可行。"
-        ),
-        "evidence": Text("Write an exercise's papers for signing, or verify them.", "生成或核验供签字归档的演练材料。"),
-        "due": Text("List the plan clauses that are overdue for a rehearsal.", "列出缺少最新演练证明的条款。"),
+    _("Verify"): {
+        "verify": _("Find out whether a change is safe."),
+        "ready": _("Check, read-only, that the plan would work on your servers."),
+        "evidence": _("Write an exercise's papers for signing, or verify them."),
+        "due": _("List the plan clauses that are overdue for a rehearsal."),
     },
-    Text("Practise", "练习"): {
-        "drill": Text("Practise recovering from a simulated outage.", "医院系统故障了，由你来恢复。"),
-        "exercise": Text("Hold the yearly exercise with all departments.", "组织全院各科室参加年度应急演练。"),
-        "faults": Text("List, inject or heal faults.", "列出、注入或清除故障。"),
-        "shell": Text("Open a shell on a server.", "登录一台服务器。"),
+    _("Practise"): {
+        "drill": _("Practise recovering from a simulated outage."),
+        "exercise": _("Hold the yearly exercise with all departments."),
+        "faults": _("List, inject or heal faults."),
+        "shell": _("Open a shell on a server."),
     },
-    Text("Look", "查看"): {
-        "status": Text("Show the state of every server.", "查看各服务器的状态。"),
-        "serve": Text("Watch the hospital in a browser.", "在浏览器中查看医院的实时状态。"),
-        "report": Text("Show, compare or check stored runs.", "查看、比较或重新评判已保存的演练。"),
-        "plan": Text("Show the plan; print its runbooks and paper forms.", "查看预案，打印手册和手工单据。"),
+    _("Look"): {
+        "status": _("Show the state of every server."),
+        "serve": _("Watch the hospital in a browser."),
+        "report": _("Show, compare or check stored runs."),
+        "plan": _("Show the plan; print its runbooks and paper forms."),
     },
-    Text("Repair", "修复"): {
-        "doctor": Text("Check that the lab can run on this machine.", "检查本机能否运行演练环境。"),
-        "reset": Text("Restore the initial data and a healthy replica.", "恢复初始数据，使副本回到正常状态。"),
+    _("Repair"): {
+        "doctor": _("Check that the lab can run on this machine."),
+        "reset": _("Restore the initial data and a healthy replica."),
     },
 }
 LISTED = [name for group in GROUPS.values() for name in group]
@@ -54,13 +52,10 @@ LISTED = [name for group in GROUPS.values() for name in group]
 HIDDEN = ("check", "inject", "heal", "paper")
 COMMANDS = {name: f"lab.cli.commands.{name}" for name in (*LISTED, *HIDDEN)}
 COMMANDS["bench"] = "tests.bench.commands"  # for developers (`make bench`), and so in no group
-HELP = Text(
+HELP = _(
     "Rehearse a hospital's IT emergency plan on a replica.\n\n\b\nExample:\n"
     "  lab rehearse    build the replica and rehearse the whole plan\n"
-    "  lab down        remove the replica",
-    "在副本上演练医院信息系统的应急预案。\n\n\b\n示例：\n"
-    "  lab rehearse    构建副本并演练整个预案\n"
-    "  lab down        删除副本",
+    "  lab down        remove the replica"
 )
 
 
@@ -87,15 +82,12 @@ class LazyGroup(click.Group):
 
 
 @click.group(cls=LazyGroup, help=HELP, context_settings={**HELP_OPTION, "max_content_width": 110})
-@click.version_option(package_name="lab", cls=Option, help=Text("Show the version and exit.", "显示版本。"))
+@click.version_option(package_name="lab", cls=Option, help=_("Show the version and exit."))
 @option(
     "--site",
     type=click.Path(file_okay=False, exists=True, path_type=Path),
     envvar="LAB_SITE",
-    help=Text(
-        "Your hospital's folder, from `lab site new`. [default: $LAB_SITE, or the sample]",
-        "贵院的目录（由 `lab site new` 生成）。[默认：$LAB_SITE，或示例医院]",
-    ),
+    help=_("Your hospital's folder, from `lab site new`. [default: $LAB_SITE, or the sample]"),
 )
 def cli(site: Path | None) -> None:
     """Select the site for the subcommand."""
@@ -140,13 +132,13 @@ def _run(argv: list[str] | None) -> int:
         echo(f"lab: {_translate(argv, error.line())}", err=True)
         return error.exit_status
     except click.exceptions.Abort:
-        echo(Text("lab: interrupted", "lab: 已中断"), err=True)
+        echo(_("lab: interrupted"), err=True)
         return 130
     except click.ClickException as error:
         error.show()
         return 2
     except KeyboardInterrupt:
-        echo(Text("lab: interrupted", "lab: 已中断"), err=True)
+        echo(_("lab: interrupted"), err=True)
         return 130
 
 

@@ -13,39 +13,39 @@ from typing import Any
 
 import click
 
-from lab.core.text import VARIABLE, Language, Text, local, translations
+from lab.core.text import VARIABLE, Language, Text, _, local, translations
 
 HELP_OPTION = {"help_option_names": ["-h", "--help"]}
-EXAMPLE = Text("Example:", "示例：")
-LANG_HELP = Text("Language. [default: $LAB_LANG, or the locale's]", "语言。[默认：$LAB_LANG，或系统语言]")
+EXAMPLE = _("Example:")
+LANG_HELP = _("Language. [default: $LAB_LANG, or the locale's]")
 # click's own messages, spelled as its gettext message ids.
 CLICK_MESSAGES = (
-    Text("Usage:", "用法："),
-    Text("Options", "选项"),
-    Text("Commands", "命令"),
-    Text("required", "必填"),
-    Text("default: {default}", "默认：{default}"),
-    Text("Error: {message}", "错误：{message}"),
-    Text("Try '{command} {option}' for help.", "查看帮助：{command} {option}"),
-    Text("Missing command.", "缺少子命令。"),
-    Text("Missing argument", "缺少参数"),
-    Text("Missing option", "缺少选项"),
-    Text("No such command {name!r}.", "没有命令 {name}。"),
-    Text("No such option {name!r}.", "没有选项 {name}。"),
-    Text("Did you mean {possibility}?", "是不是 {possibility}？"),
-    Text("Got unexpected extra argument ({args})", "多余的参数：{args}"),
-    Text("Option {name!r} requires an argument.", "选项 {name} 缺少取值。"),
-    Text("Option {name!r} does not take a value.", "选项 {name} 不带取值。"),
-    Text("Invalid value: {message}", "取值无效：{message}"),
-    Text("Invalid value for {param_hint}: {message}", "{param_hint} 的取值无效：{message}"),
-    Text("Choose from:\n\t{choices}", "可选：\n\t{choices}"),
-    Text("{value!r} is not {choice}.", "不能是 {value!r}，可选：{choice}。"),
-    Text("{value!r} is not a valid {number_type}.", "{value!r} 不是有效的数字。"),
-    Text("{value} is not in the range {range}.", "{value} 不在 {range} 范围内。"),
-    Text("{name} {filename!r} does not exist.", "{filename!r} 不存在。"),
-    Text("{name} {filename!r} is a file.", "{filename!r} 是文件，不是目录。"),
-    Text("{name} {filename!r} is a directory.", "{filename!r} 是目录，不是文件。"),
-    Text("{name} {filename!r} is not readable.", "{filename!r} 无法读取。"),
+    _("Usage:"),
+    _("Options"),
+    _("Commands"),
+    _("required"),
+    _("default: {default}"),
+    _("Error: {message}"),
+    _("Try '{command} {option}' for help."),
+    _("Missing command."),
+    _("Missing argument"),
+    _("Missing option"),
+    _("No such command {name!r}."),
+    _("No such option {name!r}."),
+    _("Did you mean {possibility}?"),
+    _("Got unexpected extra argument ({args})"),
+    _("Option {name!r} requires an argument."),
+    _("Option {name!r} does not take a value."),
+    _("Invalid value: {message}"),
+    _("Invalid value for {param_hint}: {message}"),
+    _("Choose from:\n\t{choices}"),
+    _("{value!r} is not {choice}."),
+    _("{value!r} is not a valid {number_type}."),
+    _("{value} is not in the range {range}."),
+    _("{name} {filename!r} does not exist."),
+    _("{name} {filename!r} is a file."),
+    _("{name} {filename!r} is a directory."),
+    _("{name} {filename!r} is not readable."),
 )
 
 
@@ -79,7 +79,7 @@ def localise_command(command: click.Command) -> click.Command:
     if not any("--lang" in parameter.opts for parameter in command.params):
         lang_option(expose_value=False)(command)
     if help_option := command.get_help_option(click.Context(command, **{**HELP_OPTION, **command.context_settings})):
-        help_option.help = local(Text("Show this message and exit.", "显示本帮助。"))
+        help_option.help = local(_("Show this message and exit."))
     for subcommand in getattr(command, "commands", {}).values():
         localise_command(subcommand)
     return command

@@ -25,7 +25,7 @@ from lab.core.settings import (
     restore_site_selection,
     selected_site,
 )
-from lab.core.text import VARIABLE, Language, Text, reader_language
+from lab.core.text import VARIABLE, Language, Text, _, reader_language
 from lab.replica.site.loader import stored_settings, wanted_settings
 from lab.training.drills.state import DrillState
 
@@ -77,40 +77,27 @@ class Options:
         return typed.replace(f".lab/{DEFAULT_NAME}/", f".lab/{self.lab}/") if self.lab else typed
 
 
-LAB = option(
-    "--lab",
-    metavar="NAME",
-    help=Text(
-        "Name of the lab, if you run several. [default: {}]", "环境名称，用于同时运行多套环境。[默认：{}]"
-    ).format(DEFAULT_NAME),
-)
+LAB = option("--lab", metavar="NAME", help=_("Name of the lab, if you run several. [default: {}]").format(DEFAULT_NAME))
 LANG = lang_option()
 ENGINE_AND_SIZE_OPTIONS = (
-    option("--engine", type=click.Choice(ENGINES), help=Text("Database engine.", "数据库引擎。")),
-    option("--size", type=click.Choice(SIZES), help=Text("Amount of hospital data.", "医院的数据量。")),
+    option("--engine", type=click.Choice(ENGINES), help=_("Database engine.")),
+    option("--size", type=click.Choice(SIZES), help=_("Amount of hospital data.")),
 )
 INVENTORY = option(
     "--inventory",
     type=click.Path(exists=True, path_type=Path),
-    help=Text(
-        "Description of your real servers. [default: production/ in the site's folder, or in ansible/inventory]",
-        "真实服务器的描述文件。[默认：贵院目录或 ansible/inventory 下的 production/]",
-    ),
+    help=_("Description of your real servers. [default: production/ in the site's folder, or in ansible/inventory]"),
 )
 OPTION_GROUPS = {
     "inventory": (INVENTORY,),
     "new": (
-        option(
-            "--subnet",
-            metavar="CIDR",
-            help=Text("Private subnet for the lab's networks, /20 or larger.", "环境使用的私有网段，/20 或更大。"),
-        ),
+        option("--subnet", metavar="CIDR", help=_("Private subnet for the lab's networks, /20 or larger.")),
         *ENGINE_AND_SIZE_OPTIONS,
         INVENTORY,
     ),
     "kind": ENGINE_AND_SIZE_OPTIONS,
     "lang": (LANG,),
-    "json": (option("--json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。")),),
+    "json": (option("--json", is_flag=True, help=_("Print the answer as JSON.")),),
 }
 
 

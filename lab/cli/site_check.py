@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from lab.core.errors import BadInput
-from lab.core.text import Text, labelled
+from lab.core.text import _, labelled
 from lab.plan.catalogue import read_catalogue
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
@@ -23,15 +23,14 @@ def plan_problems(folder: Path) -> Iterator[str]:
         plan = read_catalogue(own=folder / "plan")
         for procedure in plan.procedures.values():
             for problem in _problems(procedure):
-                yield Text("plan/procedures/{}.yml: {}", "plan/procedures/{}.yml：{}").format(procedure.id, problem)
+                yield _("plan/procedures/{}.yml: {}").format(procedure.id, problem)
         read_letterhead(folder)
         deque(drills_in(folder / SITE_DRILLS_FOLDER, plan), maxlen=0)
         for name, role in _paper_roles(folder / "operations"):
             if role not in plan.roles:
-                yield Text(
-                    "operations/{}: paper: unknown role {!r}. Use one of {}",
-                    "operations/{}：paper：没有岗位 {!r}。可选：{}",
-                ).format(name, role, ", ".join(plan.roles))
+                yield _("operations/{}: paper: unknown role {!r}. Use one of {}").format(
+                    name, role, ", ".join(plan.roles)
+                )
     except BadInput as error:
         file, line = error.where.removeprefix(f"{folder}/"), BadInput(error.what, todo=error.todo).line()
         yield labelled(file, line) if file else line
@@ -48,10 +47,9 @@ def _paper_roles(operations: Path) -> Iterator[tuple[str, str]]:
 def _problems(procedure: Procedure) -> Iterator[str]:
     """Yield a message for each step without a play, and each unknown checker."""
     for clause in sorted({step.id for step in procedure.steps} - procedure.playbook_clause_ids):
-        yield Text(
-            "{} has no step: begin the name of a play in plan/playbooks/{}.yml with it",
-            "{} 没有对应的步骤：plan/playbooks/{}.yml 中应有名称以它开头的 play",
-        ).format(clause, procedure.id)
+        yield _("{} has no step: begin the name of a play in plan/playbooks/{}.yml with it").format(
+            clause, procedure.id
+        )
     named = {name for names in procedure.checks.values() for name in names}
     for name in sorted(named - CHECKERS.keys()):
-        yield Text(f"there is no checker {name!r}", f"没有检查项 {name!r}")
+        yield _("there is no checker {!r}").format(name)

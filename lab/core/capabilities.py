@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from lab.core.text import Text
+from lab.core.text import _
 
-UNENCRYPTED_DUMPS_WARNING = Text(
-    "this engine cannot encrypt dumps: the nightly dump and the backups are stored unencrypted",
-    "此数据库引擎无法加密导出文件：夜间导出文件和备份均以明文存放",
+UNENCRYPTED_DUMPS_WARNING = _(
+    "this engine cannot encrypt dumps: the nightly dump and the backups are stored unencrypted"
 )
 
 

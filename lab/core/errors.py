@@ -11,7 +11,7 @@ import traceback
 from collections.abc import Iterable
 from typing import ClassVar
 
-from lab.core.text import Language, Text, escaped, local
+from lab.core.text import Language, Text, _, escaped, local
 
 
 class LabError(Exception):
@@ -26,8 +26,8 @@ class LabError(Exception):
 
     def line(self) -> Text:
         """Return the whole error message on one line."""
-        text = Text("{} ({})", "{}（{}）").format(self.what, self.where) if self.where else self.what
-        text = Text("{}. {}", "{}。{}").format(text, self.todo) if self.todo else text
+        text = _("{} ({})").format(self.what, self.where) if self.where else self.what
+        text = _("{}. {}").format(text, self.todo) if self.todo else text
         return escaped(Text(*(" ".join(local(text, language).split()) for language in Language)))
 
 
@@ -65,7 +65,7 @@ class CannotJudge(LabError):
 
 def choices_hint(choices: Iterable[object]) -> Text:
     """Return the hint "Use one of ..." for an error about an invalid choice."""
-    return Text("Use one of {}", "可选：{}").format(", ".join(map(str, choices)))
+    return _("Use one of {}").format(", ".join(map(str, choices)))
 
 
 def wrap_unexpected_error(error: Exception) -> LabError:
@@ -75,9 +75,7 @@ def wrap_unexpected_error(error: Exception) -> LabError:
             "w", errors="replace", prefix="lab-error-", suffix=".log", delete=False
         ) as log:
             traceback.print_exception(error, file=log)
-        todo = Text("If the cause is not clear, report it with {}", "如原因不明，请附上 {} 报告此问题").format(log.name)
+        todo = _("If the cause is not clear, report it with {}").format(log.name)
     except OSError:
-        todo = Text("No log file could be written: check the free disk space", "无法写入日志文件，请检查磁盘空间")
-    return LabError(
-        Text("Unexpected error", "意外错误"), where=f"{type(error).__name__}: {str(error)[-300:]}", todo=todo
-    )
+        todo = _("No log file could be written: check the free disk space")
+    return LabError(_("Unexpected error"), where=f"{type(error).__name__}: {str(error)[-300:]}", todo=todo)

@@ -12,7 +12,7 @@ from reportlab.pdfbase import pdfmetrics
 from reportlab.pdfbase.cidfonts import UnicodeCIDFont
 from reportlab.pdfbase.ttfonts import TTFError, TTFont
 
-from lab.core.text import Text, local
+from lab.core.text import _, local
 
 log = logging.getLogger(__name__)
 FONT_PATHS = (
@@ -23,11 +23,9 @@ FONT_PATHS = (
     "/usr/share/fonts/truetype/arphic-gbsn00lp/gbsn00lp.ttf",
 )
 EMBEDDED, NOT_EMBEDDED = "lab-zh", "STSong-Light"
-NO_FONT = Text(
+NO_FONT = _(
     "warning: no Chinese font is installed, so the PDF embeds none and some readers cannot show its text. "
-    "Run `sudo apt install fonts-wqy-microhei` and write it again",
-    "警告：本机没有中文字体，PDF 未嵌入字体，部分阅读器无法显示。"
-    "请运行 `sudo apt install fonts-wqy-microhei` 后重新生成",
+    "Run `sudo apt install fonts-wqy-microhei` and write it again"
 )
 
 

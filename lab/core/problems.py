@@ -8,7 +8,7 @@ from enum import Enum, StrEnum, unique
 from fnmatch import fnmatchcase
 
 from lab.core.errors import BadInput, choices_hint
-from lab.core.text import Text, labelled
+from lab.core.text import Text, _, labelled
 
 
 class Severity(StrEnum):
@@ -58,126 +58,100 @@ class Code(Enum):
         return Problem(self, host, self.severity, self.message.format(subject, *values), str(subject))
 
     # The check itself
-    NO_RIGHT = Text("the account needs this right: {}", "账号缺少此权限：{}"), "not checked"
-    NOT_DESCRIBED = Text("not described: {}", "描述文件中没有 {}"), "not checked"
-    NOT_REHEARSED = Text("no rehearsal to compare with", "没有可供比较的演练记录"), "not checked"
-    NOT_REACHED = Text("no answer", "没有应答"), "not checked"
-    FILES_NOT_VERIFIED = Text("this engine's data files are not read", "未读取此引擎的数据文件"), "not checked"
-    CHECK_FAILED = Text("`{}` failed: {}", "`{}` 执行失败：{}")
+    NO_RIGHT = _("the account needs this right: {}"), "not checked"
+    NOT_DESCRIBED = _("not described: {}"), "not checked"
+    NOT_REHEARSED = _("no rehearsal to compare with"), "not checked"
+    NOT_REACHED = _("no answer"), "not checked"
+    FILES_NOT_VERIFIED = _("this engine's data files are not read"), "not checked"
+    CHECK_FAILED = _("`{}` failed: {}")
     # Servers
-    SERVER_STATE = Text("the server is {}", "服务器{}")
-    UNREACHABLE = Text("no logon: {}", "无法登录：{}")
-    CLOCK_WRONG = Text("its clock is {1:.0f} s {0}", "时钟{0}了 {1:.0f} 秒"), "warning"
-    DISK_FULL = Text("{} is {}% full", "{} 已用 {}%")
-    UNIT_FAILED = Text("the unit {} has failed", "服务单元 {} 已失败")
-    UNIT_STOPPED = Text("{} is stopped", "{} 已停止")
-    UNIT_DISABLED = Text("{} does not start at boot", "{} 不会随开机启动")
-    UNIT_HANGS = Text("{} hangs", "{} 已卡死")
-    UNIT_CRASHED = Text("{} crashed {:.0f} s ago (restarts: {})", "{} 在 {:.0f} 秒前崩溃（已重启 {} 次）"), "warning"
-    SERVERS_DIFFER = Text("{} differs between {} and {}", "{1} 与 {2} 的 {0} 不一致")
-    EXPIRED = Text("{} has expired", "{} 已过期")
-    EXPIRING = Text("{} expires on {}", "{} 将于 {} 过期"), "warning"
-    BMC_UNREACHABLE = Text("the BMC cannot be queried: {}", "无法查询 BMC：{}")
-    BMC_REFUSES = Text("the BMC refuses the password", "BMC 不接受该密码")
+    SERVER_STATE = _("the server is {}")
+    UNREACHABLE = _("no logon: {}")
+    CLOCK_WRONG = _("its clock is {1:.0f} s {0}"), "warning"
+    DISK_FULL = _("{} is {}% full")
+    UNIT_FAILED = _("the unit {} has failed")
+    UNIT_STOPPED = _("{} is stopped")
+    UNIT_DISABLED = _("{} does not start at boot")
+    UNIT_HANGS = _("{} hangs", context="problems")
+    UNIT_CRASHED = _("{} crashed {:.0f} s ago (restarts: {})"), "warning"
+    SERVERS_DIFFER = _("{} differs between {} and {}")
+    EXPIRED = _("{} has expired")
+    EXPIRING = _("{} expires on {}"), "warning"
+    BMC_UNREACHABLE = _("the BMC cannot be queried: {}")
+    BMC_REFUSES = _("the BMC refuses the password")
     # Networks
-    UNPLUGGED = Text("not plugged into {}", "{} 网线没有接通")
-    LAN_UNREACHABLE = Text(
-        "{} reaches no client: check its switch port and VLAN", "{} 连不上客户端，请检查交换机端口和 VLAN"
-    )
-    MTU_WRONG = Text("loses its large packets on the LAN: check the MTU", "在局域网上丢失大数据包，请检查 MTU")
-    PACKET_LOSS = Text("loses {:.0%} of its packets on the LAN", "在局域网上丢包 {:.0%}"), "warning"
-    PORT_BLOCKED = Text(
-        "drops connections to port {}: check its firewall and connection table",
-        "丢弃发往 {} 端口的新连接，请检查防火墙和连接表",
-    )
-    ADDRESS_CONFLICT = Text("another machine has the service address too", "另一台机器也占用了服务地址")
+    UNPLUGGED = _("not plugged into {}")
+    LAN_UNREACHABLE = _("{} reaches no client: check its switch port and VLAN")
+    MTU_WRONG = _("loses its large packets on the LAN: check the MTU")
+    PACKET_LOSS = _("loses {:.0%} of its packets on the LAN"), "warning"
+    PORT_BLOCKED = _("drops connections to port {}: check its firewall and connection table")
+    ADDRESS_CONFLICT = _("another machine has the service address too")
     # The cluster
-    CLUSTER_STOPPED = Text(
-        "the cluster is stopped: run `systemctl start pacemaker`", "集群已停止：请运行 `systemctl start pacemaker`"
-    )
-    CLUSTER_TOO_SMALL = Text("the cluster has fewer than two nodes", "集群不足两个节点")
-    NO_QUORUM = Text("the cluster has no quorum", "集群未达到法定票数")
-    QUORUM_IGNORED = Text("the cluster ignores the quorum", "集群忽略法定票数")
-    QUORUM_DEVICE_LOST = Text("the quorum device (corosync-qnetd) is unreachable", "连不上仲裁设备（corosync-qnetd）")
-    RING_DOWN = Text("the cluster's ring {} is down", "集群的 {} 号心跳链路中断")
-    MAINTENANCE_MODE = Text("the cluster is in maintenance mode", "集群处于维护模式")
-    ALL_STOPPED = Text("the cluster is set to stop all resources", "集群被设置为停止所有资源")
-    FENCING_OFF = Text("fencing is switched off", "隔离（fencing）已关闭")
-    NO_FENCE_DEVICE = Text("the cluster has no fence device", "集群没有隔离设备")
-    CANNOT_FENCE = Text(
-        "cannot fence the other node: check the fence agent, the BMC, its password and its certificate",
-        "无法隔离另一个节点：请检查隔离代理、BMC 及其密码和证书",
-    )
-    NODE_OFFLINE = Text("{} is not online", "{} 不在线")
-    NODE_STATE = Text("{1} is {0}", "{1} {0}")
-    NODE_GETS_NO_ANSWER = Text("{} gets no answer from the database", "{} 得不到数据库的应答")
-    NODE_DID_NOT_SERVE = Text("{} did not answer its clients", "{} 未能应答客户端")
-    AGENT_MISSING = Text("the cluster's agent {} is missing or not executable", "集群代理 {} 不存在或不可执行")
-    MONITOR_OFF = Text("the cluster's monitor {} is switched off", "集群的检查 {} 已关闭")
-    RESOURCE_MISSING = Text("the cluster has no resource {}", "集群中没有资源 {}")
-    RESOURCE_UNMANAGED = Text("{} is not managed", "{} 不受集群管理")
-    RESOURCE_STOPPED = Text("{} is not running", "{} 没有运行")
-    RESOURCE_FAILED = Text("recorded failure: {}", "有失败记录：{}")
-    RESOURCE_TWICE = Text("{} runs on more than one node", "{} 同时在多个节点上运行")
-    RESOURCE_BANNED = Text("{} is banned from {}", "{} 被禁止在 {} 上运行")
-    RESOURCE_PINNED = Text("{} is pinned to {}, and would move back there", "{} 被固定在 {} 上，会自行切回")
+    CLUSTER_STOPPED = _("the cluster is stopped: run `systemctl start pacemaker`")
+    CLUSTER_TOO_SMALL = _("the cluster has fewer than two nodes")
+    NO_QUORUM = _("the cluster has no quorum")
+    QUORUM_IGNORED = _("the cluster ignores the quorum")
+    QUORUM_DEVICE_LOST = _("the quorum device (corosync-qnetd) is unreachable")
+    RING_DOWN = _("the cluster's ring {} is down")
+    MAINTENANCE_MODE = _("the cluster is in maintenance mode")
+    ALL_STOPPED = _("the cluster is set to stop all resources")
+    FENCING_OFF = _("fencing is switched off")
+    NO_FENCE_DEVICE = _("the cluster has no fence device")
+    CANNOT_FENCE = _("cannot fence the other node: check the fence agent, the BMC, its password and its certificate")
+    NODE_OFFLINE = _("{} is not online")
+    NODE_STATE = _("{1} is {0}")
+    NODE_GETS_NO_ANSWER = _("{} gets no answer from the database")
+    NODE_DID_NOT_SERVE = _("{} did not answer its clients")
+    AGENT_MISSING = _("the cluster's agent {} is missing or not executable")
+    MONITOR_OFF = _("the cluster's monitor {} is switched off")
+    RESOURCE_MISSING = _("the cluster has no resource {}")
+    RESOURCE_UNMANAGED = _("{} is not managed")
+    RESOURCE_STOPPED = _("{} is not running")
+    RESOURCE_FAILED = _("recorded failure: {}")
+    RESOURCE_TWICE = _("{} runs on more than one node")
+    RESOURCE_BANNED = _("{} is banned from {}")
+    RESOURCE_PINNED = _("{} is pinned to {}, and would move back there")
     # The database
-    DATABASE_UNREACHABLE = Text("the database cannot be queried: {}", "无法查询数据库：{}")
-    ACCOUNT_CLOSED = Text("the database account {} is {}", "数据库账号 {} 的状态为 {}")
-    SEQUENCE_EXHAUSTED = Text("the sequence {} has run out (ORA-08004)", "序列 {} 已用尽（ORA-08004）")
-    DATA_CORRUPT = Text("data files are damaged (ORA-01578): {}", "数据文件已损坏（ORA-01578）：{}")
-    LOCK_HELD = (
-        Text(
-            "{} is locked by session {},{} of {} ({} on {}), for {} s now",
-            "{} 被会话 {},{}（用户 {}，程序 {}，位于 {}）锁住已 {} 秒",
-        ),
-        "warning",
-    )
-    ENGINE_MISSING = Text("the program that starts the database is missing: {}", "缺少启动数据库的程序：{}")
-    PORT_TAKEN = Text("the database's port is taken by {}", "数据库的端口被占用：{}")
+    DATABASE_UNREACHABLE = _("the database cannot be queried: {}")
+    ACCOUNT_CLOSED = _("the database account {} is {}")
+    SEQUENCE_EXHAUSTED = _("the sequence {} has run out (ORA-08004)")
+    DATA_CORRUPT = _("data files are damaged (ORA-01578): {}")
+    LOCK_HELD = (_("{} is locked by session {},{} of {} ({} on {}), for {} s now"), "warning")
+    ENGINE_MISSING = _("the program that starts the database is missing: {}")
+    PORT_TAKEN = _("the database's port is taken by {}")
     # Storage
-    STORAGE_UNREACHABLE = Text("the storage cannot be reached: {}", "存储连不上：{}")
-    STORAGE_SLOW = (
-        Text("the shared storage is slow; a failover would not help", "共享存储很慢，切换节点也无济于事"),
-        "warning",
-    )
-    ARRAY_CONTROLLER = Text("array: controller {} does not answer", "磁盘阵列：控制器 {} 没有应答")
-    ARRAY_DISK = Text("array: disk {} is {}", "磁盘阵列：{} 号盘{}")
-    ARRAY_DOWN = Text("array: no controller owns the disks", "磁盘阵列：没有控制器接管磁盘")
-    ARRAY_RESYNC = Text("array: {} regions differ", "磁盘阵列：有 {} 处两盘不一致")
-    ARRAY_PATH = Text("array: {1}'s path by {0} has failed", "磁盘阵列：{1} 经 {0} 的路径中断")
+    STORAGE_UNREACHABLE = _("the storage cannot be reached: {}")
+    STORAGE_SLOW = (_("the shared storage is slow; a failover would not help"), "warning")
+    ARRAY_CONTROLLER = _("array: controller {} does not answer")
+    ARRAY_DISK = _("array: disk {} is {}")
+    ARRAY_DOWN = _("array: no controller owns the disks")
+    ARRAY_RESYNC = _("array: {} regions differ")
+    ARRAY_PATH = _("array: {1}'s path by {0} has failed")
     # The application
-    COMMIT_FAILS = Text("the test transaction failed", "测试事务失败")
-    LOGON_REFUSED = Text("the application cannot log on again: {}", "应用程序无法重新登录数据库：{}")
-    OPERATION_FAILS = Text("the operation {} keeps failing with {}", "业务 {} 持续失败：{}"), "warning"
-    SLOW = Text("{} is slow: it takes {:.1f} s or more", "{} 缓慢：至少需要 {:.1f} 秒"), "warning"
-    OLD_RELEASE = Text("runs release {} instead of {}", "运行的版本是 {}，应为 {}")
-    HTTP_CONFIGURATION = Text(
-        "{} has a mistake: the HttpServer would not start again", "{} 有误：HttpServer 将无法再次启动"
-    )
+    COMMIT_FAILS = _("the test transaction failed")
+    LOGON_REFUSED = _("the application cannot log on again: {}")
+    OPERATION_FAILS = _("the operation {} keeps failing with {}"), "warning"
+    SLOW = _("{} is slow: it takes {:.1f} s or more"), "warning"
+    OLD_RELEASE = _("runs release {} instead of {}")
+    HTTP_CONFIGURATION = _("{} has a mistake: the HttpServer would not start again")
     # Backups and copies
-    PATH_MISSING = Text("there is no {}", "{} 不存在")
-    NO_ROOM = Text("{} has {} MiB free, but the data take {} MiB", "{} 仅剩 {} MiB，而数据有 {} MiB")
-    JOB_MISSING = Text("{1} is missing or unreadable: {0}", "{1}不存在或无法读取：{0}")
-    JOB_OLD = Text("{1} is {2:.0f} hours old: {0}", "{1}已有 {2:.0f} 小时未更新：{0}")
-    JOB_EMPTY = Text("{1} is empty: {0}", "{1}为空：{0}")
-    JOB_FAILED = Text("{1} did not succeed: {0}", "{1}未成功：{0}")
+    PATH_MISSING = _("there is no {}")
+    NO_ROOM = _("{} has {} MiB free, but the data take {} MiB")
+    JOB_MISSING = _("{1} is missing or unreadable: {0}")
+    JOB_OLD = _("{1} is {2:.0f} hours old: {0}")
+    JOB_EMPTY = _("{1} is empty: {0}")
+    JOB_FAILED = _("{1} did not succeed: {0}")
     NIGHTLY_COPY = Text("{1}", "{1}"), "warning"  # subject: the stage that failed; `stored` for an old or damaged copy
     # Runbooks
-    ACCOUNT_MISSING = Text("there is no account {}", "账号 {} 不存在")
-    NO_SHELL = Text("{} has no login shell", "{} 没有登录 shell")
-    PROGRAM_MISSING = Text(
-        "the program {} is missing, or hidden from the reading account", "程序 {} 不存在，或只读账号看不到它"
-    )
-    PROGRAM_FORBIDDEN = Text("{1} may not run {0}", "{1} 无权执行 {0}")
-    UNIT_NOT_LOADED = Text("the unit {} is {}", "服务单元 {} 的状态为 {}")
+    ACCOUNT_MISSING = _("there is no account {}")
+    NO_SHELL = _("{} has no login shell")
+    PROGRAM_MISSING = _("the program {} is missing, or hidden from the reading account")
+    PROGRAM_FORBIDDEN = _("{1} may not run {0}")
+    UNIT_NOT_LOADED = _("the unit {} is {}")
     # Drift
-    NOT_AS_DESCRIBED = Text("drift: {} is {}, described as {}", "配置漂移：{} 现为 {}，描述文件中为 {}"), "warning"
-    NOT_AS_REHEARSED = Text("drift: {} is {}, rehearsed with {}", "配置漂移：{} 现为 {}，演练时为 {}"), "warning"
-    PLAN_CHANGED = (
-        Text("drift: the plan has changed since the last rehearsal", "配置漂移：预案在上次演练后有改动"),
-        "warning",
-    )
+    NOT_AS_DESCRIBED = _("drift: {} is {}, described as {}"), "warning"
+    NOT_AS_REHEARSED = _("drift: {} is {}, rehearsed with {}"), "warning"
+    PLAN_CHANGED = (_("drift: the plan has changed since the last rehearsal"), "warning")
 
 
 CODES = {str(code): code for code in Code}
@@ -188,9 +162,7 @@ def parse_symptom(symptom: str) -> list[tuple[Code, str]]:
     alternatives = [part.partition(":")[::2] for part in symptom.split("|") if part]
     for name, _subject in alternatives:
         if name not in CODES:
-            raise BadInput(
-                Text("Unknown problem code {!r}", "没有问题代码 {!r}").format(name), todo=choices_hint(CODES)
-            )
+            raise BadInput(_("Unknown problem code {!r}").format(name), todo=choices_hint(CODES))
     return [(CODES[name], subject or "*") for name, subject in alternatives]
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput, choices_hint
-from lab.core.text import Text
+from lab.core.text import _
 
 PROJECT = Path(__file__).resolve().parents[2]
 ANSIBLE = PROJECT / "ansible"
@@ -128,31 +128,22 @@ def override_settings(settings: LabSettings, **changes: str | None) -> LabSettin
 def validate_settings(settings: LabSettings) -> LabSettings:
     """Validate and normalise the settings. Raises BadInput."""
     if not re.fullmatch(r"[a-z][a-z0-9-]{0,19}", settings.name):
-        raise BadInput(
-            Text(f"Lab name {settings.name!r} is not usable", f"{settings.name!r} 不能用作环境名"),
-            todo=Text("Use 1-20 of a-z, 0-9 and '-'", "只能用小写字母、数字和“-”，不超过 20 个字符"),
-        )
+        raise BadInput(_("Lab name {!r} is not usable").format(settings.name), todo=_("Use 1-20 of a-z, 0-9 and '-'"))
     if settings.engine not in ENGINES:
-        raise BadInput(
-            Text(f"Unknown engine {settings.engine!r}", f"没有数据库引擎 {settings.engine!r}"),
-            todo=choices_hint(ENGINES),
-        )
+        raise BadInput(_("Unknown engine {!r}").format(settings.engine), todo=choices_hint(ENGINES))
     if settings.size not in SIZES:
-        raise BadInput(
-            Text(f"Unknown size {settings.size!r}", f"没有数据量 {settings.size!r}"), todo=choices_hint(SIZES)
-        )
+        raise BadInput(_("Unknown size {!r}").format(settings.size), todo=choices_hint(SIZES))
     try:
         network = ipaddress.IPv4Network(settings.subnet)
     except ValueError as error:
         raise BadInput(
-            Text(f"Subnet {settings.subnet!r} is not usable", f"网段 {settings.subnet!r} 不可用"),
+            _("Subnet {!r} is not usable").format(settings.subnet),
             where=str(error),
-            todo=Text("Use e.g. {}", "例如可用 {}").format(DEFAULT_SUBNET),
+            todo=_("Use e.g. {}").format(DEFAULT_SUBNET),
         ) from None
     if network.prefixlen > 20 or not network.is_private:
         raise BadInput(
-            Text("Subnet {} is not usable", "网段 {} 不可用").format(settings.subnet),
-            todo=Text("Use a private network of /20 or larger", "请用 /20 或更大的私有网段"),
+            _("Subnet {} is not usable").format(settings.subnet), todo=_("Use a private network of /20 or larger")
         )
     return replace(settings, subnet=str(network))
 
@@ -173,7 +164,5 @@ def load(name: str | None = None) -> LabSettings:
         return fallback
     except (ValueError, TypeError) as error:
         raise BadInput(
-            Text("The lab's stored settings are damaged", "环境的设置文件已损坏"),
-            where=f"{path}: {error}",
-            todo=Text("Run `lab down`", "请运行 `lab down`"),
+            _("The lab's stored settings are damaged"), where=f"{path}: {error}", todo=_("Run `lab down`")
         ) from None

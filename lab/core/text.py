@@ -113,7 +113,7 @@ def local(text: str, language: Language | None = None) -> str:
 
 def labelled(label: object, text: object) -> Text:
     """Format `label: text` in both languages."""
-    return Text("{}: {}", "{}：{}").format(label, text)
+    return _("{}: {}").format(label, text)
 
 
 def escaped(text: str) -> Text:
@@ -147,5 +147,5 @@ def _chinese(value: object) -> object:
     return text.zh if isinstance(text, Text) else value
 
 
-COMMA, SEMICOLON, COLON = Text(", ", "，"), Text("; ", "；"), Text(": ", "：")
+COMMA, SEMICOLON, COLON = _(", "), _("; "), _(": ")
 NEWLINE = Text("\n", "\n")

@@ -14,15 +14,14 @@ import yaml
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput, choices_hint
 from lab.core.settings import ANSIBLE, LabSettings
-from lab.core.text import Text
+from lab.core.text import _
 
 INVENTORY_FILE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
 LAN = "lan"
 EXT4_FEATURES = Path("/sys/fs/ext4/features")  # exists once the kernel has loaded ext4
-NO_ENCRYPTION = Text(
+NO_ENCRYPTION = _(
     "this kernel has no file-system encryption (CONFIG_FS_ENCRYPTION), so the emergency server's copies are stored "
-    "unencrypted",
-    "本机内核不支持文件系统加密（CONFIG_FS_ENCRYPTION），应急服务器上的数据拷贝不加密存放",
+    "unencrypted"
 )
 
 
@@ -81,7 +80,7 @@ class Topology:
         """Return the hosts of an inventory group, in inventory order. Raises BadInput for an unknown group."""
         hosts = [host for host in self.hosts.values() if name in host.groups]
         if not hosts:
-            raise BadInput(Text(f"No host group {name!r}", f"没有主机组 {name!r}"), where=str(INVENTORY_FILE))
+            raise BadInput(_("No host group {!r}").format(name), where=str(INVENTORY_FILE))
         return hosts
 
     @property
@@ -92,11 +91,7 @@ class Topology:
     def host(self, name: str) -> Host:
         """Return the host with this name. Raises BadInput."""
         if name not in self.hosts:
-            raise BadInput(
-                Text(f"No host {name!r}", f"没有主机 {name!r}"),
-                where=str(INVENTORY_FILE),
-                todo=choices_hint(self.hosts),
-            )
+            raise BadInput(_("No host {!r}").format(name), where=str(INVENTORY_FILE), todo=choices_hint(self.hosts))
         return self.hosts[name]
 
     @property
@@ -185,13 +180,9 @@ def _parse(source: Path) -> dict[str, Any]:
     try:
         document = yaml.safe_load(source.read_text())
     except (OSError, yaml.YAMLError) as error:
-        raise BadInput(Text("The inventory cannot be read", "无法读取主机清单"), where=f"{source}: {error}") from None
+        raise BadInput(_("The inventory cannot be read"), where=f"{source}: {error}") from None
     if not isinstance(document, dict) or "children" not in (document.get("all") or {}):
-        raise BadInput(
-            Text("The inventory has no groups", "主机清单中没有分组"),
-            where=str(source),
-            todo=Text("Add `all: children:`", "请加上 `all: children:`"),
-        )
+        raise BadInput(_("The inventory has no groups"), where=str(source), todo=_("Add `all: children:`"))
     node: dict[str, Any] = document["all"]
     node.setdefault("vars", {})
     return node
@@ -209,19 +200,14 @@ def _renumber(raw: dict[str, Any], numbers: Mapping[str, int]) -> None:
         elif name in host_octets:
             host_octets[name][LAN if LAN in host_octets[name] else "management"] = number
         else:
-            raise BadInput(
-                Text(f"No server {name!r} on the LAN", f"局域网中没有服务器 {name!r}"),
-                todo=choices_hint([*services, *host_octets]),
-            )
+            raise BadInput(_("No server {!r} on the LAN").format(name), todo=choices_hint([*services, *host_octets]))
 
 
 def _networks(raw: dict[str, Any], settings: LabSettings, source: Path) -> dict[str, Network]:
     definitions = raw["vars"].get("lab_networks") or {}
     if not definitions:
         raise BadInput(
-            Text("The inventory names no networks", "主机清单中没有网络"),
-            where=str(source),
-            todo=Text("Add `all: vars: lab_networks:`", "请加上 `all: vars: lab_networks:`"),
+            _("The inventory names no networks"), where=str(source), todo=_("Add `all: vars: lab_networks:`")
         )
     subnets = list(ipaddress.IPv4Network(settings.subnet).subnets(new_prefix=24))
     return {
@@ -235,9 +221,7 @@ def _hosts(raw: dict[str, Any], settings: LabSettings, networks: dict[str, Netwo
         for name, host_vars in (node.get("hosts") or {}).items():
             merged = {**node.get("vars", {}), **(host_vars or {})}
             if "server_class" not in merged:
-                raise BadInput(
-                    Text("Host {} has no server_class", "主机 {} 缺少 server_class").format(name), where=str(source)
-                )
+                raise BadInput(_("Host {} has no server_class").format(name), where=str(source))
             addresses = {
                 network: _address(networks, network, number, name, source)
                 for network, number in merged.get("numbers", {}).items()
@@ -247,15 +231,10 @@ def _hosts(raw: dict[str, Any], settings: LabSettings, networks: dict[str, Netwo
 
 def _address(networks: dict[str, Network], network: str, number: object, owner: str, source: Path) -> str:
     if network not in networks:
-        raise BadInput(
-            Text("{} is plugged into the unknown network {!r}", "{} 连接的网络 {!r} 不存在").format(owner, network),
-            where=str(source),
-        )
+        raise BadInput(_("{} is plugged into the unknown network {!r}").format(owner, network), where=str(source))
     if not isinstance(number, int) or not 2 <= number <= 254:
         raise BadInput(
-            Text("{} has the number {!r} on {}", "{0} 在 {2} 上的主机号是 {1!r}").format(owner, number, network),
-            where=str(source),
-            todo=Text("Use 2-254", "请用 2 至 254"),
+            _("{} has the number {!r} on {}").format(owner, number, network), where=str(source), todo=_("Use 2-254")
         )
     return networks[network].address(number)
 
@@ -266,7 +245,7 @@ def _check_unique(hosts: dict[str, Host], services: Mapping[str, str], source: P
         for address in host.addresses.values():
             if address in owners:
                 raise BadInput(
-                    Text("{} and {} have the same address", "{} 与 {} 的地址相同").format(host.name, owners[address]),
+                    _("{} and {} have the same address").format(host.name, owners[address]),
                     where=f"{source}: {address}",
                 )
             owners[address] = host.name
@@ -276,9 +255,4 @@ def _check_references(hosts: dict[str, Host], source: Path) -> None:
     for host in hosts.values():
         for key in ("bmc", "powers"):
             if key in host.vars and host.vars[key] not in hosts:
-                raise BadInput(
-                    Text("{} names the missing host {!r}", "{} 引用的主机 {!r} 不存在").format(
-                        host.name, host.vars[key]
-                    ),
-                    where=str(source),
-                )
+                raise BadInput(_("{} names the missing host {!r}").format(host.name, host.vars[key]), where=str(source))

@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from lab.core.errors import FinalFailure, StepFailed, TimedOut
 from lab.core.interruption import sleep_or_cancelled
-from lab.core.text import SEMICOLON, Text, labelled
+from lab.core.text import SEMICOLON, _, labelled
 
 T = TypeVar("T")
 Context = Callable[[], str]
@@ -67,7 +67,7 @@ async def wait_until_async(
 
 def pace(seconds: float) -> None:
     """Sleep for a deliberate delay, such as a configured pause or a sampling period."""
-    _sleep(max(0.0, seconds), Text("time to pass", "计时结束"))
+    _sleep(max(0.0, seconds), _("time to pass"))
 
 
 async def pace_async(seconds: float) -> None:
@@ -77,7 +77,7 @@ async def pace_async(seconds: float) -> None:
 
 def _sleep(seconds: float, what: str) -> None:
     if sleep_or_cancelled(seconds):
-        raise StepFailed("Interrupted", where=Text("while waiting for {}", "正在等待：{}").format(what))
+        raise StepFailed("Interrupted", where=_("while waiting for {}").format(what))
 
 
 def _try(probe: Callable[[], T]) -> tuple[T | None, object]:
@@ -96,8 +96,8 @@ def _timed_out(what: str, deadline: float, last_result: object, context: Context
         if isinstance(last_result, BaseException)
         else repr(last_result)
     )
-    details = [] if last_result is False else [Text("last seen: {}", "最后一次的结果：{}").format(last)]
+    details = [] if last_result is False else [_("last seen: {}").format(last)]
     return TimedOut(
-        Text("Waited {:g} s for {}", "等了 {:g} 秒仍未等到：{}").format(deadline, what),
+        _("Waited {:g} s for {}").format(deadline, what),
         where=SEMICOLON.join([*details, *([context()] if context else [])]),
     )

@@ -24,26 +24,26 @@ from pydantic import (
 )
 
 from lab.core.errors import BadInput, choices_hint
-from lab.core.text import COLON, COMMA, Text
+from lab.core.text import COLON, COMMA, Text, _
 
 T = TypeVar("T")
 Schema = Mapping[str, Any]
 LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # ten times as fast, where PyYAML was built with it
 TYPES = {
-    "string": Text("text", "文字"),
-    "integer": Text("a whole number", "整数"),
-    "number": Text("a number", "数字"),
-    "boolean": Text("true or false", " true 或 false"),
-    "array": Text("a list", "列表"),
-    "object": Text("a mapping (key: value)", "映射（键: 值）"),
+    "string": _("text"),
+    "integer": _("a whole number"),
+    "number": _("a number"),
+    "boolean": _("true or false"),
+    "array": _("a list"),
+    "object": _("a mapping (key: value)"),
 }
 BOUNDS = {
-    "minimum": Text("at least {}", "不小于 {}"),
-    "exclusiveMinimum": Text("above {}", "大于 {}"),
-    "maximum": Text("at most {}", "不大于 {}"),
-    "exclusiveMaximum": Text("below {}", "小于 {}"),
-    "minItems": Text("with {} or more items", "至少 {} 项"),
-    "maxItems": Text("with at most {} items", "至多 {} 项"),
+    "minimum": _("at least {}"),
+    "exclusiveMinimum": _("above {}"),
+    "maximum": _("at most {}"),
+    "exclusiveMaximum": _("below {}"),
+    "minItems": _("with {} or more items"),
+    "maxItems": _("with at most {} items"),
 }
 NOT_BLANK = r"\S"
 
@@ -67,7 +67,7 @@ class Bilingual(Model):
     @model_validator(mode="after")
     def _require_text(self) -> Self:
         if not self.text:
-            raise ValueError(Text("`en` or `zh` is missing", "缺少 `en` 或 `zh`"))
+            raise ValueError(_("`en` or `zh` is missing"))
         return self
 
     @property
@@ -104,10 +104,10 @@ def load_yaml(path: Path) -> Any:
     try:
         return parse_yaml(path.read_text(encoding="utf-8"), str(path))
     except UnicodeDecodeError:
-        todo = Text("Convert it, e.g. with `iconv -f gb18030`", "请转换编码，例如用 `iconv -f gb18030`")
-        raise BadInput(Text("The file is not UTF-8", "文件不是 UTF-8 编码"), where=str(path), todo=todo) from None
+        todo = _("Convert it, e.g. with `iconv -f gb18030`")
+        raise BadInput(_("The file is not UTF-8"), where=str(path), todo=todo) from None
     except OSError as error:
-        raise BadInput(Text("The file cannot be read", "文件无法读取"), where=f"{path}: {error.strerror}") from None
+        raise BadInput(_("The file cannot be read"), where=f"{path}: {error.strerror}") from None
 
 
 def parse_yaml(text: str, where: str = "") -> Any:
@@ -116,8 +116,8 @@ def parse_yaml(text: str, where: str = "") -> Any:
         return yaml.load(text, Loader=LOADER)
     except (yaml.YAMLError, ValueError) as error:  # ValueError: a date that does not exist
         mark, problem = getattr(error, "problem_mark", None), getattr(error, "problem", error)
-        line = Text(" in line {}", "（第 {} 行）").format(mark.line + 1) if mark else ""
-        raise BadInput(Text("Invalid YAML{}: {}", "YAML 格式有误{}：{}").format(line, problem), where=where) from None
+        line = _(" in line {}").format(mark.line + 1) if mark else ""
+        raise BadInput(_("Invalid YAML{}: {}").format(line, problem), where=where) from None
 
 
 def validated(shape: type[T], values: object, where: str = "", context: object = None) -> T:
@@ -157,25 +157,25 @@ def _explain_error(error: Mapping[str, Any], root: Schema, values: object) -> tu
     path, choices = _locate_error(error["loc"], root, values)
     prefix, value = path + COLON if path else "", error["input"]
     examples = [example for choice in choices for example in choice.get("examples", ())]
-    todo = Text("Write e.g. {}", "例如：{}").format(examples[0]) if examples else ""
+    todo = _("Write e.g. {}").format(examples[0]) if examples else ""
     if error["type"] in ("extra_forbidden", "invalid_key"):
         valid_keys = [name for choice in choices for name in choice.get("properties", ())]
-        return prefix + Text("unknown key {!r}", "未知的键 {!r}").format(error["loc"][-1]), choices_hint(valid_keys)
+        return prefix + _("unknown key {!r}").format(error["loc"][-1]), choices_hint(valid_keys)
     if error["type"] == "missing":
-        return Text(f"`{path}` is missing", f"缺少 `{path}`"), todo or Text("Add it", "请补上")
+        return _("`{}` is missing").format(path), todo or _("Add it")
     if error["type"] == "value_error":
         return prefix + str(error["ctx"]["error"]), ""
     if error["type"] == "string_type" and isinstance(value, int | float):
-        todo = Text("Put it in quotes", "请加上引号")
-    expected = Text(" or ", "或").join(filter(None, map(_describe_expected, choices))) or error["msg"]
-    subject = f"`{path}`" if path else Text("The content", "内容")
-    return Text("{} must be {}", "{} 应为{}").format(subject, expected) + _describe_value(value), todo
+        todo = _("Put it in quotes")
+    expected = _(" or ", context="yamlfile").join(filter(None, map(_describe_expected, choices))) or error["msg"]
+    subject = f"`{path}`" if path else _("The content")
+    return _("{} must be {}").format(subject, expected) + _describe_value(value), todo
 
 
 def _describe_value(value: object) -> str:
     """Return `, not <value>` for a short value. A longer one, such as a URL, is omitted: it may hold a password."""
     short = value is not None and re.fullmatch(r"[\w .+-]{0,40}", str(value))
-    return Text(f", not {value!r}", f"，不能是 {value!r}") if short else ""
+    return _(", not {!r}").format(value) if short else ""
 
 
 def _locate_error(steps: Sequence[str | int], root: Schema, values: Any) -> tuple[str, list[Schema]]:
@@ -207,11 +207,11 @@ def _choices(schema: Schema, root: Schema) -> Iterator[Schema]:
 def _describe_expected(schema: Schema) -> str:
     if "enum" in schema or "const" in schema:
         names = ", ".join(str(value) for value in schema.get("enum") or [schema["const"]] if value != "")
-        return Text(f"one of {names}", f" {names} 之一")
+        return _("one of {}").format(names)
     if {"unit", "minimum", "maximum"} <= schema.keys():
-        return Text("{minimum:g} to {maximum:g} seconds", " {minimum:g} 至 {maximum:g} 秒").format(**schema)
+        return _("{minimum:g} to {maximum:g} seconds").format(**schema)
     if schema.get("pattern", NOT_BLANK) != NOT_BLANK:
-        return Text("text that matches {pattern}", "符合 {pattern} 的文字").format(**schema)
+        return _("text that matches {pattern}").format(**schema)
     bounds = [template.format(schema[name]) for name, template in BOUNDS.items() if name in schema]
     kind = TYPES.get(schema.get("type", ""), "")
-    return Text("{} ({})", "{}（{}）").format(kind, COMMA.join(bounds)) if bounds else kind
+    return _("{} ({})").format(kind, COMMA.join(bounds)) if bounds else kind

@@ -13,7 +13,7 @@ from pathlib import Path
 from lab.core.digest import digest
 from lab.core.errors import BadInput, choices_hint
 from lab.core.settings import selected_site
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.core.yamlfile import read_yaml
 from lab.plan.clause import Clause
 from lab.plan.files import ClausesFile, ExclusionsFile, ProcedureFile, RolesFile
@@ -35,10 +35,7 @@ class Catalogue:
     def clause(self, name: str) -> Clause:
         """Return the clause with this id. Raises BadInput."""
         if name not in self.clauses:
-            raise BadInput(
-                Text(f"No clause {name!r} in the plan", f"预案中没有条款 {name!r}"),
-                todo=Text("`lab plan list` names them", "可用 `lab plan list` 列出全部"),
-            )
+            raise BadInput(_("No clause {!r} in the plan").format(name), todo=_("`lab plan list` names them"))
         return self.clauses[name]
 
     def wording(self) -> dict[str, dict[str, str]]:
@@ -64,10 +61,7 @@ class Catalogue:
     def procedure(self, name: str) -> Procedure:
         """Return the procedure with this id. Raises BadInput."""
         if name not in self.procedures:
-            raise BadInput(
-                Text(f"No procedure {name!r} in the plan", f"预案中没有流程 {name!r}"),
-                todo=choices_hint(self.procedures),
-            )
+            raise BadInput(_("No procedure {!r} in the plan").format(name), todo=choices_hint(self.procedures))
         return self.procedures[name]
 
 
@@ -101,10 +95,7 @@ def _read(source: Path, site_plan: Path | None) -> Catalogue:
         if clause.procedure not in procedures:
             where = str(site_plan or source)
             raise BadInput(
-                Text("Clause {} names the missing procedure {!r}", "条款 {} 所属的流程 {!r} 不存在").format(
-                    clause.id, clause.procedure
-                ),
-                where=where,
+                _("Clause {} names the missing procedure {!r}").format(clause.id, clause.procedure), where=where
             )
     ordered = {clause.id: clause for procedure in procedures.values() for clause in procedure.clauses}
     texts = [path.read_bytes() for folder in sources for path in sorted(folder.rglob("*.yml"))]
@@ -115,7 +106,7 @@ def _files(sources: Sequence[Path], pattern: str) -> list[Path]:
     """List the matching files of all source folders. Raises BadInput if the first, the base plan, has none."""
     files = [sorted(source.glob(pattern)) for source in sources]
     if not files[0]:
-        raise BadInput(Text("The plan catalogue has no files", "预案目录中没有文件"), where=str(sources[0] / pattern))
+        raise BadInput(_("The plan catalogue has no files"), where=str(sources[0] / pattern))
     return [path for paths in files for path in paths]
 
 
@@ -124,7 +115,7 @@ def _read_clauses(source: Path, roles: dict[str, Text]) -> dict[str, Clause]:
     for path in sorted((source / "clauses").glob("*.yml")):
         for clause in read_yaml(path, ClausesFile, roles).as_clauses():
             if clause.id in clauses:
-                raise BadInput(Text("Clause {} occurs twice", "条款 {} 重复").format(clause.id), where=str(path))
+                raise BadInput(_("Clause {} occurs twice").format(clause.id), where=str(path))
             clauses[clause.id] = clause
     return clauses
 
@@ -139,9 +130,9 @@ def _read_exclusions(site_plan: Path, clauses: Mapping[str, Clause]) -> dict[str
         clause_ids = [clause.id for clause in clauses.values() if name in (clause.id, clause.procedure)]
         if not clause_ids:
             raise BadInput(
-                Text(f"{name!r} is neither a clause nor a procedure", f"{name!r} 既不是条款，也不是流程"),
+                _("{!r} is neither a clause nor a procedure").format(name),
                 where=str(path),
-                todo=Text("`lab plan list` names them", "可用 `lab plan list` 列出全部"),
+                todo=_("`lab plan list` names them"),
             )
         exclusions |= dict.fromkeys(clause_ids, reason)
     return exclusions
@@ -152,17 +143,11 @@ def _read_procedure(path: Path, clauses: dict[str, Clause], site_plan: Path | No
     procedure_clauses = tuple(clause for clause in clauses.values() if clause.procedure == file.id)
     if not procedure_clauses:
         raise BadInput(
-            Text("No clause belongs to the procedure {}", "流程 {} 没有任何条款").format(file.id),
-            where=str(path),
-            todo=Text("Correct its id", "请更正其 id"),
+            _("No clause belongs to the procedure {}").format(file.id), where=str(path), todo=_("Correct its id")
         )
     for name in {*file.checks, *file.proofs} - {clause.id for clause in procedure_clauses}:
         raise BadInput(
-            Text(
-                f"`checks` or `proofs` names {name!r}, which is not a clause of this procedure",
-                f"`checks` 或 `proofs` 中的 {name!r} 不是本流程的条款",
-            ),
-            where=str(path),
+            _("`checks` or `proofs` names {!r}, which is not a clause of this procedure").format(name), where=str(path)
         )
     return Procedure(
         id=file.id,

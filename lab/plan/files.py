@@ -8,7 +8,7 @@ from typing import Annotated, Any, Literal, Self
 from pydantic import Field, StrictInt, ValidationInfo, field_validator, model_validator
 
 from lab.core.errors import BadInput, choices_hint
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.yamlfile import Bilingual, Model, NonBlankText
 from lab.plan.clause import Clause, Kind, ManualCommand, SimulatedAction
 from lab.plan.limits import LimitValues
@@ -30,9 +30,9 @@ class ManualCommandEntry(Model):
     @model_validator(mode="after")
     def _is_one_command(self) -> Self:
         if bool(self.run) == bool(self.power):
-            raise ValueError(Text("write either `run` or `power`", "`run` 和 `power` 须写且只写一个"))
+            raise ValueError(_("write either `run` or `power`"))
         if self.where not in WHERE:
-            what = Text(f"unknown place {self.where!r}", f"没有地点 {self.where!r}")
+            what = _("unknown place {!r}").format(self.where)
             raise ValueError(BadInput(what, todo=choices_hint(WHERE)))
         return self
 
@@ -53,17 +53,13 @@ class ClauseEntry(Bilingual):
     @classmethod
     def _is_a_role(cls, who: str, info: ValidationInfo) -> str:
         if info.context and who not in info.context:
-            raise ValueError(
-                BadInput(Text(f"unknown role {who!r}", f"没有岗位 {who!r}"), todo=choices_hint(info.context))
-            )
+            raise ValueError(BadInput(_("unknown role {!r}").format(who), todo=choices_hint(info.context)))
         return who
 
     @model_validator(mode="after")
     def _step_has_a_letter(self) -> Self:
         if self.kind is Kind.STEP and not (self.id[-2:-1] == "-" and self.id[-1].isupper()):
-            raise ValueError(
-                Text("a step's id must end in its letter, as in 3.1-one-A", "步骤的 id 须以其字母结尾，如 3.1-one-A")
-            )
+            raise ValueError(_("a step's id must end in its letter, as in 3.1-one-A"))
         return self
 
 
@@ -79,7 +75,7 @@ class ClausesFile(Model):
     def _ids_begin_with_the_section(self) -> Self:
         for clause in self.clauses:
             if not clause.id.startswith(self.section):
-                message = Text("{}: the id must begin with its section {}", "{}：id 须以章节号 {} 开头")
+                message = _("{}: the id must begin with its section {}")
                 raise ValueError(message.format(clause.id, self.section))
         return self
 
@@ -120,6 +116,6 @@ class ProcedureFile(Model):
     @classmethod
     def _has_no_rehearsals(cls, values: Any) -> Any:
         if isinstance(values, dict) and "rehearsals" in values:
-            message = Text("rehearsals are tests now. Move them to {}; see {}", "演练现在写成测试，请移到 {}，详见 {}")
+            message = _("rehearsals are tests now. Move them to {}; see {}")
             raise ValueError(message.format("rehearsals/test_*.py", "docs/extending.md"))
         return values

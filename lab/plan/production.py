@@ -13,7 +13,7 @@ from pydantic import AfterValidator, Field, SecretStr, ValidationInfo
 
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE, LabSettings, selected_site
-from lab.core.text import COLON, Text
+from lab.core.text import COLON, _
 from lab.core.topology import read_topology
 from lab.core.yamlfile import Model, load_yaml, read_yaml, validated
 from lab.plan.catalogue import read_catalogue
@@ -21,9 +21,7 @@ from lab.plan.clause import ManualCommand
 
 EXAMPLE = ANSIBLE / "inventory" / "production.example"
 TIMEOUT_SUFFIXES = ("_timing", "_timing_overrides", "_timeout", "_interval", "_every", "_looks")
-SEE_EXAMPLE = Text(
-    "See ansible/inventory/production.example/hosts.yml", "请参考 ansible/inventory/production.example/hosts.yml"
-)
+SEE_EXAMPLE = _("See ansible/inventory/production.example/hosts.yml")
 
 
 def _relative_to_inventory(path: Path, info: ValidationInfo) -> Path:
@@ -110,12 +108,9 @@ class ServerDescription(Model):
         if of in self.passwords:
             return self.passwords[of].get_secret_value()
         if file is None or not file.is_file():
-            raise BadInput(Text("A password file is missing", "缺少密码文件"), where=str(file or of))
+            raise BadInput(_("A password file is missing"), where=str(file or of))
         if file.stat().st_mode & 0o077:
-            raise BadInput(
-                Text("Others can read a password file", "其他用户可以读取密码文件"),
-                todo=Text("Run `chmod 600 {}`", "请运行 `chmod 600 {}`").format(file),
-            )
+            raise BadInput(_("Others can read a password file"), todo=_("Run `chmod 600 {}`").format(file))
         return file.read_text(encoding="utf-8").rstrip("\r\n")
 
 
@@ -159,7 +154,7 @@ def read_production(inventory: Path) -> list[ServerDescription]:
     path = inventory / "hosts.yml" if inventory.is_dir() else inventory
     hosts = list(_hosts(read_yaml(path, InventoryFile).all))
     if not hosts:
-        raise BadInput(Text("The inventory has no servers", "主机清单中没有服务器"), where=str(path), todo=SEE_EXAMPLE)
+        raise BadInput(_("The inventory has no servers"), where=str(path), todo=SEE_EXAMPLE)
     return [_check_against_plan(_parse_server(values, path), path) for values in hosts]
 
 
@@ -181,17 +176,15 @@ def _parse_server(values: dict[str, Any], path: Path) -> ServerDescription:
 def _check_against_plan(server: ServerDescription, path: Path) -> ServerDescription:
     if plan_groups().get(server.name) != server.group:
         raise BadInput(
-            Text("The plan has no server {} in {}", "预案的 {1} 组中没有服务器 {0}").format(server.name, server.group),
-            where=str(path),
-            todo=SEE_EXAMPLE,
+            _("The plan has no server {} in {}").format(server.name, server.group), where=str(path), todo=SEE_EXAMPLE
         )
     commands = [manual.run for clause in read_catalogue().clauses.values() for manual in clause.hand]
     for start in server.commands:
         if not any(_has_prefix(command, start) for command in commands):
             raise BadInput(
-                Text(f"No command of the plan begins with {start!r}", f"预案中没有以 {start!r} 开头的命令"),
+                _("No command of the plan begins with {!r}").format(start),
                 where=str(path),
-                todo=Text("See docs/runbooks/", "详见 docs/runbooks/zh/"),
+                todo=_("See docs/runbooks/"),
             )
     return server
 

@@ -4,25 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from lab.core.text import Language, Text
+from lab.core.text import Language, _
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause
 from lab.plan.procedure import Procedure
 
 KINDS = {
-    "trigger": Text("trigger", "触发"),
-    "automatic": Text("automatic", "自动"),
-    "step": Text("step", "步骤"),
-    "duty": Text("duty", "职责"),
-    "limit": Text("limit", "限制"),
+    "trigger": _("trigger"),
+    "automatic": _("automatic"),
+    "step": _("step"),
+    "duty": _("duty"),
+    "limit": _("limit"),
 }
-WHO = Text("who", "执行者")
-EXCLUDED = Text("struck out", "已删去")
-LEVEL = Text("level", "级别")
-CHECKED = Text("procedure {procedure}; checkers: {checkers}", "流程 {procedure}；检查项：{checkers}")
-NO_CHECKERS = Text("none", "无")
-REHEARSAL = Text("rehearsal: {name}", "演练：{name}")
-NOT_REHEARSED = Text("not rehearsed yet", "尚未演练")
+WHO = _("who")
+EXCLUDED = _("struck out")
+LEVEL = _("level")
+CHECKED = _("procedure {procedure}; checkers: {checkers}")
+NO_CHECKERS = _("none")
+REHEARSAL = _("rehearsal: {name}")
+NOT_REHEARSED = _("not rehearsed yet")
 
 
 def list_lines(catalogue: Catalogue, language: Language) -> list[str]:

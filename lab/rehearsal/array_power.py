@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from docker.models.containers import Container
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.array import console_status, replace_failed
 from lab.replica.docker.containers import RUNNING
@@ -21,7 +21,7 @@ def shut_down(lab: Lab) -> str:
             container.stop(timeout=STOP_SECONDS)
         elif container.status == "paused":
             container.kill()
-    return Text("controllers, disks and switches are off", "控制器、磁盘和交换机均已关闭")
+    return _("controllers, disks and switches are off")
 
 
 def start(lab: Lab) -> str:
@@ -31,16 +31,9 @@ def start(lab: Lab) -> str:
     """
     for container in [*_containers(lab, "disks"), *_containers(lab, "controllers")]:
         container.start()
-    wait_until(
-        lambda: console_status(lab.topology).disks,
-        OWNER_SECONDS,
-        Text("a controller to own the disks", "控制器接管磁盘"),
-    )
+    wait_until(lambda: console_status(lab.topology).disks, OWNER_SECONDS, _("a controller to own the disks"))
     replaced = replace_failed(lab.topology)
-    return Text(
-        f"the array serves again; {len(replaced)} disks are being rebuilt",
-        f"磁盘阵列已恢复服务；{len(replaced)} 块磁盘正在重建",
-    )
+    return _("the array serves again; {} disks are being rebuilt").format(len(replaced))
 
 
 def _containers(lab: Lab, group: str) -> list[Container]:

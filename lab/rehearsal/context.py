@@ -17,7 +17,7 @@ from typing import Any
 
 from lab.core.errors import LabError, StepFailed
 from lab.core.terms import term
-from lab.core.text import COMMA, SEMICOLON, Text
+from lab.core.text import COMMA, SEMICOLON, _
 from lab.core.wait import pace, wait_until
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import SimulatedAction
@@ -128,7 +128,7 @@ class RunContext:
             self._note_steady(when, [])
             self.states.begin(self.workload.states)
             return
-        self.record.say(Text("steady state {}", "正在检查稳态（{}）").format(term(when)))
+        self.record.say(_("steady state {}").format(term(when)))
         healed = registry.heal_all(self.lab) if when == "before" else []
         started = registry.switch_on(self.lab)
         clear_cluster_failures(self.lab)
@@ -138,15 +138,12 @@ class RunContext:
         deadline = self.scenario.steady if when == "after" else STEADY_SECONDS
         reasons = wait_steady(self.lab, deadline, SETTLING_SECONDS if healed or started else 0.0, power=True)
         if when != "between" and (checks := self.scenario.checks or self.lab.hospital.site.checks):
-            self.record.say(Text("your own checks {}", "正在运行贵院的检查（{}）").format(term(when)))
+            self.record.say(_("your own checks {}").format(term(when)))
             reasons += failed_checks(self.lab, checks)
         self._note_steady(when, reasons)
         self.workload.settled = when == "after" and not reasons
         if when == "before" and reasons:
-            raise StepFailed(
-                Text("The replica does not reach its steady state", "副本未能达到稳态"),
-                where=SEMICOLON.join(reasons[:3]),
-            )
+            raise StepFailed(_("The replica does not reach its steady state"), where=SEMICOLON.join(reasons[:3]))
         if when == "before":
             self.states.begin()
         self.workload.states = self.states
@@ -205,18 +202,16 @@ class RunContext:
             counts, expected = clients.acknowledged(since), clients.expected(required)
             unused = required - {server for server, _ in expected}
             too_few = [
-                Text("{} at {}", "{1} 上的 {0}").format(name, server)
-                for server, name in expected
-                if counts[server, name] < minimum
+                _("{} at {}").format(name, server) for server, name in expected if counts[server, name] < minimum
             ]
-            return sorted([*too_few, *(Text(f"any client at {server}", f"{server} 的任一窗口") for server in unused)])
+            return sorted([*too_few, *(_("any client at {}").format(server) for server in unused)])
 
         wait_until(
             lambda: not missing(),
             self.scenario.recovery if timeout is None else timeout,
-            Text("every client to be served on every server", "各服务器的所有窗口都办成业务"),
+            _("every client to be served on every server"),
             interval=0.3,
-            context=lambda: Text("still not: {}", "尚缺：{}").format(COMMA.join(missing())),
+            context=lambda: _("still not: {}").format(COMMA.join(missing())),
         )
         self._calm_until = self.record.now() + (self.scenario.settle if settle is None else settle)
         if not meanwhile:
@@ -237,14 +232,12 @@ class RunContext:
 
         def enough() -> bool:
             counts: Counter[str] = Counter()
-            for (_, kind), count in self.clients.acknowledged().items():
+            for (_unused, kind), count in self.clients.acknowledged().items():
                 counts[kind] += count
             return all(counts[kind] >= self.scenario.served for kind in kinds)
 
         with suppress(LabError):
-            wait_until(
-                enough, RARE_OPERATION_TIMEOUT_S, Text("every kind of operation", "各类业务都办成"), interval=0.3
-            )
+            wait_until(enough, RARE_OPERATION_TIMEOUT_S, _("every kind of operation"), interval=0.3)
 
     def outage_seconds(self) -> float:
         """Return the seconds since the last acknowledged operation of any client."""
@@ -252,12 +245,7 @@ class RunContext:
 
     def wait_for_outage(self) -> None:
         """Wait until the outage is long enough to call for a decision. Raises TimedOut."""
-        wait_until(
-            lambda: self.outage_seconds() >= MIN_OUTAGE_S,
-            60,
-            Text("the clients to lose service", "各窗口得不到应答"),
-            interval=0.5,
-        )
+        wait_until(lambda: self.outage_seconds() >= MIN_OUTAGE_S, 60, _("the clients to lose service"), interval=0.5)
 
     def redirect_clients(self, desks_of: str, server: str) -> str:
         """Redirect the clients of the application server `desks_of` to `server`, and return a message."""
@@ -265,7 +253,7 @@ class RunContext:
         begin = self.record.now()
         self.clients.redirect(Redirect(desks_of, server, self.url_of(server)))
         self.record.mark("address_change", begin, name=f"{desks_of} to {server}", desks_of=desks_of, to=server)
-        return Text("the clients of {} now use {}", "{} 的窗口已改连 {}").format(desks_of, server)
+        return _("the clients of {} now use {}").format(desks_of, server)
 
     # ---- inject and heal
 
@@ -277,7 +265,7 @@ class RunContext:
         self.begin_disturbance()
         targets = hosts or self.hosts_of(target)
         detail = {"fault": fault, "host": ", ".join(targets), "role": str(target)}
-        self.record.say(Text("{} on {}", "{1} 上的 {0}").format(fault, detail["host"]))
+        self.record.say(_("{} on {}").format(fault, detail["host"]))
         self.scenario.cue()
         self.injected_at, proof = self.record.now(), {}
         registry.begin(self.lab, fault, targets)
@@ -291,9 +279,7 @@ class RunContext:
         """Resolve a target to host names. Raises TimedOut if that needs the active node, and there is none."""
         needs_active = target in (Target.ACTIVE, Target.PASSIVE)
         active = (
-            wait_until(
-                lambda: self.sampler.active, 30, Text("one node to have the database open", "某个节点打开数据库")
-            )
+            wait_until(lambda: self.sampler.active, 30, _("one node to have the database open"))
             if needs_active
             else None
         )
@@ -304,7 +290,7 @@ class RunContext:
         chosen = [
             (name, server) for name, server in self.active_faults if (not only or name in only) and host in ("", server)
         ]
-        for fault in dict.fromkeys(name for name, _ in chosen):
+        for fault in dict.fromkeys(name for name, _unused in chosen):
             self.scenario.cue()  # a server that boots would slow down the other replica's failover
             pace(self._calm_until - self.record.now())
             begin, hosts = self.record.now(), [server for name, server in chosen if name == fault]
@@ -348,9 +334,7 @@ class RunContext:
             self.asked[clause] = str(request["what"])
             if clause not in actions:
                 raise StepFailed(
-                    Text("No simulated person performs this step", "本次演练中没有模拟人员执行此步骤"),
-                    where=clause,
-                    todo=Text("Give it a `person` in the plan", "请在预案中为它写明 `person`"),
+                    _("No simulated person performs this step"), where=clause, todo=_("Give it a `person` in the plan")
                 )
             return actions[clause]()
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import pace, wait_until
 from lab.rehearsal import array_power
 from lab.rehearsal.context import RunContext, Steps
@@ -51,9 +51,7 @@ class DiskArray:
             self.context.endings.append(self._finish)
         self._target = target
         self.context.inject(fault, target)
-        wait_until(
-            lambda: self._problems(fault), NOTICE_SECONDS, Text("the array to detect its fault", "磁盘阵列发现故障")
-        )
+        wait_until(lambda: self._problems(fault), NOTICE_SECONDS, _("the array to detect its fault"))
         if serves:
             self.context.wait_for_service()
         self.look("failed", self._problems(fault))
@@ -63,7 +61,7 @@ class DiskArray:
         self._replace_part()
         registry.switch_on(self.context.lab)
         set_rebuild_rate(self.context.lab.topology, SLOW_REBUILD)
-        wait_until(self._try_rebuild, NOTICE_SECONDS, Text("the rebuild to begin", "重建开始"), interval=0.2)
+        wait_until(self._try_rebuild, NOTICE_SECONDS, _("the rebuild to begin"), interval=0.2)
         self.look("rebuilding")
 
     def hold_outage(self, seconds: float) -> None:
@@ -98,7 +96,7 @@ class DiskArray:
     def steps(self) -> Steps:
         """Return the simulated actions of the array's administrators, by clause id."""
         return {
-            "3.1.1-A": lambda: Text("the spare part has arrived", "备件已到"),
+            "3.1.1-A": lambda: _("the spare part has arrived"),
             "3.1.1-B": lambda: "tonight",
             "3.1.1-F": lambda: array_power.shut_down(self.context.lab),
             "3.1.1-G": self._replace_part,
@@ -117,21 +115,19 @@ class DiskArray:
                 replace_failed(topology)
             return status.health == HEALTHY and not status.concerns
 
-        wait_until(healthy, REBUILD_SECONDS, Text("the array to be healthy", "磁盘阵列恢复正常"), interval=0.5)
+        wait_until(healthy, REBUILD_SECONDS, _("the array to be healthy"), interval=0.5)
         record.mark("rebuild", begin, name="rebuild", until=record.now())
-        return Text("the array was healthy after {:.0f} s", "磁盘阵列在 {:.0f} 秒后恢复正常").format(
-            record.now() - begin
-        )
+        return _("the array was healthy after {:.0f} s").format(record.now() - begin)
 
     def _replace_part(self) -> str:
         """Heal the faults. A failed disk is replaced by a blank one with a new serial number."""
         self.context.repair()
         if self._target != Target.DISK:
-            return Text("the part has been replaced", "部件已更换")
+            return _("the part has been replaced")
         serial = f"D{secrets.token_hex(4).upper()}"
         disk = self.context.lab.topology.group("disks")[0].name
         self.context.lab.container(disk).put_archive(DISK_DIRECTORY, _json_archive("disk.json", {"serial": serial}))
-        return Text("disk 1 has been replaced by {}", "1 号盘已更换为 {}").format(serial)
+        return _("disk 1 has been replaced by {}").format(serial)
 
     def _try_rebuild(self) -> bool:
         with suppress(StepFailed):  # the disk may still be starting
@@ -145,13 +141,9 @@ class DiskArray:
         status, before = array_status(self.context.lab.topology), self._before
         problems = status.concerns
         if before is not None and status.epoch > before.epoch:
-            problems.append(Text("array: {} has taken it over", "磁盘阵列：已由 {} 接管").format(status.owner))
+            problems.append(_("array: {} has taken it over").format(status.owner))
         if before is not None and status.corrected > before.corrected:
-            problems.append(
-                Text("array: {} bytes corrected from the mirror", "磁盘阵列：已用镜像纠正 {} 字节").format(
-                    status.corrected - before.corrected
-                )
-            )
+            problems.append(_("array: {} bytes corrected from the mirror").format(status.corrected - before.corrected))
         return problems
 
 

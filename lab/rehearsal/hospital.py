@@ -14,7 +14,7 @@ from testinfra.modules.mountpoint import MountPoint
 from lab.core.errors import BadInput
 from lab.core.plugins import Plugin
 from lab.core.problems import Problem, parse_symptom, problem_lines
-from lab.core.text import SEMICOLON, Text
+from lab.core.text import SEMICOLON, _
 from lab.core.wait import pace, wait_until
 from lab.rehearsal.cluster_log import record_cluster_events
 from lab.rehearsal.context import RunContext, Steps
@@ -86,11 +86,7 @@ class Server(Host):  # type: ignore[misc]
         lab = self._hospital.lab
         lab.wait_for_boot(self.name)
         if lab.topology.host(self.name).server_class == "appserver":
-            wait_until(
-                lambda: can_commit(lab.topology, self.name),
-                START_SECONDS,
-                Text(f"{self.name} to commit", f"{self.name} 恢复业务"),
-            )
+            wait_until(lambda: can_commit(lab.topology, self.name), START_SECONDS, _("{} to commit").format(self.name))
 
 
 class Hospital:
@@ -106,11 +102,8 @@ class Hospital:
     def context(self) -> RunContext:
         """The context of the current run, set by the runner."""
         raise BadInput(
-            Text("The rehearsal has not begun", "演练尚未开始"),
-            todo=Text(
-                "Inject faults and run runbooks in the test's body, not in a fixture",
-                "请在测试函数中注入故障、执行处置流程，不要放在 fixture 中",
-            ),
+            _("The rehearsal has not begun"),
+            todo=_("Inject faults and run runbooks in the test's body, not in a fixture"),
         )
 
     # ---- servers
@@ -130,19 +123,14 @@ class Hospital:
         first, *others = self.servers(target)
         if others:
             raise BadInput(
-                Text("{} is more than one server", "{} 不止一台服务器").format(target),
-                todo=Text("Use hospital.servers or hospital.inject", "请使用 hospital.servers 或 hospital.inject"),
+                _("{} is more than one server").format(target), todo=_("Use hospital.servers or hospital.inject")
             )
         return first
 
     def servers(self, target: str) -> list[Server]:
         """Return the servers that a host name or target (`lab faults inject --help`) refers to now. Raises BadInput."""
         needs_active = target in (Target.ACTIVE, Target.PASSIVE)
-        active = (
-            wait_until(self.lab.active, 30, Text("one node to have the service address", "某个节点取得服务地址"))
-            if needs_active
-            else ""
-        )
+        active = wait_until(self.lab.active, 30, _("one node to have the service address")) if needs_active else ""
         return [Server(self, name, target) for name in resolve_target(self.lab.topology, target, active or "")]
 
     @cached_property
@@ -183,7 +171,7 @@ class Hospital:
         wait_until(
             lambda: context.sampler.active not in (None, old),
             context.scenario.recovery,
-            Text("the database to leave {}", "数据库离开 {}").format(old),
+            _("the database to leave {}").format(old),
         )
         self.wait_for_service()
         successor = self.active
@@ -207,10 +195,7 @@ class Hospital:
             problems[:] = check_replica(self.lab).problems
             return any(problem.matches(symptom) for problem in problems if on is None or problem.host == on.name)
 
-        what, seconds = (
-            Text("`lab status` to report {}", "`lab status` 报告 {}").format(symptom),
-            self.context.scenario.recovery,
-        )
+        what, seconds = (_("`lab status` to report {}").format(symptom), self.context.scenario.recovery)
         wait_until(reported, seconds, what, interval=1, context=lambda: SEMICOLON.join(problem_lines(problems)))
 
     def hold_fault(self, seconds: float = 10.0) -> None:

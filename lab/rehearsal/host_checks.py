@@ -11,7 +11,7 @@ from xml.etree import ElementTree
 
 from lab.core.errors import BadInput
 from lab.core.privacy import mask_identifiers
-from lab.core.text import Text, labelled
+from lab.core.text import _, labelled
 from lab.replica.provision import Lab
 
 TIMEOUT_S = 600  # seconds for all of them
@@ -43,18 +43,14 @@ def failed_checks(lab: Lab, files: Path) -> list[str]:
         try:
             process = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=TIMEOUT_S)
         except subprocess.TimeoutExpired:
-            return [Text("{} did not end within {} s", "{} 未能在 {} 秒内结束").format(files, TIMEOUT_S)]
+            return [_("{} did not end within {} s").format(files, TIMEOUT_S)]
         if process.returncode not in COLLECTED:
-            output = (
-                process.stdout.strip().splitlines()
-                or process.stderr.strip().splitlines()
-                or [Text("no output", "没有输出")]
-            )
+            output = process.stdout.strip().splitlines() or process.stderr.strip().splitlines() or [_("no output")]
             reason = next((line for line in output if line.startswith("ERROR")), output[-1])
             raise BadInput(
-                Text("Your checks cannot run", "贵院的检查无法运行"),
+                _("Your checks cannot run"),
                 where=labelled(files, reason),
-                todo=Text("Try them with pytest (docs/rehearse.md)", "请先用 pytest 试运行（docs/rehearse.md）"),
+                todo=_("Try them with pytest (docs/rehearse.md)"),
             )
         return [
             f"{case.get('name')}: {mask_identifiers(' '.join((problem.get('message') or '').split()))[:200]}"

@@ -9,7 +9,7 @@ from typing import Any
 import httpx
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.workload.outcome import RequestOutcome, classify_error, classify_response
 from lab.results.history import HistoryWriter, Phase, Record
@@ -43,12 +43,11 @@ class StaffLedger:
             return None if answer.again else answer
 
         outcome = wait_until(
-            attempted, RETRY_TIMEOUT_S, Text("{} at {}", "{1} 办理 {0}").format(operation, desk), interval=0.2
+            attempted, RETRY_TIMEOUT_S, _("{} at {}", context="rehearsal").format(operation, desk), interval=0.2
         )
         if outcome is None or outcome.response is None:
             raise StepFailed(
-                Text("{} at {} was refused", "{1} 办理 {0} 被拒绝").format(operation, desk),
-                where=outcome.error or "" if outcome else "",
+                _("{} at {} was refused").format(operation, desk), where=outcome.error or "" if outcome else ""
             )
         return outcome.response
 

@@ -13,7 +13,7 @@ from contextlib import ExitStack, contextmanager, suppress
 import pytest
 
 from lab.core.errors import LabError
-from lab.core.text import Text
+from lab.core.text import _
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.hospital import RunbookSkipped
 from lab.replica.docker.containers import RUNNING
@@ -50,7 +50,7 @@ def run_lifecycle(context: RunContext, body: Callable[[], object]) -> None:
         context.begin_disturbance()
         record.mark("workload", begin, name="desks", until=record.now(), cpu_pressure=pressure.share)
         context.workload.rest(context.clients)
-        record.say(Text("final reads", "正在读取最终数据"))
+        record.say(_("final reads"))
         record.folder.final({name: rows for read in context.reads for name, rows in read().items()})
 
 

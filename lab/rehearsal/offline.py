@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from lab.core.errors import StepFailed
-from lab.core.text import SEMICOLON, Text
+from lab.core.text import SEMICOLON, _
 from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.steady_state import STEADY_SECONDS, wait_steady
 from lab.results.checkers.procedure import OFFLINE_DECISION
@@ -30,22 +30,16 @@ class OfflineDay:
     def play(self, otherwise: Steps | None = None) -> str:
         """Run procedure 3.3.1. `otherwise` overrides entries of `steps()`."""
         self.context.play(PROCEDURE, {**self.steps(), **(otherwise or {})})
-        return Text(
-            "the hospital worked with the cashiers' PCs and on paper until the system was back",
-            "系统恢复前，医院以单机收费和手工单据维持业务",
-        )
+        return _("the hospital worked with the cashiers' PCs and on paper until the system was back")
 
     def _decide(self) -> str:
         record, silence = self.context.record, self.context.outage_seconds()
         record.mark("decision", record.now(), name=OFFLINE_DECISION, who=ANNOUNCER, silent_s=round(silence, 1))
-        return Text(
-            f"no client has had an answer for {silence:.1f} s, and the repair will take long",
-            f"各窗口已 {silence:.1f} 秒没有得到应答，且短时间内无法修复",
-        )
+        return _("no client has had an answer for {:.1f} s, and the repair will take long").format(silence)
 
     def repair(self) -> str:
         """Bring the main system back. Raises StepFailed."""
         self.context.repair_and_start()
         if reasons := wait_steady(self.context.lab, STEADY_SECONDS, power=True):
-            raise StepFailed(Text("The system does not come back", "系统未能恢复"), where=SEMICOLON.join(reasons[:3]))
-        return Text("repaired, started and steady", "已修复、启动并稳定运行")
+            raise StepFailed(_("The system does not come back"), where=SEMICOLON.join(reasons[:3]))
+        return _("repaired, started and steady")

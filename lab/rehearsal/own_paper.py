@@ -11,7 +11,7 @@ from random import Random
 from typing import Any
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.paper.forms import serial_numbers
 from lab.rehearsal.context import Steps
 from lab.rehearsal.offline import OfflineDay
@@ -39,7 +39,7 @@ class SitePaperDay(OfflineDay):
     def hospital(self) -> SiteDatabase:
         """The site's database. Raises StepFailed for the sample."""
         if not isinstance(database := self.context.lab.hospital, SiteDatabase):
-            raise StepFailed(Text("The sample hospital has forms of its own", "示例医院使用自带的单据"))
+            raise StepFailed(_("The sample hospital has forms of its own"))
         return database
 
     def prepare(self) -> None:
@@ -59,7 +59,7 @@ class SitePaperDay(OfflineDay):
                 PAPER, operation, key, PAPER, values, lambda: RequestOutcome(Phase.OK, again=False, response={})
             )
             self.written.append((operation, key, values))
-        return Text("{} forms filled in", "已填写 {} 张单据").format(len(self.written))
+        return _("{} forms filled in").format(len(self.written))
 
     def _forms(self) -> Iterator[tuple[str, str]]:
         """Yield the operation and the printed number of each form to fill in."""
@@ -72,4 +72,4 @@ class SitePaperDay(OfflineDay):
     def _enter(self) -> str:
         for operation, key, values in self.written:
             self.hospital.enter(operation, key, values)
-        return Text("{} forms entered", "已补录 {} 张单据").format(len(self.written))
+        return _("{} forms entered").format(len(self.written))

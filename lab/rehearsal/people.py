@@ -13,7 +13,7 @@ from typing import Any
 
 from lab.core.errors import StepFailed
 from lab.core.interruption import cancel_other_threads
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.store import write_atomically
 
 StepHandler = Callable[[dict[str, Any]], str]
@@ -66,6 +66,6 @@ class People:
         except Exception as error:
             self._asserted = error if isinstance(error, AssertionError) else self._asserted
             reply = {"status": "failed", "said": str(error)}
-        reply["answered_by"] = Text("simulated {}", "模拟人员（{}）").format(request.get("who", "person"))
+        reply["answered_by"] = _("simulated {}").format(request.get("who", "person"))
         self.answers[str(request.get("clause", path.name))] = reply
         write_atomically(answer, json.dumps(reply, ensure_ascii=False) + "\n")

@@ -7,15 +7,15 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from lab.core.capabilities import CAPABILITIES
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Kind
 from lab.replica.faults.catalogue import read_faults
 from lab.replica.site.site import Site
 from lab.results.run_data import Mark, RunData
 
-LOOSER_LIMITS = Text("the limits were looser than the plan's", "所用限值比预案宽松")
-NOT_TRIGGERED = Text("no matching fault was injected", "没有注入相应的故障")
+LOOSER_LIMITS = _("the limits were looser than the plan's")
+NOT_TRIGGERED = _("no matching fault was injected")
 
 
 def unproved_clauses(plan: Catalogue, site: Site, run_data: RunData) -> dict[str, Text]:

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import LabError
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Kind
 from lab.plan.limits import read_limits
@@ -81,7 +81,7 @@ def rehearse_in(
     verdict = judge(load_run_data(folder.path))
     folder.finish(verdict)
     if reason := folder.run.get("unsealed"):
-        say(Text("the run is not sealed: ", "本次演练未能封存：") + reason)
+        say(_("the run is not sealed: ") + reason)
     return RunResult(folder.path, verdict, write_report(folder.path), problem)
 
 
@@ -150,8 +150,4 @@ def _record_error(folder: RunFolder, error: BaseException, say: Say) -> None:
         folder.update(assertion=f"{Path(location.filename).name}:{location.lineno}: {location.line}\n{explanation}")
     else:
         folder.update(crash=f"{type(error).__name__}: {error}")
-        say(
-            Text("the rehearsal crashed: {}; see {}", "演练程序出错：{}；详见 {}").format(
-                type(error).__name__, folder.logs / "traceback.txt"
-            )
-        )
+        say(_("the rehearsal crashed: {}; see {}").format(type(error).__name__, folder.logs / "traceback.txt"))

@@ -12,7 +12,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import TimedOut
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import Rows, connect, connect_as_system
 from lab.rehearsal.record import RunRecord
@@ -86,7 +86,7 @@ class StateRecorder:
         """Return the final reads as they would be now. Raises TimedOut, StepFailed."""
         before = self.before
         assert before is not None, "begin() comes first"
-        what = Text("the final reads", "读取最终数据")
+        what = _("the final reads")
         return wait_until(
             lambda: self.lab.hospital.final_rows(before.data, self._data()[0]), TIMEOUT_S, what, interval=1
         )
@@ -94,7 +94,7 @@ class StateRecorder:
     def _snapshot(self, expected: Facts) -> ReplicaState:
         with ThreadPoolExecutor(max_workers=1) as pool:
             servers = pool.submit(self._servers, expected)
-            data, zone = wait_until(self._data, TIMEOUT_S, Text("the final reads", "读取最终数据"), interval=1)
+            data, zone = wait_until(self._data, TIMEOUT_S, _("the final reads"), interval=1)
             return ReplicaState(data, servers.result(), zone)
 
     def _data(self) -> tuple[Snapshot, int]:
@@ -117,7 +117,7 @@ class StateRecorder:
             return not starting and facts.keys() >= set(self._parts)
 
         with suppress(TimedOut):  # the checker says what is missing
-            wait_until(complete, TIMEOUT_S, Text("the steady state", "达到稳态"), interval=1)
+            wait_until(complete, TIMEOUT_S, _("the steady state"), interval=1)
         return facts
 
     @property

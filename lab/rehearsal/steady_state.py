@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from lab.core.errors import LabError, StepFailed
 from lab.core.problems import Code, Problem, problem_lines
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.array import replace_failed
 from lab.replica.faults import registry
@@ -67,7 +67,7 @@ def wait_steady(lab: Lab, seconds: float = STEADY_SECONDS, hold: float = 0.0, *,
         return all(error.code in PERMANENT_ERRORS for error in errors)
 
     try:
-        wait_until(settled, seconds, Text("the steady state", "达到稳态"), interval=1)
+        wait_until(settled, seconds, _("the steady state"), interval=1)
     except LabError as error:
         with suppress(LabError):  # the quick checks show the effect, and the others may show the cause
             errors = check_replica(lab, measure=False).errors or errors

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.procedure import Procedure
 from lab.rehearsal.people import People
 from lab.rehearsal.record import RunRecord
@@ -76,7 +76,7 @@ class StepRecorder:
             return
         self._clause, self._name, self._begin, self._status = match.group(), play[match.end() :].strip(), time, "ok"
         self._detail, self._done_something = {}, False
-        self.record.say(Text("step {}", "步骤 {}").format(play))
+        self.record.say(_("step {}").format(play))
 
     def _finish(self, time: float) -> None:
         if not self._clause:

@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import NamedTuple, Self
 
 from lab.core.errors import BadInput, StepFailed
-from lab.core.text import NEWLINE, Text
+from lab.core.text import NEWLINE, _
 from lab.core.topology import Topology
 from lab.replica.docker.array import array_status, console_status
 
@@ -14,29 +14,23 @@ from lab.replica.docker.array import array_status, console_status
 class Target(StrEnum):
     """A role or group of servers into which a fault is injected. `meaning` describes it for help texts."""
 
-    ACTIVE = "active", Text("the database server that has the database open", "当前打开数据库的服务器")
-    PASSIVE = "passive", Text("the other database server", "另一台数据库服务器")
-    PAIR = "pair", Text("both database servers", "两台数据库服务器")
-    OUTPATIENT = "appserver-1", Text("the outpatients' application server", "门诊应用服务器")
-    INPATIENT = "appserver-2", Text("the inpatients' application server", "住院应用服务器")
-    SPARE = "appserver-3", Text("the spare application server", "备用应用服务器")
-    APPSERVERS = "appservers", Text("both application servers, without the spare", "两台应用服务器，不含备用机")
-    EVERYTHING = (
-        "everything",
-        Text("both database servers and both application servers", "两台数据库服务器和两台应用服务器"),
-    )
-    EMERGENCY = "emergency-server", Text("the outpatient emergency server", "门诊应急服务器")
-    DISK = "array-disk", Text("the first disk of the array", "阵列的第一块磁盘")
-    MIRROR = "array-mirror", Text("the disk that mirrors it", "它的镜像盘")
-    OWNER = "array-owner", Text("the array controller that owns the disks", "当前掌管磁盘的阵列控制器")
-    STANDBY = "array-standby", Text("the other array controller", "另一个阵列控制器")
-    CONTROLLERS = "array-controllers", Text("both array controllers", "两个阵列控制器")
-    ARRAY = "array", Text("the whole disk array: both controllers and both disks", "整个磁盘阵列：两个控制器和两块磁盘")
-    SWITCH = (
-        "storage-switch",
-        Text("every server connected to the first storage switch", "连接第一台存储交换机的所有服务器"),
-    )
-    PATH = "storage-path", Text("the server that uses the disk array", "正在使用磁盘阵列的服务器")
+    ACTIVE = "active", _("the database server that has the database open")
+    PASSIVE = "passive", _("the other database server")
+    PAIR = "pair", _("both database servers")
+    OUTPATIENT = "appserver-1", _("the outpatients' application server")
+    INPATIENT = "appserver-2", _("the inpatients' application server")
+    SPARE = "appserver-3", _("the spare application server")
+    APPSERVERS = "appservers", _("both application servers, without the spare")
+    EVERYTHING = ("everything", _("both database servers and both application servers"))
+    EMERGENCY = "emergency-server", _("the outpatient emergency server")
+    DISK = "array-disk", _("the first disk of the array")
+    MIRROR = "array-mirror", _("the disk that mirrors it")
+    OWNER = "array-owner", _("the array controller that owns the disks")
+    STANDBY = "array-standby", _("the other array controller")
+    CONTROLLERS = "array-controllers", _("both array controllers")
+    ARRAY = "array", _("the whole disk array: both controllers and both disks")
+    SWITCH = ("storage-switch", _("every server connected to the first storage switch"))
+    PATH = "storage-path", _("the server that uses the disk array")
 
     meaning: str
 
@@ -49,7 +43,7 @@ class Target(StrEnum):
     @classmethod
     def help_text(cls) -> str:
         """Return every target with its meaning, a line each."""
-        return NEWLINE.join([Text("Targets:", "目标："), *(f"  {target:<18} " + target.meaning for target in cls)])
+        return NEWLINE.join([_("Targets:"), *(f"  {target:<18} " + target.meaning for target in cls)])
 
 
 class Injection(NamedTuple):
@@ -73,10 +67,7 @@ def resolve_target(topology: Topology, target: str, active: str = "") -> list[st
         return [str(target)]
     if target not in set(Target):
         choices = ", ".join(dict.fromkeys([*Target, *topology.hosts]))
-        raise BadInput(
-            Text(f"Unknown target {target!r}", f"没有目标 {target!r}"),
-            todo=Text("Use one of {}", "可选：{}").format(choices),
-        )
+        raise BadInput(_("Unknown target {!r}").format(target), todo=_("Use one of {}").format(choices))
     target = Target(target)
     if target in CLASSES:
         return [host.name for host in topology.started_hosts if host.server_class in CLASSES[target]]
@@ -93,8 +84,7 @@ def switch_in_use(topology: Topology) -> str:
     active = next((path for path, state in paths.items() if state == "active"), "")
     if not active:
         raise StepFailed(
-            Text("No server uses the disk array", "没有服务器在使用磁盘阵列"),
-            where=Text("reserved by {}", "占用者：{}").format(status.reserved_by or "-"),
+            _("No server uses the disk array"), where=_("reserved by {}").format(status.reserved_by or "-")
         )
     return active.rsplit(" ", 1)[-1]
 

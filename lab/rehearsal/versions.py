@@ -8,7 +8,7 @@ import subprocess
 from importlib.metadata import PackageNotFoundError, version
 
 from lab.core.settings import PROJECT
-from lab.core.text import Text
+from lab.core.text import _
 
 PACKAGES = ("lab", "ansible-core", "oracledb", "docker")
 
@@ -27,7 +27,7 @@ def package_versions() -> dict[str, str]:
 def describe_machine() -> str:
     """Describe this machine, such as `2 processors, 24 GiB`."""
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
-    return Text("{} processors, {:.0f} GiB", "{} 个处理器，{:.0f} GiB").format(os.cpu_count(), memory)
+    return _("{} processors, {:.0f} GiB").format(os.cpu_count(), memory)
 
 
 def git_state() -> dict[str, str | bool]:

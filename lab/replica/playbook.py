@@ -16,7 +16,7 @@ from typing import Any, Protocol
 from lab.core.errors import StepFailed
 from lab.core.interruption import interruptible, kill_processes_with_env, process_marker
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings
-from lab.core.text import Text
+from lab.core.text import _
 
 Event = dict[str, Any]
 OnEvent = Callable[[Event], None]
@@ -221,15 +221,15 @@ def _failure(path: Path, result: PlaybookResult) -> StepFailed:
     last = "\n".join(result.log.read_text(errors="replace").rstrip().splitlines()[-LAST_LINES:])
     if not result.failed:
         return StepFailed(
-            Text("{} ended with the status {}", "{} 结束时的状态为 {}").format(path.name, result.status),
+            _("{} ended with the status {}").format(path.name, result.status),
             where=str(result.log),
-            todo=Text("Read the log", "请查看日志"),
+            todo=_("Read the log"),
             log=last,
         )
     first = result.failed[0]
     return StepFailed(
-        Text("{}: task {!r} failed on {}", "{}：任务 {!r} 在 {} 上失败").format(path.name, first.name, first.host),
+        _("{}: task {!r} failed on {}").format(path.name, first.name, first.host),
         where=first.message[:300],
-        todo=Text("See {}", "详见 {}").format(result.log),
+        todo=_("See {}").format(result.log),
         log=last,
     )

@@ -19,7 +19,7 @@ from docker.models.containers import Container
 from lab.core import settings as lab_settings
 from lab.core.errors import LabNotRunning, MachineNotReady
 from lab.core.settings import LabSettings, Variables
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.core.topology import Topology, read_topology
 from lab.replica.docker import cleanup, preflight
 from lab.replica.docker.array import console_status, replace_failed
@@ -98,7 +98,7 @@ class Lab:
                 images = self.images(progress).ensure()
             watch = StartupWatch(self.topology, progress)
             with self._phase("start"):
-                progress(Text("starting the servers", "正在启动服务器"))
+                progress(_("starting the servers"))
                 ensure_networks(self.client, self.topology)
                 self._storage(images.golden, progress, new_data)
                 started = self._start(images.hosts)
@@ -116,17 +116,15 @@ class Lab:
         cleanup.remove_leftovers(self.client, self.settings)
         lab_settings.save(self.settings)
         for warning in self.topology.warnings:
-            progress(Text("warning: {}", "警告：{}").format(warning))
+            progress(_("warning: {}").format(warning))
         for fault in registry.heal_all(self, look=False):
-            progress(
-                Text("healed {}, which a killed command left behind", "已清除上次中断时留下的故障：{}").format(fault)
-            )
+            progress(_("healed {}, which a killed command left behind").format(fault))
 
     def _look_at_the_machine(self, progress: Say, missing: int) -> None:
         """Check that this machine can run the missing servers. Raises MachineNotReady."""
-        progress(Text("checking this machine", "正在检查本机"))
+        progress(_("checking this machine"))
         if orphan_count := remove_orphans(self.client, self.settings):
-            progress(Text("removed {} leftovers of deleted checkouts", "已清理残留 {} 项").format(orphan_count))
+            progress(_("removed {} leftovers of deleted checkouts").format(orphan_count))
         preflight.check_name_unused(self.client, self.settings)
         check_subnet(self.settings, used_subnets(self.client, self.settings))
         preflight.check(preflight.measure_machine(self.client), self.settings, missing)
@@ -156,28 +154,18 @@ class Lab:
             record = json.loads(self._record.read_text())
             return record["hosts"], record["golden"]
         except (OSError, ValueError, KeyError):
-            raise LabNotRunning(
-                Text(f"Lab {self.settings.name!r} is not up", f"环境 {self.settings.name!r} 没有启动"),
-                todo=Text("Run `lab up`", "请运行 `lab up`"),
-            ) from None
+            raise LabNotRunning(_("Lab {!r} is not up").format(self.settings.name), todo=_("Run `lab up`")) from None
 
     def _storage(self, golden: str, progress: Say, new_data: bool = True) -> None:
         """Fill the shared storage with the hospital's data; a pair that runs on other data is stopped first."""
         disks = volumes_of_class(self.topology, "disk")
         current_image = filled_from(self.client, self.settings, disks)
         if current_image is None or (new_data and current_image != golden):
-            progress(
-                Text("filling the disk array with the hospital's initial data", "正在向磁盘阵列写入医院的初始数据")
-            )
+            progress(_("filling the disk array with the hospital's initial data"))
             remove_containers(self.client, self._servers_on_the_array())
             ensure_disks(self.client, self.settings, disks, golden)
         elif current_image != golden:
-            progress(
-                Text(
-                    "keeping the hospital's data, which an earlier build made; `lab reset` replaces them",
-                    "沿用以前生成的医院数据；`lab reset` 可重新生成",
-                )
-            )
+            progress(_("keeping the hospital's data, which an earlier build made; `lab reset` replaces them"))
         for volume in (*volumes_of_class(self.topology, "emergency"), *volumes_of_class(self.topology, "bmc")):
             ensure_volume(self.client, self.settings, volume)
 
@@ -200,26 +188,18 @@ class Lab:
 
     def _wait_ready(self, watch: StartupWatch, *, new_data: bool = True) -> None:
         progress = watch.say
-        progress(Text("waiting for the servers to boot", "正在等待服务器启动"))
+        progress(_("waiting for the servers to boot"))
         self.wait_for_boot(*(host.name for host in self.topology.started_hosts))
-        watch.wait(
-            lambda: console_status(self.topology).owner,
-            60,
-            Text("a controller to own the disk array", "控制器接管磁盘阵列"),
-        )
+        watch.wait(lambda: console_status(self.topology).owner, 60, _("a controller to own the disk array"))
         for slot in replace_failed(self.topology):
-            progress(
-                Text(
-                    "disk {} of the array had failed and is being rebuilt", "磁盘阵列的 {} 号盘曾经失效，正在重建"
-                ).format(slot + 1)
-            )
-        progress(Text("waiting for the cluster to start the database", "正在等待集群启动数据库"))
+            progress(_("disk {} of the array had failed and is being rebuilt").format(slot + 1))
+        progress(_("waiting for the cluster to start the database"))
         timeout_s = 60 + max(60, engine(self.settings.engine).seconds["start"])
-        watch.wait(self.active, timeout_s, Text("the cluster to start the database", "集群启动数据库"))
+        watch.wait(self.active, timeout_s, _("the cluster to start the database"))
         self.hospital.prepare(progress, anew=new_data)
         for name in self._should_serve():
-            progress(Text("waiting for a commit through {}", "正在等待 {} 恢复业务").format(name))
-            watch.wait(partial(can_commit, self.topology, name), 120, Text("{} to commit", "{} 恢复业务").format(name))
+            progress(_("waiting for a commit through {}").format(name))
+            watch.wait(partial(can_commit, self.topology, name), 120, _("{} to commit").format(name))
         self.hospital.try_out(progress)
 
     def _should_serve(self) -> tuple[str, ...]:
@@ -231,7 +211,7 @@ class Lab:
         with lab_lock(self.settings), engine_errors():
             images, golden = self._recorded()
             with self._phase("refill"):
-                progress(Text("restoring all servers and the initial data", "正在恢复所有服务器和初始数据"))
+                progress(_("restoring all servers and the initial data"))
                 remove_containers(self.client, cleanup.containers_of(self.client, self.settings, "server"))
                 for volume in volumes_of_class(self.topology, "emergency"):
                     self.client.api.remove_volume(volume, force=True)
@@ -277,17 +257,13 @@ class Lab:
     def down(self, *, purge: bool = False, progress: Say = silent) -> dict[str, int]:
         """Remove every container, network and volume; with purge also images, secrets and state."""
         with lab_lock(self.settings), engine_errors():
-            progress(Text("removing the servers", "正在删除服务器"))
+            progress(_("removing the servers"))
             removed = cleanup.remove_lab(self.client, self.settings, progress)
             mark_for_refill(self.settings)
             self._record.unlink(missing_ok=True)
             if purge:
                 if others := other_busy_labs(self.settings):
-                    progress(
-                        Text("leaving the images that {} may be about to use", "保留 {} 可能要用的镜像").format(
-                            ", ".join(others)
-                        )
-                    )
+                    progress(_("leaving the images that {} may be about to use").format(", ".join(others)))
                 removed["images"] = cleanup.remove_images(self.client, self.settings.name if others else "")
         if purge:
             shutil.rmtree(self.settings.state, ignore_errors=True)
@@ -298,10 +274,7 @@ class Lab:
         with engine_errors():
             container = find_container(self.client, self.topology.host(host).container)
         if container is None:
-            raise LabNotRunning(
-                Text(f"Lab {self.settings.name!r} has no {host}", f"环境 {self.settings.name!r} 中没有 {host}"),
-                todo=Text("Run `lab up`", "请运行 `lab up`"),
-            )
+            raise LabNotRunning(_("Lab {!r} has no {}").format(self.settings.name, host), todo=_("Run `lab up`"))
         return container
 
     def exec(
@@ -335,7 +308,5 @@ def engine_errors() -> Iterator[None]:
         yield
     except DockerException as error:
         raise MachineNotReady(
-            Text("The Docker engine refused", "Docker 拒绝了操作"),
-            where=str(error),
-            todo=Text("See the engine's log", "详见 Docker 的日志"),
+            _("The Docker engine refused"), where=str(error), todo=_("See the engine's log")
         ) from error

@@ -10,7 +10,7 @@ from pathlib import Path
 import oracledb
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.services.dbclient.script import split_statements
 
 PROGRAM = re.compile(
@@ -49,11 +49,11 @@ def compile_errors(connection: oracledb.Connection, scripts: Iterable[Path]) -> 
             program: script for script in scripts if invalid for program in _programs(script) if program in invalid
         }
         for kind, name in files:
-            object_type, _, body = kind.partition(" ")
+            object_type, _unused, body = kind.partition(" ")
             with suppress(oracledb.DatabaseError):
                 cursor.execute(f'ALTER {object_type} "{name}" COMPILE {body}')
         rows = cursor.execute(ERRORS).fetchall()
-    template = Text("{} ({}: {} {} does not compile, at its line {})", "{}（{}：{} {} 无法编译，位于其第 {} 行）")
+    template = _("{} ({}: {} {} does not compile, at its line {})")
     return {
         name: template.format(text.strip(), files[kind, name].name, kind, name, line)
         for kind, name, line, text in rows

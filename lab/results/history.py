@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from lab.core.errors import CannotJudge
-from lab.core.text import Text
+from lab.core.text import _
 
 END, CHAIN = "end", "chain"
 PROBE = "(probe)"  # the operation of the availability probe, which is no business
@@ -150,11 +150,7 @@ def _lines(path: Path) -> list[str]:
     try:
         return _split(path.read_bytes())
     except OSError as error:
-        raise CannotJudge(
-            Text("The run has no history", "该演练没有账本"),
-            where=str(error),
-            todo=Text("Rehearse again", "请重新演练"),
-        ) from None
+        raise CannotJudge(_("The run has no history"), where=str(error), todo=_("Rehearse again")) from None
 
 
 def _split(ledger: bytes) -> list[str]:
@@ -175,7 +171,7 @@ def _parse(lines: list[str], path: Path) -> Iterator[Record]:
         except (ValueError, TypeError, KeyError, RecursionError) as error:
             if number == len(lines):
                 return
-            raise CannotJudge(Text("The history is damaged", "账本已损坏"), where=f"{path}:{number}: {error}") from None
+            raise CannotJudge(_("The history is damaged"), where=f"{path}:{number}: {error}") from None
 
 
 def acknowledged(history: Iterable[Record]) -> list[Record]:

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from lab.core.errors import CannotJudge
-from lab.core.text import Text, restored
+from lab.core.text import _, restored
 from lab.plan.limits import Limits, read_limits
 from lab.results.history import PROBE, READ, Record, business_records, read_ledger, records_written
 
@@ -94,7 +94,7 @@ class RunData:
     def states(self) -> Mapping[str, Any]:
         """The replica's state before and after the run. Raises CannotJudge if it is missing."""
         if self.state is None:
-            raise CannotJudge(Text("The run has no record of the state before and after", "没有演练前后的状态记录"))
+            raise CannotJudge(_("The run has no record of the state before and after"))
         return self.state
 
     @property
@@ -111,15 +111,15 @@ class RunData:
         """The faults injected, in order. Raises CannotJudge where there is none."""
         faults = self.marks("fault")
         if not faults:
-            raise CannotJudge(Text("The timeline has no fault", "时间线上没有故障"))
+            raise CannotJudge(_("The timeline has no fault"))
         return faults
 
     def rows(self, table: str) -> tuple[Row, ...]:
         """Return the rows of one table at the end. Raises CannotJudge where they were not read."""
         if self.final is None:
-            raise CannotJudge(Text("The run has no final reads", "没有演练结束时读取的数据"))
+            raise CannotJudge(_("The run has no final reads"))
         if table not in self.final:
-            raise CannotJudge(Text(f"The final reads lack table {table}", f"最终数据中缺少表 {table}"))
+            raise CannotJudge(_("The final reads lack table {}").format(table))
         return self.final[table]
 
     @cached_property
@@ -133,11 +133,7 @@ def load_run_data(directory: Path) -> RunData:
     """Read a run's folder. Raises CannotJudge without run.json or the ledger; other files may be missing."""
     run = _json(directory / "run.json")
     if not isinstance(run, dict):
-        raise CannotJudge(
-            Text("Not a stored run", "不是已保存的演练"),
-            where=str(directory),
-            todo=Text("Name a folder below runs/", "请指定 runs/ 下的目录"),
-        )
+        raise CannotJudge(_("Not a stored run"), where=str(directory), todo=_("Name a folder below runs/"))
     final, chinese = _json(directory / "final.json"), run.get("zh") or {}
     ledger = read_ledger(directory / "history.jsonl")
     return RunData(
@@ -178,9 +174,7 @@ def _json(path: Path) -> Any:
         return None
     except (OSError, ValueError) as error:
         raise CannotJudge(
-            Text("A file of the run cannot be read", "演练记录中有文件无法读取"),
-            where=f"{path}: {error}",
-            todo=Text("Rehearse again", "请重新演练"),
+            _("A file of the run cannot be read"), where=f"{path}: {error}", todo=_("Rehearse again")
         ) from None
 
 
@@ -188,11 +182,7 @@ def _marks(path: Path, chinese: Mapping[str, str]) -> tuple[Mark, ...]:
     try:
         return tuple(Mark(**entry) for entry in restored(_json(path), chinese) or [])
     except TypeError as error:
-        raise CannotJudge(
-            Text("The timeline is damaged", "时间线已损坏"),
-            where=f"{path}: {error}",
-            todo=Text("Rehearse again", "请重新演练"),
-        ) from None
+        raise CannotJudge(_("The timeline is damaged"), where=f"{path}: {error}", todo=_("Rehearse again")) from None
 
 
 def _samples(path: Path) -> tuple[Sample, ...]:
@@ -207,7 +197,5 @@ def _samples(path: Path) -> tuple[Sample, ...]:
             samples.append(Sample(float(entry["time"]), tuple(entry["open"]), entry.get("lock_refused")))
         except (ValueError, KeyError, TypeError) as error:
             if number < len(lines):
-                raise CannotJudge(
-                    Text("The samples are damaged", "采样记录已损坏"), where=f"{path}:{number}: {error}"
-                ) from None
+                raise CannotJudge(_("The samples are damaged"), where=f"{path}:{number}: {error}") from None
     return tuple(samples)

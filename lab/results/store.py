@@ -13,7 +13,7 @@ from typing import Any
 
 from lab.core.errors import BadInput, CannotJudge
 from lab.core.settings import runs_root
-from lab.core.text import Text, translations
+from lab.core.text import _, translations
 from lab.results.run_data import Mark, Sample, digests
 from lab.results.seal.runs import Seal, check_seal, seal
 from lab.results.seal.signature import fingerprint, signing_key
@@ -178,14 +178,8 @@ def find_run(name: str | None) -> Path:
     for path in candidates:
         if (path / "run.json").is_file():
             return path.resolve()
-    message = (
-        Text(f"No stored run {name!r}", f"没有演练记录 {name!r}") if name else Text("No stored run", "没有演练记录")
-    )
-    raise BadInput(
-        message,
-        where=str(root),
-        todo=Text("Name a folder below runs/, or rehearse first", "请指定 runs/ 下的目录，或先进行演练"),
-    )
+    message = _("No stored run {!r}").format(name) if name else _("No stored run")
+    raise BadInput(message, where=str(root), todo=_("Name a folder below runs/, or rehearse first"))
 
 
 def stored_verdict(path: Path) -> Verdict | None:
@@ -202,9 +196,7 @@ def unchecked_verdict(path: Path) -> Verdict | None:
         return None
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise CannotJudge(
-            Text("The stored verdict is damaged", "已保存的结论已损坏"),
-            where=f"{path}: {error}",
-            todo=Text("Run `lab report --check`", "请运行 `lab report --check`"),
+            _("The stored verdict is damaged"), where=f"{path}: {error}", todo=_("Run `lab report --check`")
         ) from None
 
 
@@ -244,7 +236,7 @@ def dated_folder(parent: Path, started: datetime) -> Path:
         with contextlib.suppress(FileExistsError):
             path.mkdir(mode=0o700)
             return path
-    raise BadInput(Text("No free name is left for the run's folder", "演练目录已没有可用的名称"), where=str(parent))
+    raise BadInput(_("No free name is left for the run's folder"), where=str(parent))
 
 
 def _replace_symlink(link: Path, target: Path) -> None:

@@ -12,7 +12,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import BadInput, StepFailed
-from lab.core.text import SEMICOLON, Text, labelled
+from lab.core.text import SEMICOLON, _, labelled
 from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import connect
 from lab.rehearsal.ledger import StaffLedger
@@ -64,16 +64,13 @@ class InformationCentre:
         key = private_key(read_key_text(self.directory / "centre.key"))
         former = self.exported[-1] if self.exported else 0
         wait_until(
-            lambda: int(utc_now().timestamp()) > former,
-            5,
-            Text("the next second, for a new version", "下一秒，以便生成新版本"),
-            interval=0.1,
+            lambda: int(utc_now().timestamp()) > former, 5, _("the next second, for a new version"), interval=0.1
         )
         try:
             with connect(self.lab) as connection:
                 self.exported.append(export(connection.cursor(), key, self.base_file).version)
         except oracledb.Error as error:
-            raise StepFailed(Text("The nightly export failed", "夜间导出失败"), where=str(error)) from None
+            raise StepFailed(_("The nightly export failed"), where=str(error)) from None
         return read_base_data(self.base_file.read_bytes(), key.public_key())
 
     def set_up_pcs(self, count: int, data: BaseData, ledger: StaffLedger) -> None:
@@ -82,10 +79,8 @@ class InformationCentre:
         cashiers = sorted({roll.cashier_id for roll in data.rolls})[:count]
         if len(cashiers) < count:
             raise StepFailed(
-                Text(
-                    f"There are invoice rolls for {len(cashiers)} cashiers", f"发票卷只够 {len(cashiers)} 名收费员使用"
-                ),
-                todo=Text("{} are needed", "需要 {} 名").format(count),
+                _("There are invoice rolls for {} cashiers").format(len(cashiers)),
+                todo=_("{} are needed").format(count),
             )
         for number, cashier in enumerate(cashiers, self._last_pc() + 1):
             identity = PcIdentity(number, key, str(self.base_file))
@@ -108,9 +103,9 @@ class InformationCentre:
                 pc.refresh()
             day = utc_now().astimezone().date()
             pc.approve(approval_code(pc_secret(self._approval, pc.name), self.newest, day), ANNOUNCER)
-        return Text(
-            "version {} approved on {} PCs; copied by hand to {}", "版本 {} 已在 {} 台单机上核准；手工拷贝到：{}"
-        ).format(self.newest, len(self.pcs), ", ".join(late) or Text("none", "无"))
+        return _("version {} approved on {} PCs; copied by hand to {}").format(
+            self.newest, len(self.pcs), ", ".join(late) or _("none")
+        )
 
     def collect_and_import(self) -> str:
         """Collect and import every PC's charges (step H). Raises StepFailed if there are conflicts."""
@@ -118,12 +113,9 @@ class InformationCentre:
         conflicts = [labelled(result.pc, conflict.why) for result in results for conflict in result.conflicts]
         if not all(result.clean for result in results):
             raise StepFailed(
-                Text("The import left something to settle by hand", "导入后仍有需要人工处理的项目"),
-                where=SEMICOLON.join(conflicts) or Text("takings differ", "收款不一致"),
+                _("The import left something to settle by hand"), where=SEMICOLON.join(conflicts) or _("takings differ")
             )
-        return Text("{} charges of {} PCs were imported", "已导入 {1} 台单机的 {0} 笔收费").format(
-            sum(result.new for result in results), len(results)
-        )
+        return _("{} charges of {} PCs were imported").format(sum(result.new for result in results), len(results))
 
     def _import(self, pc: CashierPc) -> ImportResult:
         path = self.directory / f"{pc.name}.transactions"
@@ -135,9 +127,7 @@ class InformationCentre:
                 result = import_transactions(connection, collected, prices, papers)
                 again = import_transactions(connection, collected, prices, papers)
         except (BadInput, oracledb.Error) as error:
-            raise StepFailed(
-                Text("{} could not be imported", "{} 无法导入").format(pc.name), where=str(error)
-            ) from None
+            raise StepFailed(_("{} could not be imported").format(pc.name), where=str(error)) from None
         about_pc = {"pc": pc.name, "versions": dict(pc.versions), "exported": list(self.exported)}
         twice = {
             "new": result.new,

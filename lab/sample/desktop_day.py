@@ -9,7 +9,7 @@ from functools import partial
 import oracledb
 
 from lab.core.errors import StepFailed
-from lab.core.text import SEMICOLON, Text
+from lab.core.text import SEMICOLON, _
 from lab.core.wait import wait_until
 from lab.rehearsal.context import Steps
 from lab.rehearsal.copies.audit import TIMEOUT_S
@@ -40,9 +40,7 @@ class DesktopDay(OfflineDay):
     def prepare(self) -> None:
         """Set up the PCs, one with outdated base data, and an unpaid prescription. Raises StepFailed."""
         context = self.context
-        context.record.say(
-            Text("the night before: base data for the cashiers' PCs", "前一天夜间：为收费单机准备基础数据")
-        )
+        context.record.say(_("the night before: base data for the cashiers' PCs"))
         self.centre = centre = InformationCentre(context.lab, context.lab.settings.state / "desktop")
         context.afterwards.callback(centre.close)
         centre.prepare()
@@ -59,9 +57,7 @@ class DesktopDay(OfflineDay):
             with connect(context.lab) as connection:
                 patients = read_patients(connection, INSURED, OTHERS, self.passed_over)
         except oracledb.Error as error:
-            raise StepFailed(
-                Text("The main system's patients cannot be read", "无法读取主系统的患者"), where=str(error)
-            ) from None
+            raise StepFailed(_("The main system's patients cannot be read"), where=str(error)) from None
         first = int(time.time()) % FORM_NUMBERS + 1
         main = str(Target.OUTPATIENT)
         self.paper = HospitalOnPaper(
@@ -92,7 +88,7 @@ class DesktopDay(OfflineDay):
             with connect(self.context.lab) as connection:
                 return read_source(connection)
 
-        return wait_until(read, TIMEOUT_S, Text("the data to compare", "读取待比对的数据"), interval=1)
+        return wait_until(read, TIMEOUT_S, _("the data to compare"), interval=1)
 
     def _approve(self) -> str:
         answer = self.centre.approve()

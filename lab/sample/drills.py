@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput, LabError
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.plan.paper.pack import read_serial_numbers
 from lab.rehearsal.context import RunContext, Steps
@@ -63,21 +63,14 @@ class EmergencyServerFallback:
             return None
         if whom != Target.OUTPATIENT:
             raise BadInput(
-                Text(
-                    "The clients of {} serve inpatients: {} is for outpatients only",
-                    "{} 的窗口属于住院，{} 只供门诊使用",
-                ).format(whom, server.name)
+                _("The clients of {} serve inpatients: {} is for outpatients only").format(whom, server.name)
             )
-        wait_until(
-            server.answers,
-            RESPONSE_TIMEOUT_S,
-            Text("the clients to get a response from {}", "窗口从 {} 得到应答").format(server.url),
-        )
+        wait_until(server.answers, RESPONSE_TIMEOUT_S, _("the clients to get a response from {}").format(server.url))
         if self.day.clients is None:
             steps = self.day.steps()
             for clause in ("3.2.1-K", "3.2.1-L", "3.2.1-M"):
                 self.context.record.say(steps[clause]())
-        return Text("the clients of {} now use {}", "{} 的窗口已改连 {}").format(whom, what)
+        return _("the clients of {} now use {}").format(whom, what)
 
     def finish(self) -> None:
         """Run the rest of the procedure, including the merge into the main database."""

@@ -8,7 +8,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import StepFailed
-from lab.core.text import SEMICOLON, Text
+from lab.core.text import SEMICOLON, _
 from lab.rehearsal.context import Steps
 from lab.rehearsal.emergency.day import EmergencyDay
 from lab.rehearsal.final_reads import Rows, connect
@@ -50,9 +50,7 @@ class OutpatientsDay(EmergencyDay):
                 patients = read_patients(connection, PATIENT_COUNT, PATIENT_COUNT)
             self.note_marked()
         except oracledb.Error as error:
-            raise StepFailed(
-                Text("The main system's patients cannot be read", "无法读取主系统的患者"), where=str(error)
-            ) from None
+            raise StepFailed(_("The main system's patients cannot be read"), where=str(error)) from None
         main = str(Target.OUTPATIENT)
         places = (main, context.url_of(main)), (self.server.name, self.server.url)
         self.people = OutpatientActors(*places, context.new_key_prefix(), context.ledger, patients, context.record.now)
@@ -73,10 +71,7 @@ class OutpatientsDay(EmergencyDay):
 
     def _register(self) -> str:
         if f"{self.server.url}/" not in (instruction := self.context.asked["3.2.1-J"]):
-            raise StepFailed(
-                Text("The desks were not given the emergency system's address", "没有把应急系统的地址通知各窗口"),
-                where=instruction,
-            )
+            raise StepFailed(_("The desks were not given the emergency system's address"), where=instruction)
         self._look_at_opened()
         return self.people.register()
 
@@ -89,9 +84,7 @@ class OutpatientsDay(EmergencyDay):
             self.server.command("invoice-number", "--cashier", str(cashier), "--number", str(number))
             self.spoiled += [{"cashier": cashier, "invoice_no": invoice_no} for invoice_no in spoiled]
             self.rows.append({"record": "cashier", "cashier": cashier, "set_to": number})
-        return Text("{} cashiers set their numbers; {} forms spoiled", "{} 名收费员已设定发票号；作废 {} 张").format(
-            len(numbers), len(self.spoiled)
-        )
+        return _("{} cashiers set their numbers; {} forms spoiled").format(len(numbers), len(self.spoiled))
 
     def _work(self) -> str:
         summaries = [self.people.prescribe(), self.people.try_admission(), self.people.record_banners()]
@@ -103,7 +96,7 @@ class OutpatientsDay(EmergencyDay):
         before, settled = self._reconcile(), self.people.settle()
         signed = self._reconcile("--signed-by", PHARMACIST)
         self.rows.append({"record": "reconciliation", "open_before": len(before["differences"]), **signed})
-        return Text("{}; signed by {}", "{}；签字人：{}").format(settled, signed["signed"] or "-")
+        return _("{}; signed by {}").format(settled, signed["signed"] or "-")
 
     def _reconcile(self, *options: str) -> dict[str, Any]:
         """Compare the prescriptions dispensed by hand with the main system."""

@@ -9,7 +9,7 @@ from typing import Any
 
 import httpx
 
-from lab.core.text import COMMA, Text
+from lab.core.text import COMMA, _
 from lab.plan.paper.forms import PaperForm, serial_numbers
 from lab.rehearsal.ledger import StaffLedger
 from lab.sample.cashier.basedata import BaseData
@@ -85,7 +85,7 @@ class HospitalOnPaper:
         body = {"registration_id": visit["id"], "lines": lines}
         response = self._post("prescribe", f"before-{self.first}-prescribe", body)
         self.orders.append(PaperOrder(patient, "", self.now(), drugs, prescription_id=response["id"]))
-        return Text("prescription {} is printed", "处方 {} 已打印").format(response["id"])
+        return _("prescription {} is printed").format(response["id"])
 
     def register(self) -> str:
         """Start the work on paper, and write a registration slip for each patient (step B)."""
@@ -98,7 +98,7 @@ class HospitalOnPaper:
             self._written[number] = self.now()
             self.cards.append(RecordCard(patient.card_no, self.now(), self.now()))
         self._record_notice("4.2.5-1", "nurse", "everybody who waits")
-        return Text("{} slips written", "已填写 {} 张挂号单").format(len(self.slips))
+        return _("{} slips written").format(len(self.slips))
 
     def prescribe(self) -> str:
         """Write prescriptions and examination requests by hand (step C)."""
@@ -113,7 +113,7 @@ class HospitalOnPaper:
             item = next(item.id for item in self.data.items if item.category == CATEGORY[department])
             order = PaperOrder(patient, self._next_form_number(REQUEST, "doctor"), self.now(), (), item, department)
             self.orders.append(order)
-        return Text("{} prescriptions and requests written", "已手写 {} 张处方和申请单").format(len(self.orders))
+        return _("{} prescriptions and requests written").format(len(self.orders))
 
     def send_pharmacists(self, pcs: list[CashierPc]) -> str:
         """Assign a pharmacist to each cashier (step D)."""
@@ -122,7 +122,7 @@ class HospitalOnPaper:
         staff = cycle(employee for employee in self.data.employees if employee.duty == "PHARMACIST")
         for pc in pcs:
             pc.pharmacist = next(staff).staff_no
-        return COMMA.join(Text("{} to {}", "{} 到 {}").format(pc.pharmacist, pc.name) for pc in pcs)
+        return COMMA.join(_("{} to {}").format(pc.pharmacist, pc.name) for pc in pcs)
 
     def pay(self, pcs: list[CashierPc]) -> str:
         """Charge and stamp all orders except the last handwritten prescription (step E)."""
@@ -132,7 +132,7 @@ class HospitalOnPaper:
         for order, pc in zip(self.orders, cycle(pcs), strict=False):
             if order is not unpaid:
                 self.paid[order.written_no] = pc.charge(order)
-        return Text("{} invoices printed", "已打印 {} 张发票").format(len(self.paid))
+        return _("{} invoices printed").format(len(self.paid))
 
     def dispense(self, pcs: list[CashierPc]) -> str:
         """Dispense drugs for stamped papers, sending unpaid patients to the cashier first (step F)."""
@@ -142,7 +142,7 @@ class HospitalOnPaper:
                 self.paid[order.written_no] = pcs[0].charge(order)
             self.visits.append(self._visit(order, "dispensed"))
             self.dispensed.append((self._next_form_number(DISPENSING, "pharmacy"), order))
-        return Text("{} prescriptions dispensed and kept", "{} 张处方已发药并留存").format(len(self.dispensed))
+        return _("{} prescriptions dispensed and kept").format(len(self.dispensed))
 
     def examine(self) -> str:
         """Examine the patients who have stamped invoices, entering card numbers by hand (step G)."""
@@ -152,10 +152,9 @@ class HospitalOnPaper:
             self.examinations.append(PaperExamination(self.now(), order.department, *paper, "done", entered))
         self._settlement_requested_at = self.now()
         self._record_notice("4.2.10-1", "inpatient", BED)
-        return Text(
-            "{} examinations; {} wants to settle and is told that it is postponed",
-            "完成 {} 项检查；{} 要求结算，已告知暂缓",
-        ).format(len(self.examinations), BED)
+        return _("{} examinations; {} wants to settle and is told that it is postponed").format(
+            len(self.examinations), BED
+        )
 
     def end(self) -> None:
         """Record the end of the work on paper. A second call does nothing."""
@@ -177,10 +176,7 @@ class HospitalOnPaper:
             body = {"registration_id": registered[order.patient.card_no]["id"], "lines": lines}
             response = self._post("prescribe", paper_key(order.number), body)
             self._entered[order.number] = response["id"]
-        return Text(
-            f"{len(registered)} registrations and {len(handwritten)} prescriptions entered again",
-            f"已补录 {len(registered)} 次挂号和 {len(handwritten)} 张处方",
-        )
+        return _("{} registrations and {} prescriptions entered again").format(len(registered), len(handwritten))
 
     def settle_stock(self) -> str:
         """Enter the pharmacy's dispensing log, to correct the stock (end of step H)."""
@@ -189,7 +185,7 @@ class HospitalOnPaper:
             prescription = order.prescription_id or self._entered[order.number]
             body = {"prescription_id": prescription, "pharmacist_id": pharmacist}
             self._post("dispense", paper_key(number), body)
-        return Text("{} lines of the dispensing log entered", "已补录 {} 条发药记录").format(len(self.dispensed))
+        return _("{} lines of the dispensing log entered").format(len(self.dispensed))
 
     def day(self) -> PaperRecords:
         """Return all paper records of the outage."""

@@ -11,7 +11,7 @@ from typing import Any
 import httpx
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.ledger import RETRY_TIMEOUT_S, StaffLedger
 from lab.results.history import Phase, Record, acknowledged
@@ -77,20 +77,16 @@ class OutpatientActors:
 
     def before(self) -> str:
         """Create waiting, prescribed and paid visits on the main system before the outage."""
-        self.desks = wait_until(
-            self._fetch_lists,
-            RETRY_TIMEOUT_S,
-            Text("the main system to return the staff list", "主系统返回窗口人员名单"),
-        )
+        self.desks = wait_until(self._fetch_lists, RETRY_TIMEOUT_S, _("the main system to return the staff list"))
         patients = iter(self.patients)
         self.waiting = [self._register_on_main(next(patients)) for _ in range(WAITING)]
         self.printed = [self._prescribed(self._register_on_main(next(patients)), self.main) for _ in range(PRINTED)]
         self.paid = [
             self._pay(self._prescribed(self._register_on_main(next(patients)), self.main)) for _ in range(PAID)
         ]
-        return Text(
-            "{} patients wait, {} have a prescription, {} have paid", "{} 名患者候诊，{} 名已有处方，{} 名已缴费"
-        ).format(len(self.waiting), len(self.printed), len(self.paid))
+        return _("{} patients wait, {} have a prescription, {} have paid").format(
+            len(self.waiting), len(self.printed), len(self.paid)
+        )
 
     def _fetch_lists(self) -> Answer:
         desks: Answer = httpx.get(f"{self.main[1]}/api/desks", timeout=10, trust_env=False).raise_for_status().json()
@@ -102,7 +98,7 @@ class OutpatientActors:
             person = {"name": f"应急{number + 1}", "sex": "F"}
             body = {**self._schedule_fields(), "patient": person}
             self.registered.append(self._post(self.emergency, "register", body))
-        return Text("{} cards issued and patients registered", "已为 {} 名患者发卡并挂号").format(len(self.registered))
+        return _("{} cards issued and patients registered").format(len(self.registered))
 
     def register_on(self, system: tuple[str, str], **who: Any) -> Answer:
         """Register an existing or new patient on the given system."""
@@ -112,18 +108,14 @@ class OutpatientActors:
         """Call the waiting patients by the time on their slips, ignoring old queue numbers (step L)."""
         for visit in sorted(self.waiting, key=lambda visit: visit.slip_time):
             self.called.append((visit.slip_time, self.now()))
-        return Text("{} patients called by the time on their slips", "已按挂号单上的时间为 {} 名患者叫号").format(
-            len(self.called)
-        )
+        return _("{} patients called by the time on their slips").format(len(self.called))
 
     def prescribe(self) -> str:
         """Prescribe by computer for patients registered on the emergency system, else by hand (step M)."""
         self.handwritten = [Visit(v.card_no, v.patient_id, v.slip_time, lines=self._lines()) for v in self.waiting]
         for visit in self.registered:
             self._post(self.emergency, "prescribe", self._prescription(visit["id"], self._lines()))
-        return Text("{} prescriptions by hand, {} by computer", "手写处方 {} 张，电脑处方 {} 张").format(
-            len(self.handwritten), len(self.registered)
-        )
+        return _("{} prescriptions by hand, {} by computer").format(len(self.handwritten), len(self.registered))
 
     def try_admission(self) -> str:
         """Try an admission on the emergency system, which should refuse it, and record the result."""
@@ -134,7 +126,7 @@ class OutpatientActors:
         )
         code = str(answer.json().get("error", {}).get("code", "")) if answer.is_error else "accepted"
         self.refused.append(code)
-        return Text("an admission: {}", "试办入院：{}").format(code)
+        return _("an admission: {}").format(code)
 
     def record_banners(self) -> str:
         """Record the copy time in the banner of each page of the emergency system; "" if there is no banner."""
@@ -143,7 +135,7 @@ class OutpatientActors:
             for path in ["/", *dict.fromkeys(paths)]:
                 banner = BANNER.search(client.get(path).raise_for_status().text)
                 self.pages[path] = banner.group(1) if banner else ""
-        return Text("{} pages checked", "已检查 {} 个页面").format(len(self.pages))
+        return _("{} pages checked").format(len(self.pages))
 
     def enter(self) -> str:
         """Register without a fee, then enter, charge and dispense each paper prescription (step N)."""
@@ -154,18 +146,14 @@ class OutpatientActors:
             prescription = self._post(self.emergency, "prescribe", self._prescription(registration["id"], visit.lines))
             self._charge(self.emergency, prescription["id"])
             self._dispense(self.emergency, prescription["id"])
-        return Text(
-            "{} free registrations made, and their prescriptions entered, charged and dispensed",
-            "免费挂号 {} 次，其处方已录入、收费并发药",
-        ).format(len(self.free))
+        return _("{} free registrations made, and their prescriptions entered, charged and dispensed").format(
+            len(self.free)
+        )
 
     def dispense_by_hand(self) -> str:
         """Dispense by hand the prescriptions paid before the outage, keeping the originals (step O)."""
         self.by_hand = list(self.paid)
-        return Text(
-            "{} stamped prescriptions dispensed by hand, the originals kept and marked",
-            "{} 张已盖章的处方已手工发药，原件已留存并标记",
-        ).format(len(self.by_hand))
+        return _("{} stamped prescriptions dispensed by hand, the originals kept and marked").format(len(self.by_hand))
 
     def manual_dispensing_csv(self) -> str:
         """Return the drugs dispensed by hand as CSV: prescription, drug, quantity."""
@@ -181,7 +169,7 @@ class OutpatientActors:
             by_hand = dict(visit.lines)
             comparison = {"by_hand": sum(by_hand.values()), "in_system": sum(lines.values()), "equal": lines == by_hand}
             self.settled.append({"prescription_id": visit.prescription_id, **comparison})
-        return Text("{} prescriptions settled with the pharmacy", "已与药房核销 {} 张处方").format(len(self.settled))
+        return _("{} prescriptions settled with the pharmacy").format(len(self.settled))
 
     def rows(self) -> list[Answer]:
         """Return the records for the checkers."""
@@ -255,7 +243,7 @@ def next_invoice_numbers(history: Iterable[Record], cashiers: Iterable[int]) -> 
         responses = [r.response or {} for r in charges if (r.response or {}).get("cashier_id") == cashier]
         numbers = [int(answer["invoice_no"]) for answer in responses]
         if not numbers:
-            raise StepFailed(Text(f"Cashier {cashier} has no invoice in hand", f"收费员 {cashier} 手头没有发票"))
+            raise StepFailed(_("Cashier {} has no invoice in hand").format(cashier))
         doubtful = sum((r.request or {}).get("cashier_id") == cashier for r in in_doubt.values())
         first = max(numbers) + 1
         next_of[cashier] = (first + doubtful, list(range(first, first + doubtful)))

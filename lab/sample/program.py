@@ -11,7 +11,7 @@ from typing import Any, Self
 import httpx
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 
 
 class CashierProgram:
@@ -38,9 +38,7 @@ class CashierProgram:
         line = self.process.stdout.readline()
         if not line:
             self._errors.seek(0)
-            raise StepFailed(
-                Text("A cashier's program does not start", "收费程序无法启动"), where=self._errors.read().strip()[-500:]
-            )
+            raise StepFailed(_("A cashier's program does not start"), where=self._errors.read().strip()[-500:])
         self.page = httpx.Client(base_url=line.split()[1], timeout=60, trust_env=False)
         return self
 
@@ -61,7 +59,5 @@ class CashierProgram:
         """POST to the program's API and return the response body. Raises StepFailed if it is refused."""
         answer = self.page.post(f"/api/{path}", json=body) if body is not None else self.page.post(f"/api/{path}")
         if answer.is_error:
-            raise StepFailed(
-                Text(f"The cashier's program refuses {path}", f"收费程序不接受 {path}"), where=answer.text[:300]
-            )
+            raise StepFailed(_("The cashier's program refuses {}").format(path), where=answer.text[:300])
         return answer.json() if "json" in answer.headers.get("content-type", "") else answer.content

@@ -8,7 +8,7 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME, PROJECT
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.site.operation import MAX_INTERVAL_S, Operation
 from lab.replica.site.request import HttpRequest
 from lab.replica.site.site import Site
@@ -39,10 +39,7 @@ class CheckoutReleases:
     def variables(self, site: Site, release: Path) -> dict[str, Any]:
         """Return no Ansible variables, as the role uses the checkout. Raises BadInput if that is incomplete."""
         if missing := [name for name in PROGRAMS if not (release / "lab" / name).is_file()]:
-            raise BadInput(
-                Text("{}/lab has no {}", "{}/lab 中没有 {}").format(release, missing[0]),
-                todo=Text("Name a checkout of this project", "请指定本项目的代码目录"),
-            )
+            raise BadInput(_("{}/lab has no {}").format(release, missing[0]), todo=_("Name a checkout of this project"))
         return {}
 
 
@@ -50,7 +47,7 @@ SAMPLE = Site(
     folder=PROJECT,
     name=DEFAULT_NAME,
     owner="HIS",
-    title=Text("Sample Hospital", "示例医院"),
+    title=_("Sample Hospital"),
     # Its own clients decide when each is sent, and with which body.
     operations=tuple(
         Operation(name, every=MAX_INTERVAL_S, binds={}, request=HttpRequest("POST", path, {}, ""))

@@ -11,7 +11,7 @@ from typing import Any
 
 import httpx
 
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.plan.areas import Area
 from lab.sample.his.pages import desks
 from lab.sample.his.pages.form import Desk, DeskForm, FormField
@@ -133,26 +133,14 @@ def _examination_workplace(category: str, task: Text) -> SampleWorkplace:
 
 
 WORKPLACES = {
-    "registration": SampleWorkplace(
-        "registration", desks.CARD, PatientJourney.registration, Text("has no card", "没有就诊卡")
-    ),
-    "records": SampleWorkplace(
-        "records", desks.RECORD, PatientJourney.record, Text("needs the record", "需要调取病历")
-    ),
-    "cashier": SampleWorkplace("cashier", desks.CHARGE, PatientJourney.charge, Text("wants to pay", "持处方来缴费")),
-    "doctor": SampleWorkplace(
-        "doctor", desks.PRESCRIBE, PatientJourney.prescription, Text("needs a prescription", "需要开处方")
-    ),
-    "nurse": SampleWorkplace("triage", desks.TRIAGE, PatientJourney.triage, Text("waits for triage", "等候分诊")),
-    "pharmacy": SampleWorkplace(
-        "pharmacy", desks.DISPENSE, PatientJourney.dispensing, Text("has paid", "已缴费，来取药")
-    ),
-    "laboratory": _examination_workplace("LAB", Text("has paid for a test", "已缴费，来做检验")),
-    "imaging": _examination_workplace("IMAGING", Text("has paid for a scan", "已缴费，来做影像检查")),
-    "function-examination": _examination_workplace(
-        "FUNCTION", Text("has paid for an examination", "已缴费，来做功能检查")
-    ),
-    "inpatient": SampleWorkplace(
-        "ward", desks.ORDER, PatientJourney.order, Text("needs an order", "已入院，需要开医嘱"), Area.INPATIENT
-    ),
+    "registration": SampleWorkplace("registration", desks.CARD, PatientJourney.registration, _("has no card")),
+    "records": SampleWorkplace("records", desks.RECORD, PatientJourney.record, _("needs the record")),
+    "cashier": SampleWorkplace("cashier", desks.CHARGE, PatientJourney.charge, _("wants to pay")),
+    "doctor": SampleWorkplace("doctor", desks.PRESCRIBE, PatientJourney.prescription, _("needs a prescription")),
+    "nurse": SampleWorkplace("triage", desks.TRIAGE, PatientJourney.triage, _("waits for triage")),
+    "pharmacy": SampleWorkplace("pharmacy", desks.DISPENSE, PatientJourney.dispensing, _("has paid")),
+    "laboratory": _examination_workplace("LAB", _("has paid for a test")),
+    "imaging": _examination_workplace("IMAGING", _("has paid for a scan")),
+    "function-examination": _examination_workplace("FUNCTION", _("has paid for an examination")),
+    "inpatient": SampleWorkplace("ward", desks.ORDER, PatientJourney.order, _("needs an order"), Area.INPATIENT),
 }

@@ -11,7 +11,7 @@ from pydantic import AfterValidator, Field, ValidationInfo
 
 from lab.core.errors import BadInput, choices_hint
 from lab.core.settings import ANSIBLE, Variables, merge_variables
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.yamlfile import Model, load_yaml, make_validator, read_yaml, validated
 from lab.replica.images.content import roles_of
 from lab.replica.site.loader import read_site
@@ -46,20 +46,18 @@ class Change:
     @property
     def parts(self) -> list[str]:
         """The change's settings, scripts and release, a line each."""
-        files = ((Text("playbook {}", "剧本 {}"), self.playbook), (Text("SQL script {}", "SQL 脚本 {}"), self.sql))
-        named = (*files, (Text("release {}", "应用版本 {}"), self.programs))
+        files = ((_("playbook {}"), self.playbook), (_("SQL script {}"), self.sql))
+        named = (*files, (_("release {}"), self.programs))
         settings = [f"{group}: {name} = {value}" for group, name, value in self._settings]
         return settings + [template.format(path.name) for template, path in named if path]
 
     @property
     def way_back(self) -> list[str]:
         """The rollback steps, in order."""
-        steps = [Text("Install the former release", "重新部署原版本")] if self.programs or not self.parts else []
-        steps += [Text("Run {}", "执行 {}").format(path.name) for path in (self.back_sql, self.back_playbook) if path]
-        steps += [
-            Text("On {}, restore {}", "在 {} 上恢复 {} 的原值").format(group, name) for group, name, _ in self._settings
-        ]
-        return [*steps, *map(Text("Its {} has no rollback", "其 {} 没有回退方法").format, self.missing_rollbacks)]
+        steps = [_("Install the former release")] if self.programs or not self.parts else []
+        steps += [_("Run {}").format(path.name) for path in (self.back_sql, self.back_playbook) if path]
+        steps += [_("On {}, restore {}").format(group, name) for group, name, _unused in self._settings]
+        return [*steps, *map(_("Its {} has no rollback").format, self.missing_rollbacks)]
 
     @property
     def _settings(self) -> list[tuple[str, str, Any]]:
@@ -79,9 +77,7 @@ class Change:
 def _resolve_path(name: Path, info: ValidationInfo) -> Path:
     path: Path = (cast(Path, info.context) / name).resolve()
     if not (any(path.glob("*")) if info.field_name == "release" else path.is_file()):
-        message = Text(
-            "{!r} was not found. Name it from the change's own folder", "找不到 {!r}。路径应从变更文件所在目录算起"
-        )
+        message = _("{!r} was not found. Name it from the change's own folder")
         raise ValueError(message.format(str(name)))
     return path
 
@@ -95,13 +91,11 @@ def _validate_variables(variables: Variables) -> Variables:
     groups = sorted({name.strip() for play in load_yaml(SITE) for name in str(play["hosts"]).split(",")})
     for group, values in variables.items():
         if group not in groups:
-            raise BadInput(
-                Text("no group of servers is called {!r}", "没有服务器组 {!r}").format(group), todo=choices_hint(groups)
-            )
+            raise BadInput(_("no group of servers is called {!r}").format(group), todo=choices_hint(groups))
         specs = (load_yaml(ANSIBLE / "roles" / role / "meta" / "argument_specs.yml") for role in roles_of(SITE, group))
         allowed = [name for spec in specs for name in spec["argument_specs"]["main"].get("options", {})]
         for name in sorted(values.keys() - set(allowed)):
-            message = Text("no role of {} has {!r}", "{} 的角色都没有变量 {!r}").format(group, name)
+            message = _("no role of {} has {!r}").format(group, name)
             raise BadInput(message, todo=choices_hint(get_close_matches(name, allowed) or allowed))
         validated(ClusterTimings, values.get("db_cluster_timing_overrides", {}))
     return variables
@@ -137,7 +131,7 @@ def read_change(path: Path, site: Site | None = None) -> Change:
     """
     file = read_yaml(path, ChangeFile, path.parent)
     if not (file.variables or file.playbook or file.sql or file.release):
-        what = Text("The change changes nothing", "变更没有任何内容")
+        what = _("The change changes nothing")
         raise BadInput(what, where=str(path), todo=choices_hint(["variables", "playbook", "sql", "release"]))
     running = (site or read_site(None)).running(file.release) if file.release else {}
     return Change(

@@ -15,7 +15,7 @@ from typing import Any
 
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings, state_root
-from lab.core.text import COLON, Say, Text
+from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.docker import programs
@@ -91,7 +91,7 @@ class Checkout:
             else:
                 return answer
         last = (self.log.read_text(errors="replace").strip().splitlines() or [""])[-1]
-        what, todo = Text("The rehearsals were aborted: {}", "演练中途停止：{}"), Text("See {}", "详见 {}")
+        what, todo = _("The rehearsals were aborted: {}"), _("See {}")
         raise StepFailed(what.format(self.name), where=last, todo=todo.format(self.log))
 
     def _send(self, order: dict[str, Any]) -> None:
@@ -107,10 +107,7 @@ def two_commits(commit: str, settings: LabSettings, runs: Path, say: Say, *, kee
     """
     resolved = _git("rev-parse", "--verify", "--quiet", f"{commit}^{{commit}}")
     if resolved.returncode:
-        what, todo = (
-            Text("There is no commit {!r}", "没有提交 {!r}"),
-            Text("Fetch it, or name another", "请先获取，或另选一个"),
-        )
+        what, todo = (_("There is no commit {!r}"), _("Fetch it, or name another"))
         raise BadInput(what.format(commit), where=str(PROJECT), todo=todo)
     folder = state_root() / f"{settings.name}-commit"
     with ExitStack() as stack:
@@ -135,4 +132,4 @@ def _git(*args: str, folder: Path = PROJECT) -> subprocess.CompletedProcess[str]
 def _check_git(git: subprocess.CompletedProcess[str]) -> None:
     if git.returncode:
         last = (git.stderr.strip().splitlines() or [""])[-1]
-        raise StepFailed(Text("git could not check the commit out", "git 无法检出该提交"), where=last)
+        raise StepFailed(_("git could not check the commit out"), where=last)

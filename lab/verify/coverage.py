@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from lab.core.text import COMMA, Text
+from lab.core.text import COMMA, _
 from lab.replica.site.site import Site
 from lab.verify.change import Change
 from lab.verify.impact import unrehearsed_settings
@@ -30,15 +30,9 @@ USES = {
     "COLUMN": "UPDATE {1} SET {2} = …",
     **dict.fromkeys(("TRIGGER", "TABLE", "CONSTRAINT"), "INSERT INTO {1} …"),
 }
-UNUSED = Text(
-    "no operation uses {}; a site can add one in operations/ with `{}`",
-    "没有任何业务操作用到 {}；可在本院的 operations/ 中添加：`{}`",
-)
-UNKNOWN = Text("the lab cannot see whether any operation depends on {}", "无法看出是否有业务操作依赖 {}")
-NO_TRACE = Text(
-    "the change left no trace in the servers' settings, the schema or the master data",
-    "变更没有在服务器配置、数据库结构或基础数据中留下任何痕迹",
-)
+UNUSED = _("no operation uses {}; a site can add one in operations/ with `{}`")
+UNKNOWN = _("the lab cannot see whether any operation depends on {}")
+NO_TRACE = _("the change left no trace in the servers' settings, the schema or the master data")
 
 
 def unexercised(change: Change, site: Site, touched: Mapping[ConfigItem, str], now: ConfigSnapshot) -> Iterator[str]:

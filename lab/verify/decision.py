@@ -12,7 +12,7 @@ from typing import Any
 
 from lab.core.errors import CannotJudge
 from lab.core.settings import LabSettings
-from lab.core.text import COLON, COMMA, SEMICOLON, Text
+from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.rehearsal.runner import RunResult
 from lab.results.verdict import Outcome
 from lab.verify.change import Change
@@ -21,10 +21,10 @@ from lab.verify.latency import longest_wait, slower_answers
 from lab.verify.leftovers import ConfigItem
 from lab.verify.pairs import ComparisonPlan, Pair, PairedRuns, abort_reason, failure_reason
 
-GO, NO_GO, UNDECIDED = Text("GO", "可以实施"), Text("NO-GO", "不可实施"), Text("CANNOT TELL", "无法判定")
-APPLYING, ROLLING_BACK = Text("applying it", "实施变更"), Text("rolling it back", "回退变更")
-WITHOUT_CHANGE = Text("the replica without the change", "未变更的副本")
-WITH_CHANGE = Text("the replica with the change", "已变更的副本")
+GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
+APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
+WITHOUT_CHANGE = _("the replica without the change")
+WITH_CHANGE = _("the replica with the change")
 
 
 @dataclass
@@ -62,8 +62,8 @@ class Report:
     @property
     def reasons(self) -> list[str]:
         """The reasons for the decision, the most serious first."""
-        but = Text("no problems found, but {}", "未发现问题，但{}")
-        fine: str = but.format(self.unexercised[0]) if self.unexercised else Text("no problems found", "未发现问题")
+        but = _("no problems found, but {}")
+        fine: str = but.format(self.unexercised[0]) if self.unexercised else _("no problems found")
         return self.blockers or self.doubts or [fine]
 
     @cached_property
@@ -81,18 +81,16 @@ class Report:
         if self.rollback_error:
             yield COLON.join((ROLLING_BACK, self.rollback_error))
         yield from _disturbances(ROLLING_BACK, self.taken_back)
-        no_rollback = Text(
-            "the change's {0} has no rollback: add `back: {{{0}: …}}`", "变更的 {0} 无法回退：请添加 `back: {{{0}: …}}`"
-        )
+        no_rollback = _("the change's {0} has no rollback: add `back: {{{0}: …}}`")
         yield from map(no_rollback.format, self.change.missing_rollbacks)
         for thing, how in self.left.items():
-            yield Text("rolling it back leaves {} ({})", "回退后未复原：{}（{}）").format(thing.words, how)
+            yield _("rolling it back leaves {} ({})").format(thing.words, how)
 
     @property
     def doubts(self) -> list[str]:
         """The reasons why the verification is inconclusive."""
         if self.refused:
-            return [Text("{}: the change cannot be made", "{}：变更无法执行").format(self.refused)]
+            return [_("{}: the change cannot be made").format(self.refused)]
         aborted: list[str] = [
             COLON.join((what, side, failure_reason(run)))
             for what, pair in ((APPLYING, self.applied), (ROLLING_BACK, self.taken_back))
@@ -134,9 +132,9 @@ def longest_wait_s(run: RunResult) -> float:
 def describe_difference(result: PairedRuns) -> str:
     """Describe how the outages differ, such as `SLOWER by 3.3 s (pairs: +2.9 to +3.8)`, and in which phases."""
     outages = result.outages
-    word = Text("SLOWER", "变慢") if outages.difference > 0 else Text("faster", "变快")
-    by = Text("{} by {:.1f} s (pairs: {:+.1f} to {:+.1f})", "{} {:.1f} 秒（各对相差 {:+.1f} 至 {:+.1f}）")
-    where = COMMA.join(Text("{} {:+.1f} s", "{} {:+.1f} 秒").format(*phase) for phase in result.phases)
+    word = _("SLOWER") if outages.difference > 0 else _("faster")
+    by = _("{} by {:.1f} s (pairs: {:+.1f} to {:+.1f})")
+    where = COMMA.join(_("{} {:+.1f} s").format(*phase) for phase in result.phases)
     amount = by.format(word, abs(outages.difference), min(outages.differences), max(outages.differences))
     return COLON.join(filter(None, (amount, where)))
 
@@ -148,29 +146,25 @@ def _disturbances(what: str, pair: Pair | None) -> Iterator[str]:
     elif pair and longest_wait_s(pair.after) > (limit := pair.after.verdict.limits["rto_s"]) >= longest_wait_s(
         pair.before
     ):
-        message = Text(
-            "{}: a client waited {:.1f} s for `{}`, limit {:g} s", "{0}：窗口办理 `{2}` 等了 {1:.1f} 秒，上限 {3:g} 秒"
-        )
+        message = _("{}: a client waited {:.1f} s for `{}`, limit {:g} s")
         yield message.format(what, *longest_wait(pair.after), limit)
 
 
 def _doubt(result: PairedRuns) -> str:
     if result.broken_before:
-        return Text("{} fails: {}", "{}未通过：{}").format(WITHOUT_CHANGE, result.broken_before)
+        return _("{} fails: {}").format(WITHOUT_CHANGE, result.broken_before)
     if result.unjudged or not result.timed or result.outages.shift is not Difference.OPEN:
         return result.unjudged
     differences = result.outages.differences
     if len(differences) < MIN_PAIRS:
-        few = Text(
-            "too few outages to compare: {} of {} pairs (--runs)", "可比较的中断太少：只有 {} 对，需要 {} 对（--runs）"
-        )
+        few = _("too few outages to compare: {} of {} pairs (--runs)")
         return SEMICOLON.join((few.format(len(differences), MIN_PAIRS), *_failed_runs(result)))
-    wide = Text("the pairs disagree, from {:+.1f} to {:+.1f} s{}", "各对结果不一致，相差 {:+.1f} 至 {:+.1f} 秒{}")
+    wide = _("the pairs disagree, from {:+.1f} to {:+.1f} s{}")
     return SEMICOLON.join((wide.format(min(differences), max(differences), _load_note(result)), *_failed_runs(result)))
 
 
 def _failed_runs(result: PairedRuns) -> Iterator[str]:
-    message = Text("{} did not pass {} of {} runs{}: {}", "{0}在 {2} 次中有 {1} 次未通过{3}：{4}")
+    message = _("{} did not pass {} of {} runs{}: {}")
     for side, runs in zip((WITHOUT_CHANGE, WITH_CHANGE), zip(*result.pairs, strict=True), strict=True):
         if failed := [run for run in runs if run.verdict.verdict is not Outcome.PASS]:
             yield message.format(side, len(failed), len(runs), _load_note(result), failure_reason(failed[0]))
@@ -178,5 +172,5 @@ def _failed_runs(result: PairedRuns) -> Iterator[str]:
 
 def _load_note(result: PairedRuns) -> str:
     share = mean(pair.before.verdict.figures.get("cpu_pressure") or 0 for pair in result.pairs)
-    busy = Text(" on a busy machine (short of processors {:.0%} of the time)", "（机器繁忙，{:.0%} 的时间处理器不足）")
+    busy = _(" on a busy machine (short of processors {:.0%} of the time)")
     return busy.format(share) if share > 0.5 else ""

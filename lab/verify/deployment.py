@@ -11,7 +11,7 @@ import oracledb
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT, Variables, merge_variables
-from lab.core.text import SEMICOLON, Text
+from lab.core.text import SEMICOLON, _
 from lab.rehearsal.final_reads import connect
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import make_payload
@@ -92,12 +92,10 @@ def _play(lab: Lab, playbook: Path) -> None:
         places = (f"{message} ({playbook.name}: {data['task']}, {data['host']})" for message, data in errors.items())
         raise StepFailed(SEMICOLON.join(places))
     if not result.ok:
-        raise StepFailed(Text("{} broke off", "{} 中途停止").format(playbook.name), where=str(result.log))
+        raise StepFailed(_("{} broke off").format(playbook.name), where=str(result.log))
     if all(task.status == "skipped" for task in result.tasks):
-        todo = Text("Check its `hosts` and `when`", "请检查其中的 `hosts` 和 `when`")
-        raise StepFailed(
-            Text("No task ran on any server", "没有任何任务在服务器上执行"), where=playbook.name, todo=todo
-        )
+        todo = _("Check its `hosts` and `when`")
+        raise StepFailed(_("No task ran on any server"), where=playbook.name, todo=todo)
 
 
 def _configure(lab: Lab, variables: Variables, change: Change) -> None:

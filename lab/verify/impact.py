@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from lab.core.errors import BadInput
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.yamlfile import read_yaml
 from lab.plan.catalogue import read_catalogue
 from lab.rehearsal.suites.marks import Rehearsal
@@ -46,20 +46,15 @@ def scenarios_for(change: Change, procedures: Sequence[str] = (), trigger: str |
     chosen = [scenario.without_steps() for scenario in scenarios if trigger in (None, scenario.trigger)]
     if not chosen:
         triggers = ", ".join(dict.fromkeys(scenario.trigger for scenario in scenarios))
-        what = Text("No rehearsal affected by this change matches", "此变更涉及的演练中没有符合条件的")
-        todo = (
-            Text("Use one of {}", "可选：{}") if triggers else Text("Name one with --rehearse", "请用 --rehearse 指定")
-        )
+        what = _("No rehearsal affected by this change matches")
+        todo = _("Use one of {}") if triggers else _("Name one with --rehearse")
         raise BadInput(what, where=trigger or "", todo=todo.format(triggers))
     return chosen
 
 
 def unrehearsed_settings(change: Change) -> list[str]:
     """Return a line for each changed variable that no rehearsal of a comparison depends on."""
-    message = Text(
-        "no rehearsal here depends on {}; a site can add one in rehearsals/",
-        "本次演练都用不到 {}；可在本院的 rehearsals/ 中添加演练",
-    )
+    message = _("no rehearsal here depends on {}; a site can add one in rehearsals/")
     return [message.format(name) for name in _settings(change) if _table().get(name) == []]
 
 

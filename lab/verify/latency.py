@@ -8,7 +8,7 @@ from contextlib import suppress
 from statistics import median
 
 from lab.core.errors import CannotJudge
-from lab.core.text import Text
+from lab.core.text import _
 from lab.rehearsal.runner import RunResult
 from lab.results.checkers.attempts import attempts, attempts_with_first_sent
 from lab.results.run_data import RunData, load_run_data
@@ -26,7 +26,7 @@ def slower_answers(pairs: Sequence[tuple[RunResult, RunResult]]) -> list[str]:
         name: compare(((times.get(name), new_times.get(name)) for times, new_times in medians), MARGIN)
         for name in operations
     }
-    message = Text("{} is answered in {:.2f} s instead of {:.2f} s", "{} 的响应时间为 {:.2f} 秒，原为 {:.2f} 秒")
+    message = _("{} is answered in {:.2f} s instead of {:.2f} s")
     return [
         message.format(name, median(times.after), median(times.before))
         for name, times in sorted(compared.items(), key=lambda item: -item[1].difference)

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import oracledb
 
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.rehearsal.final_reads import connect, connect_as_system
 from lab.replica.provision import Lab
 from lab.services.emergency.tables import business_tables
@@ -29,7 +29,7 @@ class ConfigItem(NamedTuple):
     def words(self) -> str:
         """The display name, such as `COLUMN PATIENTS.NAME` or `dbserver-a: /etc/motd`."""
         if self.kind == ROWS:
-            return Text("rows of {}", "{} 的数据").format(self.name)
+            return _("rows of {}").format(self.name)
         return f"{self.kind}{'' if self.kind.isupper() else ':'} {self.name}"
 
 
@@ -69,7 +69,7 @@ DBA_QUERIES = (
 SOURCE = "SELECT type, name, text FROM user_source WHERE type <> 'TRIGGER' ORDER BY name, type, line"
 SUBPROGRAM = re.compile(r'\b(?:PROCEDURE|FUNCTION)\s+"?([\w$#]+)', re.IGNORECASE)
 PACKAGE_END = re.compile(r'\bEND\b[\s\w$#"]*;\s*\Z', re.IGNORECASE)
-GONE, NEW, CHANGED = Text("gone", "已不存在"), Text("new", "新增"), Text("changed", "已改变")
+GONE, NEW, CHANGED = _("gone"), _("new"), _("changed")
 
 
 def read_configuration(lab: Lab) -> ConfigSnapshot:
@@ -109,7 +109,7 @@ def read_schema(connection: oracledb.Connection) -> ConfigSnapshot:
         for kind, query in STRUCTURE_QUERIES.items():
             items |= {ConfigItem(kind, name): " ".join(map(str, values)) for name, *values in cursor.execute(query)}
         for (kind, name), lines in groupby(cursor.execute(SOURCE).fetchall(), lambda row: row[:2]):
-            for thing, text in _units(kind, name, "".join(text or "" for *_, text in lines)):
+            for thing, text in _units(kind, name, "".join(text or "" for *_unused, text in lines)):
                 items[thing] += f"{text.strip()}\n"
         for table in sorted({item.name for item in items if item.kind == "TABLE"} - set(business_tables(connection))):
             rows = sorted(map(repr, cursor.execute(f'SELECT * FROM "{table}"', fetch_lobs=False)))

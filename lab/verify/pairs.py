@@ -12,7 +12,7 @@ from statistics import median
 from typing import Any, NamedTuple
 
 from lab.core.errors import CannotJudge
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.judge import time_may_explain
@@ -159,7 +159,7 @@ class ComparisonPlan:
     def _compare(self, scenario: Rehearsal, pairs: Iterator[Pair], say: Say) -> PairedRuns:
         compared = PairedRuns(scenario, ())
         for number in range(1, self.most + 1):
-            say(Text("{}: pair {}", "{}：第 {} 对").format(scenario.name, number))
+            say(_("{}: pair {}").format(scenario.name, number))
             compared = PairedRuns(scenario, (*compared.pairs, next(pairs)))
             suspect = scenario in self.scenarios and compared.outages.difference > 2 * compared.outages.margin
             compared = replace(compared, timed=suspect or scenario is self.scenarios[0])

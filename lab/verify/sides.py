@@ -15,7 +15,7 @@ from typing import Protocol, TypeVar
 
 from lab.core.interruption import cancel_other_threads
 from lab.core.settings import LabSettings
-from lab.core.text import COLON, Say, Text
+from lab.core.text import COLON, Say, _
 from lab.core.wait import pace
 from lab.plan.limits import FailoverRule
 from lab.rehearsal.hospital import RehearsalBody
@@ -27,7 +27,7 @@ from lab.replica.provision import Lab
 
 T = TypeVar("T")
 S = TypeVar("S", bound=Scenario)
-SIDES = (Text("before", "变更前"), Text("after", "变更后"))
+SIDES = (_("before", context="verify"), _("after", context="verify"))
 # Production's cluster probes the database this often (role db_cluster, probe_interval). Without a random delay, faults
 # could hit one side just before a probe and the other side just after, pair after pair.
 PROBE_S = 1.0

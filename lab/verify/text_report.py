@@ -14,7 +14,7 @@ import jinja2
 from rich.cells import cell_len
 
 from lab.core.errors import CannotJudge
-from lab.core.text import COLON, COMMA, Text, local, reader_language
+from lab.core.text import COLON, COMMA, _, local, reader_language
 from lab.plan.catalogue import read_catalogue
 from lab.rehearsal.runner import RunResult
 from lab.results.history import Phase
@@ -25,9 +25,9 @@ from lab.verify.decision import APPLYING, ROLLING_BACK, Report, describe_differe
 from lab.verify.pairs import PairedRuns
 from lab.verify.sides import SIDES
 
-HEAD = (Text("longest outage or wait", "最长中断或等待"), *SIDES, Text("pairs", "对数"), "")
-NOT_TRIED, NOTE = Text("not tried", "未验证"), Text("note", "说明")
-SECONDS = Text("{:.1f} s", "{:.1f} 秒")
+HEAD = (_("longest outage or wait"), *SIDES, _("pairs"), "")
+NOT_TRIED, NOTE = _("not tried"), _("note")
+SECONDS = _("{:.1f} s")
 LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points on each
 
 
@@ -53,7 +53,7 @@ def write_page(report: Report, hospital: str) -> Path:
     shown = max(report.compared, key=lambda result: (bool(result.broken), len(result.pairs)), default=None)
     span = math.ceil(max([*shown.outages.before, *shown.outages.after, 4]) + 2) if shown else 0
     page = pages.get_template("decision.html.j2").render(
-        T=Text,
+        _=_,
         report=report,
         hospital=hospital,
         language=reader_language(),
@@ -80,27 +80,27 @@ def _rows(report: Report) -> Iterator[tuple[str, ...]]:
     for what, pair in ((APPLYING, report.applied), (ROLLING_BACK, report.taken_back)):
         if pair:
             restored = what is ROLLING_BACK and report.looked_at and not report.left
-            note = Text("{} settings and objects as before", "{} 项配置和对象均已复原").format(report.looked_at)
+            note = _("{} settings and objects as before").format(report.looked_at)
             yield what, *(SECONDS.format(longest_wait_s(run)) for run in pair), "1", note if restored else ""
 
 
 def _conclusion(result: PairedRuns) -> str:
     if result.broken:
-        return Text("BROKEN", "变更后失败")
+        return _("BROKEN")
     if result.outages.shift in (Difference.SLOWER, Difference.FASTER):
         return describe_difference(result)
     if result.broken_before or result.unjudged or (result.timed and result.outages.shift is Difference.OPEN):
-        return Text("cannot tell", "无法判定")
-    return Text("same", "相当") if result.timed else Text("works", "正常")
+        return _("cannot tell")
+    return _("same") if result.timed else _("works")
 
 
 def _not_tried(report: Report) -> Iterator[str]:
     yield from report.unexercised
     rehearsed = {item.scenario.procedure for item in report.compared}
     if skipped := [item.name for item in report.programme.scenarios[len(report.compared) :]]:
-        yield Text("; ", "；").join(skipped)
+        yield _("; ").join(skipped)
     if others := [name for name, item in read_catalogue().procedures.items() if item.steps and name not in rehearsed]:
-        yield Text("the procedures {} (--all)", "以下处置流程：{}（--all）").format(COMMA.join(others))
+        yield _("the procedures {} (--all)").format(COMMA.join(others))
 
 
 def _conditions(report: Report) -> str:
@@ -108,9 +108,7 @@ def _conditions(report: Report) -> str:
     timings = [
         f"{name} = {value}" for name, value in settings.variables.get("dbservers", {}).items() if "timing" in name
     ]
-    return COMMA.join(
-        (Text("engine {}, size {}", "数据库引擎 {}，数据规模 {}").format(settings.engine, settings.size), *timings)
-    )
+    return COMMA.join((_("engine {}, size {}").format(settings.engine, settings.size), *timings))
 
 
 def _curve(runs: Sequence[RunResult], span: float) -> list[float]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.limits import Limits
 from lab.replica.site.site import Site
 from lab.verify.change import Change
@@ -24,9 +24,7 @@ HARMLESS = re.compile(r"idle|session|keep.?alive|shutdown|cache|start|stop|error
 COMMENT = re.compile(r"(?:^|\s)(?:#|//).*")
 UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "min": 60}
 MILLISECONDS_FROM = 500  # a number without a unit
-HANGS = Text(
-    "a request may hang for {:g} s ({}), the plan allows {:g} s", "一个请求可能卡住 {:g} 秒（{}），预案只允许 {:g} 秒"
-)
+HANGS = _("a request may hang for {:g} s ({}), the plan allows {:g} s")
 
 
 def excessive_timeouts(change: Change, site: Site) -> list[str]:

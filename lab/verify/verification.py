@@ -11,7 +11,7 @@ from pathlib import Path
 from lab.core.errors import StepFailed
 from lab.core.privacy import masked_error
 from lab.core.settings import LabSettings
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.plan.limits import Limits
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.scenario import Scenario
@@ -36,10 +36,7 @@ from lab.verify.sides import (
 )
 from lab.verify.timeouts import excessive_timeouts
 
-DURATION_NOTE = Text(
-    "this usually takes {} minutes on two cores, and some more if the images have to be built",
-    "双核机器上通常需要 {} 分钟，如需构建镜像还会多几分钟",
-)
+DURATION_NOTE = _("this usually takes {} minutes on two cores, and some more if the images have to be built")
 
 
 def verify(change: Change, programme: ComparisonPlan, settings: LabSettings, say: Say, *, keep: bool = False) -> Report:
@@ -51,7 +48,7 @@ def verify(change: Change, programme: ComparisonPlan, settings: LabSettings, say
     with lab_lock(settings.twin("verify")), two_replicas(settings, report.folder, say, keep=keep) as (before, after):
         if change.sql or change.playbook:
             after.build()
-            say(Text("trying whether the change can be made at all", "先试一下变更能否执行"))
+            say(_("trying whether the change can be made at all"))
             if refused := _error_of(partial(apply, after.lab, change)):
                 return replace(report, refused=refused)
         run_in_parallel(before.build, after.build)
@@ -63,7 +60,7 @@ def verify_commit(
     commit: str, programme: ComparisonPlan, settings: LabSettings, say: Say, *, keep: bool = False
 ) -> Report:
     """Compare this checkout with a commit, each rehearsed by its own code. Raises LabError if that is not possible."""
-    title = Text("this checkout instead of {}", "以当前代码替换 {}").format(commit)
+    title = _("this checkout instead of {}").format(commit)
     report = Report(Change(title), settings, programme, new_folder())
     say(DURATION_NOTE.format(programme.minutes))
     with lab_lock(settings.twin("verify")), two_commits(commit, settings, report.folder, say, keep=keep) as sides:
@@ -86,9 +83,7 @@ def _compare(report: Report, before: BuiltSide, after: BuiltSide, say: Say) -> N
     report.objections += excessive_timeouts(change, site)
     if report.refused or any(map(abort_reason, report.applied)):
         return
-    locks = Text(
-        "the foreign key {} has no index: Oracle locks the whole table", "外键 {} 没有索引，Oracle 会锁住整张表"
-    )
+    locks = _("the foreign key {} has no index: Oracle locks the whole table")
     report.objections += map(locks.format, sorted(unindexed_keys(after.lab) - keys))
     changed = snapshots()
     report.compared += report.programme.perform(before, after, say)

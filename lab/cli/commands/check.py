@@ -11,7 +11,7 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.core.errors import LabError
-from lab.core.text import Text, escaped, labelled
+from lab.core.text import _, escaped, labelled
 from lab.results.checkers.judge import judge
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_run_data
@@ -19,14 +19,11 @@ from lab.results.seal.runs import SEAL_DISCLAIMER, check_seal
 from lab.results.store import StoredRun, find_run, replace_verdict
 from lab.results.verdict import EXIT_STATUS, Outcome, worst
 
-HELP = Text(
+HELP = _(
     "Check a stored run's seal and judge it again, without a replica.\n\n"
     "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of all. The "
     "new verdict is stored only if the run has no seal. Exit status: 0 passed, 1 failed or was changed, 2 could not be "
-    "judged or has no trusted seal.",
-    "核验已保存演练的封存并重新评判，无需副本。\n\n"
-    "RUN 可以是目录、“流程/时间”或流程名（取其最近一次）；默认取最近一次演练。只有未封存的演练才会保存新结论。"
-    "退出码：0 通过，1 未通过或被改动，2 无法评判或没有可信的封存。",
+    "judged or has no trusted seal."
 )
 
 
@@ -44,16 +41,13 @@ TRUST = option(
     envvar="LAB_TRUST",
     callback=_trust,
     expose_value=False,
-    help=Text(
-        "Also accept runs sealed with this key, such as your CI's. [default: $LAB_TRUST]",
-        "同时认可用该密钥（如 CI 的密钥）封存的记录。[默认：$LAB_TRUST]",
-    ),
+    help=_("Also accept runs sealed with this key, such as your CI's. [default: $LAB_TRUST]"),
 )
 
 
 @click.command(help=HELP, epilog="Example: lab report --check 3.1-one-node/20261123T041500Z")
 @click.argument("run", required=False)
-@option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
+@option("--json", "as_json", is_flag=True, help=_("Print the answer as JSON."))
 def command(run: str | None, as_json: bool) -> int:
     """Check a stored run's seal, and recompute its verdict."""
     path = find_run(run)

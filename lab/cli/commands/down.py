@@ -12,23 +12,16 @@ from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import LabBusy
 from lab.core.terms import term
-from lab.core.text import COMMA, Text
+from lab.core.text import COMMA, _
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 
 
 @click.command(
-    help=Text(
-        "Remove every container, network and volume of the lab, whatever state it is in.",
-        "删除环境的所有容器、网络和卷，不论其处于何种状态。",
-    ),
+    help=_("Remove every container, network and volume of the lab, whatever state it is in."),
     epilog="\b\nExample:\n  lab down --purge",
 )
-@option(
-    "--purge",
-    is_flag=True,
-    help=Text("Also remove cached images, secrets and stored settings.", "同时删除缓存的镜像、密钥和已保存的设置。"),
-)
+@option("--purge", is_flag=True, help=_("Also remove cached images, secrets and stored settings."))
 @lab_options("json")
 def command(options: Options, purge: bool) -> None:
     """Remove the lab, and any replicas left by `lab verify`."""
@@ -42,6 +35,5 @@ def command(options: Options, purge: bool) -> None:
         removed.update(lab.down(purge=purge, progress=say))
     counts = COMMA.join(f"{count} " + term(what) for what, count in removed.items())
     options.show(
-        {"lab": lab.settings.name, "removed": removed},
-        Text("lab {}: removed {}", "环境 {}：已删除 {}").format(lab.settings.name, counts),
+        {"lab": lab.settings.name, "removed": removed}, _("lab {}: removed {}").format(lab.settings.name, counts)
     )

@@ -12,19 +12,17 @@ from lab.cli.commands.check import TRUST
 from lab.cli.commands.evidence import file_errors
 from lab.cli.options import Options, lab_options
 from lab.core.errors import BadInput
-from lab.core.text import COLON, Text
+from lab.core.text import COLON, _
 from lab.plan.catalogue import read_catalogue
 from lab.training.dossier import due
 from lab.training.dossier.words import LINES, format_date, join_unique, words
 
 
 @click.command(
-    help=Text(
+    help=_(
         "List the plan clauses that are overdue for a rehearsal.\n\nEach needs a sealed run that passed within the "
         "last year, with this plan and this configuration. Exit status: 0 nothing is due, 1 something is, 2 "
-        "bad input.",
-        "列出没有有效证据的预案条款。\n\n有效证据指一年内按现行预案和配置通过并封存的演练。退出码：0 均有效"
-        "，1 有条款待演练，2 输入有误。",
+        "bad input."
     ),
     epilog="Example: lab due --calendar rehearsals.ics",
 )
@@ -33,13 +31,13 @@ from lab.training.dossier.words import LINES, format_date, join_unique, words
     type=click.IntRange(1, 3650),
     default=due.YEAR_DAYS,
     show_default=True,
-    help=Text("Days until a rehearsed clause is due again.", "证据的有效天数。"),
+    help=_("Days until a rehearsed clause is due again."),
 )
-@option("--metrics", is_flag=True, help=Text("Print Prometheus' text format.", "以 Prometheus 文本格式输出。"))
+@option("--metrics", is_flag=True, help=_("Print Prometheus' text format."))
 @option(
     "--calendar",
     type=click.Path(dir_okay=False, path_type=Path),
-    help=Text("Also write the due dates to this iCalendar file.", "同时把到期日写入该日历文件。"),
+    help=_("Also write the due dates to this iCalendar file."),
 )
 @TRUST
 @lab_options("kind", "inventory", "json")
@@ -63,10 +61,10 @@ def command(options: Options, days: int, metrics: bool, calendar: Path | None) -
 
 def _write(path: Path, calendar: bytes) -> None:
     if path.exists() and path.stat().st_size and due.PRODUCT.encode() not in path.read_bytes():
-        what = Text("The file exists, and is not a calendar of `lab due`", "文件已存在，且不是 `lab due` 生成的日历")
-        raise BadInput(what, where=str(path), todo=Text("Name a new one", "请另指定一个"))
+        what = _("The file exists, and is not a calendar of `lab due`")
+        raise BadInput(what, where=str(path), todo=_("Name a new one"))
     path.write_bytes(calendar)
-    echo(Text("calendar: ", "日历：") + str(path), err=True)
+    echo(_("calendar: ") + str(path), err=True)
 
 
 def _lines(proofs: Sequence[due.ClauseStatus], fresh: due.Freshness) -> Iterator[str]:
@@ -80,11 +78,6 @@ def _lines(proofs: Sequence[due.ClauseStatus], fresh: due.Freshness) -> Iterator
         yield f"{name:24}" + read_catalogue().title(name) + COLON + state
         for why in dict.fromkeys(proof.why for proof in stale):
             ids = [proof.clause.id for proof in stale if proof.why == why]
-            yield (
-                "    "
-                + words(f"due.{why}")
-                + COLON
-                + (Text("all", "全部") if len(ids) == len(group) else join_unique(ids))
-            )
+            yield ("    " + words(f"due.{why}") + COLON + (_("all") if len(ids) == len(group) else join_unique(ids)))
     count = sum(bool(proof.why) for proof in proofs)
     yield words("due.total" if count else "due.nothing", count, len(proofs), fresh.settings.engine)

@@ -16,7 +16,7 @@ from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT, override_settings, selected_site
-from lab.core.text import Text, escaped
+from lab.core.text import _, escaped
 from lab.results.report.table import print_verdicts
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.seal.signature import own_fingerprint
@@ -40,11 +40,9 @@ class WritesByDefault(click.Group):
 
 @click.group(
     cls=WritesByDefault,
-    help=Text(
+    help=_(
         "Write the papers of an exercise to sign and file, or verify them.\n\n`lab evidence [RUN]... [--day]` "
-        "is short for `lab evidence write`. See docs/evidence.md.",
-        "生成供签字归档的演练档案，或核验档案。\n\n`lab evidence [RUN]... [--day"
-        "]` 即 `lab evidence write`。详见 docs/evidence.md。",
+        "is short for `lab evidence write`. See docs/evidence.md."
     ),
     epilog="Example: lab evidence --day --lang zh",
 )
@@ -54,26 +52,18 @@ def command() -> None:
 
 
 @command.command(
-    help=Text(
+    help=_(
         "Write Word forms, one PDF and the sealed records.\n\nRUN is as for `lab report`. Default: the newest "
         "rehearsal or drill. Exit status: 0 written, whatever the verdicts; 2 bad input, or a run is not "
-        "sealed or was changed.",
-        "生成 Word 表格、一份 PDF 和封存的记录。\n\nRUN 的写法同 `lab report`；默"
-        "认取最近一次演练。退出码：0 已生成（无论结论如何）；2 输入有误，或记录未封存、被改动。",
+        "sealed or was changed."
     ),
     epilog="Example: lab evidence 3.1-one-node --out dossier",
 )
 @click.argument("runs", metavar="[RUN]...", nargs=-1)
-@option("--day", is_flag=True, help=Text("All runs of the last day that has any.", "最近一天的全部演练。"))
-@option("--date", type=click.DateTime(["%Y-%m-%d"]), help=Text("All runs of this day.", "这一天的全部演练。"))
-@option(
-    "--out", type=FOLDER, help=Text("A new folder. [default: in runs/evidence]", "新目录。[默认：runs/evidence 下]")
-)
-@option(
-    "--forms",
-    type=EXISTING_FOLDER,
-    help=Text("Your details and letterhead. [default: forms]", "贵院的信息和信头。[默认：forms]"),
-)
+@option("--day", is_flag=True, help=_("All runs of the last day that has any."))
+@option("--date", type=click.DateTime(["%Y-%m-%d"]), help=_("All runs of this day."))
+@option("--out", type=FOLDER, help=_("A new folder. [default: in runs/evidence]"))
+@option("--forms", type=EXISTING_FOLDER, help=_("Your details and letterhead. [default: forms]"))
 @TRUST
 @lab_options("json")
 def write(
@@ -86,10 +76,7 @@ def write(
 ) -> int:
     """Write a dossier of the selected runs."""
     if runs and (day or date):
-        raise BadInput(
-            Text("Name runs or a day, not both", "演练和日期只能指定其一"),
-            todo=Text("For an earlier day, use --date", "较早的某一天请用 --date"),
-        )
+        raise BadInput(_("Name runs or a day, not both"), todo=_("For an earlier day, use --date"))
     with file_errors(), progress(quiet=options.json) as say:
         chosen = (
             selection.select_by_day(date.date() if date else None) if day or date else selection.select_by_name(runs)
@@ -98,9 +85,7 @@ def write(
         out = out or writer.unused_dossier_path(chosen)
         dossier = writer.write_dossier(chosen, out, forms or site_forms_folder(), fresh, say)
     answer = {"folder": str(out), "pdf": str(out / writer.PDF), "fingerprint": dossier.signer, "digest": dossier.digest}
-    witness = Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
-        dossier.signer, dossier.digest
-    )
+    witness = _("key fingerprint: {}\ndigest of the records: {}").format(dossier.signer, dossier.digest)
     options.show(
         answer,
         LINES.join(
@@ -108,9 +93,7 @@ def write(
                 dossier.result,
                 witness,
                 SEAL_DISCLAIMER,
-                Text("folder: {}\nto print and sign: {}", "档案目录：{}\n请打印并签字：{}").format(
-                    out, out / writer.PDF
-                ),
+                _("folder: {}\nto print and sign: {}").format(out, out / writer.PDF),
             ]
         ),
     )
@@ -119,11 +102,9 @@ def write(
 
 @command.command(
     "verify",
-    help=Text(
+    help=_(
         "Check the seals and judge the runs again, offline.\n\nFOLDER is a dossier. Exit "
-        "status: 0 intact, whatever the verdicts; 1 changed or not sealed; 2 bad input.",
-        "离线核验封存并重新评判。\n\nFOLDER 为演练档案的目录。退出码：0 内容完整（无论结论"
-        "如何）；1 被改动或未封存；2 输入有误。",
+        "status: 0 intact, whatever the verdicts; 1 changed or not sealed; 2 bad input."
     ),
     epilog="Example: lab evidence verify dossier --fingerprint SHA256:…",
 )
@@ -133,12 +114,9 @@ def write(
     "--digest",
     "witnessed",
     multiple=True,
-    help=Text(
-        "The key's fingerprint or the records' digest, from the hand-signed sign-in sheet.",
-        "手写签名的签到表上的密钥指纹或记录摘要值。",
-    ),
+    help=_("The key's fingerprint or the records' digest, from the hand-signed sign-in sheet."),
 )
-@option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
+@option("--json", "as_json", is_flag=True, help=_("Print the answer as JSON."))
 def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> int:
     """Verify a dossier. Return 1 if it is not intact."""
     with file_errors():
@@ -149,11 +127,7 @@ def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> i
         answer["verdicts"] = [verdict.as_dict() for verdict in result.verdicts]
         echo(json.dumps(answer, ensure_ascii=False, indent=1, default=sorted))
     elif result.problems:
-        echo(
-            LINES.join(
-                [*result.problems, Text("NOT VERIFIED: this is not what was sealed.", "核验未通过：内容与封存时不符。")]
-            )
-        )
+        echo(LINES.join([*result.problems, _("NOT VERIFIED: this is not what was sealed.")]))
     else:
         print_verdicts(result.verdicts)
         echo(LINES.join([*_detail_lines(result), words("verify.ok" if trusted else "verify.compare")]))
@@ -161,10 +135,9 @@ def verify_command(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> i
 
 
 @command.command(
-    help=Text(
+    help=_(
         "Make a letterhead and a file of details for you to edit.\n\nFOLDER is forms in your site's folder or "
-        "the checkout, unless you name another.",
-        "生成可编辑的信头模板和医院信息文件。\n\nFOLDER 默认为贵院目录或项目目录下的 forms。",
+        "the checkout, unless you name another."
     ),
     epilog="Example: lab evidence init",
 )
@@ -173,7 +146,7 @@ def init(folder: Path | None) -> int:
     """Create the editable letterhead and details file."""
     with file_errors():
         for path, new in writer.init_forms_folder(folder or site_forms_folder()).items():
-            echo((Text("written: ", "已生成：") if new else Text("kept as it is: ", "已存在，未改动：")) + str(path))
+            echo((_("written: ") if new else _("kept as it is: ")) + str(path))
     return 0
 
 
@@ -183,8 +156,8 @@ def file_errors() -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        todo = Text("Check the path, its permissions and the free space", "请检查路径、权限和剩余空间")
-        raise BadInput(Text("A file cannot be read or written", "无法读写文件"), where=str(error), todo=todo) from None
+        todo = _("Check the path, its permissions and the free space")
+        raise BadInput(_("A file cannot be read or written"), where=str(error), todo=todo) from None
 
 
 def site_forms_folder() -> Path:
@@ -194,17 +167,13 @@ def site_forms_folder() -> Path:
 
 def _detail_lines(result: Verification) -> Iterator[str]:
     for drill in result.drills:
-        yield Text(
-            "The table judges the data only. The drill of {}: {} points, {}", "上表只评判数据。{}的培训演练：{} 分，{}"
-        ).format(
+        yield _("The table judges the data only. The drill of {}: {} points, {}").format(
             *(escaped(str(drill[key])) for key in ("who", "points")),
             words("outcome.pass" if drill["passed"] else "outcome.fail"),
         )
-    yield Text("key fingerprint: {}\ndigest of the records: {}", "封存密钥指纹：{}\n记录摘要值：{}").format(
-        result.signer, result.digest
-    )
+    yield _("key fingerprint: {}\ndigest of the records: {}").format(result.signer, result.digest)
     yield from (
-        Text("runs were first sealed with another key: {}", "有记录最初由另一把密钥封存：{}").format(key)
+        _("runs were first sealed with another key: {}").format(key)
         for key in sorted(result.first_signers - {result.signer})
     )
     yield SEAL_DISCLAIMER

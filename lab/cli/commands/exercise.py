@@ -17,7 +17,7 @@ from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site
-from lab.core.text import Text, local
+from lab.core.text import Text, _, local
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
 from lab.replica.site.sensitive import training_warnings
@@ -43,12 +43,10 @@ FOLDER = click.argument("folder", type=click.Path(file_okay=False, path_type=Pat
 
 @click.group(
     invoke_without_command=True,
-    help=Text(
+    help=_(
         "Hold the yearly exercise: the departments' staff work at the replica's desks while it fails.\n\n"
         "Without a command, show whether one is open. FOLDER is `exercise` unless you name another. "
-        "See docs/exercise.md.",
-        "组织年度应急演练：各科室人员在副本的窗口上实际操作，其间系统发生故障。\n\n"
-        "不带子命令时显示是否有演练正在进行。FOLDER 默认为 `exercise`。详见 docs/exercise.zh.md。",
+        "See docs/exercise.md."
     ),
     epilog="\b\nExample:\n  lab exercise new --lang zh\n  lab exercise try\n  lab exercise open\n  lab exercise close",
 )
@@ -65,31 +63,25 @@ def command(options: Options) -> None:
     drill_state = drill_state_of(options.stored_settings())
     facts, is_open = drill_state.facts(), drill_state.running()
     if is_open:
-        line = Text("The exercise in {} is open.", "{} 中的演练正在进行。").format(facts["folder"])
+        line = _("The exercise in {} is open.").format(facts["folder"])
     else:
         line = words("status.busy" if drill_state.under_way() else "status.closed" if facts else "status.none")
     options.show({"open": is_open, **{name: facts.get(name) for name in ("folder", "run")}}, line)
 
 
 @command.command(
-    help=Text(
-        "Answer ten questions, and get programme, script, sign-in sheet, role cards and observers' sheets.",
-        "回答十个问题，生成工作方案、脚本、签到表、岗位卡和观察记录表。",
-    ),
+    help=_("Answer ten questions, and get programme, script, sign-in sheet, role cards and observers' sheets."),
     epilog="Example: lab exercise new exercise-2027 --lang zh",
 )
 @FOLDER
-@option("--defaults", is_flag=True, help=Text("Ask nothing; take every default.", "不提问，全部采用默认值。"))
+@option("--defaults", is_flag=True, help=_("Ask nothing; take every default."))
 @lab_options("lang", "json")
 def new(options: Options, folder: Path, defaults: bool) -> None:
     """Create an exercise's folder and documents from the user's answers."""
     site = _site()
     if folder.exists() and any(folder.iterdir()):
-        todo = Text(
-            "Name a new one, or edit its {} and run `lab exercise print`",
-            "请另指定一个目录，或修改其中的 {} 后运行 `lab exercise print`",
-        )
-        raise BadInput(Text("The folder is not empty", "目录不是空的"), where=str(folder), todo=todo.format(FILE))
+        todo = _("Name a new one, or edit its {} and run `lab exercise print`")
+        raise BadInput(_("The folder is not empty"), where=str(folder), todo=todo.format(FILE))
     programme = questions.ask_programme(site, (lambda _, default, __: default) if defaults else _prompt)
     with file_errors():
         _print(options, ExerciseFolder.make(folder, programme), folder)
@@ -97,10 +89,7 @@ def new(options: Options, folder: Path, defaults: bool) -> None:
 
 @command.command(
     "print",
-    help=Text(
-        "Write the papers again, after a change of exercise.yml.\n\nThe earlier ones are kept, and the codes stay.",
-        "修改 exercise.yml 后重新生成演练材料。\n\n原有材料会保留，岗位卡的口令不变。",
-    ),
+    help=_("Write the papers again, after a change of exercise.yml.\n\nThe earlier ones are kept, and the codes stay."),
     epilog="Example: lab exercise print exercise-2027",
 )
 @FOLDER
@@ -113,11 +102,10 @@ def print_command(options: Options, folder: Path) -> None:
 
 @command.command(
     "try",
-    help=Text(
+    help=_(
         "Play the exercise with simulated people, and say which limits it breaks.\n\n"
         "It takes a few minutes, and serves no page. Exit status: 0 passed, 1 a limit was broken, 2 it could not be "
-        "judged.",
-        "由模拟人员试演一遍，指出哪些时限达不到。\n\n需要几分钟，不开放网页。退出码：0 通过，1 未达标，2 无法判定。",
+        "judged."
     ),
     epilog="Example: lab exercise try exercise-2027",
 )
@@ -134,10 +122,9 @@ def try_command(options: Options, folder: Path) -> int:
 
 @command.command(
     "open",
-    help=Text(
+    help=_(
         "Serve every seat on the room's network, over TLS, behind the codes on the role cards.\n\n"
-        "It starts the replica if need be, and goes on in the background until it is closed.",
-        "在会场网络上以 TLS 开放各岗位，凭岗位卡二维码进入。\n\n必要时先启动副本；演练在后台运行，直至结束。",
+        "It starts the replica if need be, and goes on in the background until it is closed."
     ),
     epilog="Example: lab exercise open exercise-2027",
 )
@@ -150,11 +137,9 @@ def open_command(options: Options, folder: Path) -> None:
         open_exercise(Lab(options.new_settings()), exercise, say)
     url, fingerprint = exercise.programme.url, exercise.fingerprint()
     lines = [
-        Text(
+        _(
             "The exercise is open at {}, for {} cards.\nCertificate (SHA-256): {}\nScan the instructor's card to "
-            "start. `lab exercise close` ends it.",
-            "演练已在 {} 开放，共 {} 张岗位卡。\n证书指纹（SHA-256）：{}\n请扫描导调员岗位卡开始"
-            "演练；运行 `lab exercise close` 结束。",
+            "start. `lab exercise close` ends it."
         ).format(url, len(exercise.programme.seats), fingerprint),
         *_warnings(exercise),
     ]
@@ -162,10 +147,9 @@ def open_command(options: Options, folder: Path) -> None:
 
 
 @command.command(
-    help=Text(
+    help=_(
         "End the exercise at any stage, and show its result.\n\n"
-        "The pages stop, the main system is restored, and the run is judged and sealed. Exit status: as for `try`.",
-        "结束演练（可在任何阶段）并显示结果。\n\n关闭页面、恢复主系统，然后评判并封存记录。退出码同 `try`。",
+        "The pages stop, the main system is restored, and the run is judged and sealed. Exit status: as for `try`."
     ),
     epilog="Example: lab exercise close",
 )
@@ -196,12 +180,11 @@ def _print(options: Options, folder: ExerciseFolder, named: Path) -> None:
     with use_language(["--lang", folder.programme.language]), progress(quiet=options.json) as say:
         earlier = write_papers(folder, _site().forms, site_forms_folder() / LETTERHEAD, say)
     lines = [
-        Text(
+        _(
             "papers: {0}\nThe Word files can be edited; {1} has them all. The cards' codes open the seats, so keep"
-            " them private.",
-            "演练材料：{0}\nWord 文件可自行修改；{1} 为合订本。凭岗位卡上的二维码即可进入岗位，请妥善保管。",
+            " them private."
         ).format(folder.papers, PDF),
-        *([Text("The earlier papers are now in {}.", "原有材料已移至 {}。").format(earlier)] if earlier else []),
+        *([_("The earlier papers are now in {}.").format(earlier)] if earlier else []),
     ]
     answer = {"folder": str(folder.path), "papers": sorted(map(str, folder.papers.iterdir()))}
     options.show(
@@ -210,10 +193,9 @@ def _print(options: Options, folder: ExerciseFolder, named: Path) -> None:
             [
                 *lines,
                 *_warnings(folder),
-                Text(
-                    "Next: `lab exercise try {0}`, and on the day `lab exercise open {0}`.",
-                    "下一步：`lab exercise try {0}`；演练当天运行 `lab exercise open {0}`。",
-                ).format(shlex.quote(str(named))),
+                _("Next: `lab exercise try {0}`, and on the day `lab exercise open {0}`.").format(
+                    shlex.quote(str(named))
+                ),
             ]
         ),
     )
@@ -221,16 +203,15 @@ def _print(options: Options, folder: ExerciseFolder, named: Path) -> None:
 
 def _warnings(folder: ExerciseFolder) -> Iterator[Text]:
     if IPv4Address(folder.programme.address).is_loopback:
-        yield Text(
-            "Only this machine can reach {}. For phones, set `address` in {} and run `lab exercise print`.",
-            "只有本机能访问 {}。如需手机接入，请修改 {} 中的 `address` 并运行 `lab exercise print`。",
-        ).format(folder.programme.url, folder.path / FILE)
+        yield _("Only this machine can reach {}. For phones, set `address` in {} and run `lab exercise print`.").format(
+            folder.programme.url, folder.path / FILE
+        )
 
 
 def _show(options: Options, run: Path) -> int:
     run_data, verdict = load_run_data(run), stored_verdict(run)
     if verdict is None:
-        raise BadInput(Text("The run has no verdict", "该演练没有结论"), where=str(run))
+        raise BadInput(_("The run has no verdict"), where=str(run))
     setting = run_data.run.get("exercise", {})
     if not options.json:
         stored = {row["op_key"] for row in (run_data.final or {}).get("operations", ())}
@@ -245,9 +226,7 @@ def _show(options: Options, run: Path) -> int:
         *further,
         tried
         if setting.get("trial")
-        else Text("`lab evidence {}` writes the papers to sign.", "运行 `lab evidence {}` 生成供签字的档案。").format(
-            shlex.quote(str(run))
-        ),
+        else _("`lab evidence {}` writes the papers to sign.").format(shlex.quote(str(run))),
     ]
     options.show({"run": str(run), **verdict.as_dict()}, LINES.join(lines))
     return EXIT_STATUS[verdict.verdict]

@@ -10,7 +10,7 @@ import click
 from lab.cli.bilingual import option
 from lab.cli.commands import heal, inject
 from lab.cli.options import Options, lab_options
-from lab.core.text import NEWLINE, SEMICOLON, Language, Text
+from lab.core.text import NEWLINE, SEMICOLON, Language, _, local
 from lab.core.topology import Topology, read_topology
 from lab.replica.faults.catalogue import read_faults
 from lab.replica.faults.fault import Fault, Repairer
@@ -19,12 +19,12 @@ from lab.replica.provision import Lab
 from lab.training.drills.state import refuse_during_drill
 
 REPAIRER_LABELS = {
-    Repairer.ADMINISTRATOR: Text("repaired by the administrator", "由管理员修复"),
-    Repairer.ENGINEER: Text("repaired by the engineer", "由硬件工程师修复"),
-    Repairer.SYSTEM: Text("recovers by itself", "自动恢复"),
+    Repairer.ADMINISTRATOR: _("repaired by the administrator"),
+    Repairer.ENGINEER: _("repaired by the engineer"),
+    Repairer.SYSTEM: _("recovers by itself"),
 }
-ON, ANYWHERE, PLAN = Text("on ", "适用于 "), Text("on any server", "适用于所有服务器"), Text("plan ", "预案 ")
-NONE = Text("no fault found", "没有发现故障")
+ON, ANYWHERE, PLAN = _("on "), _("on any server"), _("plan ")
+NONE = _("no fault found")
 
 
 class ListByDefault(click.Group):
@@ -38,9 +38,7 @@ class ListByDefault(click.Group):
 
 command = ListByDefault(
     commands={"inject": inject.command, "heal": heal.command},
-    help=Text(
-        "List, inject or heal faults. Without a command, list them.", "列出、注入或清除故障。不带子命令时列出故障。"
-    ),
+    help=_("List, inject or heal faults. Without a command, list them."),
     epilog="\b\nExample:\n  lab faults\n  lab faults inject freeze active\n  lab faults --present\n  lab faults "
     "heal --all",
 )
@@ -48,15 +46,14 @@ command = ListByDefault(
 
 @command.command(
     "list",
-    help=Text(
+    help=_(
         "List the faults that can be injected.\n\n"
-        "For each fault: what happens, which servers can have it, who repairs it, and the clauses that it concerns.",
-        "列出可注入的故障。\n\n每种故障注明现象、适用的服务器、由谁修复，以及相关的预案条款。",
+        "For each fault: what happens, which servers can have it, who repairs it, and the clauses that it concerns."
     ),
     epilog="Example: lab faults power-loss --lang zh",
 )
 @click.argument("names", metavar="[FAULT]...", nargs=-1)
-@option("--present", is_flag=True, help=Text("List the faults that the replica has now.", "列出副本当前存在的故障。"))
+@option("--present", is_flag=True, help=_("List the faults that the replica has now."))
 @lab_options("lang", "json")
 def list_(options: Options, names: tuple[str, ...], present: bool) -> None:
     """List the available faults, or the active ones."""
@@ -73,7 +70,9 @@ def list_(options: Options, names: tuple[str, ...], present: bool) -> None:
 
 
 def _values(fault: Fault, topology: Topology) -> dict[str, Any]:
-    return {field.name: getattr(fault, field.name) for field in fields(Fault)} | {"hosts": fault.hosts(topology)}
+    described = {str(language): local(fault.description, language) for language in Language}
+    values = {field.name: getattr(fault, field.name) for field in fields(Fault)}
+    return values | described | {"hosts": fault.hosts(topology)}
 
 
 def _lines(fault: Fault, topology: Topology, language: Language) -> str:
@@ -81,4 +80,4 @@ def _lines(fault: Fault, topology: Topology, language: Language) -> str:
     where = ANYWHERE.in_(language) if hosts == list(topology.hosts) else ON.in_(language) + ", ".join(hosts)
     plan = [PLAN.in_(language) + ", ".join(fault.clauses)] if fault.clauses else []
     facts = SEMICOLON.join([where, REPAIRER_LABELS[fault.mended_by].in_(language), *plan])
-    return f"{fault.name:18} {Text(fault.en, fault.zh).in_(language)}\n{'':20} {facts}"
+    return f"{fault.name:18} {local(fault.description, language)}\n{'':20} {facts}"

@@ -13,7 +13,7 @@ from lab.cli.bilingual import echo, option
 from lab.cli.commands import paper
 from lab.cli.options import Options, lab_options
 from lab.cli.output import FORCE, write_new
-from lab.core.text import NEWLINE, Language, Text
+from lab.core.text import NEWLINE, Language, _
 from lab.plan.catalogue import read_catalogue
 from lab.plan.paper.sheet import markdown_pdf
 from lab.plan.production import EXAMPLE, default_production_inventory
@@ -29,10 +29,7 @@ from lab.training.drills.state import DrillState
 
 
 @click.group(
-    help=Text(
-        "Show the emergency plan: its clauses, its procedures, and how much of it is rehearsed.",
-        "查看应急预案：条款、处置流程，以及演练的覆盖情况。",
-    ),
+    help=_("Show the emergency plan: its clauses, its procedures, and how much of it is rehearsed."),
     epilog="Example: lab plan coverage",
 )
 def command() -> None:
@@ -44,9 +41,7 @@ command.add_command(paper.command, "paper")
 
 
 @command.command(
-    "list",
-    help=Text("List every procedure and clause of the plan.", "列出预案的所有流程和条款。"),
-    epilog="Example: lab plan list --lang zh",
+    "list", help=_("List every procedure and clause of the plan."), epilog="Example: lab plan list --lang zh"
 )
 @lab_options("lang", "json")
 def list_(options: Options) -> None:
@@ -59,8 +54,7 @@ def list_(options: Options) -> None:
 
 
 @command.command(
-    help=Text("Show one clause, or one procedure with its rehearsals.", "显示一项条款，或一个流程及其演练。"),
-    epilog="Example: lab plan show 3.1-one-A",
+    help=_("Show one clause, or one procedure with its rehearsals."), epilog="Example: lab plan show 3.1-one-A"
 )
 @click.argument("name", metavar="ID")
 @lab_options("lang", "json")
@@ -80,16 +74,9 @@ def show(options: Options, name: str) -> None:
 
 
 @command.command(
-    help=Text(
-        "List which clauses are rehearsed and checked, and which not.", "列出哪些条款已有演练执行并检查，哪些还没有。"
-    ),
-    epilog="Example: lab plan coverage --runs",
+    help=_("List which clauses are rehearsed and checked, and which not."), epilog="Example: lab plan coverage --runs"
 )
-@option(
-    "--runs",
-    is_flag=True,
-    help=Text("Count only what stored runs of this plan have proved.", "只统计本版预案已有演练记录证明的条款。"),
-)
+@option("--runs", is_flag=True, help=_("Count only what stored runs of this plan have proved."))
 @lab_options("lang", "json")
 def coverage(options: Options, runs: bool) -> None:
     """Print which clauses the rehearsals cover."""
@@ -105,40 +92,22 @@ def coverage(options: Options, runs: bool) -> None:
 
 @command.command(
     "runbook",
-    help=Text(
+    help=_(
         "Print a procedure's runbook.\n\n"
         "It has each step's command for the replica and for the real servers: those of your description, or else "
-        "the example's.",
-        "显示一个流程的操作手册。\n\n"
-        "手册包含每个步骤在副本和真实服务器上的命令。真实服务器取自贵院的描述文件，没有则取自示例。",
+        "the example's."
     ),
     epilog="Example: lab plan runbook 3.1-one-node --lang zh",
 )
 @click.argument("name", metavar="PROCEDURE")
-@option(
-    "--write",
-    is_flag=True,
-    help=Text(
-        "Write it to docs/runbooks in every language; measured times are kept.",
-        "以两种语言写入 docs/runbooks，保留实测时间。",
-    ),
-)
-@option(
-    "--measured",
-    is_flag=True,
-    help=Text("Include the times of each rehearsal's newest passed run.", "附上各演练最近一次通过时的用时。"),
-)
+@option("--write", is_flag=True, help=_("Write it to docs/runbooks in every language; measured times are kept."))
+@option("--measured", is_flag=True, help=_("Include the times of each rehearsal's newest passed run."))
 @option(
     "--on",
     type=click.Choice(list(TARGET_NOTES)),
-    help=Text(
-        "Whose commands. [default: your real servers', or the running drill's]",
-        "给出哪里的命令。[默认：真实服务器；演练中为 drill]",
-    ),
+    help=_("Whose commands. [default: your real servers', or the running drill's]"),
 )
-@option(
-    "--out", type=click.Path(path_type=Path, dir_okay=False), help=Text("Write a PDF to print.", "生成供打印的 PDF。")
-)
+@option("--out", type=click.Path(path_type=Path, dir_okay=False), help=_("Write a PDF to print."))
 @FORCE
 @lab_options("inventory", "lang")
 def runbook_(
@@ -161,7 +130,7 @@ def runbook_(
         path.write_text(
             Runbook(catalogue, procedure, language, fault_titles=chinese_titles()).text(times), encoding="utf-8"
         )
-        echo(Text(f"wrote {path}", f"已写入 {path}"))
+        echo(_("wrote {}").format(path))
 
 
 def _print_json(value: Any) -> None:

@@ -10,7 +10,7 @@ from rich.console import Console
 from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, lab_options
 from lab.core.errors import BadInput, LabNotRunning
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker import programs
 from lab.replica.health import targets
 from lab.replica.health.readiness import Readiness
@@ -20,28 +20,16 @@ from lab.replica.provision import Lab
 
 
 @click.command(
-    help=Text(
+    help=_(
         "Could each procedure of the plan be carried out on your real servers right now?\n\n"
         "It only reads, over SSH, and needs no replica (docs/real-servers.md). Drift since the last rehearsal, "
         "wrong clocks and what expires within a month are warnings.\n\n"
-        "Exit status: 0 yes, 1 a procedure could not be carried out, 2 bad input.",
-        "预案的各个流程此刻能否在真实服务器上执行？\n\n"
-        "只通过 SSH 读取，不需要副本（docs/real-servers.md）。上次演练后的配置漂移、"
-        "时钟偏差和一个月内到期的项目会作为警告列出。\n\n"
-        "退出码：0 可以执行，1 有流程无法执行，2 输入有误。",
+        "Exit status: 0 yes, 1 a procedure could not be carried out, 2 bad input."
     ),
     epilog="Example: lab ready --inventory ansible/inventory/production --lang zh",
 )
-@option(
-    "--replica",
-    is_flag=True,
-    help=Text("Check the running replica instead; --lab implies this.", "改为检查运行中的副本；指定 --lab 时同此。"),
-)
-@option(
-    "--metrics",
-    is_flag=True,
-    help=Text("Print metrics in Prometheus' text format.", "以 Prometheus 文本格式输出监控指标。"),
-)
+@option("--replica", is_flag=True, help=_("Check the running replica instead; --lab implies this."))
+@option("--metrics", is_flag=True, help=_("Print metrics in Prometheus' text format."))
 @lab_options("inventory", "lang", "json")
 def command(options: Options, replica: bool, metrics: bool) -> int:
     """Run the read-only readiness checks. Return 1 if a procedure would fail."""
@@ -63,14 +51,8 @@ def command(options: Options, replica: bool, metrics: bool) -> int:
 
 def _replica(options: Options) -> list[ProbedServer]:
     if options.inventory:
-        raise BadInput(
-            Text("--inventory describes real servers", "--inventory 描述的是真实服务器"),
-            todo=Text("Leave out --replica and --lab", "请去掉 --replica 和 --lab"),
-        )
+        raise BadInput(_("--inventory describes real servers"), todo=_("Leave out --replica and --lab"))
     lab = Lab(options.stored_settings())
     if not (status := lab.status()).up:
-        raise LabNotRunning(
-            Text(f"Lab {lab.settings.name!r} is not up", f"环境 {lab.settings.name!r} 没有启动"),
-            todo=Text("Run `lab up`", "请运行 `lab up`"),
-        )
+        raise LabNotRunning(_("Lab {!r} is not up").format(lab.settings.name), todo=_("Run `lab up`"))
     return targets.replica(lab, status, targets.last_rehearsals())

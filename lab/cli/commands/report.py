@@ -13,7 +13,7 @@ from lab.cli.commands import check
 from lab.cli.commands.check import report_seals
 from lab.core.errors import BadInput, choices_hint
 from lab.core.settings import runs_root
-from lab.core.text import Text, escaped
+from lab.core.text import _, escaped
 from lab.results.report.merge import merge_runs
 from lab.results.report.page import write_report
 from lab.results.report.table import print_runs, print_trends, print_verdicts
@@ -24,54 +24,33 @@ from lab.results.verdict import EXIT_STATUS, Outcome, worst
 
 
 @click.command(
-    help=Text(
+    help=_(
         "Rebuild a stored run's HTML report, and print its path.\n\n"
         "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of "
         "all.\n\n"
         "Seals are always checked first: the exit status is 1 for a changed run, and 2 for one without a trusted seal. "
-        "Exit status with --check or --merge: 0 all passed, 1 one failed, 2 one could not be judged or is missing.",
-        "重新生成已保存演练的 HTML 报告，并显示其路径。\n\n"
-        "RUN 可以是目录、“流程/时间”或流程名（取其最近一次）；默认取最近一次演练。\n\n"
-        "总是先核验封存：记录被改动时退出码为 1，没有可信的封存时为 2。"
-        "使用 --check 或 --merge 时的退出码：0 全部通过，1 有未通过的，2 有无法评判或缺失的。",
+        "Exit status with --check or --merge: 0 all passed, 1 one failed, 2 one could not be judged or is missing."
     ),
     epilog="\b\nExample:\n  lab report 3.1-one-node --lang zh\n  lab report --check\n  lab report --trend "
     "3.1-one-node\n  lab report --merge part-1",
 )
 @click.argument("runs", nargs=-1, metavar="[RUN]")
-@option(
-    "--check", "checking", is_flag=True, help=Text("Check the run's seal and judge it again.", "核验封存并重新评判。")
-)
-@option("--list", "listing", is_flag=True, help=Text("List the stored runs.", "列出已保存的演练。"))
-@option(
-    "--trend",
-    is_flag=True,
-    help=Text("Show how the outages have changed from run to run.", "显示历次演练中断时长的变化。"),
-)
-@option(
-    "--merge",
-    is_flag=True,
-    help=Text(
-        "Copy other machines' `runs` folders here, and sum them up.", "把其他机器的 `runs` 目录复制到本机并汇总。"
-    ),
-)
-@option("--json", "as_json", is_flag=True, help=Text("Print the answer as JSON.", "以 JSON 输出。"))
+@option("--check", "checking", is_flag=True, help=_("Check the run's seal and judge it again."))
+@option("--list", "listing", is_flag=True, help=_("List the stored runs."))
+@option("--trend", is_flag=True, help=_("Show how the outages have changed from run to run."))
+@option("--merge", is_flag=True, help=_("Copy other machines' `runs` folders here, and sum them up."))
+@option("--json", "as_json", is_flag=True, help=_("Print the answer as JSON."))
 @check.TRUST
 def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, merge: bool, as_json: bool) -> int:
     """Rebuild a run's report, or check, list, compare or merge stored runs."""
     if checking + listing + trend + merge > 1:
         raise BadInput(
-            Text("These options exclude each other", "这些选项不能同时使用"),
-            todo=choices_hint(["--check", "--list", "--trend", "--merge"]),
+            _("These options exclude each other"), todo=choices_hint(["--check", "--list", "--trend", "--merge"])
         )
     if merge:
         return _merge([Path(folder) for folder in runs], as_json)
     if len(runs) > 1:
-        raise BadInput(
-            Text("More than one run", "指定了多次演练"),
-            where=" ".join(runs),
-            todo=Text("Name one, or add --merge", "请只指定一次，或加上 --merge"),
-        )
+        raise BadInput(_("More than one run"), where=" ".join(runs), todo=_("Name one, or add --merge"))
     run = next(iter(runs), None)
     if checking:
         return int(click.get_current_context().invoke(check.command, run=run, as_json=as_json))
@@ -95,7 +74,7 @@ def _merge(folders: Sequence[Path], as_json: bool) -> int:
     else:
         print_verdicts(verdicts)
     for name in missing:
-        echo(Text("not rehearsed: {}", "未演练：{}").format(escaped(name)), err=as_json)
+        echo(_("not rehearsed: {}").format(escaped(name)), err=as_json)
     return EXIT_STATUS[
         worst(
             [
@@ -110,11 +89,7 @@ def _merge(folders: Sequence[Path], as_json: bool) -> int:
 def _trend(runs: Sequence[StoredRun], as_json: bool) -> None:
     trend = trends(runs)
     if not trend:
-        raise BadInput(
-            Text("No finished run", "没有已完成的演练"),
-            where=str(runs_root()),
-            todo=Text("Rehearse first", "请先进行演练"),
-        )
+        raise BadInput(_("No finished run"), where=str(runs_root()), todo=_("Rehearse first"))
     if as_json:
         names = ("procedure", "trigger", "target", "engine")
         rows = [

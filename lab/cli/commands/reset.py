@@ -6,15 +6,12 @@ import click
 
 from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.provision import Lab
 
 
 @click.command(
-    help=Text(
-        "Restore all servers and the initial data.\n\nEvery change made on a server or in a database is lost.",
-        "恢复所有服务器和初始数据。\n\n在服务器上或数据库中所做的改动都会丢失。",
-    ),
+    help=_("Restore all servers and the initial data.\n\nEvery change made on a server or in a database is lost."),
     epilog="\b\nExample:\n  lab reset",
 )
 @lab_options("json")
@@ -25,7 +22,5 @@ def command(options: Options) -> None:
         report = lab.reset(say)
     options.show(
         {"lab": lab.settings.name, "seconds": report.seconds},
-        Text("lab {}: reset in {:.1f} s", "环境 {}：已重置，用时 {:.1f} 秒").format(
-            lab.settings.name, sum(report.seconds.values())
-        ),
+        _("lab {}: reset in {:.1f} s").format(lab.settings.name, sum(report.seconds.values())),
     )

@@ -10,35 +10,22 @@ import uvicorn
 from lab.cli.bilingual import option
 from lab.cli.options import Options, lab_options
 from lab.core.errors import MachineNotReady
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.provision import Lab
 from lab.training.console.app import Tokens, make_app
 from lab.training.console.view import LabView
 
 
 @click.command(
-    help=Text(
+    help=_(
         "Show the hospital in a browser, until Ctrl-C.\n\n"
         "Two addresses are printed: the training room's screen, and the "
-        "instructor's page for all labs of this machine.",
-        "在浏览器中实时显示医院系统，按 Ctrl-C 结束。\n\n"
-        "会输出两个地址：培训室大屏，以及管理本机所有演练环境的教员台。",
+        "instructor's page for all labs of this machine."
     ),
     epilog="Example: lab serve --port 8900",
 )
-@option(
-    "--port",
-    type=click.IntRange(0, 65535),
-    default=8900,
-    show_default=True,
-    help=Text("0: any that is free.", "端口；0 表示任选空闲端口。"),
-)
-@option(
-    "--host",
-    default="127.0.0.1",
-    show_default=True,
-    help=Text("Address to listen on, for a training room.", "监听地址，供培训室访问。"),
-)
+@option("--port", type=click.IntRange(0, 65535), default=8900, show_default=True, help=_("0: any that is free."))
+@option("--host", default="127.0.0.1", show_default=True, help=_("Address to listen on, for a training room."))
 @lab_options("lang", "json")
 def command(options: Options, port: int, host: str) -> None:
     """Serve the web console until interrupted."""
@@ -50,16 +37,12 @@ def command(options: Options, port: int, host: str) -> None:
             listener.bind((host, port))
         except OSError as error:
             raise MachineNotReady(
-                Text("The console cannot use {}:{}", "无法监听 {}:{}").format(host, port),
-                where=str(error),
-                todo=Text("Use --port", "请用 --port 换一个端口"),
+                _("The console cannot use {}:{}").format(host, port), where=str(error), todo=_("Use --port")
             ) from None
         base = f"http://{f'[{host}]' if ':' in host else host}:{listener.getsockname()[1]}/?"
         base += "lang=zh&" if options.language == "zh" else ""
         addresses = {"console": f"{base}token={tokens.viewer}", "instructor": f"{base}token={tokens.instructor}"}
-        options.show(
-            addresses, Text("screen      {}\ninstructor  {}", "大屏    {}\n教员台  {}").format(*addresses.values())
-        )
+        options.show(addresses, _("screen      {}\ninstructor  {}").format(*addresses.values()))
         names = ["*"] if host in ("0.0.0.0", "::") else [host.strip("[]"), "localhost", "127.0.0.1"]
         server = uvicorn.Server(uvicorn.Config(make_app(view, tokens, names), log_level="warning"))
         server.run(sockets=[listener])

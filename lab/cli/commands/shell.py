@@ -11,7 +11,7 @@ import click
 
 from lab.cli.options import Options, lab_options
 from lab.core.errors import LabNotRunning
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.provision import Lab
 from lab.training.drills.shells import HISTORY
 from lab.training.drills.state import DrillState
@@ -26,10 +26,7 @@ LOG_AND_EXEC = '{ printf "#%(%s)T\\n%s" -1 "$0" >>"$HISTFILE"; } 2>/dev/null; ex
 # Options after the server's name belong to the remote command, as in `df -h`.
 @click.command(
     context_settings={"ignore_unknown_options": True, "help_option_names": ["--help"]},
-    help=Text(
-        "Open a shell on a server, as root, or run one command there.",
-        "以 root 身份登录一台服务器，或在上面执行一条命令。",
-    ),
+    help=_("Open a shell on a server, as root, or run one command there."),
     epilog="\b\nExample:\n  lab shell dbserver-a\n  lab shell appserver-1 journalctl -n 50",
 )
 @click.argument("host")
@@ -39,10 +36,7 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
     """Run a shell or a command on a server, and return its exit status."""
     container = Lab(options.stored_settings()).container(host)
     if container.status != "running":
-        raise LabNotRunning(
-            Text(f"{host} does not answer", f"{host} 没有应答"),
-            todo=Text("Check that it is switched on", "请确认它是否开机"),
-        )
+        raise LabNotRunning(_("{} does not answer").format(host), todo=_("Check that it is switched on"))
     if (drill_state := DrillState.of(options.stored_settings())).under_way():
         (drill_state.shells / host).mkdir(parents=True, exist_ok=True)
     terminal = ["-t"] if sys.stdin.isatty() else []

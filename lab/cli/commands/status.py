@@ -15,7 +15,7 @@ from lab.cli.options import Options, lab_options
 from lab.core.errors import LabNotRunning
 from lab.core.problems import Severity, problem_lines
 from lab.core.terms import term
-from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, labelled, local
+from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, _, labelled, local
 from lab.core.topology import Topology
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.status import EmergencyStatus, LabStatus, emergency_status
@@ -26,18 +26,13 @@ from lab.training.drills.state import DrillState
 
 
 @click.command(
-    help=Text(
+    help=_(
         "Show every server's state, the active node, the disk array, and the age of the emergency server's copy.\n\n"
-        "Exit status: 0 healthy, 1 something is unhealthy, 2 the lab is not up.",
-        "显示各服务器的状态、主节点、磁盘阵列，以及应急服务器拷贝的时间。\n\n退出码：0 正常，1 有异常，2 环境未启动。",
+        "Exit status: 0 healthy, 1 something is unhealthy, 2 the lab is not up."
     ),
     epilog="\b\nExample:\n  lab status --json",
 )
-@option(
-    "--metrics",
-    is_flag=True,
-    help=Text("Print metrics in Prometheus' text format.", "以 Prometheus 文本格式输出监控指标。"),
-)
+@option("--metrics", is_flag=True, help=_("Print metrics in Prometheus' text format."))
 @lab_options("lang", "json")
 def command(options: Options, metrics: bool) -> int:
     """Print the replica's status. Return 1 if it is unhealthy."""
@@ -48,10 +43,7 @@ def command(options: Options, metrics: bool) -> int:
         return show_status_lights(options)
     status = check_replica(lab)
     if not status.up:
-        raise LabNotRunning(
-            Text(f"Lab {status.lab!r} is not up", f"环境 {status.lab!r} 没有启动"),
-            todo=Text("Run `lab up`", "请运行 `lab up`"),
-        )
+        raise LabNotRunning(_("Lab {!r} is not up").format(status.lab), todo=_("Run `lab up`"))
     emergency = emergency_status(lab.topology, verify=not metrics)  # too heavy for every scrape
     status = replace(status, checked=(*status.checked, *(emergency.problems if emergency else ())))
     unchecked = [problem for problem in dict.fromkeys(status.checked) if problem.severity is Severity.NOT_CHECKED]
@@ -70,7 +62,7 @@ def command(options: Options, metrics: bool) -> int:
     else:
         Console(markup=False).print(_table(status, emergency, lab.topology))
         echo(NEWLINE.join(labelled(*line) for line in _summary(status, emergency, lab.topology).items()))
-        for label, problems in ((term("not checked"), unchecked), (Text("not healthy", "异常"), status.problems)):
+        for label, problems in ((term("not checked"), unchecked), (_("not healthy"), status.problems)):
             for line in problem_lines(problems):
                 echo(labelled(label, line))
     return 1 if status.problems else 0
@@ -107,14 +99,14 @@ def pages(topology: Topology) -> dict[str, str]:
 def _table(status: LabStatus, emergency: EmergencyStatus | None, topology: Topology) -> Table:
     in_use = emergency is not None and emergency.in_use
     table = Table(box=SIMPLE_HEAD, padding=(0, 1), pad_edge=False)
-    for title in (Text("server", "服务器"), Text("address", "地址"), Text("state", "状态"), Text("serves", "服务对象")):
+    for title in (_("server"), _("address"), _("state"), _("serves")):
         table.add_column(local(title), no_wrap=True)
     if status.problems:
-        table.add_column(local(Text("problems", "问题")))
+        table.add_column(local(_("problems")))
     for host in status.hosts:
         definition = topology.host(host.name)
         address = next(iter(definition.addresses.values()))
-        state = Text("cold spare", "冷备") if host.cold and host.as_expected else term(host.state)
+        state = _("cold spare") if host.cold and host.as_expected else term(host.state)
         serves = definition.vars.get("serves", "") if definition.server_class != "emergency" or in_use else ""
         host_problems = SEMICOLON.join(problem.text for problem in status.problems if problem.host == host.name)
         problems = [host_problems] if status.problems else []
@@ -123,20 +115,20 @@ def _table(status: LabStatus, emergency: EmergencyStatus | None, topology: Topol
 
 
 def _summary(status: LabStatus, emergency: EmergencyStatus | None, topology: Topology) -> dict[Text, str]:
-    none = Text("none", "无")
+    none = _("none")
     return {
-        Text("desk pages", "各窗口页面"): ", ".join(f"{url} ({name})" for name, url in pages(topology).items()),
-        Text("database", "数据库"): f"{topology.service_addresses['db_vip']}:1521/XEPDB1",
-        Text("engine", "数据库引擎"): status.engine,
-        Text("active", "主节点"): status.active or none,
-        Text("application servers that commit", "可正常办理业务的应用服务器"): ", ".join(status.serving) or none,
-        Text("disk array", "磁盘阵列"): _array(status.array),
-        Text("emergency server", "门诊应急服务器"): _emergency(emergency),
+        _("desk pages"): ", ".join(f"{url} ({name})" for name, url in pages(topology).items()),
+        _("database"): f"{topology.service_addresses['db_vip']}:1521/XEPDB1",
+        _("engine"): status.engine,
+        _("active"): status.active or none,
+        _("application servers that commit"): ", ".join(status.serving) or none,
+        _("disk array"): _array(status.array),
+        _("emergency server"): _emergency(emergency),
     }
 
 
 def _array(array: ArrayStatus) -> Text:
-    disks = COMMA.join(Text("disk {} {}", "{} 号盘{}").format(disk.slot + 1, _disk(disk)) for disk in array.disks)
+    disks = COMMA.join(_("disk {} {}").format(disk.slot + 1, _disk(disk)) for disk in array.disks)
     head = SEMICOLON.join(filter(None, (term(array.health), _states(array.controllers), disks)))
     paths = [labelled(server, _states(states)) for server, states in (array.paths or {}).items()]
     return (NEWLINE + "  ").join([head, *paths, *array.concerns])
@@ -149,14 +141,14 @@ def _states(parts: dict[str, str]) -> Text:
 def _disk(disk: ArrayDisk) -> Text:
     if disk.rebuilt is None:
         return term(disk.state) + (f" ({disk.why})" if disk.why else "")
-    remaining = [] if disk.left_s is None else [Text("{:.0f} s left", "还需 {:.0f} 秒").format(disk.left_s)]
+    remaining = [] if disk.left_s is None else [_("{:.0f} s left").format(disk.left_s)]
     return COMMA.join([term("rebuilding"), f"{disk.rebuilt:g} %", *remaining])
 
 
 def _emergency(emergency: EmergencyStatus | None) -> Text:
     if emergency is None:
-        return Text("no answer", "没有应答")
-    use = [Text("in use", "正在使用")] if emergency.in_use else []
+        return _("no answer")
+    use = [_("in use")] if emergency.in_use else []
     if emergency.age_s is None:
-        return Text("there is no verified copy", "尚无校验合格的数据库拷贝")
+        return _("there is no verified copy")
     return SEMICOLON.join([*use, STALE_MESSAGE.format(emergency.age_s / 3600)])

@@ -6,15 +6,12 @@ import click
 
 from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.provision import Lab
 
 
 @click.command(
-    help=Text(
-        "Build and start the replica, or repair one that is half built or partly down.",
-        "构建并启动副本，或修复未建完、部分停机的副本。",
-    ),
+    help=_("Build and start the replica, or repair one that is half built or partly down."),
     epilog="\b\nExample:\n  lab up --lab training --size tiny",
 )
 @lab_options("new", "json")
@@ -26,7 +23,7 @@ def command(options: Options) -> None:
     warnings = lab.topology.warnings
     options.show(
         {"lab": lab.settings.name, "started": report.started, "seconds": report.seconds, "warnings": warnings},
-        Text(
-            "lab {}: up, {} servers started in {:.1f} s", "环境 {}：已就绪，启动了 {} 台服务器，用时 {:.1f} 秒"
-        ).format(lab.settings.name, len(report.started), sum(report.seconds.values())),
+        _("lab {}: up, {} servers started in {:.1f} s").format(
+            lab.settings.name, len(report.started), sum(report.seconds.values())
+        ),
     )

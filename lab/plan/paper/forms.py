@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from lab.core.errors import BadInput
+from lab.core.text import _
 from lab.plan.clause import Text
 
 MAX_HOURS = 72
@@ -49,15 +50,8 @@ Forms = Mapping[str, Sequence[PaperForm]]  # department -> what it fills in
 def serial_numbers(form: PaperForm, department: str, hours: int, first: int = 1, *, forms: Forms) -> list[str]:
     """Return unique serial numbers for enough forms to last `hours`. Raises BadInput for values out of range."""
     if not 1 <= hours <= MAX_HOURS or first < 1:
-        message = Text("A pack cannot be for {} hours from number {}", "无法生成 {} 小时、从 {} 号起的手工单").format(
-            hours, first
-        )
-        raise BadInput(
-            message,
-            todo=Text("Use 1 to {} hours, from number 1 or later", "小时数须为 1 至 {}，起始号至少为 1").format(
-                MAX_HOURS
-            ),
-        )
+        message = _("A pack cannot be for {} hours from number {}").format(hours, first)
+        raise BadInput(message, todo=_("Use 1 to {} hours, from number 1 or later").format(MAX_HOURS))
     department_number = list(forms).index(department) + 1
     return [
         f"{form.prefix}{department_number:02d}{number:06d}" for number in range(first, first + form.per_hour * hours)

@@ -18,7 +18,7 @@ from reportlab.pdfgen.canvas import Canvas
 from lab.core.errors import BadInput
 from lab.core.fonts import register_font
 from lab.core.plugins import Plugin, load_plugin
-from lab.core.text import local
+from lab.core.text import _, local
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Kind, Language, Text
 from lab.plan.letterhead import hospital_name
@@ -30,10 +30,7 @@ FIELDS_PER_ROW = 3  # fields of a form with a grid
 LINE, BOTTOM = 7 * mm, 15 * mm  # of a role card
 SUBJECT = re.compile(rb"/Subject \(([^)]*)\)")
 RANGE = re.compile(r"([A-Z]\d\d)(\d+)-[A-Z]\d\d(\d+)")
-ROLE_CARD, STEPS = (
-    Text("Role card", "岗位卡"),
-    Text("Desktop emergency system (3.3.1, 4.2)", "桌面应急系统启用后（3.3.1、4.2）"),
-)
+ROLE_CARD, STEPS = (_("Role card"), _("Desktop emergency system (3.3.1, 4.2)"))
 
 
 @dataclass(frozen=True)
@@ -47,8 +44,8 @@ class PaperPlugin(Plugin):
 def duties(catalogue: Catalogue, department: str, forms: Forms) -> list[Clause]:
     """Return a department's steps and duties under the desktop emergency system, in order. Raises BadInput."""
     if department not in forms:
-        todo = Text("Use one of {}", "可选：{}").format(", ".join(forms))
-        raise BadInput(Text("No paper pack for {!r}", "没有 {!r} 的手工单").format(department), todo=todo)
+        todo = _("Use one of {}").format(", ".join(forms))
+        raise BadInput(_("No paper pack for {!r}").format(department), todo=todo)
     roles = {department, load_plugin(PaperPlugin).shared_role.get(department, department)}
     kinds = (Kind.STEP, Kind.DUTY)
     clauses = [clause for name in PROCEDURES for clause in catalogue.procedure(name).clauses]
@@ -120,13 +117,13 @@ def _draw_heading(canvas: Canvas, face: str, catalogue: Catalogue, department: s
     canvas.drawString(20 * mm, 265 * mm, f"{ROLE_CARD.in_(language)}: {catalogue.roles[department].in_(language)}")
     canvas.setFont(face, 13)
     canvas.drawString(20 * mm, 255 * mm, STEPS.in_(language))
-    edition = Text("plan {}, page {}", "预案 {}，第 {} 页").format(catalogue.hash[:8], canvas.getPageNumber())
+    edition = _("plan {}, page {}").format(catalogue.hash[:8], canvas.getPageNumber())
     canvas.drawRightString(190 * mm, 255 * mm, edition.in_(language))
     return 240 * mm
 
 
 def _draw_forms(canvas: Canvas, face: str, form: PaperForm, serials: Sequence[str], language: Language) -> None:
-    hospital = hospital_name() or (Text("__________ Hospital", "__________医院") if form.grid else "")
+    hospital = hospital_name() or (_("__________ Hospital") if form.grid else "")
     title, height = local(hospital + " " + form.title, language).strip(), HEIGHT / form.per_page
     for position, number in enumerate(serials):
         slot = position % form.per_page

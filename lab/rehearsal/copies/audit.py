@@ -11,7 +11,7 @@ from functools import partial
 import oracledb
 
 from lab.core.errors import LabError, TimedOut
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.emergency.opened_copy import connect_to_copy
 from lab.rehearsal.final_reads import connect
@@ -31,7 +31,7 @@ class UnreadableCopy(LabError):
     @classmethod
     def because(cls, output: str) -> UnreadableCopy:
         """Keep only the error codes of a program's output, which may quote rows."""
-        return cls(", ".join(dict.fromkeys(ERROR_CODE.findall(output))) or Text("no error code", "没有错误码"))
+        return cls(", ".join(dict.fromkeys(ERROR_CODE.findall(output))) or _("no error code"))
 
 
 def read_copy(connector: Callable[[], oracledb.Connection], like: Contents) -> Contents:
@@ -48,7 +48,7 @@ def _read(connector: Callable[[], oracledb.Connection], like: Contents | None, t
             connection.call_timeout = int(TIMEOUT_S * 1000)
             return read_contents(connection, like)
 
-    return wait_until(read, timeout, Text("the data to compare", "读取待比对的数据"), interval=1)
+    return wait_until(read, timeout, _("the data to compare"), interval=1)
 
 
 @dataclass

@@ -13,7 +13,7 @@ import oracledb
 import yaml
 
 from lab.core.settings import ANSIBLE
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.copies.audit import TIMEOUT_S, CopyAudit, UnreadableCopy, read_copy
 from lab.rehearsal.final_reads import Rows, connect_as_system
@@ -84,9 +84,9 @@ class BackupAudit:
             f"{DATA_PUMP_DIR}/{SCRATCH}",
             f"{self._role_variables['path']}/{self._role_variables['dumpfile']}",
         )
-        node = str(wait_until(lab.active, TIMEOUT_S, Text("one node to have the database open", "某个节点打开数据库")))
+        node = str(wait_until(lab.active, TIMEOUT_S, _("one node to have the database open")))
         if lab.exec(self._host, ["test", "-f", path], check=False).status:
-            raise UnreadableCopy(Text("the file is missing", "文件不存在"))
+            raise UnreadableCopy(_("the file is missing"))
         encrypted = engine(lab.settings.engine).can.encrypts_dumps
         secret = f'encryption_password="{lab.secrets["dump_password"]}"\n' if encrypted else "# not encrypted\n"
         install = ["install", "-m", "600", "-o", self._role_variables["user"]]
@@ -104,7 +104,7 @@ class BackupAudit:
     @contextmanager
     def _account(self, schema: str) -> Iterator[str]:
         """Create an empty schema, yield its password, and drop it."""
-        password, dropped = f"P{secrets.token_hex(12)}", Text("{} to be dropped", "删除 {}").format(schema)
+        password, dropped = f"P{secrets.token_hex(12)}", _("{} to be dropped").format(schema)
         with connect_as_system(self.audit.lab) as connection, connection.cursor() as cursor:
 
             def drop() -> bool:

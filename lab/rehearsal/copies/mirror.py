@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from lab.core.errors import TimedOut
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.copies.audit import UnreadableCopy
 from lab.replica.comparison import CopyComparison
@@ -54,7 +54,7 @@ def compare_blocks(first: Path, second: Path, timeout: float = TIMEOUT_S) -> tup
         chunks = sorted({*_data_chunks(original.fileno()), *_data_chunks(mirror.fileno())})
         blocks = [block for chunk in chunks if differs(chunk, CHUNK) for block in range(chunk, chunk + CHUNK, BLOCK)]
         with suppress(TimedOut):
-            wait_until(settled, timeout, Text("the disks to be equal", "两块磁盘一致"))
+            wait_until(settled, timeout, _("the disks to be equal"))
     return len(chunks) * CHUNK // BLOCK, len(blocks)
 
 

@@ -10,7 +10,7 @@ from typing import Any, Self
 import oracledb
 
 from lab.core.errors import LabError, StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.context import RunContext, Step, Steps
 from lab.rehearsal.emergency.opened_copy import OpenedCopy, copy_address, inspect_copy
@@ -42,7 +42,7 @@ def wait_for_database(lab: Lab) -> None:
             clear_cluster_failures(lab)  # a node that could not open the database tries again
             return False
 
-    wait_until(answers, START_SECONDS, Text("the main database to answer", "主数据库应答"), interval=1)
+    wait_until(answers, START_SECONDS, _("the main database to answer"), interval=1)
 
 
 @dataclass
@@ -75,8 +75,8 @@ class EmergencyDay:
             "synchronise_patience": str(SYNC_TIMEOUT_S),
         }
         self.server.discard_activation()
-        if failed := self.server.run_nightly_copy(Text("the last one", "昨夜"))["failed"]:
-            raise StepFailed(Text("Last night's copy failed", "昨夜的拷贝失败"), where=failed)
+        if failed := self.server.run_nightly_copy(_("the last one"))["failed"]:
+            raise StepFailed(_("Last night's copy failed"), where=failed)
         context.wait_for_service()  # business that the copy does not have
         self._prepare()
         context.reads += [self._read, self._compare_merged]
@@ -90,10 +90,7 @@ class EmergencyDay:
     def play(self, otherwise: Mapping[str, Step] = {}) -> str:
         """Run procedure 3.2.1. `otherwise` overrides entries of `steps()`."""
         self.context.play(PROCEDURE, {**self.steps(), **otherwise})
-        return Text(
-            "the emergency server served until its day was merged into the main database",
-            "业务由应急服务器承担，直至数据回并到主数据库",
-        )
+        return _("the emergency server served until its day was merged into the main database")
 
     def steps(self) -> Steps:
         """Return the staff's simulated actions, by clause id."""
@@ -133,10 +130,7 @@ class EmergencyDay:
         record, status, silence = self.context.record, self.server.status(), round(self.context.outage_seconds(), 1)
         run_data = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
         record.mark("decision", record.now(), name=EMERGENCY_DECISION, **run_data)
-        return Text(
-            "no client has had an answer for {} s; the copy is {:.0f} s old",
-            "各窗口已 {} 秒没有得到应答；拷贝落后 {:.0f} 秒",
-        ).format(silence, status["age_s"])
+        return _("no client has had an answer for {} s; the copy is {:.0f} s old").format(silence, status["age_s"])
 
     def _look_at_opened(self) -> None:
         """Record the activated copy's contents before clients use it."""
@@ -151,7 +145,7 @@ class EmergencyDay:
         """Run the site's usual workload on the activated copy."""
         self._look_at_opened()
         self._start_clients()
-        return Text("the clients work with the copy", "客户端已改用拷贝")
+        return _("the clients work with the copy")
 
     def _start_clients(self) -> None:
         """Start clients on the emergency server, and wait until all are served."""
@@ -179,7 +173,7 @@ class EmergencyDay:
         wait_for_database(self.context.lab)
         self.stop_clients()
         self.main_rows = rows_before_merge(self.context.states.current_rows())
-        return Text("the database servers are repaired and the database answers", "数据库服务器已修复，数据库有应答")
+        return _("the database servers are repaired and the database answers")
 
     def _merge_again(self) -> None:
         """Repeat the merge, which must add nothing, and record its result and the activation's details."""

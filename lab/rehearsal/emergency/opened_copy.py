@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import oracledb
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.images.engines.registry import engine
 from lab.replica.provision import Lab
 from lab.services.emergency.tables import business_tables
@@ -38,9 +38,7 @@ def inspect_copy(lab: Lab, schema: str) -> OpenedCopy:
         try:
             return _inspect(connection)
         except oracledb.Error as error:
-            raise StepFailed(
-                Text("The emergency server's copy cannot be read", "无法读取应急服务器的拷贝"), where=str(error)
-            ) from None
+            raise StepFailed(_("The emergency server's copy cannot be read"), where=str(error)) from None
 
 
 def copy_address(lab: Lab, network: str = "lan") -> str:
@@ -55,9 +53,7 @@ def connect_to_copy(lab: Lab, schema: str) -> oracledb.Connection:
     try:
         return oracledb.connect(user=schema, password=password, dsn=dsn, tcp_connect_timeout=3)
     except oracledb.Error as error:
-        raise StepFailed(
-            Text("The emergency server's copy cannot be read", "无法读取应急服务器的拷贝"), where=f"{dsn}: {error}"
-        ) from None
+        raise StepFailed(_("The emergency server's copy cannot be read"), where=f"{dsn}: {error}") from None
 
 
 def _inspect(connection: oracledb.Connection) -> OpenedCopy:

@@ -11,7 +11,7 @@ from typing import Any, Protocol
 import httpx
 
 from lab.core.errors import LabError, StepFailed
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.core.wait import wait_until
 from lab.rehearsal.copies.audit import CopyAudit
 from lab.replica.docker.servers import COPIES
@@ -81,12 +81,8 @@ class EmergencyServer:
         """Run `lab-emergency` and return its JSON output. Raises StepFailed if the exit status is not `allowed`."""
         result = self.lab.exec(self.name, ["lab-emergency", *args], timeout=timeout, check=False, stdin=stdin)
         if result.status not in allowed:
-            message = (
-                result.stderr.strip().splitlines() or [Text("exit status {}", "退出码 {}").format(result.status)]
-            )[-1]
-            raise StepFailed(
-                Text("lab-emergency {} failed", "lab-emergency {} 执行失败").format(args[0]), where=message
-            )
+            message = (result.stderr.strip().splitlines() or [_("exit status {}").format(result.status)])[-1]
+            raise StepFailed(_("lab-emergency {} failed").format(args[0]), where=message)
         answer: Values = json.loads(result.stdout.splitlines()[-1])
         return answer
 
@@ -132,16 +128,14 @@ class EmergencyServer:
             alarm = self.status()["alarm"]
             return bool(alarm and alarm["stage"] == stage)
 
-        wait_until(
-            alarmed, COPY_DUE_S + 60, Text(f"an alarm about the stage {stage}", f"{stage} 阶段的告警"), interval=1
-        )
+        wait_until(alarmed, COPY_DUE_S + 60, _("an alarm about the stage {}").format(stage), interval=1)
 
     def wait_for_nightly_copy(self, begun_before: str) -> None:
         """Wait until a nightly copy begins after the one that began at `begun_before`. Raises TimedOut."""
         wait_until(
             lambda: self.began() != begun_before,
             COPY_START_S + 60,
-            Text("the timer to start a nightly copy", "定时器启动夜间拷贝"),
+            _("the timer to start a nightly copy"),
             interval=0.5,
         )
 
@@ -157,12 +151,7 @@ class EmergencyServer:
         opening = self.status()["opening"]
         if opening is None or opening["merged"]:
             return False
-        self.record.say(
-            Text(
-                "closing an emergency system that an interrupted rehearsal left open",
-                "正在关闭上次演练中断后仍开着的应急系统",
-            )
-        )
+        self.record.say(_("closing an emergency system that an interrupted rehearsal left open"))
         self.lab.exec(self.name, ["systemctl", "stop", *PROGRAMS])
         forgotten = ("copies.json", "opening.json", "application.env")  # the copy no longer matches its checksums
         self.lab.exec(self.name, ["rm", "-f", *(f"{COPIES}/{name}" for name in forgotten)])
@@ -172,9 +161,7 @@ class EmergencyServer:
     def start_programs(self) -> None:
         """Start the activated system's application and wait until it answers. Raises TimedOut."""
         self.lab.exec(self.name, ["systemctl", "start", *PROGRAMS], timeout=60)
-        wait_until(
-            self.answers, 60, Text("the emergency system's application to answer", "应急系统的应用应答"), interval=0.5
-        )
+        wait_until(self.answers, 60, _("the emergency system's application to answer"), interval=0.5)
 
     def answers(self) -> bool:
         """Return whether the application's test transaction succeeds."""
@@ -208,7 +195,7 @@ class EmergencyServer:
     def run_nightly_copy(self, name: str) -> Values:
         """Run the nightly copy's unit now; record and return its result, whose `failed` is empty on success."""
         before, begin = self.before_night(), self.record.now()
-        self.record.say(Text("nightly copy: {}", "夜间拷贝：{}").format(name))
+        self.record.say(_("nightly copy: {}").format(name))
         # One blocking call: on a small machine, polling would slow the copy down.
         self.lab.exec(self.name, ["systemctl", "start", UNIT], timeout=self.timeout, check=False)
         return self.ended(name, before, begin)
@@ -216,7 +203,7 @@ class EmergencyServer:
     def run_direct_copy(self, name: str) -> Values:
         """Run a nightly copy that exports directly onto this server; record and return its result."""
         before, begin = self.before_night(), self.record.now()
-        self.record.say(Text("nightly copy: {}", "夜间拷贝：{}").format(name))
+        self.record.say(_("nightly copy: {}").format(name))
         self.lab.exec(self.name, ["lab-emergency", "nightly", "--way", "straight"], timeout=self.timeout, check=False)
         return self.ended(name, before, begin)
 
@@ -238,7 +225,7 @@ class EmergencyServer:
             result = self.lab.exec(self.name, ["systemctl", "is-active", UNIT], check=False)
             return result.stdout.strip() not in ("activating", "active", "deactivating")
 
-        wait_until(inactive, self.timeout, Text("the nightly copy to finish", "夜间拷贝完成"), interval=0.3)
+        wait_until(inactive, self.timeout, _("the nightly copy to finish"), interval=0.3)
 
     def _read(self, name: str) -> str:
         return self.lab.exec(self.name, ["cat", f"{COPIES}/{name}"]).stdout

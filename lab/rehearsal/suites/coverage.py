@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from lab.core.settings import selected_site
-from lab.core.text import Language, Text, local
+from lab.core.text import Language, _, local
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Clause, Kind
 from lab.plan.procedure import Procedure
@@ -87,24 +87,14 @@ def coverage_lines(coverage: Sequence[Coverage], language: Language) -> list[str
     plan = [item for item in coverage if not item.clause.struck]
     covered = sum(item.covered for item in plan)
     lines = [
-        Text("open     {:26} {:28} {}", "未覆盖   {:26} {}  {}").format(
-            item.clause.id, _missing_parts(item), item.clause.text
-        )
+        _("open     {:26} {:28} {}").format(item.clause.id, _missing_parts(item), item.clause.text)
         for item in plan
         if not item.covered
     ]
+    lines += [_("covered  ") + f"{item.clause.id:26} {', '.join(item.checked_by)}" for item in plan if item.covered]
+    lines += [_("struck   ") + f"{item.clause.id:26} {item.clause.struck}" for item in coverage if item.clause.struck]
     lines += [
-        Text("covered  ", "已覆盖   ") + f"{item.clause.id:26} {', '.join(item.checked_by)}"
-        for item in plan
-        if item.covered
-    ]
-    lines += [
-        Text("struck   ", "已删去   ") + f"{item.clause.id:26} {item.clause.struck}"
-        for item in coverage
-        if item.clause.struck
-    ]
-    lines += [
-        Text("{} of {} clauses performed and checked ({} %)", "{1} 项条款中 {0} 项已执行并检查（{2}%）").format(
+        _("{} of {} clauses performed and checked ({} %)").format(
             covered, len(plan), 100 * covered // max(len(plan), 1)
         )
     ]
@@ -112,5 +102,5 @@ def coverage_lines(coverage: Sequence[Coverage], language: Language) -> list[str
 
 
 def _missing_parts(item: Coverage) -> str:
-    parts = {Text("not performed", "未执行"): item.performed_by, Text("not checked", "未检查"): item.checked_by}
-    return Text(" and ", "、").join(name for name, have in parts.items() if not have)
+    parts = {_("not performed"): item.performed_by, _("not checked"): item.checked_by}
+    return _(" and ", context="enumeration").join(name for name, have in parts.items() if not have)

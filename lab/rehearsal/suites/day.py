@@ -10,7 +10,7 @@ from typing import cast
 import pytest
 
 from lab.core.errors import BadInput, LabError
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.plan.catalogue import read_catalogue
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.runner import RunResult, rehearse_in
@@ -60,10 +60,7 @@ class Suite:
         for item in items:
             try:
                 if "hospital" not in item.fixturenames:
-                    raise BadInput(
-                        Text("A rehearsal needs the hospital", "演练需要用到 hospital"),
-                        todo=Text("Add the argument `hospital`", "请加上参数 `hospital`"),
-                    )
+                    raise BadInput(_("A rehearsal needs the hospital"), todo=_("Add the argument `hospital`"))
                 rehearsal = rehearsal_of(item, plan, site)
             except BadInput as error:
                 raise BadInput(error.what, where=item.nodeid, todo=error.todo) from None
@@ -100,20 +97,14 @@ class Suite:
                 self._open()
             elif self._needs_reset:
                 self._workload.close()
-                self.say(
-                    Text(
-                        "resetting the replica, since the last rehearsal did not pass", "上一项演练未通过，正在重置副本"
-                    )
-                )
+                self.say(_("resetting the replica, since the last rehearsal did not pass"))
                 self.lab.reset(self.say)
         except LabError as error:
             self.error = error
             pytest.exit(error.line(), error.exit_status)
         rehearsal, self._needs_reset = self.rehearsals[item], False
         self.say(
-            Text("rehearsal {} of {}: {}", "演练 {}/{}：{}").format(
-                self.planned.index(rehearsal) + 1, len(self.planned), rehearsal.name
-            )
+            _("rehearsal {} of {}: {}").format(self.planned.index(rehearsal) + 1, len(self.planned), rehearsal.name)
         )
         return Hospital(self.lab)
 

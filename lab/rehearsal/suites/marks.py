@@ -12,7 +12,7 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.catalogue import Catalogue
 from lab.plan.clause import Kind
 from lab.plan.limits import Limits
@@ -66,10 +66,7 @@ class Rehearsal(Scenario):
         servers = {"active": "active", "passive": "passive", "server": self.target}
         parameters = inspect.signature(self.function).parameters
         if fixtures := parameters.keys() - arguments.keys() - servers.keys():
-            raise BadInput(
-                Text("Only pytest can supply {}", "只有 pytest 能提供 {}").format(", ".join(sorted(fixtures))),
-                where=self.test,
-            )
+            raise BadInput(_("Only pytest can supply {}").format(", ".join(sorted(fixtures))), where=self.test)
         self.function(
             **{name: arguments[name] if name in arguments else hospital.server(servers[name]) for name in parameters}
         )
@@ -90,10 +87,8 @@ def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsa
     options = {"rto_s" if name == "rto" else name: value for mark in marks for name, value in mark.kwargs.items()}
     if unknown := options.keys() - {*OPTIONS, *Limits().as_dict().keys() - {"servers"}}:  # no group is left out
         raise BadInput(
-            Text("Unknown option {!r}", "没有选项 {!r}").format(min(unknown)),
-            todo=Text("Use {}, or a limit of lab/plan/limits.py", "可选：{}，或 lab/plan/limits.py 中的限值").format(
-                ", ".join(OPTIONS)
-            ),
+            _("Unknown option {!r}").format(min(unknown)),
+            todo=_("Use {}, or a limit of lab/plan/limits.py").format(", ".join(OPTIONS)),
         )
     claimed = [plan.clause(clause) for mark in marks for text in mark.args for clause in _clause_ids(text, plan)]
     by_file = {f"test_{re.sub('[.-]', '_', name)}": name for name in plan.procedures}.get(item.path.stem)
@@ -103,8 +98,7 @@ def rehearsal_of(item: pytest.Function, plan: Catalogue, site: Site) -> Rehearsa
     needs = set(options.pop("needs", "").split())
     if unknown := needs - set(FEATURES):
         raise BadInput(
-            Text("A hospital cannot have {!r}", "医院没有 {!r} 这项特性").format(min(unknown)),
-            todo=Text("Use {}", "可选：{}").format(", ".join(FEATURES)),
+            _("A hospital cannot have {!r}").format(min(unknown)), todo=_("Use {}").format(", ".join(FEATURES))
         )
     daily = options.pop("daily", SUITES not in item.path.parents)
     procedure, possible = (

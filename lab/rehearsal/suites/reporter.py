@@ -12,7 +12,7 @@ import pytest
 
 from lab.core.settings import runs_root
 from lab.core.terms import term
-from lab.core.text import Text
+from lab.core.text import _
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.day import Suite
 from lab.rehearsal.suites.session import DURATIONS
@@ -52,23 +52,18 @@ class Reporter:
                 lines = report.longreprtext.splitlines()
                 reason = next((line[1:].strip() for line in lines if line.startswith("E ")), "".join(lines[-1:]))
                 self._errors.append(
-                    Text("{}: {} in its {}: {}", "{0}：{2} 阶段{1}：{3}").format(
-                        report.nodeid, term(report.outcome), report.when, reason
-                    )
+                    _("{}: {} in its {}: {}").format(report.nodeid, term(report.outcome), report.when, reason)
                 )
         elif not self._quiet:
             first = (
-                Text("repeated; the first attempt: {}", "已重做；第一次：{}").format(term(attempts[0].verdict.verdict))
-                if attempts[1:]
-                else ""
+                _("repeated; the first attempt: {}").format(term(attempts[0].verdict.verdict)) if attempts[1:] else ""
             )
             with self._terminal():
                 self._table = self._table or GrowingTable(
                     [(rehearsal.procedure, rehearsal.label) for rehearsal in self._day.planned]
                 )
                 self._table.add(
-                    attempts[-1].verdict,
-                    Text("will be repeated", "将重做") if str(report.outcome) == "rerun" else first,
+                    attempts[-1].verdict, _("will be repeated") if str(report.outcome) == "rerun" else first
                 )
 
     def summary(self) -> Iterator[str]:
@@ -76,23 +71,16 @@ class Reporter:
         results, seconds = self.done, time.monotonic() - self._begin
         failed = [run for run in results if run.verdict.verdict is not Outcome.PASS]
         missing = (
-            Text(", {} not rehearsed", "，{} 项未演练").format(remaining)
-            if (remaining := len(self._day.planned) - len(results))
-            else ""
+            _(", {} not rehearsed").format(remaining) if (remaining := len(self._day.planned) - len(results)) else ""
         )
         yield from footnotes(run.verdict.figures for run in results)
         yield from self._errors
-        yield Text(
-            "{} of {} passed{}, in {:.0f} min {:.0f} s", "{1} 项中 {0} 项通过{2}，用时 {3:.0f} 分 {4:.0f} 秒"
-        ).format(len(results) - len(failed), len(results), missing, seconds // 60, seconds % 60)
-        yield from (
-            Text("report: {}", "报告：{}").format(run.report) for run in (results if len(results) == 1 else failed)
+        yield _("{} of {} passed{}, in {:.0f} min {:.0f} s").format(
+            len(results) - len(failed), len(results), missing, seconds // 60, seconds % 60
         )
+        yield from (_("report: {}").format(run.report) for run in (results if len(results) == 1 else failed))
         if len(results) > 1:
-            yield Text(
-                "reports: {}/PROCEDURE/TIME/report.html; `lab report --list` lists them",
-                "报告：{}/流程/时间/report.html；可用 `lab report --list` 列出",
-            ).format(runs_root())
+            yield _("reports: {}/PROCEDURE/TIME/report.html; `lab report --list` lists them").format(runs_root())
         if results:
             seal = check_seal(results[-1].path)
             yield from (seal.line(), SEAL_DISCLAIMER) if seal.signer else (seal.line(),)
@@ -103,11 +91,7 @@ class Reporter:
         slowness = sum(run.verdict.figures["lasted_s"] for run in self.done) / so_far if so_far else 0.0
         minutes = (sum(usual.values()) - so_far) * slowness / 60
         with self._terminal():
-            self._say(
-                Text("{} (about {:.0f} min left)", "{}（约剩 {:.0f} 分钟）").format(text, minutes)
-                if minutes > 1
-                else text
-            )
+            self._say(_("{} (about {:.0f} min left)").format(text, minutes) if minutes > 1 else text)
 
     @contextmanager
     def _terminal(self) -> Iterator[None]:

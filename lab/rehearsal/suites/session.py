@@ -13,7 +13,7 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT, LabSettings, selected_site
-from lab.core.text import Text, local
+from lab.core.text import _, local
 from lab.rehearsal.suites.day import Suite
 from lab.rehearsal.suites.marks import SUITES, Rehearsal
 from lab.replica.provision import Lab
@@ -31,21 +31,12 @@ class _StrictCollection:
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         if report.failed:
             why = report.longreprtext.strip().splitlines()[-1].removeprefix("E ").strip()
-            raise pytest.UsageError(
-                local(
-                    Text("The rehearsals cannot be read ({}: {})", "无法读取演练（{}：{}）").format(report.nodeid, why)
-                )
-            )
+            raise pytest.UsageError(local(_("The rehearsals cannot be read ({}: {})").format(report.nodeid, why)))
 
     def pytest_itemcollected(self, item: pytest.Item) -> None:
         if not item.get_closest_marker("rehearses"):
             raise pytest.UsageError(
-                local(
-                    Text(
-                        "This test is not a rehearsal ({}). Mark it with @rehearses()",
-                        "此测试不是演练（{}）。请用 @rehearses() 标记",
-                    ).format(item.nodeid)
-                )
+                local(_("This test is not a rehearsal ({}). Mark it with @rehearses()").format(item.nodeid))
             )
 
     def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -96,8 +87,4 @@ def find_rehearsal(procedure: str, trigger: str | None = None, target: str | Non
     for candidate in collect_rehearsals():
         if candidate.matches([procedure], trigger, target):
             return candidate
-    raise BadInput(
-        Text("No rehearsal matches", "没有符合条件的演练"),
-        where=procedure,
-        todo=Text("`lab rehearse --list --all` names them", "可用 `lab rehearse --list --all` 列出全部"),
-    )
+    raise BadInput(_("No rehearsal matches"), where=procedure, todo=_("`lab rehearse --list --all` names them"))

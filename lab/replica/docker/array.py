@@ -11,7 +11,7 @@ from typing import Any
 from lab.core.errors import LabError, StepFailed
 from lab.core.problems import Code, Problem
 from lab.core.terms import term
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
 from lab.services.array.console import ask_owner, controller_statuses
@@ -145,22 +145,18 @@ def set_rebuild_rate(topology: Topology, bytes_per_s: int) -> None:
 
 def ask_disk(topology: Topology, name: str, request: dict[str, Any]) -> dict[str, Any]:
     """Send a request directly to a disk and return its response. Raises StepFailed."""
-    return _send(
-        [(topology.host(name).addresses["backplane"], PORT)], request, Text("The disk {}", "磁盘 {}").format(name)
-    )
+    return _send([(topology.host(name).addresses["backplane"], PORT)], request, _("The disk {}").format(name))
 
 
 def _send_to_array(topology: Topology, request: dict[str, Any]) -> dict[str, Any]:
-    return _send(_consoles(topology), request, Text("The disk array", "磁盘阵列"))
+    return _send(_consoles(topology), request, _("The disk array"))
 
 
 def _send(addresses: list[Address], request: dict[str, Any], recipient: str) -> dict[str, Any]:
     try:
         return asyncio.run(ask_owner(addresses, request))
     except ArrayError as error:
-        raise StepFailed(
-            Text("{} cannot {}", "{} 无法执行 {}").format(recipient, request["op"]), where=str(error)
-        ) from None
+        raise StepFailed(_("{} cannot {}").format(recipient, request["op"]), where=str(error)) from None
 
 
 def _consoles(topology: Topology) -> list[Address]:
@@ -170,7 +166,7 @@ def _consoles(topology: Topology) -> list[Address]:
 def _paths(topology: Topology, container: str) -> dict[str, str]:
     """Return the state of each of a server's paths to the LUN, keyed `controller over switch`."""
     by_address = {
-        address: Text("{} over {}", "{}（{}）").format(host.name, network)
+        address: _("{} over {}").format(host.name, network)
         for host in topology.group("controllers")
         for network, address in host.addresses.items()
     }

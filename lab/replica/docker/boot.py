@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.execution import run_in_container
 
@@ -30,7 +30,7 @@ def wait_booted(container: str, deadline: float = 60, *, then: str = "") -> None
         result = run_in_container(container, ["sh", "-c", PENDING], check=False, timeout=10)
         return result.stdout or result.stderr
 
-    wait_until(booted, deadline, Text(f"{container} to boot", f"{container} 启动"), interval=0.1, context=pending)
+    wait_until(booted, deadline, _("{} to boot").format(container), interval=0.1, context=pending)
 
 
 def start_services(containers: Iterable[str], database_seconds: float) -> None:

@@ -11,7 +11,7 @@ from docker.models.networks import Network
 
 from lab.core.errors import MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.replica.docker.containers import remove_containers
 from lab.replica.docker.engine import restart_docker
 from lab.replica.docker.labels import CACHE, KIND, NAME, ROOT, lab_filter
@@ -54,12 +54,9 @@ def remove_lab(client: docker.DockerClient, settings: LabSettings, say: Say = pr
         )
     if stuck_networks:
         raise MachineNotReady(
-            Text("The Docker engine wrongly reports the lab's networks as in use", "Docker 误报环境的网络仍在使用"),
+            _("The Docker engine wrongly reports the lab's networks as in use"),
             where=", ".join(stuck_networks),
-            todo=Text(
-                "Restart the engine (moby issue 42119), then run `lab down` again",
-                "请重启 Docker（moby 问题 42119），再运行 `lab down`",
-            ),
+            todo=_("Restart the engine (moby issue 42119), then run `lab down` again"),
         )
     return {"containers": len(containers), "volumes": len(volumes), "networks": len(networks)}
 

@@ -15,7 +15,7 @@ import docker
 from docker.errors import DockerException
 
 from lab.core.errors import MachineNotReady
-from lab.core.text import Say, Text, labelled
+from lab.core.text import Say, _, labelled
 from lab.core.wait import wait_until
 from lab.replica.docker import programs
 
@@ -29,13 +29,8 @@ STOP_SECONDS = 30.0
 # By default, all containers together get the CPU share of one outside process, so busy programs would starve the
 # replica. The kernel's default weights are 1024 (cgroup v1) and 100 (v2).
 CPU_WEIGHTS = {Path("/sys/fs/cgroup/cpu/docker/cpu.shares"): 4_096, Path("/sys/fs/cgroup/docker/cpu.weight"): 400}
-USE_A_VM = Text(
-    "Use Docker Engine on this Linux machine, or the virtual machine: `vagrant up`",
-    "请使用本机（Linux）上的 Docker Engine，或改用虚拟机：`vagrant up`",
-)
-USE_SUDO = Text(
-    "Run it with sudo, or in the virtual machine: `vagrant up`", "请用 sudo 运行，或改用虚拟机：`vagrant up`"
-)
+USE_A_VM = _("Use Docker Engine on this Linux machine, or the virtual machine: `vagrant up`")
+USE_SUDO = _("Run it with sudo, or in the virtual machine: `vagrant up`")
 
 
 def connect(say: Say = print) -> docker.DockerClient:
@@ -49,12 +44,10 @@ def connect(say: Say = print) -> docker.DockerClient:
     if client is None:
         if endpoint != DEFAULT_ENDPOINT or os.geteuid() != 0:
             todo = USE_SUDO if endpoint == DEFAULT_ENDPOINT else USE_A_VM
-            raise MachineNotReady(
-                Text("No Docker engine answers", "Docker 没有应答"), where=labelled(endpoint, reason), todo=todo
-            )
+            raise MachineNotReady(_("No Docker engine answers"), where=labelled(endpoint, reason), todo=todo)
         client = _install_and_start(say)
     if kind := unsupported_kind(client.info(), client.version()):
-        raise MachineNotReady(Text("The lab cannot run on {}", "本环境不能运行在{}上").format(kind), todo=USE_A_VM)
+        raise MachineNotReady(_("The lab cannot run on {}").format(kind), todo=USE_A_VM)
     return client
 
 
@@ -73,13 +66,11 @@ def socket_path() -> str:
     for endpoint in endpoints:
         if not endpoint.startswith("unix://"):
             raise MachineNotReady(
-                Text("The selected Docker engine is not on this machine", "所选的 Docker 不在本机"),
+                _("The selected Docker engine is not on this machine"),
                 where=endpoint,
-                todo=Text(
+                todo=_(
                     "Unset DOCKER_HOST and DOCKER_CONTEXT and run `docker context use default`, or use the virtual "
-                    "machine: `vagrant up`",
-                    "请取消 DOCKER_HOST 和 DOCKER_CONTEXT 并运行 `docker context use default`，"
-                    "或改用虚拟机：`vagrant up`",
+                    "machine: `vagrant up`"
                 ),
             )
     return endpoints[0].removeprefix("unix://")
@@ -89,13 +80,13 @@ def unsupported_kind(info: Mapping[str, Any], version: Mapping[str, Any]) -> str
     """Name the kind of engine if it cannot run a replica, from its `docker info` and `docker version`; else ""."""
     security = str(info.get("SecurityOptions"))
     if "podman" in str(version.get("Components")).lower():
-        return Text("Podman", " Podman ")
+        return _("Podman")
     if "Docker Desktop" in info.get("OperatingSystem", ""):
-        return Text("Docker Desktop", " Docker Desktop ")
+        return _("Docker Desktop")
     if "name=rootless" in security or "name=userns" in security:
-        return Text("a rootless or user-remapped Docker engine", "无 root 权限或重映射用户的 Docker ")
+        return _("a rootless or user-remapped Docker engine")
     if (info.get("Name"), info.get("KernelVersion")) != (os.uname().nodename, os.uname().release):  # a forwarded socket
-        return Text("the Docker engine of another machine, {}", "另一台机器 {} 的 Docker ").format(info.get("Name"))
+        return _("the Docker engine of another machine, {}").format(info.get("Name"))
     return ""
 
 
@@ -111,11 +102,11 @@ def _try_connect() -> tuple[docker.DockerClient | None, str]:
 def _short(error: Exception) -> str:
     text = str(error)
     for sign, meaning in (
-        ("Permission denied", Text("permission denied on its socket", "无权访问其套接字")),
-        ("FileNotFoundError", Text("no socket", "套接字不存在")),
-        ("No such file", Text("no socket", "套接字不存在")),
-        ("Connection refused", Text("connection refused", "连接被拒绝")),
-        ("Connection aborted", Text("no answer on its socket", "套接字没有应答")),
+        ("Permission denied", _("permission denied on its socket")),
+        ("FileNotFoundError", _("no socket")),
+        ("No such file", _("no socket")),
+        ("Connection refused", _("connection refused")),
+        ("Connection aborted", _("no answer on its socket")),
     ):
         if sign in text:
             return meaning
@@ -133,7 +124,7 @@ def _install_and_start(say: Say) -> docker.DockerClient:
 
 
 def _start(say: Say) -> None:
-    say(Text("starting the Docker engine (log: {})", "正在启动 Docker（日志：{}）").format(LOG))
+    say(_("starting the Docker engine (log: {})").format(LOG))
     if Path("/run/systemd/system").is_dir():
         result = subprocess.run(["systemctl", "start", "docker"], capture_output=True)
         if result.returncode == 0:
@@ -158,14 +149,9 @@ def restart_docker(say: Say = print) -> docker.DockerClient | None:
     pid = _dockerd_pid()
     if pid is None:
         return None
-    say(Text("restarting the Docker engine", "正在重启 Docker"))
+    say(_("restarting the Docker engine"))
     os.kill(pid, signal.SIGTERM)
-    wait_until(
-        lambda: _dockerd_pid() is None,
-        STOP_SECONDS,
-        Text("the Docker engine to stop", "Docker 停止"),
-        context=_last_log_line,
-    )
+    wait_until(lambda: _dockerd_pid() is None, STOP_SECONDS, _("the Docker engine to stop"), context=_last_log_line)
     _start(say)
     return _wait_for_engine()
 
@@ -186,9 +172,7 @@ def _wait_for_engine() -> docker.DockerClient:
             raise MachineNotReady(reason)
         return client
 
-    client = wait_until(
-        answer, 45, Text("the Docker engine to answer", "Docker 应答"), interval=0.2, context=_last_log_line
-    )
+    client = wait_until(answer, 45, _("the Docker engine to answer"), interval=0.2, context=_last_log_line)
     assert client is not None
     return client
 

@@ -18,7 +18,7 @@ import docker
 from docker.errors import DockerException
 
 from lab.core.errors import StepFailed, TimedOut
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker.engine import socket_path
 
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"  # the engine's, for a container without one
@@ -70,10 +70,7 @@ def run_in_container(
     if check and result.status:
         last = (result.stderr.strip() or result.stdout.strip() or "no output").splitlines()[-1]
         raise StepFailed(
-            Text("`{}` exited with status {} on {}", "`{0}` 在 {2} 上的退出码为 {1}").format(
-                " ".join(argv), result.status, container
-            ),
-            where=last,
+            _("`{}` exited with status {} on {}").format(" ".join(argv), result.status, container), where=last
         )
     return result
 
@@ -130,8 +127,4 @@ def _engine() -> docker.DockerClient:
 
 
 def _timed_out(container: str, argv: Sequence[str], timeout: float) -> TimedOut:
-    return TimedOut(
-        Text("`{}` on {} did not finish in {:g} s", "`{}` 在 {} 上未能在 {:g} 秒内完成").format(
-            " ".join(argv), container, timeout
-        )
-    )
+    return TimedOut(_("`{}` on {} did not finish in {:g} s").format(" ".join(argv), container, timeout))

@@ -15,7 +15,7 @@ from typing import Any, TextIO
 from lab.core.errors import LabBusy
 from lab.core.interruption import kill_processes_with_env, process_marker
 from lab.core.settings import LabSettings, state_root
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 
 _holders: dict[Path, int] = {}  # threads of this process
 
@@ -33,9 +33,9 @@ def lab_lock(settings: LabSettings) -> Iterator[None]:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise LabBusy(
-                Text(f"Lab {settings.name!r} is in use", f"环境 {settings.name!r} 正被另一条命令占用"),
+                _("Lab {!r} is in use").format(settings.name),
                 where=_describe_holder(path),
-                todo=Text("Wait for that command, or stop it", "请等它完成，或将其终止"),
+                todo=_("Wait for that command, or stop it"),
             ) from None
         kill_processes_with_env(f"{process_marker(settings.state)}\0")
         _write_holder(file)
@@ -66,7 +66,7 @@ def build_lock(say: Say) -> Iterator[None]:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            say(Text("waiting for another lab of this checkout to build its images", "正在等待另一套环境构建镜像"))
+            say(_("waiting for another lab of this checkout to build its images"))
             fcntl.flock(file, fcntl.LOCK_EX)
         yield
 
@@ -88,4 +88,4 @@ def _read_holder(path: Path) -> dict[str, Any]:
 
 def _describe_holder(path: Path) -> str:
     holder = _read_holder(path)
-    return Text("process {}: {}", "进程 {}：{}").format(holder["pid"], holder["command"]) if holder else str(path)
+    return _("process {}: {}").format(holder["pid"], holder["command"]) if holder else str(path)

@@ -14,7 +14,7 @@ from docker.types import IPAMConfig, IPAMPool
 
 from lab.core.errors import MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.topology import Network, Topology
 from lab.replica.docker.labels import NAME, ROOT, lab_labels
 
@@ -62,9 +62,9 @@ def check_subnet(settings: LabSettings, used: Iterable[UsedSubnet]) -> None:
     for other in used:
         if wanted.overlaps(other.subnet):
             raise MachineNotReady(
-                Text("Subnet {} is taken", "网段 {} 已被占用").format(settings.subnet),
-                where=Text("{} of {}", "{1} 的 {0}").format(other.subnet, other.owner),
-                todo=Text("Choose another with --subnet", "请用 --subnet 换一个"),
+                _("Subnet {} is taken").format(settings.subnet),
+                where=_("{} of {}").format(other.subnet, other.owner),
+                todo=_("Choose another with --subnet"),
             )
 
 
@@ -79,7 +79,7 @@ def used_subnets(client: docker.DockerClient, settings: LabSettings) -> list[Use
             lab_subnets.update(subnets)
             continue
         taken += [
-            UsedSubnet(ipaddress.IPv4Network(s), Text("Docker network {}", "Docker 网络 {}").format(network.name))
+            UsedSubnet(ipaddress.IPv4Network(s), _("Docker network {}").format(network.name))
             for s in subnets
             if ":" not in s
         ]
@@ -99,6 +99,4 @@ def _routes() -> Iterator[UsedSubnet]:
             continue
         network = ipaddress.IPv4Network(route["dst"], strict=False)
         if network.prefixlen and not network.is_loopback:
-            yield UsedSubnet(
-                network, Text("this machine's route through {}", "本机经 {} 的路由").format(route.get("dev", "?"))
-            )
+            yield UsedSubnet(network, _("this machine's route through {}").format(route.get("dev", "?")))

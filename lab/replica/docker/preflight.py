@@ -13,7 +13,7 @@ import docker
 
 from lab.core.errors import MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.replica.docker import programs
 from lab.replica.docker.engine import USE_SUDO
 from lab.replica.docker.labels import NAME, ROOT
@@ -54,12 +54,12 @@ def prepare(say: Say) -> None:
         MachineNotReady: This process has no root rights, or a program cannot be installed.
     """
     if os.geteuid() != 0:
-        raise MachineNotReady(Text("The lab needs root rights", "本环境需要 root 权限"), todo=USE_SUDO)
+        raise MachineNotReady(_("The lab needs root rights"), todo=USE_SUDO)
     programs.install(*programs.FOR_EVERY_REPLICA, say=say)
     with suppress(OSError):  # `shortages` reports a limit that stays too low
         if int(INOTIFY_LIMIT.read_text()) < INOTIFY_WANTED:
             INOTIFY_LIMIT.write_text(str(INOTIFY_WANTED))
-            say(Text("set {} until the next boot", "已设置 {}，重启后失效").format(f"{INOTIFY_LIMIT}={INOTIFY_WANTED}"))
+            say(_("set {} until the next boot").format(f"{INOTIFY_LIMIT}={INOTIFY_WANTED}"))
 
 
 def measure_machine(client: docker.DockerClient) -> Machine:
@@ -83,49 +83,36 @@ def shortages(machine: Machine, settings: LabSettings, servers: int = 0) -> Iter
     disk, memory = DISK_NEEDED[settings.engine], MEMORY_NEEDED[settings.engine]
     if machine.disk < disk:
         yield MachineNotReady(
-            Text("The disk is nearly full", "磁盘空间不足"),
-            where=Text("{:.1f} GiB free at {}, {:.0f} GiB needed", "{1} 剩余 {0:.1f} GiB，需要 {2:.0f} GiB").format(
+            _("The disk is nearly full"),
+            where=_("{:.1f} GiB free at {}, {:.0f} GiB needed").format(
                 machine.disk / GIB, machine.disk_place, disk / GIB
             ),
-            todo=Text("Free some space, e.g. with `lab down --purge`", "请腾出空间，例如运行 `lab down --purge`"),
+            todo=_("Free some space, e.g. with `lab down --purge`"),
         )
     if machine.memory < memory:
         yield MachineNotReady(
-            Text("Not enough memory is available", "可用内存不足"),
-            where=Text("{:.1f} GiB, {:.0f} GiB needed", "现有 {:.1f} GiB，需要 {:.0f} GiB").format(
-                machine.memory / GIB, memory / GIB
-            ),
-            todo=Text("Stop a large program", "请关闭占用内存多的程序"),
+            _("Not enough memory is available"),
+            where=_("{:.1f} GiB, {:.0f} GiB needed").format(machine.memory / GIB, memory / GIB),
+            todo=_("Stop a large program"),
         )
     inotify = INOTIFY_PER_SERVER * servers
     if machine.inotify is not None and machine.inotify < inotify:
         yield MachineNotReady(
-            Text(
-                "The servers' systemd needs more inotify instances than are left",
-                "剩余的 inotify 实例不够服务器的 systemd 使用",
-            ),
-            where=Text(
-                "{} left of fs.inotify.max_user_instances, {} needed", "fs.inotify.max_user_instances 剩余 {}，需要 {}"
-            ).format(machine.inotify, inotify),
-            todo=Text(
-                "Run `sysctl fs.inotify.max_user_instances=1024`, or take down another lab",
-                "请运行 `sysctl fs.inotify.max_user_instances=1024`，或删除另一套环境",
-            ),
+            _("The servers' systemd needs more inotify instances than are left"),
+            where=_("{} left of fs.inotify.max_user_instances, {} needed").format(machine.inotify, inotify),
+            todo=_("Run `sysctl fs.inotify.max_user_instances=1024`, or take down another lab"),
         )
     if machine.lacking:
         yield MachineNotReady(
-            Text("The kernel lacks modules that the disk array needs", "内核缺少磁盘阵列所需的模块"),
+            _("The kernel lacks modules that the disk array needs"),
             where=", ".join(machine.lacking),
-            todo=Text(
-                "Run `modprobe -a fuse loop`, or use a machine whose kernel has them",
-                "请运行 `modprobe -a fuse loop`，或换用内核带这些模块的机器",
-            ),
+            todo=_("Run `modprobe -a fuse loop`, or use a machine whose kernel has them"),
         )
     if not machine.cgroups:
         yield MachineNotReady(
-            Text("The kernel provides no cgroups for systemd", "内核没有提供 systemd 所需的 cgroup"),
+            _("The kernel provides no cgroups for systemd"),
             where="/sys/fs/cgroup",
-            todo=Text("Mount cgroup2, or cgroup v1's systemd", "请挂载 cgroup2，或 cgroup v1 的 systemd"),
+            todo=_("Mount cgroup2, or cgroup v1's systemd"),
         )
 
 
@@ -135,17 +122,11 @@ def check_name_unused(client: docker.DockerClient, settings: LabSettings) -> Non
     for container in client.containers.list(all=True, filters=same_name, ignore_removed=True):
         other = container.labels.get(ROOT, "")
         if other != str(PROJECT):
-            hint = (
-                ""
-                if Path(other).exists()
-                else Text(
-                    ", or remove its containers, whose checkout is gone", "，或删除它的容器（其代码目录已不存在）"
-                )
-            )
+            hint = "" if Path(other).exists() else _(", or remove its containers, whose checkout is gone")
             raise MachineNotReady(
-                Text(f"Another lab is called {settings.name!r}", f"已有另一套环境名为 {settings.name!r}"),
+                _("Another lab is called {!r}").format(settings.name),
                 where=other,
-                todo=Text("Choose another name with --lab{}", "请用 --lab 换一个名称{}").format(hint),
+                todo=_("Choose another name with --lab{}").format(hint),
             )
 
 

@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 
 from lab.core.errors import MachineNotReady
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 
 DEBIAN_KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 # Program or file -> its package. Where releases differ, the first package that apt knows is taken.
@@ -33,11 +33,9 @@ def require(*programs: str) -> None:
     """Raise MachineNotReady, naming the packages to install, if one of these programs is missing."""
     if missing := _missing(programs):
         raise MachineNotReady(
-            Text("A required program is not installed", "缺少必需的程序"),
+            _("A required program is not installed"),
             where=", ".join(missing),
-            todo=Text(
-                "On Debian or Ubuntu, run `sudo apt install {}`", "Debian、Ubuntu 请运行 `sudo apt install {}`"
-            ).format(" ".join(_packages(missing))),
+            todo=_("On Debian or Ubuntu, run `sudo apt install {}`").format(" ".join(_packages(missing))),
         )
 
 
@@ -51,7 +49,7 @@ def install(*programs: str, say: Say) -> None:
         with LOCK.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)  # another lab may be installing the same
             if missing := _missing(programs):
-                say(Text("installing {} with apt", "正在用 apt 安装 {}").format(", ".join(missing)))
+                say(_("installing {} with apt").format(", ".join(missing)))
                 _apt_install(missing)
     require(*programs)
 
@@ -62,9 +60,9 @@ def _apt_install(programs: list[str]) -> None:
     result = _apt("apt-get", "install", "-y", "--no-install-recommends", "--no-remove", *packages)
     if result.returncode:
         raise MachineNotReady(
-            Text("apt could not install {}", "apt 无法安装 {}").format(" ".join(packages)),
+            _("apt could not install {}").format(" ".join(packages)),
             where=(result.stderr or result.stdout).strip().rpartition("\n")[2],
-            todo=Text("Check apt's sources and proxy", "请检查 apt 的软件源和代理"),
+            todo=_("Check apt's sources and proxy"),
         )
 
 

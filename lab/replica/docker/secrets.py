@@ -13,7 +13,7 @@ import yaml
 
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE, LabSettings
-from lab.core.text import Text
+from lab.core.text import _
 
 Secrets = dict[str, Any]
 # Of the BMCs, by the server that each one switches; a certificate names the address too.
@@ -53,9 +53,7 @@ def read_secrets(path: Path) -> Secrets:
         return {str(key): value for key, value in loaded.items()}
     except (OSError, yaml.YAMLError, AttributeError):
         raise BadInput(
-            Text("The lab's secrets cannot be read", "无法读取环境的密钥文件"),
-            where=str(path),
-            todo=Text("Run `lab down` and `lab up`", "请先后运行 `lab down` 和 `lab up`"),
+            _("The lab's secrets cannot be read"), where=str(path), todo=_("Run `lab down` and `lab up`")
         ) from None
 
 

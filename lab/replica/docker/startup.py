@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from xml.etree import ElementTree as ET
 
 from lab.core.errors import FinalFailure, LabError, TimedOut
-from lab.core.text import COMMA, Say, Text
+from lab.core.text import COMMA, Say, Text, _
 from lab.core.topology import Host, Topology
 from lab.core.wait import wait_until
 from lab.replica.docker.execution import run_in_container
@@ -28,10 +28,7 @@ ESSENTIAL = {
 }
 UNITS = "systemctl show --state=failed,auto-restart --property=Id,ActiveState,NRestarts,Job '*.service'"
 RESOURCE_LOG = "grep -hE '{}_start_0.*(error output|stderr)' /var/log/pacemaker/pacemaker.log"
-TODO = Text(
-    "`lab status` says what is wrong, and `lab reset` restores the hospital's initial data",
-    "可用 `lab status` 查看问题，用 `lab reset` 恢复医院的初始数据",
-)
+TODO = _("`lab status` says what is wrong, and `lab reset` restores the hospital's initial data")
 
 
 @dataclass(frozen=True)
@@ -43,7 +40,7 @@ class StartFailure:
 
     def summary(self) -> Text:
         """Name the unit or resource and its server."""
-        return Text("{} failed on {}", "{} 在 {} 上启动失败").format(self.name, self.host.name)
+        return _("{} failed on {}").format(self.name, self.host.name)
 
     def log(self) -> str:
         """Read the last log lines from the server, under the summary as their heading."""
@@ -91,11 +88,11 @@ class StartupWatch:
         for group, names in ESSENTIAL.items():
             failed = {failure.host.name for failure in failures if failure.name in names}
             if all(host.name in failed for host in self.topology.group(group)):
-                raise _explained(FinalFailure, Text("The replica cannot start", "副本无法启动"), failures)
+                raise _explained(FinalFailure, _("The replica cannot start"), failures)
         for failure in failures:
             if failure.summary() not in self._reported:
                 self._reported.add(failure.summary())
-                self.say(Text("warning: {}", "警告：{}").format(failure.log()))
+                self.say(_("warning: {}").format(failure.log()))
 
     def _failures(self, since: float) -> list[StartFailure]:
         hosts = [host for host in self.topology.started_hosts if host.server_class != "bmc"]

@@ -14,7 +14,7 @@ from docker.models.containers import Container
 
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker.labels import IDENTITY, lab_labels
 
 GOLDEN_PATH = "/golden"
@@ -106,8 +106,7 @@ def _helper(
         if status := helper.wait()["StatusCode"]:
             last_line = helper.logs(tail=1).decode(errors="replace").strip()
             raise StepFailed(
-                Text("The database's files could not be copied", "数据库文件复制失败"),
-                where=last_line or Text("exit status {}", "退出码 {}").format(status),
+                _("The database's files could not be copied"), where=last_line or _("exit status {}").format(status)
             )
         yield helper
     finally:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from shlex import quote
 
+from lab.core.text import _
 from lab.replica.faults.shell import ShellFault
 
 # Adds the address to the LAN interface, and sends a gratuitous ARP.
@@ -25,8 +26,7 @@ with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as raw:
 HOLDS = 'ip -brief -4 addr show to "$service_address"'
 FAULT = ShellFault(
     name="address-conflict",
-    en="another server takes the database's service address, and announces it",
-    zh="另一台服务器占用了数据库的服务地址，并向全网通告",
+    description=_("another server takes the database's service address, and announces it"),
     symptom="address-conflict",
     fits=("appserver", "emergency"),
     inject=f"python3 -c {quote(TAKE)} $service_address $address",

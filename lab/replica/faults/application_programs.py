@@ -6,7 +6,7 @@ import signal
 from contextlib import suppress
 from dataclasses import dataclass
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.faults import processes
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import (
@@ -72,7 +72,7 @@ class KillHttpServer(Fault):
     def inject(self, lab: Replica, host: str) -> str:
         """Kill HAProxy's processes."""
         pids = [pid for pid in _processes(lab, host) if command_line(pid).startswith("/usr/sbin/haproxy ")]
-        return processes.kill(pids, Text("the HttpServer", "HttpServer 服务"))
+        return processes.kill(pids, _("the HttpServer"))
 
     def heal(self, lab: Replica, host: str) -> None:
         """Reset the unit's failed state."""
@@ -96,7 +96,7 @@ class DeadHttpServer(KillHttpServer):
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report whether HAProxy's unit is masked."""
-        return Text("{} is masked", "{} 已被屏蔽").format(HTTP_SERVER) if exists(lab, host, MASK) else ""
+        return _("{} is masked").format(HTTP_SERVER) if exists(lab, host, MASK) else ""
 
 
 def unit_of(program: str) -> str:
@@ -130,8 +130,7 @@ FAULTS = (
     *(
         KillProgram(
             name=f"kill-{ce.lower()}",
-            en=f"{ce} crashes",
-            zh=f"{ce} 崩溃",
+            description=_("{} crashes").format(ce),
             symptom=f"unit-crashed:{unit_of(ce)}",
             mended_by=Repairer.SYSTEM,
             instance=ce,
@@ -141,8 +140,7 @@ FAULTS = (
     *(
         HangProgram(
             name=f"hang-{ce.lower()}",
-            en=f"{ce} hangs and answers nothing",
-            zh=f"{ce} 卡死",
+            description=_("{} hangs and answers nothing").format(ce),
             symptom=f"unit-hangs:{unit_of(ce)}",
             instance=ce,
         )
@@ -150,16 +148,14 @@ FAULTS = (
     ),
     KillHttpServer(
         name="kill-httpserver",
-        en="the HttpServer crashes and is restarted",
-        zh="HttpServer 崩溃后自动重启",
+        description=_("the HttpServer crashes and is restarted"),
         symptom=f"unit-crashed:{HTTP_SERVER}",
         fits=("appserver",),
         mended_by=Repairer.SYSTEM,
     ),
     DeadHttpServer(
         name="httpserver-dead",
-        en="the HttpServer crashes and cannot be restarted",
-        zh="HttpServer 崩溃且无法重启",
+        description=_("the HttpServer crashes and cannot be restarted"),
         symptom="commit-fails",
         fits=("appserver",),
         clauses=("3.1.2-trigger-server",),

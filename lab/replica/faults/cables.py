@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import MachineNotReady
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.faults.fault import Replica
 from lab.replica.faults.processes import PROC, init_pid_of
 
@@ -88,9 +88,7 @@ def _ip(*arguments: str, inside: int = 0) -> list[dict[str, Any]]:
     result = subprocess.run(command, capture_output=True, text=True, timeout=10)
     if result.returncode:
         raise MachineNotReady(
-            Text("The servers' cables cannot be reached", "无法访问服务器的网络接口"),
-            where=result.stderr.strip(),
-            todo=Text("Run the lab as root", "请以 root 身份运行"),
+            _("The servers' cables cannot be reached"), where=result.stderr.strip(), todo=_("Run the lab as root")
         )
     answer: list[dict[str, Any]] = json.loads(result.stdout or "[]")
     return answer

@@ -16,7 +16,7 @@ import lab.replica.faults
 from lab.core.errors import BadInput
 from lab.core.plugins import Plugin, load_plugin
 from lab.core.settings import selected_site
-from lab.core.text import Text, labelled
+from lab.core.text import Language, _, labelled, local
 from lab.replica.docker.servers import SERVER_REQUIREMENTS
 from lab.replica.faults.fault import Fault, Repairer
 
@@ -36,13 +36,13 @@ def read_faults(site: Path | str | None = None) -> Mapping[str, Fault]:
 
 def chinese_titles() -> dict[str, str]:
     """Return each fault's Chinese title, by its name."""
-    return {name: fault.zh for name, fault in read_faults().items()}
+    return {name: local(fault.description, Language.ZH) for name, fault in read_faults().items()}
 
 
 def fault_title(name: str) -> str:
     """Return a fault's translatable title, or the name itself if it is unknown."""
     fault = read_faults().get(name)
-    return Text(fault.en, fault.zh) if fault else name
+    return fault.description if fault else name
 
 
 @cache
@@ -83,30 +83,19 @@ def _site_faults(path: Path) -> list[Fault]:
         ]
         raise BadInput(f"faults/{path.name}{''.join(lines[-1:])}: {type(error).__name__}: {error}") from None
     if not faults:
-        raise BadInput(
-            Text(f"faults/{path.name}: it defines no fault", f"faults/{path.name}：没有定义故障"),
-            todo=Text("Write `FAULT = ShellFault(...)`", "请写 `FAULT = ShellFault(...)`"),
-        )
+        raise BadInput(_("faults/{}: it defines no fault").format(path.name), todo=_("Write `FAULT = ShellFault(...)`"))
     return faults
 
 
 def _validation_error(fault: object, existing: Mapping[str, Fault]) -> str:
     if not isinstance(fault, Fault):
-        return Text(
-            f"{fault!r} is not a fault. Write `FAULT = ShellFault(...)`",
-            f"{fault!r} 不是故障。请写 `FAULT = ShellFault(...)`",
-        )
+        return _("{!r} is not a fault. Write `FAULT = ShellFault(...)`").format(fault)
     rules = {
-        Text("the name is taken. Choose another one", "名称已被占用，请换一个"): fault.name not in existing,
-        Text("use only a-z, 0-9 and '-' in the name", "名称只能用小写字母、数字和“-”"): re.fullmatch(
-            r"[a-z][a-z0-9-]*", str(fault.name)
-        ),
-        Text("`fits` must be a tuple of {}", "`fits` 应为元组，可选：{}").format(", ".join(SERVER_REQUIREMENTS)): set(
-            fault.fits
-        )
+        _("the name is taken. Choose another one"): fault.name not in existing,
+        _("use only a-z, 0-9 and '-' in the name"): re.fullmatch(r"[a-z][a-z0-9-]*", str(fault.name)),
+        _("`fits` must be a tuple of {}").format(", ".join(SERVER_REQUIREMENTS)): set(fault.fits)
         <= set(SERVER_REQUIREMENTS),
-        Text("`mended_by` must be one of {}", "`mended_by` 应为 {} 之一").format(", ".join(Repairer)): fault.mended_by
-        in set(Repairer),
-        Text("`clauses` must be a tuple", "`clauses` 应为元组"): not isinstance(fault.clauses, str),
+        _("`mended_by` must be one of {}").format(", ".join(Repairer)): fault.mended_by in set(Repairer),
+        _("`clauses` must be a tuple"): not isinstance(fault.clauses, str),
     }
     return next((labelled(fault.name, rule) for rule, satisfied in rules.items() if not satisfied), "")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from lab.core.text import _
 from lab.replica.faults.shell import ShellFault
 
 
@@ -48,24 +49,21 @@ FAULTS = (
         "--type crm_config --name maintenance-mode",
         "true",
         name="maintenance-mode",
-        en="the cluster was left in maintenance mode: it manages no resources",
-        zh="集群被留在维护模式，不再管理任何资源",
+        description=_("the cluster was left in maintenance mode: it manages no resources"),
         symptom="maintenance-mode",
     ),
     _attribute(
         "--node $node --name standby",
         "on",
         name="node-standby",
-        en="the server was left in standby: the cluster starts nothing on it",
-        zh="服务器被留在 standby 状态，集群不会在其上启动资源",
+        description=_("the server was left in standby: the cluster starts nothing on it"),
         symptom="node-state:standby",
     ),
     _attribute(
         "--node $node --name maintenance",
         "on",
         name="node-maintenance",
-        en="the server was left in maintenance: the cluster manages no resources on it",
-        zh="服务器被留在维护状态，集群不再管理其上的资源",
+        description=_("the server was left in maintenance: the cluster manages no resources on it"),
         symptom="node-state:maintenance",
     ),
     _attribute(
@@ -73,8 +71,7 @@ FAULTS = (
         "ignore",
         "stop",
         name="quorum-ignored",
-        en="the cluster was told to ignore the quorum",
-        zh="集群被设置为忽略法定票数",
+        description=_("the cluster was told to ignore the quorum"),
         symptom="quorum-ignored",
     ),
     _attribute(
@@ -82,16 +79,14 @@ FAULTS = (
         "false",
         "true",
         name="fencing-off",
-        en="fencing was switched off for a repair, and not on again",
-        zh="隔离（fencing）在维修时被关闭，之后没有恢复",
+        description=_("fencing was switched off for a repair, and not on again"),
         symptom="fencing-off",
     ),
     _attribute(
         "--type crm_config --name stop-all-resources",
         "true",
         name="resources-stopped",
-        en="the cluster was told to stop all resources",
-        zh="集群被设置为停止所有资源",
+        description=_("the cluster was told to stop all resources"),
         symptom="all-stopped",
     ),
     _meta(
@@ -99,8 +94,7 @@ FAULTS = (
         "is-managed",
         "false",
         name="database-unmanaged",
-        en="the database was left unmanaged by the cluster after a patch",
-        zh="数据库为打补丁而脱离了集群管理，之后没有恢复",
+        description=_("the database was left unmanaged by the cluster after a patch"),
         symptom="resource-unmanaged:database",
     ),
     _meta(
@@ -108,8 +102,7 @@ FAULTS = (
         "target-role",
         "Stopped",
         name="database-disabled",
-        en="the cluster was told to keep the database stopped",
-        zh="集群被设置为不启动数据库",
+        description=_("the cluster was told to keep the database stopped"),
         symptom="resource-stopped:database",
     ),
     _meta(
@@ -117,8 +110,7 @@ FAULTS = (
         "target-role",
         "Stopped",
         name="address-disabled",
-        en="the cluster was told to keep the service address down",
-        zh="集群被设置为不启用服务地址",
+        description=_("the cluster was told to keep the service address down"),
         symptom="resource-stopped:vip",
     ),
     _meta(
@@ -126,30 +118,26 @@ FAULTS = (
         "target-role",
         "Stopped",
         name="fence-device-disabled",
-        en="the device that fences the server was disabled",
-        zh="用于隔离这台服务器的隔离设备被禁用",
+        description=_("the device that fences the server was disabled"),
         symptom="resource-stopped:fence-*",
     ),
     _constraint(
         "cli-ban-g-db-on-$node",
         "-INFINITY",
         name="database-banned",
-        en="a ban keeps the database off the server",
-        zh="一条禁止规则使数据库无法在这台服务器上运行",
+        description=_("a ban keeps the database off the server"),
         symptom="resource-banned:g-db",
     ),
     _constraint(
         "cli-prefer-g-db",
         "INFINITY",
         name="database-pinned",
-        en="the database was moved to the server, and the constraint was left behind",
-        zh="数据库被切换到这台服务器后，位置约束没有清除",
+        description=_("the database was moved to the server, and the constraint was left behind"),
         symptom="resource-pinned:g-db",
     ),
     _cluster_fault(
         name="monitor-off",
-        en="the cluster's check of the database was switched off",
-        zh="集群对数据库的检查被关闭",
+        description=_("the cluster's check of the database was switched off"),
         symptom="monitor-off:database-monitor",
         inject=f"cibadmin --modify --xml-text '{MONITOR}'",
         heal="op=$(cibadmin --query --xpath \"//op[@id='database-monitor']\")\n"

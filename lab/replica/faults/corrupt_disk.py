@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.services.array.block_store import BLOCK
@@ -34,17 +34,11 @@ class CorruptDisk(Fault):
     def inject(self, lab: Replica, host: str) -> str:
         """Overwrite random blocks, and report how many changed."""
         changed = lab.exec(host, ["python3", "-c", CORRUPT_SCRIPT], timeout=60).stdout.split()
-        return (
-            Text(
-                f"{len(changed)} written blocks read back differently", f"{len(changed)} 个数据块读出的内容与写入的不同"
-            )
-            if changed
-            else ""
-        )
+        return _("{} written blocks read back differently").format(len(changed)) if changed else ""
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report the fault as present while it is recorded; only a scrub could detect it."""
-        return Text("not known to be corrected", "尚未确认已纠正")
+        return _("not known to be corrected")
 
     def leftovers(self, lab: Replica) -> list[str]:
         """Return no servers: the corruption is invisible without a scrub."""
@@ -53,8 +47,7 @@ class CorruptDisk(Fault):
 
 FAULT = CorruptDisk(
     name="corrupt-disk",
-    en=f"{BLOCKS} blocks on a disk of the array are silently corrupted",
-    zh=f"阵列中一块磁盘的 {BLOCKS} 个数据块静默损坏",
+    description=_("{} blocks on a disk of the array are silently corrupted").format(BLOCKS),
     fits=("disk",),
     mended_by=Repairer.ENGINEER,
     clauses=("3.1.1-trigger-disk",),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.topology import Host
 from lab.replica.faults.cables import any_pulled, cables, plug, pull
 from lab.replica.faults.fault import Fault, Repairer, Replica
@@ -35,11 +35,7 @@ class CutNetworks(Fault):
     def shows(self, lab: Replica, host: str) -> str:
         """Report the networks if all their cables are unplugged."""
         wanted = self.networks or tuple(lab.topology.host(host).addresses)
-        return (
-            Text("cable out: {}", "网线已拔出：{}").format(", ".join(wanted))
-            if set(wanted) <= set(_pulled(lab, host))
-            else ""
-        )
+        return _("cable out: {}").format(", ".join(wanted)) if set(wanted) <= set(_pulled(lab, host)) else ""
 
     def leftovers(self, lab: Replica) -> list[str]:
         """List the servers with exactly these cables unplugged; other combinations count as `cut-all-networks`."""
@@ -56,31 +52,27 @@ def _pulled(lab: Replica, host: str) -> tuple[str, ...]:
 FAULTS = (
     CutNetworks(
         name="cut-all-networks",
-        en="every network cable of the server is pulled",
-        zh="服务器的所有网线被拔出",
+        description=_("every network cable of the server is pulled"),
         symptom="unplugged|server-state:exited",
         clauses=("3.1-one-trigger-hardware", "3.1.2-trigger-server"),
     ),
     CutNetworks(
         name="cut-lan",
-        en="the server's cable to the hospital's network is pulled",
-        zh="服务器连接医院网络的网线被拔出",
+        description=_("the server's cable to the hospital's network is pulled"),
         symptom="unplugged:lan",
         clauses=("3.1-one-trigger-hardware", "3.3.1-trigger-network"),
         networks=("lan",),
     ),
     CutNetworks(
         name="cut-interconnect",
-        en="only the cluster's interconnect is pulled",
-        zh="只有集群的心跳线被拔出",
+        description=_("only the cluster's interconnect is pulled"),
         symptom="unplugged:interconnect",
         networks=("interconnect",),
     ),
     *(
         CutNetworks(
             name=f"cut-fabric{number}",
-            en=f"the server's cable to storage switch {number} is pulled",
-            zh=f"服务器连接 {number} 号光纤交换机的线缆被拔出",
+            description=_("the server's cable to storage switch {} is pulled").format(number),
             symptom=f"unplugged:fabric{number}",
             clauses=("3.1.1-trigger-switch",),
             networks=(f"fabric{number}",),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import signal
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import database_processes, kill, open_database_pids, signal_all, stop, stopped
 
@@ -14,7 +14,7 @@ class KillDatabase(Fault):
 
     def inject(self, lab: Replica, host: str) -> str:
         """Kill the database's processes."""
-        return kill(open_database_pids(lab, host), Text("the database", "数据库"))
+        return kill(open_database_pids(lab, host), _("the database"))
 
 
 class HangDatabase(Fault):
@@ -22,7 +22,7 @@ class HangDatabase(Fault):
 
     def inject(self, lab: Replica, host: str) -> str:
         """Suspend the database's processes."""
-        return stop(open_database_pids(lab, host), Text("the database", "数据库"))
+        return stop(open_database_pids(lab, host), _("the database"))
 
     def heal(self, lab: Replica, host: str) -> None:
         """Resume the database's processes."""
@@ -30,14 +30,13 @@ class HangDatabase(Fault):
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report the suspended processes."""
-        return stopped(database_processes(lab, host), Text("the database", "数据库"))
+        return stopped(database_processes(lab, host), _("the database"))
 
 
 FAULTS = (
     KillDatabase(
         name="kill-database",
-        en="the database's processes are killed",
-        zh="数据库进程被终止",
+        description=_("the database's processes are killed"),
         symptom="resource-failed:database*",
         fits=("dbserver",),
         mended_by=Repairer.SYSTEM,
@@ -45,8 +44,7 @@ FAULTS = (
     ),
     HangDatabase(
         name="hang-database",
-        en="the database hangs while the operating system runs",
-        zh="数据库卡死，操作系统仍在运行",
+        description=_("the database hangs while the operating system runs"),
         symptom="resource-failed:database*",
         fits=("dbserver",),
         mended_by=Repairer.SYSTEM,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.containers import RUNNING, find_container
 from lab.replica.docker.servers import CONTROLLER_STATE, DISK_DIRECTORY
@@ -53,7 +53,7 @@ class DisksLost(Fault):
     def shows(self, lab: Replica, host: str) -> str:
         """Report whether the disk's data were moved aside."""
         lost = is_running(lab, host) and exists(lab, host, f"{LOST_DIRECTORY}/platters")
-        return Text("the disk's data have been moved out of its reach", "磁盘的数据已被移走") if lost else ""
+        return _("the disk's data have been moved out of its reach") if lost else ""
 
     def leftovers(self, lab: Replica) -> list[str]:
         """List the disks with a hidden copy, even from an interrupted injection."""
@@ -84,8 +84,7 @@ def discard_lost_data(lab: Replica) -> None:
 
 FAULT = DisksLost(
     name="disks-lost",
-    en="a disk of the array comes back blank; if all do, the data are lost for good",
-    zh="阵列中的磁盘变成空盘；若全部如此，数据将永久丢失",
+    description=_("a disk of the array comes back blank; if all do, the data are lost for good"),
     symptom="array-disk",
     fits=("disk",),
     mended_by=Repairer.ENGINEER,

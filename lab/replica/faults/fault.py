@@ -63,8 +63,7 @@ class Fault(ABC):
     """
 
     name: str
-    en: str
-    zh: str
+    description: str
     fits: tuple[str, ...] = ()
     mended_by: Repairer = Repairer.ADMINISTRATOR
     clauses: tuple[str, ...] = ()

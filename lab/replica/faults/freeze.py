@@ -6,7 +6,7 @@ from docker.errors import APIError
 from docker.models.containers import Container
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import status
@@ -20,13 +20,10 @@ class Freeze(Fault):
     def inject(self, lab: Replica, host: str) -> None:
         """Pause the server's container."""
         container = lab.container(host)
-        refused = wait_until(
-            lambda: _pause(container), FREEZE_SECONDS, Text(f"{host} to freeze", f"{host} 冻结"), interval=0.05
-        )
+        refused = wait_until(lambda: _pause(container), FREEZE_SECONDS, _("{} to freeze").format(host), interval=0.05)
         if isinstance(refused, APIError):
             raise StepFailed(
-                Text(f"{self.name} did not take effect on {host}", f"{self.name} 没有在 {host} 上生效"),
-                where=str(refused.explanation or refused),
+                _("{} did not take effect on {}").format(self.name, host), where=str(refused.explanation or refused)
             )
 
     def heal(self, lab: Replica, host: str) -> None:
@@ -42,9 +39,7 @@ class Freeze(Fault):
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report whether the container is paused."""
-        return (
-            Text("power on, every process frozen", "电源开启，所有进程已冻结") if status(lab, host) == "paused" else ""
-        )
+        return _("power on, every process frozen") if status(lab, host) == "paused" else ""
 
 
 def _pause(container: Container) -> bool | APIError:
@@ -60,8 +55,7 @@ def _pause(container: Container) -> bool | APIError:
 
 FAULT = Freeze(
     name="freeze",
-    en="the server freezes (blue screen): powered on, but doing nothing",
-    zh="服务器死机（蓝屏）：电源开着，但毫无反应",
+    description=_("the server freezes (blue screen): powered on, but doing nothing"),
     symptom="server-state",
     mended_by=Repairer.ENGINEER,
     clauses=(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from lab.core.text import _
 from lab.replica.docker.containers import SCRATCH
 from lab.replica.faults.shell import ShellFault
 
@@ -19,8 +20,7 @@ done
 FILLERS = " ".join(f"{place}/{FILLER}" for place in SCRATCH)
 FAULT = ShellFault(
     name="disk-full",
-    en="the server's disk is full",
-    zh="服务器的磁盘已满",
+    description=_("the server's disk is full"),
     symptom="disk-full",
     fits=("appserver",),
     inject=f"set -- {FILLER} {' '.join(SCRATCH)}{FILL}",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from lab.core.text import _
 from lab.replica.docker.servers import ORADATA
 from lab.replica.faults.shell import ShellFault
 
@@ -11,8 +12,7 @@ PROGRAMS = "haproxy ce@00 ce@01"
 FAULTS = (
     ShellFault(
         name="cluster-stopped",
-        en="the cluster's programs were stopped on the server, and not started again",
-        zh="服务器上的集群软件停止后没有再启动",
+        description=_("the cluster's programs were stopped on the server, and not started again"),
         symptom="cluster-stopped",
         fits=("dbserver",),
         inject="systemctl stop pacemaker corosync",
@@ -21,8 +21,7 @@ FAULTS = (
     ),
     ShellFault(
         name="port-closed",
-        en="a firewall on the server drops what the database answers",
-        zh="服务器上的防火墙丢弃了数据库的应答",
+        description=_("a firewall on the server drops what the database answers"),
         symptom="node-did-not-serve|node-gets-no-answer",
         fits=("dbserver",),
         inject=f"ip rule add {CLOSED}",
@@ -31,8 +30,7 @@ FAULTS = (
     ),
     ShellFault(
         name="port-taken",
-        en="another program has the database's port on the server: it could not take over",
-        zh="数据库的端口被其他程序占用，这台服务器无法接管",
+        description=_("another program has the database's port on the server: it could not take over"),
         symptom="port-taken",
         fits=("dbserver",),
         inject="systemd-run --quiet --collect --unit report-server python3 -m http.server 1521",
@@ -41,8 +39,7 @@ FAULTS = (
     ),
     ShellFault(
         name="storage-full",
-        en="an old export fills the disk that both database servers share",
-        zh="旧的导出文件占满了两台数据库服务器的共享磁盘",
+        description=_("an old export fills the disk that both database servers share"),
         symptom="disk-full:*oradata",
         fits=("dbserver",),
         inject=f"mountpoint {ORADATA} && fallocate -l $(df -B1 --output=avail {ORADATA} | tail -n 1) {FILLER}",
@@ -52,8 +49,7 @@ FAULTS = (
     ),
     ShellFault(
         name="programs-stopped",
-        en="the application's programs were stopped on the server, and not started again",
-        zh="服务器上的应用程序停止后没有再启动",
+        description=_("the application's programs were stopped on the server, and not started again"),
         symptom="unit-stopped:haproxy.service",
         fits=("appserver",),
         clauses=("3.1.2-trigger-server",),

@@ -12,7 +12,7 @@ from contextlib import suppress
 from typing import Any
 
 from lab.core.errors import MachineNotReady
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker.execution import PATH
 from lab.replica.docker.servers import COPIES, EMERGENCY_SETTINGS
 from lab.replica.faults.fault import Fault, Repairer, Replica
@@ -83,7 +83,7 @@ class FullDumps(Fault):
             place = self._dump_directory(lab, host)
             for line in (PROC / str(init_pid_of(lab, host)) / "mounts").read_text().splitlines():
                 if line.split()[1] == place:
-                    return Text("mounted: {}", "已挂载：{}").format(line)
+                    return _("mounted: {}").format(line)
         return ""
 
     def _dump_directory(self, lab: Replica, host: str) -> str:
@@ -95,9 +95,7 @@ class FullDumps(Fault):
         result = subprocess.run(command, capture_output=True, text=True, timeout=10)
         if result.returncode:
             raise MachineNotReady(
-                Text("The servers' disks cannot be reached", "无法访问服务器的磁盘"),
-                where=result.stderr.strip(),
-                todo=Text("Run the lab as root", "请以 root 身份运行"),
+                _("The servers' disks cannot be reached"), where=result.stderr.strip(), todo=_("Run the lab as root")
             )
 
 
@@ -129,8 +127,7 @@ def _wrapper_fault(program: str, script: str, *, also: str = "", undo: str = "",
 FAULTS = (
     ShellFault(
         name="export-fails",
-        en="the main database cannot write its export",
-        zh="主数据库无法写入导出文件",
+        description=_("the main database cannot write its export"),
         symptom="nightly-copy:export",
         fits=("dbserver",),
         clauses=EXPORT,
@@ -143,15 +140,13 @@ FAULTS = (
     _source_fault(
         '$real "$@" | head -c -1024',
         name="dump-truncated",
-        en="the dump is cut off a kilobyte before its end",
-        zh="导出文件缺少最后 1 KB",
+        description=_("the dump is cut off a kilobyte before its end"),
         symptom="nightly-copy:copy",
     ),
     _source_fault(
         '{ head -c 20000; head -c 1 | tr "\\000-\\377" "\\001-\\377\\000"; cat; } < <($real "$@")',
         name="dump-damaged",
-        en="one byte in the middle of the dump is changed",
-        zh="导出文件中间有一个字节被改动",
+        description=_("one byte in the middle of the dump is changed"),
         symptom="nightly-copy:copy",
     ),
     _wrapper_fault(
@@ -159,8 +154,7 @@ FAULTS = (
         CUT,
         undo=LINKS_UP,
         name="cut-in-copy",
-        en="the emergency server's cable is pulled while the dump is being copied",
-        zh="复制导出文件时，应急服务器的网线被拔出",
+        description=_("the emergency server's cable is pulled while the dump is being copied"),
         symptom="nightly-copy:copy",
         mended_by=Repairer.ENGINEER,
         clauses=TRANSFER,
@@ -170,8 +164,7 @@ FAULTS = (
         '/usr/local/sbin/lab-engine kill; exec $real "$@"',
         undo="systemctl restart emergency-database.service",
         name="import-fails",
-        en="the emergency server's database crashes when the import begins",
-        zh="导入开始时，应急服务器的数据库崩溃",
+        description=_("the emergency server's database crashes when the import begins"),
         symptom="nightly-copy:import",
         clauses=IMPORT,
     ),
@@ -182,23 +175,20 @@ FAULTS = (
         f'sed -i \'s/"limit_hours": [0-9.]*/"limit_hours": {SECONDS_LEFT / 3600:.6f}/\' {EMERGENCY_SETTINGS}',
         undo=f"put_back {EMERGENCY_SETTINGS}",
         name="import-hangs",
-        en=f"the import hangs, and the copy must be ready in {SECONDS_LEFT} s",
-        zh=f"导入卡住，而拷贝必须在 {SECONDS_LEFT} 秒内完成",
+        description=_("the import hangs, and the copy must be ready in {} s").format(SECONDS_LEFT),
         symptom="nightly-copy:import",
         clauses=IMPORT,
     ),
     FullDumps(
         name="dumps-full",
-        en="the emergency server's disk has no room for a dump",
-        zh="应急服务器的磁盘放不下导出文件",
+        description=_("the emergency server's disk has no room for a dump"),
         symptom="nightly-copy",
         fits=("emergency",),
         clauses=TRANSFER,
     ),
     ShellFault(
         name="timer-off",
-        en="the timer of the nightly copy is disabled",
-        zh="夜间拷贝的定时器被禁用",
+        description=_("the timer of the nightly copy is disabled"),
         symptom=f"unit-disabled:{TIMER}",
         fits=("emergency",),
         clauses=("3.2.1-D",),
@@ -208,8 +198,7 @@ FAULTS = (
     ),
     ShellFault(
         name="stale-copy",
-        en="no nightly copy has run for three days",
-        zh="夜间拷贝已有三天没有运行",
+        description=_("no nightly copy has run for three days"),
         symptom="nightly-copy:stored",
         fits=("emergency",),
         clauses=("3.2.1-D",),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from lab.core.text import _
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import command_line, init_pid_of, kill, namespace_of, processes_in
 from lab.replica.faults.shell import ShellFault
@@ -25,23 +26,20 @@ class KillPart(Fault):
 FAULTS = (
     KillPart(
         name="kill-corosync",
-        en="Corosync crashes, and the other node considers the server lost",
-        zh="Corosync 崩溃，另一个节点认为这台服务器已失联",
+        description=_("Corosync crashes, and the other node considers the server lost"),
         symptom="server-state:exited",
         command="/usr/sbin/corosync -f",
     ),
     KillPart(
         name="kill-multipath",
-        en="the multipath driver crashes, and the server loses the shared disk",
-        zh="多路径程序崩溃，服务器失去共享磁盘",
+        description=_("the multipath driver crashes, and the server loses the shared disk"),
         symptom="unit-failed:lab-array-host*|resource-failed|server-state:exited",
         mended_by=Repairer.SYSTEM,
         command="-m lab.services.array host",
     ),
     ShellFault(
         name="address-lost",
-        en="a restart of the network takes the service address off the server",
-        zh="重启网络后，服务器上的服务地址丢失",
+        description=_("a restart of the network takes the service address off the server"),
         symptom="resource-failed:vip*",
         fits=("dbserver",),
         mended_by=Repairer.SYSTEM,

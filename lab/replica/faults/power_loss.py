@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from docker.errors import APIError
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker.containers import OFF
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import becomes_true, has_ended, init_pid_of
@@ -32,7 +32,7 @@ class PowerLoss(CutsPower):
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report whether the server is off."""
-        return "" if init_pid_of(lab, host) else Text("power off", "已断电")
+        return "" if init_pid_of(lab, host) else _("power off")
 
     def leftovers(self, lab: Replica) -> list[str]:
         """Return no servers: the steady-state check reports those that are off."""
@@ -49,14 +49,13 @@ def cut_power(lab: Replica, host: str) -> str:
     except APIError as error:
         if error.status_code != OFF:
             raise
-        return Text("power off already", "此前已断电")
-    return Text("power off", "已断电") if becomes_true(lambda: has_ended(init_pid)) else ""
+        return _("power off already")
+    return _("power off") if becomes_true(lambda: has_ended(init_pid)) else ""
 
 
 FAULT = PowerLoss(
     name="power-loss",
-    en="the server suddenly loses power",
-    zh="服务器突然断电",
+    description=_("the server suddenly loses power"),
     symptom="server-state:exited",
     mended_by=Repairer.ENGINEER,
     clauses=(

@@ -5,7 +5,7 @@ The classic weakness of fencing by a BMC that has the server's own power supply:
 
 from __future__ import annotations
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.topology import Host
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.power_loss import cut_power
@@ -33,7 +33,7 @@ class BmcDead(Fault):
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report whether the BMC is off."""
-        return Text("BMC's power off", "BMC 已断电") if is_off(lab, _bmc(lab, host)) else ""
+        return _("BMC's power off") if is_off(lab, _bmc(lab, host)) else ""
 
 
 class PowerSupply(BmcDead):
@@ -57,15 +57,13 @@ def _bmc(lab: Replica, host: str) -> str:
 FAULTS = (
     BmcDead(
         name="bmc-dead",
-        en="the server's BMC no longer answers",
-        zh="BMC 不再应答",
+        description=_("the server's BMC no longer answers"),
         symptom="bmc-unreachable",
         mended_by=Repairer.ENGINEER,
     ),
     PowerSupply(
         name="power-supply",
-        en="the server's power supply dies, and its BMC is off with it",
-        zh="服务器电源损坏，BMC 随之断电",
+        description=_("the server's power supply dies, and its BMC is off with it"),
         symptom="server-state:exited",
         mended_by=Repairer.ENGINEER,
         clauses=("3.1-one-trigger-hardware",),

@@ -16,7 +16,7 @@ from docker.models.containers import Container
 
 from lab.core.errors import BadInput, TimedOut
 from lab.core.settings import ANSIBLE
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.containers import RUNNING, SWITCHED_OFF, find_container
 from lab.replica.faults.fault import Replica
@@ -85,10 +85,8 @@ def open_database_pids(lab: Replica, host: str) -> list[int]:
     if not databases.get(host):
         others = [name for name, processes in databases.items() if processes]
         raise BadInput(
-            Text(f"The database is not open on {host}", f"数据库没有在 {host} 上打开"),
-            todo=Text("Use {}", "请改用 {}").format(others[0])
-            if others
-            else Text("See `lab status` for why", "请用 `lab status` 查看原因"),
+            _("The database is not open on {}").format(host),
+            todo=_("Use {}", context="faults").format(others[0]) if others else _("See `lab status` for why"),
         )
     return databases[host]
 
@@ -163,7 +161,7 @@ def has_ended(pid: int) -> bool:
 def becomes_true(condition: Callable[[], bool]) -> bool:
     """Wait up to CONFIRM_TIMEOUT_S for a condition; return whether it became true."""
     with suppress(TimedOut):
-        return wait_until(condition, CONFIRM_TIMEOUT_S, Text("the fault to show", "故障生效"), interval=0.01)
+        return wait_until(condition, CONFIRM_TIMEOUT_S, _("the fault to show"), interval=0.01)
     return False
 
 
@@ -171,11 +169,7 @@ def kill(pids: list[int], program: str) -> str:
     """Send SIGKILL to the processes; return proof that they ended, or "" if there were none or one survives."""
     signal_all(pids, signal.SIGKILL)
     gone = pids and becomes_true(lambda: all(map(has_ended, pids)))
-    return (
-        Text("processes of {} gone: {} of {}", "{}的进程已终止：{}/{}").format(program, len(pids), len(pids))
-        if gone
-        else ""
-    )
+    return _("processes of {} gone: {} of {}").format(program, len(pids), len(pids)) if gone else ""
 
 
 def stop(pids: list[int], program: str) -> str:
@@ -188,8 +182,4 @@ def stop(pids: list[int], program: str) -> str:
 def stopped(pids: list[int], program: str) -> str:
     """Describe how many of the processes are suspended; empty if none is."""
     count = sum(state(pid) == "T" for pid in pids)
-    return (
-        Text("processes of {} stopped: {} of {}", "{}的进程已暂停：{}/{}").format(program, count, len(pids))
-        if count
-        else ""
-    )
+    return _("processes of {} stopped: {} of {}").format(program, count, len(pids)) if count else ""

@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 
 from lab.core.errors import BadInput, LabError, StepFailed, TimedOut, choices_hint
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.containers import find_container
 from lab.replica.faults.catalogue import read_faults
@@ -18,16 +18,14 @@ from lab.replica.faults.processes import CONFIRM_TIMEOUT_S, cached_containers, h
 from lab.results.store import write_atomically
 
 EFFECT_TIMEOUT_S = 60.0  # until a fault that needs some work takes effect
-FENCED = Text(
-    "injected, and the server was switched off before more could be seen", "已注入，但服务器随即被关机，未能继续观察"
-)
+FENCED = _("injected, and the server was switched off before more could be seen")
 
 
 def fault_named(name: str, site: Path | str | None = None) -> Fault:
     """Return the built-in or site fault of this name. Raises BadInput."""
     faults = read_faults(site)
     if name not in faults:
-        raise BadInput(Text(f"Unknown fault {name!r}", f"没有故障 {name!r}"), todo=choices_hint(faults))
+        raise BadInput(_("Unknown fault {!r}").format(name), todo=choices_hint(faults))
     return faults[name]
 
 
@@ -52,10 +50,7 @@ def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> s
     """
     fault, before = fault_named(name, lab.settings.site), recorded_faults(lab)
     if not fault.applies_to(lab.topology.host(host)):
-        raise BadInput(
-            Text("{} cannot have {}", "{} 上不会发生 {}").format(host, name),
-            todo=choices_hint(fault.hosts(lab.topology)),
-        )
+        raise BadInput(_("{} cannot have {}").format(host, name), todo=choices_hint(fault.hosts(lab.topology)))
     _write(lab, {*before, (name, host)})
     try:
         proof = _inject_and_confirm(lab, fault, host)
@@ -65,10 +60,7 @@ def inject(lab: Replica, name: str, host: str, *, desks_open: bool = False) -> s
     if proof and desks_open and fault.needs_work:
         proof = _wait_for_proof(lambda: fault.effect(lab, host), EFFECT_TIMEOUT_S)
     if not proof:
-        raise StepFailed(
-            Text("{} did not take effect on {}", "{} 没有在 {} 上生效").format(name, host),
-            todo=Text("See `lab status`", "请查看 `lab status`"),
-        )
+        raise StepFailed(_("{} did not take effect on {}").format(name, host), todo=_("See `lab status`"))
     return " ".join(proof.split())
 
 
@@ -85,7 +77,7 @@ def _inject_and_confirm(lab: Replica, fault: Fault, host: str) -> str:
 
 def _wait_for_proof(check: Callable[[], str], seconds: float) -> str:
     try:
-        return wait_until(check, seconds, Text("the fault to show", "故障生效"))
+        return wait_until(check, seconds, _("the fault to show"))
     except TimedOut:
         return check()  # an error from the check says more than the time-out
 
@@ -107,7 +99,7 @@ def heal_all(lab: Replica, *, look: bool = True) -> list[str]:
     for name, host in sorted({*recorded_faults(lab), *(_visible(lab) if look else ())}):
         try:
             heal(lab, name, host)
-            healed.append(Text("{} on {}", "{1} 上的 {0}").format(name, host))
+            healed.append(_("{} on {}").format(name, host))
         except LabError as error:
             errors.append(error)
     if errors:
@@ -120,7 +112,7 @@ def leftovers(lab: Replica) -> list[str]:
     faults = [
         (name, host) for name, host in recorded_faults(lab) if fault_named(name, lab.settings.site).shows(lab, host)
     ]
-    return sorted({Text("{} on {}", "{1} 上的 {0}").format(name, host) for name, host in {*faults, *_visible(lab)}})
+    return sorted({_("{} on {}").format(name, host) for name, host in {*faults, *_visible(lab)}})
 
 
 def switch_on(lab: Replica) -> list[str]:

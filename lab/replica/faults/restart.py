@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import has_ended, init_pid_of
 
@@ -18,14 +18,9 @@ class Restart(Fault):
         if not first:
             return ""
         lab.container(host).restart(timeout=STOP_SECONDS)
-        return (
-            Text("every process from before the restart is gone", "重启前的进程均已不存在") if has_ended(first) else ""
-        )
+        return _("every process from before the restart is gone") if has_ended(first) else ""
 
 
 FAULT = Restart(
-    name="restart",
-    en="the server is shut down properly and restarted at once",
-    zh="服务器正常关机后立即重启",
-    mended_by=Repairer.SYSTEM,
+    name="restart", description=_("the server is shut down properly and restarted at once"), mended_by=Repairer.SYSTEM
 )

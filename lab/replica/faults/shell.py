@@ -6,7 +6,7 @@ import zlib
 from typing import Any
 
 from lab.core.errors import LabError, StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.topology import LAN
 from lab.replica.docker.execution import Completed
 from lab.replica.faults.fault import Fault, Replica
@@ -41,7 +41,7 @@ class ShellFault(Fault):
             return
         for server in self._running(lab, host):
             lab.exec(server, ["install", "-D", "/dev/null", self._mark(host)])
-        self._run(lab, host, host, self._inject, failure=Text("cannot be injected", "无法注入"))
+        self._run(lab, host, host, self._inject, failure=_("cannot be injected"))
 
     def heal(self, lab: Replica, host: str) -> None:
         """Run the `heal` script; for a cluster fault on both nodes, whose configurations may differ."""
@@ -50,7 +50,7 @@ class ShellFault(Fault):
         servers, errors = self._running(lab, host), []
         for server in servers:
             try:
-                self._run(lab, server, host, self._heal, failure=Text("cannot be healed", "无法清除"))
+                self._run(lab, server, host, self._heal, failure=_("cannot be healed"))
             except LabError as error:
                 errors.append(error)
         if errors and len(errors) == len(servers):
@@ -64,7 +64,7 @@ class ShellFault(Fault):
         for server in self._running(lab, host):
             result = self._run(lab, server, host, self._shows)
             if not result.status:
-                return result.stdout.strip() or Text("`{}` succeeds", "`{}` 执行成功").format(self._shows)
+                return result.stdout.strip() or _("`{}` succeeds").format(self._shows)
         return ""
 
     def leftovers(self, lab: Replica) -> list[str]:
@@ -91,13 +91,6 @@ class ShellFault(Fault):
         text = f"node={host} address={address} pair={pair} service_address={service}; {script}"
         result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=TIMEOUT_S, check=False)
         if failure and result.status:
-            output = (
-                result.stderr.strip()
-                or result.stdout.strip()
-                or Text("exit status {}", "退出码 {}").format(result.status)
-            )
-            raise StepFailed(
-                Text("{} {} on {}", "{0} 在 {2} 上{1}").format(self.name, failure, server),
-                where=output.splitlines()[-1],
-            )
+            output = result.stderr.strip() or result.stdout.strip() or _("exit status {}").format(result.status)
+            raise StepFailed(_("{} {} on {}").format(self.name, failure, server), where=output.splitlines()[-1])
         return result

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker.array import ask_disk
 from lab.replica.faults.fault import Fault, Repairer, Replica
 from lab.replica.faults.processes import init_pid_of
@@ -30,14 +30,13 @@ class SlowDisk(Fault):
         """Report the disk's delay."""
         with suppress(StepFailed):
             if init_pid_of(lab, host) and (delay := ask_disk(lab.topology, host, {"op": "status"})["delay"]):
-                return Text("the disk reports a delay of {} s", "磁盘报告延迟 {} 秒").format(delay)
+                return _("the disk reports a delay of {} s").format(delay)
         return ""
 
 
 FAULT = SlowDisk(
     name="slow-disk",
-    en=f"a disk of the array answers every read and write {DELAY_S} s late",
-    zh=f"阵列中一块磁盘的每次读写都慢 {DELAY_S} 秒",
+    description=_("a disk of the array answers every read and write {} s late").format(DELAY_S),
     symptom="array-disk",
     fits=("disk",),
     mended_by=Repairer.ENGINEER,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.topology import Topology
 from lab.replica.faults.fault import Fault, Replica
 from lab.replica.faults.processes import is_running
@@ -30,7 +30,7 @@ class Split(Fault):
     def shows(self, lab: Replica, host: str) -> str:
         """Report the addresses that have a blackhole route."""
         dropped = self._dropped(lab, host)
-        return Text("packets to {} are dropped", "发往 {} 的数据包被丢弃").format(", ".join(dropped)) if dropped else ""
+        return _("packets to {} are dropped").format(", ".join(dropped)) if dropped else ""
 
     def _dropped(self, lab: Replica, host: str) -> list[str]:
         if not is_running(lab, host):
@@ -54,16 +54,14 @@ def _other_half(topology: Topology, host: str) -> list[str]:
 FAULTS = (
     Split(
         name="split-brain",
-        en="the database servers lose contact with each other, and both keep running",
-        zh="两台数据库服务器互相失去联系，但都在运行（脑裂）",
+        description=_("the database servers lose contact with each other, and both keep running"),
         symptom="server-state:exited",
         fits=("dbserver",),
         lost=_other_node,
     ),
     Split(
         name="array-split",
-        en="inside the disk array, the controller reaches one disk only, and not the other controller",
-        zh="磁盘阵列内部，控制器只能连到一块磁盘，也连不上另一个控制器",
+        description=_("inside the disk array, the controller reaches one disk only, and not the other controller"),
         symptom="array-controller|array-disk|array-down|array-path",
         fits=("controller",),
         lost=_other_half,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.faults.cables import Cable, any_pulled, cables, plug, pull
 from lab.replica.faults.fault import Repairer, Replica
 from lab.replica.faults.power_loss import CutsPower, cut_power
@@ -30,7 +30,7 @@ class StorageLost(CutsPower):
         """Report whether all disks are unplugged."""
         disk_cables = _disk_cables(lab) if any_pulled() else []
         lost = bool(disk_cables) and not any(cable.plugged for cable in disk_cables)
-        return Text("every disk's cable out", "所有磁盘的线缆均已拔出") if lost else ""
+        return _("every disk's cable out") if lost else ""
 
 
 def _disk_cables(lab: Replica) -> list[Cable]:
@@ -39,8 +39,7 @@ def _disk_cables(lab: Replica) -> list[Cable]:
 
 FAULT = StorageLost(
     name="storage-lost",
-    en="the disk array no longer presents its LUN: the database cannot be opened on either node",
-    zh="磁盘阵列不再提供 LUN：两台服务器都无法打开数据库",
+    description=_("the disk array no longer presents its LUN: the database cannot be opened on either node"),
     symptom="commit-fails",
     fits=("dbserver",),
     mended_by=Repairer.ENGINEER,

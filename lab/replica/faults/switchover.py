@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from lab.core.errors import LabError
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.faults.fault import Fault, Replica
 
 GROUP = "g-db"
@@ -27,11 +27,7 @@ class Switchover(Fault):
 
     def shows(self, lab: Replica, host: str) -> str:
         """Report whether the node is banned."""
-        return (
-            Text("the cluster bans {} from {}", "集群禁止 {} 在 {} 上运行").format(GROUP, host)
-            if host in self.leftovers(lab)
-            else ""
-        )
+        return _("the cluster bans {} from {}").format(GROUP, host) if host in self.leftovers(lab) else ""
 
     def leftovers(self, lab: Replica) -> list[str]:
         """List the banned nodes."""
@@ -51,8 +47,7 @@ def _try(lab: Replica, host: str, argv: list[str]) -> str | None:
 
 FAULT = Switchover(
     name="switchover",
-    en="the database is moved to the other node on purpose (failback)",
-    zh="有计划地把数据库切换到另一台服务器（回切）",
+    description=_("the database is moved to the other node on purpose (failback)"),
     symptom="resource-banned:g-db",
     fits=("dbserver",),
 )

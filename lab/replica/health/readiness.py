@@ -13,7 +13,7 @@ from rich.table import Table
 
 from lab.core.problems import Code, Problem, Severity, problem_lines
 from lab.core.terms import term
-from lab.core.text import Text, labelled, local
+from lab.core.text import _, labelled, local
 from lab.replica.health.runner import CheckResult, procedures
 from lab.replica.health.targets import Runs
 
@@ -28,12 +28,7 @@ class ReadyState(StrEnum):
 
 
 STATES = dict(zip(Severity, (ReadyState.BLOCKED, ReadyState.WARNING, ReadyState.UNCHECKED), strict=True))
-COLUMNS = (
-    Text("procedure", "处置流程"),
-    Text("state", "状态"),
-    Text("last passed", "上次演练通过"),
-    Text("reason", "原因"),
-)
+COLUMNS = (_("procedure"), _("state"), _("last passed"), _("reason"))
 
 
 @dataclass(frozen=True)
@@ -80,9 +75,9 @@ class Readiness:
         for name, state in self.states.items():
             reasons = problem_lines(self.problems(state, name))
             first = "".join(map(local, reasons[:1])) + (f" (+{len(reasons) - 1})" if reasons[1:] else "")
-            table.add_row(name, local(term(state)), self._last_passed(name) or local(Text("never", "从未")), first)
+            table.add_row(name, local(term(state)), self._last_passed(name) or local(_("never")), first)
         yield table
-        yield local(labelled(Text("the database is on", "数据库所在节点"), self.holder or "?"))
+        yield local(labelled(_("the database is on"), self.holder or "?"))
         yield from self._lines(ReadyState.UNCHECKED)
 
     def as_dict(self) -> dict[str, Any]:

@@ -7,7 +7,7 @@ from pathlib import Path
 from lab.core.digest import digest
 from lab.core.errors import BadInput
 from lab.core.settings import state_root
-from lab.core.text import Text
+from lab.core.text import _
 
 
 def remember_refusal(account: str, password_file: Path | None) -> None:
@@ -21,8 +21,8 @@ def require_not_refused(account: str, password_file: Path | None) -> None:
     """Raise BadInput if the file has not changed since it was refused for this account."""
     if (marker := _marker(account, password_file)) and marker.exists():
         raise BadInput(
-            Text("it refused the password before, so it is not tried again", "该密码此前已被拒绝，不再重试"),
-            todo=Text("Correct {}, or `touch` it", "请更正 {}，或对它执行 `touch`").format(password_file),
+            _("it refused the password before, so it is not tried again"),
+            todo=_("Correct {}, or `touch` it").format(password_file),
         )
 
 

@@ -13,7 +13,7 @@ from testinfra.backend.base import CommandResult
 from testinfra.host import Host
 
 from lab.core.problems import Code, Problem
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.clause import ManualCommand
 from lab.plan.procedure import Procedure
 from lab.plan.production import ServerDescription, plan_groups
@@ -139,4 +139,4 @@ class ProbedServer:
 
 
 def _error_line(result: CommandResult) -> str:
-    return str(result.stderr).strip().partition("\n")[0] or Text("status {}", "退出码 {}").format(result.rc)
+    return str(result.stderr).strip().partition("\n")[0] or _("status {}").format(result.rc)

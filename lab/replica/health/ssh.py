@@ -11,7 +11,7 @@ from testinfra.backend.base import CommandResult
 from testinfra.backend.ssh import SshBackend
 from testinfra.host import Host
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.production import ServerDescription
 
 OPTIONS = "-o BatchMode=yes -o StrictHostKeyChecking=yes -o ForwardAgent=no -o ServerAliveInterval=5"
@@ -27,9 +27,7 @@ class _Ssh(SshBackend):  # type: ignore[misc]
         except RuntimeError as error:  # testinfra's word for ssh's own failure
             raise ConnectionError(error.args[0].stderr.strip().rpartition("\n")[2]) from None
         if result.rc == TIMED_OUT:
-            raise TimeoutError(
-                Text("`{}` did not finish in {} s", "`{}` 未能在 {} 秒内完成").format(command_line, SECONDS)
-            )
+            raise TimeoutError(_("`{}` did not finish in {} s").format(command_line, SECONDS))
         return result
 
 

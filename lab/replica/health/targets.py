@@ -12,7 +12,7 @@ from typing import Any
 from testinfra.host import Host
 
 from lab.core.errors import BadInput
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan import commands
 from lab.plan.production import TIMEOUT_SUFFIXES, ServerDescription, default_production_inventory, read_production
 from lab.replica.docker.backend import LabBackend
@@ -46,10 +46,7 @@ def last_rehearsals() -> Runs:
 def production(inventory: Path | None) -> Iterator[list[ProbedServer]]:
     """Provide the real servers of this or the default inventory. Raises BadInput."""
     if not (place := inventory or default_production_inventory()):
-        raise BadInput(
-            Text("Your servers are not described yet", "尚未描述贵院的服务器"),
-            todo=Text("See docs/real-servers.md, or add --replica", "请参阅 docs/real-servers.md，或加上 --replica"),
-        )
+        raise BadInput(_("Your servers are not described yet"), todo=_("See docs/real-servers.md, or add --replica"))
     rehearsed, servers = last_rehearsals(), list[ProbedServer]()
     with ExitStack() as stack:
         for description in read_production(place):

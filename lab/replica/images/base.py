@@ -18,7 +18,7 @@ from docker.models.containers import Container
 
 from lab.core.errors import BadInput, LabError, MachineNotReady, StepFailed
 from lab.core.settings import state_root
-from lab.core.text import SEMICOLON, Say, Text, labelled
+from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.replica.docker import programs
 from lab.replica.docker.containers import find_container, remove_containers
 from lab.replica.docker.labels import cache_labels
@@ -160,19 +160,16 @@ def ensure_base(client: docker.DockerClient, say: Say) -> str:
     )
     failures = []
     for name, build in methods.items():
-        say(Text("building the base image with {}", "正在用 {} 构建基础镜像").format(name))
+        say(_("building the base image with {}").format(name))
         try:
             _tag_if_complete(client, build(), tag)
             return tag
         except (LabError, DockerException, OSError, subprocess.SubprocessError) as error:
             failures.append(labelled(name, error))
     raise MachineNotReady(
-        Text("The base image cannot be built", "基础镜像构建失败"),
+        _("The base image cannot be built"),
         where=SEMICOLON.join(failures),
-        todo=Text(
-            "Check apt's mirror and proxy, or set LAB_APT_MIRROR; see docs/machines.md",
-            "请检查 apt 的镜像源和代理，或设置 LAB_APT_MIRROR；详见 docs/machines.md",
-        ),
+        todo=_("Check apt's mirror and proxy, or set LAB_APT_MIRROR; see docs/machines.md"),
     )
 
 
@@ -181,8 +178,7 @@ def _image_id(client: docker.DockerClient, name: str) -> str:
         return str(client.images.get(name).id)
     except ImageNotFound:
         raise BadInput(
-            Text(f"LAB_BASE_IMAGE {name!r} is not on this machine", f"本机没有 LAB_BASE_IMAGE 指定的镜像 {name!r}"),
-            todo=Text("Pull or build it, or unset it", "请下载或构建它，或取消该变量"),
+            _("LAB_BASE_IMAGE {!r} is not on this machine").format(name), todo=_("Pull or build it, or unset it")
         ) from None
 
 

@@ -16,7 +16,7 @@ from docker.errors import APIError, BuildError
 
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE
-from lab.core.text import Text
+from lab.core.text import _
 
 IGNORED = {"__pycache__", "molecule", "tests", "README.md"}
 
@@ -49,7 +49,7 @@ def roles_of(playbook: Path, group: str) -> list[str]:
     names = [_role_name(role) for play in plays if group in _groups(play) for role in play.get("roles") or []]
     for name in names:
         if not (ANSIBLE / "roles" / name).is_dir():
-            raise BadInput(Text(f"The role {name!r} is missing", f"缺少角色 {name!r}"), where=str(playbook))
+            raise BadInput(_("The role {!r} is missing").format(name), where=str(playbook))
     return names
 
 

@@ -11,7 +11,7 @@ import docker
 import yaml
 
 from lab.core.settings import ANSIBLE
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.labels import cache_labels, lab_labels
@@ -58,7 +58,7 @@ class GoldenImageBuilder:
         return f"lab-{self.topology.settings.name}-oradata:{content}"
 
     def _make(self, tag: str) -> None:
-        self.say(Text("creating the hospital's database", "正在生成医院的数据库"))
+        self.say(_("creating the hospital's database"))
         with self.volume() as volume:
             with self.server(volume) as name:
                 self.create(name)

@@ -11,7 +11,7 @@ from docker.errors import DockerException
 from docker.models.containers import Container
 
 from lab.core.errors import LabError, MachineNotReady
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.labels import lab_labels
 from lab.replica.docker.lock import build_lock
@@ -23,8 +23,8 @@ from lab.replica.playbook import HasSettings
 from lab.services.bmc.silence import silence
 
 PORT = 1521
-BOOT = Text("boot a server", "启动服务器")
-TODO = Text("Correct that, or use the virtual machine: `vagrant up`", "请排除该问题，或改用虚拟机：`vagrant up`")
+BOOT = _("boot a server")
+TODO = _("Correct that, or use the virtual machine: `vagrant up`")
 
 
 def missing_abilities(client: docker.DockerClient, lab: HasSettings, say: Say) -> Iterator[LabError]:
@@ -48,14 +48,12 @@ def missing_abilities(client: docker.DockerClient, lab: HasSettings, say: Say) -
 
 @contextmanager
 def _trying(ability: str, say: Say) -> Iterator[None]:
-    say(Text("trying to {}", "正在尝试{}").format(ability))
+    say(_("trying to {}").format(ability))
     try:
         yield
     except (LabError, DockerException, OSError) as error:
         cause = error.where or error.what if isinstance(error, LabError) else str(error)
-        raise MachineNotReady(
-            Text("This machine cannot {}", "本机无法{}").format(ability), where=cause, todo=TODO
-        ) from None
+        raise MachineNotReady(_("This machine cannot {}").format(ability), where=cause, todo=TODO) from None
 
 
 @contextmanager
@@ -101,8 +99,8 @@ def _mount(server: Container) -> None:
 
 
 ABILITIES: dict[str, Callable[[Container], None]] = {
-    Text("run a command on a server", "在服务器上执行命令"): _enter,
-    Text("reach a server's address", "访问服务器的地址"): _reach,
-    Text("filter a server's packets", "过滤服务器的数据包"): _filter,
-    Text("mount a loop device over FUSE", "挂载基于 FUSE 的回环设备"): _mount,
+    _("run a command on a server"): _enter,
+    _("reach a server's address"): _reach,
+    _("filter a server's packets"): _filter,
+    _("mount a loop device over FUSE"): _mount,
 }

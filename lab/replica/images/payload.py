@@ -21,7 +21,7 @@ from typing import Any
 from lab.core.errors import StepFailed
 from lab.core.plugins import DEFAULT_SITE_FOLDER, LOADER_FILES
 from lab.core.settings import PROJECT, state_root
-from lab.core.text import CATALOGUE, Text
+from lab.core.text import CATALOGUE, _
 from lab.replica.images import installer
 from lab.replica.images.content import digest, source_files, tree_digest
 
@@ -126,11 +126,9 @@ def _install(lock: Path, directory: Path) -> None:
         for_pip=["--no-compile", *platforms],
     )
     if result.returncode:
-        last = (result.stderr.strip().splitlines() or [Text("no output", "没有输出")])[-1]
+        last = (result.stderr.strip().splitlines() or [_("no output")])[-1]
         raise StepFailed(
-            Text("pip could not install the locked packages", "pip 无法安装所需的软件包"),
-            where=f"{lock}: {last}",
-            todo=Text("Check pip's index", "请检查 pip 的软件源"),
+            _("pip could not install the locked packages"), where=f"{lock}: {last}", todo=_("Check pip's index")
         )
 
 

@@ -12,7 +12,7 @@ from docker.errors import APIError, BuildError
 
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.replica.docker.labels import cache_labels
 from lab.replica.images.content import add_file, cause_of, digest, source_files, tree_digest
 from lab.replica.images.payload import library_tarball
@@ -27,7 +27,7 @@ def build_standin_image(client: docker.DockerClient, base_image: str, say: Say =
     tag = f"lab-standin:{content}"
     if client.images.list(name=tag):
         return tag
-    say(Text("building the stand-in's image", "正在构建替身数据库的镜像"))
+    say(_("building the stand-in's image"))
     with tempfile.TemporaryFile() as context:
         write_context(context, library_tarball(IMAGE / "requirements.lock"))
         context.seek(0)
@@ -42,9 +42,7 @@ def build_standin_image(client: docker.DockerClient, base_image: str, say: Say =
                 forcerm=True,
             )
         except (BuildError, APIError) as error:
-            raise StepFailed(
-                Text("The stand-in's image could not be built", "替身数据库的镜像构建失败"), where=cause_of(error)
-            ) from None
+            raise StepFailed(_("The stand-in's image could not be built"), where=cause_of(error)) from None
     return tag
 
 

@@ -11,7 +11,7 @@ import docker
 
 from lab.core.interruption import kill_processes_with_env, process_marker
 from lab.core.settings import ANSIBLE
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.core.topology import Host, Topology
 from lab.replica.docker.labels import cache_labels, lab_labels
 from lab.replica.docker.lock import build_lock
@@ -28,7 +28,7 @@ from lab.replica.playbook import HasSettings
 BAKE, SITE = ANSIBLE / "bake.yml", ANSIBLE / "site.yml"
 # The shared parent images: one with a database engine, one without.
 DATABASE, PLAIN = "database", "plain"
-KIND_TITLES = {DATABASE: Text("with a database", "数据库服务器"), PLAIN: Text("without a database", "其他服务器")}
+KIND_TITLES = {DATABASE: _("with a database"), PLAIN: _("without a database")}
 
 
 @dataclass(frozen=True)
@@ -90,7 +90,7 @@ class ImageStore:
         """Build the parent image for this kind of server if needed, and return its tag."""
         tag = self._shared_tag(kind, source)
         if tag not in self._local_tags():
-            self.say(Text("installing what the servers {} need", "正在安装{}的软件").format(KIND_TITLES[kind]))
+            self.say(_("installing what the servers {} need").format(KIND_TITLES[kind]))
             self._build_shared(kind, source, tag)
         return tag
 
@@ -100,7 +100,7 @@ class ImageStore:
         tags, local_tags = self._host_tags(hosts, shared), self._local_tags()
         missing = {tags[host.name]: host for host in hosts if tags[host.name] not in local_tags}
         if missing:
-            self.say(Text("configuring the servers {}", "正在配置{}").format(KIND_TITLES[kind]))
+            self.say(_("configuring the servers {}").format(KIND_TITLES[kind]))
             plans = [
                 ImageRecipe(host.name, shared, tag, _labels(self.lab, "host", tag), host.groups[0])
                 for tag, host in missing.items()

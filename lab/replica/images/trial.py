@@ -15,7 +15,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import LabError, StepFailed
-from lab.core.text import Text, labelled
+from lab.core.text import _, labelled
 from lab.core.wait import pace
 from lab.replica.docker.execution import Completed, run_in_container
 from lab.replica.images.engines.engine import Engine
@@ -59,30 +59,14 @@ class EngineTrial:
 
     def run(self) -> None:
         """Run all steps of the smoke test, which takes a few minutes."""
-        self._step(
-            "create", Text("creating the database", "正在创建数据库"), lambda: self.golden.create(self.server), needs=""
-        )
-        self._step(
-            "schema",
-            Text("applying the hospital's schema and data", "正在写入医院的表结构和数据"),
-            lambda: self.golden.fill(self.server),
-        )
-        self._step("status", Text("checking that it is open", "正在确认数据库已打开"), self._status)
-        self._step(
-            "probe",
-            Text("committing as the cluster does", "正在按集群的方式试提交"),
-            lambda: self._run(self._engine.verbs["probe"]),
-        )
-        self._step("export", Text("exporting as the nightly copy does", "正在按夜间拷贝的方式导出"), self._export)
-        self._step(
-            "import", Text("importing and comparing the copy", "正在导入并比对拷贝"), self._import, needs="export"
-        )
-        self._step(
-            "recover",
-            Text("killing it while it writes, and starting it again", "正在写入时强行终止数据库，再重新启动"),
-            self._crash_and_recover,
-        )
-        self._step("stop", Text("shutting it down", "正在关闭数据库"), self._stop)
+        self._step("create", _("creating the database"), lambda: self.golden.create(self.server), needs="")
+        self._step("schema", _("applying the hospital's schema and data"), lambda: self.golden.fill(self.server))
+        self._step("status", _("checking that it is open"), self._status)
+        self._step("probe", _("committing as the cluster does"), lambda: self._run(self._engine.verbs["probe"]))
+        self._step("export", _("exporting as the nightly copy does"), self._export)
+        self._step("import", _("importing and comparing the copy"), self._import, needs="export")
+        self._step("recover", _("killing it while it writes, and starting it again"), self._crash_and_recover)
+        self._step("stop", _("shutting it down"), self._stop)
         self.log = run_in_container(self.server, [self._engine.verbs["log"]], check=False).stdout
 
     def timeouts(self) -> dict[str, int]:
@@ -117,20 +101,14 @@ class EngineTrial:
         if result.status not in allowed:
             output = f"{result.stdout}\n{result.stderr}".strip()
             last = errors(output)[-5:] or output.splitlines()[-1:]
-            raise StepFailed(
-                Text("{} exited with status {}", "{} 的退出码为 {}").format(argv[0], result.status),
-                where="; ".join(last),
-            )
+            raise StepFailed(_("{} exited with status {}").format(argv[0], result.status), where="; ".join(last))
         return result
 
     def _status(self) -> None:
         if self._run("lab-engine", "status", allowed=(0, CLOSED)).status == CLOSED:
             names = self._run("ps", "-u", self._engine.user, "-o", "args=").stdout.splitlines()
             processes = ", ".join(name.split()[0] for name in names[:5])
-            raise StepFailed(
-                Text("The open database counts as closed", "已打开的数据库被判为关闭"),
-                where=Text("its processes: {}", "其进程：{}").format(processes),
-            )
+            raise StepFailed(_("The open database counts as closed"), where=_("its processes: {}").format(processes))
 
     def _export(self) -> None:
         answer = json.loads(self._run("lab-dump-source", "export", DUMP, user=self._engine.user).stdout)
@@ -142,9 +120,7 @@ class EngineTrial:
         self._run("install", "-o", self._engine.user, "-m", "0400", "/dev/stdin", PARFILE, stdin=password)
         result = self._run("impdp", *COPY, REPLACE, allowed=COMPLETED_STATUSES)
         if warning := error_cause(result.stdout + result.stderr):
-            self.warnings.append(
-                Text("impdp ended with {}: {}", "impdp 的退出码为 {}：{}").format(result.status, warning)
-            )
+            self.warnings.append(_("impdp ended with {}: {}").format(result.status, warning))
         output = self._run("lab-dumpcheck", *COPY, allowed=(0, 1)).stdout
         if failures := import_problems(json.loads(output or "{}")):
             raise StepFailed(failures[0])
@@ -184,19 +160,10 @@ class EngineTrial:
 def recovery_problems(acknowledged: list[int], stored_ids: set[int], next_id: int) -> list[str]:
     """Report lost commits or a reused sequence number after crash recovery."""
     if not acknowledged:
-        return [Text("No row could be written", "无法写入任何数据")]
+        return [_("No row could be written")]
     if lost := set(acknowledged) - stored_ids:
-        return [
-            Text(
-                f"{len(lost)} of {len(acknowledged)} acknowledged commits are lost after a crash",
-                f"崩溃后，已确认的 {len(acknowledged)} 次提交中丢失 {len(lost)} 次",
-            )
-        ]
-    return (
-        [Text("After a crash a sequence gives {} again", "崩溃后序列再次给出 {}").format(next_id)]
-        if next_id <= max(acknowledged)
-        else []
-    )
+        return [_("{0} of {1} acknowledged commits are lost after a crash").format(len(lost), len(acknowledged))]
+    return [_("After a crash a sequence gives {} again").format(next_id)] if next_id <= max(acknowledged) else []
 
 
 def import_problems(compared: dict[str, Any]) -> list[str]:
@@ -204,9 +171,7 @@ def import_problems(compared: dict[str, Any]) -> list[str]:
     if compared.get("checksums_equal"):
         return []
     return [
-        Text("The import differs from its dump: {}", "导入结果与导出文件不一致：{}").format(
-            (compared.get("different") or [Text("nothing was compared", "没有进行比对")])[0]
-        )
+        _("The import differs from its dump: {}").format((compared.get("different") or [_("nothing was compared")])[0])
     ]
 
 

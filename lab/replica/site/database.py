@@ -19,7 +19,7 @@ import oracledb
 
 from lab.core.errors import BadInput, StepFailed
 from lab.core.privacy import format_masked_row, mask_identifiers
-from lab.core.text import SEMICOLON, Say, Text
+from lab.core.text import SEMICOLON, Say, _
 from lab.core.wait import wait_until
 from lab.replica.comparison import Contents, Writes
 from lab.replica.images.content import digest
@@ -89,8 +89,7 @@ class SiteDatabase:
                 yield connection
         except oracledb.Error as error:
             raise StepFailed(
-                Text("{} cannot work in the replica's database", "{} 无法使用副本的数据库").format(name.upper()),
-                where=str(error),
+                _("{} cannot work in the replica's database").format(name.upper()), where=str(error)
             ) from None
 
     @property
@@ -100,8 +99,8 @@ class SiteDatabase:
 
     def prepare(self, say: Say, *, anew: bool) -> None:
         """Wait for the database, and create the schema if needed. Raises LabError."""
-        say(Text("waiting for the database, and creating your hospital's schema", "正在等待数据库，并创建贵院的数据表"))
-        wait_until(self.answers, 120, Text("the database to answer", "数据库应答"), interval=0.3)
+        say(_("waiting for the database, and creating your hospital's schema"))
+        wait_until(self.answers, 120, _("the database to answer"), interval=0.3)
         if summary := self.ensure(anew=anew):
             say(summary)
 
@@ -122,18 +121,13 @@ class SiteDatabase:
             if installed == wanted:
                 return ""
             if installed and not anew:
-                return Text(
-                    "keeping the data of a schema that has changed since; `lab reset` replaces them",
-                    "表结构已有改动，仍沿用原有数据；`lab reset` 可重新生成",
-                )
+                return _("keeping the data of a schema that has changed since; `lab reset` replaces them")
         with self.alone():
             if not missing:
                 with self.connect("system") as connection:
                     connection.cursor().execute(f"DROP USER {self.site.owner} CASCADE")
                     ensure_owner(connection, self.site.owner, self.password)
-            return SEMICOLON.join(
-                [Text("made the schema of {}", "已创建 {} 的数据表").format(self.site.owner), *self._apply(wanted)]
-            )
+            return SEMICOLON.join([_("made the schema of {}").format(self.site.owner), *self._apply(wanted)])
 
     def _applied(self) -> str | None:
         """Return the digest of the installed schema; None if it is incomplete."""
@@ -156,9 +150,7 @@ class SiteDatabase:
                 else:
                     run_script(connection, path)
             if self.site.rows:
-                yield Text("{} rows made for its empty tables", "已为空表生成 {} 行数据").format(
-                    fill_empty_tables(connection, self.site.rows)
-                )
+                yield _("{} rows made for its empty tables").format(fill_empty_tables(connection, self.site.rows))
             with connection.cursor() as cursor:
                 cursor.execute(TABLE)
                 cursor.execute(WRITE, [version, SCHEMA])
@@ -166,11 +158,11 @@ class SiteDatabase:
 
     def try_out(self, say: Say) -> None:
         """Try each operation, rolling SQL back, and run the SQL checks. Raises BadInput naming the failing files."""
-        say(Text("trying your hospital's operations", "正在试办贵院的业务"))
+        say(_("trying your hospital's operations"))
         with self.connect() as connection:
             invalid = compile_errors(connection, [path for path in self.site.schema if not is_dump(path)])
         for problem in invalid.values():
-            say(Text("warning: {}", "警告：{}").format(problem))
+            say(_("warning: {}").format(problem))
         values, errors = self.values(), list[BadInput]()
         for operation in self.site.operations:
             try:
@@ -185,11 +177,9 @@ class SiteDatabase:
         for answer in self.questions():
             if answer["rows"]:
                 raise BadInput(
-                    Text(
-                        "checks/{} returns a row before anything has happened", "checks/{} 在演练开始前就查出了问题"
-                    ).format(answer["check"]),
+                    _("checks/{} returns a row before anything has happened").format(answer["check"]),
                     where=answer["first"],
-                    todo=Text("Try `lab reset`, which restores the initial data", "可用 `lab reset` 恢复初始数据"),
+                    todo=_("Try `lab reset`, which restores the initial data"),
                 )
 
     def _try(self, operation: Operation, values: Mapping[str, Any]) -> None:
@@ -216,31 +206,22 @@ class SiteDatabase:
             try:
                 answer = client.send(request.made(server, {**values, KEY: key}))
             except httpx.HTTPError as error:
-                raise BadInput(
-                    Text("{}: the application does not answer it", "{}：应用没有应答").format(where), where=str(error)
-                ) from None
+                raise BadInput(_("{}: the application does not answer it").format(where), where=str(error)) from None
         if not answer.is_success:
             body = mask_identifiers(" ".join(answer.text.split()))[:200]
-            raise BadInput(
-                Text("{}: the application answers it with {}", "{}：应用的应答是 {}").format(where, answer.status_code),
-                where=body,
-            )
+            raise BadInput(_("{}: the application answers it with {}").format(where, answer.status_code), where=body)
 
     def _check_idempotent(self, operation: Operation, request: HttpRequest, values: Mapping[str, Any]) -> None:
         """Send a request twice with one key, and check that it took effect once."""
         key = f"try-{uuid.uuid4().hex[:8]}-{operation.name}"
-        for _ in range(2):
+        for _unused in range(2):
             self._send(operation, request, key, values)
         if (kept := self._stored_keys(operation).count(key)) != 1:
             raise BadInput(
-                Text(
-                    "operations/{}{}: sent twice with the same key, and stored {} times",
-                    "operations/{}{}：用同一个键请求两次后，共有 {} 条记录",
-                ).format(operation.name, HTTP, kept),
-                todo=Text(
-                    "Have the application do it once for each key, and `kept` return the keys",
-                    "应用对每个键应只办理一次，`kept` 应返回这些键",
+                _("operations/{}{}: sent twice with the same key, and stored {} times").format(
+                    operation.name, HTTP, kept
                 ),
+                todo=_("Have the application do it once for each key, and `kept` return the keys"),
             )
 
     def _stored_keys(self, operation: Operation) -> list[str]:
@@ -363,16 +344,13 @@ def _bind_values(connection: oracledb.Connection, operation: Operation, name: st
             cursor.execute(source)
             values = [row[0] for row in cursor.fetchmany(MAX_ROWS)]
     if not values:
-        todo = Text(
-            "Where your schema comes without its data, write `rows: 200` into site.yml",
-            "如果只有表结构而没有数据，请在 site.yml 中写 `rows: 200`",
-        )
-        raise BadInput(Text("{}: its SELECT returns no row", "{}：其 SELECT 没有返回数据").format(where), todo=todo)
+        todo = _("Where your schema comes without its data, write `rows: 200` into site.yml")
+        raise BadInput(_("{}: its SELECT returns no row").format(where), todo=todo)
     for value in values:
         if not isinstance(value, int | float | str | None):
             raise BadInput(
-                Text("{}: it is a {}", "{}：其类型是 {}").format(where, type(value).__name__),
-                todo=Text("Use texts, and e.g. TO_DATE in the operation", "请使用字符串，并在语句中用 TO_DATE 等转换"),
+                _("{}: it is a {}").format(where, type(value).__name__),
+                todo=_("Use texts, and e.g. TO_DATE in the operation"),
             )
     return values
 
@@ -394,11 +372,10 @@ def _execute_and_roll_back(connection: oracledb.Connection, operation: Operation
         connection.commit()
     if committed:
         raise BadInput(
-            Text("{} commits by itself", "{} 自行提交了事务").format(where),
-            todo=Text(
+            _("{} commits by itself").format(where),
+            todo=_(
                 "Leave that to the lab: it has to write into the same transaction. `lab reset` undoes what has been "
-                "committed now",
-                "请交由演练环境提交，台账须写入同一事务。`lab reset` 可撤销刚才提交的内容",
+                "committed now"
             ),
         )
 
@@ -409,6 +386,4 @@ def _errors_at(where: str) -> Iterator[None]:
     try:
         yield
     except oracledb.DatabaseError as error:
-        raise BadInput(
-            Text("{}: the database refuses it", "{}：数据库拒绝执行").format(where), where=str(error).splitlines()[0]
-        ) from None
+        raise BadInput(_("{}: the database refuses it").format(where), where=str(error).splitlines()[0]) from None

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import IO
 
 from lab.core.errors import BadInput, StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.status import active_node
 from lab.replica.faults.fault import Replica
@@ -47,57 +47,33 @@ def validate_dump(dump: Path, engine: str) -> None:
         with dump.open("rb") as file:
             if file.read(len(SALT)) != SALT:
                 raise BadInput(
-                    Text("openssl has not encrypted it", "不是用 openssl 加密的文件"),
-                    todo=Text("Encrypt it: `{} -in real.dmp -out {}`", "请加密：`{} -in real.dmp -out {}`").format(
-                        " ".join(CIPHER), dump.name
-                    ),
+                    _("openssl has not encrypted it"),
+                    todo=_("Encrypt it: `{} -in real.dmp -out {}`").format(" ".join(CIPHER), dump.name),
                 )
         if not shutil.which(CIPHER[0]):
-            raise BadInput(Text("openssl is not installed", "没有安装 openssl"), todo=Text("Install it", "请先安装"))
+            raise BadInput(_("openssl is not installed"), todo=_("Install it"))
         return
     if PASSWORD not in os.environ:
         encrypt = f"{' '.join(CIPHER)} -in {dump.name} -out {dump.name}.enc"
-        todo = Text(
-            "Encrypt it: {}. Where Data Pump has, give the password as ${}",
-            "请加密：{}。如已由 Data Pump 加密，请通过 ${} 提供密码",
-        ).format(encrypt, PASSWORD)
-        raise BadInput(
-            Text("it may hold patient data, and is not known to be encrypted", "可能含有患者信息，且无法确认已加密"),
-            todo=todo,
-        )
+        todo = _("Encrypt it: {}. Where Data Pump has, give the password as ${}").format(encrypt, PASSWORD)
+        raise BadInput(_("it may hold patient data, and is not known to be encrypted"), todo=todo)
     if dump.stat().st_mode & 0o077:
-        raise BadInput(
-            Text("others can read it", "其他用户可以读取"),
-            todo=Text(f"It may hold patient data: chmod 600 {dump.name}", f"其中可能有患者信息：chmod 600 {dump.name}"),
-        )
+        raise BadInput(_("others can read it"), todo=_("It may hold patient data: chmod 600 {}").format(dump.name))
     with dump.open("rb") as file:
         from_standin = file.read(len(STANDIN_MAGIC)) == STANDIN_MAGIC
     if from_standin == engine_named(engine).can.oracle_dumps:
-        todo = Text(
-            "Set engine: oracle-xe, or put the SQL here that `impdp sqlfile=…` makes of it",
-            "请设置 engine: oracle-xe，或改放 `impdp sqlfile=…` 生成的 SQL",
-        )
+        todo = _("Set engine: oracle-xe, or put the SQL here that `impdp sqlfile=…` makes of it")
         raise BadInput(
-            Text("the engine {} cannot read it", "数据库引擎 {} 无法读取").format(engine),
-            todo=Text("Export it there again", "请重新导出") if from_standin else todo,
+            _("the engine {} cannot read it").format(engine), todo=_("Export it there again") if from_standin else todo
         )
 
 
 def import_dump(lab: Replica, dump: Path, exported: str, owner: str) -> str:
     """Import a dump's schema `exported` as `owner`, and return a summary. Raises BadInput, StepFailed."""
     if PASSWORD not in os.environ:
-        raise BadInput(
-            Text(f"{dump.name} is encrypted", f"{dump.name} 已加密"),
-            todo=Text(f"Give its password as ${PASSWORD}", f"请通过 ${PASSWORD} 提供密码"),
-        )
+        raise BadInput(_("{} is encrypted").format(dump.name), todo=_("Give its password as ${}").format(PASSWORD))
     host, name, parfile = (
-        str(
-            wait_until(
-                lambda: active_node(lab.client, lab.topology),
-                30,
-                Text("one server to have the database", "某台服务器打开数据库"),
-            )
-        ),
+        str(wait_until(lambda: active_node(lab.client, lab.topology), 30, _("one server to have the database"))),
         "site.dmp",
         _password(dump),
     )
@@ -119,25 +95,14 @@ def import_dump(lab: Replica, dump: Path, exported: str, owner: str) -> str:
     output = result.stdout + result.stderr
     row_counts = {table: int(rows) for _, table, rows in IMPORTED.findall(output)}
     if result.status not in COMPLETED_STATUSES:
-        todo = (
-            Text(f"See whether ${PASSWORD} is right", f"请确认 ${PASSWORD} 是否正确")
-            if dump.name.endswith(ENCRYPTED)
-            else ""
-        )
+        todo = _("See whether ${} is right").format(PASSWORD) if dump.name.endswith(ENCRYPTED) else ""
         if parfile and not capabilities.encrypts_dumps:
-            todo = Text(
-                "This engine lacks Data Pump's encryption: export without it, and use openssl (docs/site.md)",
-                "此引擎不支持 Data Pump 加密：请不加密导出，再用 openssl 加密（docs/site.md）",
-            )
+            todo = _("This engine lacks Data Pump's encryption: export without it, and use openssl (docs/site.md)")
         raise StepFailed(
-            Text(f"{dump.name} cannot be imported", f"{dump.name} 无法导入"),
-            where=error_cause(output) or Text("no reason", "原因不明"),
-            todo=todo,
+            _("{} cannot be imported").format(dump.name), where=error_cause(output) or _("no reason"), todo=todo
         )
-    warning = Text("; warning: {}", "；警告：{}").format(error_cause(output)) if error_cause(output) else ""
-    return Text("{} held {} rows in {} tables{}", "{0} 含 {2} 张表、{1} 行数据{3}").format(
-        dump.name, sum(row_counts.values()), len(row_counts), warning
-    )
+    warning = _("; warning: {}").format(error_cause(output)) if error_cause(output) else ""
+    return _("{} held {} rows in {} tables{}").format(dump.name, sum(row_counts.values()), len(row_counts), warning)
 
 
 def _password(dump: Path) -> str:

@@ -12,7 +12,7 @@ from typing import Any
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
 from lab.core.settings import LabSettings, load, restore_site_selection, selected_site
-from lab.core.text import COLON, Text
+from lab.core.text import COLON, _
 from lab.core.yamlfile import load_yaml, validated, validation_errors
 from lab.replica.faults.catalogue import read_faults
 from lab.replica.images.engines.registry import engine
@@ -32,11 +32,7 @@ def read_site(folder: Path | str | None) -> Site:
     loader = _SiteLoader(Path(folder).resolve())
     site = loader.site()
     if loader.problems:
-        raise BadInput(
-            loader.problems[0],
-            where=str(folder),
-            todo=Text("`lab site check` names everything that is wrong", "可用 `lab site check` 列出全部问题"),
-        )
+        raise BadInput(loader.problems[0], where=str(folder), todo=_("`lab site check` names everything that is wrong"))
     return site
 
 
@@ -67,9 +63,7 @@ def name_of(folder: Path) -> str:
         return str(read_value("name", load_yaml(folder / SITE)["name"]))
     except (KeyError, TypeError) as error:
         raise BadInput(
-            Text(f"{SITE} gives the lab no name", f"{SITE} 中没有环境名称"),
-            where=f"{folder}: {error}",
-            todo=Text("Run `lab site check`", "请运行 `lab site check`"),
+            _("{} gives the lab no name").format(SITE), where=f"{folder}: {error}", todo=_("Run `lab site check`")
         ) from None
 
 
@@ -109,12 +103,7 @@ class _SiteLoader:
     def _values(self) -> dict[str, Any]:
         """Read the valid values from site.yml."""
         if not (self.folder / SITE).is_file():
-            self.problems.append(
-                Text(
-                    f"{SITE}: the file is missing. `lab site new` writes one",
-                    f"{SITE}：文件不存在。可用 `lab site new` 生成",
-                )
-            )
+            self.problems.append(_("{}: the file is missing. `lab site new` writes one").format(SITE))
             return {}
         with self._problems_in(SITE):
             return self._valid(validated(dict[Any, Any], load_yaml(self.folder / SITE) or {}))
@@ -127,25 +116,16 @@ class _SiteLoader:
             with suppress(BadInput):
                 valid_values[name] = read_value(name, values[name])
         if self._has_application and values.get("application") is None:
-            self.problems.append(Text(f"{SITE}: `application` is missing", f"{SITE}：缺少 `application`"))
+            self.problems.append(_("{}: `application` is missing").format(SITE))
         if "application" in valid_values and not self._has_application:
-            self.problems.append(
-                Text(
-                    "application/: the folder is empty. Add your application's files, or a tarball",
-                    "application/：目录为空。请放入应用的文件或压缩包",
-                )
-            )
+            self.problems.append(_("application/: the folder is empty. Add your application's files, or a tarball"))
         return valid_values
 
     def _files(self, folder: str, kinds: Sequence[str], wanted: str) -> list[Path]:
         """List a folder's files with these suffixes; record a problem if there are none."""
         files = sorted(path for path in (self.folder / folder).glob("*") if path.suffix in kinds)
         if not files:
-            self.problems.append(
-                Text("{}/: there is no {} file. Add {}", "{}/：没有 {} 文件。请放入{}").format(
-                    folder, Text(" or ", " 或 ").join(kinds), wanted
-                )
-            )
+            self.problems.append(_("{}/: there is no {} file. Add {}").format(folder, _(" or ").join(kinds), wanted))
         return files
 
     def _check_syntax(self, where: str, statements: Iterable[str]) -> None:
@@ -153,15 +133,11 @@ class _SiteLoader:
         for statement in statements if engine(self.engine).can.own_grammar else ():
             if error := mistake(statement):
                 begin, place = statement.split()[:3], statement[error.offset :].split()[:3]
-                at = Text("at {!r}", "位于 {!r}").format(" ".join(place)) if place else Text("at its end", "位于末尾")
-                self.problems.append(
-                    Text("{}: {} …: {}, {}", "{}：{} …：{}，{}").format(where, " ".join(begin), error.text, at)
-                )
+                at = _("at {!r}").format(" ".join(place)) if place else _("at its end")
+                self.problems.append(_("{}: {} …: {}, {}").format(where, " ".join(begin), error.text, at))
 
     def _schema(self) -> Iterator[Path]:
-        for path in self._files(
-            "schema", [".sql", DUMP, ".enc"], Text("the scripts that create your tables", "建表脚本")
-        ):
+        for path in self._files("schema", [".sql", DUMP, ".enc"], _("the scripts that create your tables")):
             with self._problems_in(f"schema/{path.name}"):
                 if is_dump(path):
                     validate_dump(path, self.engine)
@@ -176,23 +152,15 @@ class _SiteLoader:
 
     def _operations(self) -> Iterator[Operation]:
         names = set[str]()
-        for path in self._files(
-            "operations",
-            [".sql", HTTP],
-            Text("your application's transactions, one per file", "应用的事务，每个文件一个"),
-        ):
+        for path in self._files("operations", [".sql", HTTP], _("your application's transactions, one per file")):
             with self._problems_in(f"operations/{path.name}"):
                 operation = read_operation(path)
                 if operation.request and not self._has_application:
                     raise BadInput(
-                        Text("there is no application to answer it", "没有应答此请求的应用"),
-                        todo=Text("Put your application into application/", "请把应用放入 application/"),
+                        _("there is no application to answer it"), todo=_("Put your application into application/")
                     )
                 if operation.name in names:
-                    raise BadInput(
-                        Text("another file has the same name", "与另一个文件同名"),
-                        todo=Text("Rename one of them", "请改名"),
-                    )
+                    raise BadInput(_("another file has the same name"), todo=_("Rename one of them"))
                 names.add(operation.name)
                 self._check_syntax(f"operations/{path.name}", (text for text, _ in operation.statements))
                 yield operation
@@ -202,8 +170,8 @@ class _SiteLoader:
             with self._problems_in(f"checks/{path.name}"):
                 if other := next((text for text in statements_of(path) if not QUERY.match(text)), None):
                     raise BadInput(
-                        Text("{} is not a SELECT", "{} 不是 SELECT").format(other.split()[0]),
-                        todo=Text("A check selects the rows that must not exist", "检查语句应查询不该出现的数据"),
+                        _("{} is not a SELECT").format(other.split()[0]),
+                        todo=_("A check selects the rows that must not exist"),
                     )
                 self._check_syntax(f"checks/{path.name}", statements_of(path))
                 yield path
@@ -218,12 +186,9 @@ class _SiteLoader:
         for path in sorted((self.folder / "checks").glob("*.py")):
             with self._problems_in(f"checks/{path.name}"):
                 if not path.name.startswith(("test_", "conftest.")):
-                    raise BadInput(
-                        Text("pytest would ignore this file", "pytest 不会运行此文件"),
-                        todo=Text(f"Call it test_{path.name}", f"请改名为 test_{path.name}"),
-                    )
+                    raise BadInput(_("pytest would ignore this file"), todo=_("Call it test_{}").format(path.name))
                 try:
                     compile(path.read_bytes(), str(path), "exec")
                 except (SyntaxError, ValueError) as error:
-                    raise BadInput(Text("invalid Python: {}", "Python 语法有误：{}").format(error)) from None
+                    raise BadInput(_("invalid Python: {}").format(error)) from None
                 yield path

@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from pydantic import Field
 
 from lab.core.errors import BadInput
-from lab.core.text import SEMICOLON, Text
+from lab.core.text import SEMICOLON, _
 from lab.core.yamlfile import Model, Seconds, parse_yaml, validated
 from lab.replica.site.request import HttpRequest, read_request
 from lab.services.dbclient.script import COMMAND, split_statements
@@ -110,12 +110,10 @@ def statements_of(path: Path) -> list[str]:
     """Read an SQL file's statements. Raises BadInput if it is empty, unreadable or needs SQL*Plus."""
     statements = list(split_statements(_text(path)))
     if not statements:
-        raise BadInput(Text("the file has no statement", "文件中没有语句"))
+        raise BadInput(_("the file has no statement"))
     for command in filter(COMMAND.match, statements):
-        what = Text("only SQL*Plus can run `{}`", "`{}` 只有 SQL*Plus 才能执行").format(command.split()[0])
-        raise BadInput(
-            what, todo=Text("Remove the line, or write out what it stands for", "请删除此行，或写出它所代表的内容")
-        )
+        what = _("only SQL*Plus can run `{}`").format(command.split()[0])
+        raise BadInput(what, todo=_("Remove the line, or write out what it stands for"))
     return statements
 
 
@@ -123,10 +121,7 @@ def _text(path: Path) -> str:
     try:
         return path.read_text(encoding="utf-8-sig")
     except UnicodeDecodeError:
-        raise BadInput(
-            Text("the file is not UTF-8", "文件不是 UTF-8 编码"),
-            todo=Text("Convert it, e.g. with `iconv -f gb18030`", "请转换编码，例如用 `iconv -f gb18030`"),
-        ) from None
+        raise BadInput(_("the file is not UTF-8"), todo=_("Convert it, e.g. with `iconv -f gb18030`")) from None
     except OSError as error:
         raise BadInput(str(error)) from None
 
@@ -140,42 +135,29 @@ def _head(text: str, shape: type[Head], example: str) -> Head:
     """Parse and validate the YAML in a file's first comment."""
     values = parse_yaml(text)
     if not isinstance(values, dict) or not values:
-        raise BadInput(
-            Text("`every` is missing", "缺少 `every`"),
-            todo=Text("Begin the file with {}", "请在文件开头写 {}").format(example),
-        )
+        raise BadInput(_("`every` is missing"), todo=_("Begin the file with {}").format(example))
     return validated(shape, values)
 
 
 def _problems(operation: Operation) -> Iterator[str]:
     if not NAME.fullmatch(operation.name):
-        yield Text(
-            "the file's name must be up to 30 of a-z, 0-9, '_' and '-', a letter first",
-            "文件名须以字母开头，只含小写字母、数字、“_”和“-”，不超过 30 个字符",
-        )
-    for text, _ in operation.statements:
+        yield _("the file's name must be up to 30 of a-z, 0-9, '_' and '-', a letter first")
+    for text, _unused in operation.statements:
         if forbidden := FORBIDDEN_STATEMENT.match(text):
-            yield Text(
-                "{} is not allowed in an operation: the lab commits it, with its own row in the ledger",
-                "业务中不能使用 {}：事务由演练环境连同台账记录一起提交",
-            ).format(forbidden.group().upper())
+            yield _("{} is not allowed in an operation: the lab commits it, with its own row in the ledger").format(
+                forbidden.group().upper()
+            )
     used = {bind for _, names in operation.statements for bind in names}
     if operation.request:
         used = operation.request.names
         if KEY not in used:
-            yield Text(
-                "the request must send {{{{{}}}}}, by which the application recognises a retry",
-                "请求须带上 {{{{{}}}}}，应用据此识别重试",
-            ).format(KEY)
+            yield _("the request must send {{{{{}}}}}, by which the application recognises a retry").format(KEY)
         if not QUERY.match(operation.kept.strip()):
-            yield Text(
-                "`kept` must be a SELECT that returns the key of each completed operation",
-                "`kept` 应为 SELECT，返回每笔已办业务的键",
-            )
+            yield _("`kept` must be a SELECT that returns the key of each completed operation")
     for bind in sorted(used - operation.binds.keys() - {KEY}):
-        yield Text(f":{bind} is not defined: add it to `binds`", f":{bind} 未定义，请写在 `binds` 下")
+        yield _(":{} is not defined: add it to `binds`").format(bind)
     for bind, value in operation.binds.items():
         if bind not in used:
-            yield Text(f":{bind} is never used", f":{bind} 未被使用")
+            yield _(":{} is never used").format(bind)
         elif not (QUERY.match(value.strip()) if isinstance(value, str) else isinstance(value, list) and value):
-            yield Text(f":{bind} is neither a SELECT nor a list of values", f":{bind} 既不是 SELECT，也不是取值列表")
+            yield _(":{} is neither a SELECT nor a list of values").format(bind)

@@ -12,7 +12,7 @@ from urllib.parse import quote
 import httpx
 
 from lab.core.errors import BadInput
-from lab.core.text import Text
+from lab.core.text import _
 
 PLACEHOLDER = re.compile(r"\{\{\s*(\w+)\s*\}\}")
 LINE = re.compile(r"(GET|POST|PUT|PATCH|DELETE)\s+(/\S*)(?:\s+HTTP/\S+)?\s*\n?")
@@ -51,12 +51,7 @@ def read_request(text: str) -> HttpRequest:
     """Parse a request in `.http` format. Raises BadInput."""
     line = LINE.match(text)
     if line is None:
-        raise BadInput(
-            Text("the file has no request", "文件中没有请求"),
-            todo=Text(
-                "Write e.g. POST /payments below its first comment", "请在开头的注释下面写请求，例如 POST /payments"
-            ),
-        )
+        raise BadInput(_("the file has no request"), todo=_("Write e.g. POST /payments below its first comment"))
     position, headers = line.end(), {}
     while header := HEADER.match(text, position):
         headers[header[1]], position = header[2].strip(), header.end()

@@ -16,7 +16,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 
 MAX_REJECTED_ROWS = 50  # consecutive rejected rows after which a table is given up
 MAX_PARENT_KEYS = 1000  # parent keys read for each foreign key
@@ -87,11 +87,9 @@ def _fill(cursor: oracledb.Cursor, table: TableDefinition, wanted: int) -> int:
         except oracledb.DatabaseError as error:
             last_error, refused = error, refused + 1
     if not inserted and last_error:
-        todo = Text("Write its rows into a file of schema/", "请把它的数据写入 schema/ 下的文件")
+        todo = _("Write its rows into a file of schema/")
         raise StepFailed(
-            Text("No row can be made for {}", "无法为 {} 生成数据").format(table.name),
-            where=str(last_error).splitlines()[0],
-            todo=todo,
+            _("No row can be made for {}").format(table.name), where=str(last_error).splitlines()[0], todo=todo
         )
     return inserted
 

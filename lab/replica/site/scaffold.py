@@ -9,7 +9,7 @@ from pathlib import Path
 
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME, PROJECT, default_subnet
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.images.content import source_files
 from lab.replica.site.loader import SITE
 
@@ -19,13 +19,11 @@ RUNS = "runs"  # what rehearsals with the example left there
 KEPT = (".github", ".gitignore", ".gitlab-ci.yml", RUNS)
 # What is asked for: the keys of site.yml, with the question.
 QUESTIONS = {
-    "name": Text("Name of the lab", "环境名称"),
-    "owner": Text("Account that owns your schema", "数据表所属的数据库账号"),
-    "engine": Text(
-        "Database engine (standin, oracle-xe, oracle-free)", "数据库引擎（standin、oracle-xe、oracle-free）"
-    ),
-    "subnet": Text("Private network for the servers, /20 or larger", "服务器使用的私有网段，/20 或更大"),
-    "rto_s": Text("Longest outage that your plan allows, in seconds", "预案允许的最长中断时间（秒）"),
+    "name": _("Name of the lab"),
+    "owner": _("Account that owns your schema"),
+    "engine": _("Database engine (standin, oracle-xe, oracle-free)"),
+    "subnet": _("Private network for the servers, /20 or larger"),
+    "rto_s": _("Longest outage that your plan allows, in seconds"),
 }
 
 
@@ -34,8 +32,7 @@ def default_answers(folder: Path) -> dict[str, str]:
     for part in sorted(source.name for source in EXAMPLE.iterdir()):
         if part not in KEPT and (folder / part).exists():
             raise BadInput(
-                Text("{} already exists and was not changed", "{} 已存在，未作改动").format(folder / part),
-                todo=Text("Name another folder", "请另选目录"),
+                _("{} already exists and was not changed").format(folder / part), todo=_("Name another folder")
             )
     name = re.sub(r"[^a-z0-9]+", "-", folder.resolve().name.lower()).lstrip("0123456789-")[:20].strip("-")
     name = name if name not in ("", DEFAULT_NAME) else "own-hospital"

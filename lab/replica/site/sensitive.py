@@ -9,14 +9,11 @@ from pathlib import Path
 
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site
-from lab.core.text import Text, escaped
+from lab.core.text import Text, _, escaped
 from lab.plan.production import EXAMPLE, read_production
 from lab.replica.site.dump import is_dump
 
-WARNING = Text(
-    "warning: a training machine must hold no production passwords and no real patients. These files may: {}",
-    "警告：培训用机不得存放生产密码或真实患者数据。以下文件可能含有这些内容：{}",
-)
+WARNING = _("warning: a training machine must hold no production passwords and no real patients. These files may: {}")
 
 
 def training_warnings() -> list[Text]:

@@ -11,7 +11,7 @@ from typing import Any, Protocol, final
 from lab.core.errors import BadInput
 from lab.core.plugins import DEFAULT_SITE, P, Plugin, load_plugin
 from lab.core.settings import LabSettings, validate_settings
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.plan.limits import Limits
 from lab.plan.paper.forms import Forms, PaperForm
 from lab.replica.faults.registry import fault_named
@@ -49,10 +49,7 @@ class FolderReleases:
     def variables(self, site: Site, release: Path) -> dict[str, Any]:
         """Pack the folder, and name the tarball. Raises BadInput for a site without an application."""
         if not site.application:
-            raise BadInput(
-                Text("Your hospital has no application of its own", "贵院的目录中没有应用"),
-                todo=Text("Put it into application/", "请把它放入 application/"),
-            )
+            raise BadInput(_("Your hospital has no application of its own"), todo=_("Put it into application/"))
         application = {**site.application, "release": str(release_tarball(release)), "version": tree_digest(release)}
         return {"app_server_own": application, "app_server_database_user": site.owner}
 
@@ -217,9 +214,7 @@ def _default_settings(stored: LabSettings) -> LabSettings:
     """
     if stored.site:
         raise BadInput(
-            Text("Lab {!r} belongs to {}, which is gone", "环境 {!r} 所属的 {} 已不存在").format(
-                stored.name, stored.site
-            ),
-            todo=Text("Name its new place with --site", "请用 --site 指定它的新位置"),
+            _("Lab {!r} belongs to {}, which is gone").format(stored.name, stored.site),
+            todo=_("Name its new place with --site"),
         )
     return replace(stored, variables={}, addresses={})

@@ -10,7 +10,7 @@ from pydantic import AfterValidator, Field, StrictInt, StringConstraints, create
 
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE, DEFAULT_NAME, ENGINES, LabSettings, validate_settings
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.topology import read_topology
 from lab.core.yamlfile import NOT_BLANK, Count, Model, load_yaml, make_validator, validated
 from lab.plan.limits import FIELDS
@@ -27,28 +27,21 @@ def _setting(name: str) -> AfterValidator:
 
 def _not_the_sample(name: str) -> str:
     if name == DEFAULT_NAME:
-        raise BadInput(
-            Text("{} is the sample's name", "{} 是示例医院的名称").format(name),
-            todo=Text("Use another one", "请换一个"),
-        )
+        raise BadInput(_("{} is the sample's name").format(name), todo=_("Use another one"))
     return name
 
 
 def _account(name: str) -> str:
     if not re.fullmatch(r"[A-Z][A-Z0-9_]{0,29}", name.upper()):
         raise BadInput(
-            Text(f"{name!r} is not a valid account name", f"{name!r} 不是有效的账号名"),
-            todo=Text("Use up to 30 letters, digits and '_'", "只能用字母、数字和“_”，不超过 30 个字符"),
+            _("{!r} is not a valid account name").format(name), todo=_("Use up to 30 letters, digits and '_'")
         )
     return name.upper()
 
 
 def _not_taken(name: str) -> str:
     if name in RESERVED_ACCOUNTS:
-        raise BadInput(
-            Text("the replica already has an account {}", "副本中已有账号 {}").format(name),
-            todo=Text("Use another one, e.g. CLINIC", "请换一个，例如 CLINIC"),
-        )
+        raise BadInput(_("the replica already has an account {}").format(name), todo=_("Use another one, e.g. CLINIC"))
     return name
 
 

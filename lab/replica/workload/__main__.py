@@ -13,7 +13,7 @@ from itertools import cycle
 
 from lab.core.errors import TimedOut
 from lab.core.plugins import load_plugin
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import pace_async, wait_until_async
 from lab.plan.areas import PROBE_INTERVAL_S
 from lab.replica.workload.client_pool import ClientPool, PoolFactory, WorkloadPlugin
@@ -79,9 +79,7 @@ async def _pause(pools: Sequence[ClientPool], ledger: Ledger) -> None:
     """Pause the clients, and wait for pending requests."""
     ledger.working.clear()
     with suppress(TimedOut):
-        await wait_until_async(
-            lambda: _idle(pools), DRAIN_TIMEOUT_S, Text("the clients to finish", "各窗口办完业务"), interval=0.05
-        )
+        await wait_until_async(lambda: _idle(pools), DRAIN_TIMEOUT_S, _("the clients to finish"), interval=0.05)
 
 
 async def _idle(pools: Sequence[ClientPool]) -> bool:

@@ -9,7 +9,7 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.areas import Area, OperationsPlugin
 
 
@@ -36,8 +36,7 @@ class Pace:
         for name, value in asdict(self).items():
             if value <= 0:
                 raise BadInput(
-                    Text("The workload's {} cannot be {!r}", "业务负载的 {} 不能是 {!r}").format(name, value),
-                    todo=Text("Use a number above zero", "请用大于零的数"),
+                    _("The workload's {} cannot be {!r}").format(name, value), todo=_("Use a number above zero")
                 )
 
 

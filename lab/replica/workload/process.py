@@ -14,7 +14,7 @@ from types import TracebackType
 
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.workload.config import Pause, Redirect, Resume, WorkloadConfig
 from lab.results.history import LedgerTail, Phase, Record
 
@@ -86,9 +86,7 @@ class Clients:
         stdout = self._write(Pause()).stdout
         assert stdout is not None
         if not select.select([stdout], [], [], CLOSE_SECONDS)[0] or not stdout.readline():
-            raise StepFailed(
-                Text("The workload did not pause", "窗口程序未能停止"), todo=Text("See {}", "详见 {}").format(self.log)
-            )
+            raise StepFailed(_("The workload did not pause"), todo=_("See {}").format(self.log))
 
     def resume(self, page: Resume) -> None:
         """Resume the clients with the next run's ledger. Raises StepFailed if the workload has stopped."""
@@ -98,7 +96,7 @@ class Clients:
     def _write(self, notice: Redirect | Pause | Resume) -> subprocess.Popen[bytes]:
         self.check()
         if self._process is None or self._process.stdin is None:
-            raise StepFailed(Text("The workload is not running", "窗口已关闭"), where=notice.as_json())
+            raise StepFailed(_("The workload is not running"), where=notice.as_json())
         self._process.stdin.write(notice.as_json().encode() + b"\n")
         self._process.stdin.flush()
         return self._process
@@ -117,16 +115,16 @@ class Clients:
         status = self._process.poll() if self._process is not None else None
         if status is not None and status < 0:
             raise ClientsCrashed(
-                Text(
-                    "{} killed the workload process, which points to a defect; see {}", "窗口程序因 {} 崩溃；详见 {}"
-                ).format(signal.Signals(-status).name, self.log)
+                _("{} killed the workload process, which points to a defect; see {}").format(
+                    signal.Signals(-status).name, self.log
+                )
             )
         if status is not None:
             lines = self.log.read_text(errors="replace").strip().splitlines()
             raise StepFailed(
-                Text("The workload stopped unexpectedly", "窗口程序意外停止"),
+                _("The workload stopped unexpectedly"),
                 where=lines[-1] if lines else "",
-                todo=Text("See {}", "详见 {}").format(self.log),
+                todo=_("See {}").format(self.log),
             )
 
     def acknowledged(self, since: float = 0.0) -> Counter[tuple[str, str]]:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from enum import Enum
 
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.results.run_data import SCHEMA_WITH_STATES, RunData
 from lab.results.verdict import Finding
 
@@ -19,12 +19,12 @@ WITH_PEOPLE = (DRILL, EXERCISE)
 class Heading(Enum):
     """The six groups of checkers, in the report's order. Each value is the group's title."""
 
-    DATA = Text("Data (RPO)", "数据（RPO）")
-    OUTAGE = Text("Outage (RTO)", "业务中断（RTO）")
-    CLUSTER_SAFETY = Text("Cluster safety", "集群安全")
-    PROCEDURE = Text("Procedure", "处置流程")
-    CLEANUP = Text("Clean-up", "清理与复原")
-    VALIDITY = Text("Validity of the run", "演练有效性")
+    DATA = _("Data (RPO)")
+    OUTAGE = _("Outage (RTO)")
+    CLUSTER_SAFETY = _("Cluster safety")
+    PROCEDURE = _("Procedure")
+    CLEANUP = _("Clean-up")
+    VALIDITY = _("Validity of the run")
 
 
 @dataclass(frozen=True)

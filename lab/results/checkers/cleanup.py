@@ -8,7 +8,7 @@ from statistics import median
 
 from lab.core.errors import CannotJudge
 from lab.core.terms import term
-from lab.core.text import SEMICOLON, Text, labelled
+from lab.core.text import SEMICOLON, Text, _, labelled
 from lab.results.checkers.attempts import Attempt, attempts
 from lab.results.checkers.checker import CHANGE, Heading, checker, has_states, purpose
 from lab.results.history import Phase
@@ -17,45 +17,39 @@ from lab.results.state_diff import COUNTER, DELETED, UP, Facts, StateChange, sta
 from lab.results.verdict import Finding, Outcome
 
 
-@checker(Heading.CLEANUP, Text("Was every fault removed?", "所有故障是否都已清除？"))
+@checker(Heading.CLEANUP, _("Was every fault removed?"))
 def check_forgotten_faults(evidence: RunData) -> Finding:
     """Check that the final search found no leftover fault. Unknown without a search after the last fault."""
     sweeps = evidence.marks("sweep")
     if not sweeps:
-        raise CannotJudge(Text("The run did not look for leftover faults", "没有检查是否有残留故障"))
+        raise CannotJudge(_("The run did not look for leftover faults"))
     last = sweeps[-1]
     leftovers = [str(item) for item in last.detail.get("left", [])]
     if last.time < evidence.faults[-1].time:
-        raise CannotJudge(
-            Text("The search for leftover faults came before the last fault", "残留故障的检查早于最后一次故障")
-        )
+        raise CannotJudge(_("The search for leftover faults came before the last fault"))
     return Finding(
         "forgotten-faults",
         Outcome.FAIL if leftovers else Outcome.PASS,
-        Text("{} injected, {} left behind", "注入 {} 个，残留 {} 个").format(len(evidence.faults), len(leftovers)),
+        _("{} injected, {} left behind").format(len(evidence.faults), len(leftovers)),
         {"injected": len(evidence.faults), "left": len(leftovers)},
         tuple(leftovers),
     )
 
 
-@checker(Heading.CLEANUP, Text("Was everything in service before and after?", "演练前后是否一切正常？"))
+@checker(Heading.CLEANUP, _("Was everything in service before and after?"))
 def check_steady_state(evidence: RunData) -> Finding:
     """Check that the replica was healthy before and after the rehearsal. Unknown if a health check is missing."""
     health_checks = {mark.detail.get("when"): mark for mark in evidence.marks("steady")}
     missing = [when for when in ("before", "after") if when not in health_checks]
     problems = [
-        Text("{}: {}", "{}：{}").format(term(when), reason)
+        _("{}: {}").format(term(when), reason)
         for when, mark in health_checks.items()
         if mark.detail.get("healthy") is not True
-        for reason in mark.detail.get("reasons") or [Text("not healthy, no reason given", "异常，原因未注明")]
+        for reason in mark.detail.get("reasons") or [_("not healthy, no reason given")]
     ]
     if missing and not problems:
-        raise CannotJudge(
-            Text("The replica's health was not checked {}", "缺少副本的健康检查：{}").format(
-                Text(" and ", " 和 ").join(map(term, missing))
-            )
-        )
-    summary = Text("not healthy", "状态异常") if problems else Text("healthy before and after", "演练前后均正常")
+        raise CannotJudge(_("The replica's health was not checked {}").format(_(" and ").join(map(term, missing))))
+    summary = _("not healthy", context="checkers") if problems else _("healthy before and after")
     return Finding("steady-state", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems))
 
 
@@ -64,7 +58,7 @@ DIFFERENCES_PER_LINE = 4  # differences of one kind; state.json has all of them
 
 @checker(
     Heading.CLEANUP,
-    Text("Are the servers and the database set up as before?", "各服务器和数据库的配置是否与演练前一致？"),
+    _("Are the servers and the database set up as before?"),
     when=lambda run: has_states(run) and purpose(run) != CHANGE,
 )
 def check_as_before(evidence: RunData) -> Finding:
@@ -81,15 +75,14 @@ def check_as_before(evidence: RunData) -> Finding:
     serious = [change for change in changes if not change.harmless]
     problems = [*_difference_lines(serious), *_release_mismatches(evidence, after)]
     unread = sorted({*state.get("parts", ()), *before, *after} - (before.keys() & after.keys()))
-    missing = Text("These parts did not report their state: {}", "以下部分未报告其状态：{}").format(", ".join(unread))
+    missing = _("These parts did not report their state: {}").format(", ".join(unread))
     if not problems and (unread or not before):
         raise CannotJudge(missing)
-    notes = [labelled(Text("harmless", "无害"), line) for line in _difference_lines(c for c in changes if c.harmless)]
+    notes = [labelled(_("harmless"), line) for line in _difference_lines(c for c in changes if c.harmless)]
     facts = state.get("compared", sum(map(len, before.values())))
-    summary = Text(
-        "all files and {} settings and definitions compared: {} differences, and {} harmless ones",
-        "比对了全部文件和 {} 项设置与定义：{} 处不一致，另有 {} 处无害差异",
-    ).format(facts, len(serious), len(changes) - len(serious))
+    summary = _("all files and {} settings and definitions compared: {} differences, and {} harmless ones").format(
+        facts, len(serious), len(changes) - len(serious)
+    )
     details = (*problems, *([missing] if unread else []), *notes, *_changed_earlier(state.get("modified", {})))
     return Finding("as-before", Outcome.FAIL if problems else Outcome.PASS, summary, {"facts": facts}, details)
 
@@ -114,21 +107,19 @@ def _describe_change(change: StateChange) -> Text:
     name, before, after = change.name, change.before, change.after
     if name.startswith(COUNTER):
         positions = (str(value).split()[0] for value in (before, after))
-        return Text("SEQUENCE {} fell from {} to {}", "序列 {} 从 {} 回退到 {}").format(
-            name.removeprefix(COUNTER), *positions
-        )
+        return _("SEQUENCE {} fell from {} to {}").format(name.removeprefix(COUNTER), *positions)
     if (name.startswith("/") or change.harmless) and after != DELETED:
-        return Text("{} was added or changed", "{} 是新增的或已被改动").format(name)
+        return _("{} was added or changed").format(name)
     if after in (None, DELETED):
-        return (Text("{} is down", "{} 已中断") if before == UP else Text("{} is gone", "{} 已消失")).format(name)
+        return (_("{} is down") if before == UP else _("{} is gone")).format(name)
     if before is None:
-        return Text("{} is new ({})", "新增了 {}（{}）").format(name, after or "-")
-    return Text("{} was {}, is {}", "{} 原为 {}，现为 {}").format(name, before or "-", after or "-")
+        return _("{} is new ({})").format(name, after or "-")
+    return _("{} was {}, is {}").format(name, before or "-", after or "-")
 
 
 def _changed_earlier(modified: dict[str, list[str]]) -> Iterator[str]:
     for server, paths in modified.items():
-        text = Text("{} differed from its image before the rehearsal: {}", "{} 在演练前已与镜像不同：{}")
+        text = _("{} differed from its image before the rehearsal: {}")
         yield text.format(server, _first_few(paths))
 
 
@@ -136,9 +127,7 @@ def _release_mismatches(run_data: RunData, facts: Facts) -> Iterator[str]:
     for move in run_data.marks("address_change"):
         usual, used = (facts.get(move.detail[name], {}).get("release") for name in ("desks_of", "to"))
         if usual and used != usual:
-            yield Text("{} runs release {}, {} runs {}", "{} 运行版本 {}，而 {} 运行 {}").format(
-                move.detail["to"], used, move.detail["desks_of"], usual
-            )
+            yield _("{} runs release {}, {} runs {}").format(move.detail["to"], used, move.detail["desks_of"], usual)
 
 
 FINAL_ANSWERS = 30  # the last ones of each server; the fastest tenth of them counts, since a backlog slows the others
@@ -146,7 +135,7 @@ MIN_SLOW_ANSWERS = 10  # a backlog does not explain this many slow answers
 MIN_REQUESTS_PER_OPERATION = 3  # requests; fewer say nothing about an operation
 
 
-@checker(Heading.CLEANUP, Text("Are answers as fast again as before?", "应答速度是否恢复如初？"), timed=True)
+@checker(Heading.CLEANUP, _("Are answers as fast again as before?"), timed=True)
 def check_speed_restored(evidence: RunData) -> Finding:
     """Check that every operation is answered at the end, as fast as before the fault.
 
@@ -167,17 +156,12 @@ def check_speed_restored(evidence: RunData) -> Finding:
         else:
             uncompared.append(server)
     if uncompared and not problems:
-        reason = Text(
-            "not compared: {} gave no answers before or after the fault", "未比对：{} 在故障前或故障后没有应答"
-        )
+        reason = _("not compared: {} gave no answers before or after the fault")
         return Finding("speed-restored", Outcome.NOT_CHECKED, reason.format(", ".join(uncompared)))
     summary = (
-        Text(
-            f"some requests go unanswered, or take over {limit:g} s longer than before",
-            f"有的请求仍无应答，或比故障前慢 {limit:g} 秒以上",
-        )
+        _("some requests go unanswered, or take over {:g} s longer than before").format(limit)
         if problems
-        else Text(f"answers are within {limit:g} s of their time before", f"应答用时比故障前增加不到 {limit:g} 秒")
+        else _("answers are within {:g} s of their time before").format(limit)
     )
     return Finding("speed-restored", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems))
 
@@ -192,10 +176,7 @@ def _slowdowns(server: str, before: Sequence[Attempt], after: Sequence[Attempt],
         sorted(attempt.seconds for attempt in after)[len(after) // 10],
     )
     if now > usual + limit:
-        yield Text(
-            f"{server} answers after {now:.2f} s or more at the end, {usual:.2f} s before the fault",
-            f"{server} 结束时应答至少需 {now:.2f} 秒，故障前为 {usual:.2f} 秒",
-        )
+        yield _("{} answers after {:.2f} s or more at the end, {:.2f} s before the fault").format(server, now, usual)
         return
     earlier, late = _by_operation(before), 0
     for operation, answers in _by_operation(after).items():
@@ -203,14 +184,12 @@ def _slowdowns(server: str, before: Sequence[Attempt], after: Sequence[Attempt],
         slow = [attempt.seconds for attempt in answers if attempt.seconds > max(usual, now) + limit]
         late += len(slow)
         if len(slow) == len(answers) >= MIN_REQUESTS_PER_OPERATION:
-            yield Text(
-                f"{server} answers {operation} after {min(slow):.2f} s or more at the end, {usual:.2f} s before",
-                f"{server} 结束时应答 {operation} 至少需 {min(slow):.2f} 秒，故障前为 {usual:.2f} 秒",
+            yield _("{} answers {} after {:.2f} s or more at the end, {:.2f} s before").format(
+                server, operation, min(slow), usual
             )
     if late >= MIN_SLOW_ANSWERS:
-        yield Text(
-            f"{late} of the last {len(after)} answers of {server} took more than {limit:g} s longer than before",
-            f"{server} 最后 {len(after)} 次应答中有 {late} 次比故障前慢 {limit:g} 秒以上",
+        yield _("{0} of the last {1} answers of {2} took more than {3:g} s longer than before").format(
+            late, len(after), server, limit
         )
 
 
@@ -223,10 +202,7 @@ def _unanswered_operations(server: str, requests: Sequence[Attempt], served: Seq
         last = sorted(tries, key=lambda attempt: attempt.invoked)[-MIN_REQUESTS_PER_OPERATION:]
         meanwhile = any(last[0].invoked < attempt.invoked and attempt.ended < last[-1].ended for attempt in served)
         if sum(attempt.bad for attempt in last) == MIN_REQUESTS_PER_OPERATION and meanwhile:
-            yield Text(
-                f"{server} still does not answer {operation} at the end, though it serves other requests",
-                f"{server} 结束时仍不应答 {operation}，其他业务则可办理",
-            )
+            yield _("{} still does not answer {} at the end, though it serves other requests").format(server, operation)
 
 
 def _by_operation(requests: Sequence[Attempt]) -> dict[str, list[Attempt]]:

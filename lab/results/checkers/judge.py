@@ -9,7 +9,7 @@ from typing import Any
 import lab.results.checkers
 from lab.core.errors import BadInput, CannotJudge, choices_hint
 from lab.core.plugins import load_plugin
-from lab.core.text import COMMA, Text
+from lab.core.text import COMMA, _
 from lab.plan.limits import Limits, read_limits
 from lab.results.checkers.checker import Check, Heading, has_states
 from lab.results.checkers.outage import count_early_timeouts
@@ -116,35 +116,24 @@ def _caveats(run_data: RunData, findings: Sequence[Finding]) -> Iterator[str]:
     used, plan = run_data.limits.as_dict(), run_data.run.get("plan_limits", {})
     bounds = {name: value for name, value in plan.items() if not isinstance(value, list)}
     if other := [
-        Text("{} {} (plan: {})", "{} {}（预案：{}）").format(name, used.get(name), value)
+        _("{} {} (plan: {})").format(name, used.get(name), value)
         for name, value in bounds.items()
         if name in run_data.limits.looser_than(read_limits(plan))
     ]:
-        yield Text("judged by looser limits than the plan's: {}", "评判所用的限值比预案宽松：{}").format(
-            COMMA.join(other)
-        )
+        yield _("judged by looser limits than the plan's: {}").format(COMMA.join(other))
     for reason, clauses in run_data.run.get("unproved", ()):
-        yield Text("no proof of {}: {}", "不能证明 {}：{}").format(", ".join(clauses), reason)
+        yield _("no proof of {}: {}").format(", ".join(clauses), reason)
     if any(finding.checker == "data-kept" and finding.verdict is Outcome.NOT_CHECKED for finding in findings):
-        yield Text("judged without comparing the tables with their state before", "未将数据表与演练前的状态比对")
+        yield _("judged without comparing the tables with their state before")
     if not has_states(run_data):
-        yield Text(
-            "stored by an earlier version: the data and the servers were not compared with their state before",
-            "由旧版本保存：数据和服务器未与演练前的状态比对",
-        )
+        yield _("stored by an earlier version: the data and the servers were not compared with their state before")
 
 
 def _incomplete_findings(run: Mapping[str, Any]) -> tuple[Finding, ...]:
     """Return an "unknown" finding if the rehearsal did not complete, so that it cannot pass."""
     reason = run.get("crash") or run.get("problem")
     return (
-        (
-            Finding(
-                "completed",
-                Outcome.UNKNOWN,
-                Text("The rehearsal did not complete: {}", "演练未完成：{}").format(reason),
-            ),
-        )
+        (Finding("completed", Outcome.UNKNOWN, _("The rehearsal did not complete: {}").format(reason)),)
         if reason
         else ()
     )
@@ -157,18 +146,14 @@ def run_checker(name: str, check: Check, run_data: RunData) -> Finding:
     except CannotJudge as error:
         return Finding(name, Outcome.UNKNOWN, error.line())
     except Exception as error:
-        return Finding(
-            name,
-            Outcome.UNKNOWN,
-            Text("The checker crashed: {}: {}", "检查程序出错：{}：{}").format(type(error).__name__, error),
-        )
+        return Finding(name, Outcome.UNKNOWN, _("The checker crashed: {}: {}").format(type(error).__name__, error))
 
 
 def _select_checkers(run_data: RunData, checkers: Sequence[str] | None) -> list[str]:
     names = checkers_of(run_data) if checkers is None else list(checkers)
     for name in names:
         if name not in CHECKERS:
-            raise BadInput(Text(f"Unknown checker {name!r}", f"没有检查项 {name!r}"), todo=choices_hint(CHECKERS))
+            raise BadInput(_("Unknown checker {!r}").format(name), todo=choices_hint(CHECKERS))
     return names
 
 

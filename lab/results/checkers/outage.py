@@ -11,7 +11,7 @@ from typing import Any
 from lab.core.errors import CannotJudge
 from lab.core.privacy import error_code
 from lab.core.terms import term
-from lab.core.text import COMMA, Text, labelled
+from lab.core.text import COMMA, Text, _, labelled
 from lab.plan.areas import READ_ATTEMPTS
 from lab.plan.catalogue import read_catalogue
 from lab.results.checkers.attempts import Attempt, attempts, attempts_with_first_sent
@@ -23,15 +23,12 @@ from lab.results.history import Phase
 from lab.results.run_data import Mark, Row, RunData
 from lab.results.verdict import Finding, Outcome
 
-SECONDS_TEXT = Text("{:.2f} s", "{:.2f} 秒")
-NEVER_RECOVERED = Text("never came back", "始终未恢复")
-STALLED_OPERATION = Text(
-    "{}: an operation waited {:.2f} s while the others were served, limit {:g} s",
-    "{}：其他业务正常时，有一笔业务等待了 {:.2f} 秒，时限 {:g} 秒",
-)
+SECONDS_TEXT = _("{:.2f} s")
+NEVER_RECOVERED = _("never came back")
+STALLED_OPERATION = _("{}: an operation waited {:.2f} s while the others were served, limit {:g} s")
 
 
-@checker(Heading.OUTAGE, Text("Did the service come back in time?", "业务是否按时恢复？"), timed=True)
+@checker(Heading.OUTAGE, _("Did the service come back in time?"), timed=True)
 def check_outage(evidence: RunData) -> Finding:
     """Fail if an outage or a planned stop exceeds its limit, or a group is not served at the end.
 
@@ -50,9 +47,7 @@ def check_outage(evidence: RunData) -> Finding:
         "planned_s": round(max(group.seconds(ServiceClass.PLANNED) for group in groups), 3),
         "simulated": any(longest.start < edge < longest.end for step in steps for edge in (step.time, step.end)),
     }
-    summary = Text(
-        "longest outage {}, limit {:g} s; planned stops {}", "最长中断 {}，时限 {:g} 秒；计划停机 {}"
-    ).format(
+    summary = _("longest outage {}, limit {:g} s; planned stops {}").format(
         NEVER_RECOVERED if figures["outage_s"] is None else SECONDS_TEXT.format(longest.seconds),
         figures["outage_limit_s"],
         SECONDS_TEXT.format(figures["planned_s"]),
@@ -74,10 +69,7 @@ def _outage_limit(run_data: RunData, groups: Sequence[ClientGroup], group: Clien
 
 
 def _outage_problems(run_data: RunData, groups: Sequence[ClientGroup]) -> Iterator[Text]:
-    late = Text(
-        "{}: no service for {:.2f} s from second {:.1f}, limit {:g} s",
-        "{0}：自第 {2:.1f} 秒起中断 {1:.2f} 秒，时限 {3:g} 秒",
-    )
+    late = _("{}: no service for {:.2f} s from second {:.1f}, limit {:g} s")
     for group in groups:
         if not group.recovered:
             yield labelled(term(group.name), NEVER_RECOVERED)
@@ -92,15 +84,10 @@ def _planned_stop_problems(run_data: RunData) -> Iterator[Text]:
     limit = run_data.limits.planned_stop_s
     for mark in run_data.marks("planned_stop"):
         if mark.until is None:
-            yield Text("the planned stop at {:.1f} s never ended", "第 {:.1f} 秒开始的计划停机一直未结束").format(
-                mark.time
-            )
+            yield _("the planned stop at {:.1f} s never ended").format(mark.time)
     for stop in planned_stops(run_data):
         if stop.seconds > limit:
-            yield Text(
-                "the planned stop at {:.1f} s took {:.1f} s, limit {:g} s",
-                "第 {:.1f} 秒开始的计划停机用时 {:.1f} 秒，时限 {:g} 秒",
-            ).format(stop.start, stop.seconds, limit)
+            yield _("the planned stop at {:.1f} s took {:.1f} s, limit {:g} s").format(stop.start, stop.seconds, limit)
 
 
 def _describe_totals(group: ClientGroup) -> Text:
@@ -108,7 +95,7 @@ def _describe_totals(group: ClientGroup) -> Text:
     return labelled(term(group.name), COMMA.join(totals))
 
 
-@checker(Heading.OUTAGE, Text("Did no more requests fail than allowed?", "失败的请求是否未超过限额？"), timed=True)
+@checker(Heading.OUTAGE, _("Did no more requests fail than allowed?"), timed=True)
 def check_no_failures(evidence: RunData) -> Finding:
     """Check that at most `failed_attempts` attempts failed between a fault and the next planned stop."""
     limit, failures = evidence.limits.failed_attempts, _failed_attempts(evidence)
@@ -121,20 +108,14 @@ def check_no_failures(evidence: RunData) -> Finding:
         return Finding(
             "no-failures",
             Outcome.NOT_CHECKED,
-            Text(
-                f"{len(failures)} attempts failed after the fault, no limit is set",
-                f"故障后有 {len(failures)} 次请求失败，未设上限",
-            ),
+            _("{} attempts failed after the fault, no limit is set").format(len(failures)),
             figures,
         )
     outcome = Outcome.PASS if len(failures) <= limit else Outcome.FAIL
     return Finding(
         "no-failures",
         outcome,
-        Text(
-            f"{len(failures)} attempts failed after the fault, limit {limit}",
-            f"故障后有 {len(failures)} 次请求失败，上限 {limit} 次",
-        ),
+        _("{} attempts failed after the fault, limit {}").format(len(failures), limit),
         figures,
         details,
     )
@@ -167,7 +148,7 @@ LATENCY_WINDOW_S = 10.0  # after the fault
 
 @checker(
     Heading.OUTAGE,
-    Text("Did answers stay fast after the fault?", "故障后应答是否依然及时？"),
+    _("Did answers stay fast after the fault?"),
     "3.1.2-automatic",
     lambda run: follows_procedure(run, "3.1.2-") and not run.required_steps.procedure,
     timed=True,
@@ -191,18 +172,12 @@ def check_added_latency(evidence: RunData) -> Finding:
         for w in spans
     ]
     added = round(max(after) - before, 3)
-    summary = Text(
-        "99 % of answers within {:.2f} s after the fault, {:.2f} s before, limit {:g} s more",
-        "99% 的应答用时：故障后 {:.2f} 秒以内，故障前 {:.2f} 秒以内，最多允许增加 {:g} 秒",
-    ).format(max(after), before, limit)
+    summary = _("99 % of answers within {:.2f} s after the fault, {:.2f} s before, limit {:g} s more").format(
+        max(after), before, limit
+    )
     figures = {"before_p99_s": round(before, 3), "after_p99_s": round(max(after), 3), "added_s": added}
     details = (
-        (
-            Text(
-                "99 % waited up to {:.2f} s after the fault, {:.2f} s before",
-                "99% 的请求在故障后最多等待 {:.2f} 秒，故障前为 {:.2f} 秒",
-            ).format(max(after), before),
-        )
+        (_("99 % waited up to {:.2f} s after the fault, {:.2f} s before").format(max(after), before),)
         if added > limit
         else ()
     )
@@ -217,11 +192,8 @@ def _p99(values: list[float]) -> float:
     """Return the 99th percentile, capped at the maximum because `quantiles` extrapolates."""
     if len(values) < MIN_P99_ANSWERS:
         raise CannotJudge(
-            Text(
-                f"{len(values)} answers are too few for a 99th percentile",
-                f"只有 {len(values)} 次应答，不足以计算第 99 百分位数",
-            ),
-            todo=Text("At least {}", "至少需要 {} 次").format(MIN_P99_ANSWERS),
+            _("{} answers are too few for a 99th percentile").format(len(values)),
+            todo=_("At least {}").format(MIN_P99_ANSWERS),
         )
     return min(quantiles(values, n=100)[98], max(values))
 
@@ -231,7 +203,7 @@ REDIRECT_DELAY_S = 0.5  # until a redirect has reached the clients' process
 
 @checker(
     Heading.OUTAGE,
-    Text("Were the clients soon served at their new address?", "各窗口改用新地址后是否很快恢复业务？"),
+    _("Were the clients soon served at their new address?"),
     "3.1.2",
     lambda run: follows_procedure(run, "3.1.2-B", "3.1.2-C"),
     timed=True,
@@ -244,7 +216,7 @@ def check_desks_moved(evidence: RunData) -> Finding:
     """
     notices = evidence.marks("address_change")
     if not notices:
-        raise CannotJudge(Text("No client was redirected to another server", "没有窗口改连其他服务器"))
+        raise CannotJudge(_("No client was redirected to another server"))
     limit = evidence.limits.move_s
     moved = {
         (notice.name, desk): seconds
@@ -258,10 +230,9 @@ def check_desks_moved(evidence: RunData) -> Finding:
     return Finding(
         "desks-moved",
         Outcome.FAIL if late - cut_short else Outcome.UNKNOWN if late else Outcome.PASS,
-        Text(
-            "{} clients redirected, the last one was served after {}, limit {:g} s",
-            "{} 个窗口已改连，最慢的恢复用时：{}，时限 {:g} 秒",
-        ).format(len(moved), _format_duration(last), limit),
+        _("{} clients redirected, the last one was served after {}, limit {:g} s").format(
+            len(moved), _format_duration(last), limit
+        ),
         {"moves": len(moved), "last_desk_s": last},
         tuple(
             f"{desk} {name}: {_format_duration(seconds)}"
@@ -280,7 +251,7 @@ def _redirect_durations(run_data: RunData, notice: Mark) -> dict[str, float | No
     latest = {r.desk: r for r in run_data.history if r.desk.startswith(home) and r.time < until}
     clients = sorted(d for d, record in latest.items() if record.time > notice.time or record.phase is Phase.INVOKE)
     if not clients:
-        raise CannotJudge(Text("The ledger has no client of {}", "台账中没有 {} 的窗口").format(home.strip()))
+        raise CannotJudge(_("The ledger has no client of {}").format(home.strip()))
     successes = [
         record
         for record in run_data.history
@@ -316,12 +287,12 @@ def _slowest_first(move: tuple[tuple[str, str], float | None]) -> float:
 
 
 def _format_duration(seconds: float | None) -> str:
-    return Text("never", "始终未恢复") if seconds is None else Text(f"{seconds:.2f} s", f"{seconds:.2f} 秒")
+    return _("never", context="recovery") if seconds is None else _("{:.2f} s").format(seconds)
 
 
 @checker(
     Heading.OUTAGE,
-    Text("Did every department serve patients again in time?", "各科室是否按时恢复接诊？"),
+    _("Did every department serve patients again in time?"),
     when=lambda run: purpose(run) == EXERCISE,
     drills=True,
     timed=True,
@@ -333,14 +304,14 @@ def check_departments_served(evidence: RunData) -> Finding:
     """
     timeline, limit = ExerciseTimeline(evidence.timeline, evidence.run.get("exercise", {})), evidence.limits.rto_s
     if not timeline.of("outage"):
-        raise CannotJudge(Text("The exercise was closed before its fault", "演练在注入故障前就已结束"))
+        raise CannotJudge(_("The exercise was closed before its fault"))
     waits = [wait for wait in timeline.waits() if not wait.excused]
     late = [wait for wait in waits if wait.seconds is None or wait.seconds > limit]
     measured = [round(wait.seconds, 1) for wait in waits if wait.seconds is not None]
     return Finding(
         "departments-served",
         Outcome.FAIL if late else Outcome.PASS,
-        Text("{} of {} departments served patients again in time", "{1} 个科室中 {0} 个按时恢复接诊").format(
+        _("{} of {} departments served patients again in time").format(
             len({wait.department for wait in waits} - {wait.department for wait in late}),
             len({wait.department for wait in waits}),
         ),
@@ -352,17 +323,17 @@ def check_departments_served(evidence: RunData) -> Finding:
 def _describe_wait(wait: Wait, limit: float) -> Text:
     name = read_catalogue().roles.get(wait.department, wait.department)
     if wait.seconds is None:
-        return Text("{}: no patient was served after the fault", "{}：故障后没有再接诊患者").format(name)
-    late = Text("{}: first patient after {:.0f} s, limit {:g} s", "{}：{:.0f} 秒后才恢复接诊，时限 {:g} 秒")
+        return _("{}: no patient was served after the fault").format(name)
+    late = _("{}: first patient after {:.0f} s, limit {:g} s")
     return late.format(name, wait.seconds, limit)
 
 
-NOTHING_READ = Text("the clients looked up no record, list or page", "客户端没有查询任何记录、列表或页面")
+NOTHING_READ = _("the clients looked up no record, list or page")
 OUTAGE_MARGIN_S = 1.0  # a write that fails this close to a lookup shows that the service was down
 TEMPORARY_ERRORS = ("502", "503", "504", "timeout", "connection")
 
 
-@checker(Heading.OUTAGE, Text("Are lookups and pages answered?", "查询和页面是否得到应答？"), drills=True)
+@checker(Heading.OUTAGE, _("Are lookups and pages answered?"), drills=True)
 def check_reads_answered(evidence: RunData) -> Finding:
     """Check that lookups and pages are answered whenever writes are.
 
@@ -379,9 +350,7 @@ def check_reads_answered(evidence: RunData) -> Finding:
     return Finding(
         "reads-answered",
         Outcome.FAIL if failures else Outcome.PASS,
-        Text("{} lookups answered, {} failed outside an outage", "{} 次查询得到应答，{} 次在业务未中断时失败").format(
-            answered, len(failures)
-        ),
+        _("{} lookups answered, {} failed outside an outage").format(answered, len(failures)),
         {"answered": answered, "failed": len(failures)},
         tuple(failures[:50]),
     )
@@ -397,9 +366,7 @@ def finished_reads(run_data: RunData) -> list[tuple[Attempt, Row]]:
 
 def describe_read(read: Attempt, request: Row, problem: str) -> Text:
     """Say which lookup had this problem, where and when."""
-    return Text("{} on {} at {:.1f} s: {}", "{}（{}，第 {:.1f} 秒）：{}").format(
-        request["path"], read.server, read.invoked, problem
-    )
+    return _("{} on {} at {:.1f} s: {}").format(request["path"], read.server, read.invoked, problem)
 
 
 def _read_failures(run_data: RunData, reads: list[tuple[Attempt, Row]]) -> Iterator[str]:

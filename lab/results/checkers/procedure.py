@@ -9,7 +9,7 @@ from typing import Any
 
 from lab.core.errors import CannotJudge
 from lab.core.terms import term
-from lab.core.text import Text, labelled
+from lab.core.text import Text, _, labelled
 from lab.results.checkers.checker import (
     MISHAPS,
     Heading,
@@ -23,7 +23,7 @@ from lab.results.run_data import Mark, Row, RunData
 from lab.results.verdict import Finding, Outcome
 
 
-@checker(Heading.PROCEDURE, Text("Was every step done, in order?", "各步骤是否按顺序完成？"))
+@checker(Heading.PROCEDURE, _("Was every step done, in order?"))
 def check_steps_in_order(evidence: RunData) -> Finding:
     """Check that every required step was done once, successfully and in the plan's order.
 
@@ -35,30 +35,25 @@ def check_steps_in_order(evidence: RunData) -> Finding:
     required = evidence.required_steps
     wanted = (*required.procedure, *required.inside)
     steps = {mark.clause: mark for mark in evidence.marks("step")}
-    problems: list[str] = [
-        Text(f"{clause} was not performed", f"{clause} 未执行") for clause in wanted if clause not in steps
-    ]
+    problems: list[str] = [_("{} was not performed").format(clause) for clause in wanted if clause not in steps]
     performed = [steps[clause] for clause in wanted if clause in steps]
     executions = [mark for mark in evidence.marks("step") if mark.clause in wanted]
     problems += [text for mark in executions if (text := _step_problem(mark) or _late_repair_problem(mark, evidence))]
     plays = Counter((mark.clause, mark.name) for mark in executions)
     problems += [
-        Text(f"{clause} was done {times} times", f"{clause} 执行了 {times} 次")
-        for (clause, _), times in plays.items()
+        _("{} was done {} times").format(clause, times)
+        for (clause, _unused), times in plays.items()
         if times > wanted.count(clause)
     ]
-    for _, inside in groupby(required.inside, key=_plan_section):
+    for _unused, inside in groupby(required.inside, key=_plan_section):
         problems += _out_of_order([steps[clause] for clause in inside if clause in steps])
     problems += _out_of_order([steps[clause] for clause in required.procedure if clause in steps])
     return Finding(
         "steps-in-order",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            f"{len(performed)} of {len(wanted)} steps performed, {len(problems)} problems",
-            f"{len(wanted)} 个步骤已执行 {len(performed)} 个，{len(problems)} 处问题",
-        )
+        _("{0} of {1} steps performed, {2} problems").format(len(performed), len(wanted), len(problems))
         if wanted
-        else Text("no procedure rehearsed", "未演练处置步骤"),
+        else _("no procedure rehearsed"),
         {"steps": len(performed), "seconds": round(sum(mark.end - mark.time for mark in performed), 1)},
         tuple(problems),
     )
@@ -71,7 +66,7 @@ def _plan_section(clause: str) -> str:
 
 def _out_of_order(steps: Iterable[Mark]) -> list[Text]:
     return [
-        Text("{} began before {} had ended", "{1} 尚未结束，{0} 就已开始").format(after.clause, before.clause)
+        _("{} began before {} had ended").format(after.clause, before.clause)
         for before, after in pairwise(steps)
         if after.time < before.end
     ]
@@ -84,24 +79,16 @@ def _late_repair_problem(step: Mark, run_data: RunData) -> str:
     injected = {mark.name for mark in run_data.marks("fault") if mark.time < step.time}
     healed = {mark.name for mark in run_data.marks("heal") if mark.time <= step.end}
     later = (injected - healed) & {mark.name for mark in run_data.marks("heal")}
-    return (
-        Text("{} ended before {} was repaired", "{1} 尚未修复，{0} 就已结束").format(
-            step.clause, ", ".join(sorted(later))
-        )
-        if later
-        else ""
-    )
+    return _("{} ended before {} was repaired").format(step.clause, ", ".join(sorted(later))) if later else ""
 
 
 def _step_problem(mark: Mark) -> str:
     if mark.detail.get("status") != "ok":
-        return Text("{} ended {}", "{} 的结果：{}").format(
-            mark.clause, term(mark.detail.get("status", Text("without a result", "没有结果")))
-        )
+        return _("{} ended {}").format(mark.clause, term(mark.detail.get("status", _("without a result"))))
     if mark.until is None:
-        return Text("{} never ended", "{} 一直未结束").format(mark.clause)
+        return _("{} never ended").format(mark.clause)
     if mark.detail.get("human") and not mark.detail.get("answered_by"):
-        return Text("{} is a manual step and was not confirmed", "{} 是人工步骤，但未经确认").format(mark.clause)
+        return _("{} is a manual step and was not confirmed").format(mark.clause)
     return ""
 
 
@@ -118,7 +105,7 @@ def phases_of(change: str) -> tuple[str, ...]:
 
 @checker(
     Heading.PROCEDURE,
-    Text("Was each change of level decided and completed in time?", "每次级别变更是否有人决定并按时完成？"),
+    _("Was each change of level decided and completed in time?"),
     when=lambda run: bool(run.limits.level_changes),
     drills=True,
 )
@@ -130,7 +117,7 @@ def check_level_changes(evidence: RunData) -> Finding:
     """
     limits, phases = evidence.limits, evidence.marks("phase")
     if not limits.level_changes:
-        raise CannotJudge(Text("This rehearsal has no change of level", "本次演练没有级别变更"))
+        raise CannotJudge(_("This rehearsal has no change of level"))
     problems, seconds = [], {}
     begun: list[float] = []
     for change in limits.level_changes:
@@ -139,23 +126,17 @@ def check_level_changes(evidence: RunData) -> Finding:
             mark = phase_of.get(name)
             if mark is None or mark.until is None:
                 problems.append(
-                    Text("{}: {} {}", "{}：{} {}").format(
-                        change,
-                        term(name),
-                        Text("did not happen", "未发生") if mark is None else Text("never ended", "一直未结束"),
-                    )
+                    _("{}: {} {}").format(change, term(name), _("did not happen") if mark is None else _("never ended"))
                 )
                 continue
             seconds[f"{change}, {name}"] = round(mark.until - mark.time, 1)
             problems += [labelled(change, text) for text in _phase_problems(mark, getattr(limits, f"{name}_s"))]
         begun += [min(mark.time for mark in phase_of.values())] if phase_of else []
-    problems += [] if begun == sorted(begun) else [Text("the changes came in the wrong order", "级别变更的顺序不对")]
+    problems += [] if begun == sorted(begun) else [_("the changes came in the wrong order")]
     return Finding(
         "level-changes",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text("{}: {} phases, {} problems", "{}：{} 个阶段，{} 处问题").format(
-            ", ".join(limits.level_changes), len(seconds), len(problems)
-        ),
+        _("{}: {} phases, {} problems").format(", ".join(limits.level_changes), len(seconds), len(problems)),
         seconds,
         tuple(problems),
     )
@@ -163,26 +144,10 @@ def check_level_changes(evidence: RunData) -> Finding:
 
 def _phase_problems(mark: Mark, budget: float) -> list[Text]:
     took = (mark.until or mark.time) - mark.time
-    problems = (
-        [
-            Text("{} took {:.1f} s, budget {:g} s", "{}用时 {:.1f} 秒，时限 {:g} 秒").format(
-                term(mark.name), took, budget
-            )
-        ]
-        if took > budget
-        else []
-    )
+    problems = [_("{} took {:.1f} s, budget {:g} s").format(term(mark.name), took, budget)] if took > budget else []
     if mark.name in SIGNED_PHASES:
-        problems += (
-            []
-            if mark.detail.get("who")
-            else [Text("{}: does not say who did it", "{}：未注明执行人").format(term(mark.name))]
-        )
-        problems += (
-            []
-            if mark.detail.get("evidence")
-            else [Text("{}: gives no evidence", "{}：没有依据").format(term(mark.name))]
-        )
+        problems += [] if mark.detail.get("who") else [_("{}: does not say who did it").format(term(mark.name))]
+        problems += [] if mark.detail.get("evidence") else [_("{}: gives no evidence").format(term(mark.name))]
     return problems
 
 
@@ -191,12 +156,7 @@ OFFLINE_SERVER_PREFIXES = ("PC", "paper")  # of `server` in the ledger
 OFFLINE_DECISION = "use the desktop system"
 
 
-@checker(
-    Heading.PROCEDURE,
-    Text("Was offline work declared before it began?", "单机和手工作业是否先宣布、后开始？"),
-    "3.3.1-not-soon",
-    works_offline,
-)
+@checker(Heading.PROCEDURE, _("Was offline work declared before it began?"), "3.3.1-not-soon", works_offline)
 def check_declared(evidence: RunData) -> Finding:
     """Check that the fallback to PCs and paper was decided after the fault, and before their first use.
 
@@ -207,36 +167,21 @@ def check_declared(evidence: RunData) -> Finding:
         record.time for record in acknowledged(evidence.history) if record.server.startswith(OFFLINE_SERVER_PREFIXES)
     ]
     if not charges:
-        raise CannotJudge(Text("Nothing was charged on a PC or written on paper", "既没有单机收费，也没有手工单据"))
+        raise CannotJudge(_("Nothing was charged on a PC or written on paper"))
     first = min(charges)
     decisions = [mark for mark in evidence.marks("decision") if mark.time >= fault and mark.name == OFFLINE_DECISION]
-    problems = (
-        [] if decisions else [Text("no decision to use the desktop system is on record", "没有启用单机系统的决定")]
-    )
+    problems = [] if decisions else [_("no decision to use the desktop system is on record")]
     for mark in decisions:
         silence = float(mark.detail.get("silent_s", 0.0))
-        problems += (
-            [] if mark.detail.get("who") else [Text("the decision does not say who made it", "决定未注明决定人")]
-        )
-        problems += (
-            [Text(f"decided after only {silence:.1f} s of outage", f"系统无应答仅 {silence:.1f} 秒就作出了决定")]
-            if silence < MIN_OUTAGE_S
-            else []
-        )
+        problems += [] if mark.detail.get("who") else [_("the decision does not say who made it")]
+        problems += [_("decided after only {:.1f} s of outage").format(silence)] if silence < MIN_OUTAGE_S else []
     if decisions and first < decisions[0].time:
-        problems.append(
-            Text("charged at {:.1f} s, decided at {:.1f} s", "第 {:.1f} 秒已收费，第 {:.1f} 秒才作出决定").format(
-                first, decisions[0].time
-            )
-        )
+        problems.append(_("charged at {:.1f} s, decided at {:.1f} s").format(first, decisions[0].time))
     decided = decisions[0].time - fault if decisions else None
     return Finding(
         "declared",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            "first charge on a PC {:.1f} s after the fault, {} problems",
-            "故障后 {:.1f} 秒完成第一笔单机收费，{} 处问题",
-        ).format(first - fault, len(problems)),
+        _("first charge on a PC {:.1f} s after the fault, {} problems").format(first - fault, len(problems)),
         {"decided_s": None if decided is None else round(decided, 1), "first_charge_s": round(first - fault, 1)},
         tuple(problems),
     )
@@ -250,10 +195,7 @@ REQUIRED_OPENING_FIELDS = ("who", "declared", "opened", "closed", "merged")
 
 
 @checker(
-    Heading.PROCEDURE,
-    Text("Was the emergency system opened properly and in time?", "应急系统是否按规定及时启用？"),
-    "3.2.1",
-    uses_the_emergency_system,
+    Heading.PROCEDURE, _("Was the emergency system opened properly and in time?"), "3.2.1", uses_the_emergency_system
 )
 def check_emergency_opened(evidence: RunData) -> Finding:
     """Check that the emergency system was declared, opened correctly and in time, closed and merged.
@@ -264,28 +206,19 @@ def check_emergency_opened(evidence: RunData) -> Finding:
     """
     day = {str(row["record"]): row for row in evidence.rows("emergency")}
     if missing := [name for name in ("opened copy", "opening") if name not in day]:
-        raise CannotJudge(
-            Text("The record of the day on the emergency system lacks {}", "应急系统的运行记录缺少 {}").format(
-                ", ".join(missing)
-            )
-        )
+        raise CannotJudge(_("The record of the day on the emergency system lacks {}").format(", ".join(missing)))
     begin, figures = _check_declaration(evidence)
     problems = [
         *begin,
         *_opened_copy_problems(day["opened copy"]),
-        *(
-            Text("not on record: {}", "缺少记录：{}").format(name)
-            for name in REQUIRED_OPENING_FIELDS
-            if not day["opening"].get(name)
-        ),
+        *(_("not on record: {}").format(name) for name in REQUIRED_OPENING_FIELDS if not day["opening"].get(name)),
     ]
     return Finding(
         "emergency-opened",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            "first operation {} s after the declaration, copy {} s old (RPO), {} rules broken",
-            "宣布启用后 {} 秒办成第一笔业务，拷贝落后 {} 秒（RPO），违反 {} 条规定",
-        ).format(figures["opening_s"], figures["copy_age_s"], len(problems)),
+        _("first operation {} s after the declaration, copy {} s old (RPO), {} rules broken").format(
+            figures["opening_s"], figures["copy_age_s"], len(problems)
+        ),
         figures,
         tuple(problems),
     )
@@ -298,52 +231,29 @@ def _check_declaration(run_data: RunData) -> tuple[list[Text], dict[str, Any]]:
     figures: dict[str, Any] = {"opening_s": None, "copy_age_s": None}
     if not decisions or not works:
         return [
-            Text("the emergency was never declared", "未宣布启用应急系统")
-            if not decisions
-            else Text("nothing was done on the emergency system", "应急系统上没有办理业务")
+            _("the emergency was never declared") if not decisions else _("nothing was done on the emergency system")
         ], figures
     decision, first = decisions[0], min(works)
     age = decision.detail.get("copy_age_s")
     figures = {"opening_s": round(first - decision.time, 1), "copy_age_s": age}
-    problems = (
-        [] if decision.detail.get("who") else [Text("the declaration does not say who made it", "启用通知未注明宣布人")]
-    )
-    problems += (
-        []
-        if isinstance(age, int | float)
-        else [Text("the declaration does not give the age of the copy", "启用通知未注明拷贝的时间")]
-    )
-    problems += (
-        [Text("work began before the declaration", "宣布启用前就已开始办理业务")] if first < decision.time else []
-    )
+    problems = [] if decision.detail.get("who") else [_("the declaration does not say who made it")]
+    problems += [] if isinstance(age, int | float) else [_("the declaration does not give the age of the copy")]
+    problems += [_("work began before the declaration")] if first < decision.time else []
     late, limit = first - decision.time, run_data.limits.opening_s
     return problems + (
-        [
-            Text(
-                f"work began {late:.1f} s after the declaration, limit {limit:g} s",
-                f"宣布启用后 {late:.1f} 秒才开始办理业务，时限 {limit:g} 秒",
-            )
-        ]
-        if late > limit
-        else []
+        [_("work began {:.1f} s after the declaration, limit {:g} s").format(late, limit)] if late > limit else []
     ), figures
 
 
 def _opened_copy_problems(row: Row) -> list[Text]:
     problems = (
-        [
-            Text(
-                "it was opened with {} rows of the main system's business", "启用时仍留有主系统的 {} 行业务数据"
-            ).format(row["business"])
-        ]
+        [_("it was opened with {} rows of the main system's business").format(row["business"])]
         if row["business"]
         else []
     )
-    problems += [] if row["raised"] else [Text("no sequence is on record", "没有序列的记录")]
+    problems += [] if row["raised"] else [_("no sequence is on record")]
     return problems + [
-        Text("the sequence {} was raised by {:g}, not {}", "序列 {} 调高了 {:g}，应为 {}").format(
-            name, by, SEQUENCE_OFFSET
-        )
+        _("the sequence {} was raised by {:g}, not {}").format(name, by, SEQUENCE_OFFSET)
         for name, by in row["raised"].items()
         if by != SEQUENCE_OFFSET
     ]
@@ -372,7 +282,7 @@ REQUIRED_MISHAPS = {
 
 @checker(
     Heading.PROCEDURE,
-    Text("Were operators' mistakes refused or reported?", "误操作是否被拒绝或报告？"),
+    _("Were operators' mistakes refused or reported?"),
     "3.2.1",
     lambda run: purpose(run) == MISHAPS or bool(run.marks("attempt")),
 )
@@ -384,22 +294,15 @@ def check_mishaps(evidence: RunData) -> Finding:
     """
     tried = evidence.marks("attempt")
     if not tried:
-        raise CannotJudge(Text("No mishap was tried", "没有尝试任何误操作"))
+        raise CannotJudge(_("No mishap was tried"))
     problems = [labelled(mark.name, text) for mark in tried if (text := _mishap_problem(mark))]
     for name, minimum in REQUIRED_MISHAPS.items():
         times = sum(mark.name.startswith(name) for mark in tried)
-        problems += (
-            [Text("{}: tried {} times, not {}", "{}：尝试了 {} 次，应为 {} 次").format(name, times, minimum)]
-            if times < minimum
-            else []
-        )
+        problems += [_("{}: tried {} times, not {}").format(name, times, minimum)] if times < minimum else []
     return Finding(
         "mishaps",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            f"{len(tried)} mishaps, {len(problems)} handled wrongly",
-            f"{len(tried)} 种误操作，{len(problems)} 种处理不当",
-        ),
+        _("{} mishaps, {} handled wrongly").format(len(tried), len(problems)),
         {"mishaps": len(tried)},
         tuple(problems),
     )
@@ -410,24 +313,14 @@ def _mishap_problem(mark: Mark) -> str:
     match mark.detail["wanted"]:
         case "refused":
             if status != 2:
-                return Text("it was not refused (exit status {})", "未被拒绝（退出码 {}）").format(status)
+                return _("it was not refused (exit status {})").format(status)
             return (
                 ""
                 if output.startswith(ERROR_PREFIX)
-                else Text("it was refused without a clear message: {}", "已被拒绝，但提示不清楚：{}").format(
-                    output[:80]
-                )
+                else _("it was refused without a clear message: {}").format(output[:80])
             )
         case "listed":
-            return (
-                ""
-                if status == 1
-                else Text("nothing was listed (exit status {})", "没有列出任何内容（退出码 {}）").format(status)
-            )
+            return "" if status == 1 else _("nothing was listed (exit status {})").format(status)
         case "broken off":
-            return "" if status else Text("it reported success", "误报成功")
-    return (
-        ""
-        if status == 0
-        else Text("it failed (exit status {}): {}", "执行失败（退出码 {}）：{}").format(status, output[:80])
-    )
+            return "" if status else _("it reported success")
+    return "" if status == 0 else _("it failed (exit status {}): {}").format(status, output[:80])

@@ -8,14 +8,14 @@ from datetime import datetime
 from itertools import pairwise
 
 from lab.core.errors import CannotJudge
-from lab.core.text import Text, labelled
+from lab.core.text import Text, _, labelled
 from lab.results.checkers.checker import WITH_PEOPLE, Heading, checker, has_states, purpose
 from lab.results.history import Phase, Record
 from lab.results.run_data import Mark, RunData
 from lab.results.verdict import Finding, Outcome
 
 
-@checker(Heading.VALIDITY, Text("Did every fault take effect?", "每个故障是否都确实发生了？"))
+@checker(Heading.VALIDITY, _("Did every fault take effect?"))
 def check_faults_proved(evidence: RunData) -> Finding:
     """Check that every injected fault was observed on its servers.
 
@@ -23,21 +23,15 @@ def check_faults_proved(evidence: RunData) -> Finding:
     """
     marks = [*evidence.faults, *evidence.marks("loss"), *evidence.marks("change")]
     proofs = [
-        (Text("{} on {}", "{1} 上的 {0}").format(mark.name, host), _fault_proof(mark, host))
+        (_("{} on {}").format(mark.name, host), _fault_proof(mark, host))
         for mark in marks
         for host in _fault_hosts(mark)
     ]
-    missing = [
-        Text("{}: no proof that it took effect", "{}：没有故障生效的证据").format(injection)
-        for injection, proof in proofs
-        if not proof
-    ]
+    missing = [_("{}: no proof that it took effect").format(injection) for injection, proof in proofs if not proof]
     return Finding(
         "faults-proved",
         Outcome.UNKNOWN if missing else Outcome.PASS if proofs else Outcome.NOT_CHECKED,
-        Text(
-            "{} of {} injected faults were observed on their servers", "注入 {1} 个故障，其中 {0} 个已在服务器上观察到"
-        ).format(len(proofs) - len(missing), len(proofs)),
+        _("{} of {} injected faults were observed on their servers").format(len(proofs) - len(missing), len(proofs)),
         {"injected": len(proofs), "unproved": len(missing)},
         tuple(missing or (labelled(injection, proof) for injection, proof in proofs)),
     )
@@ -47,14 +41,14 @@ def _fault_hosts(mark: Mark) -> list[str]:
     """List a fault's servers; empty for the marks that `lab verify` and benchmarks set in place of a fault."""
     if mark.detail.get("host") == mark.detail.get("role") == "":
         return []
-    return str(mark.detail.get("host") or Text("an unnamed server", "未注明的服务器")).split(", ")
+    return str(mark.detail.get("host") or _("an unnamed server")).split(", ")
 
 
 def _fault_proof(mark: Mark, host: str) -> str:
     return str((mark.detail.get("proof") or {}).get(host) or "").strip()
 
 
-@checker(Heading.VALIDITY, Text("Did the workload really run?", "各窗口是否确实办理了业务？"), drills=True, timed=True)
+@checker(Heading.VALIDITY, _("Did the workload really run?"), drills=True, timed=True)
 def check_workload_ran(evidence: RunData) -> Finding:
     """Check that the workload covered every operation and every server.
 
@@ -66,9 +60,7 @@ def check_workload_ran(evidence: RunData) -> Finding:
     counts = Counter((record.server, record.operation) for record in successes)
     kinds, servers = Counter(r.operation for r in successes), Counter(r.server for r in successes)
     problems = [
-        Text("{} {}, at least {} wanted", "{1} 只有 {0} 笔，至少需要 {2} 笔").format(
-            totals[name], name, limits.min_operations
-        )
+        _("{} {}, at least {} wanted").format(totals[name], name, limits.min_operations)
         for totals, names in ((kinds, limits.operations), (servers, limits.servers))
         for name in names
         if totals[name] < limits.min_operations
@@ -76,14 +68,12 @@ def check_workload_ran(evidence: RunData) -> Finding:
     first = evidence.faults[0].time
     before = {record.server for record in successes if record.time < first}
     problems += [
-        Text(f"{server} served nothing before the fault", f"{server} 在故障前没有办理业务")
-        for server in limits.servers
-        if server not in before
+        _("{} served nothing before the fault").format(server) for server in limits.servers if server not in before
     ]
     return Finding(
         "workload-ran",
         Outcome.FAIL if problems or not successes else Outcome.PASS,
-        Text("{} answers from {} servers, {} too few", "{1} 台服务器共应答 {0} 次，{2} 项业务量不足").format(
+        _("{} answers from {} servers, {} too few").format(
             len(successes), len({record.server for record in successes}), len(problems)
         ),
         {f"{server} {operation}": n for (server, operation), n in sorted(counts.items())},
@@ -94,7 +84,7 @@ def check_workload_ran(evidence: RunData) -> Finding:
 SCHEMA_WITH_END_RECORD = 2  # run.json's `schema` since which a ledger has an end
 
 
-@checker(Heading.VALIDITY, Text("Is the ledger complete?", "台账是否完整？"), drills=True)
+@checker(Heading.VALIDITY, _("Is the ledger complete?"), drills=True)
 def check_whole_ledger(evidence: RunData) -> Finding:
     """Check that the ledger is complete and consistent.
 
@@ -104,38 +94,23 @@ def check_whole_ledger(evidence: RunData) -> Finding:
     """
     run = str((evidence.run.get("parameters") or {}).get("run", ""))
     if not run:
-        raise CannotJudge(Text("The run does not say what its keys begin with", "演练记录未注明业务编号的前缀"))
+        raise CannotJudge(_("The run does not say what its keys begin with"))
     requested = {record.key for record in evidence.history}
     stored = [str(row["op_key"]) for row in evidence.rows("operations") if str(row["op_key"]).startswith(f"{run}-")]
     unrequested = [key for key in stored if key not in requested]
     written, present = evidence.written, len(evidence.history) + len(evidence.probes) + len(evidence.reads)
     if not unrequested and evidence.run.get("schema", 0) >= SCHEMA_WITH_END_RECORD and written != present:
-        raise CannotJudge(
-            Text("The ledger has {} records, its writers wrote {}", "台账有 {} 条记录，写入方登记的是：{}").format(
-                present, written or Text("no end", "没有结束标记")
-            )
-        )
+        raise CannotJudge(_("The ledger has {} records, its writers wrote {}").format(present, written or _("no end")))
     if not unrequested and (damaged := next(_inconsistent_records(evidence), None)):
         raise CannotJudge(
-            Text(
-                "The ledger's record of {} at {:.3f} s does not fit those before it",
-                "台账中 {} 在第 {:.3f} 秒的记录与之前的记录不衔接",
-            ).format(damaged.key, damaged.time)
+            _("The ledger's record of {} at {:.3f} s does not fit those before it").format(damaged.key, damaged.time)
         )
     return Finding(
         "whole-ledger",
         Outcome.FAIL if unrequested else Outcome.PASS,
-        Text(
-            "{} operations of this run in the database, {} unknown to the ledger",
-            "数据库中有本次演练的 {} 笔业务，其中 {} 笔台账中没有",
-        ).format(len(stored), len(unrequested)),
+        _("{} operations of this run in the database, {} unknown to the ledger").format(len(stored), len(unrequested)),
         {"stored": len(stored), "unknown": len(unrequested)},
-        tuple(
-            Text(
-                f"{key} is in the database, but the ledger has no such request", f"数据库中有 {key}，台账中却没有该请求"
-            )
-            for key in unrequested[:50]
-        ),
+        tuple(_("{} is in the database, but the ledger has no such request").format(key) for key in unrequested[:50]),
     )
 
 
@@ -173,12 +148,7 @@ MAX_CLOCK_DRIFT_S = 30.0  # between the wall clock and the run's own
 MAX_IDLE_SHARE = 0.5  # of the workload's time, at most, after the ledger's last record
 
 
-@checker(
-    Heading.VALIDITY,
-    Text("Does all evidence belong to this run?", "所有记录是否都属于本次演练且未被改动？"),
-    when=has_states,
-    drills=True,
-)
+@checker(Heading.VALIDITY, _("Does all evidence belong to this run?"), when=has_states, drills=True)
 def check_own_evidence(evidence: RunData) -> Finding:
     """Check that the stored files belong to this run and are unmodified.
 
@@ -187,28 +157,20 @@ def check_own_evidence(evidence: RunData) -> Finding:
     own, as after the machine slept; in a drill, whose times are not judged, it may.
     """
     states, run = evidence.states, evidence.run
-    problems = [Text("{} was changed after the run", "{} 在演练结束后被改动").format(name) for name in evidence.altered]
+    problems = [_("{} was changed after the run").format(name) for name in evidence.altered]
     problems += (
-        []
-        if states["run"] == run["parameters"]["run"]
-        else [Text("state.json is of the run {}", "state.json 属于另一次演练 {}").format(states["run"])]
+        [] if states["run"] == run["parameters"]["run"] else [_("state.json is of the run {}").format(states["run"])]
     )
     problems += [*_timing_problems(evidence, states["time"]), *_sample_problems(evidence)]
     lasted = states["unix"] - datetime.fromisoformat(run["started"]).timestamp()
     if not problems and purpose(evidence) not in WITH_PEOPLE and abs(lasted - states["time"]) > MAX_CLOCK_DRIFT_S:
         raise CannotJudge(
-            Text(
-                "The run took {:.0f} s by the wall clock and {:.0f} s by its own",
-                "按系统时间演练用时 {:.0f} 秒，按其自身记录为 {:.0f} 秒",
-            ).format(lasted, states["time"])
+            _("The run took {:.0f} s by the wall clock and {:.0f} s by its own").format(lasted, states["time"])
         )
     return Finding(
         "own-evidence",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            f"a run of {lasted:.0f} s, {len(problems)} pieces of evidence do not belong to it",
-            f"演练历时 {lasted:.0f} 秒，{len(problems)} 项证据不属于本次演练",
-        ),
+        _("a run of {:.0f} s, {} pieces of evidence do not belong to it").format(lasted, len(problems)),
         {},
         tuple(problems),
     )
@@ -217,23 +179,18 @@ def check_own_evidence(evidence: RunData) -> Finding:
 def _timing_problems(run_data: RunData, end: float) -> Iterator[Text]:
     workloads = run_data.marks("workload")
     if len(workloads) != 1:
-        yield Text(f"the timeline has {len(workloads)} workloads", f"时间线上有 {len(workloads)} 段业务负载")
+        yield _("the timeline has {} workloads").format(len(workloads))
     last = max((record.time for record in run_data.history), default=0.0)
     idle = any(mark.end - last > MAX_IDLE_SHARE * mark.end for mark in workloads)
     if last > end or (idle and not run_data.run.get("problem")):
-        yield Text(
-            f"the ledger ends at {last:.0f} s, the run at {end:.0f} s",
-            f"台账止于第 {last:.0f} 秒，演练止于第 {end:.0f} 秒",
-        )
+        yield _("the ledger ends at {:.0f} s, the run at {:.0f} s").format(last, end)
 
 
 def _sample_problems(run_data: RunData) -> Iterator[Text]:
     """Report samples that are out of order or from other servers. Lock tests, in their own thread, have no order."""
     times = [sample.time for sample in run_data.samples if sample.lock_refused is None]
     if any(later <= earlier for earlier, later in pairwise(times)):
-        yield Text("the samples do not follow each other in time", "采样的时间顺序不对")
+        yield _("the samples do not follow each other in time")
     servers = run_data.states["servers"]["before"]
     if servers and (unknown_hosts := {host for sample in run_data.samples for host in sample.open} - servers.keys()):
-        yield Text("the samples are of other servers: {}", "采样来自其他服务器：{}").format(
-            ", ".join(sorted(unknown_hosts))
-        )
+        yield _("the samples are of other servers: {}").format(", ".join(sorted(unknown_hosts)))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from lab.core.terms import term
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.checkers.attempts import Attempt
 from lab.results.report.labels import Label, place_labels
 from lab.results.report.span import LEFT, RIGHT, WIDTH, Span
@@ -75,17 +75,16 @@ def build_chart(run_data: RunData, tries: Sequence[Attempt], span: Span, name: s
     return Chart(
         id=name,
         title=title,
-        description=Text(
-            "Answers and failures per second of {}; database open; steps; {} marked moments.",
-            "{} 每秒的应答和失败次数；数据库所在节点；步骤；{} 个标记时刻。",
-        ).format(servers, len(marks)),
+        description=_("Answers and failures per second of {}; database open; steps; {} marked moments.").format(
+            servers, len(marks)
+        ),
         width=WIDTH,
         height=y + 30,
         left=LEFT,
         right=WIDTH - RIGHT,
         top=top,
         bottom=y,
-        bar_words=Text(f"one bar is {span.bin:g} s", f"每格 {span.bin:g} 秒"),
+        bar_words=_("one bar is {:g} s").format(span.bin),
         panels=panels,
         names=(*strip_names, *step_names),
         blocks=(*strips, *steps),
@@ -105,7 +104,7 @@ def _panels(tries: Sequence[Attempt], span: Span, top: float) -> tuple[tuple[Pan
         ok, bad = counts[server]
         y = top + number * PANEL
         baseline = round(y + most_ok * scale, 1)
-        peak = Text("peak {:g}/s", "峰值 {:g}/秒").format(max(ok.values(), default=0) / span.bin)
+        peak = _("peak {:g}/s").format(max(ok.values(), default=0) / span.bin)
         panels.append(
             Panel(server, y, baseline, _bars(ok, span, baseline, -scale), _bars(bad, span, baseline, scale), peak)
         )
@@ -141,9 +140,9 @@ def _strips(run_data: RunData, span: Span, y: float) -> tuple[list[ChartBar], li
             if end < span.start or start > span.end:
                 continue
             x, width = span.x(start), max(span.x(end) - span.x(start), 1.5)
-            title = Text(
-                "{} had the database open{}, {:.2f} to {:.2f} s", "数据库在 {} 上打开{}，第 {:.2f} 至 {:.2f} 秒"
-            ).format(host, Text(" WITH ANOTHER", "（另一节点也同时打开）") if double else "", start, end)
+            title = _("{} had the database open{}, {:.2f} to {:.2f} s").format(
+                host, _(" WITH ANOTHER") if double else "", start, end
+            )
             blocks.append(ChartBar(x, top + 2, round(width, 1), STRIP - 6, "double" if double else "open", "", title))
     return blocks, names, y + len(hosts) * STRIP + (GAP if hosts else 0)
 
@@ -171,7 +170,7 @@ def _steps(run_data: RunData, span: Span, y: float) -> tuple[list[ChartBar], lis
     if not steps:
         return [], [], y
     blocks = [_step(mark, span, y) for mark in steps]
-    return blocks, [(y + 13, Text("steps", "步骤"))], y + LANE + GAP
+    return blocks, [(y + 13, _("steps"))], y + LANE + GAP
 
 
 def _step(mark: Mark, span: Span, y: float) -> ChartBar:
@@ -180,7 +179,5 @@ def _step(mark: Mark, span: Span, y: float) -> ChartBar:
     letter = mark.clause.rsplit("-", 1)[-1]
     status = str(mark.detail.get("status", "unknown"))
     kind = "step" if status == "ok" else "step bad"
-    title = Text("{} {}: {}, {:.2f} to {:.2f} s", "{} {}：{}，第 {:.2f} 至 {:.2f} 秒").format(
-        mark.clause, mark.name, term(status), mark.time, mark.end
-    )
+    title = _("{} {}: {}, {:.2f} to {:.2f} s").format(mark.clause, mark.name, term(status), mark.time, mark.end)
     return ChartBar(x, y, width, LANE - 4, kind, letter if width >= 12 else "", title)

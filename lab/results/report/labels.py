@@ -5,17 +5,17 @@ from __future__ import annotations
 import unicodedata
 from dataclasses import dataclass
 
-from lab.core.text import Language, Text, local
+from lab.core.text import Language, _, local
 from lab.results.report.span import RIGHT, WIDTH, Span
 from lab.results.run_data import Mark, RunData
 
 CHARACTER_WIDTH = 6.3
 EVENT_NAMES = {
-    "fault": Text("fault", "故障"),
-    "detected": Text("detected", "发现"),
-    "fenced": Text("fenced", "隔离"),
-    "takeover": Text("failover", "接管"),
-    "heal": Text("healed", "已清除"),
+    "fault": _("fault"),
+    "detected": _("detected"),
+    "fenced": _("fenced"),
+    "takeover": _("failover"),
+    "heal": _("healed"),
 }
 
 
@@ -56,7 +56,7 @@ def place_labels(run_data: RunData, span: Span, zero: float) -> tuple[tuple[Labe
 def _text(mark: Mark, zero: float) -> str:
     when = f"{mark.time - zero:+.1f} s"
     if mark.kind == "planned_stop":
-        return Text("planned stop {}", "计划停机 {}").format(when)
+        return _("planned stop {}").format(when)
     named = mark.detail.get("fault") or mark.name if mark.kind in ("fault", "heal") else mark.detail.get("to", "")
     return EVENT_NAMES[mark.kind] + f" {named} {when}".replace("  ", " ")
 

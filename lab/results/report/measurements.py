@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from statistics import median
 
 from lab.core.errors import BadInput
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.catalogue import Catalogue
 from lab.plan.engine_note import engine_note
 from lab.plan.procedure import Procedure
@@ -26,22 +26,21 @@ def measured_times(catalogue: Catalogue, procedure: Procedure, runs: Iterable[St
     """
     if not procedure.steps:
         raise BadInput(
-            Text(f"{procedure.id} has no rehearsal of its own", f"{procedure.id} 没有单独的演练"),
-            todo=Text("Measure the procedure that performs it", "请测量包含它的处置流程"),
+            _("{} has no rehearsal of its own").format(procedure.id), todo=_("Measure the procedure that performs it")
         )
     newest = _newest(procedure.id, runs)
     if not newest:
         raise BadInput(
-            Text("No passed run to take times from", "没有可取用时的已通过演练"),
+            _("No passed run to take times from"),
             where=procedure.id,
-            todo=Text(f"Run `lab rehearse {procedure.id}`", f"请运行 `lab rehearse {procedure.id}`"),
+            todo=_("Run `lab rehearse {}`").format(procedure.id),
         )
     engines = sorted({verdict.engine for _, verdict in newest})
     if len(engines) > 1:
         raise BadInput(
-            Text("The runs used several database engines", "这些演练用了多种数据库引擎"),
+            _("The runs used several database engines"),
             where=", ".join(engines),
-            todo=Text("Keep only one engine's runs in runs/", "runs/ 中请只保留一种引擎的演练"),
+            todo=_("Keep only one engine's runs in runs/"),
         )
     evidences = [load_run_data(run.path) for run, _ in newest]
     return "\n\n".join([_rehearsals(newest), _steps(catalogue, evidences), engine_note(engines[0])])

@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from lab.core.errors import BadInput, CannotJudge
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.checkers.judge import time_may_explain
 from lab.results.report.page import write_report
 from lab.results.report.trend import rehearsal_key
@@ -27,12 +27,7 @@ def merge_runs(folders: Sequence[Path]) -> tuple[list[StoredRun], list[str]]:
         BadInput: A folder has no run.
     """
     if not folders:
-        raise BadInput(
-            Text("Nothing to merge", "没有可合并的内容"),
-            todo=Text(
-                "Name the folders: lab report --merge part-1 part-2", "请指定目录：lab report --merge part-1 part-2"
-            ),
-        )
+        raise BadInput(_("Nothing to merge"), todo=_("Name the folders: lab report --merge part-1 part-2"))
     counted: dict[tuple[str, ...], StoredRun | None] = {}
     for run in sorted((run for folder in folders for run in _runs(folder)), key=lambda run: run.run.get("started", "")):
         procedure, trigger, target, engine = rehearsal_key(run)
@@ -49,11 +44,7 @@ def merge_runs(folders: Sequence[Path]) -> tuple[list[StoredRun], list[str]]:
 def _runs(folder: Path) -> list[StoredRun]:
     if runs := runs_below(folder):
         return runs
-    raise BadInput(
-        Text("No finished run", "没有已完成的演练"),
-        where=str(folder),
-        todo=Text("Name a folder `runs` of `lab rehearse`", "请指定 `lab rehearse` 生成的 `runs` 目录"),
-    )
+    raise BadInput(_("No finished run"), where=str(folder), todo=_("Name a folder `runs` of `lab rehearse`"))
 
 
 def _import_run(run: StoredRun) -> StoredRun:

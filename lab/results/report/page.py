@@ -10,7 +10,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.core.errors import CannotJudge
 from lab.core.terms import term
-from lab.core.text import Text, local, reader_language
+from lab.core.text import _, local, reader_language
 from lab.plan.catalogue import Catalogue, read_catalogue
 from lab.plan.engine_note import engine_note
 from lab.results.checkers.attempts import attempts
@@ -45,9 +45,9 @@ def write_report(directory: Path) -> Path:
     verdict = stored_verdict(directory)
     if verdict is None:
         raise CannotJudge(
-            Text("The run has no verdict", "该演练还没有结论"),
+            _("The run has no verdict", context="report"),
             where=str(directory),
-            todo=Text("Run `lab report --check` on it first", "请先对它运行 `lab report --check`"),
+            todo=_("Run `lab report --check` on it first"),
         )
     path = directory / "report.html"
     write_atomically(path, render(load_run_data(directory), verdict, history=_history(directory)))
@@ -111,51 +111,32 @@ def _environment() -> Environment:
         lstrip_blocks=True,
     )
     environment.globals["sign"] = lambda outcome: SIGNS[Outcome(outcome)]
-    environment.globals.update(Text=Text, term=term, language=reader_language())
+    environment.globals.update(_=_, term=term, language=reader_language())
     return environment
 
 
 def _figures(run_data: RunData, verdict: Verdict) -> list[Figure]:
     figures, limits = verdict.figures, verdict.limits
     lost = figures.get("lost")
-    outage, planned = (cell if cell == "-" else cell + Text(" s", " 秒") for cell in format_times(figures))
+    outage, planned = (cell if cell == "-" else cell + _(" s") for cell in format_times(figures))
     return [
         Figure(
             outage,
-            Text("longest outage (RTO)", "最长中断（RTO）"),
-            Text("limit {} s", "时限 {} 秒").format(figures.get("outage_limit_s") or limits.get("rto_s", "?")),
+            _("longest outage (RTO)"),
+            _("limit {} s").format(figures.get("outage_limit_s") or limits.get("rto_s", "?")),
         ),
-        Figure(planned, Text("planned stops", "计划停机")),
-        Figure(
-            "-" if lost is None else str(lost),
-            Text("acknowledged operations lost (RPO)", "已确认却丢失的业务（RPO）"),
-            Text("limit 0", "上限 0"),
-        ),
-        Figure(f"{figures.get('operations') or 0:,}", Text("operations acknowledged", "已确认的业务")),
-        Figure(
-            _count(verdict, "no-failures", "failed_attempts"),
-            Text("attempts failed after the fault", "故障后失败的请求"),
-        ),
-        Figure(
-            _count(verdict, "one-node-open", "two_open"),
-            Text("samples with two nodes open", "两个节点同时打开的采样"),
-            _samples(verdict),
-        ),
+        Figure(planned, _("planned stops")),
+        Figure("-" if lost is None else str(lost), _("acknowledged operations lost (RPO)"), _("limit 0")),
+        Figure(f"{figures.get('operations') or 0:,}", _("operations acknowledged")),
+        Figure(_count(verdict, "no-failures", "failed_attempts"), _("attempts failed after the fault")),
+        Figure(_count(verdict, "one-node-open", "two_open"), _("samples with two nodes open"), _samples(verdict)),
         *_pressure(figures.get("cpu_pressure")),
     ]
 
 
 def _pressure(share: float | None) -> list[Figure]:
     """Return the figure for the machine's CPU pressure, if measured; high pressure can lengthen an outage."""
-    return (
-        []
-        if share is None
-        else [
-            Figure(
-                f"{share:.0%}", Text("of the time some program waited for a processor", "有程序等待处理器的时间占比")
-            )
-        ]
-    )
+    return [] if share is None else [Figure(f"{share:.0%}", _("of the time some program waited for a processor"))]
 
 
 def _count(verdict: Verdict, checker: str, figure: str) -> str:
@@ -166,7 +147,7 @@ def _count(verdict: Verdict, checker: str, figure: str) -> str:
 
 def _samples(verdict: Verdict) -> str:
     samples = _count(verdict, "one-node-open", "samples")
-    return "" if samples == "-" else Text("of {} samples", "共 {} 次采样").format(samples)
+    return "" if samples == "-" else _("of {} samples").format(samples)
 
 
 def _charts(run_data: RunData) -> list[Any]:
@@ -178,14 +159,11 @@ def _charts(run_data: RunData) -> list[Any]:
             tries,
             Span(max(f.time - BEFORE_S, 0), f.time + AFTER_S),
             f"fault-{i}",
-            Text(f"Around fault {i}", f"故障 {i} 前后"),
+            _("Around fault {}").format(i),
         )
         for i, f in enumerate(faults, 1)
     ]
-    return [
-        *close_ups,
-        build_chart(run_data, tries, Span(0.0, max(run_data.end, 1.0)), "whole", Text("The whole run", "演练全程")),
-    ]
+    return [*close_ups, build_chart(run_data, tries, Span(0.0, max(run_data.end, 1.0)), "whole", _("The whole run"))]
 
 
 def _phases(run_data: RunData) -> list[Milestone]:

@@ -5,18 +5,18 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from lab.core.terms import term
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.checkers.availability import ServiceClass, availability
 from lab.results.checkers.windows import fault_windows, workload_end
 from lab.results.run_data import RunData
 
 EVENT_NAMES = {
-    "detected": Text("the cluster detected the failure", "集群发现故障"),
-    "fenced": Text("the failed node was fenced", "故障节点被隔离"),
-    "takeover": Text("the database moved", "数据库完成切换"),
+    "detected": _("the cluster detected the failure"),
+    "fenced": _("the failed node was fenced"),
+    "takeover": _("the database moved"),
 }
 
-FIRST_COMMIT = Text("first commit through an application server", "经应用服务器的第一次提交")
+FIRST_COMMIT = _("first commit through an application server")
 
 
 @dataclass(frozen=True)
@@ -44,7 +44,7 @@ def phases(run_data: RunData) -> list[Milestone]:
             ]
             longest = max(outages, key=lambda gap: gap.seconds, default=None)
             if longest and longest.end < workload_end(run_data):
-                events.append((longest.end, Text("{} clients served again", "{}业务恢复").format(term(group.name))))
+                events.append((longest.end, _("{} clients served again").format(term(group.name))))
         previous = window.start
         for time, name in sorted(events):
             milestones.append(Milestone(number, name, time - window.start, time - previous))
@@ -59,10 +59,7 @@ def first_event_times(run_data: RunData) -> dict[str, float]:
     """
     events = [(FIRST_COMMIT if p.name.endswith("served again") else p.name, p.since) for p in phases(run_data)]
     fault = run_data.faults[0].time
-    events += [
-        (Text("{} started", "{} 已启动").format(m.detail.get("resource")), m.time - fault)
-        for m in run_data.marks("started")
-    ]
+    events += [(_("{} started").format(m.detail.get("resource")), m.time - fault) for m in run_data.marks("started")]
     first: dict[str, float] = {}
     for name, since in sorted(events, key=lambda item: item[1]):
         first.setdefault(name, round(since, 3))

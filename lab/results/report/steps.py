@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from lab.core.terms import term
-from lab.core.text import COLON, Text
+from lab.core.text import COLON, Text, _
 from lab.plan.catalogue import Catalogue
 from lab.results.run_data import Mark, RunData
 
@@ -41,11 +41,11 @@ def _row(name: str, mark: Mark | None, catalogue: Catalogue, zero: float) -> Ste
     text = clause.text if clause else Text(mark.name, mark.name) if mark else BLANK
     who = catalogue.roles[clause.who] if clause else BLANK
     if mark is None:
-        return StepRow(name, text, who, None, None, Text("not performed", "未执行"), False)
-    status = str(mark.detail.get("status", Text("no result", "没有结果")))
+        return StepRow(name, text, who, None, None, _("not performed"), False)
+    status = str(mark.detail.get("status", _("no result")))
     answered = mark.detail.get("answered_by")
     reply = mark.detail.get("said")
-    result = Text("{}, confirmed by {}", "{}，由{}确认").format(term(status), answered) if answered else term(status)
+    result = _("{}, confirmed by {}").format(term(status), answered) if answered else term(status)
     result += COLON + reply if reply and reply != "done" else ""
     seconds = None if mark.until is None else mark.until - mark.time
     return StepRow(name, text, who, mark.time - zero, seconds, result, status == "ok")

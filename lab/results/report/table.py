@@ -14,7 +14,7 @@ from rich.text import Text as Styled
 
 from lab.core.privacy import masked_error
 from lab.core.terms import term
-from lab.core.text import Text, escaped, labelled, local
+from lab.core.text import Text, _, escaped, labelled, local
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.judge import time_may_explain
 from lab.results.report.trend import RehearsalKey, TrendPoint
@@ -23,19 +23,16 @@ from lab.results.verdict import Outcome, Verdict
 
 STYLES = {Outcome.PASS: "green", Outcome.FAIL: "bold red", Outcome.UNKNOWN: "bold yellow"}
 COLUMNS = (
-    Text("procedure", "流程"),
-    Text("trigger", "触发故障"),
-    Text("verdict", "结论"),
-    Text("outage (RTO)", "中断(秒)"),
-    Text("planned s", "计划(秒)"),
-    Text("lost (RPO)", "丢失"),
-    Text("operations", "业务笔数"),
-    Text("engine", "数据库引擎"),
+    _("procedure", context="report"),
+    _("trigger", context="report"),
+    _("verdict"),
+    _("outage (RTO)"),
+    _("planned s"),
+    _("lost (RPO)"),
+    _("operations", context="report"),
+    _("engine"),
 )
-CPU_PRESSURE_NOTE = Text(
-    "this machine was short of processors: some program waited for one {:.0%} of the time",
-    "本机处理器过于繁忙：{:.0%} 的时间有程序在等待处理器",
-)
+CPU_PRESSURE_NOTE = _("this machine was short of processors: some program waited for one {:.0%} of the time")
 FOOTNOTE = "* " + SIMULATED
 HIGH_CPU_PRESSURE = 0.3  # CPU pressure from which it may explain a missed time limit
 NUMERIC_COLUMNS = {"outage (RTO)", "planned s", "lost (RPO)", "operations"}
@@ -119,8 +116,7 @@ def failure_reasons(verdict: Verdict) -> list[str]:
     """Return a line for each finding that keeps a verdict from passing, with its first detail."""
     failures = [finding for finding in verdict.findings if finding.red]
     lines: list[str] = [
-        labelled(failure.checker, failure.summary)
-        + (Text(" ({})", "（{}）").format(failure.details[0]) if failure.details else "")
+        labelled(failure.checker, failure.summary) + (_(" ({})").format(failure.details[0]) if failure.details else "")
         for failure in failures
     ]
     lines = [*map(masked_error, lines)]
@@ -143,9 +139,7 @@ def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) 
 
 def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> None:
     """Print the stored runs, oldest first."""
-    table = Table(
-        *map(local, (Text("run", "演练"), Text("state", "状态"), *COLUMNS[1:])), box=box.SIMPLE_HEAD, pad_edge=False
-    )
+    table = Table(*map(local, (_("run"), _("state"), *COLUMNS[1:])), box=box.SIMPLE_HEAD, pad_edge=False)
     for run in runs:
         cells = (
             verdict_row(run.verdict)[1:]
@@ -170,7 +164,7 @@ def print_trends(trends: Mapping[RehearsalKey, Sequence[TrendPoint]], console: C
         names = list(dict.fromkeys(name for point in points for name in point.moments))
         title = f"{procedure}: {trigger}, {target}".removesuffix(", ") + f" ({engine})"
         table = Table(box=box.SIMPLE_HEAD, title=Styled(_display_text(title)), title_justify="left", pad_edge=False)
-        for name in (Text("started", "开始时间"), Text("commit", "提交"), Text("machine", "机器"), *COLUMNS[2:5]):
+        for name in (_("started"), _("commit"), _("machine"), *COLUMNS[2:5]):
             table.add_column(local(name), no_wrap=True)
         for moment in names:
             table.add_column(local(moment), justify="right", width=11)

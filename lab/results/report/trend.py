@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import CannotJudge
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.report.phases import phases
 from lab.results.run_data import load_run_data
 from lab.results.store import StoredRun
@@ -69,14 +69,12 @@ def describe_change(points: Sequence[TrendPoint]) -> str:
     last, now = measured[-2:]
     difference = (now.outage_s or 0) - (last.outage_s or 0)
     comparison = (
-        Text("{:.1f} s {} than", "{1} {0:.1f} 秒").format(
-            abs(difference), Text("longer", "长") if difference > 0 else Text("shorter", "短")
-        )
+        _("{:.1f} s {} than").format(abs(difference), _("longer") if difference > 0 else _("shorter"))
         if abs(difference) >= 0.05
-        else Text("as long as", "持平")
+        else _("as long as")
     )
-    return Text("{} in the last run, of {} (commit {})", "与上次（{1}，提交 {2}）相比{0}").format(
-        comparison, last.started[:16].replace("T", " "), last.commit or Text("unknown", "未知")
+    return _("{} in the last run, of {} (commit {})").format(
+        comparison, last.started[:16].replace("T", " "), last.commit or _("unknown")
     )
 
 
@@ -103,8 +101,8 @@ def trend_chart(points: Sequence[TrendPoint]) -> TrendChart | None:
             round(LEFT + TOP + number * step, 1),
             round(TOP + height * (1 - outage / longest), 1),
             point.verdict,
-            Text("{}, commit {}: {:.2f} s", "{}，提交 {}：{:.2f} 秒").format(
-                point.started[:16].replace("T", " "), point.commit or Text("unknown", "未知"), outage
+            _("{}, commit {}: {:.2f} s").format(
+                point.started[:16].replace("T", " "), point.commit or _("unknown"), outage
             ),
         )
         for number, (point, outage) in enumerate(measured)

@@ -11,28 +11,25 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.results.history import END
 
 Outline = Mapping[str, Any]
 ENVELOPE = ("phase", "desk", "operation", "key", "attempt", "server")
 VALUES = {
-    "engine": Text("the engine's name", "数据库引擎名称"),
-    "started": Text("the date of the run", "演练日期"),
-    "procedure": Text("the procedure", "处置流程"),
-    "trigger": Text("the fault", "故障"),
-    "plan_hash": Text("the plan's hash", "预案摘要值"),
-    "verdict": Text("the verdict", "演练结论"),
-    "outage_s": Text("the verdict's outage", "结论中的中断时长"),
-    "lost": Text("the verdict's count of lost operations", "结论中的丢失笔数"),
+    "engine": _("the engine's name"),
+    "started": _("the date of the run"),
+    "procedure": _("the procedure"),
+    "trigger": _("the fault"),
+    "plan_hash": _("the plan's hash"),
+    "verdict": _("the verdict"),
+    "outage_s": _("the verdict's outage"),
+    "lost": _("the verdict's count of lost operations"),
 }
-CHANGED = Text("{} was changed from {} to {}", "{}由 {} 改成了 {}")
-ADDED = Text(
-    "records were added to the ledger, or two runs merged: {} instead of {}",
-    "台账中加入了记录，或合并了两次演练：现有 {} 条，应为 {} 条",
-)
-REMOVED = Text("records were removed from the ledger: {} instead of {}", "台账中有记录被删除：现有 {} 条，应为 {} 条")
-CUT = Text("the ledger was cut short: {} records instead of {}", "台账被截断：现有 {} 条，应为 {} 条")
+CHANGED = _("{} was changed from {} to {}")
+ADDED = _("records were added to the ledger, or two runs merged: {} instead of {}")
+REMOVED = _("records were removed from the ledger: {} instead of {}")
+CUT = _("the ledger was cut short: {} records instead of {}")
 
 
 def outline(files: Mapping[str, bytes]) -> Outline:
@@ -60,7 +57,7 @@ def differences(sealed: Outline, now: Outline) -> Iterator[Text]:
     yield from (CHANGED.format(VALUES[name], sealed[name], now[name]) for name in VALUES if sealed[name] != now[name])
     for name, value in sealed["limits"].items():
         if now["limits"] and now["limits"].get(name) != value:
-            yield CHANGED.format(Text(f"the limit {name}", f"限值 {name} "), value, now["limits"].get(name))
+            yield CHANGED.format(_("the limit {}").format(name), value, now["limits"].get(name))
 
 
 def parse_json_object(content: bytes) -> dict[str, Any]:
@@ -75,11 +72,11 @@ def _ledger(sealed: Outline, now: Outline) -> Iterator[Text]:
         fewer = REMOVED if now["last"] == sealed["last"] else CUT
         yield (ADDED if now["records"] > sealed["records"] else fewer).format(now["records"], sealed["records"])
     elif now["events"] != sealed["events"]:
-        yield Text("records of the ledger were replaced", "台账中有记录被替换")
+        yield _("records of the ledger were replaced")
     elif now["times"] != sealed["times"]:
-        yield Text("the ledger's time stamps were changed", "台账的时间戳被改动")
+        yield _("the ledger's time stamps were changed")
     elif now["order"] != sealed["order"]:
-        yield Text("the order of the ledger's records was changed", "台账记录的顺序被改动")
+        yield _("the order of the ledger's records was changed")
 
 
 def _mapping(value: Any) -> dict[str, Any]:

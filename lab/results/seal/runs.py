@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.core.text import SEMICOLON, Text, escaped
+from lab.core.text import SEMICOLON, Text, _, escaped
 from lab.results.history import first_broken_link
 from lab.results.seal.outline import differences, outline, parse_json_object
 from lab.results.seal.signature import Key, own_fingerprint, signer, signing_key, write_signed
@@ -22,21 +22,19 @@ SEAL, DRILL = "seal.json", "drill.json"
 ORIGINAL = "original-seal.json"  # in a pseudonymised copy: the seal that the run got when it ended
 # Not report.html, which is made from these, nor logs/, to which a suite's shared clients keep writing.
 SEALED_FILES = {
-    "run.json": Text("the run's description", "演练说明"),
-    "history.jsonl": Text("the ledger", "台账"),
-    "timeline.json": Text("the timeline", "时间线"),
-    "samples.jsonl": Text("the samples of the nodes", "节点采样"),
-    "final.json": Text("the final reads", "终态数据"),
-    "state.json": Text("the state before and after", "演练前后的状态"),
-    "verdict.json": Text("the verdict", "演练结论"),
-    "plan.json": Text("the plan's text", "预案文本"),
+    "run.json": _("the run's description"),
+    "history.jsonl": _("the ledger"),
+    "timeline.json": _("the timeline"),
+    "samples.jsonl": _("the samples of the nodes"),
+    "final.json": _("the final reads", context="seal"),
+    "state.json": _("the state before and after"),
+    "verdict.json": _("the verdict"),
+    "plan.json": _("the plan's text"),
 }
-TRUST_HINT = Text("If you know that key, name it with --trust", "如果认可该密钥，请用 --trust 指定")
-SEAL_DISCLAIMER = Text(
+TRUST_HINT = _("If you know that key, name it with --trust")
+SEAL_DISCLAIMER = _(
     "A seal shows that nothing was changed without this key. It cannot show that the key's holder was honest or that "
-    "the machine's clock was right; witnesses do that, by signing the sign-in sheet on the day.",
-    "封存只能证明未持有该密钥的人没有改动过记录，不能证明密钥持有人未作假，也不能证明计算机时钟准确；"
-    "这两点由在场人员当天在签到表上签字见证。",
+    "the machine's clock was right; witnesses do that, by signing the sign-in sheet on the day."
 )
 
 
@@ -55,14 +53,12 @@ class Seal:
     def line(self) -> Text:
         """Describe the seal's state in one line."""
         if self.changes:
-            return Text("changed after it was recorded: ", "记录被改动过：") + escaped(SEMICOLON.join(self.changes))
+            return _("changed after it was recorded: ") + escaped(SEMICOLON.join(self.changes))
         if not self.signer:
-            return Text(
-                "NOT SEALED: nothing shows that this run is unchanged", "未封存：无法证明这次演练的记录未被改动"
-            )
+            return _("NOT SEALED: nothing shows that this run is unchanged")
         if self.signer == own_fingerprint():
-            return Text("sealed with this machine's key {}", "已用本机密钥封存：{}").format(self.signer)
-        return Text("sealed with ANOTHER machine's key {}", "封存所用的不是本机密钥：{}").format(self.signer)
+            return _("sealed with this machine's key {}").format(self.signer)
+        return _("sealed with ANOTHER machine's key {}").format(self.signer)
 
     @property
     def outcome(self) -> Outcome:
@@ -112,8 +108,8 @@ def check_seal(path: Path, *, quick: bool = False) -> Seal:
     if key and run.get("state") != "running":
         return Seal(key, (*_changes(path, files), *(() if quick else _chain(files)), *_same_key(path, run, key)))
     if run.get("state") != "running" and (path / SEAL).exists():
-        return Seal(changes=(Text("the seal does not match its signature", "封存文件与其签名不符"),))
-    removed = [Text("the seal was removed", "封存文件被删除")] if "signer" in run else []
+        return Seal(changes=(_("the seal does not match its signature"),))
+    removed = [_("the seal was removed")] if "signer" in run else []
     return Seal(changes=(*removed, *_chain(files)))
 
 
@@ -133,27 +129,25 @@ def _changes(path: Path, files: Mapping[str, bytes]) -> Iterator[Text]:
         changed = [name for name in SEALED_FILES if sealed["sha256"].get(name) != current.get(name)]
         yield from differences(sealed["outline"], outline(files)) if changed else ()
     except (KeyError, TypeError, AttributeError):
-        yield Text("the seal cannot be read", "封存文件无法读取")
+        yield _("the seal cannot be read")
         return
     for name in changed:
-        problem = (
-            Text("is not the file that was sealed", "与封存时不同") if name in current else Text("is missing", "缺失")
-        )
-        yield Text("{} ({}) {}", "{}（{}）{}").format(name, SEALED_FILES[name], problem)
+        problem = _("is not the file that was sealed") if name in current else _("is missing")
+        yield _("{} ({}) {}").format(name, SEALED_FILES[name], problem)
 
 
 def _chain(files: Mapping[str, bytes]) -> Iterator[Text]:
     if line := first_broken_link(files.get("history.jsonl", b"")):
-        yield Text(f"the ledger's hash chain breaks at line {line}", f"台账的哈希链在第 {line} 行断开")
+        yield _("the ledger's hash chain breaks at line {}").format(line)
 
 
 def _same_key(path: Path, run: Mapping[str, Any], key: str) -> Iterator[Text]:
     if run.get("signer", key) != key:
-        yield Text("it was sealed again with another key", "记录被另一把密钥重新封存")
+        yield _("it was sealed again with another key")
     if (path / DRILL).exists() or (path / f"{DRILL}.sig").exists():
         signed = parse_json_object((path / DRILL).read_bytes()) if signer(path / DRILL) == key else {}
         if signed.get("seal") != sha256((path / SEAL).read_bytes()):
-            yield Text("the drill's record was changed, or is another run's", "培训记录被改动，或属于另一次演练")
+            yield _("the drill's record was changed, or is another run's")
 
 
 def _files(path: Path) -> dict[str, bytes]:

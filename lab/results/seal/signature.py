@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 
 from lab.core.errors import BadInput
 from lab.core.settings import state_root
-from lab.core.text import Text
+from lab.core.text import _
 
 Key = Ed25519PrivateKey
 NAMESPACE = "hospital-lab"
@@ -38,8 +38,8 @@ def signing_key() -> Key:
             _create(path)
         if isinstance(key := load_ssh_private_key(path.read_bytes(), None), Key):
             return key
-    todo = Text("Provide a readable Ed25519 key without a passphrase", "请提供可读取、无口令的 Ed25519 密钥")
-    raise BadInput(Text("The signing key cannot be used", "签名密钥无法使用"), where=str(path), todo=todo)
+    todo = _("Provide a readable Ed25519 key without a passphrase")
+    raise BadInput(_("The signing key cannot be used"), where=str(path), todo=todo)
 
 
 def own_fingerprint() -> str:

@@ -14,7 +14,7 @@ from fastapi.staticfiles import StaticFiles
 from starlette.middleware.trustedhost import TrustedHostMiddleware
 
 from lab.core.errors import LabError
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.api import router
 from lab.sample.cashier.desk import CashierDesk
 from lab.sample.cashier.refusal import Refusal
@@ -51,9 +51,7 @@ def _add_origin_check(app: FastAPI) -> None:
     async def guard(request: Request, call_next: Callable[[Request], Awaitable[Response]]) -> Response:
         origin = request.headers.get("origin")
         if origin and origin.split("://", 1)[-1] != request.headers.get("host"):
-            return JSONResponse(
-                {"error": {"code": "origin", **Text("Request from another origin", "来源不符").as_dict()}}, 403
-            )
+            return JSONResponse({"error": {"code": "origin", **_("Request from another origin").as_dict()}}, 403)
         response = await call_next(request)
         response.headers.update({"Content-Security-Policy": CONTENT_SECURITY_POLICY, "Cache-Control": "no-store"})
         return response
@@ -70,9 +68,7 @@ def _add_error_handlers(app: FastAPI) -> None:
         return JSONResponse({"error": {"code": "failed", **error.line().as_dict()}}, 500)
 
     @app.exception_handler(RequestValidationError)
-    async def invalid(_: Request, error: RequestValidationError) -> JSONResponse:
+    async def invalid(_unused: Request, error: RequestValidationError) -> JSONResponse:
         first = error.errors()[0]
-        text = Text("{field}: {problem}", "录入有误：{field}: {problem}").format(
-            field=first["loc"][-1], problem=first["msg"]
-        )
+        text = _("{field}: {problem}").format(field=first["loc"][-1], problem=first["msg"])
         return JSONResponse({"error": {"code": "bad_request", **text.as_dict()}}, 422)

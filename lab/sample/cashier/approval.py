@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from lab.core.errors import BadInput
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.audit import Audit, Clock, utc_now
 from lab.sample.cashier.basedata import BaseData
 from lab.sample.cashier.identity import PcIdentity
@@ -65,11 +65,11 @@ class Approval:
             Refusal: There is no base data, the clock or code is wrong, or the data is old and no reason is given.
         """
         if data is None:
-            raise Refusal("no_base_data", Text("There is no base data on this PC", "本机没有基础数据，请换用其他电脑"))
+            raise Refusal("no_base_data", _("There is no base data on this PC"))
         if current_batch(self._store):
-            raise Refusal("already_open", Text("Charging is already approved", "已经批准启用"))
+            raise Refusal("already_open", _("Charging is already approved"))
         if not told_by.strip():
-            raise Refusal("no_name", Text("Enter the name of the person who gave the code", "请填写信息中心批准人姓名"))
+            raise Refusal("no_name", _("Enter the name of the person who gave the code"))
         self._check_clock(data)
         self._check_age(data, reason)
         self._check_code(who, data, code)
@@ -79,9 +79,9 @@ class Approval:
         """End the batch. Raises Refusal while a shift is open."""
         batch = current_batch(self._store)
         if batch is None:
-            raise Refusal("not_open", Text("No batch is open", "当前未启用"))
+            raise Refusal("not_open", _("No batch is open"))
         if self._store.row("SELECT id FROM shift WHERE closed_at IS NULL"):
-            raise Refusal("shift_open", Text("A shift is still open: close it first", "还有未结的班次，请先结账"))
+            raise Refusal("shift_open", _("A shift is still open: close it first"))
         with self._store.transaction():
             self._store.execute("UPDATE batch SET closed_at = ? WHERE id = ?", self._clock().isoformat(), batch.id)
             self._audit.write(who, "close-batch", batch=batch.id)
@@ -99,35 +99,19 @@ class Approval:
     def _check_clock(self, data: BaseData) -> None:
         latest = max(filter(None, [data.made_at, self._audit.last_at()]))
         if self._clock() < latest - timedelta(minutes=5):
-            raise Refusal(
-                "wrong_clock",
-                Text(
-                    "The PC's clock is earlier than data that it already has: set the clock",
-                    "电脑时钟早于已有数据的时间，请先校准时钟",
-                ),
-            )
+            raise Refusal("wrong_clock", _("The PC's clock is earlier than data that it already has: set the clock"))
 
     def _check_age(self, data: BaseData, reason: str) -> None:
         age_hours = data.age(self._clock()) / timedelta(hours=1)
         if age_hours > self._identity.max_age_hours and not reason.strip():
             raise Refusal(
-                "old_data",
-                Text(
-                    f"The base data is {age_hours:.0f} hours old: enter a reason to use it anyway",
-                    f"基础数据已有{age_hours:.0f}小时未更新，如仍要使用须填写理由",
-                ),
+                "old_data", _("The base data is {:.0f} hours old: enter a reason to use it anyway").format(age_hours)
             )
 
     def _check_code(self, who: str, data: BaseData, code: str) -> None:
         tries = self._store.row("SELECT value FROM counter WHERE name = 'wrong-codes'")
         if tries and tries[0] >= MAX_WRONG_CODES:
-            raise Refusal(
-                "locked",
-                Text(
-                    "Too many wrong codes: information centre staff must unlock this PC",
-                    "批准码错误次数过多，请信息中心人员到本机登录解锁",
-                ),
-            )
+            raise Refusal("locked", _("Too many wrong codes: information centre staff must unlock this PC"))
         day = self._clock().astimezone().date()
         expected = approval_code(self._store.secret("approval"), data.version, day)
         correct = hmac.compare_digest(expected, code.strip())
@@ -141,10 +125,7 @@ class Approval:
             details = self._identity.name, data.version, day.isoformat()
             raise Refusal(
                 "wrong_code",
-                Text(
-                    "The code is wrong: read out to the information centre: {}, version {}, {}",
-                    "批准码不对，请与信息中心核对：{}，价表版本 {}，日期 {}",
-                ).format(*details),
+                _("The code is wrong: read out to the information centre: {}, version {}, {}").format(*details),
             )
 
     def unlock(self, who: str) -> None:

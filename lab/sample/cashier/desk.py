@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.approval import Approval
 from lab.sample.cashier.audit import Audit, Clock, utc_now
 from lab.sample.cashier.basedata import BaseData
@@ -48,9 +48,7 @@ class CashierServices:
     def data(self) -> BaseData:
         """Return the base data. Raises Refusal if there is none."""
         if self.base is None:
-            raise Refusal(
-                "no_base_data", Text(f"There is no base data. {self.problem}", f"本机没有基础数据。{self.problem}")
-            )
+            raise Refusal("no_base_data", _("There is no base data. {}").format(self.problem))
         return self.base
 
     @property
@@ -69,7 +67,7 @@ class CashierServices:
 
         report = shift_report(self.store, shift)
         if report.trail is None:
-            raise Refusal("shift_open", Text("This shift is still open: close it first", "该班次尚未结账"))
+            raise Refusal("shift_open", _("This shift is still open: close it first"))
         with self.store.transaction():
             self.audit.write(who, "print-report", shift=shift)
         name = f"shift-{shift}-{self.audit.head()[0]}"
@@ -160,7 +158,7 @@ class CashierDesk:
     def parts(self) -> CashierServices:
         """Return the services of the unlocked store. Raises Refusal before the first logon."""
         if self._parts is None:
-            raise Refusal("locked", Text("Log on first", "请先登录"))
+            raise Refusal("locked", _("Log on first"))
         return self._parts
 
     def close(self) -> None:

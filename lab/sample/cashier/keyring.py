@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
 from lab.core.errors import BadInput
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.refusal import Refusal
 
 SCRYPT_COST = 2**15  # scrypt's n: about 0.1 s and 32 MiB a try
@@ -40,10 +40,7 @@ class Keyring:
     def add(self, name: str, password: str, key: bytes) -> None:
         """Give a user the key, or a new password. Raises Refusal for a short password."""
         if len(password) < MIN_PASSWORD_LENGTH:
-            raise Refusal(
-                "short_password",
-                Text(f"A password has at least {MIN_PASSWORD_LENGTH} characters", f"密码至少{MIN_PASSWORD_LENGTH}位"),
-            )
+            raise Refusal("short_password", _("A password has at least {} characters").format(MIN_PASSWORD_LENGTH))
         salt, nonce = os.urandom(16), os.urandom(12)
         wrapped = AESGCM(_derive_key(password, salt, SCRYPT_COST)).encrypt(nonce, key, name.encode())
         self._slots[name] = {
@@ -66,7 +63,7 @@ class Keyring:
         try:
             return cipher.decrypt(_from_base64(slot["nonce"]), _from_base64(slot["key"]), name.encode())
         except InvalidTag:
-            raise Refusal("wrong_password", Text("User name or password is wrong", "用户名或密码错误")) from None
+            raise Refusal("wrong_password", _("User name or password is wrong")) from None
 
     def _write(self) -> None:
         new = self.path.with_suffix(".new")

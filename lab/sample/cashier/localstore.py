@@ -11,7 +11,7 @@ from typing import Any
 from sqlcipher3 import dbapi2 as sqlcipher
 
 from lab.core.errors import BadInput, LabBusy
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.refusal import Refusal
 
 SCHEMA = Path(__file__).with_name("schema.sql")
@@ -109,9 +109,6 @@ def _translate_disk_error(error: Exception) -> Exception:
     if "full" in str(error) or "I/O" in str(error):
         return Refusal(
             "disk_full",
-            Text(
-                "The disk is full or broken: nothing was charged. Call the information centre; use another PC",
-                "磁盘已满或损坏，本次未收费。请联系信息中心，改用其他电脑",
-            ),
+            _("The disk is full or broken: nothing was charged. Call the information centre; use another PC"),
         )
     return error

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from decimal import Decimal
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.basedata import BaseData, PriceItem
 from lab.sample.cashier.money import Price, price
 from lab.sample.cashier.refusal import Refusal
@@ -22,21 +22,19 @@ class Pricing:
     def price(self, lines: Sequence[tuple[int, int]], insurance_type: str) -> Price:
         """Price lines of (item id, quantity). Raises Refusal for an unknown item or insurance, or a bad quantity."""
         if not 1 <= len(lines) <= MAX_LINES:
-            raise Refusal("lines", Text(f"A prescription has 1 to {MAX_LINES} lines", f"处方明细须为1至{MAX_LINES}行"))
+            raise Refusal("lines", _("A prescription has 1 to {} lines").format(MAX_LINES))
         if any(not 1 <= quantity <= MAX_QUANTITY for _, quantity in lines):
-            raise Refusal("quantity", Text(f"A quantity is 1 to {MAX_QUANTITY}", f"数量须为1至{MAX_QUANTITY}"))
+            raise Refusal("quantity", _("A quantity is 1 to {}").format(MAX_QUANTITY))
         return price([(self._item(identity), quantity) for identity, quantity in lines], self._rates(insurance_type))
 
     def _item(self, identity: int) -> PriceItem:
         item = self._items.get(identity)
         if item is None:
-            raise Refusal(
-                "unknown_item", Text(f"Item {identity} is not on the price list", f"价表中没有项目{identity}")
-            )
+            raise Refusal("unknown_item", _("Item {} is not on the price list").format(identity))
         return item
 
     def _rates(self, insurance_type: str) -> dict[str, Decimal]:
         rates = {rule.insurance_class: rule.rate for rule in self._data.rates if rule.type_code == insurance_type}
         if insurance_type and not rates:
-            raise Refusal("unknown_insurance", Text(f"There is no insurance {insurance_type}", "没有该医保类型"))
+            raise Refusal("unknown_insurance", _("There is no insurance {}").format(insurance_type))
         return rates

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.audit import Audit
 from lab.sample.cashier.localstore import LocalStore
 from lab.sample.cashier.refusal import Refusal
@@ -129,7 +129,7 @@ class PrintSpooler:
             sql = "UPDATE print_job SET state = 'printed' WHERE id = ? AND state = 'sending' RETURNING sale"
             row = self._store.row(sql, identity)
             if not row:
-                raise Refusal("no_question", Text("This job needs no answer", "该打印任务无需确认"))
+                raise Refusal("no_question", _("This job needs no answer"))
             self._audit.write(who, "print-answer", job=identity, came_out=came_out)
             if not came_out:
                 self._add(row[0])
@@ -137,19 +137,14 @@ class PrintSpooler:
     def reprint(self, who: str, invoice_no: int, reason: str) -> Job | None:
         """Print an invoice again, marked. Raises Refusal without a reason, or where its original still waits."""
         if not reason.strip():
-            raise Refusal("no_reason", Text("Say why it is printed again", "请填写重印原因"))
+            raise Refusal("no_reason", _("Say why it is printed again"))
         with self._store.transaction():
             row = self._store.row("SELECT op_key FROM sale WHERE invoice_no = ?", invoice_no)
             if not row:
-                raise Refusal(
-                    "unknown_invoice", Text(f"Invoice {invoice_no} was not made on this PC", "本机没有该发票")
-                )
+                raise Refusal("unknown_invoice", _("Invoice {} was not made on this PC").format(invoice_no))
             open_ = "SELECT 1 FROM print_job WHERE sale = ? AND state <> 'printed'"
             if self._store.row(open_, row[0]):
-                raise Refusal(
-                    "not_printed",
-                    Text("Its last print is not finished: see the print jobs", "该发票尚有未完成的打印任务"),
-                )
+                raise Refusal("not_printed", _("Its last print is not finished: see the print jobs"))
             identity = self._add(row[0])
             self._audit.write(who, "reprint", invoice_no=invoice_no, reason=reason)
         return self.send(identity)
@@ -166,9 +161,7 @@ class PrintSpooler:
             sql = "UPDATE print_job SET state = 'sending' WHERE id = ? AND state IN ('waiting', 'failed') "
             row = self._store.row(sql + "RETURNING sale, reprint", identity)
             if not row:
-                raise Refusal(
-                    "not_waiting", Text("This job is not waiting: check if it was printed", "请先核对该发票是否已打出")
-                )
+                raise Refusal("not_waiting", _("This job is not waiting: check if it was printed"))
             sale = self._store.row("SELECT record FROM sale WHERE op_key = ?", row[0])
             assert sale
         return json.loads(sale[0]), bool(row[1])

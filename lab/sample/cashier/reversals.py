@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.audit import Audit, Clock, record_digest, utc_now
 from lab.sample.cashier.basedata import BaseData
 from lab.sample.cashier.identity import PcIdentity
@@ -38,9 +38,7 @@ class Reversals:
             sale = self._sale(invoice_no)
             self._check(user, kind, reason, witness)
             if kind == "void" and sale["shift"] != shift.id:
-                raise Refusal(
-                    "other_shift", Text("Void is for this shift's invoices: use refund", "非本班发票只能退费")
-                )
+                raise Refusal("other_shift", _("Void is for this shift's invoices: use refund"))
             record = {
                 "record": kind, "op_key": f"{sale['op_key']}-r", "batch": shift.batch, "source": self._identity.mark,
                 "at": self._clock().isoformat(), "id": self._identity.row_id(self._store.next("id")),
@@ -58,15 +56,15 @@ class Reversals:
     def _sale(self, invoice_no: int) -> dict[str, Any]:
         row = self._store.row("SELECT record, shift, op_key FROM sale WHERE invoice_no = ?", invoice_no)
         if not row:
-            raise Refusal("unknown_invoice", Text(f"Invoice {invoice_no} was not made on this PC", "本机没有该发票"))
+            raise Refusal("unknown_invoice", _("Invoice {} was not made on this PC").format(invoice_no))
         if self._store.row("SELECT 1 FROM reversal WHERE sale = ?", row[2]):
-            raise Refusal("taken_back", Text(f"Invoice {invoice_no} is already reversed", "该发票已作废或退费"))
+            raise Refusal("taken_back", _("Invoice {} is already reversed").format(invoice_no))
         return {**json.loads(row[0]), "shift": row[1]}
 
     def _check(self, user: PcUser, kind: str, reason: str, witness: str) -> None:
         if kind not in KINDS:
-            raise Refusal("kind", Text(f"Use one of {', '.join(KINDS)}", "操作类型不对"))
+            raise Refusal("kind", _("Use one of {}", context="cashier").format(", ".join(KINDS)))
         if not reason.strip():
-            raise Refusal("no_reason", Text("Enter a reason", "请填写原因"))
+            raise Refusal("no_reason", _("Enter a reason"))
         if witness not in self._staff or self._staff[witness].id == user.employee_id:
-            raise Refusal("no_witness", Text("Enter the staff number of a second person", "请录入复核人（非本人）工号"))
+            raise Refusal("no_witness", _("Enter the staff number of a second person"))

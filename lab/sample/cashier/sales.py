@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Any
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.approval import current_batch
 from lab.sample.cashier.audit import Audit, Clock, record_digest, utc_now
 from lab.sample.cashier.basedata import BaseData
@@ -95,28 +95,22 @@ class Sales:
         self._check_patient(sale)
         self._check_pharmacist(user, sale, price)
         if sale.prescription_kind not in PRESCRIPTIONS:
-            raise Refusal("prescription", Text("Choose the prescription type", "请选择处方类型"))
+            raise Refusal("prescription", _("Choose the prescription type"))
         if sale.tendered < price.patient_share:
-            raise Refusal(
-                "too_little", Text(f"{price.patient_share} yuan is due", f"应收{price.patient_share}元，实收不足")
-            )
+            raise Refusal("too_little", _("{} yuan is due").format(price.patient_share))
         return price
 
     def _shift(self, user: PcUser, sale: Sale) -> Shift:
         batch, shift = current_batch(self._store), require_shift(self._store, user)
         if batch is None or batch.base_version != self._data.version:
-            raise Refusal("not_approved", Text("This version of the base data is not approved", "当前价表版本未经批准"))
+            raise Refusal("not_approved", _("This version of the base data is not approved"))
         if shift.next_no > shift.last_no:
-            raise Refusal(
-                "roll_used_up", Text("The roll is used up: enter the first number of a new one", "发票卷已用完")
-            )
+            raise Refusal("roll_used_up", _("The roll is used up: enter the first number of a new one"))
         if sale.invoice_no != shift.next_no:
             raise Refusal(
                 "other_number",
-                Text(
-                    f"The next invoice is {shift.next_no}, not {sale.invoice_no}: "
-                    "compare with the paper in the printer",
-                    f"下一张发票应为{shift.next_no}，与{sale.invoice_no}不符，请核对打印机中的发票",
+                _("The next invoice is {}, not {}: compare with the paper in the printer").format(
+                    shift.next_no, sale.invoice_no
                 ),
             )
         return shift
@@ -150,32 +144,20 @@ class Sales:
 
     def _op_key(self, key: str) -> str:
         if not re.fullmatch(r"[0-9a-zA-Z-]{8,40}", key):
-            raise Refusal("bad_key", Text("The page sent no proper key: load it again", "页面数据异常，请刷新"))
+            raise Refusal("bad_key", _("The page sent no proper key: load it again"))
         return f"{self._identity.mark}-{key}"
 
     def _check_patient(self, sale: Sale) -> None:
         if sale.insurance_type and not (sale.insurance_no.strip() and sale.unit_no.strip()):
-            raise Refusal(
-                "insured_who",
-                Text(
-                    "An insured patient needs the insurance card number and the unit number",
-                    "医保患者须录入医保卡号和单位号",
-                ),
-            )
+            raise Refusal("insured_who", _("An insured patient needs the insurance card number and the unit number"))
         if not sale.insurance_type and not sale.patient_name.strip():
-            raise Refusal("patient_who", Text("Enter the patient's name", "请录入患者姓名"))
+            raise Refusal("patient_who", _("Enter the patient's name"))
 
     def _check_pharmacist(self, user: PcUser, sale: Sale, cost: Price) -> None:
         if not any(line.item.drug_id for line in cost.lines) and not sale.pharmacist:
             return
         pharmacist = self._pharmacists.get(sale.pharmacist)
         if pharmacist is None:
-            raise Refusal(
-                "no_pharmacist",
-                Text(
-                    "Drugs are priced with the pharmacy: enter the pharmacist's staff number",
-                    "药品划价须由药房人员指导，请录入其工号",
-                ),
-            )
+            raise Refusal("no_pharmacist", _("Drugs are priced with the pharmacy: enter the pharmacist's staff number"))
         if pharmacist.id == user.employee_id:
-            raise Refusal("same_person", Text("The pharmacist must not be the cashier", "划价人员不能是收费员本人"))
+            raise Refusal("same_person", _("The pharmacist must not be the cashier"))

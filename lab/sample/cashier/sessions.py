@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 import time
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.refusal import Refusal
 from lab.sample.cashier.users import PcUser
 
@@ -29,7 +29,7 @@ class Sessions:
         user, used_at = self._users.get(token or "", (None, 0.0))
         if user is None or token is None or time.monotonic() - used_at > IDLE_TIMEOUT_S:
             self._users.pop(token or "", None)
-            raise Refusal("locked", Text("Log on first", "请先登录"))
+            raise Refusal("locked", _("Log on first"))
         self._users[token] = (user, time.monotonic())
         return user
 

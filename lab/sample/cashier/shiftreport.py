@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from decimal import Decimal
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.audit import report_proof_code
 from lab.sample.cashier.localstore import LocalStore
 from lab.sample.cashier.refusal import Refusal
@@ -56,7 +56,7 @@ def shift_report(store: LocalStore, shift: int) -> ShiftReport:
     sql = "SELECT batch, user, cashier_id, opened_at, closed_at, cash_before, counted, next_no FROM shift WHERE id = ?"
     head = store.row(sql, shift)
     if not head:
-        raise Refusal("no_shift", Text(f"There is no shift {shift}", "没有该班次"))
+        raise Refusal("no_shift", _("There is no shift {}").format(shift))
     sales = [json.loads(row[0]) for row in store.rows("SELECT record FROM sale WHERE shift = ? ORDER BY id", shift)]
     reversals = [
         json.loads(row[0]) for row in store.rows("SELECT record FROM reversal WHERE shift = ? ORDER BY id", shift)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from decimal import Decimal
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.sample.cashier.approval import current_batch
 from lab.sample.cashier.audit import Audit, Clock, utc_now
 from lab.sample.cashier.basedata import BaseData, Roll
@@ -44,7 +44,7 @@ def require_shift(store: LocalStore, user: PcUser) -> Shift:
     """Return the user's open shift. Raises Refusal if there is none."""
     shift = current_shift(store, user)
     if shift is None:
-        raise Refusal("no_shift", Text("Begin a shift with the invoice number in hand", "请先开班并录入手中发票号"))
+        raise Refusal("no_shift", _("Begin a shift with the invoice number in hand"))
     return shift
 
 
@@ -62,11 +62,9 @@ class Shifts:
         """
         batch = current_batch(self._store)
         if batch is None:
-            raise Refusal(
-                "not_approved", Text("The information centre has not approved yet (step A)", "信息中心尚未批准启用")
-            )
+            raise Refusal("not_approved", _("The information centre has not approved yet (step A)"))
         if current_shift(self._store, user):
-            raise Refusal("shift_open", Text("Your shift is already open", "您的班次已经开始"))
+            raise Refusal("shift_open", _("Your shift is already open"))
         roll = self._roll(user, data, invoice_no)
         now = self._clock().isoformat()
         with self._store.transaction():
@@ -90,7 +88,7 @@ class Shifts:
         shift = require_shift(self._store, user)
         roll = self._roll(user, data, invoice_no)
         if not reason.strip():
-            raise Refusal("no_reason", Text("Say why the number changes", "请填写更换发票号的原因"))
+            raise Refusal("no_reason", _("Say why the number changes"))
         with self._store.transaction():
             sql = "UPDATE shift SET roll = ?, next_no = ?, last_no = ? WHERE id = ?"
             self._store.execute(sql, roll.id, invoice_no, roll.last_no, shift.id)
@@ -111,10 +109,7 @@ class Shifts:
         if roll is None:
             raise Refusal(
                 "not_your_roll",
-                Text(
-                    f"Invoice {invoice_no} is on none of your rolls: read the number off the paper again",
-                    f"发票号{invoice_no}不在您领用的发票卷内，请核对纸质发票",
-                ),
+                _("Invoice {} is on none of your rolls: read the number off the paper again").format(invoice_no),
             )
         used = self._store.row(
             "SELECT max(invoice_no) FROM sale WHERE invoice_no BETWEEN ? AND ?", roll.first_no, roll.last_no
@@ -122,13 +117,9 @@ class Shifts:
         last_used = max(roll.next_no - 1, (used and used[0]) or 0)
         if invoice_no <= last_used:
             raise Refusal(
-                "number_used",
-                Text(
-                    f"Invoice {invoice_no} has been used: the roll is already at {last_used}",
-                    f"发票号{invoice_no}已使用，该卷已用到{last_used}",
-                ),
+                "number_used", _("Invoice {} has been used: the roll is already at {}").format(invoice_no, last_used)
             )
         other = "SELECT user FROM shift WHERE closed_at IS NULL AND roll = ? AND user <> ?"
         if self._store.row(other, roll.id, user.name):
-            raise Refusal("roll_in_use", Text("Another cashier is charging on this roll", "该发票卷正被他人使用"))
+            raise Refusal("roll_in_use", _("Another cashier is charging on this roll"))
         return roll

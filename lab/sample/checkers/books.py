@@ -9,7 +9,7 @@ from decimal import ROUND_HALF_UP, Decimal, InvalidOperation
 from typing import Any, NamedTuple
 
 from lab.core.errors import CannotJudge
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.run_data import Row
 
 Cells = dict[str, Any]
@@ -57,9 +57,7 @@ class Tables:
         for row in self.all(table, **where):
             return row
         raise RuleViolation(
-            Text("{} has no row with {}", "{} 中没有 {} 的行").format(
-                table, ", ".join((f"{name} {value}" for name, value in where.items()))
-            )
+            _("{} has no row with {}").format(table, ", ".join((f"{name} {value}" for name, value in where.items())))
         )
 
     def add(self, table: str, row: Cells) -> Cells:
@@ -132,9 +130,7 @@ class BookEntry:
         row = self.books.one(table, id=number)
         if row["status"] not in allowed:
             raise RuleViolation(
-                Text("{} {} was {}, not {}", "{} {} 的状态是 {}，应为 {}").format(
-                    table[:-1], number, row["status"], Text(" or ", " 或 ").join(allowed)
-                )
+                _("{} {} was {}, not {}").format(table[:-1], number, row["status"], _(" or ").join(allowed))
             )
         if to:
             self.books.status_changes[table, number].append(StatusChange(self.operation.key, row["status"], to))
@@ -175,11 +171,8 @@ def paper_key(form: str) -> str:
 def amount(value: Any) -> Decimal:
     """Parse an exact amount in yuan. Raises CannotJudge for a float or a value that is not a number."""
     if isinstance(value, float) or value is None:
-        raise CannotJudge(
-            Text(f"{value!r} is not an exact amount", f"{value!r} 不是精确金额"),
-            todo=Text("Money is stored as decimal strings", "金额应存为十进制字符串"),
-        )
+        raise CannotJudge(_("{!r} is not an exact amount").format(value), todo=_("Money is stored as decimal strings"))
     try:
         return Decimal(str(value))
     except InvalidOperation:
-        raise CannotJudge(Text(f"{value!r} is not an amount", f"{value!r} 不是金额")) from None
+        raise CannotJudge(_("{!r} is not an amount").format(value)) from None

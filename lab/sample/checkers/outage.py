@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 
 from lab.core.errors import CannotJudge
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.checker import Heading, checker
 from lab.results.history import acknowledged
@@ -24,7 +24,7 @@ MIN_COMPLETED_SHARE = 0.4  # at least; every third patient is examined first, an
 VISIT_KEY = re.compile(r"(.+)(?<!-people)-(\d+)-(register|dispense)")  # client pool, patient's position, operation
 
 
-@checker(Heading.OUTAGE, Text("Were the patients served, and not just answered?", "患者是否真正办成了业务？"))
+@checker(Heading.OUTAGE, _("Were the patients served, and not just answered?"))
 def check_patients_served(evidence: RunData) -> Finding:
     """Check that requests were refused only rarely and for EXPECTED_REFUSALS, and that visits were completed.
 
@@ -32,12 +32,10 @@ def check_patients_served(evidence: RunData) -> Finding:
     Unknown without a ledger.
     """
     if not evidence.history:
-        raise CannotJudge(Text("The ledger is empty", "台账为空"))
+        raise CannotJudge(_("The ledger is empty"))
     problems = [*_refusal_problems(evidence), *_incomplete_visits(evidence)]
     summary = (
-        Text("patients were turned away or left behind", "有患者被拒绝或未办完")
-        if problems
-        else Text("no patient was turned away or left behind", "没有患者被拒绝或未办完")
+        _("patients were turned away or left behind") if problems else _("no patient was turned away or left behind")
     )
     return Finding("patients-served", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems))
 
@@ -49,9 +47,7 @@ def _refusal_problems(run_data: RunData) -> Iterator[str]:
     for (operation, code), times in reasons.items():
         expected = (operation, code) in EXPECTED_REFUSALS or code == REQUEST_TIMEOUT
         if not expected or times > max(MIN_PATIENTS, MAX_REFUSED_SHARE * totals[operation]):
-            yield Text("{}: {} of {} were refused with {}", "{0}：{2} 笔中有 {1} 笔因 {3} 被拒绝").format(
-                operation, times, totals[operation], code
-            )
+            yield _("{}: {} of {} were refused with {}").format(operation, times, totals[operation], code)
 
 
 def _incomplete_visits(run_data: RunData) -> Iterator[str]:
@@ -64,6 +60,4 @@ def _incomplete_visits(run_data: RunData) -> Iterator[str]:
             arrived = range(min(places["register"]), max(places["dispense"]) + 1)
             completed = sum(place in arrived for place in places["dispense"])
             if len(arrived) >= MIN_PATIENTS and completed < MIN_COMPLETED_SHARE * len(arrived):
-                yield Text(
-                    "{}: only {} of {} patients completed their visit", "{0}：{2} 名患者中只有 {1} 名办完"
-                ).format(pool, completed, len(arrived))
+                yield _("{}: only {} of {} patients completed their visit").format(pool, completed, len(arrived))

@@ -8,7 +8,7 @@ from decimal import Decimal
 
 from lab.core.errors import CannotJudge
 from lab.core.terms import term
-from lab.core.text import COMMA, Text
+from lab.core.text import COMMA, Text, _
 from lab.results.checkers.checker import Heading, checker, uses_the_emergency_system, works_offline
 from lab.results.checkers.procedure import EMERGENCY_DECISION, EMERGENCY_SERVER, EMERGENCY_SOURCE
 from lab.results.history import Phase, acknowledged
@@ -23,10 +23,7 @@ REQUIRED_RECORDS = ("opening", "queue", "free", "by-hand", "reconciliation", "in
 
 
 @checker(
-    Heading.PROCEDURE,
-    Text("Did the departments keep the emergency system's rules?", "各科室是否遵守应急系统的使用规定？"),
-    "3.2.1",
-    uses_the_emergency_system,
+    Heading.PROCEDURE, _("Did the departments keep the emergency system's rules?"), "3.2.1", uses_the_emergency_system
 )
 def check_emergency_day(evidence: RunData) -> Finding:
     """Check that each department followed its rules on the emergency system.
@@ -41,11 +38,7 @@ def check_emergency_day(evidence: RunData) -> Finding:
         day.setdefault(str(row["record"]), []).append(row)
     missing = [name for name in REQUIRED_RECORDS if name not in day]
     if missing:
-        raise CannotJudge(
-            Text("The record of the day on the emergency system lacks {}", "应急系统的运行记录缺少 {}").format(
-                ", ".join(missing)
-            )
-        )
+        raise CannotJudge(_("The record of the day on the emergency system lacks {}").format(", ".join(missing)))
     problems = [
         *_queue_problems(day["queue"][0]),
         *_first_invoice_problems(evidence, day["cashier"]),
@@ -58,7 +51,7 @@ def check_emergency_day(evidence: RunData) -> Finding:
     return Finding(
         "emergency-day",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(f"{len(problems)} rules broken", f"违反 {len(problems)} 条规定"),
+        _("{} rules broken").format(len(problems)),
         details=tuple(problems),
     )
 
@@ -66,12 +59,8 @@ def check_emergency_day(evidence: RunData) -> Finding:
 def _queue_problems(row: Row) -> list[Text]:
     called = sorted(row["called"], key=lambda pair: pair[1])
     slips = [slip for slip, _ in called]
-    problems = [] if slips else [Text("no patient was called", "没有叫号")]
-    return (
-        problems
-        if slips == sorted(slips)
-        else [*problems, Text("patients were not called by the time on their slips", "没有按挂号单上的时间叫号")]
-    )
+    problems = [] if slips else [_("no patient was called")]
+    return problems if slips == sorted(slips) else [*problems, _("patients were not called by the time on their slips")]
 
 
 def _first_invoice_problems(run_data: RunData, rows: list[Row]) -> list[Text]:
@@ -85,30 +74,27 @@ def _first_invoice_problems(run_data: RunData, rows: list[Row]) -> list[Text]:
         ]
         if numbers and min(numbers) != row["set_to"]:
             problems.append(
-                Text(
-                    "cashier {} set invoice number {} but began with {}",
-                    "收费员 {} 设定的发票号是 {}，却从 {} 开始使用",
-                ).format(row["cashier"], row["set_to"], min(numbers))
+                _("cashier {} set invoice number {} but began with {}").format(
+                    row["cashier"], row["set_to"], min(numbers)
+                )
             )
     cashiers = {row["cashier"] for row in rows}
     return problems + [
-        Text(f"cashier {number} charged without setting a number", f"收费员 {number} 未设定发票号就收费")
+        _("cashier {} charged without setting a number").format(number)
         for number in sorted({(r.response or {}).get("cashier_id", 0) for r in charges} - cashiers)
     ]
 
 
 def _free_registration_problems(row: Row) -> list[Text]:
     visits = row["registrations"]
-    problems = [] if visits else [Text("no patient was registered again", "没有患者重新挂号")]
+    problems = [] if visits else [_("no patient was registered again")]
     problems += [
-        Text("registration {} cost {} yuan instead of nothing", "挂号 {} 应免费，却收了 {} 元").format(
-            visit["id"], visit["fee"]
-        )
+        _("registration {} cost {} yuan instead of nothing").format(visit["id"], visit["fee"])
         for visit in visits
         if float(visit["fee"]) != 0
     ]
     return problems + [
-        Text("registration {} is under card {}, the paper says {}", "挂号 {} 的卡号是 {}，单据上是 {}").format(
+        _("registration {} is under card {}, the paper says {}").format(
             visit["id"], visit["card_no"], visit["card_on_paper"]
         )
         for visit in visits
@@ -119,18 +105,18 @@ def _free_registration_problems(row: Row) -> list[Text]:
 def _manual_dispensing_problems(row: Row) -> list[Text]:
     handed = {visit["prescription_id"] for visit in row["handed_out"]}
     settled = {settlement["prescription_id"]: settlement for settlement in row["settled"]}
-    problems = [] if handed else [Text("nothing was dispensed by hand", "没有手工发药")]
+    problems = [] if handed else [_("nothing was dispensed by hand")]
     problems += [
-        Text(f"prescription {number} was dispensed by hand and not settled", f"处方 {number} 手工发药后未核销")
+        _("prescription {} was dispensed by hand and not settled").format(number)
         for number in sorted(handed - settled.keys())
     ]
     problems += [
-        Text("prescription {} had no stamp", "处方 {} 没有盖章").format(visit["prescription_id"])
+        _("prescription {} had no stamp").format(visit["prescription_id"])
         for visit in row["handed_out"]
         if not visit["invoice_no"]
     ]
     return problems + [
-        Text(f"prescription {number}: the quantities dispensed by hand differ", f"处方 {number}：手工发药的数量不符")
+        _("prescription {}: the quantities dispensed by hand differ").format(number)
         for number, settlement in settled.items()
         if not settlement["equal"]
     ]
@@ -142,45 +128,33 @@ def _reconciliation_problems(by_hand: Row, row: Row) -> list[Text]:
     for visit in by_hand["handed_out"]:
         for drug, quantity in visit.get("lines", ()):
             pieces[str(drug)] = pieces.get(str(drug), 0) + quantity
-    problems = (
-        []
-        if row.get("signed")
-        else [Text("the list of what was dispensed by hand is unsigned", "手工发药清单没有签字")]
-    )
+    problems = [] if row.get("signed") else [_("the list of what was dispensed by hand is unsigned")]
+    problems += [] if row.get("open_before") else [_("the list showed no difference before it was settled")]
     problems += (
-        []
-        if row.get("open_before")
-        else [Text("the list showed no difference before it was settled", "核销前清单未显示差额")]
-    )
-    problems += (
-        []
-        if row["drugs"].keys() == pieces.keys()
-        else [Text("the drugs on the list are not those that were handed out", "清单上的药品与实发不符")]
+        [] if row["drugs"].keys() == pieces.keys() else [_("the drugs on the list are not those that were handed out")]
     )
     return problems + [
-        Text(
-            "drug {}: {} on the list, {} by hand, {} in the system", "药品 {}：清单 {}，手工发出 {}，系统中 {}"
-        ).format(drug, counts["by_hand"], pieces.get(drug, 0), counts["in_system"])
+        _("drug {}: {} on the list, {} by hand, {} in the system").format(
+            drug, counts["by_hand"], pieces.get(drug, 0), counts["in_system"]
+        )
         for drug, counts in row["drugs"].items()
         if not counts["by_hand"] == counts["in_system"] == pieces.get(drug, 0)
     ]
 
 
 def _inpatient_problems(row: Row) -> list[Text]:
-    problems = [] if row["answers"] else [Text("no inpatient was refused", "没有拒绝住院业务的记录")]
+    problems = [] if row["answers"] else [_("no inpatient was refused")]
     return problems + [
-        Text("an inpatient's request was answered {}", "住院业务得到的应答是 {}").format(answer)
+        _("an inpatient's request was answered {}").format(answer)
         for answer in row["answers"]
         if answer != INPATIENT_REFUSAL
     ]
 
 
 def _banner_problems(row: Row, opening: Row) -> list[Text]:
-    problems = [] if row["pages"] else [Text("no page was checked", "没有检查任何页面")]
+    problems = [] if row["pages"] else [_("no page was checked")]
     return problems + [
-        Text("the page {} dates its data {}; they are of {}", "页面 {} 标注的数据时间：{}；实际为 {}").format(
-            path, moment or Text("not at all", "未标注"), opening["moment"]
-        )
+        _("the page {} dates its data {}; they are of {}").format(path, moment or _("not at all"), opening["moment"])
         for path, moment in row["pages"].items()
         if moment != opening["moment"]
     ]
@@ -190,12 +164,7 @@ PERIODS = ("before", "during", "after")
 MONEY_TABLE_SIGNS = (("invoices", 1), ("refunds", -1))
 
 
-@checker(
-    Heading.PROCEDURE,
-    Text("Were the takings of each period kept apart?", "各时段的收款是否分开结算？"),
-    "3.2.1-P",
-    uses_the_emergency_system,
-)
+@checker(Heading.PROCEDURE, _("Were the takings of each period kept apart?"), "3.2.1-P", uses_the_emergency_system)
 def check_takings(evidence: RunData) -> Finding:
     """Check that the cashiers' takings before, during and after the emergency are kept apart.
 
@@ -205,7 +174,7 @@ def check_takings(evidence: RunData) -> Finding:
     """
     reports = [row for row in evidence.rows("emergency") if row.get("record") == "takings"]
     if not reports:
-        raise CannotJudge(Text("The takings were not calculated", "没有统计收款"))
+        raise CannotJudge(_("The takings were not calculated"))
     report = reports[-1]
     declared = str(report["since"])
     problems = [
@@ -214,9 +183,7 @@ def check_takings(evidence: RunData) -> Finding:
         *_period_mismatches(evidence, declared),
     ]
     problems += [
-        Text("cashier {}: the periods do not add up to {}", "收费员 {}：各时段之和不等于 {}").format(
-            cashier, reported["total"]
-        )
+        _("cashier {}: the periods do not add up to {}").format(cashier, reported["total"])
         for cashier, reported in report["cashiers"].items()
         if sum((amount(reported[period]) for period in PERIODS), Decimal(0)) != amount(reported["total"])
     ]
@@ -227,8 +194,8 @@ def check_takings(evidence: RunData) -> Finding:
     return Finding(
         "takings",
         Outcome.FAIL if problems else Outcome.PASS,
-        COMMA.join(Text("{} {} yuan", "{} {} 元").format(term(period), total) for period, total in sums.items())
-        + Text(f", {len(problems)} problems", f"，{len(problems)} 处问题"),
+        COMMA.join(_("{} {} yuan").format(term(period), total) for period, total in sums.items())
+        + _(", {} problems").format(len(problems)),
         {period: str(total) for period, total in sums.items()},
         tuple(problems[:50]),
     )
@@ -250,13 +217,13 @@ def _takings_differences(run_data: RunData, report: Row, declared: str) -> Itera
         for row in run_data.rows(table):
             if _is_on_emergency_day(row, declared):
                 books[str(row["cashier"]), _takings_period(row, declared)] += sign * amount(row["patient_share"])
-    for cashier in sorted({name for name, _ in books} | report["cashiers"].keys()):
+    for cashier in sorted({name for name, _unused in books} | report["cashiers"].keys()):
         reported = report["cashiers"].get(cashier, {})
         for period in PERIODS:
             if amount(reported.get(period, "0.00")) != books[cashier, period]:
-                yield Text(
-                    "cashier {}, {}: {} reported, {} in the books", "收费员 {}，{}：报表为 {}，账面为 {}"
-                ).format(cashier, term(period), reported.get(period), books[cashier, period])
+                yield _("cashier {}, {}: {} reported, {} in the books").format(
+                    cashier, term(period), reported.get(period), books[cashier, period]
+                )
 
 
 def _period_mismatches(run_data: RunData, declared: str) -> Iterator[str]:
@@ -276,18 +243,12 @@ def _period_mismatches(run_data: RunData, declared: str) -> Iterator[str]:
         possible -= {"after"} if record.time < decisions[0] else set()
         possible -= {"before"} if sent_at.get(record.key, record.time) > decisions[-1] else set()
         if rows[record.key] not in possible:
-            yield Text(
-                "{} is counted in the takings {}, but was done at {:.1f} s",
-                "{} 计入了“{}”时段的收款，实际办理于第 {:.1f} 秒",
-            ).format(record.key, term(rows[record.key]), record.time)
+            yield _("{} is counted in the takings {}, but was done at {:.1f} s").format(
+                record.key, term(rows[record.key]), record.time
+            )
 
 
-@checker(
-    Heading.PROCEDURE,
-    Text("Did the departments keep the rules for paper?", "各科室是否遵守手工作业的规定？"),
-    "4.2",
-    works_offline,
-)
+@checker(Heading.PROCEDURE, _("Did the departments keep the rules for paper?"), "4.2", works_offline)
 def check_paper_rules(evidence: RunData) -> Finding:
     """Check that the departments followed the rules for work on paper (`lab.sample.paper_rules`).
 
@@ -296,23 +257,24 @@ def check_paper_rules(evidence: RunData) -> Finding:
     """
     rows = evidence.rows("paper")
     if not rows:
-        raise CannotJudge(Text("The run has no record of the paper", "本次演练没有手工单据的记录"))
+        raise CannotJudge(_("The run has no record of the paper"))
     day = read_paper_records(rows[0])
     problems = [*broken_rules(day), *_system_use_problems(evidence, day)]
     papers = {
-        Text("slips", "挂号单"): day.slips,
-        Text("pharmacy visits", "药房取药"): day.visits,
-        Text("examinations", "检查"): day.examinations,
+        _("slips"): day.slips,
+        _("pharmacy visits"): day.visits,
+        _("examinations"): day.examinations,
     }
-    problems += [Text("there were no {}", "没有{}").format(name) for name, sheets in papers.items() if not sheets]
-    problems += [] if day.settlements else [Text("no inpatient asked to settle", "没有住院患者要求结算")]
+    problems += [_("there were no {}").format(name) for name, sheets in papers.items() if not sheets]
+    problems += [] if day.settlements else [_("no inpatient asked to settle")]
     counts: dict[str, int] = {name: len(sheets) for name, sheets in papers.items()}
-    counts |= {Text("record numbers", "病案号"): len(day.records)}
+    counts |= {_("record numbers"): len(day.records)}
     return Finding(
         "paper-rules",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text("{}, {} rules broken", "{}，违反 {} 条规定").format(
-            COMMA.join((Text("{} {}", "{1} {0}").format(count, name) for name, count in counts.items())), len(problems)
+        _("{}, {} rules broken").format(
+            COMMA.join((_("{} {}", context="checkers").format(count, name) for name, count in counts.items())),
+            len(problems),
         ),
         {**counts, "minutes on paper": round((day.ended - day.began) / 60, 1)},
         tuple(problems[:50]),
@@ -324,10 +286,4 @@ def _system_use_problems(run_data: RunData, day: PaperRecords) -> list[str]:
     until = min([day.ended, *(mark.time for mark in run_data.marks("heal") if mark.time >= day.began)])
     servers = run_data.limits.servers
     used = [r for r in acknowledged(run_data.history) if r.server in servers and day.began <= r.time < until]
-    return [
-        Text(
-            "4.2.10-2 the system was used: {} at {:.1f} s on {}",
-            "4.2.10-2 仍使用了系统：第 {1:.1f} 秒在 {2} 上办理 {0}",
-        ).format(r.operation, r.time, r.server)
-        for r in used
-    ]
+    return [_("4.2.10-2 the system was used: {} at {:.1f} s on {}").format(r.operation, r.time, r.server) for r in used]

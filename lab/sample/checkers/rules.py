@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from decimal import Decimal
 from typing import Any
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.run_data import Row
 from lab.sample.checkers.books import BookEntry, Cells, RuleViolation, paper_key, total, yuan
 
@@ -56,7 +56,7 @@ def _triage(entry: BookEntry, request: Row) -> Cells:
 
 def _require_first(entry: BookEntry, table: str, **of: Any) -> None:
     for earlier in entry.books.all(table, **of):
-        raise RuleViolation(Text("{} had already done it", "{} 已办理过").format(earlier["op_key"]))
+        raise RuleViolation(_("{} had already done it").format(earlier["op_key"]))
 
 
 def _mark_visit_seen(entry: BookEntry, request: Row) -> Cells:
@@ -136,12 +136,7 @@ def _invoice(entry: BookEntry, patient: int, sold: Sequence[tuple[Row, Row]]) ->
     rolls = entry.books.all("invoice_rolls", cashier_id=cashier)
     roll = next((candidate for candidate in rolls if candidate["first_no"] <= number <= candidate["last_no"]), None)
     if roll is None:
-        raise RuleViolation(
-            Text(
-                f"invoice {number} is on no roll of cashier {cashier}",
-                f"发票 {number} 不在收费员 {cashier} 领用的发票卷中",
-            )
-        )
+        raise RuleViolation(_("invoice {} is on no roll of cashier {}").format(number, cashier))
     roll["next_no"] = max(roll["next_no"], number + 1)
     head = {"invoice_no": number, "roll_id": roll["id"], "cashier_id": cashier, "patient_id": patient}
     row, lines = entry.write("invoices", status="PAID", **head), []

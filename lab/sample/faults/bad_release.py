@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.faults.fault import Fault, Replica
 from lab.replica.faults.processes import exists
 
@@ -36,9 +36,7 @@ class BadRelease(Fault):
         """Deploy the broken release and report the server's response."""
         result = lab.exec(host, ["bash", "-c", DEPLOY, "deploy", BROKEN], timeout=180)
         answer = (result.stdout + result.stderr).strip().rpartition("\n")[2]
-        return self.shows(lab, host) and Text("deployed, and the server answered: {}", "已部署，服务器应答：{}").format(
-            answer
-        )
+        return self.shows(lab, host) and _("deployed, and the server answered: {}").format(answer)
 
     def heal(self, lab: Replica, host: str) -> None:
         """Restore the previous release and delete the broken one."""
@@ -47,13 +45,12 @@ class BadRelease(Fault):
 
     def shows(self, lab: Replica, host: str) -> str:
         """Return evidence that the broken release exists, or ""."""
-        return Text("{} exists", "{} 存在").format(BROKEN) if exists(lab, host, BROKEN) else ""
+        return _("{} exists").format(BROKEN) if exists(lab, host, BROKEN) else ""
 
 
 FAULT = BadRelease(
     name="bad-release",
-    en="a broken release of the application is deployed",
-    zh="发布了有缺陷的应用程序版本",
+    description=_("a broken release of the application is deployed"),
     symptom="old-release",
     fits=("appserver",),
     clauses=("3.1.2-trigger-program",),

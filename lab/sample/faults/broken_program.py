@@ -6,7 +6,7 @@ import zlib
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.replica.faults.application_programs import PROGRAMS, ProgramFault, environment, program_processes, unit_of
 from lab.replica.faults.fault import Replica
 from lab.replica.faults.processes import exists
@@ -63,11 +63,7 @@ class BreakProgram(ProgramFault):
         """Return evidence that the patched program is running, or ""."""
         pids = program_processes(lab, host, self.instance) if exists(lab, host, f"{self._patch_dir}/now") else []
         patched = any(entry.startswith(f"PYTHONPATH={self._patch_dir}:") for pid in pids for entry in environment(pid))
-        return (
-            Text("{} runs with the patch in {}", "{} 正带着 {} 中的补丁运行").format(self.instance, self._patch_dir)
-            if patched
-            else ""
-        )
+        return _("{} runs with the patch in {}").format(self.instance, self._patch_dir) if patched else ""
 
     def effect(self, lab: Replica, host: str) -> str:
         """Return evidence that the patch took effect, or "". With `ends`, that is a restart by systemd."""
@@ -76,11 +72,7 @@ class BreakProgram(ProgramFault):
         result = lab.exec(host, ["systemctl", "show", "-p", "NRestarts", "--value", self.unit], timeout=10, check=False)
         restarts = int(result.stdout.strip() or 0)
         return (
-            Text(
-                "the patched {} has ended, restarts by systemd: {}", "打了补丁的 {} 已退出，systemd 重启次数：{}"
-            ).format(self.instance, restarts)
-            if restarts
-            else ""
+            _("the patched {} has ended, restarts by systemd: {}").format(self.instance, restarts) if restarts else ""
         )
 
     def leftovers(self, lab: Replica) -> list[str]:
@@ -98,17 +90,16 @@ class BreakProgram(ProgramFault):
 FAULTS = [
     BreakProgram(
         name=f"{kind}-{ce.lower()}",
-        en=f"{ce} {en}",
-        zh=f"{ce} {zh}",
+        description=Text("{} {}", "{} {}").format(ce, description),
         symptom=f"unit-crashed:{unit_of(ce)}" if ends else f"slow:{ce}",
         instance=ce,
         patch=patch,
         ends=ends,
     )
-    for kind, en, zh, patch, ends in (
-        ("error", "answers with errors only", "对所有请求都报错", "errors", True),
-        ("slow", "takes half a second longer for each answer", "每次应答慢半秒", "slow", False),
-        ("leak", "leaks memory until it is killed", "内存泄漏，直至被终止", "leak", True),
+    for kind, description, patch, ends in (
+        ("error", _("answers with errors only"), "errors", True),
+        ("slow", _("takes half a second longer for each answer"), "slow", False),
+        ("leak", _("leaks memory until it is killed"), "leak", True),
     )
     for ce in PROGRAMS
 ]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from shlex import quote
 from typing import Any
 
+from lab.core.text import _
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.faults.fault import Fault, Replica
 from lab.replica.faults.processes import database_processes, open_database_pids
@@ -80,16 +81,14 @@ class PasswordExpired(Fault):
 FAULTS = (
     PasswordExpired(
         name="password-expired",
-        en="the application's password in the database has expired; open sessions continue",
-        zh="应用程序的数据库密码已过期，已登录的会话不受影响",
+        description=_("the application's password in the database has expired; open sessions continue"),
         symptom="account-closed:HIS",
         fits=("dbserver",),
         sample_only=True,
     ),
     ShellFault(
         name="table-locked",
-        en="a job has locked the table of registrations, and does not end",
-        zh="某个作业锁住了挂号表，迟迟不结束",
+        description=_("a job has locked the table of registrations, and does not end"),
         symptom="lock-held:HIS.REGISTRATIONS",
         fits=("appserver",),
         sample_only=True,
@@ -99,8 +98,7 @@ FAULTS = (
     ),
     _sql_fault(
         name="account-locked",
-        en="the application's account in the database was locked; open sessions continue",
-        zh="应用程序的数据库账户被锁定，已登录的会话不受影响",
+        description=_("the application's account in the database was locked; open sessions continue"),
         symptom="account-closed:HIS",
         inject="ALTER USER his ACCOUNT LOCK;",
         heal="ALTER USER his ACCOUNT UNLOCK;",
@@ -109,8 +107,7 @@ FAULTS = (
     ),
     _sql_fault(
         name="logon-revoked",
-        en="an audit has revoked CREATE SESSION from the application's account; open sessions continue",
-        zh="安全整改收回了应用程序账户的登录权限，已登录的会话不受影响",
+        description=_("an audit has revoked CREATE SESSION from the application's account; open sessions continue"),
         symptom="logon-refused:*ORA-01045*",
         inject="REVOKE CREATE SESSION FROM his;",
         heal="GRANT CREATE SESSION TO his;",
@@ -119,8 +116,7 @@ FAULTS = (
     ),
     _sql_fault(
         name="password-expiring",
-        en="a new policy lets the application's password expire within days",
-        zh="新的口令策略使应用程序的密码将在几天后过期",
+        description=_("a new policy lets the application's password expire within days"),
         symptom="expiring:HIS",
         inject="CREATE PROFILE audited LIMIT PASSWORD_LIFE_TIME 10;\nALTER USER his PROFILE audited;",
         heal="ALTER USER his PROFILE DEFAULT;\nDROP PROFILE audited;",
@@ -129,8 +125,7 @@ FAULTS = (
     ),
     _sql_fault(
         name="text-too-long",
-        en="the main database uses GBK, so that some of its texts are too long for the copy's columns",
-        zh="主数据库使用 GBK，部分文本超出了拷贝中的列宽",
+        description=_("the main database uses GBK, so that some of its texts are too long for the copy's columns"),
         symptom="nightly-copy:import",
         clauses=("3.2.1-C",),
         inject=GBK,
@@ -139,8 +134,7 @@ FAULTS = (
     ),
     _sql_fault(
         name="schema-changed",
-        en="the main database has a new table and a new column since yesterday",
-        zh="主数据库比昨天多了一张表和一列",
+        description=_("the main database has a new table and a new column since yesterday"),
         clauses=("3.2.1-C",),
         inject=CHANGE,
         heal=CHANGE_BACK,

@@ -8,7 +8,7 @@ from typing import Any
 
 import httpx
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import wait_until_async
 from lab.plan.areas import Area
 from lab.replica.workload.client_pool import ClientPool
@@ -49,9 +49,7 @@ async def _create_pool(config: WorkloadConfig, name: str, ledger: Ledger, stack:
     ]
     area = config.area(name)
     lists = await wait_until_async(
-        lambda: _fetch_lists(clients[0], area),
-        30,
-        Text("{} to return the clients' reference lists", "{} 返回窗口所需的数据").format(name),
+        lambda: _fetch_lists(clients[0], area), 30, _("{} to return the clients' reference lists").format(name)
     )
     assert lists is not None
     patients = PatientRequests(lists, Random(f"{config.seed} {name}"), pace.known_patients)

@@ -11,11 +11,11 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.core.text import Text
+from lab.core.text import _
 from lab.services.emergency.settings import EmergencySettings
 
-STALE_MESSAGE = Text("the copy is {:.1f} hours old", "拷贝已有 {:.1f} 小时")
-FAILED_MESSAGE = Text("the nightly copy failed at stage {}: {}", "夜间拷贝止于 {}：{}")
+STALE_MESSAGE = _("the copy is {:.1f} hours old")
+FAILED_MESSAGE = _("the nightly copy failed at stage {}: {}")
 FILE = "copies.json"
 
 
@@ -100,7 +100,7 @@ class Copies:
         """Return messages for a failed nightly run and for a missing or stale copy."""
         problems: list[str] = [FAILED_MESSAGE.format(self.alarm.stage, self.alarm.why)] if self.alarm else []
         if self.current is None:
-            return [*problems, Text("there is no verified copy", "尚无校验合格的数据库拷贝")]
+            return [*problems, _("there is no verified copy")]
         age_hours = self.current.age(now).total_seconds() / 3600
         if age_hours > settings.stale_hours:
             problems.append(STALE_MESSAGE.format(age_hours))

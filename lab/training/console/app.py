@@ -18,7 +18,7 @@ from starlette.middleware.trustedhost import TrustedHostMiddleware
 
 from lab.core.errors import LabError
 from lab.core.settings import runs_root
-from lab.core.text import Text, local
+from lab.core.text import Text, _, local
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Language
 from lab.replica.faults.catalogue import fault_title
@@ -84,7 +84,7 @@ def make_app(view: LabView, tokens: Tokens, hosts: list[str]) -> FastAPI:
         loader=FileSystemLoader([HERE, REPORT]), autoescape=True, undefined=StrictUndefined, finalize=_localise
     )
     pages.filters["duration"] = duration
-    pages.globals["Text"] = Text  # for the report's charts
+    pages.globals["_"] = _  # for the report's charts
     app.state.console = Console(Classroom(view), tokens, pages)
     app.add_exception_handler(LabError, _error_response)
     app.include_router(routes)
@@ -182,9 +182,7 @@ def outages(http: Request) -> Response:
 
 
 def _name(procedure: str, trigger: str, target: str, engine: str) -> Text:
-    return Text("{}: {}, {} ({})", "{}：{}，{}（{}）").format(
-        read_catalogue().title(procedure), fault_title(trigger), target, engine
-    )
+    return _("{}: {}, {} ({})").format(read_catalogue().title(procedure), fault_title(trigger), target, engine)
 
 
 def _trend_charts(language: Language) -> list[dict[str, Any]]:

@@ -12,7 +12,7 @@ from pydantic import BaseModel
 
 from lab.core.errors import LabBusy
 from lab.core.settings import selected_site, state_root
-from lab.core.text import Language, Text
+from lab.core.text import Language, Text, _
 from lab.replica.faults.catalogue import fault_title, read_faults
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site, stored_settings
@@ -169,5 +169,5 @@ class Classroom:
     def seat(self, name: str) -> TraineeSeat:
         """Return a lab's seat, by default that of the console's lab. Raise BadInput for an unknown name."""
         seats = self.seats()
-        require_known(name or self.own.name, list(seats), Text("lab", "演练环境"))
+        require_known(name or self.own.name, list(seats), _("lab"))
         return seats[name or self.own.name]

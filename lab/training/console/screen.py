@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.topology import Host, Topology
 from lab.replica.docker.status import EmergencyStatus, LabStatus
 from lab.training.console.words import WORDS
@@ -75,7 +75,7 @@ class Screen:
         if self.problem:
             return "idle", self.problem
         if down:
-            some = WORDS["some_down"].format(Text(", ", "、").join(down))
+            some = WORDS["some_down"].format(_(", ", context="enumeration").join(down))
             return "ill", WORDS["all_down"] if len(down) == len(self.areas) else some
         if any(node.tone in ("ill", "warn") for tier in self.path for node in tier.nodes):
             return "warn", WORDS["at_risk" if self.areas else "faulty"]

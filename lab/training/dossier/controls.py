@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.catalogue import read_catalogue
 from lab.plan.clause import Clause, Kind
 from lab.results.verdict import worst
@@ -29,12 +29,9 @@ FORMS_BY_TOPIC = {
 def control_rows(exercise: Exercise) -> Iterator[Sequence[object]]:
     """Yield the rows of controls.csv: header, general requirements, and every clause, exercised or not."""
     yield split_cells(
-        Text(
+        _(
             "clause|text|GB/T 22239-2019|GB/T 38645-2020|GB/T 20988-2025|HIPAA 164.308(a)(7)(ii)|ISO "
-            "22301:2019|result of the runs|files",
-            "预案条款|内容|GB/T 22239-2019|GB/T 38645-2020|GB/T 20988"
-            "-2025|HIPAA 164.308(a)(7)(ii)|ISO 22301:2019|所在场次结"
-            "论|文件",
+            "22301:2019|result of the runs|files"
         )
     )
     for topic, numbers in FORMS_BY_TOPIC.items():
@@ -42,9 +39,7 @@ def control_rows(exercise: Exercise) -> Iterator[Sequence[object]]:
     for clause in (clause for clause in read_catalogue().clauses.values() if not clause.struck):
         summaries = [summary for summary in exercise.summaries if _performed(summary, clause)]
         result = (
-            words(f"outcome.{worst(summary.outcome for summary in summaries)}")
-            if summaries
-            else Text("not exercised", "本次未演练")
+            words(f"outcome.{worst(summary.outcome for summary in summaries)}") if summaries else _("not exercised")
         )
         files = [f"run/{summary.copy.name}/verdict.json" for summary in summaries] + [file_name("08")] * bool(summaries)
         text = join_unique(summary.text(clause.id) for summary in summaries) or clause.text

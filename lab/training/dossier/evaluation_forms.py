@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import Any
 
-from lab.core.text import COLON, Text
+from lab.core.text import COLON, Text, _
 from lab.plan.catalogue import read_catalogue
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.results.verdict import Outcome
@@ -39,7 +39,7 @@ def evaluation(exercise: Exercise) -> Iterator[Block]:
     """Yield the evaluation form (table A.9). Propose a score only where a figure has a target."""
     yield from overview(exercise)
     yield from evaluators(exercise)
-    yield Heading(Text("Evaluation", "演练评估"))
+    yield Heading(_("Evaluation"))
     measured = (
         {number: (NONE, None) for number in range(1, 10)} | dict(_measured(exercise)) | dict(_of_people(exercise))
     )
@@ -47,38 +47,25 @@ def evaluation(exercise: Exercise) -> Iterator[Block]:
         (number, *split_cells(words(f"item.{number}")), figure, PROPOSED_SCORES[met])
         for number, (figure, met) in measured.items()
     ]
-    yield table(
-        Text(
-            "No.|Item|Criterion|Measured|Proposed mark|Mark|Advice",
-            "序号|评估项目|评估指标|实测数据|建议评分|评估结论|改进建议",
-        ),
-        (6, 16, 24, 25, 10, 8, 11),
-        rows,
+    yield table(_("No.|Item|Criterion|Measured|Proposed mark|Mark|Advice"), (6, 16, 24, 25, 10, 8, 11), rows)
+    yield _(
+        "Marks: 1 poor, 3 adequate, 5 excellent. The lab proposes 3 where a target was met and 1 where it was missed."
     )
-    yield Text(
-        "Marks: 1 poor, 3 adequate, 5 excellent. The lab proposes 3 where a target was met and 1 where it was missed.",
-        "评估结论：1—差、3—合格、5—优秀。实测达标的建议 3 分，未达标的建议 1 分，其余由评估组评定。",
-    )
-    yield signatures(Text("Head of evaluation", "评估组组长"))
+    yield signatures(_("Head of evaluation"))
 
 
 def summary(exercise: Exercise) -> Iterator[Block]:
     """Yield the summary report (table A.10)."""
     yield from overview(exercise)
-    yield Heading(Text("Results, compared with last time", "演练结果及与上次的对比"))
+    yield Heading(_("Results, compared with last time"))
     yield table(
-        Text(
-            "Run|Scenario|Result|Outage|Limit|Stop|Lost / confirmed|Last time",
-            "场次|场景|结论|中断时长|时限|处置停机|丢失/确认笔数|上次结论及中断时长",
-        ),
+        _("Run|Scenario|Result|Outage|Limit|Stop|Lost / confirmed|Last time"),
         (6, 31, 9, 10, 9, 10, 10, 15),
         [_figures(exercise, summary) for summary in exercise.summaries],
     )
-    yield Text(
+    yield _(
         "Outage: the longest wait at the desks after a fault. Stop: how long the main system was stopped "
-        "during the procedure; it is not part of the outage. Times on a replica are not those of production.",
-        "中断时长指故障后窗口无法办理业务的最长时间；处置停机指按预案处置期间主系统的停机时间，不计入中断时长"
-        "。副本上测得的时间不等于生产系统的时间。",
+        "during the procedure; it is not part of the outage. Times on a replica are not those of production."
     )
     for summary in exercise.summaries:
         if summary.afternoon:
@@ -87,19 +74,14 @@ def summary(exercise: Exercise) -> Iterator[Block]:
                 summary.afternoon, exercise_results.load_timeline(exercise.previous_run(summary)), stored
             )
             yield from exercise_results.feedback(summary.afternoon)
-    yield Heading(Text("Conclusion and improvements", "演练总结及改进思路"))
+    yield Heading(_("Conclusion and improvements"))
     team = join_unique(person.name for person in exercise.people if person.group == "evaluation")
     count = sum(len(summary.findings) for summary in exercise.summaries)
-    problems = (
-        Text("Findings: {}; see form 11.", "发现问题 {} 项，详见《问题整改台账》。").format(count)
-        if count
-        else Text("The automatic checks found no problem.", "自动检查未发现问题。")
-    )
+    problems = _("Findings: {}; see form 11.").format(count) if count else _("The automatic checks found no problem.")
     yield fields(
-        Text(
+        _(
             "Time of evaluation|Place of evaluation|Evaluators|Conclusion (proposed)|What went "
-            "well|Problems|Improvements",
-            "演练评估时间|演练评估地点|评估专家组成员|评估结论（建议）|演练总结|存在问题|改进思路",
+            "well|Problems|Improvements"
         ),
         "",
         "",
@@ -108,29 +90,21 @@ def summary(exercise: Exercise) -> Iterator[Block]:
         LINES.join(_went_well(exercise)),
         problems,
     )
-    yield signatures(Text("Prepared by|Reviewed by|Approved by", "编制人|审核人|批准人（单位盖章）"))
+    yield signatures(_("Prepared by|Reviewed by|Approved by"))
 
 
 def actions(exercise: Exercise) -> Iterator[Block]:
     """Yield the corrective actions form: each finding, and the later run that shows it fixed."""
     rows = [row for summary in exercise.summaries for row in _actions(exercise, summary)]
     yield words("actions.note" if rows else "actions.none")
-    yield table(
-        Text(
-            "Number|Finding|Clause|Action|Who|By when|Proof",
-            "问题编号|发现的问题|预案条款|整改措施|责任人|完成期限|复测验证",
-        ),
-        (12, 27, 13, 14, 9, 11, 14),
-        rows,
-        blank=4,
-    )
+    yield table(_("Number|Finding|Clause|Action|Who|By when|Proof"), (12, 27, 13, 14, 9, 11, 14), rows, blank=4)
     for summary in exercise.summaries:
         last = exercise.previous_run(summary)
         if last and outcome_of(last) is not Outcome.PASS and summary.outcome is Outcome.PASS:
-            yield Text(
-                "Run {} passed a scenario that had not passed on {}.", "第 {} 场的场景曾于{} 未能通过，本次通过。"
-            ).format(summary.number, format_datetime(exercise.began(last)))
-    yield signatures(Text("Prepared by|Approved by", "编制人|批准人"))
+            yield _("Run {} passed a scenario that had not passed on {}.").format(
+                summary.number, format_datetime(exercise.began(last))
+            )
+    yield signatures(_("Prepared by|Approved by"))
 
 
 def revision(exercise: Exercise) -> Iterator[Block]:
@@ -150,19 +124,14 @@ def revision(exercise: Exercise) -> Iterator[Block]:
         if old.get(name) != new.get(name)
     ]
     yield fields(
-        Text("Version of the plan|Hash when exercised|Hash today", "预案版本|演练时的预案摘要值|现行预案摘要值"),
+        _("Version of the plan|Hash when exercised|Hash today"),
         exercise.details.plan_version,
         first.run.get("plan_hash", ""),
         today.hash,
     )
     yield words("revision.note" if rows else "revision.none")
-    yield table(
-        Text("Clause|Before|After|First recorded|Reason", "预案条款|修订前|修订后|首次记录日期|修订原因"),
-        (13, 28, 28, 16, 15),
-        rows,
-        blank=4,
-    )
-    yield signatures(Text("Prepared by|Reviewed by|Approved by", "编制人|审核人|批准人（单位盖章）"))
+    yield table(_("Clause|Before|After|First recorded|Reason"), (13, 28, 28, 16, 15), rows, blank=4)
+    yield signatures(_("Prepared by|Reviewed by|Approved by"))
 
 
 def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
@@ -172,13 +141,7 @@ def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
             any(m.clause == clause and m.detail.get("status") == "ok" for m in summary.steps)
             for summary, clause in owed
         )
-        yield (
-            1,
-            (
-                Text("{} of {} steps completed", "应执行 {1} 步，完成 {0} 步").format(completed, len(owed)),
-                completed == len(owed),
-            ),
-        )
+        yield (1, (_("{} of {} steps completed").format(completed, len(owed)), completed == len(owed)))
     if noticed := [
         phase
         for summary in summaries
@@ -189,7 +152,7 @@ def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
         yield (
             2,
             (
-                Text("Longest measured time to notice a fault: {}", "已测得的故障发现用时最长 {}").format(
+                _("Longest measured time to notice a fault: {}").format(
                     format_seconds(max(phase.reached or 0 for phase in noticed))
                 ),
                 all(in_time) if in_time else None,
@@ -199,9 +162,7 @@ def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
     yield (
         7,
         (
-            Text("Replica healthy before and after {} of {} runs", "{1} 场中 {0} 场演练前后环境正常").format(
-                healthy_runs, len(summaries)
-            ),
+            _("Replica healthy before and after {} of {} runs").format(healthy_runs, len(summaries)),
             healthy_runs == len(summaries),
         ),
     )
@@ -212,21 +173,13 @@ def _measured(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
     yield (
         8,
         (
-            Text("{} of {} runs passed; operations lost: {}", "{1} 场中 {0} 场通过，丢失业务 {2} 笔").format(
+            _("{} of {} runs passed; operations lost: {}").format(
                 passed, len(summaries), NONE if None in lost else sum(lost)
             ),
             passed == len(summaries),
         ),
     )
-    yield (
-        9,
-        (
-            Text("{} minutes in all", "合计用时 {} 分钟").format(
-                f"{sum(summary.run_data.end for summary in summaries) / 60:.1f}"
-            ),
-            None,
-        ),
-    )
+    yield (9, (_("{} minutes in all").format(f"{sum(summary.run_data.end for summary in summaries) / 60:.1f}"), None))
 
 
 def _of_people(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
@@ -235,20 +188,9 @@ def _of_people(exercise: Exercise) -> Iterator[tuple[int, Measured]]:
         yield from _of_staff(staff)
     if records := [summary.record for summary in exercise.drills]:
         solved, hints = (sum(record[name] for record in records) for name in ("solved", "hints"))
-        yield (
-            3,
-            (
-                Text("{} of {} drills solved; hints: {}", "{1} 场中 {0} 场排除故障，提示 {2} 次").format(
-                    solved, len(records), hints
-                ),
-                solved == len(records),
-            ),
-        )
+        yield (3, (_("{} of {} drills solved; hints: {}").format(solved, len(records), hints), solved == len(records)))
         marks = LINES.join(
-            Text("{}: {} points; hints: {}", "{}：{} 分，提示 {} 次").format(
-                record["who"], record["points"], record["hints"]
-            )
-            for record in records
+            _("{}: {} points; hints: {}").format(record["who"], record["points"], record["hints"]) for record in records
         )
         yield 5, (marks, all(record["passed"] for record in records))
 
@@ -259,31 +201,16 @@ def _of_staff(timeline: ExerciseTimeline) -> Iterator[tuple[int, Measured]]:
         yield (
             4,
             (
-                Text(
-                    "Levels declared by name: {}; the slowest {} after the assessment",
-                    "署名宣布响应级别 {} 次，从研判到宣布最长 {}",
-                ).format(len(took), format_seconds(round(max(took)))),
-                None,
-            ),
-        )
-    if kept := [mark.detail["kept"] for mark in timeline.ticks()]:
-        yield (
-            5,
-            (
-                Text("{} of {} observed duties were done", "观察 {1} 项，做到 {0} 项").format(sum(kept), len(kept)),
-                all(kept),
-            ),
-        )
-    if injects := timeline.of("inject"):
-        yield (
-            6,
-            (
-                Text("{} of {} injects were answered", "突发情况 {1} 起，答复 {0} 起").format(
-                    len(timeline.of("handled")), len(injects)
+                _("Levels declared by name: {}; the slowest {} after the assessment").format(
+                    len(took), format_seconds(round(max(took)))
                 ),
                 None,
             ),
         )
+    if kept := [mark.detail["kept"] for mark in timeline.ticks()]:
+        yield (5, (_("{} of {} observed duties were done").format(sum(kept), len(kept)), all(kept)))
+    if injects := timeline.of("inject"):
+        yield (6, (_("{} of {} injects were answered").format(len(timeline.of("handled")), len(injects)), None))
 
 
 def _figures(exercise: Exercise, summary: RunSummary) -> Sequence[object]:
@@ -301,32 +228,24 @@ def _figures(exercise: Exercise, summary: RunSummary) -> Sequence[object]:
 def _went_well(exercise: Exercise) -> Iterator[str]:
     summaries = exercise.summaries
     if in_time := sum(summary.outage is not None and summary.outage <= (summary.limit or 0) for summary in summaries):
-        yield Text("Service was back in time in {} of {} runs.", "{1} 场中 {0} 场在时限内恢复业务。").format(
-            in_time, len(summaries)
-        )
+        yield _("Service was back in time in {} of {} runs.").format(in_time, len(summaries))
     if all(summary.verdict.figures["lost"] == 0 for summary in summaries):
-        yield Text("All {} confirmed operations were kept.", "已确认的 {} 笔业务无一丢失。").format(
+        yield _("All {} confirmed operations were kept.").format(
             sum(summary.verdict.figures["operations"] for summary in summaries)
         )
     checks = [finding.verdict for summary in summaries for finding in summary.verdict.findings]
-    yield Text("{} of {} automatic checks passed.", "{1} 项自动检查中 {0} 项通过。").format(
-        checks.count(Outcome.PASS), len(checks)
-    )
+    yield _("{} of {} automatic checks passed.").format(checks.count(Outcome.PASS), len(checks))
 
 
 def _actions(exercise: Exercise, summary: RunSummary) -> Iterator[Sequence[str]]:
     later = exercise.mended_by(summary) if summary.findings else None
-    proof = (
-        Text("passed in the run of {}", "{} 复测通过").format(format_datetime(exercise.began(later)))
-        if later
-        else Text("open", "待复测")
-    )
+    proof = _("passed in the run of {}").format(format_datetime(exercise.began(later))) if later else _("open")
     for count, (finding, clauses) in enumerate(summary.findings, 1):
         number = f"{summary.at(0):%Y%m%d-%H%M%S}-{count}"
         action = exercise.details.actions.get(number, CorrectiveAction())
         yield (
             number.replace("-", "-\n", 1),
-            Text("Run {}. {}", "第 {} 场　{}").format(summary.number, finding),
+            _("Run {}. {}").format(summary.number, finding),
             clauses,
             action.action,
             action.who,

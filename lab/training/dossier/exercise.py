@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from lab.core.text import Text, local
+from lab.core.text import Text, _, local
 from lab.plan.catalogue import read_catalogue
 from lab.plan.procedure import Procedure
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
@@ -59,11 +59,7 @@ class Exercise:
     def title(self) -> Text:
         """The exercise's title."""
         first = read_catalogue().title(self.summaries[0].verdict.procedure)
-        return (
-            words("title.whole")
-            if self.comprehensive
-            else Text("Emergency exercise: {}", "医院信息系统专项应急演练：{}").format(first)
-        )
+        return words("title.whole") if self.comprehensive else _("Emergency exercise: {}").format(first)
 
     @property
     def comprehensive(self) -> bool:
@@ -84,9 +80,7 @@ class Exercise:
         """The exercise's start and end as text, with the time zone."""
         begin, end = self.summaries[0].at(0), max(summary.at(summary.run_data.end) for summary in self.summaries)
         until = f"{end:%H:%M:%S}" if end.date() == begin.date() else format_datetime(end)
-        return Text("{} to {} ({})", "{} 至 {}（{}）").format(
-            format_datetime(begin), until, display_name("zone", f"{begin:%Z}")
-        )
+        return _("{} to {} ({})").format(format_datetime(begin), until, display_name("zone", f"{begin:%Z}"))
 
     @property
     def engines(self) -> Text:
@@ -103,18 +97,14 @@ class Exercise:
         """Who really did the steps: the forms must not pass simulated people off as staff."""
         trainees = join_unique(summary.record["who"] for summary in self.drills)
         simulated = (
-            Text(
-                "The lab performed the rehearsals automatically and simulated the staff and the patients.",
-                "自动演练由演练软件执行，各岗位人员和患者均由软件模拟。",
-            )
+            _("The lab performed the rehearsals automatically and simulated the staff and the patients.")
             if len(self.drills) + len(self.staff_timelines) < len(self.summaries)
             else ""
         )
         staff = (
-            Text(
+            _(
                 "The hospital's staff worked at the desks, in the command group and in the information department. "
-                "The patients, the repair and the merge were simulated.",
-                "各窗口、指挥组和信息中心由本院人员实际操作；患者、主系统修复和数据回并由软件模拟。",
+                "The patients, the repair and the merge were simulated."
             )
             if self.staff_timelines
             else ""
@@ -140,10 +130,9 @@ class Exercise:
         """The worst outcome, how many of each, and the engine."""
         counts = Counter(summary.outcome for summary in self.summaries)
         each = (counts[outcome] for outcome in (Outcome.PASS, Outcome.FAIL, Outcome.UNKNOWN))
-        return Text(
-            "Overall result: {}. Runs: {}; passed {}, failed {}, unknown {}. Database: {}.",
-            "总体结论：{}。共 {} 场，通过 {} 场，未通过 {} 场，无法判定 {} 场。所用数据库：{}。",
-        ).format(words(f"outcome.{worst(counts)}"), len(self.summaries), *each, self.engines)
+        return _("Overall result: {}. Runs: {}; passed {}, failed {}, unknown {}. Database: {}.").format(
+            words(f"outcome.{worst(counts)}"), len(self.summaries), *each, self.engines
+        )
 
     @property
     def omitted_runs(self) -> list[StoredRun]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from lab.core.errors import CannotJudge
-from lab.core.text import COLON, Text
+from lab.core.text import COLON, Text, _
 from lab.results.checkers.exercise_timeline import HUMAN_PHASES, REPAIR, ExerciseTimeline, Wait
 from lab.results.run_data import Mark, load_run_data
 from lab.results.store import StoredRun
@@ -42,30 +42,22 @@ def results(now: ExerciseTimeline, last: ExerciseTimeline | None, stored: set[st
         )
         for name in now.setting["departments"]
     ]
-    yield Heading(
-        Text("From the fault to the first patient served again (min:s)", "从故障到恢复接诊首位患者的用时（分:秒）")
-    )
+    yield Heading(_("From the fault to the first patient served again (min:s)"))
     yield (
-        table(Text("Department|This time|Last time", "科室|本次|上次"), (40, 30, 30), rows)
+        table(_("Department|This time|Last time"), (40, 30, 30), rows)
         if len(outages) == 1
-        else table(
-            Text("Department|Main system lost|Last time|Network lost|Last time", "科室|主系统故障|上次|网络中断|上次"),
-            (28, *[18] * 4),
-            rows,
-        )
+        else table(_("Department|Main system lost|Last time|Network lost|Last time"), (28, *[18] * 4), rows)
     )
-    yield Heading(Text("The people's share of the RTO (min:s)", "RTO 中的人员用时（分:秒）"))
+    yield Heading(_("The people's share of the RTO (min:s)"))
     yield table(
-        Text("Change|Notice|Decide|Declare|Switch|Tell|Total|Last time", "级别变更|发现|决策|宣告|切换|通告|合计|上次"),
+        _("Change|Notice|Decide|Declare|Switch|Tell|Total|Last time"),
         (23, *[11] * 7),
         [_share(now, last, outage) for outage in outages],
     )
     if (forms := now.forms(stored)).written:
-        yield Heading(Text("Paper forms", "手工单补录"))
+        yield Heading(_("Paper forms"))
         yield table(
-            Text("Written|Not entered|Entered twice", "填写张数|漏录|重录"),
-            (16, 42, 42),
-            [(len(forms.written), *map(_numbers, forms[1:]))],
+            _("Written|Not entered|Entered twice"), (16, 42, 42), [(len(forms.written), *map(_numbers, forms[1:]))]
         )
 
 
@@ -76,31 +68,20 @@ def observations(now: ExerciseTimeline) -> Iterator[Block]:
             (department_of(mark.detail["of"]), item_text(mark.clause), words("met" if mark.detail["kept"] else "unmet"))
             for mark in ticks
         ]
-        yield from (
-            Heading(Text("Observers' sheets", "观察记录")),
-            table(Text("Department|Expected|Done", "科室|应做到|是否做到"), (20, 68, 12), rows),
-        )
+        yield from (Heading(_("Observers' sheets")), table(_("Department|Expected|Done"), (20, 68, 12), rows))
     if notes := now.of("noted"):
-        yield Heading(Text("Observers' notes", "观察员意见"))
+        yield Heading(_("Observers' notes"))
         yield LINES.join(mark.detail["said"] for mark in notes)
     answers = {mark.detail["number"]: mark for mark in now.of("handled")}
     if injects := now.of("inject"):
-        yield Heading(Text("Injects", "突发情况"))
+        yield Heading(_("Injects"))
         exchanges = [(mark, answers.get(number)) for number, mark in enumerate(injects)]
         handled = [
             (department_of(mark.detail["to"]), mark.detail["said"])
-            + (
-                (answer.detail["said"], duration(answer.time - mark.time))
-                if answer
-                else (Text("not answered", "未答复"), NONE)
-            )
+            + ((answer.detail["said"], duration(answer.time - mark.time)) if answer else (_("not answered"), NONE))
             for mark, answer in exchanges
         ]
-        yield table(
-            Text("Department|Inject|Handling|Time (min:s)", "科室|突发情况|处置|用时（分:秒）"),
-            (16, 36, 36, 12),
-            handled,
-        )
+        yield table(_("Department|Inject|Handling|Time (min:s)"), (16, 36, 36, 12), handled)
 
 
 def feedback(now: ExerciseTimeline) -> Iterator[Block]:
@@ -108,8 +89,8 @@ def feedback(now: ExerciseTimeline) -> Iterator[Block]:
     if last := {mark.name: mark for mark in now.of("feedback")}:
         rows = [(department_of(mark.detail["department"]), *mark.detail["said"]) for mark in last.values()]
         yield from (
-            Heading(Text("What the participants said", "参演人员反馈")),
-            table(Text("Department|Went well|To improve", "科室|做得好的|需要改进的"), (20, 40, 40), rows),
+            Heading(_("What the participants said")),
+            table(_("Department|Went well|To improve"), (20, 40, 40), rows),
         )
 
 
@@ -129,7 +110,7 @@ def _numbers(forms: list[str]) -> str:
         join_unique(
             [
                 *forms[:MAX_FORMS_SHOWN],
-                Text("{} more", "另有 {} 张").format(len(forms) - MAX_FORMS_SHOWN) if forms[MAX_FORMS_SHOWN:] else "",
+                _("{} more").format(len(forms) - MAX_FORMS_SHOWN) if forms[MAX_FORMS_SHOWN:] else "",
             ]
         )
         or NONE
@@ -138,7 +119,7 @@ def _numbers(forms: list[str]) -> str:
 
 def _waited(wait: Wait | None) -> str:
     if wait and wait.excused:
-        return Text("waits by plan", "按预案等待")
+        return _("waits by plan")
     return NONE if wait is None or wait.seconds is None else duration(wait.seconds)
 
 

@@ -7,7 +7,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from lab.core.plugins import load_plugin
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.availability import planned_stops
 from lab.results.checkers.data.operations import operation_tables
@@ -43,7 +43,7 @@ def phases(summary: RunSummary) -> Iterator[PhaseTiming]:
 
 def format_level_change(change: str) -> Text:
     """Format a level change such as `3 to 2` for display."""
-    return Text("level {} to {}", "由 {} 级转为 {} 级").format(*change.split(" to "))
+    return _("level {} to {}").format(*change.split(" to "))
 
 
 def lost_money(summary: RunSummary) -> Decimal | None:
@@ -60,12 +60,7 @@ def lost_money(summary: RunSummary) -> Decimal | None:
 
 def figure_rows(summaries: Sequence[RunSummary]) -> Iterator[Sequence[object]]:
     """Yield the header and rows of figures.csv."""
-    yield split_cells(
-        Text(
-            "run|scenario|engine|figure|wanted (at most)|reached|unit|met",
-            "场次|场景|数据库引擎|指标|目标值（上限）|实测值|单位|是否达标",
-        )
-    )
+    yield split_cells(_("run|scenario|engine|figure|wanted (at most)|reached|unit|met"))
     for summary in summaries:
         run = (summary.number, summary.title, display_name("engine", summary.verdict.engine))
         for name, wanted, reached, unit in _figures(summary):
@@ -74,33 +69,28 @@ def figure_rows(summaries: Sequence[RunSummary]) -> Iterator[Sequence[object]]:
 
 
 def _figures(summary: RunSummary) -> Iterator[tuple[str, float | None, float | Decimal | None, str]]:
-    name = Text("RTO: longest outage", "RTO：最长中断")
+    name = _("RTO: longest outage")
     yield (
-        Text("{} ({})", "{}（{}）").format(name, SIMULATED) if summary.verdict.figures.get("simulated") else name,
+        _("{} ({})").format(name, SIMULATED) if summary.verdict.figures.get("simulated") else name,
         summary.limit,
         summary.outage,
         "s",
     )
     for timing in phases(summary):
-        name = Text("RTO: {}", "RTO：{}").format(words(f"phase.{timing.phase}"))
+        name = _("RTO: {}").format(words(f"phase.{timing.phase}"))
         yield (
-            Text("{} ({})", "{}（{}）").format(name, format_level_change(timing.change)) if timing.change else name,
+            _("{} ({})").format(name, format_level_change(timing.change)) if timing.change else name,
             timing.wanted,
             timing.reached,
             "s",
         )
     if summary.stopped:  # the limit is for each stop, and the figure is their sum
         limit = summary.run_data.limits.planned_stop_s * len(planned_stops(summary.run_data))
-        yield (
-            Text("{} ({})", "{}（{}）").format(Text("stop during the procedure", "处置停机"), SIMULATED),
-            limit,
-            summary.stopped,
-            "s",
-        )
-    yield Text("RPO: operations lost", "RPO：丢失业务"), 0, summary.verdict.figures["lost"], "operations"
-    yield Text("RPO: money lost", "RPO：丢失金额"), 0, lost_money(summary), "yuan"
+        yield (_("{} ({})").format(_("stop during the procedure"), SIMULATED), limit, summary.stopped, "s")
+    yield _("RPO: operations lost"), 0, summary.verdict.figures["lost"], "operations"
+    yield _("RPO: money lost"), 0, lost_money(summary), "yuan"
     ages = [mark.detail["copy_age_s"] for mark in summary.run_data.marks("decision") if mark.detail.get("copy_age_s")]
-    yield Text("RPO: age of the emergency copy", "RPO：应急数据滞后时间"), None, max(ages, default=None), "s"
+    yield _("RPO: age of the emergency copy"), None, max(ages, default=None), "s"
 
 
 def _after_the_fault(summary: RunSummary) -> Iterator[tuple[str, float]]:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from PIL import Image, ImageOps
 from reportlab.graphics.barcode import qrencoder
 
-from lab.core.text import Text, local
+from lab.core.text import Text, _, local
 from lab.training.dossier.exercise import Exercise
 from lab.training.dossier.words import join_unique, split_cells, words
 
@@ -41,7 +41,7 @@ class FormTable:
             lines = [printable(cell).split("\n") for cell in row]
             for first in range(0, max(map(len, lines)), MAX_ROW_LINES):
                 label, *rest = ("\n".join(cell[first : first + MAX_ROW_LINES]) for cell in lines)
-                yield printable(Text("{} (continued)", "{}（续）").format(row[0])) if first else label, *rest
+                yield printable(_("{} (continued)").format(row[0])) if first else label, *rest
 
 
 @dataclass(frozen=True)
@@ -78,11 +78,7 @@ class Form:
         """The form's numbered title; for the cover, the dossier's title."""
         if self.name:
             return self.name
-        return (
-            f"{self.number} " + words(f"form.{self.number}")
-            if int(self.number)
-            else Text("Exercise dossier", "应急演练档案")
-        )
+        return f"{self.number} " + words(f"form.{self.number}") if int(self.number) else _("Exercise dossier")
 
 
 def file_name(number: str) -> str:
@@ -113,20 +109,16 @@ def overview(exercise: Exercise) -> list[Block]:
     """Build the overview section shared by the forms of GB/T 38645-2020, annex A."""
     details, procedures = exercise.details, join_unique(procedure.title for procedure in exercise.procedures)
     scenario = (
-        Text("{} runs: {}", "共 {} 场，涉及：{}").format(len(exercise.summaries), procedures)
+        _("{} runs: {}").format(len(exercise.summaries), procedures)
         if exercise.summaries[1:]
         else exercise.summaries[0].title
     )
     kind = words("kind.whole" if exercise.comprehensive else "kind.single")
     departments = join_unique(person.department for person in exercise.people)
     values = (exercise.period, details.place, words("purpose"), scenario, kind, details.department, departments)
-    return [Heading(Text("Overview", "演练概要")), fields(words("overview.fields"), *values)]
+    return [Heading(_("Overview")), fields(words("overview.fields"), *values)]
 
 
 def signatures(roles: Text) -> FormTable:
     """Make a line to sign for each of the `|`-separated roles."""
-    return table(
-        Text("Role|Name|Signature|Date", "签署栏|姓名|签名|日期"),
-        (24, 24, 30, 22),
-        [(role,) for role in split_cells(roles)],
-    )
+    return table(_("Role|Name|Signature|Date"), (24, 24, 30, 22), [(role,) for role in split_cells(roles)])

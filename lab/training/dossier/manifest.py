@@ -10,7 +10,7 @@ from pathlib import Path
 
 from cryptography.hazmat.primitives.hashes import SM3, Hash
 
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import DRILL, ORIGINAL, SEALED_FILES, sha256
 from lab.results.seal.signature import Key, signer, write_signed
@@ -28,16 +28,16 @@ def write_manifest(folder: Path, key: Key) -> None:
 def manifest_problems(folder: Path) -> Iterator[Text]:
     """Yield a message for each file that was changed, added or removed."""
     if not signer(folder / MANIFEST):
-        yield Text("the manifest is missing, or does not match its signature", "文件清单缺失，或与其签名不符")
+        yield _("the manifest is missing, or does not match its signature")
         return
     listed, actual = parse_json_object((folder / MANIFEST).read_bytes()), _digests(folder)
     for name in sorted(listed | actual):
         if name not in actual:
-            yield Text(f"{name} is missing", f"{name} 缺失")
+            yield _("{} is missing", context="dossier").format(name)
         elif name not in listed:
-            yield Text(f"{name} was added", f"{name} 是后来加入的")
+            yield _("{} was added").format(name)
         elif listed[name] != actual[name]:
-            yield Text(f"{name} was changed", f"{name} 被改动")
+            yield _("{} was changed").format(name)
 
 
 def records_digest(runs: Iterable[Path], key: str) -> str:

@@ -16,7 +16,7 @@ from typing import Any
 
 from lab.core.errors import CannotJudge
 from lab.core.privacy import error_code, mask_identifiers, without_passwords
-from lab.core.text import SEMICOLON, Text
+from lab.core.text import SEMICOLON, _
 from lab.results.checkers.judge import judge
 from lab.results.history import READ, HistoryWriter, read_ledger, records_written
 from lab.results.run_data import RunData, digests, load_run_data
@@ -163,9 +163,9 @@ def _require_the_same(source: Path, copy: Path) -> None:
         *differences(*(parse_json_object((copy / name).read_bytes())["outline"] for name in (ORIGINAL, SEAL)))
     ]:
         raise CannotJudge(
-            Text("Judged again, the run gets another verdict", "重新评判的结论与封存的不同"),
+            _("Judged again, the run gets another verdict"),
             where=f"{source}: " + SEMICOLON.join(other),
-            todo=Text("Use the version of the lab that made it", "请使用生成该记录的软件版本"),
+            todo=_("Use the version of the lab that made it"),
         )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from lab.core.text import COLON, SEMICOLON, Text
+from lab.core.text import COLON, SEMICOLON, _
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.procedure import OFFLINE_DECISION
@@ -41,16 +41,15 @@ def sign_in(exercise: Exercise) -> Iterator[Block]:
     yield fields(
         words("sign_in.head"), exercise.title, exercise.period, exercise.details.place, exercise.signer, exercise.digest
     )
-    yield Text(
+    yield _(
         "By signing, I confirm that I attended, and that the fingerprint and digest above are those shown on "
-        "the screen. {}",
-        "签名即确认本人到场，且上述指纹和摘要值与屏幕显示一致。{}",
+        "the screen. {}"
     ).format(SEAL_DISCLAIMER)
     rows = [
         (person.name, person.department, split_cells(words(f"group.{person.group}"))[0]) for person in exercise.people
     ]
     yield table(
-        Text("Name|Department|Role|In|Out|Signature", "姓名|科室|角色|签到时间|签退时间|签名"),
+        _("Name|Department|Role|In|Out|Signature"),
         (16, 20, 18, 12, 12, 22),
         rows,
         blank=max(2, SIGN_IN_LINES - len(rows)),
@@ -59,36 +58,23 @@ def sign_in(exercise: Exercise) -> Iterator[Block]:
 
 def incidents(exercise: Exercise) -> Iterator[Block]:
     """Yield an incident report (table A.7) for each run."""
-    yield Text(
-        "EXERCISE. These incidents were staged; no real patient was affected.",
-        "【演练】以下均为模拟事件，未影响真实患者。",
-    )
-    yield fields(
-        Text(
-            "Organisation|Telephone, fax|Issued by|Contact (with mobile)",
-            "机构名称|联系电话、传真|签发人|联系方式（含手机）",
-        ),
-        exercise.details.hospital,
-    )
+    yield _("EXERCISE. These incidents were staged; no real patient was affected.")
+    yield fields(_("Organisation|Telephone, fax|Issued by|Contact (with mobile)"), exercise.details.hospital)
     for summary in exercise.summaries:
         yield Heading(summary.heading)
         when = (
-            Text("{}, on the replica", "{}，副本（仿真环境）").format(
-                format_datetime(summary.at(summary.faults[0].time))
-            )
+            _("{}, on the replica").format(format_datetime(summary.at(summary.faults[0].time)))
             if summary.faults
             else NONE
         )
         story = _log(summary, steps=False) or [NONE]
-        cause = Text("Injected for the exercise: {}", "演练注入的故障：{}").format(
+        cause = _("Injected for the exercise: {}").format(
             join_unique(map(fault_text, summary.faults), SEMICOLON) or NONE
         )
         yield fields(
-            Text(
+            _(
                 "Reported at, by|Time and place|What happened|Who was affected, how badly, and the loss|Cause and "
-                "nature|Measures and their effect|Help needed from others",
-                "报告时间、报告人|事件发生时间、地点|事件简要经过|事件影响范围、影响程度、影响人数、经济损失情况|"
-                "事件导致的后果、发生原因和事件性质判断|已采取的措施及效果|需要有关部门和单位协助处置的有关事宜",
+                "nature|Measures and their effect|Help needed from others"
             ),
             "",
             when,
@@ -102,21 +88,16 @@ def incidents(exercise: Exercise) -> Iterator[Block]:
 def record(exercise: Exercise) -> Iterator[Block]:
     """Yield the exercise record (table A.8): each run in the standard's four phases."""
     yield from overview(exercise)
-    yield Text("Means of recording: text, logged automatically. {}", "记录手段：文字（软件自动记录）。{}").format(
-        exercise.performers
-    )
+    yield _("Means of recording: text, logged automatically. {}").format(exercise.performers)
     for summary in exercise.summaries:
         yield Heading(summary.heading)
         yield table(
-            Text(
-                "Phase|From, to|Course of the exercise|Participants' performance|Deviations and their handling",
-                "演练阶段|起止时间|演练过程控制情况|参演人员表现|意外情况及其处置",
-            ),
+            _("Phase|From, to|Course of the exercise|Participants' performance|Deviations and their handling"),
             (12, 10, 48, 14, 16),
             _phases(summary),
         )
         yield from exercise_results.observations(summary.afternoon) if summary.afternoon else ()
-    yield signatures(Text("Recorded by", "记录人"))
+    yield signatures(_("Recorded by"))
 
 
 def _impact(summary: RunSummary) -> str:
@@ -125,21 +106,17 @@ def _impact(summary: RunSummary) -> str:
         summary.verdict.figures,
         lost_money(summary),
     )
-    whom = Text("Desks using: {}; operations held up: {}", "使用{}的窗口共 {} 笔业务受阻").format(
+    whom = _("Desks using: {}; operations held up: {}").format(
         servers(sorted(attempt.server for attempt in failed)), len({attempt.key for attempt in failed})
     )
     lines = [
-        whom if failed else Text("No request failed at any desk", "各窗口均无请求失败"),
-        Text("no recovery was measured", "未测得业务恢复")
+        whom if failed else _("No request failed at any desk"),
+        _("no recovery was measured")
         if summary.outage is None
-        else Text("longest outage {}", "最长中断 {}").format(format_seconds(summary.outage)),
+        else _("longest outage {}").format(format_seconds(summary.outage)),
     ]
     lines += (
-        [
-            Text("main system stopped for a further {} during the procedure", "处置期间主系统另停机 {}").format(
-                format_seconds(summary.stopped)
-            )
-        ]
+        [_("main system stopped for a further {} during the procedure").format(format_seconds(summary.stopped))]
         if summary.stopped
         else []
     )
@@ -147,46 +124,31 @@ def _impact(summary: RunSummary) -> str:
     lines += (
         []
         if figures["lost"] is None
-        else [
-            Text("{} operations confirmed, {} lost", "已确认业务 {} 笔，丢失 {} 笔").format(
-                figures["operations"], figures["lost"]
-            )
-        ]
+        else [_("{} operations confirmed, {} lost").format(figures["operations"], figures["lost"])]
     )
-    return SEMICOLON.join(
-        lines if money is None else [*lines, Text("money lost {} yuan", "丢失金额 {} 元").format(f"{money:.2f}")]
-    )
+    return SEMICOLON.join(lines if money is None else [*lines, _("money lost {} yuan").format(f"{money:.2f}")])
 
 
 def _measures(summary: RunSummary) -> str:
     done = join_unique(format_clause_id(mark.clause) for mark in summary.steps if mark.detail.get("status") == "ok")
-    by = (
-        Text("Steps performed: {}.", "已执行预案步骤：{}。").format(done)
-        if done
-        else Text("No manual step of the plan was performed.", "未执行人工处置步骤。")
-    )
+    by = _("Steps performed: {}.").format(done) if done else _("No manual step of the plan was performed.")
     if summary.afternoon:
         declared = map(exercise_results.describe_mark, summary.afternoon.of("declared"))
-        by = Text("{}.", "{}。").format(join_unique(declared, SEMICOLON) or NONE)
-    return Text("{} Result: {}.", "{}结论：{}。").format(
+        by = _("{}.").format(join_unique(declared, SEMICOLON) or NONE)
+    return _("{} Result: {}.").format(
         words("by.trainee", summary.record["who"]) if summary.record else by, words(f"outcome.{summary.outcome}")
     )
 
 
 def _phases(summary: RunSummary) -> Iterator[Sequence[str]]:
-    run_data, names = (
-        summary.run_data,
-        split_cells(Text("Preparation|Execution|End|Recovery", "系统准备及启动|演练执行|演练结束与终止|系统恢复")),
-    )
+    run_data, names = (summary.run_data, split_cells(_("Preparation|Execution|End|Recovery")))
     acts = [mark for mark in run_data.timeline if _describe_mark(summary, mark) or mark.kind in ("entered", "feedback")]
     begin = min((mark.time for mark in acts), default=run_data.end)
     end = max([begin, *(mark.end for mark in acts), summary.record.get("at", 0) - summary.at(0).timestamp()])
     broken_off = bool(summary.verdict.finding("completed") or summary.verdict.finding("assertions"))
     ending = "record.broken_off" if broken_off or (summary.record and not summary.record["solved"]) else "record.ended"
     mark = (
-        Text("{}: {} points; hints: {}", "{}：{} 分，提示 {} 次").format(
-            summary.record["who"], summary.record["points"], summary.record["hints"]
-        )
+        _("{}: {} points; hints: {}").format(summary.record["who"], summary.record["points"], summary.record["hints"])
         if summary.record
         else ""
     )
@@ -217,9 +179,7 @@ def _log(summary: RunSummary, *, steps: bool) -> list[str]:
     lines = [(summary.at(mark.time), _describe_mark(summary, mark)) for mark in marks]
     for event in summary.events:
         if event.kind != "fault" and (steps or event.kind not in ("typed", "hint", "looked")):
-            typed = Text("typed on {}: {}", "在{}上执行：{}").format(
-                display_name("host", event.where), event.what[:MAX_COMMAND_CHARS]
-            )
+            typed = _("typed on {}: {}").format(display_name("host", event.where), event.what[:MAX_COMMAND_CHARS])
             lines.append(
                 (
                     datetime.fromtimestamp(event.at, summary.zone),
@@ -238,7 +198,7 @@ def _describe_mark(summary: RunSummary, mark: Mark) -> str:
             how, format_clause_id(mark.clause), summary.who(mark.clause), format_seconds(round(mark.end - mark.time, 1))
         )
     if mark.kind == "typed":
-        return Text("typed on {}: {}", "在{}上执行：{}").format(
+        return _("typed on {}: {}").format(
             display_name("host", mark.detail["host"]), mark.detail["said"][:MAX_COMMAND_CHARS]
         )
     if summary.afternoon and "change" in mark.detail:

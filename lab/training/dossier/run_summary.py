@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.core.text import COLON, SEMICOLON, Text
+from lab.core.text import COLON, SEMICOLON, Text, _
 from lab.plan.catalogue import read_catalogue
 from lab.replica.faults.catalogue import fault_title
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
@@ -101,12 +101,12 @@ class RunSummary:
         title = read_catalogue().title(self.verdict.procedure)
         cause = fault_text(self.faults[0]) if self.faults else ""
         escalates = self.run_data.required_steps.inside or (self.afternoon and self.run_data.marks("loss"))
-        return join_unique([title, cause + Text(", then escalation", "，随后事件升级") if escalates else cause], COLON)
+        return join_unique([title, cause + _(", then escalation") if escalates else cause], COLON)
 
     @property
     def heading(self) -> Text:
         """The run's number and title."""
-        return Text("Run {}. {}", "第 {} 场　{}").format(self.number, self.title)
+        return _("Run {}. {}").format(self.number, self.title)
 
     @property
     def outage(self) -> float | None:
@@ -150,7 +150,7 @@ class RunSummary:
         red = [item for item in self.verdict.findings if item.red]
         problems = [
             (
-                Text("{} Result: {} ({})", "{}{}（{}）").format(
+                _("{} Result: {} ({})").format(
                     question(item.checker), words(f"outcome.{item.verdict}"), self._describe_finding(item)
                 ),
                 self._checked_by(item.checker),
@@ -164,9 +164,7 @@ class RunSummary:
         ]
         problems += [
             (
-                Text("Observed as not done, {}: {}", "观察员记录未做到（{}）：{}").format(
-                    department_of(item.detail["of"]), item_text(item.clause)
-                ),
+                _("Observed as not done, {}: {}").format(department_of(item.detail["of"]), item_text(item.clause)),
                 _cited_item(item.clause),
             )
             for item in (self.afternoon.ticks() if self.afternoon else ())
@@ -175,16 +173,14 @@ class RunSummary:
         if self.record and self.outcome is not Outcome.PASS:
             problems.append(
                 (
-                    Text("{} did not pass ({} points)", "{}考核未通过（{} 分）").format(
-                        self.record["who"], self.record["points"]
-                    ),
+                    _("{} did not pass ({} points)").format(self.record["who"], self.record["points"]),
                     self._checked_by(""),
                 )
             )
         elif self.record and self.outage and self.limit and self.outage > self.limit:
             problems.append(
                 (
-                    Text("The desks were down for {}; allowed: {}", "窗口中断 {}，超过时限 {}").format(
+                    _("The desks were down for {}; allowed: {}").format(
                         format_seconds(self.outage), format_seconds(self.limit)
                     ),
                     self._checked_by(""),
@@ -215,9 +211,7 @@ def _cited_item(item: str) -> str:
 
 def fault_text(mark: Mark) -> Text:
     """Describe a fault and the servers that it affected."""
-    return Text("{} ({})", "{}（{}）").format(
-        fault_title(mark.name), servers(str(mark.detail.get("host", "")).split(", "))
-    )
+    return _("{} ({})").format(fault_title(mark.name), servers(str(mark.detail.get("host", "")).split(", ")))
 
 
 def drill_record(run: Path) -> dict[str, Any]:

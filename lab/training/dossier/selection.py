@@ -9,14 +9,14 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.settings import runs_root
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.checkers.checker import CHANGE, DRILL, SOAK
 from lab.results.seal import runs as sealed
 from lab.results.seal.outline import parse_json_object
 from lab.results.store import FINISHED, StoredRun, find_run, runs_below, stored_verdict
 
 SAME_DAY_GAP = timedelta(minutes=15)  # runs that begin closer together are of one day, even across midnight
-REHEARSE = Text("Run `lab rehearse`", "请运行 `lab rehearse`")
+REHEARSE = _("Run `lab rehearse`")
 
 
 def start_time(run: StoredRun) -> datetime:
@@ -72,8 +72,8 @@ def select_by_day(wanted: date | None) -> list[StoredRun]:
     chosen = wanted or start_time(runs[-1]).astimezone(zone).date()
     day = [run for run in runs if start_time(run).astimezone(zone).date() == chosen]
     if not day:
-        todo = Text("`lab report --list` lists the runs", "`lab report --list` 列出全部演练")
-        raise BadInput(Text(f"No run on {chosen}", f"{chosen} 没有演练"), where=str(runs_root()), todo=todo)
+        todo = _("`lab report --list` lists the runs")
+        raise BadInput(_("No run on {}").format(chosen), where=str(runs_root()), todo=todo)
     for run in reversed(runs[: runs.index(day[0])]):
         if start_time(day[0]) - start_time(run) < SAME_DAY_GAP:
             day.insert(0, run)
@@ -88,11 +88,11 @@ def _had_people(run: StoredRun) -> bool:
 def _finished() -> list[StoredRun]:
     if runs := [run for run in all_exercises() if run.state == FINISHED]:
         return runs
-    raise BadInput(Text("No finished run", "没有已完成的演练"), where=str(runs_root()), todo=REHEARSE)
+    raise BadInput(_("No finished run"), where=str(runs_root()), todo=REHEARSE)
 
 
 def _require_seal(run: StoredRun) -> None:
-    seal, what = sealed.check_seal(run.path), Text("This run cannot be used as evidence", "这次演练不能作为证据")
+    seal, what = sealed.check_seal(run.path), _("This run cannot be used as evidence")
     if not seal.trusted():
         raise BadInput(
             what,
@@ -100,5 +100,5 @@ def _require_seal(run: StoredRun) -> None:
             todo=sealed.TRUST_HINT if seal.trusted([seal.signer]) else REHEARSE,
         )
     if run.run.get("purpose") == DRILL and not (run.path / sealed.DRILL).exists():
-        todo = Text("Name a drill that a trainee has finished", "请指定一次由学员完成的演练")
+        todo = _("Name a drill that a trainee has finished")
         raise BadInput(what, where=str(run.path), todo=todo)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from lab.core.errors import BadInput, LabError
-from lab.core.text import COLON, Text, escaped
+from lab.core.text import COLON, _, escaped
 from lab.results.checkers.judge import judge
 from lab.results.run_data import load_run_data
 from lab.results.seal.outline import differences, parse_json_object
@@ -17,14 +17,10 @@ from lab.results.store import unchecked_verdict
 from lab.results.verdict import Verdict
 from lab.training.dossier.manifest import MANIFEST, manifest_problems, records_digest
 
-FINGERPRINT_MISMATCH = Text(
-    "{} is neither its key's fingerprint nor its records' digest: it was sealed again, or is another exercise's",
-    "{} 既不是它的密钥指纹，也不是它的记录摘要值：档案被重新封存过，或属于另一次演练",
+FINGERPRINT_MISMATCH = _(
+    "{} is neither its key's fingerprint nor its records' digest: it was sealed again, or is another exercise's"
 )
-VERDICT_MISMATCH = Text(
-    "judged again, it does not get its stored verdict (it was made by version {} of the lab)",
-    "重新评判的结论与保存的结论不同（生成记录的软件版本为 {}）",
-)
+VERDICT_MISMATCH = _("judged again, it does not get its stored verdict (it was made by version {} of the lab)")
 
 
 @dataclass
@@ -58,17 +54,14 @@ def verify(folder: Path, witnessed: Sequence[str] = ()) -> Verification:
         BadInput: Nothing was witnessed, and the folder is no dossier.
     """
     if not witnessed and not any((folder / name).exists() for name in ("run", MANIFEST)):
-        todo = Text(
-            "Name a folder that `lab evidence` wrote; for a single run, use `lab report --check`",
-            "请指定 `lab evidence` 生成的目录；单次演练请用 `lab report --check`",
-        )
-        raise BadInput(Text("Not a dossier", "不是演练档案"), where=str(folder), todo=todo)
+        todo = _("Name a folder that `lab evidence` wrote; for a single run, use `lab report --check`")
+        raise BadInput(_("Not a dossier"), where=str(folder), todo=todo)
     runs, key = sorted(path for path in folder.glob("run/*") if path.is_dir()), signer(folder / MANIFEST)
     result = Verification(key, records_digest(runs, key))
     for run in runs:
         result.problems += [run.name + COLON + line for line in _problems(run, result)]
     result.problems += manifest_problems(folder)
-    result.problems += [] if runs else [Text("it holds no run", "其中没有演练记录")]
+    result.problems += [] if runs else [_("it holds no run")]
     accepted = (result.signer, result.signer.removeprefix("SHA256:"), result.digest)
     result.problems += [FINGERPRINT_MISMATCH.format(value) for value in witnessed if value.strip() not in accepted]
     return replace(result, problems=[*map(escaped, result.problems)])
@@ -80,12 +73,12 @@ def _problems(run: Path, result: Verification) -> Iterator[str]:
         yield from seal.changes or [seal.line()]
         return
     if result.signer not in ("", seal.signer):
-        yield Text("it is sealed with another key than the manifest", "其封存密钥与文件清单的不同")
+        yield _("it is sealed with another key than the manifest")
     try:
         yield from _against_the_original(run, result)
         yield from _judged(run, result)
     except (LabError, ValueError, KeyError, TypeError, AttributeError) as error:  # a forger can sign any nonsense
-        yield Text("it cannot be judged: {}", "无法评判：{}").format(error)
+        yield _("it cannot be judged: {}").format(error)
 
 
 def _against_the_original(run: Path, result: Verification) -> Iterator[str]:
@@ -93,7 +86,7 @@ def _against_the_original(run: Path, result: Verification) -> Iterator[str]:
         result.first_signers.add(key)
         yield from differences(parse_json_object((run / ORIGINAL).read_bytes())["outline"], outline_of(run))
     else:
-        yield Text("the seal from the end of the run is missing or changed", "演练结束时的封存文件缺失或被改动")
+        yield _("the seal from the end of the run is missing or changed")
 
 
 def _judged(run: Path, result: Verification) -> Iterator[str]:

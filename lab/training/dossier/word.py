@@ -18,7 +18,7 @@ from jinja2 import Environment, PackageLoader, StrictUndefined, Template, Templa
 from jinja2.sandbox import SandboxedEnvironment
 
 from lab.core.errors import BadInput
-from lab.core.text import Text
+from lab.core.text import _
 from lab.training.dossier.form import QR_MM, Form, QrCode, printable
 
 LETTERHEAD = "letterhead.docx"
@@ -72,8 +72,8 @@ def render_letterhead(letterhead: Path, values: Mapping[str, str]) -> DocxTempla
         template = DocxTemplate(io.BytesIO(letterhead.read_bytes() if letterhead.exists() else plain_letterhead()))
         template.render(context, SandboxedEnvironment(undefined=StrictUndefined), autoescape=True)
     except (BadZipFile, KeyError, ValueError, SyntaxError, TemplateError) as error:
-        todo = Text("Save it as .docx, with no placeholders but {}", "请保存为 .docx，且只使用这些占位符：{}")
-        what = Text("The letterhead cannot be used", "信头模板无法使用")
+        todo = _("Save it as .docx, with no placeholders but {}")
+        what = _("The letterhead cannot be used")
         raise BadInput(what, where=f"{letterhead}: {error}", todo=todo.format(", ".join(context))) from None
     return template
 

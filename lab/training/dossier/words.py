@@ -6,12 +6,12 @@ import re
 from collections.abc import Iterable
 from datetime import date, datetime
 
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.plan.catalogue import read_catalogue
 from lab.results.checkers.judge import CHECKERS
 from lab.training.dossier.wording import WORDING
 
-LINES, AND = Text("\n", "\n"), Text(", ", "、")
+LINES, AND = Text("\n", "\n"), _(", ", context="enumeration")
 NONE = "—"  # does not apply or was not measured; an empty cell is for a person to fill in
 
 
@@ -67,12 +67,12 @@ def item_text(item: str) -> str:
 
 def format_seconds(value: float | None) -> str:
     """Format seconds like `4.65 s`, or None as a dash."""
-    return NONE if value is None else Text("{} s", "{} 秒").format(f"{round(value, 2):g}")
+    return NONE if value is None else _("{} s").format(f"{round(value, 2):g}")
 
 
 def format_date(moment: date) -> Text:
     """Format a date in both languages."""
-    return Text("{:%Y-%m-%d}", "{:%Y年%-m月%-d日}").format(moment)
+    return _("{:%Y-%m-%d}").format(moment)
 
 
 def format_datetime(moment: datetime) -> Text:

@@ -11,7 +11,7 @@ from pathlib import Path
 from xml.etree.ElementTree import Element, ElementTree, SubElement
 
 from lab.core.errors import BadInput
-from lab.core.text import Say, Text, reader_language
+from lab.core.text import Say, _, reader_language
 from lab.plan.catalogue import read_catalogue
 from lab.plan.letterhead import hospital_name, read_letterhead
 from lab.results.seal.signature import fingerprint, signing_key
@@ -61,14 +61,12 @@ def unused_dossier_path(runs: Sequence[StoredRun]) -> Path:
 def write_dossier(runs: Sequence[StoredRun], out: Path, own_forms: Path, fresh: Freshness, say: Say) -> Exercise:
     """Write the dossier of sealed runs to `out`. `own_forms` holds the hospital's details and letterhead."""
     if out.exists() and any(out.iterdir()):
-        raise BadInput(
-            Text("The folder is not empty", "目录不是空的"), where=str(out), todo=Text("Name a new one", "请另指定一个")
-        )
+        raise BadInput(_("The folder is not empty"), where=str(out), todo=_("Name a new one"))
     out.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=out.parent, prefix=".evidence-") as scratch:
         (folder := Path(scratch, "dossier")).mkdir(mode=0o700)
         exercise = _exercise(runs, folder, own_forms, fresh, say)
-        say(Text("filling in the forms", "正在填写表格"))
+        say(_("filling in the forms"))
         _write_forms(exercise, folder, own_forms / LETTERHEAD, say)
         _write_csv(folder / "figures.csv", figure_rows(exercise.summaries))
         _write_csv(folder / "controls.csv", control_rows(exercise))
@@ -102,7 +100,7 @@ def _exercise(runs: Sequence[StoredRun], folder: Path, own_forms: Path, fresh: F
     place = details.place or programme.get("place", "")
     details = details.model_copy(update={"hospital": hospital, "plan_version": version, "place": place})
     zone = next((zone for zone in map(zone_of, runs) if zone != UTC), UTC)
-    say(Text("replacing names, and judging the runs again", "正在替换姓名并重新评判"))
+    say(_("replacing names, and judging the runs again"))
     for number, run in enumerate(runs, 1):
         copy = folder / "run" / f"{number:02}-{start_time(run):%Y%m%dT%H%M%SZ}"
         summaries.append(RunSummary(number, run, copy, *copy_run(run.path, copy, key), zone))
@@ -120,7 +118,7 @@ def _write_forms(exercise: Exercise, folder: Path, letterhead: Path, say: Say) -
     values |= {
         "fingerprint": exercise.signer,
         "digest": exercise.digest,
-        "title": Text("Exercise dossier", "应急演练档案"),
+        "title": _("Exercise dossier"),
     }
     forms = [
         Form(f"{number:02}", [*([words("source", source)] if source else []), *fill(exercise)])
@@ -134,7 +132,7 @@ def _write_forms(exercise: Exercise, folder: Path, letterhead: Path, say: Say) -
 def write_pdf(path: Path, forms: Sequence[Form], letterhead: Path, values: Mapping[str, str], say: Say) -> None:
     """Write all forms into one PDF. Say that a custom letterhead appears only in the Word files."""
     if letterhead.exists():
-        say(Text("the PDF lacks your letterhead: print the Word files", "PDF 中没有贵院信头：请打印 Word 文件"))
+        say(_("the PDF lacks your letterhead: print the Word files"))
     pdf.draw(path, forms, values)
 
 

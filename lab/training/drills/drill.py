@@ -12,7 +12,7 @@ from pydantic.json_schema import SkipJsonSchema
 
 from lab.core.errors import BadInput, choices_hint
 from lab.core.settings import selected_site
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.core.yamlfile import BilingualText, Model, read_yaml
 from lab.plan.catalogue import Catalogue, read_catalogue
 from lab.rehearsal.targets import Injection, Target
@@ -49,13 +49,9 @@ class Act(Model):
     @model_validator(mode="after")
     def _require_single_action(self) -> Self:
         if len(self.model_fields_set - {"at"}) != 1 or bool(self.at) != bool(self.do or self.until):
-            raise ValueError(
-                Text("give one of {}", "只能写其中一项：{}").format("at + do, at + until, call, power, tell, run")
-            )
+            raise ValueError(_("give one of {}").format("at + do, at + until, call, power, tell, run"))
         if self.call and self.call.partition(" ")[2] not in PARTS:
-            raise ValueError(
-                Text("call needs a server and one of {}", "call 须写服务器和部件：{}").format(", ".join(PARTS))
-            )
+            raise ValueError(_("call needs a server and one of {}").format(", ".join(PARTS)))
         return self
 
 
@@ -78,7 +74,7 @@ class GradedStep(Model):
     @model_validator(mode="after")
     def _observable(self) -> Self:
         if bool(self.done) == bool(self.there) or not (self.at or self.done == "solved"):
-            raise ValueError(Text("a step needs `at`, and `done` or `there`", "步骤须写 at，以及 done 或 there"))
+            raise ValueError(_("a step needs `at`, and `done` or `there`"))
         return self
 
 
@@ -150,14 +146,14 @@ def drills_in(folder: Path, plan: Catalogue) -> Iterator[Drill]:
 def drill_named(name: str, among: Sequence[Drill] | None = None) -> Drill:
     """Find a drill by name in `among` (default: all drills), or raise BadInput."""
     drills = {drill.id: drill for drill in (read_drills() if among is None else among)}
-    require_known(name, list(drills), Text("drill", "演练"))
+    require_known(name, list(drills), _("drill"))
     return drills[name]
 
 
 def require_known(name: str, known: Sequence[str], kind: Text, where: str = "") -> None:
     """Raise BadInput, listing the valid names, if `name` is not in `known`."""
     if name not in known:
-        raise BadInput(Text("Unknown {} {!r}", "没有{} {!r}").format(kind, name), where=where, todo=choices_hint(known))
+        raise BadInput(_("Unknown {} {!r}").format(kind, name), where=where, todo=choices_hint(known))
 
 
 @cache
@@ -167,14 +163,14 @@ def _built_in() -> list[Drill]:
 
 def _read(path: Path, plan: Catalogue) -> Drill:
     drill = read_yaml(path, Drill).model_copy(update={"id": path.stem})
-    require_known(drill.procedure, list(plan.procedures), Text("procedure", "处置流程"), str(path))
+    require_known(drill.procedure, list(plan.procedures), _("procedure"), str(path))
     for fault, target in drill.injections:
         fault_named(fault, None if path.parent == SCENARIOS else path.parent.parent)
-        require_known(target, list(Target), Text("target", "对象"), str(path))
+        require_known(target, list(Target), _("target"), str(path))
     runbook = [clause.id for clause in plan.procedure(drill.procedure).clauses]
     for step in drill.steps:  # no point may be lost for what the drill's runbook does not say
-        require_known(step.clause, runbook, Text("step", "步骤"), str(path))
+        require_known(step.clause, runbook, _("step"), str(path))
     if drill.lesson:
-        require_known(drill.lesson.clause, list(plan.clauses), Text("clause", "条款"), str(path))
-        require_known(drill.lesson.principle, list(principles()), Text("principle", "原理"), str(path))
+        require_known(drill.lesson.clause, list(plan.clauses), _("clause"), str(path))
+        require_known(drill.lesson.principle, list(principles()), _("principle"), str(path))
     return drill

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 
 from lab.core.errors import LabError, StepFailed
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.rehearsal import array_power
 from lab.rehearsal.context import RunContext
 from lab.replica.docker.array import replace_failed
@@ -87,17 +87,17 @@ class Engineer:
         if on:
             return Text("\n", "\n").join(map(self.switch_on, array if host == ARRAY else [host]))
         array_power.shut_down(lab) if host == ARRAY else cut_power(lab, host)
-        return Text("{} is off.", "{} 已关机。").format(host)
+        return _("{} is off.").format(host)
 
     def switch_on(self, host: str) -> Text:
         """Start a server unless it is broken, and return a message for the trainee."""
         container = self.context.lab.container(host)
         if container.status not in SWITCHED_OFF:
-            return Text("{} is on already.", "{} 本来就开着。").format(host)
+            return _("{} is on already.").format(host)
         if parts := sorted(set(self.broken(host).values()) - {"cable"}):
-            return Text("{} does not start: {}.", "{} 无法开机：{}。").format(host, PARTS[parts[0]].lamp)
+            return _("{} does not start: {}.").format(host, PARTS[parts[0]].lamp)
         container.start()
-        return Text("{} is starting.", "{} 正在启动。").format(host)
+        return _("{} is starting.").format(host)
 
     def rebuild_mirror(self) -> None:
         """Start rebuilding the array's mirror if no disk is broken any more."""

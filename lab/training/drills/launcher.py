@@ -10,7 +10,7 @@ from typing import Any
 
 from lab.core.errors import LabBusy
 from lab.core.settings import PROJECT
-from lab.core.text import Language, Say, Text
+from lab.core.text import Language, Say, _
 from lab.core.wait import wait_until
 from lab.replica.provision import Lab
 from lab.training.drills.drill import Drill
@@ -29,14 +29,12 @@ def start(
     """
     drill_state = DrillState.of(lab.settings)
     if drill_state.under_way():
-        todo = Text(
-            "`lab drill` shows it, and `lab drill stop` ends it", "用 `lab drill` 查看，或用 `lab drill stop` 结束"
-        )
-        raise LabBusy(Text("A drill is under way", "已有演练正在进行"), where=drill_state.facts()["who"], todo=todo)
+        todo = _("`lab drill` shows it, and `lab drill stop` ends it")
+        raise LabBusy(_("A drill is under way"), where=drill_state.facts()["who"], todo=todo)
     lab.up(say)
     shutil.rmtree(drill_state.folder, ignore_errors=True)
     drill_state.note(drill=drill.id, lang=language, zone=zone_of(lab), announced=announced, **trainee)
-    say(Text("the patients are coming in; the drill begins in a moment", "患者陆续到来，演练马上开始"))
+    say(_("the patients are coming in; the drill begins in a moment"))
     launch(drill_state, MODULE, lab.settings.name)
     return float(drill_state.wait_for_fact("began", START_TIMEOUT_S))
 

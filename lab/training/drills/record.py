@@ -5,42 +5,34 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from lab.core.text import COLON, COMMA, Language, Text
+from lab.core.text import COLON, COMMA, Language, _
 from lab.plan.catalogue import read_catalogue
 from lab.training.drills.debrief import VERDICTS
 from lab.training.drills.drill import Drill, read_drills
 from lab.training.drills.score import PASS_SCORE
 from lab.training.drills.words import server_time
 
-TITLE = Text("Training record: IT emergency plan", "信息系统应急预案培训演练记录")
+TITLE = _("Training record: IT emergency plan")
 # Heading and width in mm.
 COLUMNS = {
-    "date": (Text("Date", "日期"), 23),
-    "department": (Text("Department", "科室"), 25),
-    "staff_number": (Text("Staff no.", "工号"), 19),
-    "who": (Text("Name", "姓名"), 22),
-    "drill": (Text("Drill", "演练科目"), 38),
-    "clause": (Text("Clause", "预案条款"), 30),
-    "points": (Text("Score", "得分"), 13),
-    "passed": (Text("Result", "结论"), 20),
-    "hints": (Text("Hints", "提示次数"), 13),
-    "attempts": (Text("Attempts", "演练次数"), 19),
-    "instructor": (Text("Instructor", "教员"), 21),
+    "date": (_("Date"), 23),
+    "department": (_("Department"), 25),
+    "staff_number": (_("Staff no."), 19),
+    "who": (_("Name"), 22),
+    "drill": (_("Drill", context="drills"), 38),
+    "clause": (_("Clause"), 30),
+    "points": (_("Score"), 13),
+    "passed": (_("Result"), 20),
+    "hints": (_("Hints"), 13),
+    "attempts": (_("Attempts"), 19),
+    "instructor": (_("Instructor"), 21),
 }
-CAUSE_VIEWED_NOTE = Text(
-    "* The instructor's view of the cause was opened during this attempt.", "* 该次演练期间曾在教员视图中查看故障原因。"
-)
-RULES = Text(
+CAUSE_VIEWED_NOTE = _("* The instructor's view of the cause was opened during this attempt.")
+RULES = _(
     "Practised on a replica (database engine: {}). Each line is the best attempt. Half of the score is the patients' "
-    "waiting and half the handling; {} of 100 pass, and any loss of data fails.",
-    "演练在系统副本上进行（数据库引擎：{}）。每行为成绩最好的一次。"
-    "患者等待和处置过程各占 50 分，{} 分合格；丢失数据即不合格。",
+    "waiting and half the handling; {} of 100 pass, and any loss of data fails."
 )
-SIGNERS = (
-    Text("Instructor's signature", "教员签名"),
-    Text("Head of department's signature", "科室负责人签名"),
-    Text("Date and stamp", "日期（盖章）"),
-)
+SIGNERS = (_("Instructor's signature"), _("Head of department's signature"), _("Date and stamp"))
 Entry = Mapping[str, Any]
 
 
@@ -81,9 +73,9 @@ def record_pdf(entries: Sequence[Entry], hospital: str, language: Language) -> b
 
     sheet, (heads, widths) = Sheet(TITLE, language, wide=True), zip(*COLUMNS.values(), strict=True)
     sheet.write(TITLE, size=18)
-    sheet.write(COLON.join([Text("Hospital", "医院"), hospital or "_" * 40]), size=11)
+    sheet.write(COLON.join([_("Hospital"), hospital or "_" * 40]), size=11)
     lines = [[*row.values(), ""] for row in rows(entries)]
-    sheet.table([[*heads, Text("Signature", "本人签名")], *lines], [*widths, 24], padding=6)
+    sheet.table([[*heads, _("Signature")], *lines], [*widths, 24], padding=6)
     sheet.write(RULES.format(COMMA.join(sorted({entry.get("engine", "?") for entry in entries})), PASS_SCORE))
     if any(entry.get("looked") for entry in entries):
         sheet.write(CAUSE_VIEWED_NOTE)

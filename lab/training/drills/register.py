@@ -8,7 +8,7 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.settings import runs_root
-from lab.core.text import Text
+from lab.core.text import _
 from lab.results.seal.runs import seal_drill
 from lab.training.drills.state import from_bilingual_json, to_bilingual_json
 
@@ -57,7 +57,5 @@ def _entry(line: bytes, number: int) -> dict[str, Any]:
         entry = from_bilingual_json(line)
         return {**dict.fromkeys((*PERSONAL_FIELDS, "zone"), ""), **entry, "passed": entry["passed"]}
     except (ValueError, KeyError, TypeError):
-        todo = Text("Correct or delete that line", "请改正或删除该行")
-        raise BadInput(
-            Text("The register is damaged", "培训记录已损坏"), where=f"{path()}:{number}", todo=todo
-        ) from None
+        todo = _("Correct or delete that line")
+        raise BadInput(_("The register is damaged"), where=f"{path()}:{number}", todo=todo) from None

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from lab.core.errors import LabError, StepFailed
 from lab.core.settings import PROJECT
-from lab.core.text import VARIABLE, Language, Say, Text
+from lab.core.text import VARIABLE, Language, Say, _
 from lab.core.wait import pace, wait_until
 from lab.replica.provision import Lab
 from lab.training.drills.drill import Act, Drill
@@ -41,9 +41,7 @@ def selftest(lab: Lab, drill: Drill, say: Say, *more: Drill) -> list[str]:
                 else aliases(drill_state.ask("add", **current.injections[0]._asdict()), lab)
             )
             if not _play(lab, drill_state, current, names, "done" if current is (drill, *more)[-1] else "check"):
-                problems.append(
-                    Text("the wrong way of {} counts as a solution", "{} 的错误做法被当成了解决").format(current.id)
-                )
+                problems.append(_("the wrong way of {} counts as a solution").format(current.id))
     except LabError as error:
         drill_state.ask("stop")
         wait_for_result(drill_state)
@@ -51,7 +49,7 @@ def selftest(lab: Lab, drill: Drill, say: Say, *more: Drill) -> list[str]:
     result = wait_for_result(drill_state)
     if result["points"] < FULL_SCORE:
         why = result["harm"] or result["missed"] + result["early"] or result["costs"] or f"{result['standstill_s']} s"
-        problems.append(Text("the solution gets {} points: {}", "参考处置只得 {} 分：{}").format(result["points"], why))
+        problems.append(_("the solution gets {} points: {}").format(result["points"], why))
     return problems
 
 
@@ -63,7 +61,7 @@ def _play(lab: Lab, drill_state: DrillState, drill: Drill, names: Mapping[str, s
     refused = not drill_state.ask("check")["solved"]
     for act in drill.solution:
         perform(lab, drill_state, act, names)
-    what = Text("the solution of {} to show", "{} 的参考处置生效").format(drill.id)
+    what = _("the solution of {} to show").format(drill.id)
     wait_until(
         lambda: drill_state.ask(finish)["solved"],
         TIMEOUT_S,
@@ -79,7 +77,7 @@ def perform(lab: Lab, drill_state: DrillState, act: Act, names: Mapping[str, str
     if act.call:
         host, part = resolve(act.call, names)
         drill_state.ask("call", host=host, part=part)
-        wait_until(lambda: _engineer_has_left(drill_state), TIMEOUT_S, Text("the engineer to leave", "工程师离场"))
+        wait_until(lambda: _engineer_has_left(drill_state), TIMEOUT_S, _("the engineer to leave"))
     elif act.power:
         *hosts, state = resolve(act.power, names)
         drill_state.ask("power", hosts=hosts, on=state == "on")
@@ -106,6 +104,4 @@ def _run(lab: Lab, command: str) -> None:
         argv, cwd=PROJECT, env=environment, input="", capture_output=True, text=True, timeout=TIMEOUT_S
     )
     if process.returncode:
-        raise StepFailed(
-            Text("`{}` failed", "`{}` 执行失败").format(command), where=(process.stdout + process.stderr)[-600:]
-        )
+        raise StepFailed(_("`{}` failed").format(command), where=(process.stdout + process.stderr)[-600:])

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from lab.core.errors import BadInput, LabError
-from lab.core.text import Say, Text
+from lab.core.text import Say, Text, _
 from lab.core.wait import wait_until
 from lab.plan.limits import Limits
 from lab.rehearsal.context import RunContext
@@ -49,7 +49,7 @@ POLL_INTERVAL_S = 2.0  # seconds between polls of the ledger and the shell histo
 def scenario_of(drill: Drill, site: Site) -> Scenario:
     """Build the drill's rehearsal scenario, with relaxed limits. Raise BadInput if the site does not support it."""
     if not site_supports(drill, site):
-        what = Text("That is practised with the sample's application only", "该演练只能用示例医院的应用程序进行")
+        what = _("That is practised with the sample's application only")
         raise BadInput(what, where=drill.id)
     limits = site.limits_for(Limits())
     relaxed = Scenario(
@@ -125,7 +125,7 @@ class DrillSession:
             self.engineer.rebuild_mirror()
         self.over.set()
         self.drill_state.note(ended=self.work.ended)
-        wait_until(lambda: not self.engineer.visits, 120, Text("the engineer to leave", "工程师离场"))
+        wait_until(lambda: not self.engineer.visits, 120, _("the engineer to leave"))
 
     def _overload_may_explain(self, pressure: CpuPressure) -> bool:
         """Return whether the CPU is overloaded and the last fault is too old to explain a new outage."""
@@ -209,15 +209,15 @@ class DrillSession:
         return hint
 
     def _call(self, host: str, part: str) -> Text:
-        require_known(host, list(self.lab.topology.hosts), Text("server", "服务器"))
-        require_known(part, list(PARTS), Text("part", "部件"))
+        require_known(host, list(self.lab.topology.hosts), _("server"))
+        require_known(part, list(PARTS), _("part"))
         if self.fallback and self.lab.topology.host(host).server_class != "emergency":
             return words.NO_SPARE_PART.format(host=host)
         return words.ENGINEER_COMING.format(host=host, part=PARTS[part].name, seconds=self.engineer.call(host, part))
 
     def _power(self, hosts: list[str], on: bool) -> Text:
         for host in hosts:
-            require_known(host, [*self.lab.topology.hosts, ARRAY], Text("server", "服务器"))
+            require_known(host, [*self.lab.topology.hosts, ARRAY], _("server"))
         return words.LINES.join(self.engineer.power(host, on=on) for host in hosts)
 
     def _tell(self, whom: str, message: str) -> Text:
@@ -227,11 +227,9 @@ class DrillSession:
         if not reply:
             appservers = [host.name for host in self.lab.topology.hosts.values() if host.server_class == "appserver"]
             if not (homes := [name for name in appservers if name in self.context.clients.used]):
-                raise BadInput(
-                    Text("No call is needed: your clients use the service address", "无需通知：本院客户端使用服务地址")
-                )
-            require_known(whom, homes, Text("application server", "应用服务器"))
-            require_known(message, appservers, Text("application server", "应用服务器"))
+                raise BadInput(_("No call is needed: your clients use the service address"))
+            require_known(whom, homes, _("application server"))
+            require_known(message, appservers, _("application server"))
             self.context.redirect_clients(whom, message)
         self.drill_state.log_event("told", whom, message)
         return words.EVENTS["told"].format(where=whom, what=message)
@@ -257,7 +255,7 @@ class DrillSession:
     def _strike(self, fault: str, target: str) -> list[tuple[str, str]]:
         definition, hosts = registry.fault_named(fault, self.lab.settings.site), self.context.hosts_of(target)
         for host in hosts:
-            require_known(host, definition.hosts(self.lab.topology), Text("target", "对象"), where=fault)
+            require_known(host, definition.hosts(self.lab.topology), _("target"), where=fault)
         before = len(self.context.active_faults)
         try:
             self.context.inject(fault, target, hosts)

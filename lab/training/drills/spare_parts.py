@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from lab.core.text import Text
+from lab.core.text import Text, _
 
 
 class Part(NamedTuple):
@@ -15,11 +15,11 @@ class Part(NamedTuple):
 
 
 PARTS = {
-    "power-supply": Part(Text("power supply", "电源"), Text("no light at all", "指示灯全灭")),
-    "mainboard": Part(Text("mainboard", "主板"), Text("red fault lamp", "故障灯亮红")),
-    "cable": Part(Text("cable", "线缆"), Text("a port's lamp is dark", "有网口灯不亮")),
-    "disk": Part(Text("disk", "硬盘"), Text("red disk lamp", "硬盘灯亮红")),
-    "controller": Part(Text("controller", "控制器"), Text("red controller lamp", "控制器灯亮红")),
+    "power-supply": Part(_("power supply"), _("no light at all")),
+    "mainboard": Part(_("mainboard"), _("red fault lamp")),
+    "cable": Part(_("cable"), _("a port's lamp is dark")),
+    "disk": Part(_("disk"), _("red disk lamp")),
+    "controller": Part(_("controller"), _("red controller lamp")),
 }
 
 

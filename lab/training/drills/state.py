@@ -16,13 +16,13 @@ from typing import Any, NamedTuple
 
 from lab.core.errors import LabBusy, LabError, LabNotRunning, StepFailed
 from lab.core.settings import LabSettings
-from lab.core.text import Language, Text, restored, translations
+from lab.core.text import Language, _, restored, translations
 from lab.core.wait import wait_until
 from lab.results.store import write_atomically
 
 REPLY_TIMEOUT_S = 600.0
 MODULE, EXERCISE_MODULE = "lab.training.drills", "lab.training.exercises"  # an exercise has a drill in it
-REPLY = Text("an answer of the drill", "演练进程应答")
+REPLY = _("an answer of the drill")
 NOTIFICATION_KINDS = ("idle", "busy", "served", "repaired", "wasted", "hint")  # events of which the trainee is told
 SECRET_EVENT_KINDS = ("fault", "healed", "rescued")  # events that reveal the fault
 _WRITE_LOCK = threading.Lock()
@@ -141,11 +141,11 @@ class DrillState:
     def require(self) -> dict[str, Any]:
         """Return the running drill's drill.json, or raise LabNotRunning or LabBusy."""
         if not self.under_way():
-            todo = Text("Run `lab drill start`", "请运行 `lab drill start`")
-            raise LabNotRunning(Text("No drill is under way", "当前没有演练"), todo=todo)
+            todo = _("Run `lab drill start`")
+            raise LabNotRunning(_("No drill is under way"), todo=todo)
         if not self.running():
-            todo = Text("Try again in a minute", "请稍后再试")
-            raise LabBusy(Text("The drill is being prepared or scored", "演练正在准备或评分"), todo=todo)
+            todo = _("Try again in a minute")
+            raise LabBusy(_("The drill is being prepared or scored"), todo=todo)
         return self.facts()
 
     def ask(self, what: str, **detail: Any) -> Any:
@@ -175,15 +175,12 @@ class DrillState:
         return self.facts()[name]
 
     def _exit_error(self) -> StepFailed:
-        what, todo = Text("The drill ended unexpectedly", "演练意外中止"), Text("See {}", "请查看 {}").format(self.log)
+        what, todo = _("The drill ended unexpectedly"), _("See {}", context="drills").format(self.log)
         return StepFailed(what, where=self.facts().get("problem", ""), todo=todo)
 
 
 def refuse_during_drill(settings: LabSettings) -> None:
     """Raise LabError during a drill, so that a command does not reveal the fault."""
     if DrillState.of(settings).under_way():
-        todo = Text(
-            "`lab drill look --instructor` shows the cause, and is noted",
-            "`lab drill look --instructor` 可查看原因，但会记录在案",
-        )
-        raise LabError(Text("A drill is under way", "已有演练正在进行"), todo=todo)
+        todo = _("`lab drill look --instructor` shows the cause, and is noted")
+        raise LabError(_("A drill is under way"), todo=todo)

@@ -6,25 +6,25 @@ from collections.abc import Collection
 from typing import TypedDict
 
 from lab.core.problems import Code
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.core.topology import Host
 from lab.replica.docker.containers import SWITCHED_OFF
 from lab.replica.docker.status import HostStatus, LabStatus
 from lab.training.drills.spare_parts import PARTS
 
-GREEN = Text("green", "绿灯")
-AMBER = Text("amber: on, but not healthy", "黄灯：开着，但状态异常")
-SPARE = Text("off, as a spare should be", "冷备关机（正常）")
-OFF = Text("switched off, standby lamp lit", "已关机，待机灯亮")
+GREEN = _("green")
+AMBER = _("amber: on, but not healthy")
+SPARE = _("off, as a spare should be")
+OFF = _("switched off, standby lamp lit")
 ROLES = {
-    "dbserver": Text("Database {}", "数据库 {}"),
-    "controller": Text("Controller {}", "控制器 {}"),
-    "disk": Text("Disk {}", "硬盘 {}"),
-    "emergency": Text("Emergency server", "应急服务器"),
-    "bmc": Text("Remote power switch", "远程电源管理"),
-    "outpatient": Text("Outpatient app", "门诊应用"),
-    "inpatient": Text("Ward app", "住院应用"),
-    "appserver": Text("Spare app", "备用应用"),
+    "dbserver": _("Database {}"),
+    "controller": _("Controller {}"),
+    "disk": _("Disk {}"),
+    "emergency": _("Emergency server"),
+    "bmc": _("Remote power switch"),
+    "outpatient": _("Outpatient app"),
+    "inpatient": _("Ward app"),
+    "appserver": _("Spare app"),
 }
 # The first diagnostic commands for each class of server.
 DIAGNOSTIC_COMMANDS = {
@@ -64,8 +64,8 @@ def _power_light(host_status: HostStatus) -> Text | None:
     if host_status.state in SWITCHED_OFF:
         return SPARE if host_status.cold else OFF
     if host_status.state != "running":
-        return Text("on, but does not answer", "通着电，但无应答")
-    return Text("on; switch the spare off after use", "备用机开着，用完请关机") if host_status.cold else None
+        return _("on, but does not answer")
+    return _("on; switch the spare off after use") if host_status.cold else None
 
 
 def _health_light(host_status: HostStatus, status: LabStatus, alarmed: bool) -> Text:
@@ -74,7 +74,7 @@ def _health_light(host_status: HostStatus, status: LabStatus, alarmed: bool) -> 
         "in sync",
     )
     if disk == "rebuilding":
-        return Text("blinking: the mirror is being rebuilt", "闪烁：正在重建镜像")
+        return _("blinking: the mirror is being rebuilt")
     codes = {error.code for error in status.errors if error.host == host_status.name}
     if host_status.name == status.active and status.serving and _partner_is_off(status):
         codes -= {Code.RESOURCE_STOPPED, Code.RESOURCE_FAILED}  # these are the other node's

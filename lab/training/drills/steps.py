@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.provision import Lab
 from lab.training.drills.drill import GradedStep, require_known
 from lab.training.drills.state import Event
@@ -45,7 +45,7 @@ def servers(text: str, names: Mapping[str, str], lab: Lab) -> list[str]:
     """Resolve an `at` field to host names. Raise BadInput for an unknown host."""
     hosts = [(lab.active() or "") if word == "active" else word for word in resolve(text, names)]
     for host in hosts:
-        require_known(host, list(lab.topology.hosts), Text("server", "服务器"))
+        require_known(host, list(lab.topology.hosts), _("server"))
     return hosts
 
 

@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives import hashes
 
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
-from lab.core.text import Text, local
+from lab.core.text import _, local
 from lab.core.yamlfile import read_yaml
 from lab.replica.docker.keys import Authority
 from lab.replica.site.site import Site
@@ -38,8 +38,8 @@ class ExerciseFolder:
     def read(cls, path: Path, site: Site) -> ExerciseFolder:
         """Load an exercise's folder. Raise BadInput if exercise.yml is missing or invalid."""
         if not (file := path / FILE).is_file():
-            todo = Text("Run `lab exercise new`, or name its folder", "请运行 `lab exercise new`，或指定演练目录")
-            raise BadInput(Text("There is no exercise in this folder", "该目录中没有演练"), where=str(path), todo=todo)
+            todo = _("Run `lab exercise new`, or name its folder")
+            raise BadInput(_("There is no exercise in this folder"), where=str(path), todo=todo)
         return cls(path.resolve(), read_yaml(file, Programme).fits(site, str(file)))
 
     @classmethod
@@ -74,8 +74,8 @@ class ExerciseFolder:
         try:
             ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(path, password="")
         except ssl.SSLError:
-            what = Text("The file is not a key with its certificate", "该文件不是配套的私钥和证书")
-            todo = Text("Put both into it as PEM, or delete it", "请写入 PEM 格式的私钥和证书，或删除该文件")
+            what = _("The file is not a key with its certificate")
+            todo = _("Put both into it as PEM, or delete it")
             raise BadInput(what, where=str(path), todo=todo) from None
         return path
 

@@ -17,7 +17,7 @@ from pydantic import ValidationError
 from starlette.requests import ClientDisconnect
 
 from lab.core.errors import BadInput, LabError
-from lab.core.text import Text, local
+from lab.core.text import _, local
 from lab.training.console.app import SECURITY_HEADERS
 from lab.training.exercises.coordinator import Coordinator, PostedAction
 from lab.training.exercises.desk import StaffedDesk
@@ -118,10 +118,7 @@ class Gateway:
 
     async def _forbid(self, http: Request, error: Exception) -> Response:
         return PlainTextResponse(
-            local(
-                Text("Please scan the code on your role card.", "请扫描您岗位卡上的二维码。"),
-                self.coordinator.programme.language,
-            ),
+            local(_("Please scan the code on your role card."), self.coordinator.programme.language),
             403,
             SECURITY_HEADERS,
         )

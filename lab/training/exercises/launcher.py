@@ -10,7 +10,7 @@ from pathlib import Path
 
 from lab.core.errors import LabBusy, LabNotRunning, StepFailed
 from lab.core.settings import LabSettings
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.core.wait import wait_until
 from lab.replica.provision import Lab
 from lab.training.drills.launcher import FINISH_TIMEOUT_S, START_TIMEOUT_S, launch
@@ -28,10 +28,8 @@ def open_exercise(lab: Lab, folder: ExerciseFolder, say: Say, *, trial: bool = F
     """Start the lab if it is down, and return when the pages are served. Ctrl-C closes it again. Raises LabError."""
     drill_state = drill_state_of(lab.settings)
     if drill_state.under_way() or DrillState.of(lab.settings).under_way():
-        todo = Text(
-            "`lab exercise close` or `lab drill stop` ends it", "可用 `lab exercise close` 或 `lab drill stop` 结束"
-        )
-        raise LabBusy(Text("An exercise or a drill is under way", "已有演练正在进行"), todo=todo)
+        todo = _("`lab exercise close` or `lab drill stop` ends it")
+        raise LabBusy(_("An exercise or a drill is under way"), todo=todo)
     if not trial:
         bind_listener(folder).close()
         folder.certificate()
@@ -51,8 +49,8 @@ def wait_for_run(drill_state: DrillState, say: Say) -> Path:
 def close_exercise(drill_state: DrillState, say: Say) -> Path:
     """End the exercise now, and return its run's folder. This is idempotent."""
     if not drill_state.facts():
-        todo = Text("Run `lab exercise open`", "请运行 `lab exercise open`")
-        raise LabNotRunning(Text("No exercise was opened", "还没有开始过演练"), todo=todo)
+        todo = _("Run `lab exercise open`")
+        raise LabNotRunning(_("No exercise was opened"), todo=todo)
     _ask_to_close(drill_state)
     return wait_for_run(drill_state, say)
 
@@ -79,9 +77,6 @@ def _follow(drill_state: DrillState, fact: str, seconds: float, say: Say) -> Non
         _ask_to_close(drill_state)
         raise
     if fact not in (facts := drill_state.facts()):
-        todo = Text(
-            "See {}; `lab exercise open` starts anew, with the same cards",
-            "请查看 {}；运行 `lab exercise open` 可重新开始，岗位卡仍然有效",
-        )
-        what = Text("The exercise ended unexpectedly", "演练意外中止")
+        todo = _("See {}; `lab exercise open` starts anew, with the same cards")
+        what = _("The exercise ended unexpectedly")
         raise StepFailed(what, where=facts.get("problem", ""), todo=todo.format(drill_state.log))

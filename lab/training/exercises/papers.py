@@ -8,7 +8,7 @@ from itertools import count
 from pathlib import Path
 
 from lab.core.plugins import load_plugin
-from lab.core.text import SEMICOLON, Say, Text, local, reader_language
+from lab.core.text import SEMICOLON, Say, _, local, reader_language
 from lab.plan.catalogue import read_catalogue
 from lab.plan.paper.forms import Forms
 from lab.plan.paper.pack import pack_pdf
@@ -42,7 +42,7 @@ def write_papers(folder: ExerciseFolder, forms: Forms, letterhead: Path, say: Sa
     values |= {"title": words("title.whole"), "fingerprint": "", "digest": format_date(programme.date)}
     with tempfile.TemporaryDirectory(dir=folder.path, prefix="papers-") as scratch:
         (staging := Path(scratch, "papers")).mkdir(mode=0o700)
-        say(Text("writing the papers", "正在生成演练材料"))
+        say(_("writing the papers"))
         files = _files(folder, forms)
         for name, pages in files.items():
             write_word(staging / name, pages, letterhead, values)
@@ -69,7 +69,7 @@ def _files(folder: ExerciseFolder, forms: Forms) -> dict[str, list[Form]]:
     programme = folder.programme
     numbered = {"02": _programme(programme), "05": _script(programme, forms), "06": _sign_in(programme)}
     files = {file_name(number): [Form(number, [*blocks])] for number, blocks in numbered.items()}
-    for title, watching in ((Text("role-cards", "岗位卡"), False), (Text("observers-sheets", "观察记录表"), True)):
+    for title, watching in ((_("role-cards"), False), (_("observers-sheets"), True)):
         seats = [seat for seat in programme.seats if (seat.role is Role.OBSERVER) is watching]
         pages = [Form("", [*_card(folder, seat, forms)], words("card.title", seat.title)) for seat in seats]
         files |= {f"{local(title)}.docx": pages} if pages else {}
@@ -79,7 +79,7 @@ def _files(folder: ExerciseFolder, forms: Forms) -> dict[str, list[Form]]:
 def _overview(programme: Programme) -> Iterator[Block]:
     departments = join_unique(map(department_of, [CENTRE, *programme.departments]))
     about = (words("purpose"), words(f"scenario.{programme.level}"), words("kind.whole"), department_of(CENTRE))
-    yield Heading(Text("Overview", "演练概要"))
+    yield Heading(_("Overview"))
     yield fields(words("overview.fields"), format_date(programme.date), programme.place, *about, departments)
 
 
@@ -87,36 +87,34 @@ def _programme(programme: Programme) -> Iterator[Block]:
     """Yield the programme (table A.2). It omits the times of the faults, because participants read it."""
     yield words("source", "A.2")
     yield from _overview(programme)
-    yield Heading(Text("Teams, roles and duties", "参演团队构成（单位、角色、职责分工）"))
+    yield Heading(_("Teams, roles and duties"))
     members = {"command": programme.commander, "supervision": "", "evaluation": "", "technical": programme.centre}
     members["execution"] = join_unique(map(department_of, programme.departments))
     yield table(
-        Text("Group|Duty (proposed)|Names", "组别|职责（建议）|人员"),
+        _("Group|Duty (proposed)|Names"),
         (24, 42, 34),
         [(*split_cells(words(f"group.{key}")), names) for key, names in members.items()],
     )
-    yield Heading(Text("Content", "演练内容"))
+    yield Heading(_("Content"))
     course = (
         words(f"scenario.{programme.level}"),
-        Text(
+        _(
             "Sign in; normal work; unannounced fault; report, assess, declare and switch; emergency work; "
-            "recovery; entry of forms; results and feedback.",
-            "扫码签到，正常接诊，不预告注入故障，报告、研判、宣布、切换，应急作业，恢复主系统，补录，讲评与反馈。",
+            "recovery; entry of forms; results and feedback."
         ),
-        Text(
-            "A phone or PC for each seat on the network of {}; a projector; printed role cards and paper forms; pens.",
-            "每个岗位一部能访问 {} 的手机或电脑；投影；打印好的岗位卡和手工单；签字笔。",
+        _(
+            "A phone or PC for each seat on the network of {}; a projector; printed role cards and paper forms; pens."
         ).format(programme.url),
     )
     rules = (words("programme.rules"), words("programme.abort"), words("programme.back"))
     yield fields(words("programme.fields"), "", "", *course, *rules)
-    yield Heading(Text("Limits in minutes", "时限（分钟）"))
+    yield Heading(_("Limits in minutes"))
     yield table(
-        Text("First patient served|Notice|Decide|Declare|Switch|Tell", "恢复接诊|发现|决策|宣告|切换|通告"),
+        _("First patient served|Notice|Decide|Declare|Switch|Tell"),
         (25, *[15] * 5),
         [[f"{most:g}" for _, most in programme.minutes]],
     )
-    yield signatures(Text("Prepared by|Approved by", "编制人|批准人"))
+    yield signatures(_("Prepared by|Approved by"))
 
 
 def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
@@ -134,13 +132,13 @@ def _script(programme: Programme, forms: Forms) -> Iterator[Block]:
             for item in role_cards.card(name, programme.level, forms).get(part, ()):
                 alike.setdefault(item, []).append(name)
         rows += [(_whose(names, programme), _clause(item), _with_commands(item)) for item, names in alike.items()]
-        yield table(Text("Who|Clause|Action|Time", "角色|预案条款|动作|实际时刻"), (20, 13, 57, 10), rows)
-    yield Heading(Text("Injects", "突发情况"))
+        yield table(_("Who|Clause|Action|Time"), (20, 13, 57, 10), rows)
+    yield Heading(_("Injects"))
     injects = [
         (department_of(to), *split_cells(words(f"inject.{name}"))[1:])
         for name, to in load_plugin(ExercisesPlugin).injects.items()
     ]
-    yield table(Text("To|Inject|Expected", "对象|突发情况|预期处置"), (20, 40, 40), injects)
+    yield table(_("To|Inject|Expected"), (20, 40, 40), injects)
 
 
 def _sign_in(programme: Programme) -> Iterator[Block]:
@@ -161,7 +159,7 @@ def _sign_in(programme: Programme) -> Iterator[Block]:
         if seat.role is not Role.SCREEN
     ]
     yield table(
-        Text("Name|Department|Role|In|Out|Signature", "姓名|科室|角色|签到时间|签退时间|签名"),
+        _("Name|Department|Role|In|Out|Signature"),
         (16, 20, 18, 12, 12, 22),
         rows,
         blank=max(4, SIGN_IN_LINES - len(rows)),
@@ -180,7 +178,7 @@ def _card(folder: ExerciseFolder, seat: Seat, forms: Forms) -> Iterator[Block]:
             items = [item for part in role_cards.card(name, programme.level, forms).values() for item in part]
             yield Heading(department_of(name))
             yield table(
-                Text("Clause|Expected|Yes / no|Remark", "预案条款|应做到|是 / 否|备注"),
+                _("Clause|Expected|Yes / no|Remark"),
                 (13, 57, 12, 18),
                 [(_clause(item), item_text(item)) for item in items],
             )

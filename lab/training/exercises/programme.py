@@ -11,7 +11,7 @@ from typing import Annotated, Any, Literal, Self
 from pydantic import Field, model_validator
 
 from lab.core.errors import BadInput
-from lab.core.text import Language, Text
+from lab.core.text import Language, _
 from lab.core.yamlfile import Model, NonBlankText, make_validator
 from lab.plan.areas import Area
 from lab.rehearsal.scenario import Scenario
@@ -69,8 +69,7 @@ def _address(text: str) -> str:
     except ValueError:
         pass
     raise BadInput(
-        Text("{!r} is not the IPv4 address of a machine", "{!r} 不是一台主机的 IPv4 地址").format(text),
-        todo=Text("`hostname -I` lists this machine's", "可用 `hostname -I` 查看本机地址"),
+        _("{!r} is not the IPv4 address of a machine").format(text), todo=_("`hostname -I` lists this machine's")
     )
 
 
@@ -120,13 +119,13 @@ class Programme(Model):
     @model_validator(mode="after")
     def _has_desks(self) -> Self:
         if not self.departments:
-            raise ValueError(Text("name at least one department", "至少要有一个科室"))
+            raise ValueError(_("name at least one department"))
         return self
 
     def fits(self, site: Site, where: str = "") -> Self:
         """Check that the site has every department, and return self. Raise BadInput otherwise."""
         for name in self.departments:
-            require_known(name, list(workplaces(site)), Text("department", "科室"), where)
+            require_known(name, list(workplaces(site)), _("department"), where)
         return self
 
     @property

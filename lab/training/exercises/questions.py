@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.core.text import Language, Text, local, reader_language
+from lab.core.text import Language, _, local, reader_language
 from lab.core.yamlfile import validated
 from lab.plan.letterhead import hospital_name
 from lab.replica.site.site import Site
@@ -28,12 +28,12 @@ def ask_programme(site: Site, prompt: Prompt) -> Programme:
     answers = {
         "hospital": local(hospital_name() or site.title),
         "date": str(datetime.date.today() + DEFAULT_LEAD_TIME),
-        "place": local(Text("Conference room", "会议室")),
+        "place": local(_("Conference room")),
         "level": "1",
-        "departments": local(Text("all", "全部")),
+        "departments": local(_("all")),
         "desks": "1",
-        "commander": local(Text("Vice president", "分管副院长")),
-        "centre": local(Text("Head of IT", "信息中心主任")),
+        "commander": local(_("Vice president")),
+        "centre": local(_("Head of IT")),
         "observers": "2",
         "address": "127.0.0.1",
     }
@@ -56,7 +56,7 @@ def _programme(answers: dict[str, str], departments: list[str]) -> Programme:
     names = {str(number): name for number, name in enumerate(departments, 1)}
     names |= {local(department_of(name), language): name for name in departments for language in Language}
     chosen = [choice.strip() for choice in re.split("[,，、]", answers["departments"]) if choice.strip()]
-    everybody = answers["departments"] in (Text("all", "全部").en, Text("all", "全部").zh)
+    everybody = answers["departments"] in (_("all").en, _("all").zh)
     desks = values.pop("desks")
     values["departments"] = {names.get(choice, choice): desks for choice in (departments if everybody else chosen)}
     return validated(Programme, values)

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 import httpx
 
 from lab.core.errors import BadInput, StepFailed
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.areas import Area
 from lab.replica.workload.config import Pace
 from lab.replica.workload.executor import RequestExecutor
@@ -93,7 +93,7 @@ class Relay:
         counter = RequestExecutor(route.server, self._client(route), self.ledger, COLLEAGUE_PACE)
         key = f"{self.run}-colleagues-{next(self._numbers)}-{name}"
         if (answer := await counter.execute(f"colleagues {seat}", name, key, body)) is None:
-            raise StepFailed(Text("The system does not answer.", "系统没有应答。"))
+            raise StepFailed(_("The system does not answer."))
         return answer
 
     async def close(self) -> None:

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 import uvicorn
 
 from lab.core.errors import MachineNotReady
-from lab.core.text import Text
+from lab.core.text import _
 from lab.core.wait import pace_async, wait_until
 from lab.training.exercises.coordinator import Coordinator
 from lab.training.exercises.folder import FILE, ExerciseFolder
@@ -31,11 +31,8 @@ def bind_listener(folder: ExerciseFolder) -> LimitedListener:
         listener.bind((programme.address, programme.port))
     except OSError as error:
         listener.close()
-        todo = Text(
-            "Change `address` or `port` in {}, and run `lab exercise print`",
-            "请修改 {} 中的 `address` 或 `port`，再运行 `lab exercise print`",
-        )
-        what = Text("The exercise cannot be served at {}", "无法在 {} 上提供服务").format(programme.url)
+        todo = _("Change `address` or `port` in {}, and run `lab exercise print`")
+        what = _("The exercise cannot be served at {}").format(programme.url)
         raise MachineNotReady(what, where=str(error.strerror), todo=todo.format(folder.path / FILE)) from None
     return listener
 
@@ -67,7 +64,7 @@ def serving(coordinator: Coordinator, folder: ExerciseFolder) -> Iterator[None]:
         await task
 
     with bound, background_loop(coordinator, serve):
-        wait_until(lambda: server.started, 60, Text("the exercise's web server to start", "演练网页服务启动"))
+        wait_until(lambda: server.started, 60, _("the exercise's web server to start"))
         yield
 
 

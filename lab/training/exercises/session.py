@@ -13,7 +13,7 @@ from typing import Any
 
 from lab.core.privacy import without_passwords
 from lab.core.settings import DEFAULT_NAME
-from lab.core.text import Say, Text
+from lab.core.text import Say, Text, _
 from lab.core.wait import wait_until
 from lab.plan.areas import Area
 from lab.rehearsal.hospital import Hospital
@@ -91,7 +91,7 @@ class ExerciseSession(DrillSession):
                     self.work.began = time.time()
                     self.drill_state.note(began=self.work.began)
                     self.own.note(began=self.work.began, run=str(context.record.folder.path))
-                    context.record.say(Text("the desks are open", "各窗口已开放"))
+                    context.record.say(_("the desks are open"))
                     self._listen(context.sampler.active)
             finally:
                 self.own.note(ended=time.time())
@@ -104,7 +104,7 @@ class ExerciseSession(DrillSession):
         context, site, name = self.context, self.lab.hospital.site, self.lab.settings.name
         places, run = workplaces(site), context.record.folder.run
         first, url = next(iter(places.values())), context.url_of(Target.OUTPATIENT)
-        lists = wait_until(lambda: first.lists(url), 60, Text("the desks' lists", "窗口所需的数据"), interval=1)
+        lists = wait_until(lambda: first.lists(url), 60, _("the desks' lists"), interval=1)
         relay = Relay(
             Ledger(str(context.record.folder.history), context.record.epoch), context.new_key_prefix(), self._server
         )
@@ -160,11 +160,11 @@ class ExerciseSession(DrillSession):
     def _restore_main_system(self) -> None:
         """Repair the main system and merge the emergency data, with simulated staff."""
         context = self.context
-        context.record.say(Text("restoring the main system", "正在恢复主系统"))
+        context.record.say(_("restoring the main system"))
         with self._switching:
             if self.fallback and self.exercise.system is not System.MAIN:
                 context.repair(BACKBONE_FAULT.fault)
-                wait_until(context.emergency.answers, 60, Text("the emergency server to answer", "应急服务器应答"))
+                wait_until(context.emergency.answers, 60, _("the emergency server to answer"))
                 self.fallback.finish()
             elif self.trouble:
                 self._tidy_up()
@@ -213,6 +213,6 @@ class ExerciseSession(DrillSession):
 
     def _play_solution(self) -> None:
         """Perform the drill's model solution."""
-        names = wait_until(lambda: self.drill_state.facts()["names"], 120, Text("the fault to show", "故障显现"))
+        names = wait_until(lambda: self.drill_state.facts()["names"], 120, _("the fault to show", context="exercises"))
         for act in self.drill.solution:
             perform(self.lab, self.drill_state, act, names)

@@ -9,7 +9,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.core.plugins import load_plugin
-from lab.core.text import Text, local
+from lab.core.text import _, local
 from lab.plan.catalogue import read_catalogue
 from lab.training.dossier import exercise_results
 from lab.training.dossier.words import department_of, item_text, split_cells
@@ -56,7 +56,7 @@ class Views:
             "allowed": ALLOWED_ACTIONS,
             "told": exercise_results.describe_mark,
         }
-        self._pages.globals |= context | {"Text": Text, "w": words, "cells": split_cells, "state": self.state}
+        self._pages.globals |= context | {"_": _, "w": words, "cells": split_cells, "state": self.state}
         self._pages.filters |= {"department": department_of, "line": item_text, "duration": duration}
 
     def page(self, seat: Seat) -> str:

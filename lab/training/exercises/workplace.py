@@ -8,7 +8,7 @@ from typing import Any, Protocol
 
 from lab.core.errors import BadInput
 from lab.core.plugins import Plugin
-from lab.core.text import Text
+from lab.core.text import Text, _
 from lab.plan.areas import Area
 from lab.replica.site.site import Site
 
@@ -84,6 +84,6 @@ def workplaces(site: Site) -> Mapping[str, Workplace]:
     """Return the site's desks by department. Raise BadInput if it has none."""
     desks = site.plugin(ExercisesPlugin({}, {})).workplaces
     if not desks:
-        what = Text("An exercise needs the sample hospital's desk pages", "全院演练需要使用示例医院的窗口页面")
-        raise BadInput(what, where=str(site.folder), todo=Text("Leave out --site", "请去掉 --site"))
+        what = _("An exercise needs the sample hospital's desk pages")
+        raise BadInput(what, where=str(site.folder), todo=_("Leave out --site"))
     return desks

@@ -137,7 +137,7 @@ def test_every_message_has_both_languages() -> None:
             ),
         )
     ]
-    assert not untranslated, "write Text(english, chinese):\n" + "\n".join(untranslated)
+    assert not untranslated, "write _(english):\n" + "\n".join(untranslated)
 
 
 @pytest.mark.parametrize(

@@ -7,17 +7,16 @@ import click
 from lab.cli.bilingual import echo
 from lab.cli.commands.drill import course, instructor, trainee
 from lab.cli.options import Options, lab_options
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.site.sensitive import training_warnings
 
 
 @click.group(
     commands=[*course.COMMANDS, *trainee.COMMANDS, *instructor.COMMANDS],
     invoke_without_command=True,
-    help=Text(
+    help=_(
         "Practise the emergency plan: recover the replica from a simulated outage.\n\n"
-        "Without a command, show where you are: the running drill, or your course and what comes next.",
-        "演练应急预案：患者在等，由您恢复医院系统。\n\n不带子命令时显示当前进度：正在进行的演练，或您的课程和下一题。",
+        "Without a command, show where you are: the running drill, or your course and what comes next."
     ),
     epilog="\b\nExample:\n  lab drill\n  lab drill start --who wang --lang zh\n  lab drill done",
 )

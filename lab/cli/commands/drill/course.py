@@ -16,7 +16,7 @@ from lab.cli.options import Options, lab_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site, state_root
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.catalogue import read_catalogue
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
@@ -27,28 +27,14 @@ from lab.training.drills.drill import Drill, drill_named
 from lab.training.drills.launcher import start, wait_for_result
 from lab.training.drills.state import SECRET_EVENT_KINDS, DrillState
 
-WHO_OPTION = option(
-    "--who",
-    default="",
-    help=Text(
-        "The trainee's name. [default: this lab's last, or your user name]",
-        "学员姓名。[默认：本环境上一位学员，或您的用户名]",
-    ),
-)
-COLUMN_TITLES = (
-    *(Text("no.", "序号"), Text("drill", "演练"), Text("title", "题目"), Text("difficulty", "难度")),
-    *(Text("plan's level", "预案级别"), Text("minutes", "分钟"), Text("score", "我的得分")),
-)
-LEVELS = Text(
+WHO_OPTION = option("--who", default="", help=_("The trainee's name. [default: this lab's last, or your user name]"))
+COLUMN_TITLES = (*(_("no."), _("drill"), _("title"), _("difficulty")), *(_("plan's level"), _("minutes"), _("score")))
+LEVELS = _(
     "Levels of the emergency plan: 3 (mildest) a spare part takes over, 2 the emergency server, 1 paper.\n"
-    "`lab drill list` has every drill.",
-    "预案级别：3 级靠冗余，2 级用应急服务器，1 级转手工。`lab drill list` 列出全部演练。",
+    "`lab drill list` has every drill."
 )
-PROGRESS = Text(
-    "{}: {} of the course's {} drills passed. Not you? Add `--who NAME`.",
-    "{0}：课程共 {2} 题，已合格 {1} 题。不是您？请加 `--who 姓名`。",
-)
-SCORING_MESSAGE = Text("checking that nothing was lost, and tidying up", "正在核对有无业务丢失，并整理环境")
+PROGRESS = _("{}: {} of the course's {} drills passed. Not you? Add `--who NAME`.")
+SCORING_MESSAGE = _("checking that nothing was lost, and tidying up")
 
 
 def available_drills() -> list[Drill]:
@@ -78,17 +64,13 @@ def _progress_lines(drill_state: DrillState, to_do: Sequence[Drill]) -> list[str
         for event in drill_state.events()
         if event.kind not in SECRET_EVENT_KINDS
     ]
-    clock = Text("Time so far: {}", "已用时 {}").format(words.duration(time.time() - facts["began"]))
+    clock = _("Time so far: {}").format(words.duration(time.time() - facts["began"]))
     following = next_drill(to_do, [facts["drill"]] if facts["announced"] else [])
-    after = [Text("After this one: {}", "之后的一题：{}").format(words.heading(following))] if following else []
+    after = [_("After this one: {}").format(words.heading(following))] if following else []
     return [words.ticket(drill_named(facts["drill"]), facts), "", clock, *events, *after]
 
 
-@click.command(
-    "list",
-    help=Text("List all drills, the course first.", "列出全部演练，课程在前。"),
-    epilog="Example: lab drill list --lang zh",
-)
+@click.command("list", help=_("List all drills, the course first."), epilog="Example: lab drill list --lang zh")
 @WHO_OPTION
 @lab_options("lang", "json")
 def list_(options: Options, who: str) -> None:
@@ -100,25 +82,15 @@ def list_(options: Options, who: str) -> None:
 
 @click.command(
     "start",
-    help=Text("Begin your next drill, or the one named.", "开始下一题，或指定的演练。"),
+    help=_("Begin your next drill, or the one named."),
     epilog="Example: lab drill start --lang zh --who wang --staff-number 0412",
 )
 @click.argument("name", metavar="[DRILL]", required=False)
 @WHO_OPTION
-@option(
-    "--staff-number", default="", help=Text("For the training record; remembered.", "工号，用于培训记录；只需填一次。")
-)
-@option(
-    "--department", default="", help=Text("For the training record; remembered.", "科室，用于培训记录；只需填一次。")
-)
-@option(
-    "--instructor", default="", help=Text("For the training record; remembered.", "教员，用于培训记录；只需填一次。")
-)
-@option(
-    "--unannounced",
-    is_flag=True,
-    help=Text("No ticket; without DRILL, chosen at random.", "不预告故障；未指定演练时随机抽题。"),
-)
+@option("--staff-number", default="", help=_("For the training record; remembered."))
+@option("--department", default="", help=_("For the training record; remembered.", context="department"))
+@option("--instructor", default="", help=_("For the training record; remembered.", context="instructor"))
+@option("--unannounced", is_flag=True, help=_("No ticket; without DRILL, chosen at random."))
 @lab_options("new", "lang", "json")
 def start_(options: Options, name: str | None, who: str, unannounced: bool, **details: str) -> None:
     """Start a drill and print its ticket."""
@@ -139,10 +111,7 @@ def _choose_drill(drills: Sequence[Drill], passed: Mapping[str, int], *, at_rand
 
 
 @click.command(
-    help=Text(
-        "Finish, and get the score and the explanation.\n\nExit status: 0 passed, 1 not.",
-        "结束演练，查看得分和讲解。\n\n退出码：0 合格，1 不合格。",
-    ),
+    help=_("Finish, and get the score and the explanation.\n\nExit status: 0 passed, 1 not."),
     epilog="Example: lab drill done",
 )
 @lab_options("lang", "json")
@@ -153,13 +122,8 @@ def done(options: Options) -> int:
     return _end(options, drill_state) if state["solved"] else show_problems(options, state)
 
 
-@click.command(help=Text("Give up, and get the explanation.", "放弃本题，查看讲解。"), epilog="Example: lab drill stop")
-@option(
-    "--all",
-    "everybody",
-    is_flag=True,
-    help=Text("For the instructor: end the drills of all labs.", "教员用：结束所有环境中的演练。"),
-)
+@click.command(help=_("Give up, and get the explanation."), epilog="Example: lab drill stop")
+@option("--all", "everybody", is_flag=True, help=_("For the instructor: end the drills of all labs."))
 @lab_options("lang", "json")
 def stop(options: Options, everybody: bool) -> int:
     """Abort this lab's drill, or those of all labs."""
@@ -183,19 +147,14 @@ def stop(options: Options, everybody: bool) -> int:
     return 0
 
 
-@click.command(
-    help=Text("Show the last drill's score and explanation again.", "重看上一题的得分和讲解。"),
-    epilog="Example: lab drill review",
-)
+@click.command(help=_("Show the last drill's score and explanation again."), epilog="Example: lab drill review")
 @lab_options("lang", "json")
 def review(options: Options) -> None:
     """Print the last drill's debriefing."""
     _debrief(options, _finished(options))
 
 
-@click.command(
-    help=Text("Answer the last drill's questions.", "回答上一题的自测题。"), epilog="Example: lab drill answer a c"
-)
+@click.command(help=_("Answer the last drill's questions."), epilog="Example: lab drill answer a c")
 @click.argument("letters", nargs=-1, required=True)
 @lab_options("lang")
 def answer(options: Options, letters: tuple[str, ...]) -> None:
@@ -207,9 +166,7 @@ def answer(options: Options, letters: tuple[str, ...]) -> None:
 def _finished(options: Options) -> DrillState:
     drill_state = DrillState.of(options.stored_settings())
     if "passed" not in drill_state.facts().get("result", {}):
-        raise BadInput(
-            Text("There is no finished drill", "还没有已结束的演练"), todo=Text("See `lab drill`", "请查看 `lab drill`")
-        )
+        raise BadInput(_("There is no finished drill"), todo=_("See `lab drill`"))
     return drill_state
 
 

@@ -10,16 +10,13 @@ from rich.table import Table
 
 from lab.cli.bilingual import echo
 from lab.cli.options import Options
-from lab.core.text import Text, local
+from lab.core.text import _, local
 from lab.training.drills import words
 from lab.training.drills.state import DrillState
 
-COLUMN_TITLES = (Text("server", "服务器"), Text("role", "用途"), Text("status light", "指示灯"))
-ACTIVE = Text(" (has the database)", "（数据库在此运行）")
-LIGHTS_ONLY_NOTE = Text(
-    "In a drill you see only status lights. `lab drill check` suggests where to look.",
-    "演练中只显示指示灯。`lab drill check` 会建议从哪里查起。",
-)
+COLUMN_TITLES = (_("server"), _("role"), _("status light"))
+ACTIVE = _(" (has the database)")
+LIGHTS_ONLY_NOTE = _("In a drill you see only status lights. `lab drill check` suggests where to look.")
 
 
 def notify_and_get_state(options: Options) -> DrillState:

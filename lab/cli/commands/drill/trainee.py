@@ -12,34 +12,29 @@ from lab.cli.bilingual import echo
 from lab.cli.commands.drill.display import notify_and_get_state
 from lab.cli.options import Options, lab_options
 from lab.core.errors import BadInput
-from lab.core.text import Text, local
+from lab.core.text import _, local
 from lab.training.drills import words
 from lab.training.drills.spare_parts import PARTS
 
-STILL_WRONG = Text("Still wrong:", "尚未恢复：")
-SOLVED_MESSAGE = Text(
-    "Everything is in order. `lab drill done` ends the drill.", "一切正常。用 `lab drill done` 结束演练并评分。"
-)
+STILL_WRONG = _("Still wrong:")
+SOLVED_MESSAGE = _("Everything is in order. `lab drill done` ends the drill.")
 
 
-@click.command(
-    help=Text("Get the next hint; it costs ten points.", "要一条提示，扣 10 分。"), epilog="Example: lab drill hint"
-)
+@click.command(help=_("Get the next hint; it costs ten points."), epilog="Example: lab drill hint")
 @lab_options("lang", "json")
 def hint(options: Options) -> None:
     """Print the drill's next hint."""
     drill_state = notify_and_get_state(options)
     text = drill_state.ask("hint")
     heard = words.LINES.join(map(words.describe_event, drill_state.calls()))
-    options.show({"hint": text}, heard if text else Text("There are no more hints.", "没有更多提示了。"))
+    options.show({"hint": text}, heard if text else _("There are no more hints."))
 
 
 @click.command(
-    help=Text(
+    help=_(
         "Call the hardware engineer to SERVER.\n\n"
         "He replaces PART ({}) and switches the server on. Without PART, he asks. "
-        "A needless visit costs points and minutes.",
-        "向硬件工程师报修。\n\n工程师到 SERVER 更换 PART（{}）并开机。不写 PART 时他会询问。白跑一趟要扣分、加时。",
+        "A needless visit costs points and minutes."
     ).format(", ".join(PARTS)),
     epilog="Example: lab drill call dbserver-a power-supply",
 )
@@ -58,16 +53,13 @@ def call(options: Options, server: str, part: str | None) -> None:
 def _prompt_for_part(options: Options, server: str) -> str:
     echo(options.with_lab_options(words.WHICH_PART.format(host=server)), err=True)
     if not sys.stdin.isatty():
-        todo = Text("Run `lab drill call {} PART`", "请运行 `lab drill call {} 部件`").format(server)
-        raise BadInput(Text("The engineer has not set off yet", "工程师还没有出发"), todo=todo)
-    return str(click.prompt(local(Text("Part (Ctrl-C hangs up)", "部件（Ctrl-C 挂断）")), err=True)).strip()
+        todo = _("Run `lab drill call {} PART`").format(server)
+        raise BadInput(_("The engineer has not set off yet"), todo=todo)
+    return str(click.prompt(local(_("Part (Ctrl-C hangs up)")), err=True)).strip()
 
 
 @click.command(
-    help=Text(
-        "Switch servers on or off.\n\n`array` stands for the whole disk array.",
-        "给服务器开机或关机。\n\n`array` 表示整个磁盘阵列。",
-    ),
+    help=_("Switch servers on or off.\n\n`array` stands for the whole disk array."),
     epilog="Example: lab drill power dbserver-a dbserver-b on",
 )
 @click.argument("servers", nargs=-1, required=True)
@@ -79,12 +71,10 @@ def power(options: Options, servers: tuple[str, ...], state: str) -> None:
 
 
 @click.command(
-    help=Text(
+    help=_(
         "Telephone departments or a cashier.\n\n"
         "WHOM is the departments' usual application server, and WHAT the server to use now. "
-        "Or WHOM is a cashier's PC, and WHAT the code that approves its price list, or `prices` to load the newest.",
-        "打电话通知科室或收费员。\n\nWHOM 是科室平时用的应用服务器，WHAT 是现在要改用的服务器。"
-        "WHOM 也可以是收费电脑，这时 WHAT 是价表的批准码，或 `prices`（装入最新价表）。",
+        "Or WHOM is a cashier's PC, and WHAT the code that approves its price list, or `prices` to load the newest."
     ),
     epilog="Example: lab drill tell appserver-2 appserver-1",
 )
@@ -97,10 +87,7 @@ def tell(options: Options, whom: str, what: str) -> None:
 
 
 @click.command(
-    help=Text(
-        "See what departments and warning lights still report.\n\nExit status: 0 nothing, 1 something.",
-        "查看还有什么没恢复。\n\n退出码：0 全部恢复，1 尚未恢复。",
-    ),
+    help=_("See what departments and warning lights still report.\n\nExit status: 0 nothing, 1 something."),
     epilog="Example: lab drill check",
 )
 @lab_options("lang", "json")

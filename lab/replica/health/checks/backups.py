@@ -4,7 +4,7 @@ import posixpath
 import time
 
 from lab.core.problems import Code
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.production import NightlyJob
 from lab.replica.health.check import (
     ARRAY,
@@ -41,19 +41,19 @@ def room_for_backup(server: ProbedServer) -> Problems:
 @Check(PAIR, [BOTH_NODES, ARRAY], history=True)
 def last_backup(server: ProbedServer) -> Problems:
     """Check that the last backup is recent and succeeded."""
-    return _job(server, Text("the backup", "备份"), described(server.described.backup, "backup"))
+    return _job(server, _("the backup"), described(server.described.backup, "backup"))
 
 
 @Check(["emergency"], [NIGHTLY, EMERGENCY], history=True)
 def nightly_copy(server: ProbedServer) -> Problems:
     """Check that the last nightly copy is recent and succeeded."""
-    return _job(server, Text("the nightly copy", "夜间拷贝"), described(server.described.nightly_copy, "nightly_copy"))
+    return _job(server, _("the nightly copy"), described(server.described.nightly_copy, "nightly_copy"))
 
 
 @Check(PAIR, [DESKTOP], history=True)
 def price_list(server: ProbedServer) -> Problems:
     """Check that the export for the cashiers' PCs is recent."""
-    return _job(server, Text("the price list", "价格表"), described(server.described.base_data, "base_data"))
+    return _job(server, _("the price list"), described(server.described.base_data, "base_data"))
 
 
 def _job(server: ProbedServer, what: str, job: NightlyJob) -> Problems:

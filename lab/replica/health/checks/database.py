@@ -10,7 +10,7 @@ import oracledb
 
 from lab.core.errors import BadInput
 from lab.core.problems import Code, Problem
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.health.check import ARRAY, BOTH_NODES, NIGHTLY, ONE_NODE, PAIR, Check, Problems, described
 from lab.replica.health.checks.expiry import expiry
 from lab.replica.health.refusals import remember_refusal, require_not_refused
@@ -86,9 +86,7 @@ async def _accounts(session: oracledb.AsyncConnection, names: list[str]) -> Asyn
         if not status.startswith("OPEN"):
             yield Code.ACCOUNT_CLOSED(name, status)
         elif expires:
-            for problem in expiry(
-                Text("the database password of {}", "数据库账号 {} 的密码").format(name), expires.date()
-            ):
+            for problem in expiry(_("the database password of {}").format(name), expires.date()):
                 yield replace(problem, subject=name)
 
 

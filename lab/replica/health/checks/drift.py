@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from lab.core.problems import Code
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.catalogue import read_catalogue
 from lab.plan.procedure import Procedure
 from lab.replica.health.check import Check, Problems
@@ -29,7 +29,7 @@ def as_rehearsed(server: ProbedServer, procedure: Procedure) -> Problems:
     if (rehearsed := run.get("facts", {}).get(server.described.group)) is None:
         yield Code.NOT_REHEARSED()
         return
-    rehearsed = dict.fromkeys(timeouts(server.described), Text("the default", "默认值")) | rehearsed
+    rehearsed = dict.fromkeys(timeouts(server.described), _("the default")) | rehearsed
     for name, value in versions_and_timeouts(server).items():
         if rehearsed.get(name, value) != value:
             yield Code.NOT_AS_REHEARSED(name, value, rehearsed[name])

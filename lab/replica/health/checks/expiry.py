@@ -15,14 +15,14 @@ from urllib.parse import urlsplit
 
 from lab.core.errors import BadInput
 from lab.core.problems import Code
-from lab.core.text import Text
+from lab.core.text import _
 from lab.plan.procedure import Procedure
 from lab.replica.health.check import RUNNING, Check, Problems, described
 from lab.replica.health.refusals import remember_refusal, require_not_refused
 from lab.replica.health.server import ProbedServer
 
 MONTH = timedelta(days=31)
-AGEING = {"Password": Text("the password of {}", "{} 的密码"), "Account": Text("the account {}", "账号 {}")}
+AGEING = {"Password": _("the password of {}"), "Account": _("the account {}")}
 
 
 def expiry(what: str, day: date) -> Problems:
@@ -38,7 +38,7 @@ def certificates(server: ProbedServer) -> Problems:
     """Check the end dates of the described certificates."""
     for path in server.described.certificates:
         end = server.output("openssl x509 -noout -enddate -in %s", path).partition("=")[2]
-        yield from expiry(Text("the certificate {}", "证书 {}").format(path), _openssl_date(end))
+        yield from expiry(_("the certificate {}").format(path), _openssl_date(end))
 
 
 @Check()
@@ -80,15 +80,13 @@ def _query_bmc(server: ProbedServer) -> Problems:
         with closing(HTTPSConnection(url.netloc, timeout=server.timeout_s, context=trust)) as connection:
             connection.request("GET", url.path, headers={"Authorization": f"Basic {token}"})
             end = _openssl_date(cast(Any, connection.sock).getpeercert()["notAfter"])
-            yield from expiry(Text("the BMC's certificate", "BMC 的证书"), end)
+            yield from expiry(_("the BMC's certificate"), end)
             response = connection.getresponse()
             if response.status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
                 remember_refusal(*account)
                 yield Code.BMC_REFUSES()
             elif response.status != HTTPStatus.OK or "PowerState" not in json.load(response):
-                yield Code.BMC_UNREACHABLE(
-                    Text("HTTP {}, no power state", "HTTP {}，无电源状态").format(response.status)
-                )
+                yield Code.BMC_UNREACHABLE(_("HTTP {}, no power state").format(response.status))
     except FileNotFoundError:
         yield Code.BMC_UNREACHABLE(Code.PATH_MISSING(description.bmc_authority).text)
     except (OSError, HTTPException, ValueError, BadInput) as error:

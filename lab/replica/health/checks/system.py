@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 
 from lab.core.problems import Code, Severity
 from lab.core.terms import term
-from lab.core.text import Text
+from lab.core.text import _
 from lab.replica.docker.changes import is_harmless, without_comments
 from lab.replica.health.check import APPLIANCES, APPSERVERS, PAIR, RUNNING, Check, CheckStopped, Problems
 from lab.replica.health.server import ProbedServer
@@ -92,7 +92,7 @@ def same_files(server: ProbedServer) -> Problems:
     for peer in (peer for peer in server.group if peer is not server):
         names = sorted([server.name, peer.name])
         if server.output("date +%z") != peer.output("date +%z"):
-            yield replace(Code.SERVERS_DIFFER(Text("the time zone", "时区"), *names), subject="/etc/localtime")
+            yield replace(Code.SERVERS_DIFFER(_("the time zone"), *names), subject="/etc/localtime")
         if not (roots := server.described.same_files + (CLUSTER_FILES if _is_node(server) else ())):
             yield Code.NOT_DESCRIBED("same_files")
             continue

@@ -13,7 +13,7 @@ import yaml
 from lab.core.capabilities import CAPABILITIES, Capabilities
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 
 Build = Callable[["Engine", docker.DockerClient, str, Say], str]
 
@@ -57,8 +57,7 @@ class Engine:
             document = yaml.safe_load(path.read_text())
         except (OSError, yaml.YAMLError) as error:
             raise BadInput(
-                Text(f"The engine {self.name} has no usable variables", f"数据库引擎 {self.name} 没有可用的变量"),
-                where=f"{path}: {error}",
+                _("The engine {} has no usable variables").format(self.name), where=f"{path}: {error}"
             ) from None
         return dict(document)
 

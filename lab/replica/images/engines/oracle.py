@@ -16,7 +16,7 @@ import docker
 from docker.errors import APIError, BuildError
 
 from lab.core.errors import MachineNotReady, StepFailed
-from lab.core.text import SEMICOLON, Say, Text, labelled
+from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.replica.docker.labels import cache_labels
 from lab.replica.images.content import add_file, cause_of, digest, source_files, tree_digest
 from lab.replica.images.engines.engine import Engine
@@ -51,9 +51,7 @@ def build_oracle_image(engine: Engine, client: docker.DockerClient, base: str, s
     content = digest(published.id, client.images.get(base).id, environment, tree_digest(IMAGE_SOURCE))
     tag = f"lab-{engine.name}:{content}"
     if not client.images.list(name=tag):
-        say(
-            Text(f"building the database server's image from {reference}", f"正在用 {reference} 构建数据库服务器的镜像")
-        )
+        say(_("building the database server's image from {}").format(reference))
         _build(engine, client, tag, content, environment, {"PUBLISHED": reference, "BASE_IMAGE": base})
     return tag
 
@@ -68,7 +66,7 @@ def _find_or_pull(engine: Engine, client: docker.DockerClient, say: Say) -> str:
         raise unavailable_error(engine, mismatch)
     failures = []
     for reference in candidates:
-        say(Text(f"pulling {reference}", f"正在下载 {reference}"))
+        say(_("pulling {}").format(reference))
         failure = _pull(reference)
         if not failure:
             return reference
@@ -83,26 +81,20 @@ def _architecture_mismatch(engine: Engine) -> str:
     return (
         ""
         if fits
-        else Text("it is published for {}, and this machine is {}", "它只适用于 {}，而本机是 {}").format(
-            ", ".join(engine.processors), architecture
-        )
+        else _("it is published for {}, and this machine is {}").format(", ".join(engine.processors), architecture)
     )
 
 
 def unavailable_error(engine: Engine, why: str) -> MachineNotReady:
     """Make the error, with advice, for an engine whose image is unavailable."""
-    registry = Text(
+    registry = _(
         "Give Docker a registry that has {}, or `docker load` it, or name another one in LAB_ORACLE_IMAGE, or use "
-        "--engine standin",
-        "请为 Docker 配置含有 {} 的镜像仓库，或用 `docker load` 导入，或在 LAB_ORACLE_IMAGE 中另行指定，或使用 "
-        "--engine standin",
+        "--engine standin"
     ).format(references(engine)[0])
     return MachineNotReady(
-        Text("The image of the engine {} is not available", "无法获取数据库引擎 {} 的镜像").format(engine.name),
+        _("The image of the engine {} is not available").format(engine.name),
         where=why,
-        todo=Text("Use --engine oracle-free, or --engine standin", "请使用 --engine oracle-free 或 --engine standin")
-        if _architecture_mismatch(engine)
-        else registry,
+        todo=_("Use --engine oracle-free, or --engine standin") if _architecture_mismatch(engine) else registry,
     )
 
 
@@ -140,9 +132,7 @@ def _docker(arguments: list[str], seconds: int) -> str:
         result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=seconds)
     except (OSError, subprocess.TimeoutExpired) as error:
         return str(error)
-    return (
-        (result.stderr.strip().splitlines() or [Text("no output", "没有输出")])[-1][:200] if result.returncode else ""
-    )
+    return (result.stderr.strip().splitlines() or [_("no output")])[-1][:200] if result.returncode else ""
 
 
 def _build(
@@ -162,8 +152,7 @@ def _build(
         except (BuildError, APIError) as error:
             reference = arguments["PUBLISHED"]
             raise StepFailed(
-                Text(f"{reference} could not be made a database server", f"无法用 {reference} 构建数据库服务器"),
-                where=cause_of(error),
+                _("{} could not be made a database server").format(reference), where=cause_of(error)
             ) from None
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import docker
 
 from lab.core.errors import BadInput, choices_hint
-from lab.core.text import Say, Text
+from lab.core.text import Say, _
 from lab.replica.images.engines.engine import Engine
 from lab.replica.images.engines.oracle import build_oracle_image
 from lab.replica.images.standin import build_standin_image
@@ -49,5 +49,5 @@ ENGINES = {
 def engine(name: str) -> Engine:
     """Return the engine of this name. Raises BadInput."""
     if name not in ENGINES:
-        raise BadInput(Text(f"Unknown engine {name!r}", f"没有数据库引擎 {name!r}"), todo=choices_hint(ENGINES))
+        raise BadInput(_("Unknown engine {!r}").format(name), todo=choices_hint(ENGINES))
     return ENGINES[name]

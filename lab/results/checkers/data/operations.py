@@ -8,7 +8,7 @@ from typing import Any
 
 from lab.core.errors import CannotJudge
 from lab.core.plugins import load_plugin
-from lab.core.text import COMMA, Text
+from lab.core.text import COMMA, _
 from lab.results.checkers.attempts import attempts
 from lab.results.checkers.checker import (
     CHANGE,
@@ -34,7 +34,7 @@ def operation_tables(run_data: RunData) -> Mapping[str, str]:
     return load_plugin(CheckersPlugin).tables
 
 
-@checker(Heading.DATA, Text("Is every acknowledged operation stored?", "已确认的业务是否都已保存？"), drills=True)
+@checker(Heading.DATA, _("Is every acknowledged operation stored?"), drills=True)
 def check_lost_operations(evidence: RunData) -> Finding:
     """Check that every acknowledged operation has its row in the database.
 
@@ -45,31 +45,23 @@ def check_lost_operations(evidence: RunData) -> Finding:
     tables = operation_tables(evidence)
     unmapped = sorted({record.operation for record in confirmed} - set(tables))
     if unmapped:
-        raise CannotJudge(
-            Text("No table is known for the operations {}", "不知道业务 {} 对应哪张表").format(", ".join(unmapped))
-        )
+        raise CannotJudge(_("No table is known for the operations {}").format(", ".join(unmapped)))
     kept = {op: {row["op_key"] for row in evidence.rows(table)} for op, table in tables.items()}
     lost = [record for record in confirmed if record.key not in kept[record.operation]]
     kinds = Counter(record.operation for record in lost)
     return Finding(
         "lost-operations",
         Outcome.FAIL if lost or not confirmed else Outcome.PASS,
-        Text(
-            f"{len(lost)} of {len(confirmed)} acknowledged operations lost",
-            f"已确认的 {len(confirmed)} 笔业务中丢失 {len(lost)} 笔",
-        ),
+        _("{0} of {1} acknowledged operations lost").format(len(lost), len(confirmed)),
         {"lost": len(lost), "acknowledged": len(confirmed), **{f"lost {kind}": n for kind, n in kinds.items()}},
         tuple(
-            Text(
-                "{} {} acknowledged at {:.3f} s by {} is missing",
-                "{0} {1} 已由 {3} 在第 {2:.3f} 秒确认，但数据库中没有",
-            ).format(r.operation, r.key, r.time, r.server)
+            _("{} {} acknowledged at {:.3f} s by {} is missing").format(r.operation, r.key, r.time, r.server)
             for r in lost[:50]
         ),
     )
 
 
-@checker(Heading.DATA, Text("Was no operation done twice?", "是否没有重复办理的业务？"), drills=True)
+@checker(Heading.DATA, _("Was no operation done twice?"), drills=True)
 def check_nothing_doubled(evidence: RunData) -> Finding:
     """Check that no operation was executed twice.
 
@@ -80,7 +72,7 @@ def check_nothing_doubled(evidence: RunData) -> Finding:
     return Finding(
         "nothing-doubled",
         Outcome.FAIL if doubled else Outcome.PASS,
-        Text(f"{len(doubled)} operations doubled", f"{len(doubled)} 笔业务重复"),
+        _("{} operations doubled").format(len(doubled)),
         {"doubled": len(doubled)},
         tuple(doubled[:50]),
     )
@@ -90,7 +82,7 @@ def _duplicate_rows(run_data: RunData) -> list[str]:
     tables = dict.fromkeys(operation_tables(run_data).values())
     counts = {table: Counter(row["op_key"] for row in run_data.rows(table)) for table in tables}
     return [
-        Text(f"{key} has {n} rows in {table}", f"{key} 在 {table} 中有 {n} 行")
+        _("{0} has {1} rows in {2}").format(key, n, table)
         for table, keys in counts.items()
         for key, n in keys.items()
         if n > 1
@@ -106,20 +98,19 @@ def _conflicting_answers(run_data: RunData) -> list[str]:
             answers.setdefault(record.key, set()).add(tuple(answer.get(name) for name in identity))
             if answer.get("op_key", record.key) != record.key:
                 rekeyed.append(
-                    Text(
-                        "{} was answered as {}: a retry that is an operation of its own",
-                        "{} 被当作 {} 应答：重试变成了另一笔业务",
-                    ).format(record.key, answer["op_key"])
+                    _("{} was answered as {}: a retry that is an operation of its own").format(
+                        record.key, answer["op_key"]
+                    )
                 )
     twice = [
-        Text(f"{key} was answered with {len(results)} different results", f"{key} 得到了 {len(results)} 种不同的结果")
+        _("{} was answered with {} different results").format(key, len(results))
         for key, results in answers.items()
         if len(results) > 1
     ]
     return [*twice, *rekeyed]
 
 
-@checker(Heading.DATA, Text("Did refused operations leave no trace?", "被拒绝的业务是否确未执行？"), drills=True)
+@checker(Heading.DATA, _("Did refused operations leave no trace?"), drills=True)
 def check_refused_stayed_out(evidence: RunData) -> Finding:
     """Check that no operation is stored whose attempts all ended in `fail`.
 
@@ -134,24 +125,21 @@ def check_refused_stayed_out(evidence: RunData) -> Finding:
     return Finding(
         "refused-stayed-out",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            f"{len(problems)} of {len(refused)} refused operations were carried out",
-            f"被拒绝的 {len(refused)} 笔业务中有 {len(problems)} 笔仍被执行",
-        ),
+        _("{0} of {1} refused operations were carried out").format(len(problems), len(refused)),
         {"refused": len(refused), "done_all_the_same": len(problems)},
-        tuple(Text(f"{key} was refused and is stored", f"{key} 已被拒绝，却存入了数据库") for key in problems[:50]),
+        tuple(_("{} was refused and is stored").format(key) for key in problems[:50]),
     )
 
 
 ROW_CHANGE_TEXTS = {
-    "gone": Text("are gone or changed", "丢失或被改动"),
-    "new": Text("are new or changed", "新增或被改动"),
+    "gone": _("are gone or changed"),
+    "new": _("are new or changed"),
 }
 
 
 @checker(
     Heading.DATA,
-    Text("Is everything that no operation touches unchanged?", "业务未涉及的数据是否保持原样？"),
+    _("Is everything that no operation touches unchanged?"),
     when=lambda run: bool(run.run.get("site")) and has_states(run) and purpose(run) != CHANGE,
     drills=True,
 )
@@ -163,67 +151,51 @@ def check_data_kept(evidence: RunData) -> Finding:
     """
     tables = evidence.states["tables"]
     problems = [
-        Text(
-            "{}: {} rows {}, which no operation explains; it had {}", "{}：{} 行{}，且没有对应的业务；原有 {} 行"
-        ).format(name, table[change], text, table["rows"])
+        _("{}: {} rows {}, which no operation explains; it had {}").format(name, table[change], text, table["rows"])
         for name, table in tables.items()
         for change, text in ROW_CHANGE_TEXTS.items()
         if table[change] and change not in table["explain"]
     ]
     if not tables:
         return Finding(
-            "data-kept",
-            Outcome.NOT_CHECKED,
-            Text(
-                "not compared: the statements do not show what the operations touch",
-                "未比对：从语句看不出业务涉及哪些表",
-            ),
+            "data-kept", Outcome.NOT_CHECKED, _("not compared: the statements do not show what the operations touch")
         )
     return Finding(
         "data-kept",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            f"{len(tables)} tables compared, {len(problems)} differences",
-            f"比对了 {len(tables)} 张表，{len(problems)} 处不一致",
-        ),
+        _("{} tables compared, {} differences").format(len(tables), len(problems)),
         {"tables": len(tables)},
         tuple(problems[:50]),
     )
 
 
 @checker(
-    Heading.DATA,
-    Text("Do the site's own checks find nothing?", "贵院自己的检查是否全部通过？"),
-    when=lambda run: bool(run.run.get("site")),
-    drills=True,
+    Heading.DATA, _("Do the site's own checks find nothing?"), when=lambda run: bool(run.run.get("site")), drills=True
 )
 def check_own_checks(evidence: RunData) -> Finding:
     """Check that no SQL statement in the site's `checks/` returned a row. Unknown without final reads."""
     results = evidence.rows("questions")
     problems = [
-        Text("{} returned {}{}", "{} 查出 {}{}").format(row["check"], row["first"], _more_rows_suffix(row["rows"] - 1))
+        _("{} returned {}{}").format(row["check"], row["first"], _more_rows_suffix(row["rows"] - 1))
         for row in results
         if row["rows"]
     ]
     return Finding(
         "own-checks",
         Outcome.FAIL if problems else Outcome.PASS if results else Outcome.NOT_CHECKED,
-        Text(
-            f"{len(results)} statements, {len(problems)} returned a row",
-            f"{len(results)} 条检查语句，{len(problems)} 条查出问题",
-        ),
+        _("{} statements, {} returned a row").format(len(results), len(problems)),
         {"statements": len(results), "returned": len(problems)},
         tuple(problems[:50]),
     )
 
 
 def _more_rows_suffix(rows: int) -> str:
-    return Text(", and {} more", "，另有 {} 行").format(rows) if rows else ""
+    return _(", and {} more").format(rows) if rows else ""
 
 
 @checker(
     Heading.DATA,
-    Text("Was every paper form entered exactly once?", "手工单是否全部补录且没有重复？"),
+    _("Was every paper form entered exactly once?"),
     "4.2",
     lambda run: purpose(run) == EXERCISE and TO_PAPER in run.limits.level_changes,
     drills=True,
@@ -232,20 +204,15 @@ def check_forms_entered(evidence: RunData) -> Finding:
     """Check that each paper form of an exercise was entered once. Unknown without final reads or work on paper."""
     timeline = ExerciseTimeline(evidence.timeline, evidence.run.get("exercise", {}))
     if not timeline.of("served", TO_PAPER):
-        raise CannotJudge(Text("No desk worked on paper", "没有窗口转入手工作业"))
+        raise CannotJudge(_("No desk worked on paper"))
     forms = timeline.forms({row["op_key"] for row in evidence.rows("operations")})
-    problems = [Text("form {} was not entered", "手工单 {} 没有补录").format(number) for number in forms.missing]
-    problems += [
-        Text("form {} was entered more than once", "手工单 {} 重复补录").format(number) for number in forms.twice
-    ]
+    problems = [_("form {} was not entered").format(number) for number in forms.missing]
+    problems += [_("form {} was entered more than once").format(number) for number in forms.twice]
     counts = {name: len(numbers) for name, numbers in forms._asdict().items()}
     return Finding(
         "forms-entered",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            "{written} forms written, {missing} missing, {twice} entered twice",
-            "手工单共 {written} 张，漏录 {missing} 张，重录 {twice} 张",
-        ).format(**counts),
+        _("{written} forms written, {missing} missing, {twice} entered twice").format(**counts),
         counts,
         tuple(problems),
     )
@@ -256,12 +223,7 @@ MUTABLE_COLUMNS = ("status",)  # what the main system's own business changes aft
 IDENTIFYING_COLUMNS = {"id", "kind"}  # a row without either cannot be told from the others of its operation
 
 
-@checker(
-    Heading.DATA,
-    Text("Did the merge leave the main system's rows alone?", "数据合并是否未改动主系统原有的记录？"),
-    "3.2.1-P",
-    uses_the_emergency_system,
-)
+@checker(Heading.DATA, _("Did the merge leave the main system's rows alone?"), "3.2.1-P", uses_the_emergency_system)
 def check_main_untouched(evidence: RunData) -> Finding:
     """Check that the merge only added rows to the main database.
 
@@ -270,23 +232,20 @@ def check_main_untouched(evidence: RunData) -> Finding:
     """
     earlier_rows = (evidence.final or {}).get(MAIN_BEFORE_MERGE)
     if not earlier_rows:
-        raise CannotJudge(Text("The main database was not read before the merge", "回并前没有读取主数据库"))
+        raise CannotJudge(_("The main database was not read before the merge"))
     now = {name: {_row_key(row): row for row in rows} for name, rows in (evidence.final or {}).items()}
     problems = []
     for row in earlier_rows:
         table = str(row["table"])
         kept = now.get(table, {}).get(_row_key(row))
         if kept is None:
-            problems.append(Text("{} is no longer in {}", "{} 已不在 {} 中").format(row["op_key"], table))
+            problems.append(_("{} is no longer in {}").format(row["op_key"], table))
         elif changed := _changed_columns(row, kept):
-            problems.append(Text("{} in {}: {}", "{1} 中的 {0}：{2}").format(row["op_key"], table, COMMA.join(changed)))
+            problems.append(_("{} in {}: {}").format(row["op_key"], table, COMMA.join(changed)))
     return Finding(
         "main-untouched",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            f"{len(earlier_rows)} rows of the main system, {len(problems)} changed",
-            f"主系统的 {len(earlier_rows)} 行数据中有 {len(problems)} 行被改动",
-        ),
+        _("{} rows of the main system, {} changed").format(len(earlier_rows), len(problems)),
         {"rows": len(earlier_rows), "faults": len(problems)},
         tuple(problems[:50]),
     )
@@ -308,7 +267,7 @@ def _row_key(row: Row) -> tuple[Any, ...]:
 
 def _changed_columns(before: Row, now: Row) -> list[str]:
     return [
-        Text("{} was {}, is {}", "{} 原为 {}，现为 {}").format(name, value, now.get(name))
+        _("{} was {}, is {}").format(name, value, now.get(name))
         for name, value in before.items()
         if name not in ("table", *MUTABLE_COLUMNS) and now.get(name) != value
     ]

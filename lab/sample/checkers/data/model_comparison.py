@@ -15,7 +15,7 @@ from functools import partial
 from math import inf
 from typing import Any
 
-from lab.core.text import COMMA, Text, labelled
+from lab.core.text import COMMA, _, labelled
 from lab.results.checkers.attempts import Attempt
 from lab.results.checkers.checker import CHANGE, Heading, checker, has_states, purpose
 from lab.results.checkers.outage import NOTHING_READ, describe_read, finished_reads
@@ -35,12 +35,7 @@ MASTER_DATA = ("drugs", "insurance_types", "insured_persons", "merged_operations
 NOT_COMPARED = ("health_checks", PAPER)  # every health check rewrites its row
 
 
-@checker(
-    Heading.DATA,
-    Text("Is the whole database what it should be?", "整个数据库是否与应有的状态一致？"),
-    when=has_states,
-    drills=True,
-)
+@checker(Heading.DATA, _("Is the whole database what it should be?"), when=has_states, drills=True)
 def check_right_data(evidence: RunData) -> Finding:
     """Check that the final database equals the initial one plus the ledger's operations.
 
@@ -73,10 +68,7 @@ def check_right_data(evidence: RunData) -> Finding:
     return Finding(
         "right-data",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            "{} rows of {} tables compared with the model, {} differences",
-            "{1} 张表的 {0} 行数据与模型比对，{2} 处不一致",
-        ).format(rows, len(tables), len(problems)),
+        _("{} rows of {} tables compared with the model, {} differences").format(rows, len(tables), len(problems)),
         {"rows": rows, "differences": len(problems)},
         tuple(problems[:50]),
     )
@@ -93,15 +85,15 @@ def _apply_operation(entry: BookEntry) -> Iterator[str]:
     try:
         result = RULES[operation.kind](entry, operation.request)
     except RuleViolation as error:
-        yield Text("{} {} was carried out, but {}", "{} {} 已执行，但 {}").format(operation.kind, operation.key, error)
+        yield _("{} {} was carried out, but {}").format(operation.kind, operation.key, error)
         return
     kept = json.loads(entry.given("operations", "answer") or "{}")
     for who, expected, actual in (
-        (Text("the client was", "窗口得到"), result, operation.answer),
-        (Text("a retry would be", "重试将得到"), operation.answer, kept),
+        (_("the client was"), result, operation.answer),
+        (_("a retry would be"), operation.answer, kept),
     ):
         for text in () if actual.items() <= expected.items() else _cell_differences(expected, actual):
-            yield Text("{} {}{}: {} told {}", "{} {}{}：{}的应答是 {}").format(
+            yield _("{} {}{}: {} told {}").format(
                 operation.kind, operation.key, _patient_suffix(result, entry.books), who, text
             )
 
@@ -112,7 +104,7 @@ def _cell_differences(expected: Row, actual: Row) -> Iterator[str]:
         if name == "lines" and len(value) == len(actual.get(name, ())):
             yield from (text for pair in zip(value, actual[name], strict=True) for text in _cell_differences(*pair))
         elif actual.get(name, value) != value:
-            yield Text("{} {} instead of {}", "{} 为 {}，应为 {}").format(name, actual[name], value)
+            yield _("{} {} instead of {}").format(name, actual[name], value)
 
 
 def _table_differences(name: str, books: Tables, stored: Tables) -> Iterator[str]:
@@ -122,14 +114,14 @@ def _table_differences(name: str, books: Tables, stored: Tables) -> Iterator[str
     for expected in books.rows[name]:
         rows = unmatched[_primary_key(name, expected)]
         if not rows:
-            yield Text("{} is missing", "缺少 {}").format(_row_label(name, expected, books))
+            yield _("{} is missing").format(_row_label(name, expected, books))
         elif not expected.items() <= (actual := rows.pop()).items():
             yield labelled(
                 _row_label(name, expected, books),
-                COMMA.join(_cell_differences(expected, actual)) or Text("a column is gone", "少了一列"),
+                COMMA.join(_cell_differences(expected, actual)) or _("a column is gone"),
             )
     yield from (
-        Text("{} was made by no operation", "{} 没有对应的业务").format(_row_label(name, row, books))
+        _("{} was made by no operation").format(_row_label(name, row, books))
         for rows in unmatched.values()
         for row in rows
     )
@@ -151,7 +143,7 @@ def _patient_suffix(row: Row, books: Tables) -> str:
         if number := row.get(f"{parent}_id"):
             for parent_row in books.all(f"{parent}s", id=number):
                 return (
-                    Text(" of {}", "（{}）").format(parent_row["name"])
+                    _(" of {}").format(parent_row["name"])
                     if parent == "patient"
                     else _patient_suffix(parent_row, books)
                 )
@@ -170,9 +162,9 @@ def _stock_level_problems(before: Tables, stored: Tables) -> Iterator[str]:
         begins.append(old["on_hand"] + sum(move["quantity"] for move in moves))
         ends = [old["on_hand"], *(move["on_hand_after"] for move in moves)]
         if sorted(begins) != sorted(ends) and all(move["source"] != EMERGENCY_SOURCE for move in moves):
-            yield Text(
-                "{}: the levels of its movements do not follow from each other", "{}：各次出入库的结存前后不衔接"
-            ).format(_row_label("stock", old, before))
+            yield _("{}: the levels of its movements do not follow from each other").format(
+                _row_label("stock", old, before)
+            )
 
 
 def _final_read_problems(run_data: RunData) -> Iterator[str]:
@@ -181,9 +173,7 @@ def _final_read_problems(run_data: RunData) -> Iterator[str]:
         if name not in (run_data.final or {}):
             continue
         if "checksum" in table and table["checksum"] != checksum(run_data.rows(name), but=table["after"]):
-            yield Text(
-                "earlier rows in the final reads of {} are not as they were", "{} 的最终数据中，以前的记录与原来不同"
-            ).format(name)
+            yield _("earlier rows in the final reads of {} are not as they were").format(name)
         if name != "daily_charges":  # of which it has only the first lines
             rows = {_primary_key(name, row): row for row in run_data.rows(name)}
             whole = len(run_data.rows(name)) == len(table["after"]) + table["unchanged"]  # money, and in older runs
@@ -192,9 +182,7 @@ def _final_read_problems(run_data: RunData) -> Iterator[str]:
             same = whole or len(run_data.rows(name)) == len(expected)
             pairs = ((row, rows.get(_primary_key(name, row))) for row in expected)
             if not same or any(final is None or any(_cell_differences(final, row)) for row, final in pairs):
-                yield Text(
-                    "the final reads of {} are not of this run's end", "{} 的最终数据不是本次演练结束时读取的"
-                ).format(name)
+                yield _("the final reads of {} are not of this run's end").format(name)
 
 
 def _changes_to_earlier_rows(before: Tables, stored: Tables) -> Iterator[str]:
@@ -212,10 +200,7 @@ def _changes_to_earlier_rows(before: Tables, stored: Tables) -> Iterator[str]:
 LONG_LIST = 100  # rows, after which the application may cut a list off
 
 
-@checker(
-    Heading.DATA,
-    Text("Do records, work lists and pages show what they should?", "病历、工作列表和页面显示的内容是否正确？"),
-)
+@checker(Heading.DATA, _("Do records, work lists and pages show what they should?"))
 def check_right_answers(evidence: RunData) -> Finding:
     """Fail if an answer has a wrong, missing or surplus row, or a page lacks what its users need.
 
@@ -223,7 +208,7 @@ def check_right_answers(evidence: RunData) -> Finding:
     """
     reads = [(read, request) for read, request in finished_reads(evidence) if read.phase is Phase.OK]
     if not reads or purpose(evidence) == CHANGE:
-        why = Text("the change may alter the answers", "变更可能改变查询结果") if reads else NOTHING_READ
+        why = _("the change may alter the answers") if reads else NOTHING_READ
         return Finding("right-answers", Outcome.NOT_CHECKED, why)
     model = ModelHistory(evidence)
     answers = {record.key: record.response or {} for record in acknowledged(evidence.reads)}
@@ -239,10 +224,9 @@ def check_right_answers(evidence: RunData) -> Finding:
     return Finding(
         "right-answers",
         Outcome.FAIL if figures["wrong"] else Outcome.PASS,
-        Text(
-            "{} answers compared with the model ({} lookups from before a fault repeated after it), {} wrong",
-            "{} 个查询结果与模型比对（{} 项故障前的查询在故障后重做），{} 个有误",
-        ).format(*figures.values()),
+        _("{} answers compared with the model ({} lookups from before a fault repeated after it), {} wrong").format(
+            *figures.values()
+        ),
         figures,
         tuple(line for lines in problems for line in lines[:3])[:50],
     )
@@ -313,7 +297,7 @@ def _answer_problems(model: ModelHistory, read: Attempt, request: Row, answer: R
         if all(isinstance(row, dict) for row in rows):
             yield from _row_problems(section, rows, [sections[section] for sections in allowed])
         else:
-            yield Text("{}: the answer has the wrong format", "{}：应答的格式有误").format(section)
+            yield _("{}: the answer has the wrong format").format(section)
 
 
 def _row_problems(section: str, rows: Sequence[Row], allowed: Sequence[list[Cells]]) -> Iterator[str]:
@@ -322,21 +306,19 @@ def _row_problems(section: str, rows: Sequence[Row], allowed: Sequence[list[Cell
     versions = [{str(row[column]): row for row in version} for version in allowed]
     shown = {str(row.get(column)): row for row in rows}
     if len(shown) < len(rows):
-        yield Text("{}: an entry is shown more than once", "{}：同一条记录重复显示").format(section)
+        yield _("{}: an entry is shown more than once").format(section)
     for key, row in shown.items():
         right = [version[key] for version in versions if key in version]
         if not right:
-            yield Text("{} {} must not be shown here", "{} {} 不应在此显示").format(section, key)
+            yield _("{} {} must not be shown here").format(section, key)
         for name in right[0] if right else ():
             if not any(_equal(row.get(name), version[name]) for version in right):
-                yield Text("{} {}: {} {} instead of {}", "{} {}：{} 为 {}，应为 {}").format(
-                    section, key, name, row.get(name), right[0][name]
-                )
+                yield _("{} {}: {} {} instead of {}").format(section, key, name, row.get(name), right[0][name])
     for key in versions[0] if len(rows) < LONG_LIST else ():
         if key not in shown and all(key in version for version in versions):
-            yield Text("{} {} is missing", "缺少 {} {}").format(section, key)
+            yield _("{} {} is missing").format(section, key)
     if [key for key in shown if key in versions[0]] != [key for key in versions[0] if key in shown]:
-        yield Text("{}: wrong order", "{}：顺序有误").format(section)
+        yield _("{}: wrong order").format(section)
 
 
 def _equal(shown: Any, right: Any) -> bool:
@@ -350,12 +332,12 @@ def _equal(shown: Any, right: Any) -> bool:
 def _page_problems(path: str, page: Row) -> Iterator[str]:
     media_type = PAGE_FILES.get(path, "html")
     if media_type not in page.get("type", "") or not page["bytes"]:
-        yield Text("the answer is empty, or is not {}", "应答为空，或不是 {}").format(media_type)
+        yield _("the answer is empty, or is not {}").format(media_type)
     elif path not in PAGE_FILES:
         for link in (f"/desks/{desk}" for desk in FORMS) if path == "/" else PAGE_FILES:
             if link not in page["links"]:
-                yield Text("the page does not refer to {}", "页面没有引用 {}").format(link)
+                yield _("the page does not refer to {}").format(link)
         for form in FORMS.get(path.removeprefix("/desks/"), ()):
             target, *inputs = f"/api/{form} submit".split()
             if not any({target, *inputs} <= set(offered) for offered in page["forms"]):
-                yield Text("no form for {} with {}", "没有用于 {} 且含 {} 的表单").format(target, ", ".join(inputs))
+                yield _("no form for {} with {}").format(target, ", ".join(inputs))

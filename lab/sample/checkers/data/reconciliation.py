@@ -10,7 +10,7 @@ from itertools import pairwise
 
 from lab.core.errors import CannotJudge
 from lab.core.terms import term
-from lab.core.text import Text, labelled
+from lab.core.text import Text, _, labelled
 from lab.results.checkers.checker import Heading, checker, uses_the_emergency_system, works_offline
 from lab.results.checkers.procedure import EMERGENCY_SERVER, EMERGENCY_SOURCE
 from lab.results.history import acknowledged
@@ -22,7 +22,7 @@ from lab.sample.operations import OPERATION_TABLES
 RUN_KEY_PREFIX = re.compile("[0-9a-f]{8}-")  # what the keys of a rehearsal's operations begin with
 
 
-@checker(Heading.DATA, Text("Is no invoice number repeated or skipped?", "发票号是否无重号、无跳号？"), drills=True)
+@checker(Heading.DATA, _("Is no invoice number repeated or skipped?"), drills=True)
 def check_invoice_numbers(evidence: RunData) -> Finding:
     """Check that no invoice number is repeated or skipped.
 
@@ -36,9 +36,7 @@ def check_invoice_numbers(evidence: RunData) -> Finding:
     return Finding(
         "invoice-numbers",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text("{} numbers on {} rolls, {} problems", "{1} 卷发票共 {0} 个号码，{2} 处问题").format(
-            len(rows), len({row["roll"] for row in rows}), len(problems)
-        ),
+        _("{} numbers on {} rolls, {} problems").format(len(rows), len({row["roll"] for row in rows}), len(problems)),
         {"numbers": len(rows), "faults": len(problems)},
         tuple(problems[:50]),
     )
@@ -46,11 +44,7 @@ def check_invoice_numbers(evidence: RunData) -> Finding:
 
 def _repeated_numbers(rows: Iterable[Row]) -> list[str]:
     counts = Counter(str(row["invoice_no"]) for row in rows)
-    return [
-        Text(f"invoice {number} is used {n} times", f"发票 {number} 使用了 {n} 次")
-        for number, n in counts.items()
-        if n > 1
-    ]
+    return [_("invoice {} is used {} times").format(number, n) for number, n in counts.items() if n > 1]
 
 
 def _voided_numbers(run_data: RunData) -> set[int]:
@@ -64,7 +58,7 @@ def _skipped_numbers(rows: Iterable[Row], spoiled: set[int], run: str) -> list[s
         key = str(row.get("op_key", ""))
         rolls[str(row["roll"])][_numeric_part(row["invoice_no"])] = key.startswith(run) or not RUN_KEY_PREFIX.match(key)
     return [
-        Text("roll {}: {} is skipped", "发票卷 {}：跳过了 {}").format(roll, number)
+        _("roll {}: {} is skipped").format(roll, number)
         for roll, used in rolls.items()
         for before, after in pairwise(sorted(used))
         if used[after]
@@ -75,18 +69,11 @@ def _skipped_numbers(rows: Iterable[Row], spoiled: set[int], run: str) -> list[s
 def _numeric_part(invoice_no: object) -> int:
     digits = re.search(r"\d+$", str(invoice_no))
     if not digits:
-        raise CannotJudge(
-            Text(f"Invoice number {invoice_no!r} does not end in digits", f"发票号 {invoice_no!r} 不以数字结尾")
-        )
+        raise CannotJudge(_("Invoice number {!r} does not end in digits").format(invoice_no))
     return int(digits.group())
 
 
-@checker(
-    Heading.DATA,
-    Text("Was all emergency business merged once, and marked?", "应急业务是否全部合并且带有标记？"),
-    "3.2.1-P",
-    uses_the_emergency_system,
-)
+@checker(Heading.DATA, _("Was all emergency business merged once, and marked?"), "3.2.1-P", uses_the_emergency_system)
 def check_emergency_marks(evidence: RunData) -> Finding:
     """Check that each acknowledged operation of the emergency system was merged once, and marked in `source`.
 
@@ -97,10 +84,10 @@ def check_emergency_marks(evidence: RunData) -> Finding:
     """
     records = [record for record in acknowledged(evidence.history) if record.server == EMERGENCY_SERVER]
     if not records:
-        raise CannotJudge(Text("The emergency system acknowledged nothing", "应急系统没有确认任何业务"))
+        raise CannotJudge(_("The emergency system acknowledged nothing"))
     again = [row for row in evidence.rows("emergency") if row.get("record") == "merged again"]
     if not again:
-        raise CannotJudge(Text("The day was not merged a second time", "没有进行第二次回并"))
+        raise CannotJudge(_("The day was not merged a second time"))
     keys = {record.key for record in records}
     before = {key for row in evidence.rows("emergency") for key in row.get("marked_before", ())}
     requested = {record.key for record in evidence.history if record.server == EMERGENCY_SERVER}
@@ -110,32 +97,23 @@ def check_emergency_marks(evidence: RunData) -> Finding:
         marked = [row["op_key"] for row in rows if row["source"] == EMERGENCY_SOURCE]
         wanted = {record.key for record in records if record.operation == operation}
         problems += [
-            Text(f"{key} is not in {table} with the emergency mark", f"{table} 中没有带应急标记的 {key}")
-            for key in sorted(wanted - set(marked))
+            _("{0} is not in {1} with the emergency mark").format(key, table) for key in sorted(wanted - set(marked))
         ]
         problems += [
-            Text("{} is in {} {} times", "{} 在 {} 中出现 {} 次").format(key, table, marked.count(key))
+            _("{} is in {} {} times").format(key, table, marked.count(key))
             for key in set(marked)
             if marked.count(key) > 1
         ]
         problems += _id_range_overlap(table, rows)
     for row in again:
-        problems += (
-            [Text("merging again carried {} operations over", "再次回并又带入了 {} 笔业务").format(row["new"])]
-            if row["new"]
-            else []
-        )
+        problems += [_("merging again carried {} operations over").format(row["new"])] if row["new"] else []
         problems += [
-            Text("left to settle: {}: {}", "待人工处理：{}：{}").format(conflict["op_key"], conflict["why"])
-            for conflict in row["conflicts"]
+            _("left to settle: {}: {}").format(conflict["op_key"], conflict["why"]) for conflict in row["conflicts"]
         ]
     return Finding(
         "emergency-marks",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text(
-            f"{len(records)} operations of the emergency system, {len(problems)} problems",
-            f"应急系统办理 {len(records)} 笔业务，{len(problems)} 处问题",
-        ),
+        _("{} operations of the emergency system, {} problems").format(len(records), len(problems)),
         {"operations": len(records), "faults": len(problems)},
         tuple(problems[:50]),
     )
@@ -145,19 +123,16 @@ def _unmarked_rows(run_data: RunData, keys: set[str]) -> Iterator[str]:
     for table, rows in (run_data.final or {}).items():
         for row in rows:
             if row.get("op_key") in keys and row.get("source", EMERGENCY_SOURCE) != EMERGENCY_SOURCE:
-                yield Text("{} in {} lacks the emergency mark", "{1} 中的 {0} 缺少应急标记").format(
-                    row["op_key"], table
-                )
+                yield _("{} in {} lacks the emergency mark").format(row["op_key"], table)
 
 
 def _wrongly_marked_rows(run_data: RunData, emergency_keys: set[str]) -> Iterator[str]:
     for table, rows in (run_data.final or {}).items():
         for row in rows:
             if row.get("source") == EMERGENCY_SOURCE and row["op_key"] not in emergency_keys:
-                yield Text(
-                    "{} in {} has the emergency mark but is not from the emergency system",
-                    "{1} 中的 {0} 带有应急标记，却并非来自应急系统",
-                ).format(row["op_key"], table)
+                yield _("{} in {} has the emergency mark but is not from the emergency system").format(
+                    row["op_key"], table
+                )
 
 
 def _id_range_overlap(table: str, rows: object) -> list[str]:
@@ -169,12 +144,7 @@ def _id_range_overlap(table: str, rows: object) -> list[str]:
         return []
     inside = [row_id for row_id in main if min(marked) <= row_id <= max(marked)]
     return (
-        [
-            Text(
-                f"{table}: {len(inside)} ids of the main system lie in the emergency system's range",
-                f"{table}：主系统有 {len(inside)} 个编号落在应急系统的号段内",
-            )
-        ]
+        [_("{}: {} ids of the main system lie in the emergency system's range").format(table, len(inside))]
         if inside
         else []
     )
@@ -184,12 +154,7 @@ PRESCRIPTION_KINDS = {"printed", "handwritten"}
 MONEY_COLUMNS = ("total", "insurance_share", "patient_share")
 
 
-@checker(
-    Heading.DATA,
-    Text("Were the PCs' charges right, and all imported?", "单机收费是否正确并已全部导入？"),
-    "3.3.1",
-    works_offline,
-)
+@checker(Heading.DATA, _("Were the PCs' charges right, and all imported?"), "3.3.1", works_offline)
 def check_desktop_charging(evidence: RunData) -> Finding:
     """Check that offline charges on the cashiers' PCs were correct and all imported.
 
@@ -210,14 +175,12 @@ def check_desktop_charging(evidence: RunData) -> Finding:
         *_repeated_pc_numbers(charges),
         *_import_problems(charges, evidence.rows("invoices")),
     ]
-    problems += [] if charges else [Text("nothing was charged on a PC", "没有单机收费")]
+    problems += [] if charges else [_("nothing was charged on a PC")]
     yuan = sum((amount(row["total"]) for row in charges), Decimal(0))
     return Finding(
         "desktop-charging",
         Outcome.FAIL if problems else Outcome.PASS,
-        Text("{} charges on {} PCs, {} yuan, {} problems", "{1} 台单机收费 {0} 笔，共 {2} 元，{3} 处问题").format(
-            len(charges), len(pcs), yuan, len(problems)
-        ),
+        _("{} charges on {} PCs, {} yuan, {} problems").format(len(charges), len(pcs), yuan, len(problems)),
         {"charges": len(charges), "pcs": len(pcs), "yuan": str(yuan), "faults": len(problems)},
         tuple(problems[:50]),
     )
@@ -226,63 +189,49 @@ def check_desktop_charging(evidence: RunData) -> Finding:
 def _pc_problems(pc: Row) -> Iterator[Text]:
     name, versions, exported = pc["pc"], pc["versions"], pc["exported"]
     if versions.get("log-on") != exported[0]:
-        yield Text("{}: log-on loaded version {}, but {} was exported", "{}：登录时载入版本 {}，而导出的是 {}").format(
-            name, versions.get("log-on"), exported[0]
-        )
+        yield _("{}: log-on loaded version {}, but {} was exported").format(name, versions.get("log-on"), exported[0])
     if versions.get("approved") != exported[-1]:
-        yield Text("{}: version {} was approved, but the newest is {}", "{}：核准的版本是 {}，而最新的是 {}").format(
+        yield _("{}: version {} was approved, but the newest is {}").format(
             name, versions.get("approved"), exported[-1]
         )
     if pc["new_when_imported_again"]:
-        yield Text("{}: the second import added {} charges again", "{}：第二次导入又增加了 {} 笔收费").format(
-            name, pc["new_when_imported_again"]
-        )
+        yield _("{}: the second import added {} charges again").format(name, pc["new_when_imported_again"])
     yield from (labelled(name, problem) for problem in [*pc["conflicts"], *pc["audit_problems"]])
 
 
 def _charge_problems(charge: Row) -> Iterator[Text]:
-    name = Text("invoice {}", "发票 {}").format(charge["invoice_no"])
+    name = _("invoice {}").format(charge["invoice_no"])
     if any(line["drug_id"] for line in charge["lines"]) and not charge["pharmacist_id"]:
-        yield Text("{}: drugs were priced without the pharmacy", "{}：药品未经药房划价").format(name)
+        yield _("{}: drugs were priced without the pharmacy").format(name)
     if charge["insurance_type"] and not (charge["insurance_no"] and charge["unit_no"]):
-        yield Text("{}: an insured patient without card and unit number", "{}：医保患者缺少卡号和单位编号").format(name)
+        yield _("{}: an insured patient without card and unit number").format(name)
     if not charge["insurance_type"] and not charge["patient_name"]:
-        yield Text("{}: a patient without a name", "{}：患者没有姓名").format(name)
+        yield _("{}: a patient without a name").format(name)
 
 
 def _missing_charge_kinds(charges: Sequence[Row]) -> list[Text]:
     missing = PRESCRIPTION_KINDS - {row["prescription_kind"] for row in charges}
     insured = {bool(row["insurance_type"]) for row in charges}
-    problems = [
-        Text("no {} prescription was charged", "没有对{}处方收费").format(term(kind)) for kind in sorted(missing)
-    ]
+    problems = [_("no {} prescription was charged").format(term(kind)) for kind in sorted(missing)]
     return problems + (
-        []
-        if len(insured) == 2 or not charges
-        else [Text("insured and uninsured patients were not both charged", "收费未同时涵盖医保和自费患者")]
+        [] if len(insured) == 2 or not charges else [_("insured and uninsured patients were not both charged")]
     )
 
 
 def _cash_drawer_problems(shifts: Sequence[Row]) -> Iterator[Text]:
     for shift in shifts:
-        name = Text("{} shift {}", "{} 班次 {}").format(shift["pc"], shift["shift"])
+        name = _("{} shift {}").format(shift["pc"], shift["shift"])
         if shift["closed_at"] is None:
-            yield Text("{} was never closed", "{} 未结账").format(name)
+            yield _("{} was never closed").format(name)
         elif amount(shift["difference"]) != 0:
-            yield Text("{}: the drawer is off by {} yuan", "{}：现金相差 {} 元").format(name, shift["difference"])
+            yield _("{}: the drawer is off by {} yuan").format(name, shift["difference"])
         if shift["cash_before"] is None:
-            yield Text(
-                "{}: the takings from before the switch were not kept apart", "{}：切换前的收款没有分开存放"
-            ).format(name)
+            yield _("{}: the takings from before the switch were not kept apart").format(name)
 
 
 def _repeated_pc_numbers(charges: Sequence[Row]) -> Iterator[Text]:
     used = Counter(row["invoice_no"] for row in charges)
-    yield from (
-        Text(f"invoice {number} was used {times} times", f"发票 {number} 使用了 {times} 次")
-        for number, times in used.items()
-        if times > 1
-    )
+    yield from (_("invoice {} was used {} times").format(number, times) for number, times in used.items() if times > 1)
 
 
 def _import_problems(charges: Sequence[Row], invoices: Sequence[Row]) -> Iterator[Text]:
@@ -292,10 +241,6 @@ def _import_problems(charges: Sequence[Row], invoices: Sequence[Row]) -> Iterato
     for charge in charges:
         rows = stored.get(charge["op_key"], [])
         if len(rows) != 1:
-            yield Text(
-                "invoice {} is {} times in the main system instead of once", "发票 {} 在主系统中出现 {} 次，应为 1 次"
-            ).format(charge["invoice_no"], len(rows))
+            yield _("invoice {} is {} times in the main system instead of once").format(charge["invoice_no"], len(rows))
         elif any(amount(rows[0][name]) != amount(charge[name]) for name in MONEY_COLUMNS):
-            yield Text("invoice {}: the amounts in the main system differ", "发票 {}：主系统中的金额不一致").format(
-                charge["invoice_no"]
-            )
+            yield _("invoice {}: the amounts in the main system differ").format(charge["invoice_no"])

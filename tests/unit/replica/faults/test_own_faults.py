@@ -24,7 +24,7 @@ from lab.replica.site.loader import problems
 
 A, B, NAME = "dbserver-a", "dbserver-b", "only-in-this-test"
 FAULT = {
-    **{"name": NAME, "en": "a flag is raised", "zh": "升旗", "fits": ("dbserver",)},
+    **{"name": NAME, "fits": ("dbserver",)},
     **{"inject": "echo raised on $node >>flag", "heal": "rm -f flag", "shows": "cat flag"},
 }
 
@@ -41,7 +41,8 @@ class Pair:
             (folder / name).mkdir()
 
     def write(self, **changes: object) -> None:
-        text = f"from lab import ShellFault\nFAULT = ShellFault(**{FAULT | changes})\n"
+        text = "from lab import ShellFault; from lab.core.text import Text\n"
+        text += f"FAULT = ShellFault(description=Text('a flag is raised', '升旗'), **{FAULT | changes})\n"
         (self.folder / "faults" / "flag.py").write_text(text, encoding="utf-8")
 
     def has(self, host: str, path: str) -> bool:
