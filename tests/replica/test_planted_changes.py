@@ -1,6 +1,6 @@
 """`lab verify` refuses harmful changes with the reason in its first line, and not a harmless one.
 
-One that would not.
+
 """
 
 from __future__ import annotations

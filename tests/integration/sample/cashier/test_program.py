@@ -14,8 +14,8 @@ from tests.unit.sample.cashier.world import World
 STARTS_ONE = """
 import sys, threading
 from pathlib import Path
-from lab.sample.program import Program
-print(Program(Path(sys.argv[1])).__enter__().process.pid, flush=True)
+from lab.sample.program import CashierProgram
+print(CashierProgram(Path(sys.argv[1])).__enter__().process.pid, flush=True)
 threading.Event().wait()
 """
 

@@ -68,7 +68,7 @@ def unavailable(patch: pytest.MonkeyPatch) -> None:
     async def refuse(*_: Any, **__: Any) -> Any:
         raise NotDone("no connection")
 
-    patch.setattr(Worklists, "several", refuse)
+    patch.setattr(Worklists, "query_many", refuse)
 
 
 # name: the breakage, and a pattern for the reason
