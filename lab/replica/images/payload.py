@@ -157,7 +157,8 @@ def _plugin_files(name: str) -> list[Path]:
 
 def _extra_files(package: str, root: Path) -> list[Path]:
     imported = [path for pattern in EXTRA_MODULES.get(package, ()) for path in root.glob(pattern)]
-    return sorted(imported + _plugin_files(Path(package).name))
+    plugins = (root / path.relative_to(PROJECT / "lab") for path in _plugin_files(Path(package).name))
+    return sorted(imported + [path for path in plugins if path.exists()])
 
 
 def _catalogues(package: str, project: Path) -> dict[Path, str]:
