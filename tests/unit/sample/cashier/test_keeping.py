@@ -157,7 +157,7 @@ def test_a_collected_file_is_whole_and_signed_by_its_pc(world: World) -> None:
             read_transaction_file(bad, world.public)
     with pytest.raises(BadSignature):
         read_transaction_file(content, f"PC007 {public_text(world.key.public_key())}")
-    with pytest.raises(BadInput, match="0 of PC007"):
+    with pytest.raises(BadInput, match="of PC007, found 0"):
         read_transaction_file(content, world.public.replace("PC007", "PC008"))
 
 

@@ -17,6 +17,7 @@ from standin.sql.translate import translate
 PROGRAMS = (
     "sample/his/**/*.py",
     "services/emergency/**/*.py",
+    "sample/emergency/**/*.py",
     "sample/cashier/importer.py",
     "sample/cashier/posting.py",
 )
