@@ -47,7 +47,8 @@
     # Ours, not the plan's. A server without power closes no connection, so its open transactions keep their row locks.
     - name: End its sessions in the database
       ansible.builtin.shell: # no module reaches the database as its administrator
-        cmd: if lab-engine status; then kills=$(sqlplus -s / as sysdba) && echo "$kills" | sqlplus -s / as sysdba; fi
+        cmd: if lab-engine status; then kills=$(sqlplus -s / as sysdba) && sqlplus -s / as sysdba <<<"$kills"; fi
+        executable: /bin/bash
         stdin: |
           WHENEVER SQLERROR EXIT FAILURE
           SET HEADING OFF
