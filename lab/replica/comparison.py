@@ -89,7 +89,7 @@ class Writes:
     transaction: str = ""
 
     def passed_through(self, table: str, column: str, value: Any, old: Row, new: Row, after: Contents) -> bool:
-        """Tell whether a cell can have held this value between two states of its row, of which one may be empty."""
+        """Tell whether clients' writes between the readings `old` and `new` (empty: no row) can explain `value`."""
         if old and new and old[column] != new[column]:
             return True
         return old != new and column in self.updates.get(table, ())

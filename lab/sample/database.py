@@ -58,7 +58,7 @@ class SampleDatabase:
         return "lab.replica.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
 
     def writes(self, connection: oracledb.Connection) -> Writes:
-        """Return what the clients can do to existing rows."""
+        """Describe the workload's possible updates and deletes, for comparing copies."""
         return SampleWrites(transaction="op_key")
 
     def changed_by_opening(self, connection: oracledb.Connection) -> set[str]:

@@ -1,7 +1,4 @@
-"""`lab verify` refuses harmful changes with the reason in its first line, and not a harmless one.
-
-
-"""
+"""`lab verify` refuses harmful changes with the reason in its first line, and not a harmless one."""
 
 from __future__ import annotations
 

@@ -37,7 +37,7 @@ class CorruptDisk(Fault):
         return _("{} written blocks read back differently").format(len(changed)) if changed else ""
 
     def shows(self, lab: Replica, host: str) -> str:
-        """Report the fault as present while it is recorded; only a scrub could detect it."""
+        """Always report the fault as present: only reading the whole disk could show that it is gone."""
         return _("not known to be corrected")
 
     def leftovers(self, lab: Replica) -> list[str]:

@@ -13,7 +13,7 @@ from lab.replica.health.versions import timeouts, versions_and_timeouts
 
 @Check(history=True)
 def as_described(server: ProbedServer) -> Problems:
-    """Compare versions and time-outs with the description."""
+    """Compare versions and time-outs with those in the production inventory."""
     actual, versions = versions_and_timeouts(server), server.described.versions
     for name, value in (timeouts(server.described) | versions).items():
         if actual.get(name, value) != value and not (name in versions and actual[name].startswith(f"{value}.")):
