@@ -128,8 +128,8 @@ class EmergencyDay:
     def _decide(self) -> str:
         self._before_opening = inspect_copy(self.context.lab, self.server.status()["current"]["schema"])
         record, status, silence = self.context.record, self.server.status(), round(self.context.outage_seconds(), 1)
-        run_data = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
-        record.mark("decision", record.now(), name=EMERGENCY_DECISION, **run_data)
+        evidence = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
+        record.mark("decision", record.now(), name=EMERGENCY_DECISION, **evidence)
         return _("no client has had an answer for {} s; the copy is {:.0f} s old").format(silence, status["age_s"])
 
     def _look_at_opened(self) -> None:

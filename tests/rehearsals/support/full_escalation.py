@@ -75,7 +75,7 @@ class FullEscalation:
     def go_down_to_paper_and_back(self) -> str:
         """Perform step L: run 3.2.1, then wait for the end of 3.3.1."""
         lost = "; ".join(array_status(self.context.lab.topology).concerns)
-        self._phase(TO_EMERGENCY, "detect", self._since["lost"], run_data=lost)
+        self._phase(TO_EMERGENCY, "detect", self._since["lost"], evidence=lost)
         steps = self.emergency.steps()
         reply = self.emergency.play(
             {
@@ -97,7 +97,7 @@ class FullEscalation:
         self._phase(TO_EMERGENCY, "declare", min(decided, declared), until=declared, **declaration)
         self._phase(TO_EMERGENCY, "switch", declared, until=opened)
         reply = register()
-        self._phase(TO_EMERGENCY, "verify", opened, run_data=reply)
+        self._phase(TO_EMERGENCY, "verify", opened, evidence=reply)
         self._since["emergency verified"] = self.context.record.now()
         return reply
 
@@ -118,7 +118,7 @@ class FullEscalation:
         names = [host.name for host in manned if host.server_class in ("appserver", "emergency")]
         since = self.context.inject(*CUT, names, kind="loss")
         self.context.wait_for_outage()
-        self._phase(TO_DESKTOP, "detect", since, run_data=f"no client has had an answer for {MIN_OUTAGE_S:g} s")
+        self._phase(TO_DESKTOP, "detect", since, evidence=f"no client has had an answer for {MIN_OUTAGE_S:g} s")
 
     # ---- level 1: the cashiers' PCs and paper, in a thread of their own
 
@@ -139,7 +139,7 @@ class FullEscalation:
 
     def _approve(self, approve: Step) -> str:
         decided = self._since[f"{TO_DESKTOP} decided"]
-        self._phase(TO_DESKTOP, "declare", decided, who=ANNOUNCER, run_data="the decision, told to every department")
+        self._phase(TO_DESKTOP, "declare", decided, who=ANNOUNCER, evidence="the decision, told to every department")
         return self._timed(TO_DESKTOP, "switch", approve)
 
     def _repair_network(self) -> str:
@@ -199,14 +199,14 @@ class FullEscalation:
     def _timed(self, change: str, name: str, work: Step, who: str = "") -> str:
         begin = self.context.record.now()
         reply = work()
-        self._phase(change, name, begin, who=who, run_data=reply)
+        self._phase(change, name, begin, who=who, evidence=reply)
         return reply
 
     def _phase(
-        self, change: str, name: str, begin: float, *, until: float | None = None, who: str = "", run_data: str = ""
+        self, change: str, name: str, begin: float, *, until: float | None = None, who: str = "", evidence: str = ""
     ) -> None:
         end = self.context.record.now() if until is None else until
-        self.context.record.mark("phase", begin, name=name, until=end, change=change, who=who, evidence=run_data)
+        self.context.record.mark("phase", begin, name=name, until=end, change=change, who=who, evidence=evidence)
 
     def _run_time(self, iso: str) -> float:
         return self.context.record.from_unix(datetime.fromisoformat(iso).timestamp())
