@@ -76,7 +76,8 @@ def units(server: ProbedServer) -> Problems:
             continue
         if (enabled, active) == ("enabled", "inactive") and name != NIGHTLY_TIMER:
             yield Code.UNIT_STOPPED(name)
-        if enabled in ("disabled", "masked") and (active == "active" or name == NIGHTLY_TIMER):
+        on_demand = server.described.group == "emergency" and name.startswith(RESTARTED)  # the opening starts these
+        if enabled in ("disabled", "masked") and (active == "active" or name == NIGHTLY_TIMER) and not on_demand:
             yield Code.UNIT_DISABLED(name)
         if unit.get("MainPID") in system["Stopped"].split():
             yield Code.UNIT_HANGS(name)
