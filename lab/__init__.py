@@ -1,7 +1,7 @@
 """A failover-rehearsal lab for a hospital's information system.
 
-A site's own files import the names below from here (docs/extending.md); all other module paths may change. The names
-are loaded on first use, because the servers get this file with only a part of the lab.
+A site's own files import the names below from here (docs/how-to/extending.md); all other module paths may change.
+The names are loaded on first use, because the servers get this file with only a part of the lab.
 """
 
 from importlib import import_module

@@ -22,7 +22,7 @@ def require_papers_extra() -> None:
     if not all(map(find_spec, PAPERS_MODULES)):
         raise MachineNotReady(
             _("Word and calendar files need the extra {}").format(f"{DISTRIBUTION}[papers]"),
-            todo=_("Install it as docs/install.md describes"),
+            todo=_("Install it as docs/how-to/install.md describes"),
         )
 
 
@@ -37,7 +37,7 @@ def require_checkout(option: str) -> None:
 
 
 def expand_resource_paths(text: str, quote: Callable[[str], str] = str) -> str:
-    """Replace paths such as `docs/site.md` with the full paths of the installed files.
+    """Replace paths such as `docs/how-to/site.md` with the full paths of the installed files.
 
     Nothing changes in a checkout. A path that exists in the current folder is the user's, and is kept too.
     """

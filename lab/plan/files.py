@@ -125,5 +125,5 @@ class ProcedureFile(StrictYamlModel):
     def _reject_obsolete_rehearsals_key(cls, values: Any) -> Any:
         if isinstance(values, dict) and "rehearsals" in values:
             message = _("rehearsals are tests now. Move them to {}; see {}")
-            raise ValueError(message.format("rehearsals/test_*.py", "docs/extending.md"))
+            raise ValueError(message.format("rehearsals/test_*.py", "docs/how-to/extending.md"))
         return values

@@ -1,4 +1,4 @@
-"""The API for rehearsal tests: the hospital and its servers. See docs/extending.md for examples."""
+"""The API for rehearsal tests: the hospital and its servers. See docs/how-to/extending.md for examples."""
 
 from __future__ import annotations
 

@@ -50,7 +50,7 @@ def run_testinfra_checks(lab: Lab, files: Path) -> list[str]:
             raise BadInput(
                 _("Your checks cannot run"),
                 where=labelled(files, reason),
-                todo=_("Try them with pytest (docs/rehearse.md)"),
+                todo=_("Try them with pytest (docs/how-to/rehearse.md)"),
             )
         return [
             f"{case.get('name')}: "

@@ -32,7 +32,7 @@ FILES = ("history.jsonl", "timeline.json", "samples.jsonl", "final.json", "state
 class TimelineEntry:
     """One recorded event of a run, such as an injected fault or a runbook step.
 
-    `time` is the start and `until` is the end, in seconds since the run began. docs/contracts.md lists
+    `time` is the start and `until` is the end, in seconds since the run began. docs/reference/contracts.md lists
     the possible values of `kind`.
     """
 

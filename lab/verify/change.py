@@ -1,4 +1,4 @@
-"""A change that is planned for production, as a file. docs/verify.md has examples."""
+"""A change that is planned for production, as a file. docs/how-to/verify.md has examples."""
 
 from __future__ import annotations
 

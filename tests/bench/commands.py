@@ -174,7 +174,7 @@ def emergency(options: Options, runs: int) -> int:
     "--only", "faults", type=click.Choice(list(pools_bench.FAULTS)), multiple=True,
     help="Only this fault; may be repeated.",
 )  # fmt: skip
-@click.option("--publish", is_flag=True, help="Write the figures into docs/pools.md and the diagnosis's table.")
+@click.option("--publish", is_flag=True, help="Write the figures into docs/how-to/pools.md and the diagnosis's table.")
 @add_common_options("new", "json")
 def pools(options: Options, faults: tuple[str, ...], publish: bool) -> int:
     """Measure four connection pools in a failover, with their defaults and with the recommended settings.

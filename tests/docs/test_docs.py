@@ -8,12 +8,12 @@ import pytest
 from lab.cli import LISTED
 from lab.core.settings import ANSIBLE, PROJECT
 
-FOLDERS = (".", "docs", "lab/standin", "lab/standin/docs")
+FOLDERS = (".", "docs/**", "lab/standin", "lab/standin/docs")
 TOUR = (PROJECT / "docs" / "tour.md").read_text()
 
 
 @pytest.mark.parametrize("name", LISTED)
-@pytest.mark.parametrize("pages", [("README.md", "docs/rehearse.md"), ("README.zh.md",)], ids=["en", "zh"])
+@pytest.mark.parametrize("pages", [("README.md", "docs/how-to/rehearse.md"), ("README.zh.md",)], ids=["en", "zh"])
 def test_every_command_is_documented(name: str, pages: tuple[str, ...]) -> None:
     text = "".join((PROJECT / page).read_text() for page in pages)
     assert re.search(rf"\blab {name}\b", text), f"`lab {name}` is not in {pages}"
@@ -27,7 +27,7 @@ def test_every_role_is_in_the_tour_and_has_a_readme(role: str) -> None:
 
 @pytest.mark.parametrize(
     "document",
-    [str(path.relative_to(PROJECT)) for folder in FOLDERS for path in sorted((PROJECT / folder).glob("*.md"))],
+    [str(path.relative_to(PROJECT)) for folder in FOLDERS for path in sorted(PROJECT.glob(f"{folder}/*.md"))],
 )
 def test_no_link_is_broken(document: str) -> None:
     path = PROJECT / document

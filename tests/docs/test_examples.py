@@ -15,7 +15,7 @@ from lab.replica.site.scaffold import create_site_folder_from_example, default_s
 from lab.verify.change import read_planned_change_file
 from tests.docs.examples import blocks, save_examples
 
-PATTERNS = ("README*.md", "docs/*.md", "lab/standin/*.md", "lab/standin/docs/*.md")
+PATTERNS = ("README*.md", "docs/**/*.md", "lab/standin/*.md", "lab/standin/docs/*.md")
 DOCUMENTS = [str(path.relative_to(PROJECT)) for pattern in PATTERNS for path in PROJECT.glob(pattern)]
 
 
@@ -47,7 +47,7 @@ def test_a_wrong_command_line_is_detected(line: str) -> None:
 def test_example_changes_are_valid(tmp_path: Path) -> None:
     changes = [
         read_planned_change_file(path)
-        for path in save_examples("docs/verify.md", tmp_path)
+        for path in save_examples("docs/how-to/verify.md", tmp_path)
         if "title:" in path.read_text()
     ]
     assert [change.script_kinds_without_rollback for change in changes] == [[], [], []]
@@ -59,8 +59,10 @@ def test_example_operations_and_application_load_in_a_site(tmp_path: Path) -> No
     (tmp_path / "application" / "server.py").touch()
     for language, name in (("sql", "operations/pay.sql"), ("yaml", "site.yml")):
         with (tmp_path / name).open("a") as file:
-            file.write(blocks("docs/site.md", language)[0])
-    (tmp_path / "locustfile.py").write_text(blocks("docs/application.md", "python")[0])
+            file.write(blocks("docs/how-to/site.md", language)[0])
+    (tmp_path / "locustfile.py").write_text(blocks("docs/how-to/application.md", "python")[0])
     with (tmp_path / "site.yml").open("a") as file:
-        file.write(next(block for block in blocks("docs/application.md", "yaml") if block.startswith("workload:")))
+        file.write(
+            next(block for block in blocks("docs/how-to/application.md", "yaml") if block.startswith("workload:"))
+        )
     assert find_site_problems(tmp_path) == []

@@ -1,5 +1,5 @@
-"""The incidents in docs/pair.md are those that are rehearsed. `python -m tests.docs.test_pair` rewrites their table
-from the latest runs in `runs/`, after `lab rehearse --all -k pair_incidents`."""
+"""The incidents in docs/design/pair.md are those that are rehearsed. `python -m tests.docs.test_pair` rewrites
+their table from the latest runs in `runs/`, after `lab rehearse --all -k pair_incidents`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.results.store import stored_runs
 
-PAGE = PROJECT / "docs" / "pair.md"
+PAGE = PROJECT / "docs/design/pair.md"
 HEAD = "| rehearsal | what must hold | longest outage | verdict |\n|---|---|---|---|\n"
 TABLE = re.compile(re.escape(HEAD) + r"(?:\|.*\n)*")
 

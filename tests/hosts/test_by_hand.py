@@ -97,7 +97,7 @@ def test_your_own_checks_are_red_on_each_server_that_fails_them(lab: Lab, tmp_pa
 
 def test_documented_login_commands_work(lab: Lab, tmp_path: Path) -> None:
     guide = (
-        (PROJECT / "docs/rehearse.md")
+        (PROJECT / "docs/how-to/rehearse.md")
         .read_text(encoding="utf-8")
         .partition("## Access to the servers")[2]
         .partition("## ")[0]

@@ -1,4 +1,4 @@
-"""`lab ready` finds the latent faults over SSH, with the restricted account of docs/real-servers.md."""
+"""`lab ready` finds the latent faults over SSH, with the restricted account of docs/how-to/real-servers.md."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from tests.hosts.pair import find_pair
 from tests.machine.plain_servers import SUDOERS, debian
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
-GRANTS = re.findall(r"GRANT [^;]+ TO readiness", (PROJECT / "docs/real-servers.md").read_text())
+GRANTS = re.findall(r"GRANT [^;]+ TO readiness", (PROJECT / "docs/how-to/real-servers.md").read_text())
 SUDO = ("/usr/bin/sudo", "/usr/libexec/sudo", "/etc/sudoers", "/etc/pam.d/sudo")
 SET_UP = """useradd -m -p '*' readiness; mkdir -p ~readiness/.ssh /etc/sudoers.d /run/sshd
 echo "$0" >~readiness/.ssh/authorized_keys; echo "$1" >/etc/sudoers.d/readiness

@@ -104,7 +104,7 @@ def test_a_runbooks_command_finds_its_playbook_roles_and_collections(run) -> Non
     ("command", "expected"),
     [
         ("evidence init", "failover-lab[papers]"),
-        ("exercise new yearly --defaults", "_resources/docs/install.md"),
+        ("exercise new yearly --defaults", "_resources/docs/how-to/install.md"),
         ("verify --against HEAD", "use a checkout"),
         ("plan runbook 3.1-one-node --write", "use a checkout"),
     ],

@@ -32,7 +32,9 @@ from tests.unit.services.bmc.conftest import PASSWORD, basic
 
 PACKAGES = "systemd-sysv,dbus,procps,sudo,openssl,openssh-server,corosync,pacemaker,pacemaker-cli-utils"
 NAMES = ("ora1", "ora2", "other")
-SUDOERS = "\n".join(re.findall(r"^readiness ALL.*", (PROJECT / "docs/real-servers.md").read_text(), re.MULTILINE))
+SUDOERS = "\n".join(
+    re.findall(r"^readiness ALL.*", (PROJECT / "docs/how-to/real-servers.md").read_text(), re.MULTILINE)
+)
 CERTIFY = (
     "openssl req -x509 -newkey ed25519 -nodes -keyout /root/his.key -subj /CN=his -out /etc/ssl/certs/his.pem -days"
 )

@@ -1,4 +1,4 @@
-"""The examples of docs/extending.md as a newcomer runs them: green as they stand, and red for the right reason."""
+"""The examples of docs/how-to/extending.md pass as written, and fail for the right reason when broken."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.provision import Lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
-STORY, LOSS, *_ = re.findall(r"```python\n(.*?)```", (PROJECT / "docs" / "extending.md").read_text(), re.DOTALL)
+STORY, LOSS, *_ = re.findall(r"```python\n(.*?)```", (PROJECT / "docs/how-to/extending.md").read_text(), re.DOTALL)
 
 
 @pytest.mark.parametrize(

@@ -110,7 +110,7 @@ def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("name", ["token", "index", "logons"])
 def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> None:
-    save_examples("docs/verify.md", tmp_path)
+    save_examples("docs/how-to/verify.md", tmp_path)
     report = verified(read_planned_change_file(tmp_path / f"{name}.yml"), "3.1-one-node", "power-loss")
     assert report.looked_at and not report.left and NO_TRACE not in report.unexercised, report.reasons
 

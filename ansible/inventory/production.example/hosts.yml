@@ -1,4 +1,4 @@
-# A description of your own servers: it is read, never applied (docs/real-servers.md). Copy this folder to ansible/inventory/production,
+# A description of your own servers: it is read, never applied (docs/how-to/real-servers.md). Copy this folder to ansible/inventory/production,
 # or to production/ in your site's folder. Keep the plan's names for groups and hosts, and leave out what you do not have. A value may
 # stand under `all`, a group or a host. Files on this machine are relative to this folder; password files have mode 0600.
 all:
@@ -35,7 +35,7 @@ all:
         backup: {files: /backup/*.dmp, log: /backup/*.log, success: successfully completed, hours: 30}
         base_data: {files: /backup/desktop/*.data} # the nightly export for the cashiers' PCs
         database: {dsn: 192.0.2.10/HISPDB, user: readiness, password_file: database.password, accounts: [HIS]}
-        # For a RAC, in place of cluster_resources, fence_test, units and Pacemaker's versions (docs/rac.md); not yet tried on a real one:
+        # For a RAC, in place of cluster_resources, fence_test, units and Pacemaker's versions (docs/design/rac.md); not yet tried on a real one:
         # rac: {scan: his-scan.hospital.example, port: 1521, scan_addresses: 3, instances: 2, services: {HIS: [], REPORTS: [his2]}}
       hosts:
         dbserver-a: {ansible_host: 192.0.2.11, bmc: "https://203.0.113.211/redfish/v1/Systems/1"}

@@ -24,7 +24,7 @@ from lab.replica.provision import Lab
 @click.command(
     help=_(
         "Could each procedure of the plan be carried out on your real servers right now?\n\n"
-        "It only reads, over SSH, and needs no replica (docs/real-servers.md). Drift since the last rehearsal, "
+        "It only reads, over SSH, and needs no replica (docs/how-to/real-servers.md). Drift since the last rehearsal, "
         "wrong clocks and what expires within a month are warnings.\n\n"
         "Exit status: 0 yes, 1 a procedure could not be carried out, 2 bad input."
     ),

@@ -57,7 +57,11 @@ def create_example_site_folder(folder: Path, yes: bool, application: str | None)
         answers = {name: _prompt_for_setting(name, proposal) for name, proposal in answers.items()}
     if application:
         create_site_folder_for_application(folder, answers, application)
-        echo(_("{}: complete `application` in site.yml, and add locustfile.py (docs/application.md)").format(folder))
+        echo(
+            _("{}: complete `application` in site.yml, and add locustfile.py (docs/how-to/application.md)").format(
+                folder
+            )
+        )
         return
     made = create_site_folder_from_example(folder, answers)
     echo(

@@ -53,8 +53,8 @@ from lab.verify.verification import (
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.
 
-    CHANGE is a file that says what changes (docs/verify.md). Two replicas, one with the change and one without, get the
-    same patients and the same faults at the same moment. The change is applied and rolled back under load.
+    CHANGE is a file that says what changes (docs/how-to/verify.md). Two replicas, one with the change and one without,
+    get the same patients and the same faults at the same moment. The change is applied and rolled back under load.
 
     Exit status: 0 go, 1 no-go, 2 cannot tell or bad input.""")
 

@@ -45,7 +45,7 @@ def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
         label: The name in result tables. The default is the fault and target, or the test's name.
         needs: The features that the site must have, from `lab.replica.site.site.FEATURES`.
         recovers: Whether the service returns without the runbook. Comparisons can then skip the runbook.
-        timing: The timing profile, `default` or `rac` (docs/rac.md). Without it, the site's profile is used.
+        timing: The timing profile, `default` or `rac` (docs/design/rac.md). Without it, the site's profile is used.
         purpose: The kind of run, which selects the checkers; see `lab.results.checkers.checker`.
     """
     return pytest.mark.rehearses(*clauses, **options)

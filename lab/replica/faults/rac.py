@@ -1,4 +1,4 @@
-"""Faults on the clients' way to the database: connect string, SCAN, VIPs and open sessions (docs/rac.md)."""
+"""Faults on the clients' way to the database: connect string, SCAN, VIPs and open sessions (docs/design/rac.md)."""
 
 from __future__ import annotations
 

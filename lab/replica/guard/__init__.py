@@ -4,4 +4,4 @@
 `runtime` enforces them inside Ansible, where templates and dynamic includes are known too.
 """
 
-REFUSAL_SUFFIX = "the lab never changes a real server. See docs/real-servers.md"  # the end of every refusal
+REFUSAL_SUFFIX = "the lab never changes a real server. See docs/how-to/real-servers.md"  # the end of every refusal

@@ -59,7 +59,9 @@ def connect_production_servers(inventory: Path | None) -> Iterator[list[HealthCh
         BadInput: The inventory is missing or invalid.
     """
     if not (place := inventory or default_production_inventory()):
-        raise BadInput(_("Your servers are not described yet"), todo=_("See docs/real-servers.md, or add --replica"))
+        raise BadInput(
+            _("Your servers are not described yet"), todo=_("See docs/how-to/real-servers.md, or add --replica")
+        )
     rehearsed, servers = find_last_passed_rehearsals(), list[HealthCheckTarget]()
     with ExitStack() as stack:
         for description in read_production_inventory(place):

@@ -1,4 +1,4 @@
-# How your application runs on the application servers (docs/application.md).
+# How your application runs on the application servers (docs/how-to/application.md).
 application:
   jar: his.jar
   # Write the names that your vendor's manual gives. These are Spring Boot's.

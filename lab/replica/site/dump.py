@@ -102,7 +102,9 @@ def import_dump(lab: LabAccessForFaults, dump: Path, source_schema: str, owner: 
     if result.status not in COMPLETED_STATUSES:
         todo = _("See whether ${} is right").format(PASSWORD) if dump.name.endswith(ENCRYPTED) else ""
         if parfile and not capabilities.encrypts_dumps:
-            todo = _("This engine lacks Data Pump's encryption: export without it, and use openssl (docs/site.md)")
+            todo = _(
+                "This engine lacks Data Pump's encryption: export without it, and use openssl (docs/how-to/site.md)"
+            )
         raise StepFailed(
             _("{} cannot be imported").format(dump.name), where=find_error_cause(output) or _("no reason"), todo=todo
         )

@@ -1,6 +1,6 @@
 """Availability per group of clients: every second of a run is in exactly one class.
 
-Every outage figure of a rehearsal comes from `compute_availability`. docs/green.md explains the rules for users.
+Every outage figure of a rehearsal comes from `compute_availability`. docs/design/verdicts.md explains the rules.
 """
 
 from __future__ import annotations

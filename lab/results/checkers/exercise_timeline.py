@@ -1,6 +1,6 @@
 """Figures from an exercise's timeline: waiting times, phases of each level change, and paper forms.
 
-The checkers, the dossier and the exercise's big screen all use them. docs/contracts.md lists the marks.
+The checkers, the dossier and the exercise's big screen all use them. docs/reference/contracts.md lists the marks.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The split of an outage between the database and a site's application, and the evidence for the second part.
 
-The diagnosis never changes a verdict. docs/pools.md explains its sentences.
+The diagnosis never changes a verdict. docs/how-to/pools.md explains its sentences.
 """
 
 from __future__ import annotations
@@ -148,5 +148,7 @@ def _quote_measurement(pool: str, fault: str) -> str:
         outage = _("without end") if cell["outage_s"] is None else _("{:.1f} s").format(cell["outage_s"])
         return _("outage {}, hanging requests {}").format(outage, cell["hanging"])
 
-    sentence = _("{} in the lab's benchmark (docs/pools.md), with its defaults: {}; with all recommended settings: {}")
+    sentence = _(
+        "{} in the lab's benchmark (docs/how-to/pools.md), with its defaults: {}; with all recommended settings: {}"
+    )
     return sentence.format(pool, format_cell(DEFAULTS), format_cell(RECOMMENDED))

@@ -1,1 +1,1 @@
-"""Seals: a signature over a finished run, and what it reveals about later changes. See docs/evidence.md."""
+"""Seals: a signature over a finished run, and what it reveals about later changes. See docs/how-to/evidence.md."""

@@ -1,4 +1,4 @@
-"""The table of pools as Markdown, and its publication in the package and in docs/pools.md."""
+"""The table of pools as Markdown, and its publication in the package and in docs/how-to/pools.md."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import yaml
 
 from lab.results.diagnosis.pools import MEASUREMENTS_FILE, read_pool_measurements
 
-DOCUMENT = Path(__file__).parents[3] / "docs/pools.md"
+DOCUMENT = Path(__file__).parents[3] / "docs/how-to/pools.md"
 
 
 def format_tables(columns: dict[str, Any]) -> str:

@@ -36,7 +36,7 @@ limits:
 # standby: true
 
 # The connect string of your clients, as it is in production: a JDBC URL, host:port/service, a descriptor, or an alias of tnsnames.ora.
-# `hosts` says what each of its names and addresses is; any other host is refused. `lab site check` reviews the string (docs/rac.md).
+# `hosts` says what each of its names and addresses is; any other host is refused. `lab site check` reviews the string (docs/design/rac.md).
 # connect:
 #   string: STAFF
 #   hosts:
@@ -44,7 +44,7 @@ limits:
 #     dbserver-a-vip: [rac1-vip.example.org, 192.0.2.13]
 #     dbserver-b-vip: [rac2-vip.example.org, 192.0.2.14]
 
-# If locustfile.py describes the users of your application (docs/application.md): how many each server has, production's
+# If locustfile.py describes the users of your application (docs/how-to/application.md): how many each server has, production's
 # names in that file, and a SELECT of the requests' keys. Without `kept`, only the outage is measured.
 # workload:
 #   users: 3

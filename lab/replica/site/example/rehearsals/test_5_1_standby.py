@@ -1,4 +1,4 @@
-"""Rehearsals of your own, here of the procedure in plan/. docs/extending.md says what a test can do."""
+"""Rehearsals of your own, here of the procedure in plan/. docs/how-to/extending.md says what a test can do."""
 
 from lab import rehearses
 
