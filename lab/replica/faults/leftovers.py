@@ -24,6 +24,7 @@ FAULTS = (
         description=_("a firewall on the server drops what the database answers"),
         symptom="node-did-not-serve|node-gets-no-answer",
         fits=("dbserver",),
+        clauses=("3.1-one-trigger-database",),
         inject=f"ip rule add {CLOSED}",
         heal=f"! ip rule | grep -q 'sport 1521' || ip rule del {CLOSED}",
         shows="ip rule | grep 'sport 1521'",
