@@ -143,6 +143,8 @@ def check_failover_as_expected(run_data: RunData) -> Finding:
         for span in list_periods_after_faults(run_data)
     ]
     bad = [move for move in moves if _violates_failover_rule(expected, move[1], move[2])]
+    if bad and bad[0] is moves[0]:
+        _require_fault_on_intended_node(*bad[0][:2])
     moved = [f"{fault.name or fault.detail.get('fault')}: {old} -> {new}" for fault, old, new in moves]
     details = tuple(
         (DATABASE_STAYED if old == new else DATABASE_MOVED).format(fault.name, old, new) for fault, old, new in bad
@@ -154,6 +156,16 @@ def check_failover_as_expected(run_data: RunData) -> Finding:
         {"moved": sum(old != new for _, old, new in moves)},
         details,
     )
+
+
+def _require_fault_on_intended_node(fault: TimelineEntry, active_node: str) -> None:
+    """Raise RunDataIncomplete if the nodes changed roles between the choice of the fault's server and the fault."""
+    other_role = "passive" if fault.detail.get("host") == active_node else "active"
+    if fault.detail.get("role") == other_role:
+        raise RunDataIncomplete(
+            _("The database moved to {} before the fault, so the fault hit the wrong node").format(active_node),
+            todo=_("Find the cause in the run's logs/; an overloaded machine is a common one"),
+        )
 
 
 def _violates_failover_rule(expectation: FailoverExpectation, node_before: str, node_after: str) -> bool:
