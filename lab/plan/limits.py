@@ -32,7 +32,7 @@ class Limits:
 
     Attributes:
         rto_s: The maximum unplanned outage of any group of clients.
-        rac_rto_s: The same under the timing profile `rac`. Where `rto_s` is longer, `rto_s` applies.
+        rac_rto_s: The maximum unplanned outage under the timing profile `rac`. If `rto_s` is longer, that applies.
         rpo_s: How many seconds of the last operations a failover to the other site may lose. No other loss passes.
         wait_s: The maximum outage for clients that must wait while other clients use a fallback system
             (plan clauses 3.2.1-R and 4.2.10).
@@ -40,17 +40,26 @@ class Limits:
         planned_stop_s: The maximum duration of a planned stop.
         sustained_s: How long responses must continue before the service counts as recovered.
         failed_attempts: How many attempts may fail after a fault. None means no limit.
+        takeover: Whether a database failover is `required`, `forbidden` or `allowed`.
         min_operations: The minimum number of acknowledged operations, for each kind and each server.
         operations: The kinds of operation that must have run.
         servers: The application servers that must have served requests.
         sample_gap_s: The maximum time between two checks of which node has the database open.
         move_s: The maximum time from redirecting a client to its next acknowledged operation.
         added_latency_s: The maximum increase of the 99th percentile of latency after a fault.
-        night_s: The maximum duration of the nightly database copy (01:00 to 07:00). `export_s`, `copy_s`
-            and `import_s` limit its three stages. Their defaults are the plan's times for 40 GB of data.
+        night_s: The maximum duration of the nightly database copy (01:00 to 07:00).
+        export_s: The maximum duration of the nightly export. The default is the plan's time for 40 GB of data.
+        copy_s: The maximum time for copying the nightly export to the emergency server.
+        import_s: The maximum duration of the nightly import on the emergency server.
         opening_s: The maximum time from declaring an emergency to the emergency system's first operation.
         level_changes: The changes of emergency level that must happen, in order, such as `3 to 2`.
-            The fields from `detect_s` to `return_s` each limit one phase of such a change.
+        detect_s: In a change of emergency level, the maximum time for noticing the failure.
+        decide_s: In a change of emergency level, the maximum time for making the decision.
+        declare_s: In a change of emergency level, the maximum time for declaring the new level.
+        switch_s: In a change of emergency level, the maximum time for switching to the fallback system.
+        verify_s: In a change of emergency level, the maximum time for confirming that patients are served.
+        announce_s: In a change of emergency level, the maximum time for informing the departments.
+        return_s: In a change of emergency level, the maximum time for returning from the fallback system.
     """
 
     rto_s: float = 10.0

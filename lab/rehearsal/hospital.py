@@ -89,8 +89,13 @@ class Server(Host):  # type: ignore[misc]
     def inject(self, fault: str, *, kind: str = "fault") -> None:
         """Inject the named fault into this server.
 
-        The command `lab faults` lists the names. See `RunContext.inject` for `kind`.
-        Raises LabError if the fault has no effect.
+        Args:
+            fault: A name that `lab faults` lists.
+            kind: The kind of timeline entry: "fault" if the RTO applies, "loss" for an additional failure
+                during an outage, or "change".
+
+        Raises:
+            LabError: The fault has no effect.
         """
         self._hospital.context.inject(fault, self._role, [self.name], kind=kind)
 
@@ -208,7 +213,7 @@ class Hospital:
     def inject(self, fault: str, target: str, *, kind: str = "fault") -> None:
         """Inject the named fault at the same moment into every server that `target` selects.
 
-        `target` is a host name, or a role or group such as `active` or `appservers`.
+        `target` is a host name, or a role or group such as `active` or `appservers`. See `Server.inject` for `kind`.
         """
         self.context.inject(fault, target, kind=kind)
 
@@ -229,7 +234,7 @@ class Hospital:
     # ---- automatic reactions
 
     def wait_for_failover(self, from_: Server) -> Server:
-        """Wait for a failover and until all clients are served. Return the new active node."""
+        """Wait until the database has left the node `from_` and all clients are served. Return the new active node."""
         context, old = self.context, from_.name
         wait_until(
             lambda: context.sampler.active_node not in (None, old),
@@ -282,7 +287,10 @@ class Hospital:
     def run_runbook(self, procedure: str, steps: Steps | None = None, **variables: str) -> None:
         """Run the procedure's playbook with these variables. Raises StepFailed.
 
-        See `RunContext.run_procedure_playbook` for `steps`.
+        Args:
+            procedure: An id from `lab plan list`, such as `3.1-one-node`.
+            steps: For a manual step's clause id, a function that performs the step and returns a reply as text.
+                It replaces what the simulated staff would do.
         """
         if self.context.scenario.skip_runbook:
             raise StopTestBeforeRunbook

@@ -141,7 +141,7 @@ def run_with_simulated_participants(options: Options, folder: Path) -> int:
 @command.command(
     "open",
     help=_(
-        "Serve every seat on the room's network, over TLS, behind the codes on the role cards.\n\n"
+        "Serve the participants' pages on the room's network, over TLS. The role cards have the access codes.\n\n"
         "It starts the replica if need be, and goes on in the background until it is closed."
     ),
     epilog="Example: lab exercise open exercise-2027",

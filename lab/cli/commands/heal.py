@@ -19,7 +19,7 @@ from lab.replica.provision import Lab
 @click.command(
     help=_(
         "Heal one fault, or all of them.\n\n"
-        "Servers that are off are switched on. With --all, also wait until the replica is steady again."
+        "Servers that are off are switched on. With --all, also wait until the replica is healthy again."
     ),
     epilog="Example: lab faults heal --all",
 )

@@ -114,7 +114,7 @@ def print_clause_test_coverage(options: Options, runs: bool) -> None:
 @option(
     "--on",
     type=click.Choice(list(TARGET_NOTES)),
-    help=_("Whose commands. [default: your real servers', or the running drill's]"),
+    help=_("Where the commands will run. [default: your real servers, or the running drill]"),
 )
 @option("--out", type=click.Path(path_type=Path, dir_okay=False), help=_("Write a PDF to print."))
 @FORCE

@@ -74,7 +74,7 @@ def _parse_shard_number_and_total(
 @option(
     "--timing",
     type=click.Choice([str(profile) for profile in TimingProfile]),
-    help=_("The timing profile. With rac, a silent node is given up after 30 seconds."),
+    help=_("The timing profile. With rac, a silent node is evicted after 30 seconds."),
 )
 @option("--list", "listing", is_flag=True, help=_("List the rehearsals without running them."))
 @option("--seed", default=1, show_default=True, help=_("Random seed: the same one gives the same patients."))

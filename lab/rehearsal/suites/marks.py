@@ -35,7 +35,7 @@ def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
     Args:
         clauses: Clause ids from `lab plan list`, ranges of steps (`3.1-one-A..H`), or procedure ids.
             Omit them if the plan does not cover the tested situation.
-        options: The keyword arguments below, or any field of `lab.plan.limits.Limits`.
+        options: The keyword arguments below, or limits such as `planned_stop_s` (`lab.plan.limits.Limits`).
             A test with looser limits than the plan does not count as proof of any clause.
 
     Keyword Args:
@@ -43,10 +43,13 @@ def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
         daily: Whether the test is in the default suite. The default is True for a site's own tests.
             With "fallback", it is included only if the site lacks the feature `departments`.
         label: The name in result tables. The default is the fault and target, or the test's name.
-        needs: The features that the site must have, from `lab.replica.site.site.FEATURES`.
+        needs: The features that the site must have, separated by spaces: `application` (clients of the application
+            servers), `copy` (clients that can use the emergency server), `paper` (operations that can be written
+            on forms), `departments` (the sample's departments) or `standby` (a standby database).
         recovers: Whether the service returns without the runbook. Comparisons can then skip the runbook.
         timing: The timing profile, `default` or `rac` (docs/design/rac.md). Without it, the site's profile is used.
-        purpose: The kind of run, which selects the checkers; see `lab.results.checkers.checker`.
+        purpose: The kind of run, which selects the checkers: `soak` (a long test) or `mishaps` (simulated
+            operator mistakes). Omit it for an ordinary rehearsal.
     """
     return pytest.mark.rehearses(*clauses, **options)
 

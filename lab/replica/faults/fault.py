@@ -62,12 +62,14 @@ class Fault(ABC):
     Use the subclass `ShellFault` to define a fault with shell commands.
 
     Attributes:
+        name: The name in commands and rehearsals. It consists of a-z, 0-9 and hyphens.
         description: A one-line description of the fault.
         fits: The server classes that can have this fault. An empty tuple means all classes.
+        mended_by: Who repairs the fault: `administrator` (the default), `engineer` or `system`.
         clauses: The ids of the plan clauses that the fault triggers or disturbs.
         sample_only: Whether the fault needs the sample hospital's programs or tables.
         needs_work: Whether the fault has an effect only while clients send requests.
-        symptom: The problem that `lab status` should report for this fault; see `Problem.matches`.
+        symptom: The problem that `lab status` should report for this fault, such as `unit-stopped:haproxy.*`.
         needs_second_site: Whether the fault needs the standby database.
     """
 

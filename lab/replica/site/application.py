@@ -56,25 +56,46 @@ Scalar = Annotated[
 class SiteApplicationSettings(StrictYamlModel):
     """The section of site.yml that says how to run the hospital's application."""
 
-    start: Stripped = Field("", description="A command, run in application/.", examples=["start: python3 server.py"])
+    start: Stripped = Field(
+        "", description="The start command, run in application/.", examples=["start: python3 server.py"]
+    )
     jar: ServerPath = Field("", description="A file in application/, run with Java 17.", examples=["jar: his.jar"])
     war: ServerPath = Field("", description="A file in application/, run in Tomcat.", examples=["war: his.war"])
     image: Stripped = Field("", description="A Docker image on this machine.", examples=["image: vendor/his:4.2"])
-    arguments: list[Scalar] = Field([], description="For a jar, or instead of an image's CMD.")
-    tomcat: Literal[9, 10] | None = Field(None, description="By default 10 if the war uses jakarta.*, otherwise 9.")
-    port: int = Field(0, strict=True, ge=1, le=65535, description="Its HTTP port, if it does not use ${PORT}.")
-    instances: Literal[1, 2] | None = Field(None, description="On each server; 2 for `start` without `port`, else 1.")
-    environment: dict[str, Scalar] = Field({}, examples=["environment: {JDBC_URL: '${DATABASE_URL}'}"])
-    templates: list[ServerPath] = Field([], description="Files in which ${DATABASE_URL} and the like are filled in.")
-    writable: list[ServerPath] = Field([], description="Folders that it writes to.", examples=["writable: [logs]"])
-    logs: list[ServerPath] = Field([], description="Files to keep with each run.", examples=["logs: [logs/*.log]"])
-    start_timeout_s: int = Field(120, strict=True, ge=1, le=3600, description="How long its start may take.")
-    memory_mb: int = Field(2048, strict=True, ge=64, description="It is killed if it uses more memory.")
-    health: str = Field(
-        "", pattern=r"^/[\w./?&=%~:;,+@!-]*$", description="Answers 200 while it works.", examples=["health: /health"]
+    arguments: list[Scalar] = Field([], description="Arguments for a jar, or instead of an image's CMD.")
+    tomcat: Literal[9, 10] | None = Field(
+        None, description="Tomcat's version. By default 10 if the war uses jakarta.*, otherwise 9."
     )
-    creates_schema: bool = Field(False, description="Whether it creates its own tables when it starts.")
-    packages: list[Package] = Field([], description="From Debian 12.", examples=["packages: [fontconfig]"])
+    port: int = Field(
+        0, strict=True, ge=1, le=65535, description="The application's HTTP port, if it does not use ${PORT}."
+    )
+    instances: Literal[1, 2] | None = Field(
+        None, description="Instances on each server. By default 2 for `start` without `port`, otherwise 1."
+    )
+    environment: dict[str, Scalar] = Field(
+        {},
+        description="Environment variables. ${DATABASE_URL} and the like are filled in.",
+        examples=["environment: {JDBC_URL: '${DATABASE_URL}'}"],
+    )
+    templates: list[ServerPath] = Field([], description="Files in which ${DATABASE_URL} and the like are filled in.")
+    writable: list[ServerPath] = Field(
+        [], description="Folders that the application writes to.", examples=["writable: [logs]"]
+    )
+    logs: list[ServerPath] = Field([], description="Log files to keep with each run.", examples=["logs: [logs/*.log]"])
+    start_timeout_s: int = Field(
+        120, strict=True, ge=1, le=3600, description="How long the application may take to start."
+    )
+    memory_mb: int = Field(2048, strict=True, ge=64, description="The application is killed if it uses more megabytes.")
+    health: str = Field(
+        "",
+        pattern=r"^/[\w./?&=%~:;,+@!-]*$",
+        description="A URL path that returns HTTP 200 while the application works.",
+        examples=["health: /health"],
+    )
+    creates_schema: bool = Field(False, description="Whether the application creates its own tables when it starts.")
+    packages: list[Package] = Field(
+        [], description="Debian 12 packages that the application needs.", examples=["packages: [fontconfig]"]
+    )
 
     @model_validator(mode="after")
     def _reject_contradictions(self) -> Self:

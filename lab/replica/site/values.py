@@ -61,7 +61,19 @@ def _validate_addresses(last_octets: dict[str, int]) -> dict[str, int]:
     return last_octets
 
 
-_TIMINGS: dict[str, Any] = {name: (StrictInt, Field(value, gt=0)) for name, value in TIMINGS.items()}
+_TIMING_DESCRIPTIONS = {
+    "token": "Milliseconds of silence after which Corosync considers a node failed.",
+    "consensus": "Milliseconds for which Corosync then waits for the nodes to agree on the new membership.",
+    "partner_patience": "Seconds for which a starting node waits for the other, before it fences it and starts alone.",
+    "dc_deadtime": "Seconds for which Pacemaker on a starting node waits for a response from other nodes.",
+    "probe_interval": "Seconds between the cluster's test transactions.",
+    "reach_interval": "Seconds between the cluster's checks of the LAN, and how long they must fail before a failover.",
+    "fence_monitor": "Seconds between checks of the fence devices.",
+    "failure_timeout": "Seconds for which a node is banned after the database failed on it.",
+}
+_TIMINGS: dict[str, Any] = {
+    name: (StrictInt, Field(value, gt=0, description=_TIMING_DESCRIPTIONS.get(name))) for name, value in TIMINGS.items()
+}
 _TIMES = {name: shape for name, shape in FIELDS.items() if name.endswith("_s")}
 ClusterTimings: Any = create_model("ClusterTimings", __base__=StrictYamlModel, **_TIMINGS)
 TimeLimits: Any = create_model("TimeLimits", __base__=StrictYamlModel, **_TIMES)
@@ -73,14 +85,16 @@ HostName = Annotated[str, StringConstraints(pattern=r"^\[?[A-Za-z0-9:][A-Za-z0-9
 class SiteWorkloadSettings(StrictYamlModel):
     """The section of site.yml that says how to run `locustfile.py`."""
 
-    users: StrictInt = Field(3, ge=1, le=100, description="Users for each application server.")
+    users: StrictInt = Field(3, ge=1, le=100, description="The number of simulated users on each application server.")
     hosts: list[Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9][A-Za-z0-9_.-]*$", to_lower=True)]] = Field(
         [],
-        description="Production's names and addresses, without a port. They lead to the replica.",
+        description="The production hosts that the locustfile names, without a port. Their requests go to the replica.",
         examples=["hosts: [his.example.org]"],
     )
     kept: Stripped = Field(
-        "", description="A SELECT of the keys of all stored requests.", examples=["kept: SELECT note FROM payments"]
+        "",
+        description="A SELECT of the keys of all stored requests. Without it, only the outage is measured.",
+        examples=["kept: SELECT note FROM payments"],
     )
 
 
@@ -90,7 +104,7 @@ class SiteConnectSettings(StrictYamlModel):
     string: Stripped = Field(description="A JDBC URL, host:port/service, a descriptor, or an alias of tnsnames.ora.")
     hosts: dict[str, list[HostName]] = Field(
         {},
-        description="For each name of the replica, production's names and addresses.",
+        description="For each host name of the replica, the production names and addresses that it replaces.",
         examples=["hosts: {db-scan: [rac-scan.example.org]}"],
     )
 
@@ -99,28 +113,41 @@ class SiteFile(StrictYamlModel):
     """The settings in site.yml, which describe your hospital."""
 
     name: Annotated[str, make_pydantic_validator(_reject_sample_site_name), _make_setting_validator("name")] = Field(
-        description="The lab's name."
+        description="The lab's name, with which its containers' names begin. It must not be `hospital`."
     )
     title: Stripped = Field("", description="Your hospital's name, for papers and reports.")
     owner: Annotated[Account, make_pydantic_validator(_reject_reserved_account)] = Field(
         description="The account that owns your schema."
     )
-    engine: Annotated[str, _make_setting_validator("engine")] = Field("standin", json_schema_extra={"enum": [*ENGINES]})
+    engine: Annotated[str, _make_setting_validator("engine")] = Field(
+        "standin",
+        description="The database: the stand-in, or one of Oracle's images.",
+        json_schema_extra={"enum": [*ENGINES]},
+    )
     character_set: Literal["AL32UTF8", "ZHS16GBK"] = Field(
-        DEFAULT_CHARACTER_SET, description="Your database's NLS_CHARACTERSET."
+        DEFAULT_CHARACTER_SET, description="Your database's NLS_CHARACTERSET. Only the stand-in offers ZHS16GBK."
     )
     subnet: Annotated[str, _make_setting_validator("subnet")] = Field(
-        "", description="A private network of /20 or larger."
+        "", description="A private network of /20 or larger for the replica. The LAN is its second /24."
     )
     addresses: Annotated[dict[str, StrictInt], make_pydantic_validator(_validate_addresses)] = Field(
-        {}, description="Last numbers on the LAN."
+        {}, description="The last number of each LAN address that you want to change, such as `{db_vip: 10}`."
     )
     cluster: ClusterTimings | None = Field(None, description="The cluster's time-outs.")
-    timing: TimingProfile = Field(TimingProfile.DEFAULT, description="The timing profile of your rehearsals.")
-    limits: TimeLimits | None = Field(None, description="What your plan allows, in seconds.")
-    application: SiteApplicationSettings | None = None
-    workload: SiteWorkloadSettings | None = None
-    connect: SiteConnectSettings | None = None
+    timing: TimingProfile = Field(
+        TimingProfile.DEFAULT, description="The timing profile. With `rac`, a silent node is evicted after 30 seconds."
+    )
+    limits: TimeLimits | None = Field(
+        None,
+        description="Your plan's time limits. They replace the defaults, but not a procedure's or a test's own limits.",
+    )
+    application: SiteApplicationSettings | None = Field(
+        None, description="How to run your application. Write exactly one of `start`, `jar`, `war` and `image`."
+    )
+    workload: SiteWorkloadSettings | None = Field(None, description="How to run your `locustfile.py`.")
+    connect: SiteConnectSettings | None = Field(
+        None, description="The connect string that your clients use in production."
+    )
     standby: bool = Field(False, description="Whether your hospital has a standby database in a second site.")
     exported: Account = Field("", description="The account that the Data Pump files are from, if not the owner.")
     rows: Count = Field(0, le=MAX_ROWS, description="Rows to generate in each empty table.")

@@ -80,9 +80,7 @@ def check_as_before(run_data: RunData) -> Finding:
 
     Harmless differences are listed but do not fail the check. The check also fails if clients were
     redirected to a server that runs a different release of the application.
-
-    Raises:
-        RunDataIncomplete: The state of a component was not read, and the other components are unchanged.
+    The result is "unknown" if the state of a component was not read, and the other components are unchanged.
     """
     state = run_data.states_before_and_after["servers"]
     before, after = state["before"], state["after"]

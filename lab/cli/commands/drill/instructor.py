@@ -27,7 +27,7 @@ from lab.training.drills.state import DrillState
     help=_("For the instructor: the cause, and what was typed.\n\nThis access is noted in the training record."),
     epilog="Example: lab drill look --instructor --add power-loss passive",
 )
-@option("--instructor", is_flag=True, required=True, expose_value=False, help=_("You are not the trainee."))
+@option("--instructor", is_flag=True, required=True, expose_value=False, help=_("Confirm that you are the instructor."))
 @option("--add", nargs=2, metavar="FAULT TARGET", help=_("Inject one more fault."))
 @option("--heal", nargs=2, metavar="FAULT SERVER", help=_("Heal a fault."))
 @add_common_options("lang", "json")
@@ -56,7 +56,7 @@ def change_faults_and_show_events(options: Options, add: tuple[str, str] | None,
 )
 @option("--who", default="", help=_("Only this person's drills."))
 @option("--out", type=click.Path(path_type=Path, dir_okay=False), help=_("PDF file to write."))
-@option("--hospital", default="", help=_("Its name. [default: the title in site.yml]"))
+@option("--hospital", default="", help=_("The hospital's name. [default: the title in site.yml]"))
 @FORCE
 @add_common_options("lang", "json")
 def print_trainee_results_table(options: Options, who: str, out: Path | None, hospital: str, force: bool) -> None:
@@ -79,7 +79,7 @@ def print_trainee_results_table(options: Options, who: str, out: Path | None, ho
 @click.command(
     "selftest",
     help=_(
-        "For authors: play drills through.\n\nThe solution must score 100, and the wrong actions must not solve it. "
+        "For authors: test the drills.\n\nThe solution must score 100, and the wrong actions must not solve it. "
         "Exit status: 0 all sound, 1 not."
     ),
     epilog="Example: lab drill selftest gone-quiet",

@@ -97,7 +97,7 @@ def simulate_phone_call_to_staff(options: Options, whom: str, what: str) -> None
 
 @click.command(
     "check",
-    help=_("See what departments and warning lights still report.\n\nExit status: 0 nothing, 1 something."),
+    help=_("Show what departments and status lights still report.\n\nExit status: 0 nothing, 1 something."),
     epilog="Example: lab drill check",
 )
 @add_common_options("lang", "json")
