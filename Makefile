@@ -6,6 +6,7 @@ VENV := .venv
 BIN := $(VENV)/bin
 READY := $(VENV)/.ready
 DEVELOPS := $(VENV)/.develops
+SPHINX_READY := $(VENV)/.sphinx
 PYTHON ?= python3
 # Options for `make rehearse`, e.g. ARGS="--shard 1/4".
 ARGS ?=
@@ -14,7 +15,7 @@ unexport PYTHONDONTWRITEBYTECODE
 COMPILE = $(BIN)/uv pip compile --quiet --python-version 3.11 --generate-hashes --no-emit-index-url --no-header \
 	--no-emit-package lab-standin
 
-.PHONY: schemas messages help setup environment rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock wheels clean
+.PHONY: docs schemas messages help setup environment rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock wheels clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
@@ -27,6 +28,10 @@ $(READY): requirements.lock pyproject.toml lab/standin/pyproject.toml setup.sh
 
 $(DEVELOPS): requirements-dev.lock $(READY)
 	@PYTHON=$(PYTHON) bash setup.sh $(VENV) requirements-dev.lock
+	@touch $@ $(SPHINX_READY)
+
+$(SPHINX_READY): docs/requirements.lock $(READY)
+	@PYTHON=$(PYTHON) bash setup.sh $(VENV) docs/requirements.lock
 	@touch $@
 
 environment: $(READY) ## Make the Python environment (.venv) with only what the lab needs
@@ -117,15 +122,15 @@ part-%:
 	$(run) >$$green/$*.log 2>&1 || { tail -n 60 $$green/$*.log; echo "$*: red after $$(minutes)"; exit 1; }; \
 	echo "green in $$(minutes)" >$$green/$*; echo "$*: $$(cat $$green/$*)"
 
-lint: $(DEVELOPS) ## ruff, mypy, shellcheck, ansible-lint, yamllint
-	@$(MAKE) --no-print-directory -j 2 --output-sync lint-python lint-ansible lint-shell lint-scripts lint-yaml
+lint: $(DEVELOPS) ## ruff, mypy, shellcheck, ansible-lint, yamllint, and the build of the documentation
+	@$(MAKE) --no-print-directory -j 2 --output-sync lint-python lint-ansible lint-docs lint-shell lint-scripts lint-yaml
 
 # Most scripts have no extension, so they are found by the interpreter in their first line.
 scripts = $(shell find ansible .ci setup.sh -type f ! -name '*.pyc' -exec awk 'FNR == 1 && /^.!.*$(1)/ {print FILENAME}' {} +)
 PYTHON_SCRIPTS = $(sort $(call scripts,python) $(shell find ansible -name '*.py'))
 SHELL_SCRIPTS = $(sort $(call scripts,sh) $(shell find ansible -name '*.sh'))
 
-.PHONY: schemas lint-python lint-scripts lint-shell lint-yaml lint-ansible
+.PHONY: schemas lint-python lint-scripts lint-shell lint-yaml lint-ansible lint-docs
 lint-python:
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
@@ -152,12 +157,21 @@ lint-yaml:
 lint-ansible:
 	@PATH=$(CURDIR)/$(BIN):$$PATH $(BIN)/python -m tests.lint_ansible --offline --profile production ansible
 
+# Always from the start: an incremental build misses changed code, and a link to a heading that is gone.
+lint-docs:
+	@rm -rf build/html build/doctrees
+	@$(BIN)/python -m sphinx --quiet --fail-on-warning --conf-dir docs --doctree-dir build/doctrees . build/html
+
+docs: $(SPHINX_READY) ## Build the documentation site in build/html; a broken link is an error
+	@$(MAKE) --no-print-directory lint-docs
+	@echo "Open $(CURDIR)/build/html/index.html"
+
 bench: $(DEVELOPS) ## List the benchmarks, or run one: ARGS=takeover, ARGS=mutants
 	@$(BIN)/lab bench $(or $(ARGS),--help)
 
-wheels: $(READY) ## Write the lab's and the stand-in's wheels to dist/
+wheels: docs ## Write the lab's and the stand-in's wheels to dist/
 	@rm -rf dist/*.whl lab/standin/build
-	@$(BIN)/uv build --quiet --python $(BIN)/python --no-build-isolation --all-packages --wheel --out-dir dist
+	@LAB_WHEEL_HTML=build/html $(BIN)/uv build --quiet --python $(BIN)/python --no-build-isolation --all-packages --wheel --out-dir dist
 	@rm -rf lab/standin/build; ls dist/*.whl
 
 # requirements-dev.lock is the workspace's lock. The others are extracts of it, but for Locust's, which runs on its own.
@@ -165,6 +179,7 @@ UPGRADE ?= --upgrade
 lock: $(DEVELOPS) ## Resolve the dependencies again and write the lock files; UPGRADE= keeps the versions
 	@$(COMPILE) $(UPGRADE) --universal --all-extras --group dev -o requirements-dev.lock pyproject.toml
 	@$(COMPILE) --universal --all-extras --group run -c requirements-dev.lock -o requirements.lock pyproject.toml
+	@$(COMPILE) --universal --group docs -c requirements-dev.lock -o docs/requirements.lock
 	@$(COMPILE) --group standin -c requirements-dev.lock -o lab/standin/image/requirements.lock
 	@$(COMPILE) --group his -c requirements-dev.lock -o lab/sample/his/requirements.lock
 	@$(COMPILE) --group cashier -c requirements-dev.lock -o lab/sample/cashier/requirements.lock
@@ -172,7 +187,7 @@ lock: $(DEVELOPS) ## Resolve the dependencies again and write the lock files; UP
 
 clean: ## Remove the lab of this checkout, its images and the Python environment
 	@if [ -x $(BIN)/lab ]; then $(BIN)/lab down --purge; fi
-	@rm -rf $(VENV) .mypy_cache .ruff_cache .pytest_cache
+	@rm -rf $(VENV) build .mypy_cache .ruff_cache .pytest_cache
 
 schemas: setup ## Write the JSON schemas of the YAML files to docs/schemas
 	@$(BIN)/python -m tests.docs.test_schemas

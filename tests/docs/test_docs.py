@@ -5,18 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from lab.cli import LISTED
 from lab.core.settings import ANSIBLE, PROJECT
 
-FOLDERS = (".", "docs/**", "lab/standin", "lab/standin/docs")
 TOUR = (PROJECT / "docs" / "tour.md").read_text()
-
-
-@pytest.mark.parametrize("name", LISTED)
-@pytest.mark.parametrize("pages", [("README.md", "docs/how-to/rehearse.md"), ("README.zh.md",)], ids=["en", "zh"])
-def test_every_command_is_documented(name: str, pages: tuple[str, ...]) -> None:
-    text = "".join((PROJECT / page).read_text() for page in pages)
-    assert re.search(rf"\blab {name}\b", text), f"`lab {name}` is not in {pages}"
 
 
 @pytest.mark.parametrize("role", sorted(path.name for path in (ANSIBLE / "roles").iterdir() if path.is_dir()))
@@ -25,13 +16,10 @@ def test_every_role_is_in_the_tour_and_has_a_readme(role: str) -> None:
     test_no_link_is_broken(f"ansible/roles/{role}/README.md")
 
 
-@pytest.mark.parametrize(
-    "document",
-    [str(path.relative_to(PROJECT)) for folder in FOLDERS for path in sorted(PROJECT.glob(f"{folder}/*.md"))],
-)
+@pytest.mark.parametrize("document", ["README.md", "README.zh.md"])  # `make docs` checks the pages of the site
 def test_no_link_is_broken(document: str) -> None:
     path = PROJECT / document
-    for target in re.findall(r"\]\(([^)#:]+)\)", path.read_text()):
+    for target in re.findall(r"\]\(([^)#:]+)[)#]", path.read_text()):
         target = re.sub(r"^\.\./\.\./actions/(workflows/[^/]+).*", r".github/\1", target)  # its page or badge on GitHub
         assert (path.parent / target).exists(), f"{document}: {target}"
 

@@ -10,6 +10,7 @@ from lab.core.settings import PROJECT
 WHOLE = "requirements-dev.lock"
 LOCKS = [
     "requirements.lock",
+    "docs/requirements.lock",
     *(f"lab/{part}/requirements.lock" for part in ("standin/image", "sample/his", "sample/cashier")),
 ]
 
