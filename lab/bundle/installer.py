@@ -105,11 +105,26 @@ def install(bundle: Path, manifest: Any, prefix: Path, extra: str) -> None:
         finally:
             shutil.rmtree(unpacked, ignore_errors=True)
         COMMAND.parent.mkdir(parents=True, exist_ok=True)
-        link = COMMAND.with_name(".lab.new")
-        link.unlink(missing_ok=True)
-        link.symlink_to(environment / "bin/lab")
-        link.replace(COMMAND)
+        link_documentation(environment, prefix / "documentation")
+        _replace_link(COMMAND, environment / "bin/lab")
     print(f"The lab is installed in {environment}. In a folder of your own, run `sudo {COMMAND} rehearse`")
+
+
+def link_documentation(environment: Path, link: Path) -> None:
+    """Point `link` to the installed documentation, and print the path of its first page."""
+    resources = next(environment.glob("lib/*/site-packages/lab/_resources"))
+    page = resources / "html/index.html"
+    if not page.exists():  # a wheel that `pip install .` has built has only the Markdown pages
+        page = resources / "docs/index.md"
+    _replace_link(link, page.parent)
+    print(f"The documentation begins at {link / page.name}")
+
+
+def _replace_link(link: Path, target: Path) -> None:
+    new_link = link.with_name(f".{link.name}.new")
+    new_link.unlink(missing_ok=True)
+    new_link.symlink_to(target)
+    new_link.replace(link)
 
 
 def _debian_folder_name() -> str:

@@ -69,7 +69,34 @@ def write_own_wheels(folder: Path, scratch: Path) -> None:
             shutil.copy(PROJECT / name, source / name)
     options = ["--quiet", "--all-packages", "--wheel", "--no-create-gitignore", f"--python={sys.executable}"]
     options += ["--no-build-isolation"] if find_spec("hatchling") else []
-    run_program(sys.executable, "-m", "uv", "build", *options, "-o", folder, cwd=source, env=make_pip_environment())
+    environment = make_pip_environment() | {"LAB_WHEEL_HTML": str(build_documentation(source, scratch))}
+    run_program(sys.executable, "-m", "uv", "build", *options, "-o", folder, cwd=source, env=environment)
+
+
+def build_documentation(source: Path, scratch: Path) -> Path:
+    """Build the documentation site of the checkout `source`, and return its folder. Raises StepFailed.
+
+    If Sphinx is missing, it is installed below `scratch`, so that the lab's own environment does not change.
+    """
+    tools, html, environment = scratch / "sphinx", scratch / "html", make_pip_environment()
+    if not all(map(find_spec, ("sphinx", "myst_parser", "furo"))):
+        lock = source / "docs/requirements.lock"
+        run_program(
+            *PIP,
+            "install",
+            "--quiet",
+            "--no-compile",
+            "--require-hashes",
+            "--target",
+            tools,
+            "-r",
+            lock,
+            env=environment,
+        )
+        environment["PYTHONPATH"] = str(tools)
+    options = ("--quiet", "--conf-dir", source / "docs", "--doctree-dir", scratch / "doctrees")
+    run_program(sys.executable, "-B", "-m", "sphinx", *options, source, html, env=environment)
+    return html
 
 
 def repack_installed_wheel(name: str, folder: Path) -> None:

@@ -1,7 +1,8 @@
-"""The build step that adds Ansible's configuration and collections to the wheel. Only hatchling imports it."""
+"""The build step that adds Ansible's files and the documentation site to the wheel. Only hatchling imports it."""
 
 from __future__ import annotations
 
+import os
 import tempfile
 from importlib.metadata import distribution
 from pathlib import Path
@@ -23,6 +24,8 @@ class AnsibleFilesHook(BuildHookInterface[Any]):
             return
         files = build_data["force_include"]
         files.update({name: f"lab/_resources/{name}" for name in ("ansible.cfg", "requirements.lock")})
+        if html := os.environ.get("LAB_WHEEL_HTML"):  # `make wheels` and `lab bundle create` have just built it
+            files[html] = "lab/_resources/html"
         for name in COLLECTIONS:
             folder = f"ansible_collections/{name}"
             files[str(distribution("ansible").locate_file(folder))] = f"{COLLECTIONS_FOLDER}/{folder}"

@@ -116,3 +116,23 @@ def test_an_installed_distribution_is_packed_again(tmp_path):
     files = dict(scan.read_wheel_files(wheel := tmp_path / f"sniffio-{version('sniffio')}-py3-none-any.whl"))
     assert f"{wheel.name}/sniffio/__init__.py" in files
     assert not [name for name in files if name.endswith((".pyc", "INSTALLER"))]
+
+
+def test_the_installer_names_the_documentation_of_the_newest_installation(tmp_path, capsys):
+    for release, name in enumerate(["html/index.html", "html/index.html", "docs/index.md"]):
+        page = tmp_path / f"{release}/lib/python3.11/site-packages/lab/_resources" / name
+        page.parent.mkdir(parents=True)
+        page.touch()
+        installer.link_documentation(tmp_path / str(release), tmp_path / "documentation")
+        assert page.samefile(capsys.readouterr().out.split()[-1])
+
+
+@pytest.mark.thorough
+def test_the_bundled_wheel_has_the_documentation_even_without_sphinx(tmp_path, monkeypatch):
+    monkeypatch.setattr(packages, "find_spec", lambda name: name == "hatchling")
+    packages.write_own_wheels(tmp_path / "wheels", tmp_path)
+    html = zipfile.Path(next(tmp_path.glob("wheels/failover_lab-*")), "lab/_resources/html/")
+    assert (tmp_path / "sphinx/furo").is_dir()
+    assert b"docs/index.html" in (html / "index.html").read_bytes()
+    assert b"power-loss" in (html / "docs/reference/faults.html").read_bytes()
+    assert (html / ".github/SECURITY.html").exists()
