@@ -49,3 +49,4 @@ html_css_files = ["lab.css"]
 templates_path = ["templates"]
 html_additional_pages = {"index": "redirect.html"}
 html_copy_source = html_show_copyright = html_use_index = html_domain_indices = False
+html_show_search_summary = False  # a browser does not let a local page read other pages

@@ -11,6 +11,8 @@ import click
 
 from lab.cli import GROUPS, cli
 from lab.cli.bilingual import translate_help_and_add_lang_option
+from lab.core.settings import LabSettings
+from lab.core.topology import read_topology
 from lab.core.yamlfile import json_schema
 from lab.plan.limits import Limits
 from lab.rehearsal.targets import Target
@@ -76,7 +78,8 @@ def describe_commands() -> Blocks:
 
 
 def describe_faults() -> Blocks:
-    """Describe the faults, with one table for each kind of server."""
+    """Describe the faults, with one table for each set of server classes."""
+    hosts = read_topology(LabSettings(standby=True)).hosts.values()
     tables: dict[str, list[Sequence[str]]] = {}
     for name, fault in load_fault_definitions().items():
         needs = {"sample": fault.sample_only, "clients": fault.needs_work, "standby": fault.needs_second_site}
@@ -87,9 +90,10 @@ def describe_faults() -> Blocks:
             ", ".join(fault.clauses),
             ", ".join(filter(needs.get, needs)),
         )
-        tables.setdefault(", ".join(sorted(fault.fits)), []).append(row)
+        classes = sorted({host.server_class for host in hosts if fault.applies_to(host)})
+        tables.setdefault("any server" if all(map(fault.applies_to, hosts)) else ", ".join(classes), []).append(row)
     for servers, rows in sorted(tables.items()):
-        yield f"## On {servers or 'any server'}"
+        yield f"## On {servers}"
         yield format_table(("Fault", "What happens", "Repaired by", "Clauses", "Needs"), rows)
 
 

@@ -70,7 +70,7 @@ class Fault(ABC):
         sample_only: Whether the fault needs the sample hospital's programs or tables.
         needs_work: Whether the fault has an effect only while clients send requests.
         symptom: The problem that `lab status` should report for this fault, such as `unit-stopped:haproxy.*`.
-        needs_second_site: Whether the fault needs the standby database.
+        needs_second_site: Whether the fault needs the standby database. Only a subclass can set it.
     """
 
     name: str
