@@ -369,12 +369,14 @@ class SiteDatabase:
         return {"operations": self._read_stored_operations(), "questions": list(self.run_sql_checks())}
 
     def _read_stored_operations(self) -> list[Mapping[str, Any]]:
+        # Read first: a SQL operation that commits between the two reads must not be taken for a locustfile's request.
+        kept_keys = list(self._read_keys_of_stored_requests())
         with self.connect() as connection, connection.cursor() as cursor:
             cursor.arraysize = cursor.prefetchrows = 2_000
             cursor.execute(f"SELECT op_key, kind FROM {LEDGER} WHERE kind <> :1 ORDER BY op_key", [SCHEMA])
             operations: list[Mapping[str, Any]] = [{"op_key": key, "kind": kind} for key, kind in cursor]
         sql_keys = {row["op_key"] for row in operations}  # SQL operations may write to the column that `kept` reads
-        request_keys = (key for key in self._read_keys_of_stored_requests() if key not in sql_keys)
+        request_keys = (key for key in kept_keys if key not in sql_keys)
         return [*operations, *({"op_key": key, "kind": LOCUST} for key in request_keys)]
 
     def run_sql_checks(self) -> Iterator[Mapping[str, Any]]:
