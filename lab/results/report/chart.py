@@ -107,7 +107,7 @@ def build_chart(
     return Chart(
         id=chart_id,
         title=title,
-        description=_("Answers and failures per second of {}; database open; steps; {} marked moments.").format(
+        description=_("Successful and failed requests of {}; database open; steps; {} events.").format(
             servers, len(marks)
         ),
         width=WIDTH,

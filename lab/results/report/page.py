@@ -154,7 +154,7 @@ def _build_headline_metrics(run_data: RunData, verdict: Verdict) -> list[Headlin
         *_build_standby_metrics(run_data, verdict),
         HeadlineMetric(f"{figures.get('operations') or 0:,}", _("operations acknowledged")),
         HeadlineMetric(
-            _format_checker_metric(verdict, "no-failures", "failed_attempts"), _("attempts failed after the fault")
+            _format_checker_metric(verdict, "no-failures", "failed_attempts"), _("requests failed after the fault")
         ),
         HeadlineMetric(
             _format_checker_metric(verdict, "one-node-open", "two_open"),
@@ -185,7 +185,7 @@ def _build_cpu_pressure_metric(cpu_wait_share: float | None) -> list[HeadlineMet
     return (
         []
         if cpu_wait_share is None
-        else [HeadlineMetric(f"{cpu_wait_share:.0%}", _("of the time some program waited for a processor"))]
+        else [HeadlineMetric(f"{cpu_wait_share:.0%}", _("CPU pressure"))]
     )
 
 
