@@ -1,4 +1,4 @@
-"""A site's own connect string, and how its production hosts lead to the replica (docs/design/rac.md)."""
+"""A site's own connect string, and how its hosts lead to the replica (docs/how-to/connect-strings.md)."""
 
 from __future__ import annotations
 
