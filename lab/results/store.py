@@ -178,7 +178,7 @@ def stored_runs(procedure: str | None = None) -> list[StoredRun]:
 
 def list_runs_in_folder(root: Path, procedure: str = "*") -> list[StoredRun]:
     """Return the runs stored below `root`, oldest first."""
-    runs = [run for path in root.glob(f"{procedure}/*") if (run := _read_run(path))]
+    runs = [run for path in root.glob(f"{procedure}/*") if (run := read_stored_run(path))]
     return sorted(runs, key=lambda run: (str(run.run.get("started")), run.path.name))
 
 
@@ -230,12 +230,13 @@ def replace_verdict(path: Path, verdict: Verdict) -> None:
 
 def write_atomically(path: Path, text: str) -> None:
     """Replace a file at once: a reader sees the old text or the new one, never half of it."""
-    part = path.with_name(f".{path.name}.part")
+    part = path.with_name(f".{path.name}.{os.getpid()}.part")  # two labs may write the same file
     part.write_text(text, encoding="utf-8")
     os.replace(part, path)
 
 
-def _read_run(path: Path) -> StoredRun | None:
+def read_stored_run(path: Path) -> StoredRun | None:
+    """Read the run in this folder and verify its seal. Return None for a symlink or a folder without a run."""
     if path.is_symlink() or not (path / "run.json").is_file():
         return None
     sealed = verify_run_signature(path, quick=True)

@@ -138,6 +138,7 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
         finally:
             if suite.runs or not suite.error:
                 echo(NEWLINE.join(reporter.summary()), err=as_json)
+                echo(reporter.write_overview_and_name_it(), err=as_json)
     if as_json:
         rows = [
             {"run": str(run.path), "report": str(run.report), **run.verdict.as_dict()}

@@ -13,11 +13,13 @@ from lab.cli.commands import check
 from lab.cli.commands.check import warn_about_untrusted_signatures
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.settings import runs_root_folder
-from lab.core.text import _, escaped
+from lab.core.terms import translate_status_word
+from lab.core.text import _, escaped, labelled
+from lab.rehearsal.suites.overview import write_overview, write_overview_of_newest_runs
 from lab.results.report.merge import import_runs_and_pick_per_rehearsal
 from lab.results.report.page import write_report
 from lab.results.report.table import print_runs, print_trends, print_verdicts
-from lab.results.report.trend import trends_by_rehearsal
+from lab.results.report.trend import name_of_rehearsal, trends_by_rehearsal
 from lab.results.seal.runs import verify_run_signature
 from lab.results.store import StoredRun, find_run, list_runs_in_folder, read_verdict_checking_signature, stored_runs
 from lab.results.verdict import EXIT_STATUS, Outcome, worst_outcome
@@ -29,7 +31,8 @@ from lab.results.verdict import EXIT_STATUS, Outcome, worst_outcome
         "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of "
         "all.\n\n"
         "Seals are always checked first: the exit status is 1 for a changed run, and 2 for one without a trusted seal. "
-        "Exit status with --check or --merge: 0 all passed, 1 one failed, 2 one could not be judged or is missing."
+        "Exit status with --check, --index or --merge: 0 all passed, 1 one failed, 2 one could not be judged or is "
+        "missing."
     ),
     epilog="\b\nExample:\n  lab report 3.1-one-node --lang zh\n  lab report --check\n  lab report --trend "
     "3.1-one-node\n  lab report --merge part-1",
@@ -38,16 +41,21 @@ from lab.results.verdict import EXIT_STATUS, Outcome, worst_outcome
 @option("--check", "checking", is_flag=True, help=_("Check the run's seal and judge it again."))
 @option("--list", "listing", is_flag=True, help=_("List the stored runs."))
 @option("--trend", is_flag=True, help=_("Show how the outages have changed from run to run."))
+@option("--index", is_flag=True, help=_("Rebuild runs/index.html from the newest run of each rehearsal."))
 @option("--merge", is_flag=True, help=_("Copy other machines' `runs` folders here, and sum them up."))
 @option("--json", "as_json", is_flag=True, help=_("Print the answer as JSON."))
 @check.TRUST
-def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, merge: bool, as_json: bool) -> int:
+def command(
+    runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, index: bool, merge: bool, as_json: bool
+) -> int:
     """Rebuild a run's report, or check, list, compare or merge stored runs."""
-    if checking + listing + trend + merge > 1:
+    if checking + listing + trend + index + merge > 1:
         raise BadInput(
             _("These options exclude each other"),
-            todo=format_valid_choices_hint(["--check", "--list", "--trend", "--merge"]),
+            todo=format_valid_choices_hint(["--check", "--list", "--trend", "--index", "--merge"]),
         )
+    if index:
+        return _rebuild_overview(runs, as_json)
     if merge:
         return _merge_runs_and_print_verdicts([Path(folder) for folder in runs], as_json)
     if len(runs) > 1:
@@ -69,6 +77,15 @@ def command(runs: tuple[str, ...], checking: bool, listing: bool, trend: bool, m
     ]
 
 
+def _rebuild_overview(runs: Sequence[str], as_json: bool) -> int:
+    if runs:
+        raise BadInput(_("--index takes no RUN"), where=" ".join(runs), todo=_("Run `lab report --index`"))
+    page, outcome = write_overview_of_newest_runs()
+    line = labelled(translate_status_word(outcome), page)
+    echo(json.dumps({"index": str(page), "verdict": outcome}) if as_json else line)
+    return EXIT_STATUS[outcome]
+
+
 def _merge_runs_and_print_verdicts(folders: Sequence[Path], as_json: bool) -> int:
     runs, missing = import_runs_and_pick_per_rehearsal(folders)
     seals = warn_about_untrusted_signatures([run for folder in folders for run in list_runs_in_folder(folder)])
@@ -80,6 +97,9 @@ def _merge_runs_and_print_verdicts(folders: Sequence[Path], as_json: bool) -> in
         print_verdicts(verdicts)
     for name in missing:
         echo(_("not rehearsed: {}").format(escaped(name)), err=as_json)
+    attempts = [(name_of_rehearsal(run), [run.path]) for run in runs] + [(name, []) for name in missing]
+    errors = [] if seals is Outcome.PASS else [_("A run in the merged folders has no trusted seal")]
+    echo(_("overview: {}").format(write_overview(attempts, errors)[0]), err=as_json)
     return EXIT_STATUS[
         worst_outcome(
             [

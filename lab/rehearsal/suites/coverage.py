@@ -14,9 +14,9 @@ from lab.rehearsal.proof import find_unproved_clauses_with_reasons
 from lab.rehearsal.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import CHECKERS
-from lab.results.run_data import load_run_data
+from lab.results.run_data import RunData, load_run_data
 from lab.results.store import FINISHED, StoredRun
-from lab.results.verdict import Outcome, Verdict
+from lab.results.verdict import Outcome
 
 
 @dataclass(frozen=True)
@@ -68,9 +68,7 @@ def coverage_proved_by_runs(plan: EmergencyPlan, runs: Iterable[StoredRun]) -> l
     """
     proofs: dict[str, list[tuple[str, tuple[str, ...]]]] = {}
     for run in runs:
-        if run.finished_or_unfinished != FINISHED or run.verdict is None or run.run.get("plan_hash") != plan.hash:
-            continue
-        for clause, checkers in _find_plan_clauses_proved_by_run(plan, run, run.verdict):
+        for clause, checkers in find_plan_clauses_proved_by_run(plan, run):
             proofs.setdefault(clause, []).append((f"{run.path.parent.name}/{run.path.name}", checkers))
     return [
         PlanClauseCoverage(
@@ -82,12 +80,16 @@ def coverage_proved_by_runs(plan: EmergencyPlan, runs: Iterable[StoredRun]) -> l
     ]
 
 
-def _find_plan_clauses_proved_by_run(
-    plan: EmergencyPlan, run: StoredRun, verdict: Verdict
+def find_plan_clauses_proved_by_run(
+    plan: EmergencyPlan, run: StoredRun, run_data: RunData | None = None
 ) -> Iterable[tuple[str, tuple[str, ...]]]:
+    """Yield the id and the checkers of each clause that a run proves. Pass `run_data` if it is already loaded."""
+    verdict = run.verdict
+    if run.finished_or_unfinished != FINISHED or verdict is None or run.run.get("plan_hash") != plan.hash:
+        return
     if not run.run.get("clauses") or verdict.finding_of_checker("assertions") or verdict.finding_of_checker("seal"):
         return
-    run_data = load_run_data(run.path)
+    run_data = run_data or load_run_data(run.path)
     performed = [mark.clause for mark in run_data.timeline_entries("step") if mark.detail.get("status") == "ok"]
     performed += [clause_id for clause_id in run.run["clauses"] if plan.clause(clause_id).kind is not ClauseKind.STEP]
     unproved = find_unproved_clauses_with_reasons(plan, read_site(selected_site_folder()), run_data)

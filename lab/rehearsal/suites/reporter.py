@@ -10,14 +10,15 @@ from contextlib import contextmanager, redirect_stderr, redirect_stdout
 
 import pytest
 
-from lab.core.settings import runs_root_folder
+from lab.core.errors import LabError
 from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.day import RehearsalSuitePlugin
+from lab.rehearsal.suites.overview import write_overview
 from lab.rehearsal.suites.session import DURATIONS
 from lab.results.report.table import LiveVerdictTable, footnotes_for_simulated_times
-from lab.results.seal.runs import SEAL_DISCLAIMER, verify_run_signature
+from lab.results.seal.runs import verify_run_signature
 from lab.results.verdict import Outcome, worst_outcome
 
 USUAL_SECONDS = 30.0  # of a rehearsal that was never measured
@@ -85,6 +86,7 @@ class ResultTableReporter:
         """Yield the text lines of the final summary: errors, number of passed tests, duration and report paths.
 
         If the test session was interrupted, the summary also says how many tests did not run.
+        Seals are mentioned only if one is missing, broken or untrusted.
         """
         results, seconds = self.latest_result_of_each_test, time.monotonic() - self._begin
         failed = [run for run in results if run.verdict.verdict is not Outcome.PASS]
@@ -97,11 +99,17 @@ class ResultTableReporter:
             len(results) - len(failed), len(results), missing, seconds // 60, seconds % 60
         )
         yield from (_("report: {}").format(run.report) for run in (results if len(results) == 1 else failed))
-        if len(results) > 1:
-            yield _("reports: {}/PROCEDURE/TIME/report.html; `lab report --list` lists them").format(runs_root_folder())
-        if results:
-            seal = verify_run_signature(results[-1].path)
-            yield from (seal.status_line(), SEAL_DISCLAIMER) if seal.signer else (seal.status_line(),)
+        seals = (verify_run_signature(run.path, quick=run is not results[-1]) for run in results)
+        yield from dict.fromkeys(seal.status_line() for seal in seals if not seal.is_trusted())
+
+    def write_overview_and_name_it(self) -> str:
+        """Write `runs/index.html`, and return a line with its path, or with the reason why it was not written."""
+        attempts = [(case.name, [run.path for run in self._day.runs.get(case.test, ())]) for case in self._day.planned]
+        errors = [*self._errors, *([self._day.error.format_one_line()] if self._day.error else [])]
+        try:
+            return _("overview: {}").format(write_overview(attempts, errors)[0])
+        except LabError as error:
+            return error.format_one_line()
 
     def _print_progress_with_time_left(self, text: str) -> None:
         usual = {item.test: self._durations.get(item.test, USUAL_SECONDS) for item in self._day.planned}

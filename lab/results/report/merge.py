@@ -12,7 +12,7 @@ from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.text import _
 from lab.results.checkers.judge import is_timing_only_failure
 from lab.results.report.page import write_report
-from lab.results.report.trend import key_for_grouping_runs
+from lab.results.report.trend import key_for_grouping_runs, name_of_rehearsal
 from lab.results.store import FINISHED, StoredRun, ensure_private_runs_folder, list_runs_in_folder
 
 
@@ -33,11 +33,11 @@ def import_runs_and_pick_per_rehearsal(folders: Sequence[Path]) -> tuple[list[St
     for run in sorted(
         (run for folder in folders for run in _find_runs_or_raise(folder)), key=lambda run: run.run.get("started", "")
     ):
-        procedure, trigger, target, engine = key_for_grouping_runs(run)
+        engine = key_for_grouping_runs(run)[-1]
         build = (engine, str(run.run.get("plan_hash")), str((run.run.get("git") or {}).get("commit")))
         for name in run.run.get("wanted", ()):
             counted.setdefault((name, *build), None)
-        key, imported = (f"{procedure}: {trigger}, {target}".removesuffix(", "), *build), _copy_run_unless_tampered(run)
+        key, imported = (name_of_rehearsal(run), *build), _copy_run_unless_tampered(run)
         before = counted.get(key)
         if not (before and before.verdict) or is_timing_only_failure(before.verdict):
             counted[key] = imported if run.finished_or_unfinished == FINISHED else None

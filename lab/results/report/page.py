@@ -100,7 +100,7 @@ def render_report_html(
     plan = plan or read_emergency_plan()
     procedure = plan.procedures.get(verdict.procedure)
     return (
-        _make_jinja_environment()
+        make_jinja_environment()
         .get_template("page.html.j2")
         .render(
             css=(TEMPLATES / "page.css").read_text(encoding="utf-8"),
@@ -124,7 +124,8 @@ def render_report_html(
     )
 
 
-def _make_jinja_environment() -> Environment:
+def make_jinja_environment() -> Environment:
+    """Return the environment of the report templates, which escapes all values and uses the reader's language."""
     environment = Environment(
         loader=FileSystemLoader(TEMPLATES),
         autoescape=True,
@@ -182,11 +183,7 @@ def _build_cpu_pressure_metric(cpu_wait_share: float | None) -> list[HeadlineMet
 
     Return an empty list if `cpu_wait_share` is None, which means that it was not measured.
     """
-    return (
-        []
-        if cpu_wait_share is None
-        else [HeadlineMetric(f"{cpu_wait_share:.0%}", _("CPU pressure"))]
-    )
+    return [] if cpu_wait_share is None else [HeadlineMetric(f"{cpu_wait_share:.0%}", _("CPU pressure"))]
 
 
 def _format_checker_metric(verdict: Verdict, checker: str, metric_name: str) -> str:

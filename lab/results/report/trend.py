@@ -81,6 +81,12 @@ def key_for_grouping_runs(run: StoredRun) -> RehearsalKey:
     return procedure, trigger, target, engine
 
 
+def name_of_rehearsal(run: StoredRun) -> str:
+    """Return the name of a run's rehearsal, such as `3.1-one-node: power-loss, active`."""
+    procedure, trigger, target, _engine = key_for_grouping_runs(run)
+    return f"{procedure}: {trigger}, {target}".removesuffix(", ")
+
+
 def compare_outage_with_previous_run(points: Sequence[RunResultForTrend]) -> str:
     """Return text that says how much longer or shorter the outage was than in the previous run.
 

@@ -10,6 +10,7 @@ import sys
 from collections import defaultdict
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 from xml.etree import ElementTree
 
 import pytest
@@ -149,6 +150,22 @@ def test_only_timing_failures_are_retried(attempts, performed: int, status: int,
     assert len(junit.findall(".//failure")) == bool(status) and junit.find(".//property[@name='engine']") is not None
     if status:
         assert listed(capsys, "rehearse", "--lf") == ["3.1-one-node: freeze, active"]
+
+
+@pytest.mark.parametrize("as_json", [False, True])
+def test_the_summary_ends_with_seal_problems_and_the_overview(as_json: bool, findings, tmp_path, capsys) -> None:
+    assert main([*TWO, *["--json"] * as_json]) == 0
+    output = capsys.readouterr()
+    seal, last = (output.err if as_json else output.out).splitlines()[-2:]
+    assert seal.startswith("NOT SEALED") and last == f"overview: {tmp_path}/runs/index.html"
+    assert not as_json or len(json.loads(output.out)) == 2
+
+
+def test_an_interrupted_suite_gets_an_overview(findings, tmp_path, monkeypatch) -> None:
+    findings["freeze, active"].append({"assertions": "fail"})
+    monkeypatch.setattr(Lab, "reset", Mock(side_effect=KeyboardInterrupt))
+    assert main(TWO) != 0
+    assert (tmp_path / "runs" / "index.html").read_text().count("Not rehearsed") == 1
 
 
 def test_a_lab_remembers_its_site(site: Path, capsys: pytest.CaptureFixture[str]) -> None:

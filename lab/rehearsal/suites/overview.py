@@ -1,0 +1,226 @@
+"""The overview of a suite: `runs/index.html`, a single HTML file with one row for each rehearsal."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+from lab.core.errors import BadInput, LabError
+from lab.core.settings import runs_root_folder
+from lab.core.text import _
+from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
+from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, describe_engine_limitations
+from lab.rehearsal.suites.coverage import find_plan_clauses_proved_by_run
+from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
+from lab.results.report.page import make_jinja_environment
+from lab.results.report.span import ChartTimeAxis
+from lab.results.report.table import failure_reasons, footnotes_for_simulated_times, format_outage_times
+from lab.results.report.trend import (
+    TrendChart,
+    build_outage_trend_chart,
+    build_trend_points_for_newest_runs,
+    compare_outage_with_previous_run,
+    key_for_grouping_runs,
+    name_of_rehearsal,
+)
+from lab.results.run_data import TimelineEntry, load_run_data
+from lab.results.seal.outline import parse_json_object
+from lab.results.seal.runs import SEAL_DISCLAIMER
+from lab.results.store import FINISHED, StoredRun, ensure_private_runs_folder, read_stored_run, write_atomically
+from lab.results.verdict import Outcome, worst_outcome
+
+TREND_RUNS = 8  # the dots of one row's trend
+# Besides the rehearsal and the engine, these values of run.json are the same in all runs of one trend.
+TREND_CONDITIONS = ("hospital", "machine", "purpose")
+SHOWN_FIRST = ("seal", "assertions", "completed")  # these findings usually explain all the others
+DAMAGED_RUN_ERRORS = (LabError, OSError, ValueError, LookupError, TypeError, AttributeError)
+
+# The name of a rehearsal, and the folders of its attempts. The last attempt counts.
+RehearsalAttempts = tuple[str, Sequence[Path]]
+# The runs of each rehearsal on each engine, oldest first. Their verdicts and seals have not been read.
+RunsByRehearsal = Mapping[tuple[str, ...], Sequence[StoredRun]]
+
+
+@dataclass
+class OverviewRow:
+    """What the overview shows of one rehearsal.
+
+    Attributes:
+        run: The attempt that counts, or None if the rehearsal has no run.
+        notes: The reasons for a failure, and any warnings.
+        groups: The periods of service and outage of each group of clients. They are drawn as the timeline.
+        proved_clauses: The ids of the plan clauses that the run performed and checked.
+        comparison: Text that compares the outage with that of the previous comparable run.
+    """
+
+    name: str
+    run: StoredRun | None = None
+    outcome: Outcome = Outcome.UNKNOWN
+    notes: list[str] = field(default_factory=list)
+    figures: Mapping[str, Any] = field(default_factory=dict)
+    earlier_attempts: Sequence[OverviewRow] = ()
+    groups: Sequence[ClientGroupAvailability] = ()
+    faults: Sequence[TimelineEntry] = ()
+    duration_s: float = 0.0
+    proved_clauses: Sequence[str] = ()
+    trend: TrendChart | None = None
+    comparison: str = ""
+
+    @property
+    def time_axis(self) -> ChartTimeAxis:
+        """The time range of the timeline: all faults, and the time in which the service was measured."""
+        periods = [period for group in self.groups for periods in group.periods.values() for period in periods]
+        times = [*(time for period in periods for time in period), *(fault.time for fault in self.faults)]
+        return ChartTimeAxis(min(times, default=0.0), max(times, default=0.0))
+
+    @property
+    def report_link(self) -> str:
+        """The URL of the run's report, relative to `runs/`. It is empty if that folder has no such report."""
+        with suppress(ValueError, OSError):
+            if self.run:
+                report = (self.run.path / "report.html").resolve(strict=True)
+                return quote(str(report.relative_to(runs_root_folder().resolve())))
+        return ""
+
+
+def write_overview(
+    rehearsals: Sequence[RehearsalAttempts], errors: Sequence[str] = (), title: str = _("Results of the rehearsals")
+) -> tuple[Path, Outcome]:
+    """Write `runs/index.html` in the reader's language, and return its path and the overall verdict.
+
+    The verdict is "pass" only if all `rehearsals` have passed and there are no `errors`. The newest runs of
+    other rehearsals are listed separately, and do not count. Raises BadInput if the file cannot be written.
+    """
+    plan, stored = read_emergency_plan(), _group_stored_runs()
+    rows = [_build_row_with_charts(name, attempts, plan, stored) for name, attempts in rehearsals]
+    runs = [row.run for row in rows if row.run]
+    shown = {run.path for run in runs}
+    other_runs = [group[-1] for group in stored.values() if shown.isdisjoint(run.path for run in group)]
+    others = [_build_row(name_of_rehearsal(run), run.path) for run in other_runs]
+    outcome = worst_outcome([*(row.outcome for row in rows), Outcome.UNKNOWN if errors or not rows else Outcome.PASS])
+    template = make_jinja_environment().get_template("overview.html.j2")
+    page = template.render(
+        title=title,
+        outcome=outcome,
+        errors=errors,
+        rows=rows,
+        others=sorted(others, key=lambda row: row.name),
+        plan=plan,
+        proved={clause: row for row in reversed(rows) for clause in row.proved_clauses},
+        format_outage_times=format_outage_times,
+        footnotes=footnotes_for_simulated_times(row.figures for row in (*rows, *others)),
+        in_other_shards={name for run in runs for name in run.run.get("wanted", ())} - {row.name for row in rows},
+        **_describe_conditions([run for run in runs if run.verdict and not run.seal.changes]),
+    )
+    try:
+        write_atomically(path := ensure_private_runs_folder() / "index.html", page)
+    except OSError as error:
+        todo = _("Make the folder writable, then run `lab report --index`")
+        raise BadInput(_("The overview cannot be written"), where=str(error), todo=todo) from None
+    return path, outcome
+
+
+def write_overview_of_newest_runs() -> tuple[Path, Outcome]:
+    """Write `runs/index.html` from the newest stored run of each rehearsal, and return its path and verdict.
+
+    A rehearsal of the last suite that has no run is shown as not rehearsed. Raises BadInput if no run is stored.
+    """
+    newest = sorted((runs[-1] for runs in _group_stored_runs().values()), key=_start_order)
+    if not newest:
+        raise BadInput(_("No stored run"), where=str(runs_root_folder()), todo=_("Rehearse first"))
+    rehearsals = [(name_of_rehearsal(run), [run.path]) for run in newest]
+    wanted = _read_and_verify_run(newest[-1].path).run.get("wanted", ())
+    rehearsals += [(name, []) for name in wanted if name not in dict(rehearsals)]
+    return write_overview(rehearsals, title=_("The newest run of each rehearsal"))
+
+
+def _group_stored_runs() -> RunsByRehearsal:
+    """Group the stored runs by rehearsal. Only run.json is read, because verifying every seal would be slow."""
+    runs, groups = [], defaultdict[tuple[str, ...], list[StoredRun]](list)
+    for file in runs_root_folder().glob("*/[!.]*/run.json"):
+        with suppress(OSError):
+            if not file.parent.is_symlink():
+                values = parse_json_object(file.read_bytes())
+                runs.append(StoredRun(file.parent, values or _describe_unreadable_run(file.parent), None))
+    for run in sorted(runs, key=_start_order):
+        groups[key_for_grouping_runs(run)].append(run)
+    return groups
+
+
+def _start_order(run: StoredRun) -> tuple[str, str]:
+    return str(run.run.get("started", "")), run.path.name
+
+
+def _describe_unreadable_run(path: Path) -> dict[str, str]:
+    return {"procedure": path.parent.name, "trigger": path.name}
+
+
+def _read_and_verify_run(path: Path) -> StoredRun:
+    """Read a run and verify its seal. A run that cannot be read is returned without a verdict."""
+    with suppress(*DAMAGED_RUN_ERRORS):
+        if run := read_stored_run(path):
+            return run
+    return StoredRun(path, _describe_unreadable_run(path), None)
+
+
+def _build_row(name: str, path: Path) -> OverviewRow:
+    """Build a row with a run's verdict, figures and failure reasons."""
+    run = _read_and_verify_run(path)
+    if run.seal.changes:
+        return OverviewRow(name, run, Outcome.FAIL, [run.seal.status_line()])
+    with suppress(*DAMAGED_RUN_ERRORS):
+        if (verdict := run.verdict) and run.finished_or_unfinished == FINISHED:
+            format_outage_times(verdict.figures)  # raises if the figures are not numbers
+            findings = tuple(sorted(verdict.findings, key=lambda finding: finding.checker not in SHOWN_FIRST))
+            notes = [*failure_reasons(replace(verdict, findings=findings)), *verdict.diagnosis, *verdict.caveats]
+            return OverviewRow(name, run, verdict.verdict, notes, verdict.figures)
+    return OverviewRow(name, run, notes=[_("The run is unfinished or damaged: {}").format(path)])
+
+
+def _build_row_with_charts(
+    name: str, attempts: Sequence[Path], plan: EmergencyPlan, stored: RunsByRehearsal
+) -> OverviewRow:
+    """Build a rehearsal's row with its timeline, trend and proved clauses, as far as its data can be read."""
+    if not attempts:
+        return OverviewRow(name, notes=[_("Not rehearsed, or interrupted before its end")])
+    *earlier, row = (_build_row(name, path) for path in attempts)
+    row.earlier_attempts = earlier
+    if not (row.run and row.run.verdict and row.figures):
+        return row
+    with suppress(*DAMAGED_RUN_ERRORS):
+        points = build_trend_points_for_newest_runs([*_read_comparable_earlier_runs(row.run, stored), row.run])
+        row.comparison = compare_outage_with_previous_run(points)
+        row.trend = build_outage_trend_chart(points) if row.comparison else None
+    with suppress(*DAMAGED_RUN_ERRORS):
+        run_data = load_run_data(row.run.path)
+        row.faults, row.duration_s = run_data.timeline_entries("fault"), run_data.end
+        row.proved_clauses = list(dict(find_plan_clauses_proved_by_run(plan, row.run, run_data)))
+        row.groups = compute_availability(run_data) if row.figures.get("outage_s") is not None else ()
+    return row
+
+
+def _read_comparable_earlier_runs(current: StoredRun, stored: RunsByRehearsal) -> list[StoredRun]:
+    comparable = [
+        run
+        for run in stored.get(key_for_grouping_runs(current), ())
+        if _start_order(run) < _start_order(current)
+        and all(run.run.get(name) == current.run.get(name) for name in ("state", *TREND_CONDITIONS))
+    ]
+    return [_read_and_verify_run(run.path) for run in comparable[1 - TREND_RUNS :]]
+
+
+def _describe_conditions(runs: Sequence[StoredRun]) -> dict[str, Any]:
+    """Return the template's values that say where and when the runs were made, and what they do not prove."""
+    facts = {
+        name: sorted({run.run[name] for run in runs if isinstance(run.run.get(name), str)})
+        for name in ("hospital", "started", "engine")
+    }
+    limitations: list[str] = [*map(describe_engine_limitations, facts["engine"]), NO_RAC]
+    limitations += [NO_DATA_GUARD] if any(run.run.get("standby") for run in runs) else []
+    seals = dict.fromkeys(run.seal.status_line() for run in runs)
+    return {"facts": facts, "limitations": limitations, "seals": [*seals, SEAL_DISCLAIMER] if seals else []}

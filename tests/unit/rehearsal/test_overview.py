@@ -1,0 +1,84 @@
+"""`runs/index.html`, built from stored runs."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from lab.cli import main
+from lab.rehearsal.suites import overview
+from lab.results.report.page import write_report
+from lab.results.store import read_verdict_ignoring_signature
+from lab.results.verdict import Finding, Outcome
+from tests.unit.results.checkers.stored_run import rehearsed
+from tests.unit.training.dossier.conftest import ended, move_to, recording
+
+
+@pytest.fixture(autouse=True)
+def own_machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    move_to(tmp_path, monkeypatch)
+
+
+def store_run(day: int, failure: str = "", **values: object) -> Path:
+    folder = rehearsed(f"2026-12-{day:02}T04:00:00+00:00", float(day))
+    verdict = read_verdict_ignoring_signature(folder.path)
+    assert verdict
+    if failure:
+        verdict = replace(verdict, verdict=Outcome.FAIL, findings=(Finding("outage", Outcome.FAIL, failure),))
+    folder.update_run_json(**values)
+    folder.save_verdict_and_sign(verdict)
+    return folder.path
+
+
+def render(*attempts: Path, errors: tuple[str, ...] = ()) -> str:
+    return overview.write_overview([("<i>name", attempts)], errors)[0].read_text()
+
+
+def test_a_row_has_a_timeline_a_relative_link_and_proved_clauses() -> None:
+    write_report(run := ended(recording(), clauses=["3.1-one-automatic"]))
+    page = render(run)
+    assert "<title>pass" in page and '<rect class="outage"' in page and "SHA256:" in page
+    assert '<b>3.1-one-automatic</b> <a href="takeover/recorded/report.html">covered' in page and "not covered" in page
+
+
+def test_a_failure_is_explained_and_escaped_even_after_a_successful_retry() -> None:
+    failed = store_run(1, "<script>")
+    for verdict, page in {"fail": render(failed), "pass": render(failed, store_run(2))}.items():
+        assert f"<title>{verdict}" in page and "&lt;script&gt;" in page
+        assert "<script>" not in page and "<i>name" not in page
+
+
+def test_a_missing_run_or_an_error_prevents_a_pass() -> None:
+    assert "<title>unknown" in render(store_run(1), errors=("teardown failed",))
+    assert "<title>unknown" in render()
+
+
+def test_other_rehearsals_are_listed_but_count_only_after_a_rebuild() -> None:
+    store_run(1, "too slow", trigger="other")
+    page = render(store_run(2))
+    assert "<title>pass" in page and "too slow" in page
+    assert main(["report", "--index"]) == 1
+
+
+def test_a_shard_is_not_taken_for_the_whole_suite() -> None:
+    assert "only a part of a suite" in render(store_run(1, wanted=["elsewhere"]))
+    assert main(["report", "--index"]) == 2
+
+
+def test_the_trend_has_only_the_last_comparable_runs(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(overview, "TREND_RUNS", 2)
+    for day, values in enumerate([{}, {}, {"engine": "oracle-xe"}, {"hospital": "B"}, {"machine": "large"}], 1):
+        store_run(day, **values)
+    page = render(store_run(9))
+    assert page.count("<circle") == 2 and "7.0 s longer" in page
+
+
+@pytest.mark.parametrize("name", ["run.json", "verdict.json", "history.jsonl"])
+def test_a_damaged_run_fails_and_is_shown_once(name: str, capsys: pytest.CaptureFixture[str]) -> None:
+    (store_run(1) / name).write_text("[")
+    assert main(["report", "--index", "--json"]) == 1
+    page = Path(json.loads(capsys.readouterr().out)["index"]).read_text()
+    assert "changed after it was recorded" in page and page.count('scope="row"') == 1
