@@ -370,7 +370,7 @@ class SiteDatabase:
 
     def _read_stored_operations(self) -> list[Mapping[str, Any]]:
         # Read first: a SQL operation that commits between the two reads must not be taken for a locustfile's request.
-        kept_keys = list(self._read_keys_of_stored_requests())
+        kept_keys = self._read_keys_of_stored_requests()
         with self.connect() as connection, connection.cursor() as cursor:
             cursor.arraysize = cursor.prefetchrows = 2_000
             cursor.execute(f"SELECT op_key, kind FROM {LEDGER} WHERE kind <> :1 ORDER BY op_key", [SCHEMA])
