@@ -1,1 +1,1 @@
-"""Measurements with a budget each (design section 10); never timed tests."""
+"""Measurements with a budget each. docs/measurements.md has their recorded figures."""

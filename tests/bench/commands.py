@@ -24,7 +24,7 @@ from lab.replica.provision import Lab
 from lab.replica.site.production import production_timeout_variables
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_run_data
-from lab.results.store import find_run
+from lab.results.store import find_run, stored_runs
 from lab.results.verdict import EXIT_STATUS
 from tests.bench import alarms as alarms_bench
 from tests.bench import array as array_bench
@@ -36,7 +36,9 @@ from tests.bench import standin_commands
 from tests.bench import takeover as takeover_bench
 from tests.bench.figures import store
 from tests.bench.pools import measurement as pools_bench
-from tests.bench.pools.table import format_tables, publish_measurements
+from tests.bench.pools.table import format_tables, save_figures_for_diagnosis
+from tests.bench.recording import RECORD_OPTION, record_markdown, record_output, replace_section
+from tests.bench.rehearsals import format_newest_runs
 from tests.bench.soak import soak as soak_lab
 from tests.mutants.catalogue import read_live_mutants, read_mutants
 from tests.mutants.generated import NOTICED_SHARE, random_changes
@@ -82,12 +84,24 @@ def _replica(options: Options, production: bool = False) -> Iterator[tuple[Lab, 
         yield lab, say
 
 
+@command.command(epilog="Example: lab bench rehearsals --record")
+@RECORD_OPTION
+def rehearsals(record: bool) -> int:
+    """Print the figures of each rehearsal's newest stored run. This needs no replica."""
+    table = format_newest_runs(stored_runs())
+    click.echo(table)
+    if record:
+        replace_section("rehearsals", table)
+    return 0
+
+
 @command.command(epilog="Example: lab bench takeover --trigger freeze --runs 5")
 @click.option("--runs", type=click.IntRange(1, 100), default=5, show_default=True, help="Runs of each trigger.")
 @click.option("--trigger", metavar="FAULT", help="Only this fault.")
 @PRODUCTION
+@RECORD_OPTION
 @add_common_options("new", "json")
-def takeover(options: Options, runs: int, trigger: str | None, production: bool) -> int:
+def takeover(options: Options, runs: int, trigger: str | None, production: bool, record: bool) -> int:
     """Measure failovers: the time from the fault to the first commit through an application server, phase by phase.
 
     Exit status: 0 all within budget, 1 one is over budget.
@@ -105,6 +119,8 @@ def takeover(options: Options, runs: int, trigger: str | None, production: bool)
     if options.json:
         click.echo(json.dumps(plain, indent=1))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output(takeover_bench.lines(measured), lab.settings.engine)
     return 0 if all(measurement.within_budget for measurement in measured) else 1
 
 
@@ -117,8 +133,9 @@ def takeover(options: Options, runs: int, trigger: str | None, production: bool)
     multiple=True,
     help="Only this part; may be repeated.",
 )
+@RECORD_OPTION
 @add_common_options("new", "json")
-def array(options: Options, runs: int, parts: tuple[str, ...]) -> int:
+def array(options: Options, runs: int, parts: tuple[str, ...], record: bool) -> int:
     """Measure the disk array: stalls when a part fails, rebuild, restart, memory.
 
     Exit status: 0 all within budget, 1 one is over budget."""
@@ -132,6 +149,8 @@ def array(options: Options, runs: int, parts: tuple[str, ...]) -> int:
     if options.json:
         click.echo(json.dumps(figures, indent=1))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output(array_bench.lines(figures), lab.settings.engine)
     return 0 if array_bench.within_budget(figures) else 1
 
 
@@ -140,8 +159,9 @@ def array(options: Options, runs: int, parts: tuple[str, ...]) -> int:
     "--gigabytes", type=click.FloatRange(0.01, 100), multiple=True, default=(0.1,), show_default=True,
     help="Size of the main database; may be repeated.",
 )  # fmt: skip
+@RECORD_OPTION
 @add_common_options("new", "json")
-def nightly(options: Options, gigabytes: tuple[float, ...]) -> int:
+def nightly(options: Options, gigabytes: tuple[float, ...], record: bool) -> int:
     """Measure the nightly copy for databases of several sizes: each stage, memory, and a projection to 40 GB.
 
     The same copy by hand, with the engine's own tools, is timed for comparison. Resets the lab's data afterwards. Exit
@@ -151,13 +171,16 @@ def nightly(options: Options, gigabytes: tuple[float, ...]) -> int:
         stored = store("nightly", figures, lab.settings)
     click.echo(json.dumps(figures, indent=1) if options.json else "\n".join(nightly_bench.lines(figures)))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output(nightly_bench.lines(figures), lab.settings.engine)
     return 0 if figures["within_budget"] else 1
 
 
 @command.command(epilog="Example: lab bench emergency --runs 3")
 @click.option("--runs", type=click.IntRange(1, 20), default=3, show_default=True, help="Days on the emergency server.")
+@RECORD_OPTION
 @add_common_options("new", "json")
-def emergency(options: Options, runs: int) -> int:
+def emergency(options: Options, runs: int, record: bool) -> int:
     """Measure the emergency server's RTO (declaration to first registration) and RPO (age of its copy) over whole days.
 
     Exit status: 0 the median is within budget and every day passed, 1 otherwise."""
@@ -166,6 +189,8 @@ def emergency(options: Options, runs: int) -> int:
         stored = store("emergency", openings.as_dict(), lab.settings)
     click.echo(json.dumps(openings.as_dict(), indent=1) if options.json else "\n".join(emergency_bench.lines(openings)))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output(emergency_bench.lines(openings), lab.settings.engine)
     return 0 if openings.within_budget else 1
 
 
@@ -174,12 +199,16 @@ def emergency(options: Options, runs: int) -> int:
     "--only", "faults", type=click.Choice(list(pools_bench.FAULTS)), multiple=True,
     help="Only this fault; may be repeated.",
 )  # fmt: skip
-@click.option("--publish", is_flag=True, help="Write the figures into docs/how-to/pools.md and the diagnosis's table.")
+@RECORD_OPTION
 @add_common_options("new", "json")
-def pools(options: Options, faults: tuple[str, ...], publish: bool) -> int:
+def pools(options: Options, faults: tuple[str, ...], record: bool) -> int:
     """Measure four connection pools in a failover, with their defaults and with the recommended settings.
 
+    --record also replaces the figures that the diagnosis quotes.
+
     Needs root, a JDK and Maven. Exit status: 0 measured, 1 a confirmed row was lost, 2 failed."""
+    if record and faults:
+        raise BadInput("--record replaces the figures of all faults", todo="Leave out --only")
     columns = {}
     with tempfile.TemporaryDirectory() as folder:
         class_path = pools_bench.build_java_client(Path(folder))
@@ -187,16 +216,18 @@ def pools(options: Options, faults: tuple[str, ...], publish: bool) -> int:
             for fault in faults or pools_bench.FAULTS:
                 columns[fault] = pools_bench.measure_pools(lab, fault, class_path, say)
                 say(f"figures: {store('pools', columns, lab.settings)}")  # an interrupted run keeps what is measured
-    if publish:
-        publish_measurements(columns)
+    if record:
+        record_markdown(format_tables(columns), lab.settings.engine)
+        save_figures_for_diagnosis(columns)
     click.echo(json.dumps(columns, indent=1) if options.json else format_tables(columns))
     return int(any(cell["lost"] for column in columns.values() for cell in column["cells"].values()))
 
 
 @command.command(epilog="Example: lab bench mutants")
 @click.option("--live", is_flag=True, help="Also break the running replica: about a minute for each breakage.")
+@RECORD_OPTION
 @add_common_options("new", "json")
-def mutants(options: Options, live: bool) -> int:
+def mutants(options: Options, live: bool, record: bool) -> int:
     """Check that the checkers notice what is broken on purpose.
 
     Each breakage in tests/mutants/stored/ is planted into a copy of the newest passed run of its procedure, and
@@ -211,6 +242,10 @@ def mutants(options: Options, live: bool) -> int:
             results += rehearse_mutants(lab, read_live_mutants(), say)
     plain = [result.as_dict() for result in results]
     click.echo(json.dumps(plain, indent=1) if options.json else "\n".join(lines(results, read_emergency_plan())))
+    if record:
+        found = next(lines(results, read_emergency_plan()))  # the other lines contain paths of this machine
+        skipped = f"{sum(not result.run for result in results)} more had no suitable stored run"
+        record_output([found, skipped], lab.settings.engine if live else "none (stored runs)")
     if any(result.survived for result in results):
         return 1
     return 0 if any(result.killed for result in results) else 2
@@ -220,25 +255,32 @@ def mutants(options: Options, live: bool) -> int:
 @click.argument("run", required=False)
 @click.option("--count", type=click.IntRange(1, 100_000), default=300, show_default=True, help="How many changes.")
 @click.option("--seed", type=click.IntRange(0), default=1, show_default=True, help="Another seed draws other changes.")
+@RECORD_OPTION
 @add_common_options("json")
-def changes(options: Options, run: str | None, count: int, seed: int) -> int:
+def changes(options: Options, run: str | None, count: int, seed: int, record: bool) -> int:
     """Change a copy of a passed run at random, and list the changes that no checker notices.
 
     RUN is named as for `lab report --check`. This needs no replica and leaves the stored run unchanged.
 
     Exit status: 0 at least 95 % were noticed, 1 fewer, 2 the run does not pass as it is."""
-    tried = list(random_changes(load_run_data(find_run(run)), count, seed))
+    run_data = load_run_data(find_run(run))
+    tried = list(random_changes(run_data, count, seed))
     missed = sorted(f"survived: {trial.what}" for trial in tried if not trial.noticed)
     summary = "\n".join((*missed, f"{count - len(missed)} of {count} random changes were noticed"))
     click.echo(json.dumps([asdict(trial) for trial in tried], indent=1) if options.json else summary)
+    if record:
+        record_output(
+            [f"changed run: {run_data.run['procedure']}, {run_data.run['trigger']}", summary], run_data.run["engine"]
+        )
     return 0 if count - len(missed) >= NOTICED_SHARE * count else 1
 
 
 @command.command(epilog="Example: lab bench incidents --pairs 50 --seed 1")
 @click.option("--pairs", type=click.IntRange(1, 1000), default=10, show_default=True, help="Pairs of incidents.")
 @click.option("--seed", type=click.IntRange(0), default=1, show_default=True, help="Another seed draws other pairs.")
+@RECORD_OPTION
 @add_common_options("new", "json")
-def incidents(options: Options, pairs: int, seed: int) -> int:
+def incidents(options: Options, pairs: int, seed: int, record: bool) -> int:
     """Inject pairs of random incidents, seconds apart, into the database servers (about a minute a pair).
 
     Nothing may be lost, and never may two servers have the database open. Where the service does not come back by
@@ -258,6 +300,8 @@ def incidents(options: Options, pairs: int, seed: int) -> int:
     plain = [pair_result.as_dict() for pair_result in endured]
     click.echo(json.dumps(plain, indent=1) if options.json else incidents_bench.summary(endured))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output([incidents_bench.summary(endured)], lab.settings.engine)
     return 0 if all(pair_result.sound for pair_result in endured) else 1
 
 
@@ -265,8 +309,9 @@ def incidents(options: Options, pairs: int, seed: int) -> int:
 @click.option("--minutes", type=click.FloatRange(0.1, 1440), default=60, show_default=True, help="How long.")
 @click.option("--busy", type=click.IntRange(0, 64), default=2, show_default=True, help="Programs that only compute.")
 @PRODUCTION
+@RECORD_OPTION
 @add_common_options("new", "json")
-def alarms(options: Options, minutes: float, busy: int, production: bool) -> int:
+def alarms(options: Options, minutes: float, busy: int, production: bool, record: bool) -> int:
     """Count the false alarms of a healthy cluster under load on a busy machine.
 
     Exit status: 0 it did nothing, 1 it did, or a request failed.
@@ -276,6 +321,8 @@ def alarms(options: Options, minutes: float, busy: int, production: bool) -> int
         stored = store("alarms", {"production": production, **watched.as_dict()}, lab.settings)
     click.echo(json.dumps(watched.as_dict(), indent=1) if options.json else "\n".join(alarms_bench.lines(watched)))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output(alarms_bench.lines(watched), lab.settings.engine)
     return 0 if watched.quiet else 1
 
 
@@ -283,8 +330,9 @@ def alarms(options: Options, minutes: float, busy: int, production: bool) -> int
 @click.option(
     "--comparisons", type=click.IntRange(1, 100), default=5, show_default=True, help="Comparisons of equal builds."
 )
+@RECORD_OPTION
 @add_common_options("new", "json")
-def verify(options: Options, comparisons: int) -> int:
+def verify(options: Options, comparisons: int, record: bool) -> int:
     """Measure how far `lab verify` can be trusted on this machine.
 
     Compares the power losses of two equal replicas again and again, five pairs and about three minutes each time; then
@@ -298,6 +346,8 @@ def verify(options: Options, comparisons: int) -> int:
         stored = store("comparisons", trust.as_dict(), settings)
     click.echo(json.dumps(trust.as_dict(), indent=1) if options.json else "\n".join(comparisons_bench.lines(trust)))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output(comparisons_bench.lines(trust), settings.engine)
     return 0 if trust.sound else 1
 
 
@@ -306,8 +356,9 @@ def verify(options: Options, comparisons: int) -> int:
     "--faults", type=click.IntRange(1, 1000), default=50, show_default=True, help="Number of faults, one after another."
 )
 @click.option("--seed", type=click.IntRange(0), help="Repeats an earlier soak's faults. [default: random]")
+@RECORD_OPTION
 @add_common_options("new", "json")
-def soak(options: Options, faults: int, seed: int | None) -> int:
+def soak(options: Options, faults: int, seed: int | None, record: bool) -> int:
     """Inject random faults into the disk array and the pair under live traffic, heal each, and judge the run.
 
     Exit status: 0 passed, 1 failed, 2 could not be judged."""
@@ -322,4 +373,7 @@ def soak(options: Options, faults: int, seed: int | None) -> int:
     else:
         print_verdicts([done.verdict])
         click.echo(f"report: {done.report}")
+    if record:
+        figures = [f"{name}: {value}" for name, value in done.verdict.figures.items()]
+        record_output([f"seed {chosen}: {done.verdict.verdict}", *figures], lab.settings.engine)
     return EXIT_STATUS[done.verdict.verdict]

@@ -12,12 +12,14 @@ import click
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from tests.bench.figures import store
+from tests.bench.recording import RECORD_OPTION, record_output
 
 
 @click.command(epilog="Example: lab bench standin --rounds 5")
 @click.option("--rounds", type=click.IntRange(1, 100), default=5, show_default=True, help="Rounds of each measurement.")
+@RECORD_OPTION
 @add_common_options("new", "json")
-def standin(options: Options, rounds: int) -> int:
+def standin(options: Options, rounds: int, record: bool) -> int:
     """Measure the stand-in database by itself, in its own container.
 
     Compares Oracle's driver on the stand-in with psycopg on the same PostgreSQL, and measures many concurrent sessions,
@@ -32,6 +34,8 @@ def standin(options: Options, rounds: int) -> int:
         stored = store("standin", figures, settings)
     click.echo(json.dumps(figures, indent=1) if options.json else "\n".join(standin_bench.lines(figures)))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output(standin_bench.lines(figures), "standin")
     return 0 if standin_bench.within_budget(figures) else 1
 
 
@@ -40,8 +44,9 @@ def standin(options: Options, rounds: int) -> int:
     "--gigabytes", type=click.FloatRange(0.01, 100), default=1.0, show_default=True, help="Size of the schema."
 )
 @click.option("--rounds", type=click.IntRange(1, 100), default=3, show_default=True, help="Rounds of each method.")
+@RECORD_OPTION
 @add_common_options("new", "json")
-def datapump(options: Options, gigabytes: float, rounds: int) -> int:
+def datapump(options: Options, gigabytes: float, rounds: int, record: bool) -> int:
     """Compare the stand-in's Data Pump with pg_dump and pg_restore, from one container to another, under write load.
 
     The imported rows must equal the dump and be a consistent snapshot of the source.
@@ -55,4 +60,6 @@ def datapump(options: Options, gigabytes: float, rounds: int) -> int:
         stored = store("datapump", figures, settings)
     click.echo(json.dumps(figures, indent=1) if options.json else "\n".join(datapump_bench.lines(figures)))
     click.echo(f"figures: {stored}", err=True)
+    if record:
+        record_output(datapump_bench.lines(figures), "standin")
     return 0 if datapump_bench.within_budget(figures) else 1

@@ -1,4 +1,4 @@
-# Written by `lab bench pools --publish`.
+# Written by `lab bench pools --record`.
 power-loss:
   engine: standin
   versions: [ojdbc11-23.5.0.24.07, ucp11-23.5.0.24.07, HikariCP-5.1.0, druid-1.2.23, python-oracledb-26.2.0]

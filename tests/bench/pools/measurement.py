@@ -84,7 +84,7 @@ class PoolClient:
         return {number: request for number, request in requests if (request.kind, request.outcome) == (kind, "ok")}
 
     def compute_figures(self, fault_at: float, stopped_at: float, stored_rows: list[int]) -> dict[str, Any]:
-        """Return one cell of the table. docs/how-to/pools.md explains the figures; None means "not before the end"."""
+        """Return one cell of the table. docs/measurements.md explains the figures; None means "not before the end"."""
         commits = self.select_successes("write")
         times = [fault_at, *sorted(write.ended for write in commits.values() if write.ended > fault_at), stopped_at]
         _, back_at = max(pairwise(times), key=lambda gap: gap[1] - gap[0])

@@ -1,16 +1,12 @@
-"""The table of pools as Markdown, and its publication in the package and in docs/how-to/pools.md."""
+"""The table of pools as Markdown, and the copy of its figures that the diagnosis reads."""
 
 from __future__ import annotations
 
-import re
-from pathlib import Path
 from typing import Any
 
 import yaml
 
-from lab.results.diagnosis.pools import MEASUREMENTS_FILE, read_pool_measurements
-
-DOCUMENT = Path(__file__).parents[3] / "docs/how-to/pools.md"
+from lab.results.diagnosis.pools import MEASUREMENTS_FILE
 
 
 def format_tables(columns: dict[str, Any]) -> str:
@@ -23,17 +19,14 @@ def format_tables(columns: dict[str, Any]) -> str:
     rows += [[pool, ", ".join(f"`{text}`" for text in settings)] for pool, settings in first["settings"].items()]
     cells = [cell for column in columns.values() for cell in column["cells"].values()]
     commits, lost = (sum(cell[figure] for cell in cells) for figure in ("commits", "lost"))
-    note = f"Engine: {first['engine']}. {', '.join(first['versions'])}. Of {commits} confirmed rows, {lost} were lost."
+    note = f"{', '.join(first['versions'])}. Of {commits} confirmed rows, {lost} were lost."
     return "\n".join([*(f"| {' | '.join(row)} |" if row else "" for row in rows), "", note])
 
 
-def publish_measurements(new_columns: dict[str, Any]) -> None:
-    """Replace these faults' columns in the package's data and in the document."""
-    columns = read_pool_measurements() | new_columns
+def save_figures_for_diagnosis(columns: dict[str, Any]) -> None:
+    """Replace the figures in the package, which the diagnosis quotes."""
     data = yaml.safe_dump(columns, sort_keys=False, default_flow_style=None, width=200)
-    MEASUREMENTS_FILE.write_text(f"# Written by `lab bench pools --publish`.\n{data}", encoding="utf-8")
-    between_marks = r"(?s)(?<=<!-- measured -->\n).*(?=\n<!-- end -->)"
-    DOCUMENT.write_text(re.sub(between_marks, format_tables(columns), DOCUMENT.read_text("utf-8")), "utf-8")
+    MEASUREMENTS_FILE.write_text(f"# Written by `lab bench pools --record`.\n{data}", encoding="utf-8")
 
 
 def _format_cell(cell: dict[str, Any]) -> str:

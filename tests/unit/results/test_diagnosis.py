@@ -18,7 +18,8 @@ from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.report.page import render_report_html
 from lab.results.run_data import RunData, TimelineEntry
 from tests.bench.pools.measurement import PoolClient, Request
-from tests.bench.pools.table import DOCUMENT, format_tables
+from tests.bench.pools.table import format_tables
+from tests.bench.recording import PAGE
 
 
 def make_run(outage_s: int, connections: dict[str, int] | None, *more: TimelineEntry) -> RunData:
@@ -114,7 +115,7 @@ def test_every_published_cell_was_measured_with_the_recommended_settings() -> No
     for column in columns.values():
         assert column["settings"] == {pool: list_recommended_settings(pool) for pool in read_recommended_settings()}
         assert [cell["commits"] > 0 for cell in column["cells"].values()] == [True] * 8
-    assert format_tables(columns) in DOCUMENT.read_text(encoding="utf-8")
+    assert format_tables(columns) in PAGE.read_text(encoding="utf-8")
 
 
 def test_the_benchmark_notices_a_lost_row_and_a_pool_that_hangs() -> None:

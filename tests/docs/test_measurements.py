@@ -1,0 +1,81 @@
+"""docs/measurements.md has a section for each benchmark, and `--record` replaces only that section."""
+
+import re
+from contextlib import nullcontext
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from click.testing import CliRunner
+
+from lab.core.errors import BadInput
+from lab.results.store import StoredRun
+from lab.results.verdict import verdict_from_dict
+from tests.bench import commands, recording, takeover
+from tests.bench.rehearsals import format_newest_runs
+
+OTHER_SECTION = "<!-- lab bench array -->\nkept\n<!-- end -->\n"
+
+
+@pytest.fixture
+def page(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    path = tmp_path / "measurements.md"
+    path.write_text(f"title\n<!-- lab bench takeover -->\noutdated\n<!-- end -->\n{OTHER_SECTION}")
+    monkeypatch.setattr(recording, "PAGE", path)
+    return path
+
+
+def make_run(date: str, outcome: str, trigger: str = "freeze", **metadata: Any) -> StoredRun:
+    names = {"procedure": "3.1-one-node", "trigger": trigger, "target": "active", "engine": "standin"}
+    verdict = verdict_from_dict({**names, "schema": 1, "verdict": outcome, "findings": [], "figures": {}, "limits": {}})
+    return StoredRun(Path(), {**names, "started": date, "wanted": [trigger], **metadata}, verdict)
+
+
+def test_every_benchmark_has_a_section_that_states_its_conditions() -> None:
+    sections = re.findall(r"(?s)<!-- lab bench (\w+) -->(.*?)<!-- end -->", recording.PAGE.read_text("utf-8"))
+    assert sorted(name for name, _ in sections) == sorted(commands.command.commands)
+    for name, text in sections:
+        assert "record" in [option.name for option in commands.command.commands[name].params]
+        conditions = re.findall(r"(?m)^- (Date|Version|Engine|Machine): ", text)
+        assert len(conditions) == 4 or text.strip() == "Not recorded yet.", name
+
+
+def test_a_benchmark_replaces_its_own_section_only_when_asked(page: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    lab = SimpleNamespace(settings=SimpleNamespace(engine="oracle-xe"))
+    monkeypatch.setattr(commands, "_replica", lambda *_: nullcontext((lab, None)))
+    monkeypatch.setattr(commands, "store", lambda *_: "")
+    monkeypatch.setattr(takeover, "takeover_scenarios", lambda _: [None])
+    monkeypatch.setattr(takeover, "measure", lambda *_: takeover.Takeovers("freeze", (44.0,)))
+    arguments = ["takeover", "--runs", "1", "--production", "--lab", "private"]
+    CliRunner().invoke(commands.command, arguments, catch_exceptions=False)
+    assert "outdated" in page.read_text()
+    CliRunner().invoke(commands.command, [*arguments, "--record"], catch_exceptions=False)
+    text = page.read_text()
+    assert text.startswith("title\n") and text.endswith(OTHER_SECTION) and "outdated" not in text
+    assert "`lab bench takeover --runs 1 --production`" in text and "Engine: oracle-xe" in text
+    assert "44.00  over" in text
+
+
+@pytest.mark.parametrize("text", [OTHER_SECTION, f"<!-- lab bench takeover -->\n{OTHER_SECTION}"], ids=["start", "end"])
+def test_a_missing_marker_leaves_the_page_unchanged(page: Path, text: str) -> None:
+    page.write_text(text)
+    with pytest.raises(BadInput):
+        recording.replace_section("takeover", "new")
+    assert page.read_text() == text
+
+
+def test_the_newest_run_counts_even_if_it_failed() -> None:
+    text = format_newest_runs([make_run("2020-01-01", "pass"), make_run("2020-01-02", "fail", machine="9 processors")])
+    assert "| fail |" in text and "| pass |" not in text
+    assert "Date: 2020-01-02\n" in text and "Machine: 9 processors" in text
+
+
+def test_runs_of_benchmarks_and_sites_do_not_count() -> None:
+    with pytest.raises(BadInput, match="No finished"):
+        format_newest_runs([make_run("2020-01-01", "pass", wanted=[]), make_run("2020-01-01", "pass", site="ours")])
+
+
+def test_runs_of_several_engines_are_refused() -> None:
+    with pytest.raises(BadInput, match="several"):
+        format_newest_runs([make_run("2020-01-01", "pass"), make_run("2020-01-01", "pass", "cut", engine="oracle-xe")])
