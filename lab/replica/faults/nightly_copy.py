@@ -31,13 +31,16 @@ case "${{SSH_ORIGINAL_COMMAND:-$*}}" in
   fetch\\ *) {spoil} ;;
   *) exec $real "$@" ;;
 esac"""
-# Cuts the links after SSH has connected, before any data are sent.
+# Cuts the links after SSH has connected, before any data are sent. The kernel forgets their default route.
 CUT = r"""
 for word; do [ "$word" != fetch ] || fetch=1; done
 [ -n "${fetch:-}" ] || exec $real "$@"
+ip route show default >>/run/routes-before-cut
 exec $real -o PermitLocalCommand=yes -o "LocalCommand=for one in /sys/class/net/*; do
   [ \$one = /sys/class/net/lo ] || ip link set \${one##*/} down; done" "$@" """
-LINKS_UP = "for device in /sys/class/net/*; do ip link set ${device##*/} up; done"
+LINKS_UP = """for device in /sys/class/net/*; do ip link set ${device##*/} up; done
+[ ! -e /run/routes-before-cut ] || sed 's/^/route replace /' /run/routes-before-cut | ip -batch -
+rm -f /run/routes-before-cut"""
 SECONDS_LEFT = 15
 AGE = r"""
 import datetime, json, pathlib, sys
