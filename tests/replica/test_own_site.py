@@ -113,9 +113,10 @@ def test_a_planted_error_is_reported_with_its_operation(run: RunResult) -> None:
     results = judge_mutants([run.path], [mutant for mutant in read_mutants() if mutant.site])
     results = [result for result in results if result.run]  # with an application, its tables are not compared
     assert len(results) == 3
+    keys = {record.key for record in load_write_request_records(run.path / "history.jsonl")}
     for result in results:
         assert result.killed, result
-        assert any(name in result.said for name in OPERATIONS)
+        assert keys & set(result.said.split()), result.said
 
 
 @pytest.mark.parametrize("name", ["gone-quiet", "closed-door", "quiet-lamp"])
