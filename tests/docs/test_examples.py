@@ -25,7 +25,7 @@ def parse(words: list[str]) -> None:
     while command:
         if isinstance(command, CommandGroupDefaultingToWrite) and not set(words) & set(command.commands):
             words = ["write", *words]
-        context = click.Context(command)
+        context = click.Context(command, **command.context_settings)
         _, words, _ = command.make_parser(context).parse_args(words)
         if not (words and isinstance(command, click.Group)):
             return
