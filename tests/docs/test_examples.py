@@ -9,6 +9,7 @@ import pytest
 
 from lab.cli import cli
 from lab.cli.commands.evidence import CommandGroupDefaultingToWrite
+from lab.cli.commands.faults import CommandGroupDefaultingToList
 from lab.core.settings import PROJECT
 from lab.replica.site.loader import find_site_problems
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
@@ -23,6 +24,8 @@ def parse(words: list[str]) -> None:
     """Parse a command line. Raises click.UsageError for a command or an option that does not exist."""
     command: click.Command | None = cli
     while command:
+        if isinstance(command, CommandGroupDefaultingToList) and not set(words) & set(command.commands):
+            words = ["list", *words]
         if isinstance(command, CommandGroupDefaultingToWrite) and not set(words) & set(command.commands):
             words = ["write", *words]
         context = click.Context(command, **command.context_settings)
@@ -34,7 +37,8 @@ def parse(words: list[str]) -> None:
 
 @pytest.mark.parametrize("document", sorted(DOCUMENTS))
 def test_documented_command_lines_parse(document: str) -> None:
-    for line in re.findall(r"^lab (.+?)(?:  .*)?$", "".join(blocks(document)), re.MULTILINE):
+    in_lists = re.findall(r"^ +```\w*\n(.*?)^ +```", (PROJECT / document).read_text(), re.DOTALL | re.MULTILINE)
+    for line in re.findall(r"^ *lab (.+?)(?:  .*)?$", "".join(blocks(document) + in_lists), re.MULTILINE):
         parse(shlex.split(line))
 
 
