@@ -19,7 +19,9 @@ from lab.results.checkers.judge import CHECKERS
 DOCS = PROJECT / "docs"
 TRANSLATED = ["tutorial.md", "findings.md", *sorted(f"how-to/{page.name}" for page in DOCS.glob("how-to/*.md"))]
 CODE_BLOCK = re.compile(r"(?ms)^ *```.*?^ *```")
-COMMAND = re.compile(r"(?m)^ *(?:\$ )?((?:sudo|lab|make|cd|cp|git|docker|vagrant|python3|pytest|pip|ansible[\w-]*) .*)")
+COMMAND = re.compile(
+    r"(?m)^ *(?:\$ )?((?:sudo|lab|make|cd|cp|git|docker|vagrant|python3|pytest|pip|ansible[\w-]*) (?!\S+: ).*)"
+)
 
 
 def test_lines_are_short() -> None:
@@ -39,9 +41,9 @@ def test_lines_are_short() -> None:
 
 
 def list_commands(page: Path) -> list[str]:
-    """List the commands in a page's code blocks, without comments and without the choice of language."""
+    """List the commands in a page's code blocks, without comments, the language and the trainee's name."""
     code = "\n".join(CODE_BLOCK.findall(page.read_text()))
-    return [re.sub(r" +#.*| --lang \w+| LAB_LANG=\w+", "", line) for line in COMMAND.findall(code)]
+    return [re.sub(r" +#.*| --(lang|who) \w+| LAB_LANG=\w+", "", line) for line in COMMAND.findall(code)]
 
 
 def list_heading_levels(page: Path) -> list[str]:
