@@ -38,10 +38,10 @@ def render(*attempts: Path, errors: tuple[str, ...] = ()) -> str:
 
 
 def test_a_row_has_a_timeline_a_relative_link_and_proved_clauses() -> None:
-    write_report(run := ended(recording(), clauses=["3.1-one-automatic"]))
+    write_report(run := ended(recording("site-failover")))
     page = render(run)
     assert "<title>pass" in page and '<rect class="outage"' in page and "SHA256:" in page
-    assert '<b>3.1-one-automatic</b> <a href="takeover/recorded/report.html">covered' in page and "not covered" in page
+    assert '<b>dr-failover-A</b> <a href="site-failover/recorded/report.html">covered' in page and "not covered" in page
 
 
 def test_a_failure_is_explained_and_escaped_even_after_a_successful_retry() -> None:
