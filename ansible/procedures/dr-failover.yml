@@ -66,6 +66,12 @@
   any_errors_fatal: true
   tags: [always]
   tasks:
+    - name: Require the password, so that a wrong inventory is not taken for a lost BMC
+      ansible.builtin.assert:
+        that: server_power_password | length > 0
+        quiet: true
+      when: not fence_by_hand | default(false) | bool
+
     - name: Ask the BMC
       ansible.builtin.import_role: {name: server_power, tasks_from: preflight}
       vars: {server_power_answer_timeout: 3}

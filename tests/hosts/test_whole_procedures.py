@@ -5,25 +5,33 @@ from __future__ import annotations
 import os
 import shutil
 import sys
+from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
 import pexpect
 import pytest
 
 from lab.core.settings import PROJECT
+from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import playbook_command
+from lab.replica.docker.standby import APPSERVER_GROUPS, find_primary_site, read_status_of_both_sites
 from lab.replica.docker.status import can_appserver_commit_transaction
+from lab.replica.health.check import FAILOVER, REINSTATE, STANDBY_PROCEDURES, SWITCHOVER
 from lab.replica.provision import Lab
+from lab.services.standby.state import DR, MAIN, Role
 from tests.hosts.pair import find_pair
 from tests.hosts.test_by_hand import running_since
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # a minute or two each
 ASKS = "Type done and press Enter"
+PLAN = read_emergency_plan().procedures
 PROCEDURES = [
-    procedure for procedure in read_emergency_plan().procedures.values() if playbook_command(procedure, "hospital")
+    procedure
+    for procedure in PLAN.values()
+    if playbook_command(procedure, "hospital") and procedure.id not in STANDBY_PROCEDURES  # these: TestWithSecondSite
 ]
-
 SWITCHING = [procedure for procedure in PROCEDURES if "server_power" in procedure.playbook.read_text(encoding="utf-8")]
 
 
@@ -40,8 +48,14 @@ def at_a_terminal(command: str) -> tuple[int, str, int]:
     return child.exitstatus or 0, output + str(child.before), asked
 
 
-@pytest.mark.parametrize("procedure", SWITCHING, ids=lambda procedure: procedure.id)
-def test_a_procedure_without_the_secrets_changes_nothing(lab: Lab, procedure, tmp_path: Path) -> None:
+def run_to_the_end(command: str) -> None:
+    status, output, asked = at_a_terminal(command)
+    assert status == 0, output[-3000:]
+    assert "failed=0" in output and "unreachable=0" in output
+    print(f"{command}: a person was asked {asked} times")
+
+
+def assert_stops_without_the_secrets(lab: Lab, procedure, tmp_path: Path) -> None:
     shutil.copy(lab.settings.inventory / "hosts.yml", tmp_path)
     before = running_since(lab)
     command = playbook_command(procedure, lab.settings.name).replace(
@@ -53,17 +67,58 @@ def test_a_procedure_without_the_secrets_changes_nothing(lab: Lab, procedure, tm
     assert running_since(lab) == before
 
 
+@pytest.mark.parametrize("procedure", SWITCHING, ids=lambda procedure: procedure.id)
+def test_a_procedure_without_the_secrets_changes_nothing(lab: Lab, procedure, tmp_path: Path) -> None:
+    assert_stops_without_the_secrets(lab, procedure, tmp_path)
+
+
 @pytest.mark.parametrize("procedure", PROCEDURES, ids=lambda procedure: procedure.id)
 def test_a_procedure_is_run_whole_from_its_headers_command(lab: Lab, procedure) -> None:
     command = playbook_command(procedure, lab.settings.name).replace("NAME", "Dr.Li")
     command = command.replace("failed_server=dbserver-a", f"failed_server={find_pair(lab).passive}")
     if procedure.id == "3.2.1-emergency-server":
         command += " -e main_is_up=true"  # as nothing has failed here; without it, the emergency system stays closed
-    status, output, asked = at_a_terminal(command)
-    assert status == 0, output[-3000:]
-    assert "failed=0" in output and "unreachable=0" in output
-    print(f"{procedure.id}: a person was asked {asked} times")
+    run_to_the_end(command)
     lab.up()
     assert can_appserver_commit_transaction(lab.topology, "appserver-1") and can_appserver_commit_transaction(
         lab.topology, "appserver-2"
     )
+
+
+def assert_site_serves(lab: Lab, site: str) -> None:
+    assert find_primary_site(lab.topology) == site
+    for host in lab.topology.group(APPSERVER_GROUPS[site]):
+        wait_until(partial(can_appserver_commit_transaction, lab.topology, host.name), 120, f"a commit on {host.name}")
+
+
+@pytest.fixture(scope="class")
+def second_site(lab: Lab) -> Iterator[None]:
+    """Give the replica its second site. Afterwards, remove it unless the user wants to keep it."""
+    lab.add_second_site()
+    yield
+    (lab.restore_site_roles if lab.settings.keep_standby else lab.remove_second_site)()
+    lab.up()
+
+
+@pytest.mark.usefixtures("second_site")
+class TestWithSecondSite:
+    """The standby's procedures."""
+
+    def test_a_failover_without_the_secrets_changes_nothing(self, lab: Lab, tmp_path: Path) -> None:
+        assert_stops_without_the_secrets(lab, PLAN[FAILOVER], tmp_path)
+
+    def test_a_switchover_and_back(self, lab: Lab) -> None:
+        command = playbook_command(PLAN[SWITCHOVER], lab.settings.name)
+        wait_until(lambda: not lab.exec("standby-server", ["lab-standby", "status"]).status, 180, "a current standby")
+        for site in (DR, MAIN):
+            run_to_the_end(command.replace("switch_to=dr", f"switch_to={site}"))
+            assert_site_serves(lab, site)
+
+    def test_a_failover_and_the_reinstatement(self, lab: Lab) -> None:
+        lab.restore_site_roles()
+        run_to_the_end(playbook_command(PLAN[FAILOVER], lab.settings.name))
+        assert_site_serves(lab, DR)
+        lab.up()  # step A asks a person to switch the pair on
+        run_to_the_end(playbook_command(PLAN[REINSTATE], lab.settings.name))
+        assert read_status_of_both_sites(lab.topology)[MAIN]["role"] == Role.STANDBY
+        assert_site_serves(lab, DR)
