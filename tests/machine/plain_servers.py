@@ -152,10 +152,11 @@ def _bmc(folder: Path) -> Iterator[str]:
 
 
 def _describe(folder: Path, addresses: list[str], bmc: str) -> None:
-    """The example, without a database. The third server stands for all but the pair."""
+    """The example, without a database and its standby. The third server stands for all but the pair."""
     example = yaml.safe_load((EXAMPLE / "hosts.yml").read_text())["all"]
     groups, known = example["children"], f"-o UserKnownHostsFile={folder}/known"
     example["vars"] |= {"ansible_ssh_private_key_file": "key", "ansible_ssh_common_args": known}
+    del groups["standby"]
     own = {"cluster_resources": ["hisdb"], "database": None, "db_cluster_timing_overrides": {"token": 10000}}
     groups["dbservers"]["vars"] |= own
     groups["appservers"]["vars"]["accounts"] = {"root": "admin"}
