@@ -37,6 +37,7 @@ def render(*attempts: Path, errors: tuple[str, ...] = ()) -> str:
     return overview.write_overview([("<i>name", attempts)], errors)[0].read_text()
 
 
+@pytest.mark.thorough
 def test_a_row_has_a_timeline_a_relative_link_and_proved_clauses() -> None:
     write_report(run := ended(recording("site-failover")))
     page = render(run)
