@@ -12,6 +12,7 @@ from lab.core.settings import make_settings
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.results.checkers.judge import is_timing_only_failure
 from lab.verify.change import read_planned_change_file
 from lab.verify.decision import NO_GO, UNDECIDED, ChangeVerificationReport
 from lab.verify.pairs import BeforeAfterRehearsalPlan
@@ -65,6 +66,7 @@ def test_a_migration_that_breaks_a_site_rule_is_refused_by_rule_name(folder: Pat
     assert report.decision == NO_GO and "half-done.sql" in report.reasons_to_reject_change[0], (
         report.reasons_to_reject_change
     )
+    assert report.applied and is_timing_only_failure(report.applied.before.verdict), "it fails without the change too"
     assert not any(comparison.failure_on_unchanged_replica for comparison in report.compared)
 
 

@@ -27,12 +27,15 @@ CHANGES = Path(__file__).parent / "changes"
 NAME = "planted"
 
 
-def verified(change: PlannedProductionChange, procedure: str, trigger: str) -> ChangeVerificationReport:
+def verified(
+    change: PlannedProductionChange, procedure: str, trigger: str, *, time_limits: bool = True
+) -> ChangeVerificationReport:
     """Verify a change with one run per side."""
     settings = replace(make_settings(NAME), variables=production_timeout_variables(None))
-    return verify_change_and_rollback(
-        change, BeforeAfterRehearsalPlan(select_rehearsals_for_change(change, [procedure], trigger), 1), settings, say
-    )
+    rehearsals = select_rehearsals_for_change(change, [procedure], trigger)
+    if not time_limits:
+        rehearsals = [rehearsal.without_time_limits() for rehearsal in rehearsals]
+    return verify_change_and_rollback(change, BeforeAfterRehearsalPlan(rehearsals, 1), settings, say)
 
 
 def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: str) -> None:
@@ -110,8 +113,11 @@ def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("name", ["token", "index", "logons"])
 def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> None:
+    """The longer token brings the outage close to its limit, and a NO-GO would skip the rollback."""
     save_examples("docs/how-to/verify.md", tmp_path)
-    report = verified(read_planned_change_file(tmp_path / f"{name}.yml"), "3.1-one-node", "power-loss")
+    report = verified(
+        read_planned_change_file(tmp_path / f"{name}.yml"), "3.1-one-node", "power-loss", time_limits=False
+    )
     assert report.looked_at and not report.left and NO_TRACE not in report.unexercised, report.reasons
 
 

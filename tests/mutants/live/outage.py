@@ -13,7 +13,9 @@ AGENTS = "/usr/lib/ocf/resource.d/heartbeat"
 
 
 def disable_address_agent(lab: Lab) -> None:
-    lab.exec(passive(lab), ["cp", f"{AGENTS}/Dummy", f"{AGENTS}/IPaddr2"])
+    """Make the agent only pretend to start the service address. It still manages the VIPs and the SCAN addresses."""
+    pretend = f'[ "$OCF_RESOURCE_INSTANCE" != vip ] || exec {AGENTS}/Dummy "$@"'
+    lab.exec(passive(lab), ["sed", "-i", f"1a {pretend}", f"{AGENTS}/IPaddr2"])
 
 
 ADDRESS_STAYS = LiveMutant(
