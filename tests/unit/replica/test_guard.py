@@ -28,6 +28,8 @@ ROLES = sorted(path.parent.name for path in ANSIBLE.glob("roles/*/tasks"))
 PLAYBOOKS = sorted([*ANSIBLE.glob("*.yml"), *ANSIBLE.glob("procedures/*.yml")])
 ONE_NODE = f"{ANSIBLE}/procedures/3.1-one-node.yml -e failed_server=dbserver-a"
 REFUSED = "is not a container of this lab, and the lab never changes a real server"
+# The standby's procedures check the inventory and their argument before they turn to a server.
+INPUT_ACCEPTED = re.compile(r"TASK \[Require the (second site|direction)\] \*+\nok: \[localhost\]\n")
 Run = Callable[..., list[str]]
 
 
@@ -113,8 +115,9 @@ def test_every_role_and_playbook_is_refused(run: Run, tmp_path: Path, options: s
         path for path in PLAYBOOKS if any(entry["hosts"] != "localhost" for entry in yaml.safe_load(path.read_text()))
     ]
     books += [play(tmp_path, {"include_role": {"name": role}}) for role in ROLES]
-    given = f"-i images.ini -e 'failed_server=dbserver-a restore_on=dbserver-a' {options}"
-    assert_refused(run(*(f"{book} {given}" for book in books)), tmp_path)
+    given = f"-i images.ini -e 'failed_server=dbserver-a restore_on=dbserver-a switch_to=dr' {options}"
+    printed = run(*(f"{book} {given}" for book in books))
+    assert_refused([INPUT_ACCEPTED.sub("", text) for text in printed], tmp_path)
 
 
 def on_the_control_machine(trace: Path) -> list[dict]:
