@@ -143,3 +143,12 @@ def test_the_primary_survives_a_crash_during_a_copy_and_limits_its_archive(sites
     interrupt = f"head -c 100000 >/dev/null; {CRASH}"
     primary.run(f"{VERB} send data_files | ({interrupt}); test -e {ORADATA}/.lab-backup && {HERE}/dbstart")
     primary.run(f"cd {ORADATA}/shipping/archive; truncate -s 1G 0_1_1.arc; {HERE}/dbprobe; ! ls 0_* && ls *.arc")
+
+
+def test_a_released_primary_has_the_settings_of_a_new_database(sites: Sites) -> None:
+    primary, _standby = sites
+    patient_id = add_patient(primary)
+    run_twice(primary, "release")
+    assert primary.run("cat /opt/oracle/oradata/dbconfig/XE/spfileXE.ora") == "of the image\n"
+    modes = primary.sql(ROOT_CONTAINER, "SELECT '= ' || log_mode || force_logging FROM v$database;")
+    assert modes.strip() == "= NOARCHIVELOGNO" and newest_patient(primary) == patient_id

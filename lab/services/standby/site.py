@@ -155,9 +155,12 @@ class BrokerManagedDatabase:
         self._start_instance_for_role()
 
     def release(self) -> None:
-        """Make the primary forget its standby, and stop keeping redo for it."""
+        """Make the primary forget its standby, and stop keeping redo for it. This may restart the database."""
         self.unrestrict()
-        self._run_dbstandby_script("release")
+        if self.state.configuration:  # otherwise it was never prepared
+            self._held.touch()
+            self._run_dbstandby_script("release")
+            self._start_instance_for_role()
         self._file.unlink(missing_ok=True)
 
     def copy(self, configuration_id: str, epoch: int) -> None:

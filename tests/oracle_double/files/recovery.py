@@ -101,6 +101,13 @@ def set_parameter(name: str, value: str) -> None:
     SPFILE.write_text(f"{SPFILE.read_text()}{name}={value}\n")
 
 
+def reset_parameter(name: str) -> None:
+    """Remove a stored parameter."""
+    text, removed = re.subn(rf"(?m)^{name}=.*\n", "", SPFILE.read_text())
+    require(removed, "ORA-32010: cannot find entry to delete in SPFILE")
+    SPFILE.write_text(text)
+
+
 def mount() -> None:
     """Read the parameters, and check the control files."""
     require(SPFILE.exists(), "ORA-01078: failure in processing system parameters")
@@ -143,6 +150,18 @@ def force_logging() -> None:
     """Run ALTER DATABASE FORCE LOGGING."""
     require(read(CONTROL)["force_logging"] == "NO", "ORA-12920: database is already in force logging mode")
     update(CONTROL, force_logging="YES")
+
+
+def disable_archiving() -> None:
+    """Run ALTER DATABASE NOARCHIVELOG."""
+    require(not read(HEADER)["backup"], "ORA-01143: cannot disable media recovery - file 1 needs media recovery")
+    update(CONTROL, log_mode="NOARCHIVELOG")
+
+
+def stop_forcing_logging() -> None:
+    """Run ALTER DATABASE NO FORCE LOGGING."""
+    require(read(CONTROL)["force_logging"] == "YES", "ORA-12921: database is not in force logging mode")
+    update(CONTROL, force_logging="NO")
 
 
 def archive_current_log() -> None:

@@ -214,3 +214,14 @@ def test_only_a_database_server_can_fetch_and_sees_failures(sites: Sites) -> Non
     for key in (stranger, sites.root / WITNESS / "key"):
         with pytest.raises(Unreachable):
             fetch_engine_output(replace(settings, key_file=str(key)), MAIN, ["1"], output)
+
+
+@pytest.mark.thorough
+def test_a_failed_release_can_be_repeated_and_returns_the_primary_to_the_cluster(sites: Sites) -> None:
+    sites.power_off(DR)
+    (sites.root / MAIN / "fail-release").touch()
+    with pytest.raises(BrokerError):
+        sites.broker.release_main_site()
+    for _ in range(2):
+        sites.broker.release_main_site()
+        assert sites.open == [MAIN] and not {"held", "state"} & set(os.listdir(sites.root / MAIN))
