@@ -53,9 +53,11 @@ def try_wrong_actions_then_solution(lab: Lab, drill: Drill, say: Say, *more_dril
                 lab, drill_state, current, names, "done" if current is (drill, *more_drills)[-1] else "check"
             ):
                 problems.append(_("the wrong way of {} counts as a solution").format(current.id))
-    except LabError as error:
+    except BaseException as error:  # also Ctrl-C: the drill's own process would go on, and keep the replica locked
         drill_state.send_request("stop")
         wait_for_drill_result(drill_state)
+        if not isinstance(error, LabError):
+            raise
         return [*problems, error.format_one_line()]
     result = wait_for_drill_result(drill_state)
     if result["points"] < FULL_SCORE:
