@@ -151,7 +151,7 @@ def format_type(schema: Schema) -> str:
         return f"list of {format_type(schema['items'])}"
     if schema.get("additionalProperties"):
         return f"mapping from name to {format_type(schema['additionalProperties'])}"
-    kind = schema.get("type", "string")
+    kind: str = schema.get("type", "string")
     return ", ".join([TYPE_NAMES.get(kind, kind), *(f"{BOUNDS[key]} {schema[key]}" for key in BOUNDS if key in schema)])
 
 

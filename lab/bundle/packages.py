@@ -81,18 +81,8 @@ def build_documentation(source: Path, scratch: Path) -> Path:
     tools, html, environment = scratch / "sphinx", scratch / "html", make_pip_environment()
     if not all(map(find_spec, ("sphinx", "myst_parser", "furo"))):
         lock = source / "docs/requirements.lock"
-        run_program(
-            *PIP,
-            "install",
-            "--quiet",
-            "--no-compile",
-            "--require-hashes",
-            "--target",
-            tools,
-            "-r",
-            lock,
-            env=environment,
-        )
+        install = (*PIP, "install", "--quiet", "--no-compile", "--require-hashes")
+        run_program(*install, "--target", tools, "-r", lock, env=environment)
         environment["PYTHONPATH"] = str(tools)
     options = ("--quiet", "--conf-dir", source / "docs", "--doctree-dir", scratch / "doctrees")
     run_program(sys.executable, "-B", "-m", "sphinx", *options, source, html, env=environment)
