@@ -53,7 +53,7 @@ def require_safe_importable_dump(dump: Path, engine: str) -> None:
         if not shutil.which(CIPHER[0]):
             raise BadInput(_("openssl is not installed"), todo=_("Install it"))
         return
-    if PASSWORD not in os.environ:
+    if not os.environ.get(PASSWORD):
         encrypt = f"{' '.join(CIPHER)} -in {dump.name} -out {dump.name}.enc"
         todo = _("Encrypt it: {}. Where Data Pump has, give the password as ${}").format(encrypt, PASSWORD)
         raise BadInput(_("it may hold patient data, and is not known to be encrypted"), todo=todo)
@@ -75,7 +75,7 @@ def import_dump(lab: LabAccessForFaults, dump: Path, source_schema: str, owner: 
         BadInput: $LAB_DUMP_PASSWORD is not set.
         StepFailed: The import failed.
     """
-    if PASSWORD not in os.environ:
+    if not os.environ.get(PASSWORD):
         raise BadInput(_("{} is encrypted").format(dump.name), todo=_("Give its password as ${}").format(PASSWORD))
     host, name, parfile = (
         str(wait_until(lambda: active_node(lab.client, lab.topology), 30, _("one server to have the database"))),

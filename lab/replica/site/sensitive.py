@@ -36,5 +36,5 @@ def _find_credential_files(inventory: Path) -> Iterator[Path]:
     yield from inventory.rglob("*.password")
     with suppress(BadInput):  # there is no description, or `lab ready` says what is wrong with it
         for server in read_production_inventory(inventory):
-            database = server.database.password_file if server.database else None
-            yield from filter(None, (server.bmc_password_file, server.ansible_ssh_private_key_file, database))
+            passwords = [logon.password_file for logon in (server.database, server.data_guard) if logon]
+            yield from filter(None, (server.bmc_password_file, server.ansible_ssh_private_key_file, *passwords))

@@ -71,6 +71,11 @@ def test_a_training_command_warns_of_production_passwords(tmp_path: Path, monkey
     (tmp_path / "production").mkdir()
     (tmp_path / "production/bmc.password").touch()
     assert "bmc.password" in readable_sensitive_file_warnings()[0]
+    (tmp_path / "sysdg").touch(0o600)
+    standby = {"data_guard": {"dsn": "dr/HIS", "user": "a", "password_file": str(tmp_path / "sysdg")}}
+    inventory = {"all": {"children": {"standby": {"hosts": {"standby-server": standby}}}}}
+    (tmp_path / "production/hosts.yml").write_text(json.dumps(inventory))
+    assert "sysdg" in readable_sensitive_file_warnings()[0]
 
 
 @pytest.mark.parametrize(("logon", "state"), [(None, "not checked"), ({"dsn": "dr/HIS", "user": "a"}, "not ready")])

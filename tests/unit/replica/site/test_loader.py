@@ -316,7 +316,7 @@ def test_a_data_pump_file_is_for_an_engine_that_reads_it(
 def test_a_data_pump_file_that_anybody_could_read_is_encrypted_first(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.delenv("LAB_DUMP_PASSWORD", raising=False)
+    monkeypatch.setenv("LAB_DUMP_PASSWORD", "")  # as an unset secret of a pipeline is
     dump = tmp_path / "real.dmp"
     dump.write_text("STANDIN-DUMP")
     dump.chmod(0o600)
