@@ -95,7 +95,7 @@ box: $(READY) ## Build Vagrant boxes in dist/, with a new bundle inside or with 
 test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "bundle trixie", "array trixie" or "kernel bookworm"
 	@bash tests/vm/run $(or $(ARGS),programs trixie)
 
-test-all: $(DEVELOPS) lint ## Everything: every test, rehearsal and mutant; about 2½ hours; goes on where it was stopped
+test-all: $(DEVELOPS) lint ## Everything: every test, rehearsal and mutant; about 9 hours on 2 cores; goes on where it was stopped
 	@green=$(GREEN); parts() { $(MAKE) --no-print-directory --keep-going GREEN=$$green "$$@" || red=yes; }; \
 	parts $(addprefix part-,$(ALONE)); \
 	parts --jobs 2 $(addprefix part-,$(BESIDE)); \

@@ -149,6 +149,6 @@ def _quote_measurement(pool: str, fault: str) -> str:
         return _("outage {}, hanging requests {}").format(outage, cell["hanging"])
 
     sentence = _(
-        "{} in the lab's benchmark (docs/how-to/pools.md), with its defaults: {}; with all recommended settings: {}"
+        "{} in the lab's benchmark (docs/measurements.md), with its defaults: {}; with all recommended settings: {}"
     )
     return sentence.format(pool, format_cell(DEFAULTS), format_cell(RECOMMENDED))
