@@ -52,7 +52,7 @@ def backup(database: str, tmp_path: Path) -> Backup:
 
     def run(*words: str) -> subprocess.CompletedProcess[str]:
         # Not in the checkout, whose ansible.cfg loads the guard.
-        env = {**os.environ, **places, **own}
+        env = {**os.environ, **places, **own, "ANSIBLE_PYTHON_INTERPRETER": sys.executable}
         return subprocess.run([*command, *words], cwd=tmp_path, env=env, capture_output=True, text=True, timeout=240)
 
     return run
