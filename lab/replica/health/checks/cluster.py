@@ -13,6 +13,7 @@ from lab.replica.health.server import HealthCheckTarget
 NODES = 2
 VOTES = re.compile(r"^(Nodes|Expected votes|Total votes): +(\d+)", re.MULTILINE)
 NO_MATCH, NOT_FOUND = 105, 127  # exit statuses of cibadmin, and of the shell
+RUNNING_ROLES = ("Started", "Promoted", "Unpromoted", "Master", "Slave")
 # XPath in crm_mon's output -> the problem.
 SUMMARY = {
     "cluster_options[@stonith-enabled='false']": Code.FENCING_OFF,
@@ -77,7 +78,7 @@ def check_pacemaker_resources(server: HealthCheckTarget) -> Problems:
     for resource in cluster.findall("resources//resource"):
         if resource.get("managed") == "false" and not in_maintenance:
             yield Code.RESOURCE_UNMANAGED(resource.get("id"))
-        if resource.get("role") not in ("Started", "Promoted", "Unpromoted", "Master", "Slave"):
+        if resource.get("role") not in RUNNING_ROLES and not _runs_on_every_online_node(cluster, resource.get("id")):
             yield Code.RESOURCE_STOPPED(resource.get("id"))
         if resource.get("failed") == "true":
             yield Code.RESOURCE_FAILED(resource.get("id"))
@@ -154,6 +155,13 @@ def check_fence_agent_reads_power(server: HealthCheckTarget) -> Problems:
 
 def _has_both_nodes_online(server: HealthCheckTarget) -> bool:
     return len(server.cluster_status_xml.findall("nodes/node[@online='true']")) >= NODES
+
+
+def _runs_on_every_online_node(cluster: Element, name: str | None) -> bool:
+    """Return whether a cloned resource lacks only the instances of offline nodes, which another check reports."""
+    instances = cluster.findall(f"resources/clone//resource[@id='{name}']")
+    running = sum(instance.get("role") in RUNNING_ROLES for instance in instances)
+    return running >= max(1, len(cluster.findall("nodes/node[@online='true']")))
 
 
 def _map_resources_to_agents(cluster: Element) -> dict[str, list[str]]:

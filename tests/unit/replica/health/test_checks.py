@@ -123,3 +123,13 @@ def test_a_database_that_refuses_clients_is_a_problem_only_in_the_primary_site()
     outputs: dict[str, str | None] = {"crm_mon": CRM_MON.replace('"reach"', '"no_answer"')}
     assert codes(cluster.check_both_nodes_online, outputs) == "node-gets-no-answer"
     assert run(cluster.check_both_nodes_online, outputs, in_primary_site=False) == ()
+
+
+@pytest.mark.parametrize(
+    ("role", "offline_nodes", "reported"), [("Started", 0, True), ("Started", 1, False), ("Stopped", 1, True)]
+)
+def test_a_clone_is_stopped_only_if_an_online_node_lacks_it(role: str, offline_nodes: int, reported: bool) -> None:
+    clone = "".join(f'<resource id="c" resource_agent="ocf:x:c" role="{each}"/>' for each in (role, "Stopped"))
+    status = CRM_MON.replace("<resources>", f"<resources><clone>{clone}</clone>")
+    status = status.replace('online="true"', 'online="false"', offline_nodes)
+    assert codes(cluster.check_pacemaker_resources, {"crm_mon": status}) == "resource-stopped" * reported
