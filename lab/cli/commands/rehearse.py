@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 
@@ -130,12 +131,14 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
 
     A summary is printed at the end, even if the user interrupts the run.
     """
-    with progress(quiet=as_json) as suite.say, lab_lock(suite.lab.settings):
+    with lab_lock(suite.lab.settings), ExitStack() as progress_line:
+        suite.say = progress_line.enter_context(progress(quiet=as_json))
         reporter, junit = ResultTableReporter(suite, quiet=as_json), f"--junitxml={runs_root_folder() / 'junit.xml'}"
         try:
             output = run_pytest(suite, *pytest_args, junit, "--tb=short", plugins=[reporter])
             (runs_root_folder() / "pytest.log").write_text(output, encoding="utf-8")
         finally:
+            progress_line.close()  # on a terminal, the summary would continue that line
             if suite.runs or not suite.error:
                 echo(NEWLINE.join(reporter.summary()), err=as_json)
                 echo(reporter.write_overview_and_name_it(), err=as_json)

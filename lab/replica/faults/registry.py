@@ -81,7 +81,8 @@ def inject(lab: LabAccessForFaults, name: str, host: str, *, clients_running: bo
         proof = _wait_until_fault_detected(lambda: fault.describe_effect(lab, host), EFFECT_TIMEOUT_S)
     if not proof:
         raise StepFailed(_("{} did not take effect on {}").format(name, host), todo=_("See `lab status`"))
-    return " ".join(proof.split())
+    line = " ".join(proof.split())
+    return proof if proof == line else line  # joining drops the translation
 
 
 def _inject_fault_and_confirm_effect(lab: LabAccessForFaults, fault: Fault, host: str) -> str:
