@@ -1,8 +1,10 @@
 """Plan 3.1.2: an application program fails and no client notices, or a whole server fails and its clients move."""
 
+import oracledb
 import pytest
 
 from lab import Hospital, Server, case, rehearses
+from lab.rehearsal.final_reads import connect_as_system
 from tests.rehearsals.support.checks import assert_all_programs_run
 
 pytestmark = rehearses(needs="application")
@@ -73,6 +75,7 @@ def test_clients_wait_for_the_repair_when_the_spare_fails_too(hospital: Hospital
     spare = move_to_the_spare(hospital)
     spare.inject("power-loss", kind="loss")
     hospital.wait_for_outage()
+    end_database_sessions(hospital, spare)
     move_back(hospital, *hospital.servers("appservers"))
     assert not spare.is_on
 
@@ -89,6 +92,17 @@ def move_to_the_spare(hospital: Hospital) -> Server:
     hospital.run_runbook("3.1.2-appservers", steps, failed_server=names, other_server_failed_too="true")
     hospital.wait_for_service()
     return spare
+
+
+def end_database_sessions(hospital: Hospital, server: Server) -> None:
+    """Release a dead server's row locks, as step A does for the other two. They would block the clients."""
+    with connect_as_system(hospital.lab) as connection, connection.cursor() as cursor:
+        cursor.execute("SELECT sid, serial# FROM v$session WHERE machine = :1", [server.name])
+        for sid, serial in cursor.fetchall():
+            try:
+                cursor.execute(f"ALTER SYSTEM KILL SESSION '{sid},{serial}' IMMEDIATE")
+            except oracledb.DatabaseError as error:
+                assert str(error).startswith(("ORA-00030", "ORA-00031"))  # it has ended, or is marked for kill
 
 
 def move_back(hospital: Hospital, *repaired: Server) -> None:
