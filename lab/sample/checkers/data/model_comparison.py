@@ -298,10 +298,14 @@ class ExpectedDataOverTime:
         after each such write are allowed. Raises BusinessRuleViolation if the model lacks a required row.
         """
         system, undecided = source_column_for_server(read_attempt.server), set[int]()
+        copies = (night.end for night in self._evidence.timeline_entries("night") if not night.detail.get("failed"))
+        refilled = max((time for time in copies if time < read_attempt.invoked), default=-inf)
 
         def done(last: float, key: str) -> bool:
             if key not in self._operations:
                 return system != EMERGENCY_SOURCE  # the emergency server opens without earlier business
+            if system == EMERGENCY_SOURCE and self._sent.get(key, inf) < refilled:
+                return False  # nor does it have the business of an emergency before its last nightly copy
             place, source = self._operations[key]
             if self._sent.get(key, -inf) > read_attempt.ended or system == EMERGENCY_SOURCE != source:
                 return False
