@@ -109,7 +109,7 @@ list-shards:
 # The parts of `make test-all`. One that was green is not run again as long as no file changes. ALONE: those that keep all
 # processors busy, or compare times. The others wait a lot: two at a time, each on a replica of its own, the longest first.
 GREEN = .lab/green/$(shell git ls-files -coz --exclude-standard | xargs -0 sha1sum | sha1sum | cut -c 1-12)
-ALONE = without-containers rehearsals planted_changes
+ALONE = without-containers rehearsals planted_changes tutorial extending
 LONG = drills own_site_verified hosts on_oracles_image
 OTHERS = machine drivers $(patsubst tests/replica/test_%.py,%,$(wildcard tests/replica/test_*.py))
 BESIDE = $(LONG) $(filter-out $(ALONE) $(LONG),$(OTHERS))
