@@ -37,11 +37,11 @@ def environment(checkout: Path) -> Iterator[dict[str, str]]:
     name = f"{NAME[:16]}-tut"
     down = [sys.executable, "-m", "lab.cli", "down", "--lab", name]
     with_state = os.environ | {"LAB_STATE": str(checkout / ".lab")}
-    subprocess.run(down, cwd=PROJECT, env=with_state)
+    subprocess.run(down, cwd=checkout, env=with_state)  # only the checkout that made a replica removes it
     shutil.rmtree(checkout / "runs", ignore_errors=True)
     inherited = {key: value for key, value in os.environ.items() if not key.startswith(UNSET_PREFIXES + UNSET_NAMES)}
     yield inherited | {"LAB_NAME": name}
-    subprocess.run(down, cwd=PROJECT, env=with_state, check=True)
+    subprocess.run(down, cwd=checkout, env=with_state, check=True)
 
 
 @pytest.mark.parametrize("language", PAGES)
