@@ -47,7 +47,8 @@ def test_its_restart_brings_no_server_back_into_the_cluster(lab: Lab) -> None:
     try:
         lab.exec(pair.passive, ["systemctl", "stop", "pacemaker", "corosync"], timeout=60)
         pair.on_passive("systemctl", "start", "corosync-qdevice")  # as systemd does where it has failed
-        assert (state("corosync"), state("corosync-qdevice")) == ("inactive", "inactive")
+        assert state("corosync") == "inactive"
+        assert state("corosync-qdevice") in ("inactive", "failed")  # it runs in neither state
     finally:
         lab.exec(pair.passive, ["systemctl", "start", "corosync", "pacemaker"], timeout=60)
     wait_until(lambda: state("corosync-qdevice") == "active", 20, "the quorum device to be back")
