@@ -10,6 +10,7 @@ db_engine_verbs:
   probe: /opt/oracle/bin/dbprobe
   services: /opt/oracle/bin/dbservices
   standby: /opt/oracle/bin/dbstandby
+  log: /opt/oracle/bin/dblog
   # Optional: the baseline for Data Pump benchmarks.
   rawdump: /opt/oracle/bin/rawdump
   rawrestore: /opt/oracle/bin/rawrestore

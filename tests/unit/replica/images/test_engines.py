@@ -40,7 +40,7 @@ def test_an_unknown_engine_is_refused_in_one_line():
 @pytest.mark.parametrize("name", ENGINES)
 def test_an_engine_has_verbs_a_user_and_a_process_pattern(name):
     db_engine = get_engine(name)
-    assert {"start", "stop", "probe"} <= set(db_engine.command_by_database_action)
+    assert {"start", "stop", "probe", "log"} <= set(db_engine.command_by_database_action)
     assert db_engine.os_user == "oracle"
     assert db_engine.process_pattern.startswith("^")
 
