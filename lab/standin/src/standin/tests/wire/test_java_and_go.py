@@ -34,12 +34,12 @@ def account(standin: ServerThread) -> Iterator[list[str]]:
 
 
 def fetch(folder: Path, *command: str) -> None:
-    """Skips the test where the tool or its registry is missing."""
+    """Run a tool that downloads. Skip the test if the tool is missing."""
     if not shutil.which(command[0]):
         pytest.skip(f"{command[0]} is not installed")
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
     if done.returncode:
-        pytest.skip(f"{command[0]} could not fetch the driver: {(done.stdout + done.stderr)[:300]}")
+        pytest.fail(f"{command[0]} could not fetch the driver: {(done.stdout + done.stderr)[:300]}")
 
 
 def results(folder: Path, *command: str) -> dict[str, str]:
