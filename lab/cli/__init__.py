@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import importlib
 import os
 import sys
@@ -115,6 +116,7 @@ def main(argv: list[str] | None = None) -> int | Any:
     """
     if argv is None:
         handle_sigterm_as_sigint()
+        gc.set_threshold(50_000)  # imports, ledgers and snapshots make many objects, and few of them are garbage
     with use_language_from_arguments(sys.argv[1:] if argv is None else argv):
         try:
             return _run_command_line(argv)

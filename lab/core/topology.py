@@ -15,6 +15,7 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.settings import ANSIBLE, LabSettings, merge_ansible_group_variables
 from lab.core.text import _
+from lab.core.yamlfile import LOADER
 
 INVENTORY_FILE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
 SCAN_NAME = "db-scan"
@@ -253,7 +254,7 @@ def read_topology(settings: LabSettings, source: Path = INVENTORY_FILE) -> Topol
 
 def _parse_inventory(source: Path) -> dict[str, Any]:
     try:
-        document = yaml.safe_load(source.read_text())
+        document = yaml.load(source.read_text(), LOADER)
     except (OSError, yaml.YAMLError) as error:
         raise BadInput(_("The inventory cannot be read"), where=f"{source}: {error}") from None
     if not isinstance(document, dict) or "children" not in (document.get("all") or {}):

@@ -13,6 +13,7 @@ import yaml
 from lab.core.installation import adapt_playbook_command
 from lab.core.settings import DEFAULT_NAME, LabSettings
 from lab.core.topology import read_topology
+from lab.core.yamlfile import LOADER
 from lab.plan.clause import Clause, ManualCommand
 from lab.plan.procedure import Procedure, display_path
 from lab.plan.production import ProductionServerSettings, read_production_inventory
@@ -137,7 +138,7 @@ def playbook_tag_for_step(procedure: Procedure, clause: Clause) -> str:
     """
     if not procedure.playbook.is_file():
         return ""
-    for play in yaml.safe_load(procedure.playbook.read_text(encoding="utf-8")):
+    for play in yaml.load(procedure.playbook.read_text(encoding="utf-8"), LOADER):
         if play["name"].startswith(f"{clause.id} ") and not _is_manual_step(play):
             return str(play["tags"][0])
     return ""
@@ -152,7 +153,7 @@ def playbook_tags_of_non_excluded_steps(procedure: Procedure) -> tuple[str, ...]
     excluded = tuple(f"{clause.id} " for clause in procedure.clauses if clause.struck)
     if not excluded or not procedure.playbook.is_file():
         return ()
-    plays = yaml.safe_load(procedure.playbook.read_text(encoding="utf-8"))
+    plays = yaml.load(procedure.playbook.read_text(encoding="utf-8"), LOADER)
     return tuple(str(play["tags"][0]) for play in plays if "tags" in play and not play["name"].startswith(excluded))
 
 

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from typing import Any, ClassVar
 
 import testinfra.backend
 from testinfra.backend import base
 
 from lab.core.errors import TimedOut
-from lab.replica.docker.execution import CompletedCommand, run_in_container
+from lab.replica.docker.execution import CompletedCommand, ContainerShell, run_in_container
 
 TIMEOUT_S = 30.0
 TIMED_OUT, KILLED, NOT_STARTED = 124, 137, 255
@@ -26,6 +28,7 @@ class LabBackend(base.BaseBackend):  # type: ignore[misc]
 
     def __init__(self, name: str, *args: Any, **options: Any) -> None:
         self.name, self.user = self.parse_containerspec(name)
+        self._shell: ContainerShell | None = None
         super().__init__(self.name, *args, **options)
 
     @classmethod
@@ -38,22 +41,33 @@ class LabBackend(base.BaseBackend):  # type: ignore[misc]
         """Expand a group name to its hosts."""
         return cls._groups.get(host, [host])
 
+    @contextmanager
+    def reusing_one_shell(self) -> Iterator[None]:
+        """Run the block's commands in one `ContainerShell`, as root. They must change nothing on the server."""
+        try:
+            with closing(ContainerShell(self._container)) as self._shell:
+                yield
+        finally:
+            self._shell = None
+
     def run(self, command: str, *args: str, **options: Any) -> base.CommandResult:
         """Run a shell command. Its exit status is 124 after a time-out, and 255 if the server is off or frozen."""
-        text, container = self.get_command(command, *args), self._containers.get(self.name, self.name)
+        text = self.get_command(command, *args)
         try:
-            result = run_in_container(container, SHELL, stdin=text, timeout=TIMEOUT_S, check=False, user=self.user)
+            result = (self._shell and self._shell.run(text, TIMEOUT_S)) or self._run_in_new_shell(text)
         except TimedOut as error:
-            result = CompletedCommand(KILLED, STARTED, str(error))
-        status = (
-            TIMED_OUT
-            if result.status == KILLED
-            else result.status
-            if result.stdout.startswith(STARTED)
-            else NOT_STARTED
-        )
-        return self.result(
-            status, self.encode(text), result.stdout.removeprefix(STARTED).encode(), result.stderr.encode()
+            result = CompletedCommand(TIMED_OUT, "", str(error))
+        return self.result(result.status, self.encode(text), result.stdout.encode(), result.stderr.encode())
+
+    @property
+    def _container(self) -> str:
+        return self._containers.get(self.name, str(self.name))
+
+    def _run_in_new_shell(self, script: str) -> CompletedCommand:
+        result = run_in_container(self._container, SHELL, stdin=script, timeout=TIMEOUT_S, check=False, user=self.user)
+        status = result.status if result.stdout.startswith(STARTED) else NOT_STARTED
+        return CompletedCommand(
+            TIMED_OUT if result.status == KILLED else status, result.stdout.removeprefix(STARTED), result.stderr
         )
 
 

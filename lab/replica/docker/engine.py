@@ -96,9 +96,16 @@ def detect_unsupported_container_engine(info: Mapping[str, Any], version: Mappin
     return ""
 
 
+def make_local_client(timeout_s: int) -> docker.DockerClient:
+    """Return a new client for this machine's engine. Raises DockerException if the engine does not answer."""
+    client = docker.DockerClient(f"unix://{find_local_docker_socket_path()}", timeout=timeout_s, max_pool_size=32)
+    client.api.trust_env = False  # looking for a proxy would be a third of each request's cost
+    return client
+
+
 def _connect_or_describe_error() -> tuple[docker.DockerClient | None, str]:
     try:
-        client = docker.DockerClient(f"unix://{find_local_docker_socket_path()}", timeout=180, max_pool_size=32)
+        client = make_local_client(timeout_s=180)
         client.ping()
     except DockerException as error:
         return None, _summarise_connect_error(error)

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import shutil
+import signal
+import socket
 import subprocess
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -19,7 +22,7 @@ from docker.errors import DockerException
 
 from lab.core.errors import StepFailed, TimedOut
 from lab.core.text import _
-from lab.replica.docker.engine import find_local_docker_socket_path
+from lab.replica.docker.engine import find_local_docker_socket_path, make_local_client
 
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"  # the engine's, for a container without one
 CGROUP_ROOT = Path("/sys/fs/cgroup")
@@ -77,6 +80,62 @@ def run_in_container(
     return result
 
 
+class ContainerShell:
+    """A shell that stays in a container for a series of short commands, which one thread at a time may send.
+
+    Entering a container costs several times as much as a typical command. The first command opens the shell.
+    """
+
+    def __init__(self, container: str) -> None:
+        self._container, self._resources = container, ExitStack()
+        self._channel: socket.socket | None = None
+
+    def run(self, script: str, timeout: float) -> CompletedCommand | None:
+        """Run a script in a subshell, without input. It must leave no process behind.
+
+        Return None if the container cannot be entered in this way, or was switched off meanwhile.
+        Raises TimedOut after `timeout` seconds, and kills the script.
+        """
+        if not (channel := self._channel or self._open()):
+            return None
+        starts = [os.fstat(file).st_size for file in self._outputs]
+        try:
+            channel.settimeout(timeout)
+            channel.sendall(f"(eval {shlex.quote(script)}) </dev/null; echo $? >&0\n".encode())
+            status = int(channel.recv(8))
+        except (OSError, ValueError) as error:
+            self.close()
+            if isinstance(error, TimeoutError):
+                raise _make_timeout_error(self._container, [script], timeout) from None
+            return None
+        texts = (os.pread(file, os.fstat(file).st_size, at) for file, at in zip(self._outputs, starts, strict=True))
+        return CompletedCommand(status, *(text.decode(errors="replace") for text in texts))
+
+    def close(self) -> None:
+        """End the shell, and kill a script that is still running."""
+        self._resources.close()
+        self._channel = None
+
+    def _open(self) -> socket.socket | None:
+        if not (entry := _build_nsenter_command(self._container)):
+            return None
+        (prefix, environment), keep = entry, self._resources.enter_context
+        self._outputs = out, err = [keep(TemporaryFile()).fileno() for _stream in range(2)]  # noqa: SIM115
+        self._channel, other_end = socket.socketpair()
+        with other_end:
+            options: dict[str, Any] = {"stdin": other_end, "stdout": out, "stderr": err, "env": environment}
+            process = keep(subprocess.Popen([*prefix, "/bin/sh"], start_new_session=True, **options))
+        self._resources.callback(_kill_unless_ending, process)
+        return keep(self._channel)
+
+
+def _kill_unless_ending(process: subprocess.Popen[bytes]) -> None:
+    try:
+        process.wait(0.5)
+    except subprocess.TimeoutExpired:
+        os.killpg(process.pid, signal.SIGKILL)
+
+
 def find_container_id_by_pid(pid: int) -> str:
     """Return the id of a process's container; empty if it has none or has ended."""
     with suppress(OSError):
@@ -129,7 +188,7 @@ def _get_docker_client() -> docker.DockerClient:
 
     The time-out is short because Docker blocks queries about a container that is still starting.
     """
-    return docker.DockerClient(f"unix://{find_local_docker_socket_path()}", timeout=5, max_pool_size=32)
+    return make_local_client(timeout_s=5)
 
 
 def _make_timeout_error(container: str, argv: Sequence[str], timeout: float) -> TimedOut:

@@ -14,6 +14,7 @@ import yaml
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE, LabSettings
 from lab.core.text import _
+from lab.core.yamlfile import LOADER
 
 Secrets = dict[str, Any]
 # Of the BMCs, by the server that each one switches; a certificate names the address too.
@@ -54,7 +55,7 @@ def load_or_generate_secrets(settings: LabSettings, bmc_addresses: Mapping[str, 
 def read_secrets(path: Path) -> Secrets:
     """Read the secrets, a file of Ansible variables. Raises BadInput if it is missing or damaged."""
     try:
-        loaded = yaml.safe_load(path.read_text())
+        loaded = yaml.load(path.read_text(), LOADER)
         return {str(key): value for key, value in loaded.items()}
     except (OSError, yaml.YAMLError, AttributeError):
         raise BadInput(
@@ -112,7 +113,7 @@ def _generate_secrets(bmc_addresses: Mapping[str, str]) -> Secrets:
 
 def _default_cluster_name() -> str:
     defaults = ANSIBLE / "roles" / "db_cluster" / "defaults" / "main.yml"
-    return str(yaml.safe_load(defaults.read_text(encoding="utf-8"))["db_cluster_name"])
+    return str(yaml.load(defaults.read_text(encoding="utf-8"), LOADER)["db_cluster_name"])
 
 
 def _generate_password() -> str:

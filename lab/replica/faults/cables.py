@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import socket
 import subprocess
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -14,6 +16,7 @@ from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.faults.processes import PROC, get_container_init_pid
 
 DEVICES = Path("/sys/class/net")
+IFF_UP = 1  # netdevice(7)
 
 
 @dataclass(frozen=True)
@@ -40,13 +43,13 @@ def list_network_cables(
     addresses = lab.topology.host(host).addresses
     wanted = {addresses[name] for name in (networks or tuple(addresses)) if name in addresses}
     interfaces = _list_network_interfaces(lab, host)
-    ends = {link["ifindex"]: link for link in _run_ip_command("-j", "link", "show")}
+    ends = _read_veth_devices()
     matching = []
     for link in interfaces:
         link_addresses = {item.get("local") for item in link.get("addr_info", [])} & wanted
-        end = ends.get(link.get("link_index"))
-        if link_addresses and end is not None and end["ifname"].startswith("veth"):  # never the machine's own network
-            matching.append(VirtualNetworkCable(link_addresses.pop(), end["ifname"], "UP" in end["flags"]))
+        end = ends.get(link.get("link_index", 0))
+        if link_addresses and end:
+            matching.append(VirtualNetworkCable(link_addresses.pop(), *end))
     return matching
 
 
@@ -60,9 +63,20 @@ def list_unplugged_networks(lab: LabAccessForFaults, host: str) -> list[str]:
 
 def is_any_cable_unplugged() -> bool:
     """Tell whether any veth device on this machine is down; faster than checking each server."""
-    return any(
-        "UP" not in link["flags"] for link in _run_ip_command("-j", "link", "show") if link["ifname"].startswith("veth")
-    )
+    return not all(plugged for _name, plugged in _read_veth_devices().values())
+
+
+def _read_veth_devices() -> dict[int, tuple[str, bool]]:
+    """Return the name of each veth device of this machine, and whether it is up, by interface index."""
+    devices = {}
+    for index, name in socket.if_nameindex():
+        if name.startswith("veth"):  # never the machine's own network
+            with (
+                suppress(OSError),
+                open(f"{DEVICES}/{name}/flags", "rb", buffering=0) as flags,
+            ):
+                devices[index] = name, bool(int(flags.read(), 16) & IFF_UP)
+    return devices
 
 
 def unplug_cable(cable: VirtualNetworkCable) -> None:

@@ -125,8 +125,8 @@ def file_exists_on_server(lab: LabAccessForFaults, host: str, path: str) -> bool
 
 def read_process_command_line(pid: int) -> str:
     """Return a process's command line; empty if it has ended."""
-    with suppress(OSError):
-        return (PROC / str(pid) / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace").strip()
+    with suppress(OSError), open(f"{PROC}/{pid}/cmdline", "rb", buffering=0) as file:  # 500 times a second: no pathlib
+        return file.read().replace(b"\0", b" ").decode(errors="replace").strip()
     return ""
 
 

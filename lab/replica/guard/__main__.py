@@ -4,6 +4,7 @@ With `--review PLAYBOOK` it runs nothing, but prints the first violation, if any
 With `--tasks PLAYBOOK` it runs nothing either, but prints that violation and the tasks as one line of JSON.
 """
 
+import gc
 import json
 import sys
 from contextlib import suppress
@@ -16,6 +17,7 @@ from lab.replica.guard.review import PlaybookSafetyChecker
 from lab.replica.guard.runtime import restrict_ansible_to_lab_containers
 from lab.replica.guard.task_list import PlaybookTaskLister
 
+gc.set_threshold(50_000)  # Ansible forks for each task, and a collection in the child would copy all of its memory
 restrict_ansible_to_lab_containers()
 if sys.argv[1] == "--review":
     try:

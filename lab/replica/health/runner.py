@@ -7,11 +7,14 @@ import inspect
 import pkgutil
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from dataclasses import dataclass, replace
+from functools import cache
 
 from lab.core.problems import Code, Problem
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.procedure import Procedure
+from lab.replica.docker.backend import LabBackend
 from lab.replica.docker.status import LabStatus
 from lab.replica.health import checks
 from lab.replica.health.check import CHECKS, STANDBY, STANDBY_PROCEDURES, Check, CheckFunction, HealthCheckAborted
@@ -70,11 +73,16 @@ class RunnableHealthCheck:
     def _collect_problems(self) -> Iterator[Problem]:
         arguments = {"server": self.server, "lab": self.server.lab, "procedure": next(iter(self.procedures), None)}
         try:
-            yield from self.function(*(arguments[name] for name in inspect.signature(self.function).parameters))
+            yield from self.function(*(arguments[name] for name in _list_parameters(self.function)))
         except HealthCheckAborted as stopped:
             yield stopped.problem
         except Exception as error:
             yield Code.CHECK_FAILED(self.check_name, repr(error))
+
+
+@cache
+def _list_parameters(function: CheckFunction) -> tuple[str, ...]:
+    return tuple(inspect.signature(function).parameters)
 
 
 def list_applicable_procedures() -> list[Procedure]:
@@ -92,7 +100,7 @@ def list_checks_for_server(server: HealthCheckTarget) -> Iterator[RunnableHealth
     plan = [item for item in list_applicable_procedures() if has_standby or item.id not in STANDBY_PROCEDURES]
     performed_here = [procedure.id for procedure in plan if server.list_runbook_commands(procedure)]
     for function, check in CHECKS.items():
-        parameters = inspect.signature(function).parameters
+        parameters = _list_parameters(function)
         dependants = tuple(procedure for procedure in plan if procedure.id in (check.needed_by or performed_here))
         if server.described.group not in check.on or ("lab" in parameters and not server.lab):
             continue
@@ -108,7 +116,10 @@ def run_checks(servers: Sequence[HealthCheckTarget], check_filter: Callable[[Che
     def run_on(server: HealthCheckTarget) -> list[CheckResult]:
         return [case.run() for case in list_checks_for_server(server) if check_filter(CHECKS[case.function])]
 
-    with ThreadPoolExecutor(6) as pool:
+    with ExitStack() as shells, ThreadPoolExecutor(6) as pool:
+        for server in servers:
+            if isinstance(server.host.backend, LabBackend):
+                shells.enter_context(server.host.backend.reusing_one_shell())
         return [result for results in pool.map(run_on, servers) for result in results]
 
 

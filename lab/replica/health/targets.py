@@ -5,7 +5,6 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
-from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -82,19 +81,13 @@ def make_replica_health_check_targets(
     dr_is_primary = choose_site_to_serve_clients(status.sites) == DR
     for values in _replica_inventory_entries(lab, dr_is_primary):
         external = tuple(problem for problem in status.problems if problem.host == values["name"])
-        host = _get_testinfra_host(values["ansible_host"])
+        host = Host(LabBackend(values["ansible_host"]))
         described = ProductionServerSettings(**values)
         in_primary_site = lab.topology.host(described.name).is_in_second_site == dr_is_primary
         servers.append(
             HealthCheckTarget(described, host, servers, last_passed_runs or {}, lab, external, in_primary_site)
         )
     return servers
-
-
-@cache
-def _get_testinfra_host(container: str) -> Host:
-    """Return a cached testinfra host for a container. A new host needs several commands to detect the OS."""
-    return Host(LabBackend(container))
 
 
 def _replica_inventory_entries(lab: Lab, dr_is_primary: bool) -> Iterator[dict[str, Any]]:

@@ -17,6 +17,7 @@ from docker.errors import APIError, BuildError
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE
 from lab.core.text import _
+from lab.core.yamlfile import LOADER
 
 IGNORED = {"__pycache__", "molecule", "tests", "README.md"}
 
@@ -45,7 +46,7 @@ def list_files_except_caches_tests(directory: Path) -> list[Path]:
 
 def list_ansible_roles_for_group(playbook: Path, group: str) -> list[str]:
     """List the roles that a playbook applies to a group, in order. Raises BadInput."""
-    plays = yaml.safe_load(playbook.read_text()) or []
+    plays = yaml.load(playbook.read_text(), LOADER) or []
     names = [
         _get_ansible_role_name(role)
         for play in plays

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ssl
 from contextlib import AsyncExitStack
 from random import Random
 from typing import Any
@@ -50,8 +51,11 @@ async def _create_pool(
     config: WorkloadConfig, server_name: str, ledger: ClientRequestLogWriter, stack: AsyncExitStack
 ) -> ClientPool:
     url, pace = config.servers[server_name], config.pace
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # unused; each client would otherwise load all CA certificates
     clients = [
-        await stack.enter_async_context(httpx.AsyncClient(base_url=url, timeout=pace.request_timeout, trust_env=False))
+        await stack.enter_async_context(
+            httpx.AsyncClient(base_url=url, timeout=pace.request_timeout, trust_env=False, verify=tls)
+        )
         for _ in range(pace.windows)
     ]
     area = config.hospital_area_of(server_name)

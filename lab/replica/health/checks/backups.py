@@ -33,7 +33,7 @@ def check_free_space_for_backup(server: HealthCheckTarget) -> Problems:
     folder = posixpath.dirname(require_inventory_value(server.described.backup, "backup").files)
     data = require_inventory_value(server.described.data, "data")
     nodes = [node for node in server.reachable_servers_in_same_group if node.run("stat %s", data).rc == 0]
-    if not nodes or not server.host.file(folder).is_directory:
+    if not nodes or server.run("test -d %s", folder).rc:
         yield Code.PATH_MISSING(folder if nodes else data)
     # without the LUN, a replica's folder is on this machine's disk
     elif server.active_database_nodes or not server.lab:

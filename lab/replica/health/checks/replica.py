@@ -27,7 +27,7 @@ SLOW_STORAGE = 3  # exit status of `lab-engine probe`
 SLOW_S, SLOW_FACTOR, COMMITS_KEPT = 0.4, 10, 100  # a commit is slow if it takes this long, and so many times the usual
 FAILURES, FAILURES_REPORTED_S = 3, 600  # so many operations of one kind in a row, the last of them this recent
 DUPLICATE = "for a in $0; do timeout 0.5 arping -D -f -I $(ip -o addr show to $a | cut -d' ' -f2) $a & done; wait"
-PING = "for size in 56 1472; do timeout -s INT 2 ping -nq -c 50 -i 0.004 -W 0.5 -s $size %s; done"
+PING = "for size in 56 1472; do timeout -s INT 2 ping -nq -c 50 -f -W 0.5 -s $size %s; done"
 LOSS_REPORTED = 0.05
 
 

@@ -14,6 +14,7 @@ from lab.core.capabilities import CAPABILITIES, EngineCapabilities
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE
 from lab.core.text import Say, _
+from lab.core.yamlfile import LOADER
 
 Build = Callable[["Engine", docker.DockerClient, str, Say], str]
 
@@ -54,7 +55,7 @@ class Engine:
     def _read_ansible_role_vars_file(self, file: str) -> dict[str, Any]:
         path = ANSIBLE / "roles" / "db_engine" / "vars" / f"{file}.yml"
         try:
-            document = yaml.safe_load(path.read_text())
+            document = yaml.load(path.read_text(), LOADER)
         except (OSError, yaml.YAMLError) as error:
             raise BadInput(
                 _("The engine {} has no usable variables").format(self.name), where=f"{path}: {error}"
