@@ -22,6 +22,7 @@ from lab.results.history import (
     read_ledger,
 )
 
+OVERLOAD_CPU_PRESSURE = 0.8
 Row = Mapping[str, Any]
 SCHEMA_WITH_STATES = 3  # run.json's `schema` since which a run has state.json and digests
 SCHEMA_WITH_COMPARISONS = 4  # and since which it compares every copy of the data with its source
@@ -129,6 +130,16 @@ class RunData:
         if not faults:
             raise RunDataIncomplete(_("The timeline has no fault"))
         return faults
+
+    @property
+    def cpu_pressure(self) -> float | None:
+        """The share of the workload's time (0 to 1) in which some process waited for a CPU; None if not measured."""
+        return next((mark.detail.get("cpu_pressure") for mark in self.timeline_entries("workload")), None)
+
+    @property
+    def was_overloaded(self) -> bool:
+        """Whether the machine had too little CPU time for the run's times to be reliable."""
+        return (self.cpu_pressure or 0) >= OVERLOAD_CPU_PRESSURE
 
     def final_rows(self, table: str) -> tuple[Row, ...]:
         """Return the rows that a database table contained at the end of the run.

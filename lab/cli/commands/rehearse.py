@@ -42,8 +42,8 @@ def _parse_shard_number_and_total(
         "Rehearse the emergency plan on the replica, and start the replica if it is not up.\n\n"
         "PROCEDURE is an id from `lab plan list`. Without one, the default suite is rehearsed, which performs and "
         "checks every clause once. The rehearsals are the tests in tests/rehearsals and in your site's rehearsals/, "
-        "run by pytest. When several are run, one that is too slow or unfinished is repeated on a reset replica; "
-        "any other failure is final.\n\n"
+        "run by pytest. When several are run, one that missed a time limit narrowly on an overloaded machine is "
+        "repeated once; any other failure is final.\n\n"
         "Exit status: 0 all passed, 1 one failed, 2 one could not be judged or was not rehearsed, or bad input."
     ),
     epilog="\b\n" + Target.help_text() + "\n\nExample: lab rehearse 3.1-one-node --trigger power-loss",

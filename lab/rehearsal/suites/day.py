@@ -19,16 +19,12 @@ from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
-from lab.results.checkers.judge import is_timing_only_failure
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
 
 
 class RetryableFailure(pytest.fail.Exception):  # type: ignore[misc,name-defined]
-    """A test failure that may have been caused by a slow machine or by the previous rehearsal.
-
-    A test is retried only after this kind of failure.
-    """
+    """The failure of a run that missed a time limit narrowly on an overloaded machine. No other run is repeated."""
 
 
 @dataclass(eq=False)
@@ -149,7 +145,7 @@ class RehearsalSuitePlugin:
             item.add_report_section("call", "verdict", text)
             raise result.error
         __tracebackhide__ = False  # or pytest would remark that every frame is hidden
-        retry = is_timing_only_failure(verdict) and not isinstance(result.error, BadInput)
+        retry = verdict.starved and not isinstance(result.error, BadInput)
         raise (RetryableFailure if retry else pytest.fail.Exception)(text, pytrace=False)
 
     def pytest_unconfigure(self) -> None:

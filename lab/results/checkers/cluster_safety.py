@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from itertools import pairwise
 from statistics import median
 from typing import Any
@@ -126,16 +127,19 @@ DATABASE_MOVED = _("after {} the database moved from {} to {}")
     CheckerCategory.CLUSTER_SAFETY,
     _("Did the database fail over exactly when it had to?"),
     "3.1-one-automatic",
-    lambda run: not is_escalation_run(run),
     name="takeover",
 )
 def check_failover_as_expected(run_data: RunData) -> Finding:
     """Check that a failover happened if it was required, and did not happen if it was forbidden.
 
     The check uses direct observations of the nodes, not the status that the cluster reports. The result
-    is "unknown" unless the database was seen open both before and after each fault.
+    is "unknown" unless the database was seen open both before and after each fault. A failover without a
+    fault fails; on an overloaded machine, which can cause one, the result is "unknown".
     """
-    expected = run_data.limits.takeover
+    expected = FailoverExpectation.ALLOWED if is_escalation_run(run_data) else run_data.limits.takeover
+    if needless := tuple(_describe_failovers_without_fault(run_data, expected)):
+        outcome = Outcome.UNKNOWN if run_data.was_overloaded else Outcome.FAIL
+        return Finding("takeover", outcome, _("the database failed over without a fault"), {}, needless)
     if expected is FailoverExpectation.ALLOWED:
         return Finding("takeover", Outcome.NOT_CHECKED, _("the database may move or stay"))
     moves = [
@@ -143,8 +147,6 @@ def check_failover_as_expected(run_data: RunData) -> Finding:
         for span in list_periods_after_faults(run_data)
     ]
     bad = [move for move in moves if _violates_failover_rule(expected, move[1], move[2])]
-    if bad and bad[0] is moves[0]:
-        _require_fault_on_intended_node(*bad[0][:2])
     moved = [f"{fault.name or fault.detail.get('fault')}: {old} -> {new}" for fault, old, new in moves]
     details = tuple(
         (DATABASE_STAYED if old == new else DATABASE_MOVED).format(fault.name, old, new) for fault, old, new in bad
@@ -158,14 +160,28 @@ def check_failover_as_expected(run_data: RunData) -> Finding:
     )
 
 
-def _require_fault_on_intended_node(fault: TimelineEntry, active_node: str) -> None:
-    """Raise RunDataIncomplete if the nodes changed roles between the choice of the fault's server and the fault."""
-    other_role = "passive" if fault.detail.get("host") == active_node else "active"
-    if fault.detail.get("role") == other_role:
-        raise RunDataIncomplete(
-            _("The database moved to {} before the fault, so the fault hit the wrong node").format(active_node),
-            todo=_("Find the cause in the run's logs/; an overloaded machine is a common one"),
-        )
+def _describe_failovers_without_fault(run_data: RunData, expected: FailoverExpectation) -> Iterator[str]:
+    """Yield a line for each move of the database that no fault and no runbook explains.
+
+    A fault explains one move, until a runbook takes over. Where any failover is allowed, only the time before the
+    first fault or step is judged.
+    """
+    steps = run_data.timeline_entries("step")
+    faults = [mark for mark in run_data.timeline if mark.kind in ("fault", "loss", "change")]
+    seen = [(mark.time, mark.detail.get("active")) for mark in run_data.timeline_entries("steady")[:1]]
+    seen += sorted((sample.time, sample.open[0]) for sample in run_data.samples if len(sample.open) == 1)
+    moves = [(time, old, new) for (_since, old), (time, new) in pairwise(seen) if old not in (None, new)]
+    last_move = 0.0
+    for time, old, new in moves:
+        since = max([last_move, *(step.time for step in steps if step.time <= time)])
+        if expected is FailoverExpectation.ALLOWED:
+            explained = any(mark.time <= time for mark in (*faults, *steps))
+        else:
+            explained = any(step.time <= time <= step.end for step in steps)
+            explained |= any(fault.time <= time and since <= fault.end for fault in faults)
+        if not explained:
+            yield _("{:.1f} s: from {} to {}").format(time, old, new)
+        last_move = time
 
 
 def _violates_failover_rule(expectation: FailoverExpectation, node_before: str, node_after: str) -> bool:

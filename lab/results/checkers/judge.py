@@ -24,7 +24,6 @@ from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 CHECKERS = collect_checkers(lab.results.checkers) | {
     name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
 }
-OVERLOAD_CPU_PRESSURE = 0.8  # CPU pressure: the share of time in which some process waited for a CPU
 OVERLOAD_FACTOR = 2.0  # multiplies the time limits on an overloaded machine
 OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "planned_s", "simulated")
 RELAXED_LIMITS = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
@@ -57,7 +56,7 @@ def compute_run_verdict(
     figures = _collect_verdict_metrics(run_data, findings)
     findings = (*_findings_for_failed_assertion(run), *findings, *_findings_for_incomplete_run(run))
     outcome = Outcome.FAIL if not figures["operations"] else worst_outcome(finding.verdict for finding in findings)
-    starved = not run.get("crash") and _is_caused_by_cpu_overload(run_data, findings, figures)
+    starved = not run.get("crash") and _is_caused_by_cpu_overload(run_data, findings)
     outcome = Outcome.UNKNOWN if run.get("crash") or starved else outcome
     return Verdict(
         procedure=str(run.get("procedure", "")),
@@ -97,7 +96,7 @@ def group_findings_by_category(verdict: Verdict) -> dict[CheckerCategory, list[F
 
 
 def is_timing_only_failure(verdict: Verdict) -> bool:
-    """Return whether a slow machine could have caused all failed checks, so the run may be repeated.
+    """Return whether all failed checks are about time. That alone excuses nothing: see `Verdict.starved`.
 
     The result is False after lost or wrong data, split brain or a failed assertion.
     """
@@ -113,14 +112,14 @@ def _findings_for_failed_assertion(run_json: Mapping[str, Any]) -> tuple[Finding
     return (Finding("assertions", Outcome.FAIL, summary, details=tuple(details)),) if run_json.get("assertion") else ()
 
 
-def _is_caused_by_cpu_overload(run_data: RunData, findings: Sequence[Finding], metrics: Mapping[str, Any]) -> bool:
+def _is_caused_by_cpu_overload(run_data: RunData, findings: Sequence[Finding]) -> bool:
     """Return whether the CPUs were overloaded and no check would fail with longer time limits.
 
     The failed checks are repeated with the limits multiplied by OVERLOAD_FACTOR. Return False if no check
     had failed.
     """
     failed = [finding.checker for finding in findings if finding.verdict is Outcome.FAIL]
-    if not failed or set(failed) - CHECKERS.keys() or (metrics["cpu_pressure"] or 0) < OVERLOAD_CPU_PRESSURE:
+    if not failed or set(failed) - CHECKERS.keys() or not run_data.was_overloaded:
         return False
     longer = {name: getattr(run_data.limits, name) * OVERLOAD_FACTOR for name in RELAXED_LIMITS}
     if run_data.limits.rto_s > (misscount_s := get_timing_of_run(run_data.run).misscount_s):
@@ -194,5 +193,5 @@ def _collect_verdict_metrics(run_data: RunData, findings: Sequence[Finding]) -> 
         "lost": by_checker["lost-operations"].figures.get("lost") if "lost-operations" in by_checker else None,
         "operations": len(first_success_per_operation(run_data.history)),
         "lasted_s": round(run_data.end, 1),
-        "cpu_pressure": next((mark.detail.get("cpu_pressure") for mark in run_data.timeline_entries("workload")), None),
+        "cpu_pressure": run_data.cpu_pressure,
     }

@@ -10,16 +10,16 @@ from pathlib import Path
 
 from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.text import _
-from lab.results.checkers.judge import is_timing_only_failure
 from lab.results.report.page import write_report
 from lab.results.report.trend import key_for_grouping_runs, name_of_rehearsal
 from lab.results.store import FINISHED, StoredRun, ensure_private_runs_folder, list_runs_in_folder
+from lab.results.verdict import Outcome
 
 
 def import_runs_and_pick_per_rehearsal(folders: Sequence[Path]) -> tuple[list[StoredRun], list[str]]:
     """Copy the stored runs from these folders into `runs/`, and select one run for each rehearsal.
 
-    The newest run is selected, unless an earlier run had a failure that a slow machine cannot explain.
+    The newest run is selected, unless an earlier run did not pass and was not starved of CPU time.
 
     Returns:
         The selected runs in suite order, and the names of the rehearsals that have no finished run.
@@ -39,7 +39,7 @@ def import_runs_and_pick_per_rehearsal(folders: Sequence[Path]) -> tuple[list[St
             counted.setdefault((name, *build), None)
         key, imported = (name_of_rehearsal(run), *build), _copy_run_unless_tampered(run)
         before = counted.get(key)
-        if not (before and before.verdict) or is_timing_only_failure(before.verdict):
+        if not (before and before.verdict) or before.verdict.starved or before.verdict.verdict is Outcome.PASS:
             counted[key] = imported if run.finished_or_unfinished == FINISHED else None
     return [run for run in counted.values() if run], [name for (name, *_), run in counted.items() if run is None]
 

@@ -34,6 +34,14 @@ def database_on_the_wrong_node(run: RunData) -> RunData:
     return with_samples(run, lambda s: replace(s, open=wrong) if s.open and s.time >= fault else s)
 
 
+@mutant("takeover")
+def failover_without_a_fault(run: RunData) -> RunData:
+    """Before the fault, the database was on the other node for a moment."""
+    chosen = middle([sample for sample in run.samples if sample.open and sample.time < run.faults[0].time])
+    run = changed_mark(run, run.timeline_entries("workload")[0], cpu_pressure=0.1)
+    return with_samples(run, lambda sample: replace(sample, open=("dbserver-z",)) if sample is chosen else sample)
+
+
 @mutant("storage-lock", says=Outcome.UNKNOWN)
 def lock_never_tried(run: RunData) -> RunData:
     """The run never tried whether the storage can be taken from the open node."""

@@ -25,6 +25,7 @@ from lab.replica.site.scaffold import create_site_folder_from_example, default_s
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
 TWO = ["rehearse", "3.1-one-node", "--trigger", "freeze"]
+STARVED = {"outage": "fail"}  # narrowly, on an overloaded machine
 
 
 @pytest.fixture(autouse=True)
@@ -47,6 +48,8 @@ def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]
         verdict = Verdict(
             scenario.procedure, scenario.trigger, scenario.target, "standin", outcome, all_, {"lasted_s": 1}, {}
         )
+        if red is STARVED:
+            verdict = replace(verdict, verdict=Outcome.UNKNOWN, starved=True)
         return RunResult(tmp_path, verdict, tmp_path / "report.html")
 
     monkeypatch.setattr("lab.rehearsal.suites.day.run_and_evaluate_rehearsal", judged)
@@ -131,17 +134,20 @@ def test_an_empty_selection_is_bad_input(words: str, findings: dict, capsys: pyt
     ("attempts", "performed", "status"),
     [
         ([], 1, 0),
-        ([{"outage": "fail"}], 2, 0),
-        ([{"outage": "fail"}] * 2, 2, 1),
-        ([{"completed": "unknown", "steps-in-order": "fail"}], 2, 0),
-        ([{"completed": "unknown"}] * 2, 2, 2),
+        ([STARVED], 2, 0),
+        ([STARVED] * 2, 2, 2),
+        ([STARVED, {"outage": "fail"}], 2, 1),
+        ([{"outage": "fail"}], 1, 1),
+        ([{"completed": "unknown", "outage": "fail", "steps-in-order": "fail"}], 1, 1),  # the failover never ends
+        ([{"completed": "unknown"}], 1, 2),
+        ([{"lost-operations": "unknown"}], 1, 2),
         ([{"outage": "fail", "lost-operations": "fail"}], 1, 1),
         ([{"completed": "unknown", "one-node-open": "fail"}], 1, 1),
         ([{"steps-in-order": "fail"}], 1, 1),
         ([{"assertions": "fail"}], 1, 1),
     ],
 )
-def test_only_timing_failures_are_retried(attempts, performed: int, status: int, findings, tmp_path, capsys) -> None:
+def test_only_a_starved_run_is_repeated(attempts, performed: int, status: int, findings, tmp_path, capsys) -> None:
     findings["freeze, active"] += attempts
     assert main(TWO) == status
     assert findings["done"].count("freeze, active") == performed and findings["done"].count("reset") == len(attempts)

@@ -132,7 +132,7 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("no-failures", UNKNOWN, "no fault", without("fault")),
     ("takeover", FAIL, "moved where it must not", limits(takeover=FailoverExpectation.FORBIDDEN)),
     ("takeover", FAIL, "stayed where it must move", samples(lambda s: replace(s, open=("dbserver-a",)))),
-    ("takeover", UNKNOWN, "moved before the fault", samples(lambda s: replace(s, open=("dbserver-b",)))),
+    ("takeover", FAIL, "moved before the fault", samples(lambda s: replace(s, open=("dbserver-b",)))),
     ("takeover", UNKNOWN, "never seen open", samples(lambda s: replace(s, open=()))),
     ("takeover", UNKNOWN, "no samples", no_samples),
     ("whole-ledger", FAIL, "cut off at 60 %", cut_off),

@@ -12,7 +12,7 @@ from lab.results.checkers.judge import compute_run_verdict, list_applicable_chec
 from lab.results.history import ClientRequestState
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, verdict_from_dict, worst_outcome
-from tests.mutants.mutations import changed_mark, with_rows
+from tests.mutants.mutations import changed_mark, with_rows, with_samples
 from tests.unit.results.checkers.app_server_run import told_run, unserved_for_too_long
 from tests.unit.results.checkers.sound_run import BACK_AT, LIMITS, failed, sound_run
 
@@ -156,3 +156,26 @@ def test_limits_that_differ_from_the_plans_are_reported() -> None:
         .caveats[0]
         .endswith("the plan's: rto_s 1000.0 (plan: 10.0)")
     )
+
+
+@pytest.mark.parametrize(("pressure", "expected"), [(0.2, Outcome.FAIL), (None, Outcome.FAIL), (0.9, Outcome.UNKNOWN)])
+@pytest.mark.parametrize(
+    ("takeover", "nodes_from"),
+    [
+        pytest.param("required", {0: "a", 3: "b", 6: "a", 14: "b"}, id="there and back before the fault"),
+        pytest.param("allowed", {0: "a", 3: "b"}, id="before a fault that may move it"),
+        pytest.param("required", {0: "a", 14: "b", 17: "a"}, id="twice for one fault"),
+        pytest.param("required", {0: "a", 14: "b", 57: "a"}, id="after the last step"),
+        pytest.param("forbidden", {0: "a", 57: "b"}, id="after the steps for another server"),
+    ],
+)
+def test_a_failover_without_a_fault_fails_unless_the_machine_was_overloaded(
+    takeover: str, nodes_from: dict[int, str], pressure: float | None, expected: Outcome
+) -> None:
+    def node_at(time: float) -> str:
+        return "dbserver-" + nodes_from[max(start for start in nodes_from if start <= time)]
+
+    run = changed_mark(sound_run(), sound_run().timeline_entries("workload")[0], cpu_pressure=pressure)
+    run = with_samples(run, lambda sample: replace(sample, open=(node_at(sample.time),)))
+    verdict = compute_run_verdict(run, LIMITS.with_overrides({"takeover": takeover}), ["takeover"])
+    assert verdict.verdict is expected and "without a fault" in verdict.findings[0].summary

@@ -51,7 +51,7 @@ WANTED = ["3.1-one-node: kill-database, active", "3.1-one-node: freeze, active"]
 
 
 def part(runs: Path, number: int, trigger: str, red: str = "", hour: int = 4, **run: object) -> str:
-    """Store a run of a day of two rehearsals on this machine of several. red: the checker that failed."""
+    """Store a run of a day of two rehearsals on this machine of several. red: what is wrong with it."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_RUNS", place := str(runs.parent / f"part-{number}"))
         folder = rehearsed(f"2026-12-01T0{hour}:00:00+00:00", 5.0)
@@ -59,6 +59,8 @@ def part(runs: Path, number: int, trigger: str, red: str = "", hour: int = 4, **
     assert verdict
     if red:
         verdict = replace(verdict, verdict=Outcome.FAIL, findings=(Finding(red, Outcome.FAIL, "no"),))
+    if red in ("starved", "unknown"):
+        verdict = replace(verdict, verdict=Outcome.UNKNOWN, findings=(), starved=red == "starved")
     folder.update_run_json(trigger=trigger, wanted=WANTED, **run)
     if "state" in run:  # it was killed
         for name in ("verdict.json", "seal.json"):
@@ -88,7 +90,10 @@ def test_missing_killed_or_other_build_runs_count_as_not_rehearsed(runs: Path, o
     assert f"not rehearsed: {WANTED[0]}" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(("red", "status"), [("outage", 0), ("lost-operations", 1), ("one-node-open", 1)])
-def test_a_later_pass_replaces_only_timing_failures(runs: Path, red: str, status: int) -> None:
-    parts = [part(runs, 1, "freeze", red), part(runs, 2, "kill-database"), part(runs, 3, "freeze", hour=5)]
+@pytest.mark.parametrize(
+    ("first", "second", "status"),
+    [("starved", "", 0), ("outage", "", 1), ("unknown", "", 2), ("lost-operations", "", 1), ("", "outage", 1)],
+)
+def test_a_later_pass_replaces_only_a_starved_run(runs: Path, first: str, second: str, status: int) -> None:
+    parts = [part(runs, 1, "freeze", first), part(runs, 2, "kill-database"), part(runs, 3, "freeze", second, hour=5)]
     assert main(["report", "--merge", *parts]) == status
