@@ -46,7 +46,9 @@ def list_obsolete_image_tags(images: Collection[CachedImage], lab: str, current_
         lab: The name of this lab.
         current_tags: The tags of the current images, which must not be deleted.
     """
-    lab_tags = [image.tag for image in images if image.lab == lab and image.tag not in current_tags]
+    rebuilt = {tag.rsplit(":", 1)[0] for tag in current_tags}  # the second site's images wait for its return
+    own = (image for image in images if image.lab == lab and image.repository in rebuilt)
+    lab_tags = [image.tag for image in own if image.tag not in current_tags]
     shared: dict[str, list[CachedImage]] = defaultdict(list)
     for image in images:
         if not image.lab and image.tag not in current_tags:

@@ -11,6 +11,7 @@ def test_only_this_labs_old_images_are_removed() -> None:
     images = [
         CachedImage("lab-x-a:1", OLD, "x"),
         CachedImage("lab-x-a:2", NEW, "x"),
+        CachedImage("lab-x-standby:1", OLD, "x"),  # not in use now, and not superseded
         CachedImage("lab-y-a:1", OLDEST, "y"),
     ]
     assert list_obsolete_image_tags(images, "x", {"lab-x-a:2"}) == ["lab-x-a:1"]
