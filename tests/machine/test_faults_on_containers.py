@@ -135,6 +135,7 @@ def test_nothing_runs_on_a_paused_server(server: Lab) -> None:
     try:
         with pytest.raises(StepFailed, match="paused"):
             server.exec(HOST, ["true"], timeout=20)
+        assert execution.ContainerShell(server.container(HOST).name).run("true", 20) is None
     finally:
         server.container(HOST).unpause()
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, replace
 
 import click
@@ -43,10 +44,12 @@ def command(options: Options, metrics: bool) -> int:
         from lab.cli.commands.drill.display import print_server_states_during_drill  # slow to import
 
         return print_server_states_during_drill(options)
-    status = run_replica_health_checks(lab)
+    with ThreadPoolExecutor(1) as pool:
+        copy = pool.submit(read_emergency_server_status, lab.topology, verify=not metrics)  # too heavy for every scrape
+        status = run_replica_health_checks(lab)
     if not status.has_containers:
         raise LabNotRunning(_("Lab {!r} is not up").format(status.lab), todo=_("Run `lab up`"))
-    emergency = read_emergency_server_status(lab.topology, verify=not metrics)  # too heavy for every scrape
+    emergency = copy.result()
     status = replace(status, checked=(*status.checked, *(emergency.problems if emergency else ())))
     unchecked = [problem for problem in dict.fromkeys(status.checked) if problem.severity is Severity.NOT_CHECKED]
     if metrics:
