@@ -47,9 +47,6 @@ rehearse-oracle: $(READY) ## The same on Oracle XE (or ENGINE=oracle-free); if i
 	$(BIN)/lab rehearse --engine $(ENGINE) --size tiny $(ARGS) || \
 	{ status=$$?; $(BIN)/lab doctor --engine $(ENGINE) --bug-report; exit $$status; }
 
-# The gate's stages in their order: what is red soonest comes first. Beside them a replica is built and rehearsed on, which
-# takes as long as all of them, and spends a part of its time waiting.
-GATE = lint test-unit test-clients test-containers
 STANDIN = lab/standin/src/standin/tests
 UNIT = tests/unit tests/docs $(STANDIN)/sql
 CLIENTS = $(STANDIN)/wire tests/integration
@@ -58,19 +55,13 @@ REPLICA = tests/hosts tests/replica
 # As many tests at a time as there are processors; those of one file share what they set up.
 SIDE_BY_SIDE = -q -n auto --dist loadfile
 
+# The replica comes last and alone, because its rehearsals are judged by time.
 test: $(DEVELOPS) ## The gate: lint, and a sample of every kind of test
-	@mkdir -p .lab; set -m; $(MAKE) --no-print-directory test-replica >.lab/replica.log 2>&1 & replica=$$!; \
-	trap 'kill -INT -- -$$replica 2>/dev/null && wait $$replica || true' EXIT; \
-	for stage in $(GATE) replica; do \
-		began=$$SECONDS; \
-		[ $$stage = replica ] || $(MAKE) --no-print-directory $$stage; \
-		if [ $$stage = replica ] || ! kill -0 $$replica 2>/dev/null; then \
-			wait $$replica || { cat .lab/replica.log; exit 1; }; \
-		fi; \
-		took=$$((SECONDS - began)); spent+=$$(printf '%s %d:%02d  ' $$stage $$((took / 60)) $$((took % 60))); \
-		echo "minutes: $$spent"; \
-	done; \
-	tail -n 20 .lab/replica.log
+	@$(MAKE) --no-print-directory -j 2 --output-sync test-images $(LINT) test-unit test-clients test-containers
+	@$(MAKE) --no-print-directory test-replica
+
+test-images: $(DEVELOPS)
+	@$(BIN)/python -m tests.images
 
 test-unit: $(DEVELOPS) ## The tests that need nothing but Python
 	@$(BIN)/pytest $(SIDE_BY_SIDE) $(UNIT)
@@ -95,35 +86,34 @@ box: $(READY) ## Build Vagrant boxes in dist/, with a new bundle inside or with 
 test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "bundle trixie", "array trixie" or "kernel bookworm"
 	@bash tests/vm/run $(or $(ARGS),programs trixie)
 
-test-all: $(DEVELOPS) lint ## Everything: every test, rehearsal and mutant; about 9 hours on 2 cores; goes on where it was stopped
-	@green=$(GREEN); parts() { $(MAKE) --no-print-directory --keep-going GREEN=$$green "$$@" || red=yes; }; \
-	parts $(addprefix part-,$(ALONE)); \
-	parts --jobs 2 $(addprefix part-,$(BESIDE)); \
-	for part in $(ALONE) $(BESIDE); do echo "$$part: $$(cat $$green/$$part 2>/dev/null || echo red)"; done; \
-	[ -z "$${red-}" ]
+# tests/tiers.py chooses the cases, refuses skips, and omits what has passed on this very code.
+CASES = --rotate
+TIER = $(BIN)/pytest -p tests.tiers -m "" $(CASES)
+SHARD ?= 1/1
 
-# The nightly workflow gives each of these targets a runner.
-list-shards:
-	@echo lint $(addprefix part-,$(ALONE) $(BESIDE))
+.PHONY: test-images test-catalogue all-local all-replica all-rehearsals
+test-all: $(DEVELOPS) ## Every kind of promise once, and the cases that have waited longest; goes on where it was stopped
+	@$(MAKE) --no-print-directory -j 1 --keep-going lint all-local all-replica all-rehearsals
 
-# The parts of `make test-all`. One that was green is not run again as long as no file changes. ALONE: those that keep all
-# processors busy, or compare times. The others wait a lot: two at a time, each on a replica of its own, the longest first.
-GREEN = .lab/green/$(shell git ls-files -coz --exclude-standard | xargs -0 sha1sum | sha1sum | cut -c 1-12)
-ALONE = without-containers rehearsals planted_changes tutorial extending
-LONG = drills own_site_verified hosts on_oracles_image
-OTHERS = machine drivers $(patsubst tests/replica/test_%.py,%,$(wildcard tests/replica/test_*.py))
-BESIDE = $(LONG) $(filter-out $(ALONE) $(LONG),$(OTHERS))
-part-without-containers: run = $(BIN)/pytest -m "" $(SIDE_BY_SIDE) $(UNIT) $(CLIENTS)
-part-rehearsals: run = (export LAB_NAME=rehearsals; $(BIN)/lab rehearse --all && $(BIN)/lab bench mutants; red=$$?; $(BIN)/lab down; exit $$red)
-part-%: run = LAB_TEST_NAME=$(subst _,-,$*) $(BIN)/pytest -m "" --timeout 3600 $(wildcard tests/$* tests/replica/$* tests/replica/test_$*.py)
-part-%:
-	@green=$(GREEN); mkdir -p $$green; [ ! -e $$green/$* ] || exit 0; \
-	began=$$SECONDS; minutes() { echo "$$(((SECONDS - began) / 60)) min"; }; echo "$*: under way, see $$green/$*.log"; \
-	$(run) >$$green/$*.log 2>&1 || { tail -n 60 $$green/$*.log; echo "$*: red after $$(minutes)"; exit 1; }; \
-	echo "green in $$(minutes)" >$$green/$*; echo "$*: $$(cat $$green/$*)"
+test-catalogue: $(DEVELOPS) ## Every rehearsal, fault, drill and change; SHARD=2/12 runs a part of them
+	@$(MAKE) --no-print-directory -j 1 --keep-going CASES="--group $(subst /, --splits ,$(SHARD))" all-replica all-rehearsals
 
+all-local: $(DEVELOPS)
+	@$(TIER) $(SIDE_BY_SIDE) --timeout 1800 $(UNIT) $(CLIENTS) $(CONTAINERS)
+
+all-replica: $(DEVELOPS)
+	@$(TIER) -v --timeout 3600 --store-durations --durations-path tests/durations.json $(REPLICA)
+
+all-rehearsals: export LAB_NAME = rehearsals
+all-rehearsals: export LAB_RUNS = $(CURDIR)/.lab/test-runs/$(shell git rev-parse --short HEAD)
+all-rehearsals: $(DEVELOPS)
+	@trap '$(BIN)/lab down' EXIT; $(TIER) -v --store-durations --durations-path tests/rehearsals/durations.json tests/rehearsals
+	@$(BIN)/lab bench mutants
+	@$(BIN)/python -m tests.replica.recount "$$LAB_RUNS"/*/2*
+
+LINT = lint-python lint-ansible lint-docs lint-shell lint-scripts lint-yaml
 lint: $(DEVELOPS) ## ruff, mypy, shellcheck, ansible-lint, yamllint, and the build of the documentation
-	@$(MAKE) --no-print-directory -j 2 --output-sync lint-python lint-ansible lint-docs lint-shell lint-scripts lint-yaml
+	@$(MAKE) --no-print-directory -j 2 --output-sync $(LINT)
 
 # Most scripts have no extension, so they are found by the interpreter in their first line.
 scripts = $(shell find ansible .ci setup.sh -type f ! -name '*.pyc' -exec awk 'FNR == 1 && /^.!.*$(1)/ {print FILENAME}' {} +)

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import os
 import zlib
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
+from threading import Event
 
 import pytest
 
@@ -51,3 +52,16 @@ def replica() -> Iterator[Lab]:
     yield known
     if not was_up:
         known.down()
+
+
+@pytest.fixture(scope="session")
+def needs_reset() -> Event:
+    """Provide the flag that a test has changed the shared replica for good."""
+    return Event()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection_modifyitems(items: list[pytest.Function]) -> Generator[None, None, None]:
+    """Run the users of the shared replica last: it stays up to the end, and must not run beside another one."""
+    yield
+    items.sort(key=lambda item: "replica" in item.fixturenames)

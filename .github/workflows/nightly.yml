@@ -1,4 +1,4 @@
-# Runs `make test-all` every night, each of its parts on a runner of its own.
+# Runs every test every night: the whole catalogue in shards, and what needs no replica on one more runner.
 name: nightly
 on:
   schedule:
@@ -8,22 +8,18 @@ on:
 permissions: {contents: read}
 
 jobs:
-  list:
-    outputs:
-      shards: ${{ steps.list.outputs.shards }}
+  local:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - id: list
-        run: echo "shards=$(make -s list-shards | jq -Rc 'split(" ")')" >>"$GITHUB_OUTPUT"
+      - run: sudo env "PATH=$PATH" make --keep-going lint all-local CASES=
 
-  test:
-    needs: list
+  catalogue:
     strategy:
       fail-fast: false
       matrix:
-        shard: ${{ fromJSON(needs.list.outputs.shards) }}
+        shard: [1, 2, 3, 4, 5, 6, 7, 8]
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - run: sudo make setup ${{ matrix.shard }}
+      - run: sudo env "PATH=$PATH" make test-catalogue SHARD=${{ matrix.shard }}/${{ strategy.job-total }}

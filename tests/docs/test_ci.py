@@ -74,16 +74,11 @@ def test_a_site_installs_once_and_runs_only_its_pinned_version(tmp_path: Path, b
     assert (result.returncode, result.stdout.count("installed")) == (status, installations)
 
 
-def test_the_nightly_shards_leave_no_test_file_out() -> None:
-    commands = subprocess.check_output(
-        "make -n GREEN=x $(make -s list-shards | cut -d' ' -f2-)",
-        shell=True,
-        cwd=PROJECT,
-        text=True,
-        env={"PATH": os.environ["PATH"]},
-    )
-    assert "lab rehearse --all" in commands
-    words = ["tests/rehearsals", *" ".join(re.findall(r'pytest -m "" ([^>]*)', commands)).split()]
+@pytest.mark.parametrize("targets", ["test-all", "all-local test-catalogue"])
+def test_the_full_tests_and_the_nightly_workflow_leave_no_test_file_out(targets: str) -> None:
+    command, environment = ["make", "-n", *targets.split()], {"PATH": os.environ["PATH"]}
+    commands = subprocess.check_output(command, cwd=PROJECT, text=True, env=environment)
+    words = " ".join(re.findall(r'pytest -p tests.tiers -m "" (.*)', commands)).split()
     covered = {PROJECT / word for word in words}
     files = [file for folder in ("tests", "lab/standin/src") for file in (PROJECT / folder).rglob("test_*.py")]
     assert files and [file for file in files if not covered & {file, *file.parents}] == []

@@ -6,6 +6,7 @@ A module's `testinfra_hosts = ["lab://dbservers"]` gives each of its tests `host
 from __future__ import annotations
 
 from dataclasses import replace
+from threading import Event
 
 import pytest
 
@@ -37,5 +38,7 @@ def lab(replica: Lab) -> Lab:
 
 
 @pytest.fixture(autouse=True)
-def _needs_the_replica(lab: Lab) -> None:
-    """Every test here looks at running servers."""
+def _needs_the_replica(lab: Lab, needs_reset: Event, request: pytest.FixtureRequest) -> None:
+    """Every test here looks at running servers. The thorough ones leave traces."""
+    if request.node.get_closest_marker("thorough"):
+        needs_reset.set()

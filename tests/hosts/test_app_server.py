@@ -10,7 +10,6 @@ from concurrent.futures import ThreadPoolExecutor
 import httpx
 import pytest
 
-from lab.core.settings import ANSIBLE
 from lab.core.wait import wait_until
 from lab.replica.provision import Lab
 from lab.sample.faults.bad_release import BROKEN, DEPLOY, UNDO
@@ -133,12 +132,6 @@ def test_with_both_programs_stopped_requests_fail_as_not_done(lab: Lab, desk: ht
     answer = health(desk)
     assert answer.status_code == 503
     assert answer.json()["error"]["code"] == "not_done"
-
-
-@pytest.mark.thorough  # test_idempotence.py asks the whole site
-def test_a_second_run_of_the_role_changes_nothing(lab: Lab) -> None:
-    result = lab.apply(ANSIBLE / "site.yml", tags=("configure", "run"), limit=SERVER)
-    assert [(task.host, task.name) for task in result.tasks if task.status == "changed"] == []
 
 
 def test_the_password_is_readable_by_the_programs_only(lab: Lab) -> None:

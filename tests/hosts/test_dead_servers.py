@@ -21,6 +21,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # each restarts a server
 
 
 @pytest.mark.parametrize("how", ["power-loss", "power-supply", "fencing"])
+@pytest.mark.catalogue
 def test_a_dead_server_does_not_respond(lab: Lab, how: str) -> None:
     pair = find_pair(lab)
     try:

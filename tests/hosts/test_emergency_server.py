@@ -101,6 +101,7 @@ def test_no_other_server_reaches_the_closed_copies(lab: Lab) -> None:
 
 @pytest.mark.thorough  # two nights each
 @pytest.mark.parametrize("attack", ["UPDATE patients SET name = 'x'", "CREATE VIEW ransom AS SELECT 1 n FROM dual"])
+@pytest.mark.catalogue
 def test_a_changed_copy_is_reported_and_the_older_one_is_declared(lab: Lab, host, attack: str) -> None:
     while not (copies := json.loads(host.run("lab-emergency status").stdout))["kept"]:
         host.check_output("lab-emergency nightly")

@@ -102,6 +102,7 @@ def test_the_documented_rights_are_enough(inventory: Path) -> None:
 
 
 @pytest.mark.parametrize("fault", LATENT)
+@pytest.mark.catalogue
 def test_a_latent_fault_is_reported(lab: Lab, inventory: Path, fault: str) -> None:
     where, code = LATENT[fault]
     host = getattr(find_pair(lab), where, where)

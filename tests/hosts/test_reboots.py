@@ -39,6 +39,7 @@ def reboot(lab: Lab, command: str) -> None:
 @pytest.mark.parametrize(
     "host", ["dbserver-a", "dbserver-b", "emergency-server", "array-controller-1", "array-disk-2", "bmc-dbserver-a"]
 )
+@pytest.mark.catalogue
 def test_each_kind_of_server_reboots_without_a_problem(lab: Lab, host: str) -> None:
     tracker = ServerStateTracker(lab)
     assert tracker.reboot_and_find_problems([host]) == []
@@ -58,6 +59,7 @@ def test_an_unplugged_cable_stays_unplugged(lab: Lab) -> None:
 
 
 @pytest.mark.parametrize("how", ["poweroff", "power cut during a reboot", "fencing during a reboot"])
+@pytest.mark.catalogue
 def test_a_server_that_was_switched_off_stays_off(lab: Lab, how: str) -> None:
     tracker = ServerStateTracker(lab)
     lab.exec(HOST, ["poweroff"] if how == "poweroff" else ["reboot", "-f"], check=False)
@@ -84,6 +86,7 @@ def test_a_server_that_was_switched_off_stays_off(lab: Lab, how: str) -> None:
     ],
     ids=["sysctl", "not enabled", "broken configuration"],
 )
+@pytest.mark.catalogue
 def test_the_reboot_finds_a_planted_mistake(lab: Lab, change: str, undo: str, problem: str) -> None:
     tracker = ServerStateTracker(lab)
     try:

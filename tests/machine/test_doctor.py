@@ -41,6 +41,7 @@ def doctor(engine: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("engine", EDITIONS)
+@pytest.mark.catalogue
 def test_a_valid_engine_passes_every_step_and_its_warnings_are_reported(engine: str) -> None:
     report = doctor(engine)
     assert report["problems"] == []

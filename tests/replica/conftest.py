@@ -1,31 +1,26 @@
-"""Rehearsals under test: one bad day that several tests look at, and the shared replica, reset after each test that
-breaks it."""
+"""The shared replica, reset after each test that breaks it, and a way to rehearse on it."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
+from threading import Event
 
 import pytest
 
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.day import RehearsalSuitePlugin
+from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import run_pytest
 from lab.replica.provision import Lab
 from tests.conftest import say
 
-# The gate has time for the first day. Together they cover every procedure: in the full escalation, 3.1.1 leads to
-# 3.2.1, with a nightly copy, and to 3.3.1.
-SHORT_DAY = ("3.1-one-node: power-loss, active", "3.1.2-appservers: freeze, appserver-2")
-LONG_DAY = ("3.1-both-nodes: power-loss, pair", "3.1.1-array: full escalation", "dr-failover: power-loss, main-room")
-DAYS = [pytest.param(SHORT_DAY, id="short"), pytest.param(LONG_DAY, id="long", marks=pytest.mark.thorough)]
 
-
-def perform(lab: Lab, *names: str) -> list[RunResult]:
-    """Run these rehearsals as one suite, in the plan's order, allowing for a busy machine."""
-    day = RehearsalSuitePlugin(
-        lab, say, lambda scenario: scenario.without_time_limits() if scenario.name in names else None
-    )
+def perform(
+    lab: Lab, *names: str, adjust: Callable[[Rehearsal], Rehearsal] = Rehearsal.without_time_limits
+) -> list[RunResult]:
+    """Run these rehearsals as one suite, in the plan's order. By default, their times are not judged."""
+    day = RehearsalSuitePlugin(lab, say, lambda scenario: adjust(scenario) if scenario.name in names else None)
     say(run_pytest(day, "--tb=short", "-pno:cacheprovider"))
     runs = {scenario.name: day.runs[scenario.test][-1] for scenario in day.planned}
     return [runs[name] for name in names]
@@ -40,23 +35,29 @@ def runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
         yield place
 
 
-@pytest.fixture(scope="session", params=DAYS)
-def bad_day(replica: Lab, runs: Path, request: pytest.FixtureRequest) -> list[RunResult]:
-    """Run every rehearsal of a day, on the replica that all tests share."""
-    return perform(replica, *request.param)
-
-
-@pytest.fixture(scope="session")
-def used() -> set[str]:
-    """Track the replicas used since the last reset."""
-    return set()
+def reset_if_needed(replica: Lab, needs_reset: Event) -> None:
+    if needs_reset.is_set():
+        replica.down()  # unlike a reset, this also removes a second site
+        replica.up(say, new_data=True)
+        needs_reset.clear()
 
 
 @pytest.fixture
-def lab(replica: Lab, used: set[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Lab:
-    """Provide the replica in its steady state; whatever the test before did to it is undone by a reset."""
+def steady_lab(
+    replica: Lab, needs_reset: Event, request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[Lab]:
+    """Provide the replica in its steady state, to a test that leaves it so unless the test fails."""
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
-    if replica.settings.name in used:
-        replica.reset(say)
-    used.add(replica.settings.name)
-    return replica
+    reset_if_needed(replica, needs_reset)
+    failures = request.session.testsfailed
+    yield replica
+    replica.reload_second_site_setting()
+    if request.session.testsfailed > failures:
+        needs_reset.set()
+
+
+@pytest.fixture
+def lab(steady_lab: Lab, needs_reset: Event) -> Lab:
+    """Provide the replica in its steady state, to a test that may leave it in any state."""
+    needs_reset.set()
+    return steady_lab

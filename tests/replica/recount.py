@@ -1,12 +1,14 @@
 """Recompute a sample hospital's outage figures from the ledger and the timeline alone, with none of the lab's code.
 
-`python -m tests.replica.recount runs/*/2*` prints them beside the stored ones.
+`python -m tests.replica.recount runs/*/2*` prints them beside the stored ones, and exits with 1 if they differ.
 """
 
 import json
 import sys
 from itertools import pairwise
 from pathlib import Path
+
+TOLERANCE_S = 0.3
 
 
 def recount(run: Path) -> tuple[float, float]:
@@ -48,7 +50,14 @@ def recount(run: Path) -> tuple[float, float]:
     return max(outages), max(planned)
 
 
+def agrees_with_verdict(run: Path) -> bool:
+    """Print the stored and the recounted figures, and return whether they agree."""
+    figures = json.loads((run / "verdict.json").read_text())["figures"]
+    stored, counted = (figures["outage_s"], figures["planned_s"]), recount(run)
+    print(run, *stored, "recounted: {:.3f} {:.3f}".format(*counted))
+    return all(a is not None and abs(a - b) <= TOLERANCE_S for a, b in zip(stored, counted, strict=True))
+
+
 if __name__ == "__main__":
-    for folder in map(Path, sys.argv[1:]):
-        figures = json.loads((folder / "verdict.json").read_text())["figures"]
-        print(folder, figures["outage_s"], figures["planned_s"], "recounted: {:.3f} {:.3f}".format(*recount(folder)))
+    finished = [run for run in map(Path, sys.argv[1:]) if (run / "verdict.json").exists()]
+    sys.exit(not finished or not all([*map(agrees_with_verdict, finished)]))

@@ -1,22 +1,47 @@
-"""One bad day on a sound replica: several rehearsals, one after the other.
-
-`lab rehearse` judges how long an outage may be; here, on whatever machine this is, that all comes back and nothing is
-lost.
-"""
+"""The gate's rehearsals, one after the other on a sound replica, and a whole converge afterwards."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from threading import Event
+
 import pytest
 
+from lab.core.settings import ANSIBLE
 from lab.rehearsal.runner import RunResult
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.replica.provision import Lab
 from lab.results.checkers.availability import AvailabilityState, compute_availability
+from lab.results.checkers.judge import RELAXED_LIMITS
 from lab.results.run_data import load_run_data
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome, Verdict
 from tests.mutants.stored_runner import judge_mutants
-from tests.replica.recount import recount
+from tests.replica.conftest import perform, reset_if_needed
+from tests.replica.recount import agrees_with_verdict
 
 pytestmark = [pytest.mark.lab, pytest.mark.timeout(3600)]
+DAY = (
+    "3.1-one-node: power-loss, active",
+    "3.1.2-appservers: freeze, appserver-2",
+    "dr-switchover: switchover and back",
+)
+FACTOR = 3  # the gate must pass on a slow machine too
+
+
+def with_longer_limits(rehearsal: Rehearsal) -> Rehearsal:
+    longer = {name: getattr(rehearsal.limits, name) * FACTOR for name in (*RELAXED_LIMITS, "sample_gap_s")}
+    return replace(rehearsal, limits=rehearsal.limits.with_overrides(longer))
+
+
+@pytest.fixture(scope="module")
+def bad_day(replica: Lab, needs_reset: Event, runs: Path) -> Iterator[list[RunResult]]:
+    reset_if_needed(replica, needs_reset)
+    yield perform(replica, *DAY, adjust=with_longer_limits)
+    if replica.settings.standby and not replica.settings.keep_standby:
+        replica.remove_second_site()
 
 
 def not_passed(verdict: Verdict) -> list[str]:
@@ -25,6 +50,12 @@ def not_passed(verdict: Verdict) -> list[str]:
 
 def test_every_step_is_performed_and_nothing_is_lost(bad_day: list[RunResult]) -> None:
     assert {run.path: not_passed(run.verdict) for run in bad_day if run.verdict.verdict is not Outcome.PASS} == {}
+
+
+def test_no_time_limit_is_over_three_times_the_plans(bad_day: list[RunResult]) -> None:
+    for run in bad_day:
+        plan = load_run_data(run.path).run["plan_limits"]
+        assert [name for name in plan if name.endswith("_s") and run.verdict.limits[name] > 3 * plan[name]] == []
 
 
 def test_every_rehearsal_has_its_own_run_and_report(bad_day: list[RunResult]) -> None:
@@ -48,5 +79,11 @@ def test_the_figures_agree_with_a_recount_of_the_raw_ledger(bad_day: list[RunRes
         (workload,) = run_data.timeline_entries("workload")
         for group in compute_availability(run_data):
             assert sum(map(group.total_seconds_in, AvailabilityState)) == pytest.approx(workload.end - workload.time)
-        figures = run.verdict.figures
-        assert (figures["outage_s"], figures["planned_s"]) == pytest.approx(recount(run.path), abs=0.3)
+        assert agrees_with_verdict(run.path)
+
+
+@pytest.mark.usefixtures("bad_day")
+def test_a_whole_converge_of_both_sites_changes_nothing(replica: Lab) -> None:
+    result = replica.apply(ANSIBLE / "site.yml")
+    assert set(result.stats) == {host.name for host in replica.topology.with_second_site.hosts_without_cold_spares}
+    assert [(task.host, task.name) for task in result.tasks if task.status == "changed"] == []

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
+from lab.core.settings import runs_root_folder
 from lab.replica.provision import Lab
 from lab.training.drills.drill import TraineeAction, get_drill_by_name, read_drills
 from lab.training.drills.selftest import try_wrong_actions_then_solution
@@ -16,23 +15,25 @@ pytestmark = pytest.mark.lab
 TOGETHER = ("back-from-lunch", "no-room", "green-lamps")
 
 
-def test_three_drills_can_be_solved(replica: Lab, runs: Path) -> None:
+def test_three_drills_can_be_solved(steady_lab: Lab) -> None:
     first, *more = map(get_drill_by_name, TOGETHER)
-    assert try_wrong_actions_then_solution(replica, first, say, *more) == []
-    assert list((runs / "drills").glob("*/*/run.json")), "its run is kept apart from the rehearsals'"
+    assert try_wrong_actions_then_solution(steady_lab, first, say, *more) == []
+    assert list((runs_root_folder() / "drills").glob("*/*/run.json")), "its run is kept apart from the rehearsals'"
 
 
 @pytest.mark.thorough  # more than a minute each
 @pytest.mark.parametrize("name", [drill.id for drill in read_drills() if drill.id not in TOGETHER])
-def test_a_drill_can_be_solved(replica: Lab, runs: Path, name: str) -> None:
-    assert try_wrong_actions_then_solution(replica, get_drill_by_name(name), say) == []
+@pytest.mark.catalogue("drill")
+def test_a_drill_can_be_solved(steady_lab: Lab, name: str) -> None:
+    assert try_wrong_actions_then_solution(steady_lab, get_drill_by_name(name), say) == []
 
 
 @pytest.mark.thorough
-def test_sending_the_engineer_everywhere_does_not_pass(replica: Lab, runs: Path) -> None:
+@pytest.mark.catalogue("drill")
+def test_sending_the_engineer_everywhere_does_not_pass(steady_lab: Lab) -> None:
     servers = ("appserver-1", "appserver-2", "other", "struck")
     everywhere = [TraineeAction(call=f"{server} power-supply") for server in servers]
     (problem,) = try_wrong_actions_then_solution(
-        replica, get_drill_by_name("nobody-noticed").model_copy(update={"solution": everywhere}), say
+        steady_lab, get_drill_by_name("nobody-noticed").model_copy(update={"solution": everywhere}), say
     )
     assert "gets 50 points" in problem

@@ -4,6 +4,7 @@ new one joins by itself."""
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from threading import Event
 from uuid import uuid4
 
 import httpx
@@ -24,7 +25,7 @@ from lab.replica.provision import Lab
 from lab.sample.his.health import LATENCY_SAMPLES
 from lab.sample.operations import PATHS
 
-pytestmark = [pytest.mark.lab, pytest.mark.thorough]
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.usefixtures("steady_lab")]
 # These wait there for a takeover. The database has the port on the other node, and its agents are in use.
 ON_THE_STANDBY = ("port-taken", "oracle-home-moved", "agent-missing", "agent-not-executable", "mount-type-wrong")
 NIGHTLY = {"3.2.1-A", "3.2.1-B", "3.2.1-C"}  # the clauses of faults that lie in wait for the nightly copy
@@ -39,14 +40,11 @@ def victim(lab: Lab, fault: Fault) -> str:
     return active if active in hosts else hosts[0]
 
 
-@pytest.fixture(scope="module")
-def second_site(replica: Lab) -> Iterator[None]:
-    """Add the second site for the rest of this module, unless the replica has it already."""
-    if added := not replica.settings.standby:
-        replica.add_second_site()
+@pytest.fixture(scope="module", autouse=True)
+def reset_afterwards(needs_reset: Event) -> Iterator[None]:
+    """The faults follow each other on one replica, which keeps its second site once a fault has needed it."""
     yield
-    if added:
-        replica.remove_second_site()
+    needs_reset.set()
 
 
 @pytest.mark.parametrize(
@@ -54,13 +52,12 @@ def second_site(replica: Lab) -> Iterator[None]:
     sorted(load_fault_definitions().values(), key=lambda fault: fault.needs_second_site),
     ids=lambda fault: fault.name,
 )
-def test_fault_is_verified_and_heals_without_leftovers(
-    replica: Lab, fault: Fault, request: pytest.FixtureRequest
-) -> None:
+@pytest.mark.catalogue("fault")
+def test_fault_is_verified_and_heals_without_leftovers(replica: Lab, fault: Fault) -> None:
     if fault.name == "archive-full" and not CAPABILITIES[replica.settings.engine].limits_archive:
         pytest.skip("this engine has no limit for its archive area")
     if fault.needs_second_site:
-        request.getfixturevalue("second_site")
+        replica.add_second_site()
     host = victim(replica, fault)
     try:
         proof = registry.inject(replica, fault.name, host)
@@ -80,9 +77,10 @@ def test_fault_is_verified_and_heals_without_leftovers(
     wait_for_status(replica, lambda problems: not problems, "to find nothing wrong")
 
 
-@pytest.mark.usefixtures("second_site")
 @pytest.mark.parametrize("name", ["standby-apply-stopped", "archive-gap", "cut-site-link"])
+@pytest.mark.catalogue("fault")
 def test_fault_that_is_healed_while_the_standby_is_off_is_gone_after_its_start(replica: Lab, name: str) -> None:
+    replica.add_second_site()
     try:
         registry.inject(replica, name, "standby-server")
         registry.inject(replica, "power-loss", "standby-server")

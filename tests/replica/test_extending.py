@@ -28,6 +28,7 @@ STORY, LOSS, *_ = re.findall(r"```python\n(.*?)```", (PROJECT / "docs/how-to/ext
     ],
     ids=["as it stands", "a wrong assertion", "a planted loss"],
 )
+@pytest.mark.catalogue
 def test_the_example_is_judged_and_the_replica_healed(
     lab: Lab, tmp_path: Path, ending: str, expected_text: str
 ) -> None:

@@ -25,6 +25,12 @@ pytestmark = pytest.mark.lab
 Start = Callable[..., subprocess.Popen[bytes]]
 
 
+@pytest.fixture
+def lab(steady_lab: Lab) -> Lab:
+    """Each test ends with a healed replica, so none needs a reset."""
+    return steady_lab
+
+
 def command(lab: Lab, *words: str) -> list[str]:
     return [sys.executable, "-m", "lab.cli", *words, "--lab", lab.settings.name]
 
@@ -89,6 +95,7 @@ def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: Lab, start: St
     assert registry.describe_detected_faults(lab) == []
     wait_until(all_gone, 60, "every process of the rehearsal to be gone")
     assert [run.finished_or_unfinished for run in stored_runs()] == ["unfinished"]
+    lab.up()
 
 
 @pytest.mark.thorough

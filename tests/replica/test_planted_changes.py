@@ -22,7 +22,12 @@ from tests.conftest import say
 from tests.docs.examples import save_examples
 from tests.machine.test_migrations import copy_changes_with_tools
 
-pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(3600)]  # some minutes each
+pytestmark = [
+    pytest.mark.lab,
+    pytest.mark.thorough,
+    pytest.mark.catalogue("change"),
+    pytest.mark.timeout(3600),
+]
 CHANGES = Path(__file__).parent / "changes"
 NAME = "planted"
 

@@ -45,6 +45,7 @@ def environment(checkout: Path) -> Iterator[dict[str, str]]:
 
 
 @pytest.mark.parametrize("language", PAGES)
+@pytest.mark.catalogue
 def test_every_command_does_what_the_page_shows(
     checkout: Path, environment: dict[str, str], tmp_path: Path, language: str
 ) -> None:

@@ -28,7 +28,12 @@ from tests.conftest import NAME, say
 
 from .test_own_site import OWN_APPLICATION, WORKLOAD, rehearsed
 
-pytestmark = [pytest.mark.thorough, pytest.mark.timeout(1800), pytest.mark.usefixtures("runs")]
+pytestmark = [
+    pytest.mark.thorough,
+    pytest.mark.catalogue("application"),
+    pytest.mark.timeout(1800),
+    pytest.mark.usefixtures("runs"),
+]
 VENDORS = Path(__file__).parent / "vendors"
 DRIVER = "com.oracle.database.jdbc:ojdbc11:23.5.0.24.07"
 IMAGE, SERVER = "vendor.example/postings:1", "appserver-1"
@@ -126,12 +131,9 @@ def image_lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
     lab.client.images.remove(IMAGE)
 
 
-def test_an_image_fails_with_its_server(image_lab: Lab) -> None:
+def test_an_image_fails_with_its_server_has_no_route_out_and_can_be_killed(image_lab: Lab) -> None:
     run = rehearsed(image_lab, "3.1.2-appservers", "power-loss", SERVER)
     assert_measured_and_logged(run, "start.log: password=***")
-
-
-def test_an_image_has_no_route_out_and_can_be_killed(image_lab: Lab) -> None:
     processes = (Path(f"/proc/{pid}") for pid in list_application_pids(image_lab, SERVER, "CE00"))
     (process,) = (path for path in processes if "server.py" in (path / "cmdline").read_text())
     assert {"Uid:\t1234\t1234\t1234\t1234", "CapBnd:\t00000000200005fb"} <= {

@@ -1,14 +1,17 @@
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
+import click
 import pytest
 from click.testing import CliRunner
 
 from lab.cli import COMMANDS, cli, main
 from lab.cli.options import Options
 from lab.core.errors import StepFailed
+from lab.core.settings import PROJECT
 
 
 @pytest.mark.parametrize("name", COMMANDS)
@@ -16,6 +19,23 @@ def test_every_command_has_help_with_an_example(name: str) -> None:
     result = CliRunner().invoke(cli, [name, "--help"])
     assert result.exit_code == 0, result.output
     assert re.search(r"\bExamples?:\s+lab ", result.output), result.output
+
+
+def list_commands(name: str, command: click.Command) -> Iterator[str]:
+    if not isinstance(command, click.Group):
+        yield name
+    for word, subcommand in getattr(command, "commands", {}).items():
+        yield from list_commands(f"{name} {word}", subcommand)
+
+
+def test_every_command_is_run_by_a_live_test() -> None:
+    folder = PROJECT / "tests/replica"
+    scripts = (folder / "test_commands.py").read_text()
+    for path in (folder / "test_exercise.py", folder / "test_planted_changes.py"):  # these take minutes
+        scripts += path.read_text().replace('main(["', "lab ").replace('", "', " ")
+    commands = [line for name in COMMANDS for line in list_commands(name, cli.get_command(click.Context(cli), name))]
+    assert "drill start" in commands
+    assert [command for command in commands if not re.search(rf"(?<!`)lab {command}\b", scripts)] == []
 
 
 def test_an_unknown_command_is_bad_usage(capsys: pytest.CaptureFixture[str]) -> None:

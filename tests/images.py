@@ -1,0 +1,15 @@
+"""Build the images of the tests' replica and its second site, so that the gate can do this beside other work."""
+
+from dataclasses import replace
+
+from lab.core.settings import load_lab_settings, make_settings
+from lab.replica.docker.lock import lab_lock
+from lab.replica.docker.preflight import install_tools_and_raise_inotify_limit
+from lab.replica.provision import Lab
+from tests.conftest import NAME, say
+
+if not Lab(load_lab_settings(NAME)).status().has_containers:
+    lab = Lab(replace(make_settings(NAME, size="tiny"), standby=True))
+    with lab_lock(lab.settings):
+        install_tools_and_raise_inotify_limit(say)
+        lab.prepare_image_store(say).build_missing_images()
