@@ -93,8 +93,8 @@ def test_later_commits_of_the_target_and_files_of_the_job_do_not_count(site: Pat
         ("touch changes/b.sql", 2, "NOT VERIFIED  changes/b.sql"),
         ("rm changes/a.sql", 2, "NOT VERIFIED"),
         ("sed -i 's/token: .*/token: 60000/' site.yml", 1, "NO-GO  the cluster waits 60 s"),
-        ("sed -i 's/app.py/& --timeout 60/' site.yml", 1, "NO-GO  a request may hang for 60 s (site.yml"),
-        ("echo 'timeout = 60' >application/app.py", 1, "NO-GO  a request may hang for 60 s (app.py"),
+        ("sed -i 's/app.py/& -Doracle.jdbc.ReadTimeout=0/' site.yml", 1, "NO-GO  a request may hang without"),
+        ("echo 'db.call_timeout = 60000' >application/app.py", 1, "NO-GO  a request may hang for 60 s"),
     ],
 )
 def test_answers_that_need_no_replica(site: Path, capsys, script: str, status: int, first_line: str) -> None:

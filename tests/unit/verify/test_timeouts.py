@@ -8,37 +8,43 @@ import pytest
 from lab.core.archives import read_text_of_files_and_archives
 from lab.sample.site import SAMPLE
 from lab.verify.change import PlannedProductionChange
-from lab.verify.timeouts import describe_timeouts_above_rto, find_increased_timeouts
+from lab.verify.timeouts import describe_raised_timeouts, describe_timeouts_above_rto
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "seconds"),
+    ("file", "old", "new", "hangs"),
     [
-        ("call_timeout: float = 1.5", "call_timeout: float = 90.0", [90]),
-        ("c.call_timeout = int(s.call_timeout * 1000)", "c.call_timeout = 90_000", [90]),
-        ("async with asyncio.timeout(patience):", "async with asyncio.timeout(90):", [90]),
-        ("", "oracle.jdbc.ReadTimeout=60000", [60]),
-        ("", "statement.setQueryTimeout(45);", [45]),
-        ("timeout server 4s", "timeout server 2m", [120]),
-        ("", "CONNECT_TIMEOUT_MS = 250", [0.25]),
-        ("READ_TIMEOUT = 30", "x = 1\nREAD_TIMEOUT = 30", []),
-        ("", "session.timeout=30m  # the timeout was 90", []),
-        ("", "except TimeoutError: return 408", []),
+        ("a.properties", "", "oracle.jdbc.ReadTimeout=60000", "for 60 s"),
+        ("a.properties", "oracle.jdbc.ReadTimeout=3000", "oracle.jdbc.ReadTimeout=0", "without a limit"),
+        ("a.properties", "oracle.jdbc.ReadTimeout=0", "oracle.jdbc.ReadTimeout=60000", ""),
+        ("a.properties", "", "oracle.jdbc.ReadTimeout=300", ""),
+        ("a.properties", "", "# oracle.jdbc.ReadTimeout=60000\nsession.timeout=30m", ""),
+        ("a.yml", "", "druid:\n  socket-timeout: -1", "without a limit"),
+        ("a.yml", "", "hikari:\n  connection-timeout: 45000", "for 45 s"),
+        ("a.yml", "", "redis:\n  connection-timeout: 45000", ""),
+        ("a.xml", "", '<dataSource connectionWaitTimeout="600"/>', "for 600 s"),
+        ("a.py", "", "import oracledb\nc.call_timeout = 90_000", "for 90 s"),
+        ("a.py", "", "oracledb.create_pool(dsn, ping_interval=60)", ""),
+        ("a.py", "", "import oracledb\nTOAST_TIMEOUT = 300", ""),
+        ("a.js", "", 'setTimeout(function(){ $("#msg").fadeOut(300) })', ""),
+        ("a.md", "", "Never set oracle.jdbc.ReadTimeout=0", ""),
     ],
 )
-def test_timeouts_added_or_raised_by_a_release_are_detected(old: str, new: str, seconds: list[float]) -> None:
-    assert [value for value, _ in find_increased_timeouts({"a": old}, {"a": new})] == seconds
+def test_only_a_known_setting_that_is_raised_above_the_rto_counts(file: str, old: str, new: str, hangs: str) -> None:
+    messages = [text.partition(" (")[0] for text in describe_raised_timeouts({file: old}, {file: new}, 10)]
+    assert messages == [f"a request may hang {hangs}"] * bool(hangs)
+    assert not list(describe_raised_timeouts({file: new}, {f"moved/{file}": new}, 10))
 
 
 def test_variables_and_releases_get_the_same_objection(tmp_path: Path) -> None:
     (tmp_path / "lab" / "sample" / "his").mkdir(parents=True)
-    (tmp_path / "lab" / "sample" / "his" / "new.py").write_text("TIMEOUT = 90")
+    (tmp_path / "lab" / "sample" / "his" / "new.py").write_text("db.call_timeout = 90000")
     times = {"app_server_call_timeout": 90, "app_server_request_timeout": 9, "app_server_port": 8080}
     assert describe_timeouts_above_rto(
         PlannedProductionChange(variables={"appservers": times}, programs=tmp_path), SAMPLE
     ) == [
         f"a request may hang for 90 s ({where}), the plan allows 10 s"
-        for where in ("app_server_call_timeout", "lab/sample/his/new.py:1: TIMEOUT")
+        for where in ("app_server_call_timeout", "call_timeout=90000 (lab/sample/his/new.py)")
     ]
 
 
