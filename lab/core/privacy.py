@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import re
 from collections.abc import Collection, Mapping
 from typing import Any
@@ -25,9 +26,31 @@ QUOTED_DATA = re.compile(
     r"(?:(?<=ORA-20\d{3}: )|(?<=ORA-0330[12]: )|(?<=row contains )|(?<=\)=)).*?(?=\s?[(（]\S+\.(?:sql|ya?ml)\b|$)"
     r"""|'[^']*'|(?<![\w$#])"(?![A-Z][A-Z0-9_$#]*")[^"]*\""""
 )
-PASSWORD = re.compile(
-    r"(?i)(passw(?:or)?d[= ]+|identified by +|(?:-u|--user) +\w+:"
-    r"|\b(?:sqlplus|expdp|impdp|conn|connect)\b[^/|;]*\w/)\S+"
+# One word of a shell or of SQL, with its quoted parts.
+WORD = r"""(?!\*\*\*)(?:''\w[^'\n]*''|\\"[^"\n]*"|"(?:\\.|[^"\\\n])*"|'[^'\n]*'|[^\s;])+"""
+GAP = r"(?:\s|\\n|/\*.*?\*/|--.*\n)*"
+SECRET_NAME = (
+    r"(?:passw(?:or)?d|passphrase|pwd|secret|(?<=[\w-])(?<!by)pass\b|\bpass(?==)|_pw\b|session_?id|密码|口令"
+    r"|(?:api|access|auth|secret|private|device|standby)[_-]?key"
+    r"|token\b(?!\W+\d{1,6}\b))"  # Corosync's token is a time
+)
+ACCOUNT = r"(?:(?<![\w./$#@-])[a-z$][\w$#]*|\})/(?!/)"
+ORACLE_CLIENT = r"\b(?:sqlplus|sql|sqlldr|expdp|impdp|exp|imp|rman|dgmgrl|conn|connect|target|auxiliary|catalog|userid)"
+# The first group of each pattern stays, and the rest is a secret.
+SECRET_PATTERNS = (
+    r"(-----BEGIN [A-Z ]*PRIVATE KEY-----)(?s:.*?)(?=-----END|\Z)",
+    rf"(identified{GAP}by\b(?>{GAP}(?:values\b{GAP})?)){WORD}(?:{GAP}replace\b{GAP}{WORD})?",
+    rf"^(( *+)(- )?[\w.-]*?{SECRET_NAME}\w*: ?).*(?:\n\2(?(3)  ) +\S.*)*",  # YAML, with the lines below the key
+    r"""((?:authorization|cookies?)\\?["']?[ \t]*[=:][ \t]*).+""",
+    rf"""({SECRET_NAME}(?:\d|_hash)?\\?["']?(?: +value| +\w*char2?\(.*?\))?(?>[ \t]*(?:=>|:=|[=:：])[ \t]*)){WORD}""",
+    rf"(<[\w.-]*?{SECRET_NAME}>)[^<\n]+",
+    rf"((?:(?<!\S)-[\w-]*?{SECRET_NAME}|\b(?:re)?setPassword(?:\.sh)?|\bbearer) +){WORD}",
+    rf"((?<!\S)(?:-u|--user)[ =]+[\"']?[\w.-]+:|\b(?:sshpass|mysql)\b.*? -p *|\bipmitool\b.*? (?-i:-P) *){WORD}",
+    r"(\b(?:echo|printf) +|\{\{ *)[^|\n]+(?=\| *(?:sudo +)?(?:chpasswd|passwd|password_hash)\b)",
+    r"(://)[^/\s]+(?=@)",
+    rf"""({ACCOUNT})(?:\\?"[^"\n]*"|[^\s/]+)(?=@[^\s.])""",
+    rf"""({ORACLE_CLIENT}(?:[\s,="'\\]+-\w+)*[\s,="'\\]+(?:\$?\{{[^/\n]*)?{ACCOUNT})(?!@){WORD}""",
+    r"\b(eyJ)[\w-]+\.[\w.-]+",  # a JSON Web Token
 )
 
 
@@ -50,7 +73,7 @@ def mask_id_numbers_phones_emails(text: str) -> str:
 
 
 def mask_data_in_error(text: str) -> str:
-    """Replace the data values in a database error message with `***`, to protect patient data.
+    """Replace the secrets in a message, and the data values after a database error's code, with `***`.
 
     The error code and the names of database objects stay visible.
     """
@@ -63,12 +86,24 @@ def mask_data_in_error(text: str) -> str:
             else message
         )
 
-    return Text(*(mask(local(text, language)) for language in Language))
+    return Text(*(mask(mask_secrets(local(text, language))) for language in Language))
 
 
-def mask_passwords(command: str) -> str:
-    """Mask the passwords in a command line."""
-    return PASSWORD.sub(rf"\1{HIDDEN}", command)
+def mask_secrets(text: str, known: Collection[str] = ()) -> str:
+    """Replace the passwords, keys and tokens in a text with `***`. A `Text` keeps both languages.
+
+    They are recognised by their name or place in SQL, commands, settings and logs. So mask a text before shortening it.
+
+    Args:
+        known: Secrets to mask wherever they stand, also in Base64.
+    """
+    if isinstance(text, Text):
+        return Text(mask_secrets(text.en, known), mask_secrets(text.zh, known))
+    for secret in filter(None, known):
+        text = text.replace(secret, HIDDEN).replace(base64.b64encode(secret.encode()).decode(), HIDDEN)
+    for pattern in SECRET_PATTERNS:
+        text = re.sub(pattern, rf"\1{HIDDEN}", text, flags=re.IGNORECASE | re.MULTILINE)
+    return text
 
 
 def extract_error_codes(error: str) -> str:

@@ -15,6 +15,7 @@ from typing import Any, Protocol
 
 from lab.core.errors import StepFailed
 from lab.core.interruption import defer_keyboard_interrupt, env_entry_marking_lab_processes, kill_processes_with_env
+from lab.core.privacy import mask_secrets
 from lab.core.settings import ANSIBLE, PROJECT, RESOURCES, LabSettings
 from lab.core.text import _
 
@@ -262,7 +263,7 @@ def ansible_mitogen_env_variables() -> dict[str, str]:
 
 def _save_ansible_log(runner_folder: Path, log: Path) -> None:
     written = sorted(runner_folder.glob("artifacts/*/stdout"))
-    log.write_text("".join(path.read_text(errors="replace") for path in written))
+    log.write_text(mask_secrets("".join(path.read_text(errors="replace") for path in written)))
 
 
 def _make_playbook_error(path: Path, result: PlaybookResult) -> StepFailed:
@@ -277,7 +278,7 @@ def _make_playbook_error(path: Path, result: PlaybookResult) -> StepFailed:
     first = result.failed[0]
     return StepFailed(
         _("{}: task {!r} failed on {}").format(path.name, first.name, first.host),
-        where=first.message[:300],
+        where=mask_secrets(first.message)[:300],
         todo=_("See {}").format(result.log),
         log=last,
     )

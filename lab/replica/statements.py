@@ -10,6 +10,7 @@ from pathlib import Path
 import oracledb
 
 from lab.core.errors import StepFailed
+from lab.core.privacy import mask_secrets
 from lab.core.text import _
 from lab.services.dbclient.script import split_statements
 
@@ -35,7 +36,7 @@ def run_sql_file_and_commit(connection: oracledb.Connection, script: Path) -> No
 
 def format_sql_error_location(script: Path, statement: str) -> str:
     """Return the file name and the start of a statement, for error messages."""
-    return f"{script.name}: {' '.join(statement.split())[:60]}"
+    return f"{script.name}: {' '.join(mask_secrets(statement).split())[:60]}"
 
 
 def recompile_and_find_errors(connection: oracledb.Connection, scripts: Iterable[Path]) -> dict[str, str]:

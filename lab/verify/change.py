@@ -11,6 +11,7 @@ from typing import Annotated, Any, cast
 from pydantic import AfterValidator, Field, StrictInt, ValidationInfo
 
 from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.privacy import mask_secrets
 from lab.core.settings import ANSIBLE, Variables, merge_ansible_group_variables
 from lab.core.text import _
 from lab.core.yamlfile import (
@@ -80,7 +81,7 @@ class PlannedProductionChange:
             (_("migrations in {}"), self.migration.folder if self.migration else None),
             (_("release {}"), self.programs),
         )
-        settings = [f"{group}: {name} = {value}" for group, name, value in self._variables_for_display]
+        settings = [mask_secrets(f"{group}: {name} = {value}") for group, name, value in self._variables_for_display]
         settings += [_("package {}").format(Path(package).name) for package in self.packages]
         return settings + [template.format(path.name) for template, path in named if path]
 
@@ -235,7 +236,7 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         )
     running = (site or read_site(None)).ansible_variables_for_release(file.release) if file.release else {}
     return PlannedProductionChange(
-        title=file.title or path.stem,
+        title=mask_secrets(file.title or path.stem),
         variables=merge_ansible_group_variables(file.variables, {"appservers": running} if running else {}),
         playbook=file.playbook,
         sql=file.sql,

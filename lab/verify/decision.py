@@ -10,6 +10,7 @@ from statistics import median
 from typing import Any
 
 from lab.core.errors import RunDataIncomplete
+from lab.core.privacy import mask_secrets
 from lab.core.settings import LabSettings
 from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.rehearsal.runner import RunResult
@@ -97,7 +98,12 @@ class ChangeVerificationReport:
         first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or fine
         one_sided = _("`{}` was not compared, because the workload has it on only one side")
         remarks = [*repairs[1:], *slowdowns[1:], *map(one_sided.format, self.latency.added_or_removed_operations)]
-        return self.reasons_to_reject_change or self.inconclusive_reasons or [first, *remarks]
+        return [*map(mask_secrets, self.reasons_to_reject_change or self.inconclusive_reasons or [first, *remarks])]
+
+    @property
+    def untested_parts(self) -> list[str]:
+        """Messages about the parts of the change that were not applied, not used, or not tried as on Oracle."""
+        return [*map(mask_secrets, (*self.unexercised, *self.engine_differences))]
 
     @property
     def runs_without_fault(self) -> list[tuple[str, BeforeAfterRuns]]:
@@ -206,7 +212,7 @@ class ChangeVerificationReport:
             "decision": self.decision,
             "reasons": self.reasons,
             "remarks": self.unrelated_failure_notes,
-            "unexercised": [*self.unexercised, *self.engine_differences],
+            "unexercised": self.untested_parts,
             "variables": {group: dict(values) for group, values in self.settings.variables.items()},
             "compared": [result.as_dict() for result in self.compared],
             "latency": {operation.name: operation.as_dict() for operation in self.latency.operations},

@@ -12,6 +12,7 @@ from pathlib import Path
 import oracledb
 
 from lab.core.errors import StepFailed
+from lab.core.privacy import mask_secrets
 from lab.core.text import _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.execution import run_in_container
@@ -172,7 +173,7 @@ def _run_tool(lab: Lab, migration: Migration, container: str, *command: str) -> 
     # Without its optional flyway-reports.jar, Flyway exits with 0 after a failed migration.
     stdout_errors = "".join(re.findall(r"(?ms)^ERROR: .*", result.stdout))
     if result.status or stdout_errors or re.search(r"(?m)^ERROR: ", result.stderr):
-        output = re.sub(r"Picked up JAVA_TOOL.*", "", f"{stdout_errors}\n{result.stderr}").replace(password, "***")
+        output = mask_secrets(re.sub(r"Picked up JAVA_TOOL.*", "", f"{stdout_errors}\n{result.stderr}"), [password])
         errors = (" ".join(match[0].split()) for pattern in ERROR_PATTERNS if (match := re.search(pattern, output)))
         script = FAILED_SCRIPT.search(output)
         where = f"{name} {command[0]}: {script[1] if script else migration.folder.name}"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import re
 from bisect import bisect
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -15,7 +14,7 @@ import jinja2
 from rich.cells import cell_len, set_cell_size
 
 from lab.core.errors import RunDataIncomplete
-from lab.core.privacy import mask_passwords
+from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.runner import RunResult
@@ -47,9 +46,6 @@ LATENCY_HEAD = (
 MISSING = "-"  # in place of a figure that was not measured
 NOT_TRIED, NOTE = _("not tried"), _("note")
 SECONDS = _("{:.1f} s")
-SECRET_VALUE = re.compile(
-    r"""(?i)((?:passw(?:or)?d|_pass|pwd|secret|_key)["']?[:=] *|identified\s+by\s+(?="|values)).+"""
-)
 LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points on each
 
 
@@ -122,7 +118,7 @@ def _read_scripts_without_passwords(change: PlannedProductionChange) -> list[tup
     for path in change.script_paths:
         is_sql = path in (change.sql, change.back_sql)
         text = "\n/\n".join(read_sql_statements(path)) if is_sql else path.read_text("utf-8-sig", "replace")
-        scripts.append((path.name, mask_passwords(SECRET_VALUE.sub(r"\1***", text))))
+        scripts.append((path.name, mask_secrets(text)))
     return scripts
 
 
@@ -183,8 +179,7 @@ def _describe_comparison_outcome(result: RehearsalComparisonResults) -> str:
 def _list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
     if report.skipped_steps:
         yield _("; ").join(report.skipped_steps)
-    yield from report.unexercised
-    yield from report.engine_differences
+    yield from report.untested_parts
     rehearsed = {item.scenario.procedure for item in report.compared}
     if others := [
         name for name, item in read_emergency_plan().procedures.items() if item.steps and name not in rehearsed

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import base64
 import platform
-import re
 import zipfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from lab.core.errors import LabError
+from lab.core.privacy import mask_secrets
 from lab.core.settings import runs_root_folder
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
@@ -19,7 +18,6 @@ from lab.replica.docker.secrets import read_secrets
 STATE_FILES = ("doctor.json", "logs/*.log")
 RUN_FILES = ("pytest.log", "junit.xml", "*/2*/verdict.json", "*/2*/timeline.json", "*/2*/logs/*")
 SERVER_LOGS = "journalctl --no-pager --lines=2000; tail -n 2000 /var/log/pacemaker/pacemaker.log; {}"
-MASK = "[secret]"
 SHORTEST_SECRET = 16  # characters; the file also has addresses, which are shorter
 
 
@@ -35,23 +33,13 @@ def write_bug_report(path: Path, topology: Topology, db_log_command: str) -> Non
         BadInput: The lab's secrets cannot be read, so they could not be masked.
     """
     secrets = read_secrets(topology.settings.secrets) if topology.settings.secrets.exists() else {}
-    logs = {name: mask_secrets(text, secrets) for name, text in _collect_logs(topology, db_log_command)}
+    known = list(_flatten_secret_values(secrets))
+    logs = {name: mask_secrets(text, known) for name, text in _collect_logs(topology, db_log_command)}
     path.parent.mkdir(parents=True, exist_ok=True)
     path.touch(mode=0o600, exist_ok=False)
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, text in logs.items():
             archive.writestr(name, text)
-
-
-def mask_secrets(text: str, secrets: Mapping[str, object]) -> str:
-    """Return `text` with passwords and keys replaced by `[secret]`.
-
-    The values in `secrets` are masked, and so are credentials in URLs, HTTP headers and SQL statements.
-    """
-    for secret in _flatten_secret_values(secrets):
-        text = text.replace(secret, MASK).replace(base64.b64encode(secret.encode()).decode(), MASK)
-    text = re.sub(r"(?<=://)[^/\s]+(?=@)", MASK, text)
-    return re.sub(r"(?i)(authorization\W+\w+ |identified by )\S+", rf"\1{MASK}", text)
 
 
 def _flatten_secret_values(secrets: object) -> Iterator[str]:

@@ -12,7 +12,7 @@ from pathlib import Path
 from docker.errors import DockerException
 
 from lab.core.errors import LabError, ServiceFailedPermanently, TimedOut
-from lab.core.privacy import HIDDEN, mask_id_numbers_phones_emails
+from lab.core.privacy import mask_id_numbers_phones_emails, mask_secrets
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.secrets import read_secrets
@@ -25,15 +25,6 @@ LOG_FILE = "/var/cache/application/output.log"
 MAX_EXITS, LINES_SHOWN, MAX_LINE_LENGTH = 3, 20, 400
 JOURNAL_PREFIX = re.compile(r"^\d{4}-\S+ ce0\d\[\d+\]: ")
 NOT_SHOWN = re.compile(r"\s*(at \S+\(.*|\.\.\. \d+ .*|\S+ systemd\[1\]: (?!.*(exited|OOM)).*)?")
-# The first group of each pattern stays, and the rest is a secret.
-SECRET_PATTERNS = (
-    r"""((?:authorization|cookies?)\\?["']?[ \t]*[=:][ \t]*).+""",
-    r"(\bbearer +)[\w.~+/=-]+",
-    r"""((?:passw(?:or)?d|pwd|secret|token|(?:api|access|secret)[_-]?key|session_?id)\\?["']?\s*[=:]\s*)"""
-    r"""(?:"(?:\\.|[^"\\\n])*"|'[^'\n]*'|[^\s&,;]+)""",
-    r"(://[^\s/:@]+:|jdbc:oracle:\w+:\w+/)[^\s/]+(?=@)",
-    r"()\beyJ[\w-]+\.[\w-]+\.[\w-]*",  # a JSON Web Token
-)
 
 
 @contextmanager
@@ -127,12 +118,5 @@ def _read_log(lab: LabAccessForFaults, server: str) -> bytes:
 
 
 def _decode_and_mask(lab: LabAccessForFaults, log: bytes) -> str:
-    text = log.decode(errors="replace").replace(read_secrets(lab.settings.secrets)["his_password"], HIDDEN)
-    return mask_id_numbers_phones_emails(mask_credentials(text))
-
-
-def mask_credentials(log: str) -> str:
-    """Mask the passwords, tokens and cookies that can be recognised in a log by their name or form."""
-    for pattern in SECRET_PATTERNS:
-        log = re.sub(pattern, rf"\1{HIDDEN}", log, flags=re.IGNORECASE)
-    return log
+    password = read_secrets(lab.settings.secrets)["his_password"]
+    return mask_id_numbers_phones_emails(mask_secrets(log.decode(errors="replace"), [password]))

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import RunDataIncomplete
-from lab.core.privacy import extract_error_codes, mask_id_numbers_phones_emails, mask_passwords
+from lab.core.privacy import extract_error_codes, mask_id_numbers_phones_emails, mask_secrets
 from lab.core.text import SEMICOLON, _
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import READ, LedgerFileWriter, read_declared_record_count, read_ledger
@@ -191,7 +191,7 @@ def _pseudonymise_drill_record(record: dict[str, Any], pseudonymiser: PersonalDa
             at,
             kind,
             where,
-            mask_passwords(pseudonymiser.pseudonymise_free_text(what, is_free_text=True)) if kind == "typed" else what,
+            mask_secrets(pseudonymiser.pseudonymise_free_text(what, is_free_text=True)) if kind == "typed" else what,
         ]
         for at, kind, where, what in record["events"]
     ]

@@ -11,7 +11,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from lab.core.privacy import mask_passwords
+from lab.core.privacy import mask_secrets
 from lab.core.settings import DEFAULT_NAME
 from lab.core.text import Say, Text, _
 from lab.core.wait import wait_until
@@ -213,7 +213,7 @@ class ExerciseSession(DrillSession):
                 *(TimelineEntry(at, "phase", name, "", end, detail) for name, at, end in afternoon.phases(change))
             )
         for number, entry in enumerate(event for event in self.drill_state.events() if event.kind == "typed"):
-            command = mask_passwords(entry.what)
+            command = mask_secrets(entry.what)
             record.add_timeline_entry(
                 "typed", record.unix_time_to_run_seconds(entry.at), name=str(number), host=entry.where, said=command
             )

@@ -18,7 +18,6 @@ from lab.core.temporary import temporary_locked_folder
 from lab.replica.docker.cleanup import remove_abandoned_exports_and_folders
 from lab.replica.images.payload import ensure_application_tarball
 from lab.replica.site.application import SYSTEM_FOLDER
-from lab.replica.site.application_servers import mask_credentials
 from lab.replica.site.scaffold import create_site_folder_for_application
 from lab.verify import migrations
 
@@ -86,27 +85,6 @@ def test_flyway_fails_with_an_error_on_standard_output(monkeypatch: pytest.Monke
     lab = Mock(hospital=Mock(account=("HIS", "hush")))
     with pytest.raises(StepFailed, match="ORA-00942"):
         migrations._run_tool(lab, migrations.Migration(Path(), Path()), "tool", "migrate")
-
-
-@pytest.mark.parametrize(
-    "line",
-    [
-        "Authorization: Basic hush",
-        "got Bearer hush",
-        "Set-Cookie: a=1; b=hush",
-        "/login?PWD=hush&a=1",
-        '{"password": "a hush"}',
-        "access_token=hush",
-        "/a;jsessionid=hush",
-        "jdbc:oracle:thin:his/hush@db",
-        "amqp://his:hush@queue",
-        "eyJa.hush.c",
-    ],
-)
-def test_credentials_are_masked(line: str) -> None:
-    cause = "\nORA-01017: invalid username/password; jdbc:oracle:thin:@//db:1521/his"
-    masked = mask_credentials(line + cause)
-    assert "hush" not in masked and masked.endswith(cause)
 
 
 def test_only_abandoned_folders_and_exports_are_removed(vendor: Path) -> None:

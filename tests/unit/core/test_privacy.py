@@ -1,0 +1,91 @@
+"""The one masker hides a secret in every usual spelling, and leaves the rest readable."""
+
+from pathlib import Path
+
+import pytest
+
+from lab.core.privacy import mask_secrets
+from lab.core.text import Text
+from lab.replica.statements import format_sql_error_location
+
+SPELLINGS = r"""
+ALTER USER his IDENTIFIED BY hush;
+alter user his identified by"a hush; hush" account unlock
+ALTER USER his IDENTIFIED⏎  BY /* new */⏎  hush REPLACE "old hush"
+CREATE USER a IDENTIFIED BY VALUES 'S:hush;T:hush'
+EXECUTE IMMEDIATE 'CREATE USER a IDENTIFIED BY VALUES ''S:hush;T:hush''';
+CREATE DATABASE LINK l CONNECT TO a IDENTIFIED BY hush USING 'HIS'
+{"stdin": "ALTER USER a IDENTIFIED BY \"a hush\";"}
+DBMS_CREDENTIAL.CREATE_CREDENTIAL(username => 'a', password => 'it''s hush')
+v_pwd VARCHAR2(30) := 'a hush';
+sys/hush@HIS as sysdba
+dsn: his/"a@hush"@//db:1521/HIS
+/u01/app/bin/sqlplus -s system/hush @/tmp/a.sql
+sqlplus "sys/hush as sysdba"
+sqlplus {{ user }}/hush@{{ dsn }}
+conn c##admin/hush
+rman target sys/hush auxiliary sys/hush
+sqlldr userid=his/hush control=a.ctl
+dgmgrl sys/hush
+argv: [expdp, system/hush, full=y]
+impdp ENCRYPTION_PASSWORD=hush
+orapwd file=orapwXE password=hush,hush
+dbca -sysPassword hush
+tool --password 'a hush'
+resetPassword hush
+export DB_PASS=hush
+curl -u admin:hush https://bmc
+sshpass -p hush ssh db
+ipmitool -U admin -P hush power off
+echo oracle:hush | chpasswd
+echo "a hush" | passwd --stdin oracle
+x: "{{ 'hush' | password_hash('sha512') }}"
+  oracle_password_sys: a long hush
+  - ansible_become_pass: >-⏎      hush⏎      hush
+passwords:⏎  sys: hush⏎  system: hush
+vars: {dbpass: hush, user: a}
+db_cluster_auth_key = hush
+<password>a hush</password>
+<property name="password" value="a hush"/>
+数据库密码：hush
+Authorization: Basic hush
+Set-Cookie: a=1; b=hush
+with Bearer hush
+/login?PWD=hush&a=1
+{"password": "a hush"}
+access_token=hush
+/a;jsessionid=hush
+jdbc:oracle:thin:his/hush@db
+amqp://his:hush@hush@queue
+eyJa.hush.c
+-----BEGIN RSA PRIVATE KEY-----⏎hush⏎-----END RSA PRIVATE KEY-----
+"""
+HARMLESS = """
+ORA-01017: invalid username/password; jdbc:oracle:thin:@//db:1521/his
+ORA-28001: the password has expired
+dbservers: db_cluster_timing_overrides = {'token': 6000}
+    token: 6000
+sqlplus -s / as sysdba @/tmp/scripts/a.sql
+/etc/systemd/system/ce@00.service and multi-user.target.wants/ce@01.service
+ALTER PROFILE DEFAULT LIMIT PASSWORD_LIFE_TIME 90
+the rehearsal did not pass: outage
+cannot connect to db-scan:1521/HIS
+rolling it back leaves dbserver-a: /etc/his/password (changed)
+ORA-01918 (a.sql: ALTER USER a IDENTIFIED BY ***): the change cannot be made
+"""
+
+
+@pytest.mark.parametrize("line", SPELLINGS.strip().splitlines())
+def test_a_secret_is_masked_and_the_next_lines_are_not(line: str) -> None:
+    masked = mask_secrets(line.replace("⏎", "\n") + HARMLESS)
+    assert "hush" not in masked and masked.endswith(HARMLESS)
+
+
+def test_a_known_secret_is_masked_anywhere_in_both_languages() -> None:
+    masked = mask_secrets(Text("a hush aHVzaA==", "甲hush"), known=["hush", ""])
+    assert isinstance(masked, Text) and (masked.en, masked.zh) == ("a *** ***", "甲***")
+
+
+@pytest.mark.parametrize("padding", range(25, 45, 4))
+def test_a_statement_is_masked_before_it_is_shortened(padding: int) -> None:
+    assert "zz" not in format_sql_error_location(Path("a.sql"), f"CALL {'p' * padding}('his/{'z' * 30}@HIS')")
