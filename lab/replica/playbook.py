@@ -152,17 +152,21 @@ class PlannedTask:
     place: str
 
 
-def list_tasks_and_find_problem(path: Path) -> tuple[list[PlannedTask], str]:
-    """Return the tasks that a playbook may run, and the problem that `find_playbook_problem` would return."""
-    result = _read_playbook_in_subprocess("--tasks", path)
+def list_tasks_and_find_problem(path: Path, inventory: Path) -> tuple[list[PlannedTask], list[str], str]:
+    """Read a playbook without running it.
+
+    Return the tasks that it may run, its host patterns that match nothing in the inventory, and the problem that
+    `find_playbook_problem` would return.
+    """
+    result = _read_playbook_in_subprocess("--tasks", path, inventory)
     if result.returncode:
-        return [], result.stderr.strip().rpartition("\n")[2] or "failed"
+        return [], [], result.stderr.strip().rpartition("\n")[2] or "failed"
     answer = json.loads(result.stdout.splitlines()[-1])
-    return [PlannedTask(**task) for task in answer["tasks"]], answer["problem"]
+    return [PlannedTask(**task) for task in answer["tasks"]], answer["unmatched"], answer["problem"]
 
 
-def _read_playbook_in_subprocess(option: str, path: Path) -> subprocess.CompletedProcess[str]:
-    command, configuration = [sys.executable, *GUARDED, option, str(path)], _clear_ansible_env_and_get_lab_env()
+def _read_playbook_in_subprocess(option: str, *paths: Path) -> subprocess.CompletedProcess[str]:
+    command, configuration = [sys.executable, *GUARDED, option, *map(str, paths)], _clear_ansible_env_and_get_lab_env()
     return subprocess.run(command, env=os.environ | configuration, input="", capture_output=True, text=True)
 
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from difflib import get_close_matches
+from itertools import chain
 from pathlib import Path
 from typing import Annotated, Any, cast
 
@@ -12,8 +14,9 @@ from pydantic import AfterValidator, Field, StrictInt, ValidationInfo
 
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.privacy import mask_secrets
-from lab.core.settings import ANSIBLE, Variables, merge_ansible_group_variables
+from lab.core.settings import ANSIBLE, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import _
+from lab.core.topology import read_topology
 from lab.core.yamlfile import (
     StrictYamlModel,
     load_yaml_unvalidated,
@@ -45,6 +48,8 @@ class PlannedProductionChange:
         migration: The Flyway or Liquibase migrations to run.
         programs: The folder of the new release, regardless of how the release is installed.
         packages: The Debian packages that the playbooks need: `name`, `name=version`, or the path of a .deb file.
+        groups: For each of production's group names, the replica's groups and servers in it.
+        hosts: For each of production's host names, the replica's server.
         is_site_version: Whether this only describes a new version of a site, which is built and not applied.
     """
 
@@ -59,6 +64,8 @@ class PlannedProductionChange:
     packages: tuple[str | Path, ...] = ()
     is_site_version: bool = False
     migration: Migration | None = None
+    groups: Mapping[str, list[str]] = field(default_factory=dict)
+    hosts: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def script_paths(self) -> list[Path]:
@@ -83,6 +90,8 @@ class PlannedProductionChange:
         )
         settings = [mask_secrets(f"{group}: {name} = {value}") for group, name, value in self._variables_for_display]
         settings += [_("package {}").format(Path(package).name) for package in self.packages]
+        names = {**self.hosts, **{name: ", ".join(members) or "-" for name, members in self.groups.items()}}
+        settings += [_("{} on the replica: {}").format(*item) for item in names.items()]
         return settings + [template.format(path.name) for template, path in named if path]
 
     @property
@@ -213,9 +222,31 @@ class ChangeFile(PlaybookAndSqlPaths):
     packages: list[Annotated[str, AfterValidator(_validate_package)]] = Field(
         [], description="The Debian packages that the playbooks install: NAME, NAME=VERSION or FILE.deb."
     )
+    groups: dict[str, list[str]] = Field(
+        {}, description="For each of production's groups in the playbooks, the replica's groups or servers."
+    )
+    hosts: dict[str, str] = Field(
+        {}, description="For each of production's hosts in the playbooks, the replica's server."
+    )
     back: PlaybookAndSqlPaths = Field(
         default_factory=lambda: PlaybookAndSqlPaths.model_validate({}), description="What takes the change back."
     )
+
+
+def _require_valid_names(file: ChangeFile, where: str) -> None:
+    """Raise BadInput unless `groups` and `hosts` give new names to running servers of the replica."""
+    topology = read_topology(LabSettings(standby=True))
+    servers = [host.name for host in topology.hosts_without_cold_spares]
+    groups = list(dict.fromkeys(host.groups[0] for host in topology.hosts_without_cold_spares))
+    for names, known in ((file.hosts.values(), servers), (chain(*file.groups.values()), groups + servers)):
+        for name in sorted(set(names) - set(known)):
+            what = _("The replica has no running server or group {!r}").format(name)
+            raise BadInput(what, where=where, todo=format_valid_choices_hint(known))
+    taken = ["all", "localhost", *topology.raw["children"], *topology.hosts]
+    for used in ([*taken, *file.groups, *file.hosts], list(file.hosts.values())):
+        for name in (name for name in used if used.count(name) > 1):
+            todo = _("Map only names that the replica does not have, and one host name to each server")
+            raise BadInput(_("The name {!r} is used twice").format(name), where=where, todo=todo)
 
 
 def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedProductionChange:
@@ -234,6 +265,7 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
             where=str(path),
             todo=format_valid_choices_hint(["variables", "playbook", "sql", "migration", "release"]),
         )
+    _require_valid_names(file, str(path))
     running = (site or read_site(None)).ansible_variables_for_release(file.release) if file.release else {}
     return PlannedProductionChange(
         title=mask_secrets(file.title or path.stem),
@@ -245,5 +277,7 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         back_playbook=file.back.playbook,
         back_sql=file.back.sql,
         programs=file.release,
+        groups=file.groups,
+        hosts=file.hosts,
         packages=tuple(Path(package) if package.startswith("/") else package for package in file.packages),
     )

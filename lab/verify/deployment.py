@@ -11,8 +11,9 @@ import oracledb
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import StepFailed
-from lab.core.settings import PROJECT, LabSettings, Variables, merge_ansible_group_variables
+from lab.core.settings import ANSIBLE, PROJECT, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import SEMICOLON, Say, _
+from lab.core.topology import Topology, read_topology
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.engine import connect
 from lab.replica.guard import REFUSAL_SUFFIX
@@ -22,6 +23,7 @@ from lab.replica.provision import Lab
 from lab.replica.site.operation import read_sql_statements
 from lab.replica.statements import format_sql_error_location, recompile_and_find_errors, run_sql_file_and_commit
 from lab.verify.change import SITE, PlannedProductionChange
+from lab.verify.inventory import temporary_inventory
 from lab.verify.migrations import apply_migration, roll_back_last_liquibase_update
 from lab.verify.packages import fetch_package_repository, list_packages, offer_repository_to_servers
 from lab.verify.task_check import require_packages_available, require_tasks_can_work
@@ -29,6 +31,7 @@ from lab.verify.tool_container import ensure_java_image
 from standin.api import mistake
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
+ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
 GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 
 
@@ -37,7 +40,7 @@ def check_change_and_fetch_packages(change: PlannedProductionChange, settings: L
 
     Raise StepFailed for the first problem.
     """
-    if tasks := require_valid_sql_and_playbooks(change, settings.engine):
+    if tasks := require_valid_sql_and_playbooks(change, settings):
         archive = fetch_package_repository(change.packages, say)
         application = settings.variables.get("appservers", {}).get("app_server_own", {})
         installed = [*list_packages(archive, installed=True), *application.get("packages", ())]
@@ -55,31 +58,41 @@ def offer_packages_of_change(lab: Lab, change: PlannedProductionChange, say: Say
         offer_repository_to_servers(lab, fetch_package_repository(change.packages, say))
 
 
-def require_valid_sql_and_playbooks(change: PlannedProductionChange, engine: str) -> list[PlannedTask]:
+def require_valid_sql_and_playbooks(change: PlannedProductionChange, settings: LabSettings) -> list[PlannedTask]:
     """Check the change's SQL scripts and Ansible playbooks for errors, without running them.
 
     The rollback scripts are checked too. SQL is checked only if the database engine supports this.
     Return the playbooks' tasks. Raise StepFailed for the first error.
     """
-    for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[engine].own_grammar else ()):
+    for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[settings.engine].own_grammar else ()):
         for statement in read_sql_statements(script):
             if error := mistake(statement):
                 raise StepFailed(error.text, where=format_sql_error_location(script, statement))
-    all_tasks = []
+    all_tasks, topology = [], read_topology(settings)
     for playbook in filter(None, (change.playbook, change.back_playbook)):
-        tasks, problem = list_tasks_and_find_problem(playbook)
+        with temporary_inventory(topology, change) as inventory:
+            tasks, unmatched, problem = list_tasks_and_find_problem(playbook, inventory)
         if not problem or any("win_" in task.module for task in tasks):  # the guard refuses some with a vaguer reason
             require_tasks_can_work(tasks)
         if problem:
             raise StepFailed(problem, where=playbook.name)
+        if unmatched:
+            raise _make_unmatched_hosts_error(unmatched, playbook, topology)
         all_tasks += tasks
     return all_tasks
 
 
+def _make_unmatched_hosts_error(patterns: list[str], playbook: Path, topology: Topology) -> StepFailed:
+    groups = ", ".join(dict.fromkeys(host.groups[0] for host in topology.hosts_without_cold_spares))
+    what = _("`hosts: {}` matches no running server").format(", ".join(dict.fromkeys(patterns)))
+    todo = _("The replica's groups are {}. Map production's names with `groups` or `hosts` in the change's file")
+    return StepFailed(what, where=playbook.name, todo=todo.format(groups))
+
+
 def apply_change_to_replica(
     lab: Lab, change: PlannedProductionChange, playbook_variables: Mapping[str, str] | None = None
-) -> None:
-    """Apply a planned change to a running replica.
+) -> list[str]:
+    """Apply a planned change to a running replica, and describe the plays and tasks that ran on no server.
 
     Set the Ansible variables, run the playbook, the SQL script and the migrations, and install the application release,
     in this order. Raise StepFailed if a step fails.
@@ -88,14 +101,14 @@ def apply_change_to_replica(
         _set_variables_and_rerun_roles(
             lab, merge_ansible_group_variables(lab.settings.variables, change.variables), change
         )
-    if change.playbook:
-        _run_playbook(lab, change.playbook, playbook_variables)
+    not_applied = _run_playbook(lab, change, change.playbook, playbook_variables) if change.playbook else []
     if change.sql:
         _run_sql_script_and_recompile(lab, change.sql)
     if change.migration:
         apply_migration(lab, change.migration)
     if change.release:
         _install_release(lab, change.release)
+    return not_applied
 
 
 def roll_back(
@@ -103,11 +116,11 @@ def roll_back(
     change: PlannedProductionChange,
     original_variables: Variables,
     playbook_variables: Mapping[str, str] | None = None,
-) -> None:
+) -> list[str]:
     """Undo a change in reverse order: release, migrations, SQL, playbook, then Ansible variables.
 
     `original_variables` holds the original variables. An SQL script or playbook without a rollback script is not
-    undone. Raise StepFailed if a step fails.
+    undone. Return a message for the plays and tasks that ran on no server. Raise StepFailed if a step fails.
     """
     if change.release:
         _install_release(lab, PROJECT)
@@ -115,10 +128,10 @@ def roll_back(
         roll_back_last_liquibase_update(lab, change.migration)
     if change.back_sql:
         _run_sql_script_and_recompile(lab, change.back_sql)
-    if change.back_playbook:
-        _run_playbook(lab, change.back_playbook, playbook_variables)
+    not_applied = _run_playbook(lab, change, change.back_playbook, playbook_variables) if change.back_playbook else []
     if change.variables:
         _set_variables_and_rerun_roles(lab, original_variables, change)
+    return not_applied
 
 
 def ansible_task_error_message(event: Event) -> str:
@@ -152,20 +165,36 @@ def usual_ansible_settings(playbook: Path) -> dict[str, str]:
     return {"ANSIBLE_GATHERING": gathering, "ANSIBLE_INJECT_FACT_VARS": "true", "ANSIBLE_BECOME_METHOD": "su"}
 
 
-def _run_playbook(lab: Lab, playbook: Path, variables: Mapping[str, str] | None) -> None:
-    events: list[Event] = []
-    result = lab.apply(
-        playbook, variables, on_event=events.append, check=False, environment=usual_ansible_settings(playbook)
-    )
+def _run_playbook(
+    lab: Lab, change: PlannedProductionChange, playbook: Path, variables: Mapping[str, str] | None
+) -> list[str]:
+    events, settings = list[Event](), usual_ansible_settings(playbook)
+    with temporary_inventory(lab.topology, change) as file:
+        result = lab.apply(
+            playbook, variables, on_event=events.append, check=False, environment=settings, inventory=file, limit=""
+        )
     errors = {message: event["event_data"] for event in events if (message := ansible_task_error_message(event))}
     if errors:
         places = (f"{message} ({playbook.name}: {data['task']}, {data['host']})" for message, data in errors.items())
         raise StepFailed(SEMICOLON.join(places))
     if not result.ok:
-        raise StepFailed(_("{} broke off").format(playbook.name), where=str(result.log))
+        reasons = ANSIBLE_ERROR.findall(result.log.read_text(errors="replace"))
+        raise StepFailed(reasons[-1] if reasons else _("{} broke off").format(playbook.name), where=str(result.log))
     if all(task.status == "skipped" or task.name == "Gathering Facts" for task in result.tasks):
         todo = _("Check its `hosts` and `when`")
         raise StepFailed(_("No task ran on any server"), where=playbook.name, todo=todo)
+    idle = _list_plays_and_tasks_that_never_ran(events)
+    return [_("a part of {} ran on no server: {}").format(playbook.name, SEMICOLON.join(idle))] if idle else []
+
+
+def _list_plays_and_tasks_that_never_ran(events: list[Event]) -> list[str]:
+    def select(*kinds: str) -> list[dict[str, str]]:
+        return [event["event_data"] for event in events if event["event"] in kinds]
+
+    performed = {data["task_path"] for data in select("runner_on_ok", "runner_on_failed")}
+    skipped = (data for data in select("runner_on_skipped") if data["task_path"] not in performed)
+    tasks = (data["task"] for data in skipped if not Path(data["task_path"]).is_relative_to(ANSIBLE))
+    return list(dict.fromkeys([*(data["play"] for data in select("playbook_on_no_hosts_matched")), *tasks]))
 
 
 def _set_variables_and_rerun_roles(lab: Lab, variables: Variables, change: PlannedProductionChange) -> None:

@@ -105,6 +105,7 @@ def _drop_timing_profile_if_it_hides_change(
 def change_affects_standby(change: PlannedProductionChange) -> bool:
     """Return whether a change sets a `db_standby_*` variable, or names servers of the second site."""
     names = [name for group, values in change.variables.items() for name in (group, *values)]
+    names += [*change.hosts.values(), *(name for members in change.groups.values() for name in members)]
     playbook = change.playbook.read_bytes() if change.playbook else b""
     names_its_hosts = re.search(rb"\bhosts:[^#:]*\bstandby", playbook)
     return bool(names_its_hosts) or any(name.startswith((STANDBY, "db_standby_")) for name in names)

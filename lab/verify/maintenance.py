@@ -6,7 +6,7 @@ import re
 import threading
 import time
 import xml.etree.ElementTree as ET
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
@@ -28,21 +28,24 @@ CLIENT_STEP = re.compile(r"(drain|resume)-(.+)")
 
 
 @contextmanager
-def simulate_staff_who_move_clients(context: RunContext) -> Iterator[dict[str, str]]:
-    """Perform a playbook's manual steps `drain-SERVER` and `resume-SERVER`. Yield the variables for that playbook."""
+def simulate_staff_who_move_clients(context: RunContext, renamed: Mapping[str, str]) -> Iterator[dict[str, str]]:
+    """Perform a playbook's manual steps `drain-SERVER` and `resume-SERVER`. Yield the variables for that playbook.
+
+    `renamed` maps the playbook's own names for servers to the replica's.
+    """
     with (
         TemporaryDirectory(prefix="desk-", dir=context.record.folder.path) as folder,
-        ManualStepResponder(Path(folder), partial(_move_clients, context)),
+        ManualStepResponder(Path(folder), partial(_move_clients, context, renamed)),
     ):
         yield {"human_step_desk": folder}
 
 
-def _move_clients(context: RunContext, request: dict[str, Any]) -> str:
+def _move_clients(context: RunContext, renamed: Mapping[str, str], request: dict[str, Any]) -> str:
     servers = [host.name for host in context.lab.topology.group("appservers")]
     step = CLIENT_STEP.fullmatch(request["clause"])
-    if not step or step[2] not in servers:
+    if not step or (server := renamed.get(step[2], step[2])) not in servers:
         raise StepFailed(_("No simulated person performs this step"), where=request["clause"])
-    action, server = step.groups()
+    action = step[1]
     for home, current in list(context.clients.used.items()):
         if action == "drain" and current == server:
             context.redirect_clients(home, next(other for other in servers if other != server))

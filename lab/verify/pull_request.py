@@ -60,8 +60,8 @@ def select_for_pull_request(site: Path, target_branch: str) -> PullRequestSelect
 
 
 def _is_change_file(path: Path) -> bool:
-    """Return whether a YAML file has a key of a change. `packages` alone is also usual in a file of variables."""
-    node, keys = _parse_yaml(path), ChangeFile.model_fields.keys() - {"packages"}
+    """Return whether a YAML file has a key of a change. Three of them are also usual in a file of variables."""
+    node, keys = _parse_yaml(path), ChangeFile.model_fields.keys() - {"packages", "groups", "hosts"}
     return isinstance(node, yaml.MappingNode) and any(str(key.value) in keys for key, _value in node.value)
 
 

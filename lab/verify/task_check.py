@@ -32,6 +32,14 @@ DOWNLOAD = (
     _("`{}` needs a server outside the replica, which has no route out"),
     _("Download the file first. Name a .deb file under `packages`; copy others with ansible.builtin.copy"),
 )
+ORACLE_SOFTWARE = (
+    _("`{}` cannot work here: the replica has no Clusterware, ASM or Data Guard, and takes none of Oracle's patches"),
+    _("Try that on a test system with Oracle's own software, and verify the rest here"),
+)
+ORACLE_TOOL = re.compile(
+    r"(oracle_)?(opatch(auto)?|datapatch|asm(cmd|ca|dg|vol)|acfs(util)?|crs(ctl|_\w+))|srvctl|cluvfy|olsnodes|oifcfg|ocr(check|config|dump)"
+    r"|dgmgrl|dbua|oracleasm|runInstaller|(gridSetup|rootcrs|roothas|runcluvfy)\.(sh|pl)"
+)
 OTHER_PACKAGE_MANAGER = re.compile(r"(dnf5?|yum|zypper|rpm|rhsm|apk|pacman)([_-]\w+)*|redhat_subscription")
 KERNEL_MODULES = ("modprobe", "kernel_blacklist", "sysctl", "selinux", "seboolean")
 KERNEL_COMMAND = re.compile(
@@ -41,7 +49,9 @@ KERNEL_COMMAND = re.compile(
 KERNEL_PACKAGE = re.compile(r"linux-(image|modules|generic).*|kernel(-(core|uek|modules|\d).*)?(=.*)?|.*-dkms(=.*)?")
 REPOSITORY_MODULES = ("apt_repository", "deb822_repository", "snap")
 OUTSIDE_URL = re.compile(r"(https?|ftp|git|ssh)://([^/@]*@)?[\w.-]+\.[a-zA-Z]{2,}([:/]|$)")
-BEFORE_PROGRAM = re.compile(r"\w+=.*|-.*|\d+|sudo|env|nice|timeout|exec|if|then|else|do|until|while|!|\{")
+BEFORE_PROGRAM = re.compile(
+    r"\w+=.*|-.*|\d+|sudo|runuser|nohup|time|env|nice|timeout|exec|if|then|else|do|until|while|!|\{"
+)
 COMMENT_OR_HERE_DOCUMENT = re.compile(r"(?<!\S)#[^\n]*|<<-? *['\"]?(\w+).*?\n\s*\1\b", re.DOTALL)
 SEPARATORS = "();|&\n"
 APT_PROGRAMS, UPGRADES = ("apt", "apt-get", "aptitude"), ("upgrade", "dist-upgrade", "full-upgrade", "safe-upgrade")
@@ -49,7 +59,7 @@ ALL_PACKAGES = "*"
 
 
 def require_tasks_can_work(tasks: Iterable[PlannedTask]) -> None:
-    """Raise StepFailed for the first task that needs another operating system, its own kernel or the internet."""
+    """Raise StepFailed for the first task that needs another OS, its own kernel, Oracle's tools or the internet."""
     for task in tasks:
         for name, (what, todo) in _find_obstacles(task):
             raise StepFailed(what.format(name), where=task.place, todo=todo)
@@ -79,6 +89,7 @@ def _find_obstacles(task: PlannedTask) -> Iterator[tuple[str, tuple[str, str]]]:
     if module.startswith("win_") or task.module.startswith(("ansible.windows.", "community.windows.", "microsoft.")):
         yield task.module, WINDOWS
     programs = [words[0] for words in commands]
+    yield from ((name, ORACLE_SOFTWARE) for name in (module, *programs) if ORACLE_TOOL.fullmatch(name))
     if not set(programs) & {*APT_PROGRAMS, "dpkg"}:  # a script that has both chooses between them
         names = (module, str(task.arguments.get("use")), *programs)
         yield from ((name, NOT_DEBIAN) for name in names if OTHER_PACKAGE_MANAGER.fullmatch(name))
@@ -131,13 +142,14 @@ def _list_commands(task: PlannedTask) -> list[list[str]]:
 
 def _split_script(script: str) -> Iterator[list[str]]:
     script = re.sub(r"{{.*?}}|{%.*?%}|`.*?`", "$unknown", COMMENT_OR_HERE_DOCUMENT.sub("", script))
+    script = re.sub(r"\b(sudo|runuser)( +-\w+)*? +-\w*u +\S+", r"\1", script)  # the account is not the program
     lexer = shlex.shlex(script.replace("\\\n", " "), posix=True, punctuation_chars=SEPARATORS)
     lexer.whitespace, lexer.whitespace_split, lexer.commenters = " \t", True, ""
     with suppress(ValueError):  # the server's shell reports an unclosed quotation
         for is_separator, tokens in groupby(lexer, lambda token: bool(token) and not token.strip(SEPARATORS)):
             if not is_separator and (words := list(dropwhile(BEFORE_PROGRAM.fullmatch, tokens))):
                 program = PurePath(words[0]).name
-                if program in ("sh", "bash") and len(words) > 2:
+                if program in ("sh", "bash", "su") and len(words) > 2:
                     yield from _split_script(words[-1])
                 else:
                     yield [program, *words[1:]]

@@ -187,7 +187,7 @@ def _apply_change_and_find_servers_left_down(
 ) -> None:
     """Apply the change. Report a server that did not come back now, because the end of the run repairs it."""
     try:
-        apply_change_to_replica(tracker.lab, report.change, playbook_variables)
+        report.unexercised += apply_change_to_replica(tracker.lab, report.change, playbook_variables)
     except StepFailed:
         report.servers_left_down += tracker.describe_servers_left_down(check_units=True)
         raise
@@ -198,7 +198,7 @@ def _roll_back_and_require_servers_on(
     report: ChangeVerificationReport, tracker: ServerStateTracker, playbook_variables: Mapping[str, str]
 ) -> None:
     """Roll the change back. Raise StepFailed if a server is then off, because the end of the run would hide that."""
-    roll_back(tracker.lab, report.change, report.settings.variables, playbook_variables)
+    report.unexercised += roll_back(tracker.lab, report.change, report.settings.variables, playbook_variables)
     for problem in tracker.describe_servers_left_down(check_units=False):
         raise StepFailed(problem)
 
@@ -222,7 +222,10 @@ def _modify_replica_under_load(
         seconds = report.seconds_without_redundancy.setdefault(action_name, {})
         if is_changed:  # until the run ends, because a playbook may end before its servers have rejoined
             hospital.context.cleanups.enter_context(measure_time_without_redundancy(after.lab, seconds))
-        with simulate_staff_who_move_clients(hospital.context) as variables, hospital.disturbance(action_name):
+        with (
+            simulate_staff_who_move_clients(hospital.context, report.change.hosts) as variables,
+            hospital.disturbance(action_name),
+        ):
             work = partial(run_at_low_priority, partial(action, variables))
             errors.append(_run_and_return_error_message(work) if is_changed else "")
             hospital.context.scenario.cue()

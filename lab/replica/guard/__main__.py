@@ -1,7 +1,8 @@
 """A wrapper of ansible-playbook that always enables the guard.
 
 With `--review PLAYBOOK` it runs nothing, but prints the first violation, if any, and exits with 1.
-With `--tasks PLAYBOOK` it runs nothing either, but prints that violation and the tasks as one line of JSON.
+With `--tasks PLAYBOOK INVENTORY` it runs nothing either, but prints one line of JSON: that violation, the tasks,
+and the host patterns that match nothing.
 """
 
 import gc
@@ -26,13 +27,14 @@ if sys.argv[1] == "--review":
         print(error)
         sys.exit(1)
 elif sys.argv[1] == "--tasks":
-    lister, tasks, problem = PlaybookTaskLister(Path(sys.argv[2])), list[object](), ""
+    lister, tasks, problem = PlaybookTaskLister(*map(Path, sys.argv[2:])), list[object](), ""
     try:
         lister.check()
     except AnsibleError as error:
         problem = str(error)
     with suppress(AnsibleError):  # the rest of the playbook can only be read when it runs
         tasks += lister.list_tasks()
-    print(json.dumps({"problem": problem, "tasks": tasks}, default=lambda _: "{{ unknown }}", skipkeys=True))
+    answer = {"problem": problem, "tasks": tasks, "unmatched": lister.unmatched_patterns}
+    print(json.dumps(answer, default=lambda _: "{{ unknown }}", skipkeys=True))
 else:
     main(["ansible-playbook", *sys.argv[1:]])

@@ -25,10 +25,10 @@ EXPRESSION = re.compile(r"{#.*?#}|({[{%].*?[%}]})", re.DOTALL)  # outside commen
 class PlaybookSafetyChecker:
     """A static check that a playbook, its roles and its includes cannot act outside the replica."""
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, inventory: Path = ANSIBLE / "inventory" / "lab" / "hosts.yml") -> None:
         init_plugin_loader()
         self._path, self._loader, self._included = path, DataLoader(), set[str]()
-        self._inventory = InventoryManager(self._loader, [str(ANSIBLE / "inventory" / "lab" / "hosts.yml")])
+        self._inventory = InventoryManager(self._loader, [str(inventory)])
         self._context = {"variable_manager": VariableManager(self._loader, self._inventory), "loader": self._loader}
 
     def check(self) -> None:
@@ -64,7 +64,8 @@ class PlaybookSafetyChecker:
 
     def _validate_plugins_and_load_vars(self, folder: Path) -> None:
         for plugin in (*folder.glob("*_plugins/*.py"), *folder.glob("collections/ansible_collections/*/*")):
-            rules.require_trusted_plugin(plugin)
+            if plugin.parent.name != "inventory_plugins":  # the lab brings its own inventory
+                rules.require_trusted_plugin(plugin)
         for file in folder.glob("*_vars/**/*.y*ml"):
             owner = Path(file.relative_to(folder).parts[1]).stem
             if owner in (*self._inventory.groups, *self._inventory.hosts):

@@ -84,4 +84,5 @@ def require_trusted_plugin(plugin: Path) -> None:
     """
     other_filter = plugin.parent.name in ("filter", "test") and not any(map(plugin.parents[1].match, FILTERS))
     if other_filter or not any(plugin.resolve().is_relative_to(folder) for folder in (CORE.parent, ANSIBLE)):
-        raise make_forbidden_action_error(f"the plugin {plugin} would run on the control machine")
+        advice = "" if other_filter else f" (remove the folder {plugin.parent} if no task needs it)"
+        raise make_forbidden_action_error(f"the plugin {plugin.name}{advice} would run on the control machine")

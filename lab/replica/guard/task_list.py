@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
+from ansible.inventory.manager import split_host_pattern
 from ansible.playbook import Playbook
 from ansible.playbook.block import Block
 from ansible.playbook.helpers import load_list_of_blocks
@@ -26,11 +29,22 @@ FACTS = {
     "pkg_mgr": "apt",
     "service_mgr": "systemd",
 }
+CHOICE = re.compile(r"""{{ *['"]([\w-]+)['"] if (?:(?! else ).)* else ['"]([\w-]+)['"] *}}""")
 Variables = dict[str, Any]
 
 
 class PlaybookTaskLister(PlaybookSafetyChecker):
-    """A reader that follows a playbook's roles, includes, blocks, loops and handlers."""
+    """A reader that follows a playbook's roles, includes, blocks, loops and handlers.
+
+    Attributes:
+        unmatched_patterns: After `list_tasks`, the parts of any play's `hosts` that name no server.
+    """
+
+    def __init__(self, path: Path, inventory: Path) -> None:
+        super().__init__(path, inventory)
+        self.unmatched_patterns: list[str] = []
+        self._may_be_empty: list[str] = list(self._inventory.groups["all"].vars.get("lab_left_out", ()))
+        self._filled_when_running: list[str] = []  # both lists have shell patterns for the names of groups
 
     def list_tasks(self) -> Iterator[dict[str, Any]]:
         """Yield the module, the arguments and the place of each task, for each of its hosts and loop items.
@@ -42,10 +56,40 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         for play in Playbook.load(str(self._path), **self._context).get_plays():
             self._loader.set_basedir(play._included_path or str(self._path.parent))
             blocks = [*play.compile(), *play.compile_roles_handlers(), *play.handlers]
-            for host in self._inventory.get_hosts(self._fill_in(play.hosts, play.vars)) or [None]:
+            for host in self._list_hosts(play):
                 facts = {"ansible_facts": FACTS, **{f"ansible_{name}": value for name, value in FACTS.items()}}
                 self._play, self._host, self._facts = play, host, facts_by_host.setdefault(host, facts)
                 yield from self._follow(blocks, {}, ())
+
+    def _list_hosts(self, play: Any) -> list[Any]:
+        """Return a play's hosts, with None for those that are known only when it runs."""
+        patterns = self._fill_in(play.hosts, self._context["variable_manager"].get_vars(play))
+        if "{{" in str(patterns):
+            if "hostvars" not in str(patterns) and not self._filled_when_running:
+                self.unmatched_patterns.append(patterns if isinstance(patterns, str) else ",".join(patterns))
+            return [None]
+        self._inventory.clear_caches()
+        hosts = list(self._inventory.get_hosts(patterns))
+        names = [name.lstrip("!&") for name in split_host_pattern(patterns)]
+        empty = [name for name in names if not self._inventory.get_hosts(name)]
+        for name in empty:
+            if any(fnmatchcase(name.partition("[")[0], group) for group in self._filled_when_running):
+                hosts.append(None)
+            elif not any(fnmatchcase(name, group) for group in self._may_be_empty):
+                self.unmatched_patterns.append(name)
+        if not hosts and not empty:  # such as dbservers:&appservers
+            self.unmatched_patterns.append(":".join(split_host_pattern(patterns)))
+        return hosts
+
+    def _remember_groups(self, module: str, arguments: Variables) -> None:
+        """Put the host into the group of a `group_by`, and remember the names that it or an `add_host` could make."""
+        for option in sorted(arguments.keys() & {"key", "parents", "groups", "group", "groupname", "name"}):
+            values = arguments[option] if isinstance(arguments[option], list) else [arguments[option]]
+            for name in map(str, values):
+                if module == "add_host" or "{" in name or not self._host:
+                    self._filled_when_running += _list_possible_names(name)
+                else:
+                    self._inventory.add_host(self._host.name, self._inventory.add_group(name.replace(" ", "-")))
 
     def _follow(self, tasks: Iterable[Any], outer_items: Variables, parents: tuple[str, ...]) -> Iterator[Variables]:
         """Yield these tasks and all that they include. `parents` has the places of the includes that led here."""
@@ -55,6 +99,8 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
             elif not task.implicit and "never" not in task.tags and task.get_path() not in parents:
                 known = self._context["variable_manager"].get_vars(self._play, self._host, task)
                 known |= {**self._facts, **outer_items, "ansible_search_path": task.get_search_path()}
+                if rules.strip_collection_prefix(task.action) == "group_by":  # also if its `when` is false here
+                    self._may_be_empty += _list_possible_names(str(task.args.get("key")))
                 for item in self._list_loop_items(task, known):
                     if not any(self._is_false(condition, known | item) for condition in task.when):
                         module = rules.strip_collection_prefix(self._fill_in(task.action, known | item))
@@ -73,10 +119,12 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         return [{task.loop_control.loop_var: item} for item in items] if isinstance(items, list) else [{}]
 
     def _load_what_task_names(self, task: Any, module: str, arguments: Variables) -> list[Any]:
-        """Return the tasks that a task includes, and remember the variables that it sets."""
+        """Return the tasks that a task includes, and remember the variables and groups that it sets."""
         folders = (Path(task.get_path()).parent, *map(Path, task.get_search_path()), self._path.parent)
         if module == "set_fact":
             self._facts |= arguments
+        elif module in ("group_by", "add_host"):
+            self._remember_groups(module, arguments)
         elif module == "include_role" and "{{" not in str(arguments):
             include = task.copy()
             include._role_name = arguments.get("name") or arguments.get("role")
@@ -106,3 +154,9 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         with suppress(AnsibleError):
             return not Templar(self._loader, variables).evaluate_conditional(condition)
         return False
+
+
+def _list_possible_names(template: str) -> list[str]:
+    """Return shell patterns for the names that a template can give, such as `uses_*` for `uses_{{ manager }}`."""
+    choices = (CHOICE.sub(choice, template) for choice in (r"\1", r"\2"))
+    return [name.strip() for text in choices for name in re.sub(r"{[{%].*[%}]}", "*", text).split(",")]

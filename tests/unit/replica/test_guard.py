@@ -201,7 +201,9 @@ def test_a_change_is_refused_by_name_before_anything_is_built(named: str, task: 
     (tmp_path / "stop.yml").write_text("- local_action: command ssh db lsnrctl stop")
     (tmp_path / "hosts.j2").write_text("{{ lookup('url', 'https://cmdb/hosts') }}")
     with pytest.raises(StepFailed, match=f"{named}.*{REFUSAL_SUFFIX}"):
-        require_valid_sql_and_playbooks(PlannedProductionChange(back_playbook=Path(play(tmp_path, task))), "standin")
+        require_valid_sql_and_playbooks(
+            PlannedProductionChange(back_playbook=Path(play(tmp_path, task))), LabSettings()
+        )
 
 
 @pytest.mark.parametrize(

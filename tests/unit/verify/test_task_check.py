@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import BadInput, StepFailed
+from lab.core.settings import LabSettings
 from lab.replica.playbook import PlannedTask
 from lab.verify.change import PlannedProductionChange, read_planned_change_file
 from lab.verify.deployment import require_valid_sql_and_playbooks
@@ -27,6 +28,10 @@ def check(module: str, arguments: dict | str, offered: tuple[str, ...] = ("jq", 
         ("command", {"argv": ["sh", "-c", "true && apt install tree"]}, "tree is not"),
         ("dnf", {"name": "jq"}, "run Debian"),
         ("shell", "cd /; yum -y update", "run Debian"),
+        ("command", "srvctl stop instance -db clinic", "no Clusterware"),
+        ("command", "/u01/grid/OPatch/opatchauto apply /stage/update", "Oracle's patches"),
+        ("shell", "su - oracle -c 'cd /stage && $ORACLE_HOME/OPatch/opatch apply'", "Oracle's patches"),
+        ("shell", "sudo -H -u grid {{ grid_home }}/bin/crsctl stop crs", "no Clusterware"),
         ("ansible.windows.win_service", {}, "Windows"),
         ("apt", {"name": "linux-image-amd64"}, "kernel"),
         ("ansible.posix.sysctl", {}, "kernel"),
@@ -51,6 +56,7 @@ def test_an_impossible_task_is_named_with_advice(module: str, arguments: dict | 
         ("ansible.posix.sysctl", {"name": "net.core.somaxconn"}),
         ("shell", "echo 'yum install x'; cat <<EOF\ndnf is not used\nEOF\nsysctl vm.swappiness"),
         ("shell", "if command -v dnf; then dnf install jq; else apt-get install jq; fi"),
+        ("shell", "echo srvctl >/etc/motd; ls /stage/opatch"),
         ("uri", {"url": "http://127.0.0.1:80/health.json"}),
     ],
 )
@@ -112,7 +118,7 @@ def test_roles_includes_blocks_loops_handlers_and_variables_are_followed(tmp_pat
     for name, text in FILES.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
-    tasks = require_valid_sql_and_playbooks(PlannedProductionChange(playbook=tmp_path / "p.yml"), "standin")
+    tasks = require_valid_sql_and_playbooks(PlannedProductionChange(playbook=tmp_path / "p.yml"), LabSettings())
     names = " ".join(task.arguments["name"] for task in tasks if task.module == "apt")
     assert names == "default loop items file group include parameter fact late handler import"
 
@@ -129,7 +135,7 @@ def test_roles_includes_blocks_loops_handlers_and_variables_are_followed(tmp_pat
 def test_a_rollback_is_checked_too_and_nothing_runs(task: str, reason: str, tmp_path: Path) -> None:
     (tmp_path / "p.yml").write_text(f"- {{hosts: all, tasks: [{task}]}}")
     with pytest.raises(StepFailed, match=reason):
-        require_valid_sql_and_playbooks(PlannedProductionChange(back_playbook=tmp_path / "p.yml"), "standin")
+        require_valid_sql_and_playbooks(PlannedProductionChange(back_playbook=tmp_path / "p.yml"), LabSettings())
     assert not (tmp_path / "ran").exists()
 
 
