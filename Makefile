@@ -98,8 +98,9 @@ test-all: $(DEVELOPS) ## Every kind of promise once, and the cases that have wai
 test-catalogue: $(DEVELOPS) ## Every rehearsal, fault, drill and change; SHARD=2/12 runs a part of them
 	@$(MAKE) --no-print-directory -j 1 --keep-going CASES="--group $(subst /, --splits ,$(SHARD))" all-replica all-rehearsals
 
+# The thorough ones of these tests mostly wait, so each processor takes two.
 all-local: $(DEVELOPS)
-	@$(TIER) $(SIDE_BY_SIDE) --timeout 1800 $(UNIT) $(CLIENTS) $(CONTAINERS)
+	@$(TIER) $(SIDE_BY_SIDE) -n $$((2 * $$(nproc))) --timeout 1800 $(UNIT) $(CLIENTS) $(CONTAINERS)
 
 all-replica: $(DEVELOPS)
 	@$(TIER) -v --timeout 3600 --store-durations --durations-path tests/durations.json $(REPLICA)

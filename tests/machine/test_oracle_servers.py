@@ -54,8 +54,8 @@ class Server:
     scope="module",
     params=[
         ("oracle-xe", {"DOUBLE_SECONDS": "register=3 recover=2 stop=12"}),
-        ("oracle-xe", {"DATABASE_UID": "1000"}),
-        ("oracle-free", FREE),
+        pytest.param(("oracle-xe", {"DATABASE_UID": "1000"}), marks=pytest.mark.catalogue("another image")),
+        pytest.param(("oracle-free", FREE), marks=pytest.mark.catalogue("another image")),
     ],
 )
 def server(request: pytest.FixtureRequest) -> Iterator[Server]:
