@@ -23,7 +23,7 @@ from lab.results.store import write_atomically
 
 # What installing a Debian package cannot change.
 ALLOWED_SKIPS = (NO_ENCRYPTION.en, "needs actionlint, which conda-forge has")
-ROTATION = 8  # so many runs of `make test-all` try every case
+ROTATION = defaultdict(lambda: 12, rehearsal=8)  # so many runs of `make test-all` try every case of a kind
 LIVE = ("tests/hosts/", "tests/machine/", "tests/rehearsals/", "tests/replica/")
 PASSES = "tests/passes.json"
 WITHOUT_RECORDS = (".", f":!{PASSES}", ":!*/durations.json")
@@ -32,7 +32,7 @@ Report = pytest.TestReport | pytest.CollectReport
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--rotate", action="store_true", help="Of the catalogue, run the eighth that has waited longest.")
+    parser.addoption("--rotate", action="store_true", help="Of the catalogue, run only what has waited longest.")
 
 
 @pytest.hookimpl(trylast=True)
@@ -102,7 +102,7 @@ class PassRecord:
         self.config.cache.set(RESUMED_KEY, len(omitted - waiting))  # with pytest-xdist, only the workers collect
 
     def _list_waiting_cases(self, items: list[pytest.Item]) -> set[pytest.Item]:
-        """Return all but an eighth of each kind. A run that is continued keeps its choice."""
+        """Return all but the oldest share of each kind. A run that is continued keeps its choice."""
 
         def rank(item: pytest.Item) -> tuple[bool, str, int]:
             name = item.nodeid
@@ -111,7 +111,7 @@ class PassRecord:
         kinds = defaultdict(list)
         for item in sorted(filter(find_kind, items), key=rank):
             kinds[find_kind(item)].append(item)
-        later = (item for cases in kinds.values() for item in cases[math.ceil(len(cases) / ROTATION) :])
+        later = (item for kind, cases in kinds.items() for item in cases[math.ceil(len(cases) / ROTATION[kind]) :])
         return {item for item in later if item.nodeid not in self.outcomes}
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:

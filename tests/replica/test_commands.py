@@ -121,7 +121,7 @@ def run(steady_lab: Lab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Run
 
 def test_the_bug_report_has_the_databases_log_and_no_password(run: Run, steady_lab: Lab, tmp_path: Path) -> None:
     run("lab doctor --bug-report")
-    with zipfile.ZipFile(*tmp_path.glob("runs/bug-report-*.zip")) as archive:
+    with zipfile.ZipFile(next(tmp_path.glob("runs/bug-report-*.zip"))) as archive:
         assert b"postgres.log <==" in archive.read(f"servers/{steady_lab.find_active_node()}.log")
         assert steady_lab.secrets["oracle_password"].encode() not in b"".join(map(archive.read, archive.namelist()))
 
