@@ -5,11 +5,15 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from queue import Empty, SimpleQueue
 
 import click
 
-from lab.core.text import Language, Say, local
+from lab.core.text import Language, Say, _, local
+
+LONGEST_SILENCE_S = 12
 
 
 @contextmanager
@@ -41,3 +45,27 @@ def _make_plain_progress_printer() -> Say:
             last[0] = text
 
     return say
+
+
+@contextmanager
+def progress_without_silence(*, quiet: bool = False) -> Iterator[Say]:
+    """Yield the function of `progress`. During a long wait, the last message is repeated with its age."""
+    messages: SimpleQueue[str | None] = SimpleQueue()
+
+    def show_messages(say: Say) -> None:
+        last, since = "…", time.monotonic()
+        while True:
+            try:
+                if (text := messages.get(timeout=LONGEST_SILENCE_S)) is None:
+                    return
+                say(text)
+                last, since = last if text.startswith("warning:") else text, time.monotonic()
+            except Empty:
+                say(_("{} (for {:.0f} s now)").format(last, time.monotonic() - since))
+
+    with progress(quiet=quiet) as say, ThreadPoolExecutor(1) as pool:
+        pool.submit(show_messages, say)
+        try:
+            yield messages.put
+        finally:
+            messages.put(None)

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from statistics import median
 from typing import Any
 
 from lab.core.errors import RunDataIncomplete
@@ -160,9 +159,7 @@ class ChangeVerificationReport:
                 yield CAUSE_AND_PLACE.format(failure, result.scenario.name)
             elif outages.slower_or_faster_conclusion is SpeedComparisonOutcome.SLOWER:
                 longer = _("the outage is longer: {:.1f} s before, {:.1f} s after")
-                yield CAUSE_AND_PLACE.format(
-                    longer.format(median(outages.before), median(outages.after)), result.scenario.name
-                )
+                yield CAUSE_AND_PLACE.format(longer.format(*result.median_outages_s), result.scenario.name)
         yield from self.objections
         yield from self.reboots.objections
         for operation in self.latency.operations:
@@ -233,6 +230,12 @@ def longest_client_wait_s(run: RunResult) -> float | None:
     return None
 
 
+def longest_outages_or_waits_s(pair: BeforeAfterRuns) -> list[float | None]:
+    """Return the figure that the answer shows for each run of a step without a fault; None if it is missing."""
+    both = zip(map(longest_client_wait_s, pair), pair.longest_outage_of_each_run, strict=True)
+    return [max((seconds for seconds in figures if seconds is not None), default=None) for figures in both]
+
+
 def describe_outage_time_difference(result: RehearsalComparisonResults) -> str:
     """Return a text that says how many seconds longer or shorter the outage is with the tested change.
 
@@ -255,7 +258,7 @@ def _problems_during_apply_or_rollback(action_name: str, pair: BeforeAfterRuns |
     if not pair or abort_reason(pair.before):
         return
     before, after = map(longest_client_wait_s, pair)
-    if regression := pair.describe_regression():
+    if regression := pair.describe_regression(shown_s=longest_outages_or_waits_s(pair)):
         yield CAUSE_AND_PLACE.format(regression, action_name)
     elif before is not None and after is not None and after > (limit := pair.after.verdict.limits["rto_s"]) >= before:
         message = _("a client waited {:.1f} s for `{}`, limit {:g} s")

@@ -46,10 +46,11 @@ class BeforeAfterRuns(NamedTuple):
     before: RunResult
     after: RunResult
 
-    def describe_regression(self, *, ignore_timing_failures: bool = False) -> str:
+    def describe_regression(self, *, ignore_timing_failures: bool = False, shown_s: Sequence[float | None] = ()) -> str:
         """Describe a failure that occurs only in the run with the change, or return "" if there is none.
 
         If `ignore_timing_failures` is true, ignore failures that a slow test machine could have caused.
+        `shown_s` has the table's two figures, which a message about the outage then quotes.
         """
         shared = {finding.checker for finding in _failing_findings(self.before)} | (
             {"outage"} if self._is_outage_increase_within_noise else set()
@@ -69,7 +70,7 @@ class BeforeAfterRuns(NamedTuple):
         limit = self.after.verdict.figures.get("outage_limit_s")
         if before is not None and after and limit and after > limit and reason.startswith("outage"):
             reason = _("the outage is too long: {:.1f} s before, {:.1f} s after, limit {:g} s").format(
-                before, after, limit
+                *(shown_s or (before, after)), limit
             )
         return self.prefix_with_new_oracle_error(reason)
 
@@ -156,6 +157,13 @@ class RehearsalComparisonResults:
         return compare_paired_durations(pair.longest_outage_of_each_run for pair in valid)
 
     @property
+    def median_outages_s(self) -> list[float | None]:
+        """The median outage without and with the change, as the answer shows it; None if none was measured."""
+        sides = zip(*(pair.longest_outage_of_each_run for pair in self.pairs), strict=True)
+        measured = ([seconds for seconds in side if seconds is not None] for side in sides)
+        return [median(times) if times else None for times in measured]
+
+    @property
     def repaired_failure(self) -> str:
         """The failure that every run without the change has, if every run with the change passes, or else "".
 
@@ -193,7 +201,7 @@ class RehearsalComparisonResults:
         it occurs in more than half of the pairs of runs.
         """
         final = [text for pair in self.pairs if (text := pair.describe_regression(ignore_timing_failures=True))]
-        late = [text for pair in self.pairs if (text := pair.describe_regression())]
+        late = [text for pair in self.pairs if (text := pair.describe_regression(shown_s=self.median_outages_s))]
         return final[0] if final else late[0] if 2 * len(late) > len(self.pairs) else ""
 
     @property

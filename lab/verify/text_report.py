@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import datetime
 from pathlib import Path
-from statistics import mean, median
+from statistics import mean
 
 import jinja2
 from rich.cells import cell_len, set_cell_size
@@ -29,7 +29,7 @@ from lab.verify.decision import (
     ROLLING_BACK,
     ChangeVerificationReport,
     describe_outage_time_difference,
-    longest_client_wait_s,
+    longest_outages_or_waits_s,
 )
 from lab.verify.pairs import RehearsalComparisonResults
 from lab.verify.sides import SIDES
@@ -137,9 +137,7 @@ def _latency_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str,
 
 def _comparison_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str, ...]]:
     for result in report.compared:
-        sides = zip(*(pair.longest_outage_of_each_run for pair in result.pairs), strict=True)
-        measured = ([seconds for seconds in side if seconds is not None] for side in sides)
-        medians = (SECONDS.format(median(times)) if times else MISSING for times in measured)
+        medians = (_format_figure(SECONDS, seconds) for seconds in result.median_outages_s)
         yield result.scenario.name, *medians, str(len(result.pairs)), _describe_comparison_outcome(result)
     for what, pair in ((APPLYING, report.applied), (ROLLING_BACK, report.taken_back)):
         if pair:
@@ -147,7 +145,7 @@ def _comparison_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[s
             note = _("{} settings and objects as before").format(report.looked_at)
             yield (
                 what,
-                *(_format_figure(SECONDS, longest_client_wait_s(run)) for run in pair),
+                *(_format_figure(SECONDS, seconds) for seconds in longest_outages_or_waits_s(pair)),
                 "1",
                 SEMICOLON.join([*_describe_redundancy_and_reboots(report, what), *([note] if restored else [])]),
             )

@@ -17,6 +17,8 @@ from lab.core.settings import LabSettings
 from lab.core.text import Say, _
 from lab.rehearsal.final_reads import connect_as_schema_owner, fail_permanently_if_logon_denied
 from lab.rehearsal.hospital import Hospital
+from lab.replica.docker.cleanup import list_running_labs
+from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
@@ -50,6 +52,7 @@ from lab.verify.sides import (
 from lab.verify.timeouts import describe_site_timeouts_above_rto, describe_timeouts_above_rto
 
 UNINDEXED_KEY = _("the foreign key {} has no index: Oracle locks the whole table")
+OTHER_LAB = _("the lab {0} is running too, and its load can spoil the times. `lab down --lab {0}` removes it")
 DURATION_NOTE = _("this usually takes {} minutes on two cores, and some more if the images have to be built")
 
 
@@ -72,7 +75,7 @@ def verify_change_and_rollback(
     report.objections += describe_timeouts_above_rto(change, read_site(settings.site))
     if report.objections:
         return report
-    say(DURATION_NOTE.format(rehearsal_plan.estimated_minutes))
+    _announce_start(report, say)
     with (
         lab_lock(settings.settings_for_second_lab("verify")),
         temporary_replica_pair(settings, report.folder, say, keep_replicas=keep_replicas) as (before, after),
@@ -99,7 +102,7 @@ def compare_working_tree_with_commit(
     report = ChangeVerificationReport(
         PlannedProductionChange(title), settings, rehearsal_plan, create_comparison_folder()
     )
-    say(DURATION_NOTE.format(rehearsal_plan.estimated_minutes))
+    _announce_start(report, say)
     with (
         lab_lock(settings.settings_for_second_lab("verify")),
         start_replicas_of_two_checkouts(commit, settings, report.folder, say, keep_replicas=keep_replicas) as sides,
@@ -124,7 +127,7 @@ def compare_site_versions(
     report.objections += describe_site_timeouts_above_rto(report.change, old_site, site)
     if report.objections:
         return
-    say(DURATION_NOTE.format(report.programme.estimated_minutes))
+    _announce_start(report, say)
     with start_replicas_of_two_sites(versions, report.folder, say, keep_replicas=keep_replicas) as (before, after):
         old_keys, new_keys = (
             query_unindexed_foreign_keys(Lab(settings.settings_for_second_lab(name)))
@@ -143,6 +146,13 @@ def create_comparison_folder() -> Path:
     The folder is under runs/verify, so its runs do not appear in the normal run lists and trend reports.
     """
     return create_dated_folder(ensure_private_runs_folder() / "verify", datetime.now(UTC))
+
+
+def _announce_start(report: ChangeVerificationReport, say: Say) -> None:
+    own = {report.settings.settings_for_second_lab(side).name for side in SIDES}
+    for name in sorted(list_running_labs(connect(say)) - own):
+        say(_("warning: {}").format(OTHER_LAB.format(name)))
+    say(DURATION_NOTE.format(report.programme.estimated_minutes))
 
 
 def _apply_compare_and_roll_back_change(

@@ -23,6 +23,11 @@ FORBIDDEN = 403
 TEMPORARY = ("build", "helper")
 
 
+def list_running_labs(client: docker.DockerClient) -> set[str]:
+    """Return the names of all labs that have a running server on this machine, from any checkout."""
+    return {server["Labels"][NAME] for server in client.api.containers(filters={"label": f"{KIND}=server"})}
+
+
 def list_lab_containers(client: docker.DockerClient, settings: LabSettings, kind: str | None = None) -> list[Container]:
     """List the lab's containers, stopped ones included, optionally of one kind."""
     containers: list[Container] = client.containers.list(

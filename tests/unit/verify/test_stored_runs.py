@@ -45,6 +45,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
     monkeypatch.setattr(sides, "Lab", lambda settings: MagicMock(hospital=MagicMock(site=read_site(None))))
+    monkeypatch.setattr(verification, "connect", MagicMock())
     monkeypatch.setattr(latency, "is_machine_busy", lambda: False)
     monkeypatch.setattr(verification, "snapshot_settings_and_schema", lambda lab, *others: {})
     monkeypatch.setattr(verification, "query_unindexed_foreign_keys", lambda lab: set())

@@ -14,9 +14,10 @@ from typing import Any
 import pytest
 
 from lab.cli import main
+from lab.cli.progress import progress_without_silence
 from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
-from lab.core.wait import deliberate_sleep
+from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.scenario import Scenario
@@ -166,6 +167,28 @@ def test_failovers_happen_in_turns(seed: int, order: str) -> None:
     failover = replace(POWER, seed=seed, limits=replace(POWER.limits, takeover=FailoverExpectation.REQUIRED))
     sides.run_scenario_in_sync_on_replicas(failover, partial(side, "a"), partial(side, "b"))
     assert "".join(seen) == order
+
+
+def test_the_first_line_and_the_table_show_the_same_figures(tmp_path: Path) -> None:
+    first, _empty, _head, row, *_rest = format_report_for_terminal(compared(tmp_path, [3.3, 5.9], [15.2, 13.6]))
+    assert "4.6 s before, 14.4 s after" in first and row.split()[2:6] == ["4.6", "s", "14.4", "s"]
+
+
+def test_a_long_wait_is_not_silent(monkeypatch: pytest.MonkeyPatch, capsys) -> None:
+    monkeypatch.setattr("lab.cli.progress.LONGEST_SILENCE_S", 0.01)
+    with progress_without_silence() as say:
+        say("rebooting")
+        wait_until(lambda: "rebooting (for " in capsys.readouterr().err, 30, "the message to be repeated")
+
+
+def test_no_output_has_the_password_of_a_failed_statement(tmp_path: Path, monkeypatch, capfd) -> None:
+    monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
+    (tmp_path / "it.sql").write_text("CRATE USER a IDENTIFIED BY tiger;")
+    (tmp_path / "it.yml").write_text("- {hosts: all, tasks: [command: /opt/tool sys/tiger@HIS]}")
+    (tmp_path / "change.yml").write_text("{sql: it.sql, playbook: it.yml}")
+    assert main(["verify", str(tmp_path / "change.yml")]) == 2
+    outputs = ["".join(capfd.readouterr()), *(path.read_text() for path in tmp_path.glob("runs/verify/*/decision.*"))]
+    assert len(outputs) == 3 and all("IDENTIFIED BY ***" in text and "tiger" not in text for text in outputs)
 
 
 def test_a_slow_side_and_the_busy_machine_are_reported(tmp_path: Path) -> None:
