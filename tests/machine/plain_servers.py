@@ -131,6 +131,7 @@ def _set_up(hospital: Hospital, addresses: list[str]) -> None:
         wait_booted(hospital.containers[name])
         hospital.sh(name, f"{SET_UP} echo {public} >~readiness/.ssh/authorized_keys")
         hospital.sh("here", f"echo '{address} {hospital.sh(name, 'cat /etc/ssh/*ed25519_key.pub')}' >>known")
+    hospital.sh("other", "systemctl disable pacemaker corosync")  # it is no node, but has the nodes' image
     configuration = (COROSYNC % tuple(addresses[:2])).replace("|", "\n")
     for name in NAMES[:2]:
         hospital.sh(name, f"echo '{configuration}' >/etc/corosync/corosync.conf; rm -f /var/lib/pacemaker/cib/*")
