@@ -148,6 +148,7 @@ class IdempotentOperationRunner:
     async def commit_test_write(self, key: str, *statements: str) -> None:
         """Commit one small write as a health check. Retry once if the database connection was lost.
 
+        It also retries if another server has inserted the same row just now, which happens on a new database.
         Health checks run one at a time, so that they cannot use all connections of the pool.
         The write uses autocommit, so that no row stays locked if this server loses power.
 
@@ -164,7 +165,8 @@ class IdempotentOperationRunner:
                 try:
                     return await self._execute_until_a_row_changes(key, statements, deadline)
                 except (oracledb.Error, OSError) as error:
-                    if last or classify_connection_loss(error) is not ConnectionLossScope.DATABASE:
+                    is_lost = classify_connection_loss(error) is ConnectionLossScope.DATABASE
+                    if last or not (is_lost or isinstance(error, oracledb.IntegrityError)):
                         raise RetryableNotExecutedError(describe_error(error)) from error
 
     async def _execute_until_a_row_changes(self, key: str, statements: tuple[str, ...], deadline: float) -> None:

@@ -7,7 +7,7 @@ import multiprocessing
 import os
 import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from dataclasses import replace
 from uuid import uuid4
@@ -133,3 +133,13 @@ def locked(hospital: Hospital, schedule: int) -> bool:
             assert error.args[0].code == 54
             return True
         return False
+
+
+def test_the_first_health_check_passes_although_another_server_inserts_its_row(hospital: Hospital) -> None:
+    settings = replace(hospital.settings, instance="NEW", request_timeout=LONG, call_timeout=LONG)
+    with TestClient(make_app(settings)) as client, hospital.connect() as other, ThreadPoolExecutor(1) as pool:
+        other.cursor().execute("INSERT INTO health_checks (instance) VALUES ('NEW')")
+        answer = pool.submit(client.get, "/health")
+        assert not wait([answer], timeout=2).done
+        other.commit()
+        assert answer.result().status_code == 200
