@@ -258,13 +258,16 @@ def _list_imported_files(package: str, root: Path) -> list[Path]:
 def _extract_used_translations(package: str, project: Path) -> dict[Path, str]:
     """Return the translations that a package uses, as {path of the translation file: reduced text}.
 
-    Other translations are omitted, so that changing them does not cause an image rebuild.
+    Other translations are omitted, so that changing them does not cause an image rebuild. All packages with texts
+    get the same file, because the emergency server has them in one folder.
     """
     root, catalogue = project / "lab", project / CATALOGUE.relative_to(PROJECT)
     extras = _list_imported_files(package, root)
     if catalogue.with_name("text.py") not in extras or not catalogue.exists():
         return {}
-    shipped = [f" lab/{package}/", *(f" {path.relative_to(project)}" for path in extras)]
+    sharing = [name for name, modules in EXTRA_MODULES.items() if "core/text.py" in modules]
+    shipped = [f" lab/{name}/" for name in sharing]
+    shipped += [f" {path.relative_to(project)}" for name in sharing for path in _list_imported_files(name, root)]
     entries = catalogue.read_text(encoding="utf-8").split("\n\n")
     used = (entry for entry in entries if any(location in entry for location in shipped))
     return {catalogue: "".join(sorted(re.sub(r"\n#(?!,).*", "", f"\n{entry.strip()}\n") for entry in used))}

@@ -1,10 +1,19 @@
-- name: Create the mount point
+- name: Ask whether the storage is mounted
+  ansible.builtin.command: # stat does not tell
+    argv: [mountpoint, --quiet, "{{ db_storage_path }}"]
+  register: __db_storage_mounted
+  changed_when: false
+  failed_when: false
+  check_mode: false
+
+- name: Create the mount point, and leave the storage that is mounted there alone
   ansible.builtin.file:
     path: "{{ db_storage_path }}"
     state: directory
     owner: "{{ db_storage_uid }}"
     group: "{{ db_storage_gid }}"
     mode: "0750"
+  when: __db_storage_mounted.rc != 0
 
 - name: Install the packages needed to attach a LUN
   ansible.builtin.package:
@@ -49,8 +58,10 @@
     mode: "0644"
   loop: [lab-storage.service, lab-array-host.service]
   register: __db_storage_unit
+  tags: [configure] # again for each server, because the time-out depends on its kind of storage
 
 - name: Reload systemd  # noqa: no-handler
   ansible.builtin.systemd_service:
     daemon_reload: true
   when: __db_storage_unit is changed
+  tags: [configure]
