@@ -8,9 +8,12 @@ from lab.replica.provision import Lab
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 
 
-def test_without_mitogen_it_changes_nothing(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.catalogue
+@pytest.mark.parametrize(
+    "server", ["dbserver-a", "appserver-1", "emergency-server", "array-controller-1", "array-disk-1", "bmc-dbserver-a"]
+)
+def test_without_mitogen_it_changes_nothing(lab: Lab, monkeypatch: pytest.MonkeyPatch, server: str) -> None:
     monkeypatch.setenv("LAB_MITOGEN", "0")
-    hosts = {host.server_class: host.name for host in lab.topology.hosts_without_cold_spares}.values()
-    result = lab.apply(ANSIBLE / "site.yml", tags=("configure", "run"), limit=",".join(hosts))
-    assert set(result.stats) == set(hosts)
-    assert [(task.host, task.name) for task in result.tasks if task.status == "changed"] == []
+    result = lab.apply(ANSIBLE / "site.yml", tags=("configure", "run"), limit=server)
+    assert set(result.stats) == {server}
+    assert [task.name for task in result.tasks if task.status == "changed"] == []
