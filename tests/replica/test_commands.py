@@ -74,7 +74,7 @@ lab exercise new exercise --defaults
 lab exercise print exercise
 lab exercise open exercise
 lab exercise
-lab exercise close # 2
+lab exercise close # 1
 """
 BUNDLE = """
 lab down
@@ -129,7 +129,8 @@ def test_the_bug_report_has_the_databases_log_and_no_password(run: Run, steady_l
 @pytest.mark.thorough
 @pytest.mark.usefixtures("run")
 def test_the_console_serves_until_ctrl_c() -> None:
-    with subprocess.Popen("exec lab serve --port 0", shell=True, stdout=subprocess.PIPE, text=True) as server:
+    command = "env --default-signal=INT lab serve --port 0"  # a background job inherits an ignored SIGINT
+    with subprocess.Popen(command.split(), stdout=subprocess.PIPE, text=True) as server:
         try:
             address = server.stdout.readline().split()[-1]
             wait_until(lambda: httpx.get(address, follow_redirects=True).raise_for_status(), 60, "the console")

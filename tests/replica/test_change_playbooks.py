@@ -1,0 +1,44 @@
+"""A change's playbook runs under production's names, and the answer says what did not run and why."""
+
+from pathlib import Path
+
+import pytest
+
+from lab.core.errors import StepFailed
+from lab.replica.provision import Lab
+from lab.verify.change import read_planned_change_file
+from lab.verify.deployment import apply_change_to_replica
+
+pytestmark = [pytest.mark.lab, pytest.mark.thorough]
+CHANGE = "{playbook: play.yml, groups: {oracle_rac: [dbservers], windows: []}, hosts: {rac1: dbserver-a}}"
+PLAYS = """
+- hosts: oracle_rac
+  tasks:
+    - {command: hostname, delegate_to: rac1, register: first}
+    - assert: {that: "first.stdout == 'dbserver-a' and ansible_play_hosts == ['rac1', 'dbserver-b']"}
+    - {name: Only one node, command: date, when: "inventory_hostname == 'rac1'"}
+    - {name: Only Red Hat, command: date, when: "ansible_os_family == 'RedHat'"}
+    - {debug: {}, delegate_to: localhost}
+- {name: The clients, hosts: windows, tasks: [command: date]}
+"""
+STRANGER = """
+- {hosts: rac1, gather_facts: false, tasks: [add_host: {name: db.example.org}]}
+- {hosts: db.example.org, tasks: [ping: {}]}
+"""
+
+
+def apply_plays(lab: Lab, folder: Path, plays: str) -> list[str]:
+    (folder / "play.yml").write_text(plays)
+    (folder / "change.yml").write_text(CHANGE)
+    return apply_change_to_replica(lab, read_planned_change_file(folder / "change.yml"))
+
+
+def test_mapped_names_work_and_what_ran_nowhere_is_named(steady_lab: Lab, tmp_path: Path) -> None:
+    assert apply_plays(steady_lab, tmp_path, PLAYS) == [
+        "a part of play.yml ran on no server: The clients; Only Red Hat"
+    ]
+
+
+def test_the_guards_refusal_is_quoted(steady_lab: Lab, tmp_path: Path) -> None:
+    with pytest.raises(StepFailed, match="db.example.org is not a container of this lab"):
+        apply_plays(steady_lab, tmp_path, STRANGER)
