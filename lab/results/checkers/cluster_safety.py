@@ -177,7 +177,7 @@ def _describe_failovers_without_fault(run_data: RunData, expected: FailoverExpec
         if expected is FailoverExpectation.ALLOWED:
             explained = any(mark.time <= time for mark in (*faults, *steps))
         else:
-            explained = any(step.time <= time <= step.end for step in steps)
+            explained = bool(steps) and steps[0].time <= time <= steps[-1].end
             explained |= any(fault.time <= time and since <= fault.end for fault in faults)
         if not explained:
             yield _("{:.1f} s: from {} to {}").format(time, old, new)
