@@ -57,7 +57,7 @@ SIDE_BY_SIDE = -q -n auto --dist loadfile
 
 # The replica comes last and alone, because its rehearsals are judged by time.
 test: $(DEVELOPS) ## The gate: lint, and a sample of every kind of test
-	@$(MAKE) --no-print-directory -j 2 --output-sync test-images $(LINT) test-unit test-clients test-containers
+	@$(MAKE) --no-print-directory -j 2 --output-sync test-images $(LINT) test-containers test-clients test-unit
 	@$(MAKE) --no-print-directory test-replica
 
 test-images: $(DEVELOPS)
