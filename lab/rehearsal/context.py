@@ -159,9 +159,8 @@ class RunContext:
                 self.emergency_server.reset_failed_units()
         deadline = self.scenario.steady if phase == "after" else STEADY_SECONDS
         quick = phase == "after" and self.scenario.quick_final_check and not self.scenario.may_start_unhealthy
-        reasons = wait_for_steady_state(
-            self.lab, deadline, SETTLING_SECONDS if healed or started else 0.0, power_on=True, quick=quick
-        )
+        settling_s, is_expected = SETTLING_SECONDS if healed or started else 0.0, self.scenario.is_expected
+        reasons = wait_for_steady_state(self.lab, deadline, settling_s, power_on=True, quick=quick, ignore=is_expected)
         if phase != "between" and (checks := self.scenario.checks or self.lab.hospital.site.testinfra_folder):
             self.record.say(_("your own checks {}").format(translate_status_word(phase)))
             reasons += run_testinfra_checks(self.lab, checks)
@@ -322,7 +321,6 @@ class RunContext:
         targets = hosts or self.resolve_target_hosts(target)
         detail = {"fault": fault, "host": ", ".join(targets), "role": str(target)}
         self.record.say(_("{} on {}").format(fault, detail["host"]))
-        self.scenario.cue()
         self.injected_at, proof = self.record.now(), {}
         registry.prepare_fault_on_hosts(self.lab, fault, targets)
         for host in targets:
@@ -365,7 +363,6 @@ class RunContext:
             if (not fault_names or name in fault_names) and host in ("", server)
         ]
         for fault in dict.fromkeys(name for name, _unused in chosen):
-            self.scenario.cue()  # a server that boots would slow down the other replica's failover
             deliberate_sleep(self._undisturbed_until - self.record.now())
             begin, hosts = self.record.now(), [server for name, server in chosen if name == fault]
             for server in hosts:

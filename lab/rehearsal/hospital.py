@@ -224,7 +224,6 @@ class Hospital:
         The outage is measured from the start of the block. The test must undo what the block changed.
         """
         self.context.begin_disturbance()
-        self.context.scenario.cue()
         begin = self.context.record.now()
         yield
         self.context.record.add_timeline_entry(

@@ -44,7 +44,6 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
         stack.enter_context(context.sampler)
         stack.enter_context(_sample_open_modes_and_lag(context))
         stack.enter_context(context.workload)
-        scenario.cue()
         with _record_server_versions(context):
             warm = context.start_clients()
             context.wait_for_service(settle=0 if warm else scenario.warm_up, timeout=scenario.opening)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Self
 
+from lab.core.problems import Problem
 from lab.core.timing import TimingProfile
 from lab.plan.limits import Limits
 from lab.replica.workload.config import RateAndTimeouts
@@ -37,8 +38,7 @@ class Scenario:
         wanted: The names of all rehearsals in the suite, including rehearsals run on other machines.
         plan_limits: The plan's original limits, without any overrides.
         runs: The folder in which the run is stored. The default is `runs/`.
-        cue: A function that synchronises two replicas. It is called before the clients start, and
-            before each fault and each repair.
+        is_expected: A function that tells whether a health problem is intended, and does not count.
     """
 
     procedure: str
@@ -65,7 +65,7 @@ class Scenario:
     wanted: tuple[str, ...] = ()
     plan_limits: Limits | None = None
     runs: Path | None = None
-    cue: Callable[[], None] = field(default=lambda: None)
+    is_expected: Callable[[Problem], bool] = field(default=lambda problem: False)
 
     @property
     def trigger_with_timing(self) -> str:

@@ -62,7 +62,7 @@ class BeforeAfterSnapshotRecorder:
         previous = earlier.after if earlier else None
         self.before = (
             previous
-            if previous and len(previous.servers) == len(self._replica_component_names)
+            if previous and len(previous.servers) == len(list_compared_parts(self.lab))
             else self._take_snapshot({})
         )
 
@@ -85,8 +85,10 @@ class BeforeAfterSnapshotRecorder:
             "zone": before.zone,
             "tables": hospital.compare_snapshots(before.data, after.data, [record.request for record in ledger]),
             "servers": {
-                "parts": self._replica_component_names,
-                **_diff_server_settings_snapshots(*self._without_changes_by_application(before.servers, after.servers)),
+                "parts": list_compared_parts(self.lab),
+                **_diff_server_settings_snapshots(
+                    *without_changes_by_application(self.lab, before.servers, after.servers)
+                ),
             },
         }
         folder.write_json("state.json", state, indent=None)
@@ -102,16 +104,6 @@ class BeforeAfterSnapshotRecorder:
             return rows
         sent = {record.key for record in read_ledger(self.record.folder.ledger_path)}
         return {**rows, "operations": [r for r in rows["operations"] if r["kind"] != LOCUST or r["op_key"] in sent]}
-
-    def _without_changes_by_application(self, before: Facts, after: Facts) -> tuple[Facts, Facts]:
-        """Return both snapshots without what the site's application may change by itself."""
-        site, hosts = self.lab.hospital.site, self.lab.topology.hosts.values()
-        if not (application := site.application_settings):
-            return before, after
-        servers = {host.name for host in hosts if host.server_class == "appserver"}
-        if application.creates_schema:
-            after = mark_new_tables_harmless(before, after, site.owner)
-        return application.without_writable_files(before, servers), application.without_writable_files(after, servers)
 
     def read_current_rows_for_checkers(self) -> Rows:
         """Read the table rows that the checkers would receive if the rehearsal ended now.
@@ -132,7 +124,7 @@ class BeforeAfterSnapshotRecorder:
 
     def _take_snapshot(self, expected: Facts) -> DataAndSettingsSnapshot:
         with ThreadPoolExecutor(max_workers=1) as pool:
-            servers = pool.submit(self._read_server_settings, expected)
+            servers = pool.submit(read_servers_and_dictionary, self.lab, expected)
             data, zone = wait_until(self._read_data_and_time_zone, TIMEOUT_S, _("the final reads"), interval=1)
             return DataAndSettingsSnapshot(data, servers.result(), zone)
 
@@ -142,26 +134,43 @@ class BeforeAfterSnapshotRecorder:
             quarters = round(((clock - EPOCH).total_seconds() - time.time()) / 900)
             return self.lab.hospital.snapshot(connection), quarters * 900
 
-    def _read_server_settings(self, expected: Facts) -> Facts:
-        facts: dict[str, dict[str, str]] = {}
 
-        def complete() -> bool:
-            with ThreadPoolExecutor(1) as pool:
-                servers = pool.submit(read_settings_of_all_components, self.lab.client, self.lab.topology)
-                with suppress(oracledb.Error, OSError), connect_as_system(self.lab) as connection:
-                    connection.call_timeout = int(TIMEOUT_S * 1000)
-                    facts["database"] = read_data_dictionary(connection)
-            facts.update(servers.result())
-            starting = any(change.before == UP for change in diff_replica_snapshots(expected, facts))
-            return not starting and facts.keys() >= set(self._replica_component_names)
+def list_compared_parts(lab: Lab) -> list[str]:
+    """List the parts of a complete snapshot: the replica's components, and `database`."""
+    return [*list_replica_components(lab.topology), "database"]
 
-        with suppress(TimedOut):  # the checker says what is missing
-            wait_until(complete, TIMEOUT_S, _("the steady state"), interval=1)
-        return facts
 
-    @property
-    def _replica_component_names(self) -> list[str]:
-        return [*list_replica_components(self.lab.topology), "database"]
+def read_servers_and_dictionary(lab: Lab, expected: Facts) -> Facts:
+    """Read all files, running settings and the data dictionary. A part that cannot be read is omitted.
+
+    Wait up to TIMEOUT_S for such a part, and for whatever was up in `expected`.
+    """
+    facts: dict[str, dict[str, str]] = {}
+
+    def complete() -> bool:
+        with ThreadPoolExecutor(1) as pool:
+            servers = pool.submit(read_settings_of_all_components, lab.client, lab.topology)
+            with suppress(oracledb.Error, OSError), connect_as_system(lab) as connection:
+                connection.call_timeout = int(TIMEOUT_S * 1000)
+                facts["database"] = read_data_dictionary(connection)
+        facts.update(servers.result())
+        starting = any(change.before == UP for change in diff_replica_snapshots(expected, facts))
+        return not starting and facts.keys() >= set(list_compared_parts(lab))
+
+    with suppress(TimedOut):  # the checker says what is missing
+        wait_until(complete, TIMEOUT_S, _("the steady state"), interval=1)
+    return facts
+
+
+def without_changes_by_application(lab: Lab, before: Facts, after: Facts) -> tuple[Facts, Facts]:
+    """Return both snapshots without what the site's application may change by itself."""
+    site, hosts = lab.hospital.site, lab.topology.hosts.values()
+    if not (application := site.application_settings):
+        return before, after
+    servers = {host.name for host in hosts if host.server_class == "appserver"}
+    if application.creates_schema:
+        after = mark_new_tables_harmless(before, after, site.owner)
+    return application.without_writable_files(before, servers), application.without_writable_files(after, servers)
 
 
 def _diff_server_settings_snapshots(before: Facts, after: Facts) -> dict[str, Any]:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from contextlib import suppress
+from itertools import filterfalse
 
 from lab.core.errors import LabError, StepFailed
 from lab.core.problems import Code, Problem, format_problem_lines
@@ -45,6 +47,7 @@ def wait_for_steady_state(
     *,
     power_on: bool = False,
     quick: bool = False,
+    ignore: Callable[[Problem], bool] = lambda problem: False,
 ) -> list[str]:
     """Wait until the health checks find no error, or only errors that a person must repair.
 
@@ -56,6 +59,7 @@ def wait_for_steady_state(
         power_on: Whether to power on stopped servers, rebuild failed disks and finish healing the standby while
             waiting.
         quick: Whether the quick health checks are enough.
+        ignore: A function that selects errors which do not count.
 
     Returns:
         One line of text for each remaining error.
@@ -67,7 +71,7 @@ def wait_for_steady_state(
         nonlocal errors, healthy_since, stay_healthy_s
         if power_on and registry.start_stopped_servers(lab):
             clear_cluster_failures(lab)
-        errors = _run_quick_health_checks(lab)
+        errors = [*filterfalse(ignore, _run_quick_health_checks(lab))]
         if power_on and errors:
             registry.finish_healing_standby_faults(lab)
         if power_on and any(error.code is Code.ARRAY_DISK for error in errors):
@@ -79,14 +83,14 @@ def wait_for_steady_state(
         healthy_since = time.monotonic() if healthy_since is None else healthy_since
         if time.monotonic() - healthy_since < stay_healthy_s:
             return False
-        errors = errors if quick else run_replica_health_checks(lab, measure=False).errors
+        errors = errors if quick else [*filterfalse(ignore, run_replica_health_checks(lab, measure=False).errors)]
         return all(error.code in PERMANENT_ERRORS for error in errors)
 
     try:
         wait_until(settled, timeout_s, _("the steady state"), interval=1)
     except LabError as error:
         with suppress(LabError):  # the quick checks show the effect, and the others may show the cause
-            errors = run_replica_health_checks(lab, measure=False).errors or errors
+            errors = [*filterfalse(ignore, run_replica_health_checks(lab, measure=False).errors)] or errors
         return format_problem_lines(errors) or [error.format_one_line()]
     return format_problem_lines(errors)
 

@@ -1,1 +1,1 @@
-"""Verify a change before production: compare two replicas that differ only in that change."""
+"""Verify a change before production: measure a replica before the change, with it, and after its rollback."""

@@ -1,24 +1,25 @@
-"""A test of whether one build is slower than another, on pairs of simultaneous runs on one machine.
+"""A test of whether one series of durations is longer than another. It assumes no particular distribution.
 
-Source of the method: Bulej et al., "Duet Benchmarking: Improving Measurement Accuracy in the Cloud" (ICPE 2020).
+Sources: Mann and Whitney (1947) for the test; Hodges and Lehmann (1963) for the estimate and its bounds.
 """
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass
 from enum import StrEnum
-from itertools import combinations_with_replacement
-from math import sqrt
+from functools import cache
+from itertools import accumulate, count
+from math import comb, inf, sqrt
 from statistics import NormalDist, median
 from typing import Any
 
-MIN_PAIRS = 5  # with fewer, a signed-rank test cannot reach SIGNIFICANCE
+MIN_RUNS = 3  # with the change, for "same"
 MIN_ANSWERS = 4  # on each side; with fewer, there is no 95 % interval
-SIGNIFICANCE = 0.05  # significance level for "slower" and "faster"
-EQUIVALENCE_SIGNIFICANCE = 0.1  # the same for "not slower by twice the margin"
+SIGNIFICANCE = 0.025  # for "slower" and for "faster": each bound of a 95 % interval
+EQUIVALENCE_SIGNIFICANCE = 0.1  # for "not slower by twice the margin"
 MARGIN = (0.1, 0.5)  # share of the median before, and seconds: a difference below either does not matter
+MAX_EXACT = 200  # differences; with more, the normal distribution is close enough
 
 
 class SpeedComparisonOutcome(StrEnum):
@@ -34,95 +35,78 @@ class SpeedComparisonOutcome(StrEnum):
 
 
 @dataclass(frozen=True)
-class PairedDurationComparison:
-    """A statistical comparison of durations that were measured in pairs, without and with a change.
+class DurationComparison:
+    """Durations that were measured before a change, with it, and then again without it. All are in seconds."""
 
-    `margin` is the smallest difference that matters. All values are in seconds.
-    """
-
-    before: tuple[float, ...]
-    after: tuple[float, ...]
-    margin: float
+    before_s: Sequence[float]
+    after_s: Sequence[float]
+    again_s: Sequence[float] = ()
 
     @property
-    def differences(self) -> list[float]:
-        """For each pair of runs, the duration with the change minus the duration without it, in seconds."""
-        return [after - before for before, after in zip(self.before, self.after, strict=True)]
+    def baseline_s(self) -> list[float]:
+        """All durations without the change."""
+        return [*self.before_s, *self.again_s]
 
     @property
-    def estimated_difference_s(self) -> float:
-        """The typical number of seconds that the change adds. Raises StatisticsError without measurements.
+    def margin_s(self) -> float:
+        """The smallest difference that matters."""
+        return max(MARGIN[0] * median(self.baseline_s or [0.0]), MARGIN[1])
 
-        It is the Hodges-Lehmann estimate, a kind of median, so one outlier has little effect.
+    @property
+    def difference_s(self) -> float | None:
+        """The typical time that the change adds, or None if a side was not measured."""
+        return estimate_shift(self.baseline_s, self.after_s)[0] if self.baseline_s and self.after_s else None
+
+    @property
+    def is_far_longer(self) -> bool:
+        """Whether enough durations with the change are so long that more of them would add nothing."""
+        return len(self.after_s) > MIN_RUNS and min(self.after_s) > max(self.baseline_s, default=inf) + self.margin_s
+
+    @property
+    def conclusion(self) -> SpeedComparisonOutcome:
+        """Whether the change makes the system slower, faster or neither.
+
+        The machine's speed may drift, so the answer must hold for the first series and for the third on their own.
         """
-        return median([sum(two) / 2 for two in combinations_with_replacement(self.differences, 2)])
-
-    @property
-    def slower_or_faster_conclusion(self) -> SpeedComparisonOutcome:
-        """Whether the change makes the system slower, faster or neither, according to a statistical test.
-
-        It is `SpeedComparisonOutcome.OPEN` if there are too few measurements or they vary too much.
-        """
-        if len(self.differences) < MIN_PAIRS:
+        if len(self.after_s) < MIN_RUNS or not self.baseline_s:
             return SpeedComparisonOutcome.OPEN
-        deltas, typical = self.differences, self.estimated_difference_s
-        noise = self.margin / 2  # five pairs of equal builds have the same sign once in sixteen comparisons
-        if typical > self.margin:
-            return (
-                SpeedComparisonOutcome.SLOWER
-                if _is_significantly_positive([delta - noise for delta in deltas], SIGNIFICANCE)
-                else SpeedComparisonOutcome.OPEN
-            )
-        if typical < -self.margin and _is_significantly_positive([-delta - noise for delta in deltas], SIGNIFICANCE):
+        margin, (typical, lower, upper) = self.margin_s, estimate_shift(self.baseline_s, self.after_s)
+        shifts = [estimate_shift(series, self.after_s)[0] for series in (self.before_s, self.again_s) if series]
+        if len(shifts) == 2 and min(shifts) > margin and lower > margin / 2:
+            return SpeedComparisonOutcome.SLOWER
+        if max(shifts) < -margin and upper < -margin / 2:
             return SpeedComparisonOutcome.FASTER
-        return (
-            SpeedComparisonOutcome.SAME
-            if _is_significantly_positive([2 * self.margin - delta for delta in deltas], EQUIVALENCE_SIGNIFICANCE)
-            else SpeedComparisonOutcome.OPEN
-        )
+        at_most = estimate_shift(self.baseline_s, self.after_s, EQUIVALENCE_SIGNIFICANCE)[2]
+        is_same = typical <= margin and max(at_most, *shifts) < 2 * margin
+        return SpeedComparisonOutcome.SAME if is_same else SpeedComparisonOutcome.OPEN
 
     def as_dict(self) -> dict[str, Any]:
         """Return the measured durations, their estimated difference and the conclusion as a dict for JSON."""
-        times = {"before_s": list(self.before), "after_s": list(self.after)}
-        return {
-            **times,
-            "difference_s": round(self.estimated_difference_s, 2) if self.differences else None,
-            "change": str(self.slower_or_faster_conclusion),
-        }
+        difference = self.difference_s and round(self.difference_s, 2)
+        return {**asdict(self), "difference_s": difference, "change": str(self.conclusion)}
 
 
-def compare_paired_durations(
-    pairs: Iterable[tuple[float | None, float | None]], margin: tuple[float, float] = MARGIN
-) -> PairedDurationComparison:
-    """Compare pairs of durations in seconds, measured without and with a change. Skip pairs with a None.
-
-    `margin` gives two thresholds: a fraction of the median without the change, and a number of seconds.
-    A difference matters only if it exceeds both.
-    """
-    complete = [(old, new) for old, new in pairs if old is not None and new is not None]
-    before, after = tuple(old for old, _ in complete), tuple(new for _, new in complete)
-    return PairedDurationComparison(before, after, max(margin[0] * median(before or [0.0]), margin[1]))
-
-
-def _is_significantly_positive(values: Sequence[float], significance_level: float) -> bool:
-    """Return whether the values are significantly above zero, by Wilcoxon's one-sided signed-rank test."""
-    ranked = sorted(values, key=lambda value: (abs(value), -value))  # ties and zeros count against "positive"
-    observed = sum(rank for rank, value in enumerate(ranked, 1) if value > 0)
-    ways = Counter({0: 1})  # a sum of ranks -> the number of sign patterns that give it
-    for rank in range(1, len(ranked) + 1):
-        ways.update({total + rank: count for total, count in ways.items()})
-    return sum(count for total, count in ways.items() if total >= observed) / ways.total() < significance_level
-
-
-def estimate_shift_with_interval(before: Sequence[float], after: Sequence[float]) -> tuple[float, float, float] | None:
+def estimate_shift(
+    before: Sequence[float], after: Sequence[float], significance: float = SIGNIFICANCE
+) -> tuple[float, float, float]:
     """Estimate how much larger the values `after` are, as (estimate, lower bound, upper bound).
 
-    This is the Hodges-Lehmann estimate with Mann and Whitney's 95 % confidence interval, which assume no
-    particular distribution. Return None if a side has fewer than MIN_ANSWERS values.
+    Each bound is wrong with the probability `significance` at most, and infinite if there are too few values.
+    Raise StatisticsError if a side has none.
     """
-    if min(len(before), len(after)) < MIN_ANSWERS:
-        return None
-    differences = sorted(new - old for new in after for old in before)
-    spread = sqrt(len(differences) * (len(before) + len(after) + 1) / 12)
-    rank = int(NormalDist(len(differences) / 2, spread).inv_cdf(SIGNIFICANCE / 2))
-    return median(differences), differences[rank - 1], differences[-rank]
+    differences, m, n = sorted(new - old for new in after for old in before), len(before), len(after)
+    if m * n > MAX_EXACT:
+        rank = int(NormalDist(m * n / 2, sqrt(m * n * (m + n + 1) / 12)).inv_cdf(significance))
+    else:
+        tails = accumulate(_count_orders(m, n, inversions) for inversions in count())
+        rank = next(rank for rank, orders in enumerate(tails) if orders > significance * comb(m + n, n))
+    lower, upper = (differences[rank - 1], differences[-rank]) if rank > 0 else (-inf, inf)
+    return median(differences), lower, upper
+
+
+@cache
+def _count_orders(m: int, n: int, inversions: int) -> int:
+    """Count the orders of m old and n new values in which so many pairs have the new value first."""
+    if inversions <= 0 or not (m and n):
+        return int(inversions == 0)
+    return _count_orders(m - 1, n, inversions - n) + _count_orders(m, n - 1, inversions)

@@ -2,61 +2,80 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from contextlib import suppress
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from lab.core.errors import RunDataIncomplete
 from lab.core.privacy import mask_secrets
 from lab.core.settings import LabSettings
-from lab.core.text import COLON, COMMA, SEMICOLON, _
-from lab.rehearsal.runner import RunResult
-from lab.results.checkers.judge import is_timing_only_failure
-from lab.results.verdict import Outcome
+from lab.core.text import COLON, SEMICOLON, _
+from lab.rehearsal.suites.marks import Rehearsal
 from lab.verify.change import PlannedProductionChange
-from lab.verify.comparison import MIN_PAIRS, SpeedComparisonOutcome
-from lab.verify.latency import LatencyComparison, longest_client_wait_and_operation
-from lab.verify.leftovers import DbObjectOrSettingId
-from lab.verify.pairs import (
+from lab.verify.comparison import MIN_RUNS
+from lab.verify.latency import LatencyComparison
+from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
+from lab.verify.series import (
     CAUSE_AND_PLACE,
     WITH_CHANGE,
     WITHOUT_CHANGE,
-    BeforeAfterRehearsalPlan,
-    BeforeAfterRuns,
-    RehearsalComparisonResults,
-    abort_reason,
-    describe_cpu_pressure,
-    failure_reason,
-    has_reached_fault_or_change,
+    Series,
+    StepComparison,
 )
-from lab.verify.reboots import RebootResult
-from lab.verify.sides import WITHOUT_FAULT
 
 GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
 COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
+RUN_S, OVERHEAD_S = 30, 200  # on two cores: one run; building, changing and removing the replica
+MIN_ADDED_CORES = 0.5  # that a change must use to be the cause of an overload
+MAX_LEFTOVERS_SHOWN = 10
+
+
+@dataclass(frozen=True)
+class BeforeAfterRehearsalPlan:
+    """The rehearsals to run without the change and with it.
+
+    Attributes:
+        scenarios: The rehearsals whose outages may be compared. The first one is always repeated for this purpose,
+            the others only while they seem slower with the change.
+        max_repetitions: The most runs of one rehearsal in one series.
+        once: Further rehearsals that only have to pass.
+    """
+
+    scenarios: Sequence[Rehearsal]
+    max_repetitions: int
+    once: Sequence[Rehearsal] = ()
+
+    @property
+    def rehearsals(self) -> list[Rehearsal]:
+        """All rehearsals, in order."""
+        return [*self.scenarios, *self.once]
+
+    @property
+    def estimated_minutes(self) -> int:
+        """The estimated minutes for a GO, with two CPU cores."""
+        runs = 2 * (min(MIN_RUNS, self.max_repetitions) + len(self.scenarios) - 1 + 4 * len(self.once))
+        return round((OVERHEAD_S + runs * RUN_S) / 60)
 
 
 @dataclass
 class ChangeVerificationReport:
-    """The results of `lab verify`, which compares a replica with a change to a replica without it.
+    """The results of `lab verify`, and the decision that follows from them.
 
     Attributes:
-        settings: The settings of both replicas.
         folder: The folder in which the runs are stored.
         refused: The error message if the change could not be applied.
         rollback_error: The error message if the rollback failed.
-        applied: The runs recorded on both replicas while the change was being applied.
-        taken_back: The runs recorded on both replicas during the rollback.
-        latency: The response times of both replicas without a fault.
-        objections: Problems found by static checks, such as a foreign key without an index.
+        applied: The run during which the change was applied. `taken_back` is that of the rollback.
+        compared: The runs of each rehearsal of `programme`. `latency` has those without a fault.
+        objections: Problems found outside the runs, such as a foreign key without an index.
+        doubts: Problems found outside the runs that may not be the change's fault.
         engine_differences: Messages about differences between the stand-in and Oracle that the change touches.
-        left: The settings and database objects that the rollback did not restore.
+        left: What the rollback did not restore: its name, and how it differs.
         looked_at: The number of settings and database objects compared after the rollback.
         servers_left_down: Messages about servers that the change switched off, or rebooted without their units.
-        seconds_without_redundancy: For applying and for rolling back, the seconds by group of servers.
+        rebooted: For applying and for rolling back, the servers that the lab rebooted afterwards.
+        seconds_without_redundancy: For the same two steps, the seconds by group of servers.
     """
 
     change: PlannedProductionChange
@@ -65,18 +84,42 @@ class ChangeVerificationReport:
     folder: Path
     refused: str = ""
     rollback_error: str = ""
-    applied: BeforeAfterRuns | None = None
-    taken_back: BeforeAfterRuns | None = None
-    compared: list[RehearsalComparisonResults] = field(default_factory=list)
-    latency: LatencyComparison = field(default_factory=LatencyComparison)
+    applied: Measurement | None = None
+    taken_back: Measurement | None = None
+    compared: list[StepComparison] = field(init=False)
+    latency: LatencyComparison = field(default_factory=lambda: LatencyComparison(WITHOUT_FAULT))
     objections: list[str] = field(default_factory=list)
+    doubts: list[str] = field(default_factory=list)
     unexercised: list[str] = field(default_factory=list)
     engine_differences: list[str] = field(default_factory=list)
-    left: Mapping[DbObjectOrSettingId, str] = field(default_factory=dict)
+    left: dict[str, str] = field(default_factory=dict)
     looked_at: int = 0
-    reboots: RebootResult = field(default_factory=RebootResult)
     servers_left_down: list[str] = field(default_factory=list)
+    rebooted: dict[str, list[str]] = field(default_factory=dict)
     seconds_without_redundancy: dict[str, dict[str, float]] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.compared = [
+            StepComparison(rehearsal.name, is_first=number == 0, may_be_timed=number < len(self.programme.scenarios))
+            for number, rehearsal in enumerate(self.programme.rehearsals)
+        ]
+
+    def add_run(self, step: StepComparison, series: Series, run: Measurement) -> None:
+        """Add a run to a step. An overload that the change itself causes is no excuse for it."""
+        step.series[series].append(run)
+        if series == "after" and self.added_load:
+            step.after[-1] = replace(run, overloaded=False)
+        for each in (self.latency, *self.compared):
+            each.times_decide = not self._outage_without_fault
+
+    @property
+    def added_load(self) -> str:
+        """A message if the machine had time to spare without the change, and the change uses much more, or else ""."""
+        before = [run.replica_cores for run in self.latency.before[:1] if run.replica_cores and not run.overloaded]
+        after = [run.replica_cores for run in self.latency.after if run.replica_cores]
+        message = _("the change loads the servers: {:.1f} processors before, {:.1f} after")
+        is_more = before and after and min(after) - before[0] >= MIN_ADDED_CORES
+        return message.format(before[0], min(after)) if is_more else ""
 
     @property
     def decision(self) -> str:
@@ -88,16 +131,14 @@ class ChangeVerificationReport:
         """The messages that explain why the change is accepted, rejected or undecided, the most serious first."""
         but = _("no problems found, but {}")
         fine: str = but.format(self.unexercised[0]) if self.unexercised else _("no problems found")
-        repairs = [
-            CAUSE_AND_PLACE.format(_("the change repairs a failure: {}").format(failure), result.scenario.name)
-            for result in self.compared
-            if (failure := result.repaired_failure)
-        ]
-        slowdowns = [operation.slowdown for operation in self.latency.operations if operation.slowdown]
+        repairs, load = self._repairs, [self.added_load] if self.added_load else []
+        if problems := self.reasons_to_reject_change or self.inconclusive_reasons:
+            return [*map(mask_secrets, problems + load)]
+        slowdowns = load + [operation.slowdown for operation in self.latency.operations if operation.slowdown]
         first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or fine
         one_sided = _("`{}` was not compared, because the workload has it on only one side")
         remarks = [*repairs[1:], *slowdowns[1:], *map(one_sided.format, self.latency.added_or_removed_operations)]
-        return [*map(mask_secrets, self.reasons_to_reject_change or self.inconclusive_reasons or [first, *remarks])]
+        return [*map(mask_secrets, (first, *remarks))]
 
     @property
     def untested_parts(self) -> list[str]:
@@ -105,30 +146,29 @@ class ChangeVerificationReport:
         return [*map(mask_secrets, (*self.unexercised, *self.engine_differences))]
 
     @property
-    def runs_without_fault(self) -> list[tuple[str, BeforeAfterRuns]]:
-        """The pairs of runs in which no fault was injected, each with the name of its step."""
-        steps = [
-            (APPLYING, self.applied),
-            *((WITHOUT_FAULT, pair) for pair in self.latency.pairs),
-            (ROLLING_BACK, self.taken_back),
+    def modifications(self) -> list[StepComparison]:
+        """Applying and rolling back, as far as they were run, each compared with serving without a fault."""
+        return [
+            StepComparison(name, self.latency.before, [run], times_decide=self.latency.times_decide)
+            for name, run in ((APPLYING, self.applied), (ROLLING_BACK, self.taken_back))
+            if run
         ]
-        return [(name, pair) for name, pair in steps if pair]
 
     @property
     def must_stop(self) -> bool:
-        """Whether further steps are useless, because the answer is NO-GO or a step without a fault broke off."""
-        broke_off = any(abort_reason(run) for _name, pair in self.runs_without_fault for run in pair)
-        return bool(self.refused or broke_off or self.reboots.shared_problems or self.reasons_to_reject_change)
+        """Whether further steps are useless. A longer time is not enough, because the third series must confirm it."""
+        broke_off = any(run and ABORT in run.failures for run in (self.applied, self.taken_back))
+        is_broken = any(step.breakage for step in (self.latency, *self.compared))
+        problems = (self.refused, self.rollback_error, self.servers_left_down, self.doubts, broke_off, is_broken)
+        return any((*problems, *self._list_objections(), *(step.reason_to_reject for step in self.modifications)))
 
     @property
     def skipped_steps(self) -> list[str]:
         """The names of the planned steps and rehearsals that were not run. A GO has none."""
-        rehearsals = [*self.programme.scenarios, *self.programme.once][len(self.compared) :]
         has_steps = bool(self.applied or (self.change.description_lines and not self.change.is_site_version))
         was_run = {
-            APPLYING: not has_steps or (self.applied and has_reached_fault_or_change(self.applied.after)),
-            WITHOUT_FAULT: self.latency.pairs,
-            **{rehearsal.name: False for rehearsal in rehearsals},
+            APPLYING: not has_steps or (self.applied and self.applied.has_begun),
+            **{step.name: step.before and step.after for step in (self.latency, *self.compared)},
             ROLLING_BACK: not has_steps or self.taken_back,
         }
         return [name for name, done in was_run.items() if not done]
@@ -137,69 +177,39 @@ class ChangeVerificationReport:
     def reasons_to_reject_change(self) -> list[str]:
         """The problems for which the tested change must be rejected.
 
-        The list is empty if the change could not be applied, because that result counts as inconclusive.
-        The exception is a change that failed because the data do not fit into a column.
+        A change that could not be applied has none, unless it lost data, left a server down, or failed because
+        the data do not fit into a column.
         """
         if self.servers_left_down:  # also if the playbook then failed while it waited for them
             return [CAUSE_AND_PLACE.format(text, APPLYING) for text in (*self.servers_left_down, self.refused) if text]
         if any(code in self.refused for code in COLUMN_TOO_NARROW_ERRORS):
             return [_("{}: a column is too narrow for the data").format(self.refused)]
-        never_applied = self.refused or (self.applied and not has_reached_fault_or_change(self.applied.after))
-        return [] if never_applied else list(self._find_reasons_to_reject())
-
-    def _find_reasons_to_reject(self) -> Iterator[str]:
-        if self.rollback_error:
-            yield CAUSE_AND_PLACE.format(self.rollback_error, ROLLING_BACK)
-        for name, pair in self.runs_without_fault:
-            if not (name is ROLLING_BACK and self.rollback_error):
-                yield from _problems_during_apply_or_rollback(name, pair)
-        for result in self.compared:
-            outages = result.outage_comparison
-            if failure := result.failure_caused_by_change:
-                yield CAUSE_AND_PLACE.format(failure, result.scenario.name)
-            elif outages.slower_or_faster_conclusion is SpeedComparisonOutcome.SLOWER:
-                longer = _("the outage is longer: {:.1f} s before, {:.1f} s after")
-                yield CAUSE_AND_PLACE.format(longer.format(*result.median_outages_s), result.scenario.name)
-        yield from self.objections
-        yield from self.reboots.objections
-        for operation in self.latency.operations:
-            if operation.reason_to_reject:
-                yield self.latency.pairs[-1].prefix_with_new_oracle_error(operation.reason_to_reject)
-        no_rollback = _("the change's {0} has no rollback: add `back: {{{0}: …}}`")
-        yield from map(no_rollback.format, self.change.script_kinds_without_rollback)
-        for thing, how in self.left.items():
-            yield _("rolling it back leaves {} ({})").format(thing.display_name, how)
+        if self.applied and not self.applied.has_begun:
+            return []
+        failed_actions: dict[str, str] = {APPLYING: self.refused, ROLLING_BACK: self.rollback_error}
+        places = [(s.lost_data if failed_actions.get(s.name) else s.reason_to_reject, s.name) for s in self._steps]
+        places.append(("" if self.doubts else self.rollback_error, ROLLING_BACK))
+        reasons: list[str] = [CAUSE_AND_PLACE.format(text, place) for text, place in places if text]
+        return reasons and [*reasons, self.refused] if self.refused else [*reasons, *self._list_objections()]
 
     @property
     def inconclusive_reasons(self) -> list[str]:
         """The reasons why the verification is inconclusive."""
         if self.refused:
             return [_("{}: the change cannot be made").format(self.refused)]
-        places = [(_inconclusive_reason_without_fault(pair), name) for name, pair in self.runs_without_fault]
-        places += [(_inconclusive_reason(result), result.scenario.name) for result in self.compared]
-        is_repair = any(result.repaired_failure for result in self.compared)
-        places += [
-            (_("{}; this happens without the change").format(failure_reason(pair.before)), name)
-            for name, pair in self.runs_without_fault
-            if not any(is_timing_only_failure(run.verdict) for run in pair)
-            if name is WITHOUT_FAULT or not is_repair  # the other two steps run partly without the repair
-        ]
-        places += [(operation.inconclusive_reason, WITHOUT_FAULT) for operation in self.latency.operations]
-        reasons: list[str] = [CAUSE_AND_PLACE.format(text, place) for text, place in places if text]
-        reasons += map(_("{}; this happens without the change").format, self.reboots.shared_problems)
+        places = [(self._outage_without_fault, self.latency.name)]
+        for step in self._steps:
+            is_modification = step.name in (APPLYING, ROLLING_BACK)  # these run partly without a repair
+            if not (is_modification and self.latency.repaired_failure and _fails_only_as_before(step)):
+                places.append((step.doubt if step.after or step is self.latency else "", step.name))
+        reasons = [*self.doubts, *(CAUSE_AND_PLACE.format(text, place) for text, place in places if text)]
         return reasons or [_("a measurement is missing: {}").format(name) for name in self.skipped_steps]
 
     @property
     def unrelated_failure_notes(self) -> list[str]:
-        """Messages about rehearsal runs that did not pass, where the tested change was not the cause."""
-        conclusive = (
-            result
-            for result in self.compared
-            if not (result.failure_caused_by_change or result.repaired_failure or _inconclusive_reason(result))
-        )
-        return [
-            COLON.join((result.scenario.name, text)) for result in conclusive for text in _describe_failed_runs(result)
-        ]
+        """Messages about runs that were overloaded or did not pass, in rehearsals that speak for the change."""
+        fine = (s for s in self.compared if s.after and not (s.reason_to_reject or s.repaired_failure or s.doubt))
+        return [COLON.join((step.name, mask_secrets(text))) for step in fine for text in _describe_odd_runs(step)]
 
     def as_dict(self) -> dict[str, Any]:
         """Return the decision, its reasons and the measurements as a dict that can be written as JSON."""
@@ -211,94 +221,56 @@ class ChangeVerificationReport:
             "remarks": self.unrelated_failure_notes,
             "unexercised": self.untested_parts,
             "variables": {group: dict(values) for group, values in self.settings.variables.items()},
-            "compared": [result.as_dict() for result in self.compared],
+            "compared": [
+                {name: getattr(rehearsal, name) for name in ("procedure", "trigger", "target")} | step.as_dict()
+                for rehearsal, step in zip(self.programme.rehearsals, self.compared, strict=True)
+                if step.after
+            ],
             "latency": {operation.name: operation.as_dict() for operation in self.latency.operations},
             "not_tried": self.skipped_steps,
-            "applied_s": self.applied and longest_client_wait_s(self.applied.after),
-            "taken_back_s": self.taken_back and longest_client_wait_s(self.taken_back.after),
-            "rebooted": self.reboots.servers,
+            "applied_s": self.applied and self.applied.outage_s,
+            "taken_back_s": self.taken_back and self.taken_back.outage_s,
+            "rebooted": self.rebooted.get(APPLYING, []),
             "without_redundancy_s": self.seconds_without_redundancy,
-            "left": [thing.display_name for thing in self.left],
+            "left": list(self.left),
             "folder": str(self.folder),
         }
 
+    @property
+    def _steps(self) -> list[StepComparison]:
+        return [*self.modifications[:1], self.latency, *self.compared, *self.modifications[1:]]
 
-def longest_client_wait_s(run: RunResult) -> float | None:
-    """Return the most seconds that a client waited for a response, or None if that was not measured."""
-    with suppress(RunDataIncomplete):
-        return round(longest_client_wait_and_operation(run)[0], 2)
-    return None
+    @property
+    def _repairs(self) -> list[str]:
+        repairs = [(step.repaired_failure, step.name) for step in (*self.compared, self.latency)]
+        message = _("the change repairs a failure: {}")
+        return [CAUSE_AND_PLACE.format(message.format(failure), name) for failure, name in repairs if failure]
 
+    @property
+    def _outage_without_fault(self) -> str:
+        """A message if the unchanged replica had an outage without a fault that the change does not repair."""
+        late = [run for run in self.latency.baseline if {OUTAGE, WAIT} & {*run.list_failed_checks(FailureKind.TIME)}]
+        is_repaired = self.latency.after and self.latency.may_be_repaired and late == self.latency.baseline
+        message = _("the replica has an outage without a fault and without the change, so no time decides: {}")
+        return message.format(late[0].reason) if late and not is_repaired else ""
 
-def longest_outages_or_waits_s(pair: BeforeAfterRuns) -> list[float | None]:
-    """Return the figure that the answer shows for each run of a step without a fault; None if it is missing."""
-    both = zip(map(longest_client_wait_s, pair), pair.longest_outage_of_each_run, strict=True)
-    return [max((seconds for seconds in figures if seconds is not None), default=None) for figures in both]
-
-
-def describe_outage_time_difference(result: RehearsalComparisonResults) -> str:
-    """Return a text that says how many seconds longer or shorter the outage is with the tested change.
-
-    The text also gives the range of the measured differences, and the recovery phases that differ.
-    """
-    outages = result.outage_comparison
-    word = _("SLOWER") if outages.estimated_difference_s > 0 else _("faster")
-    by = _("{} by {:.1f} s (pairs: {:+.1f} to {:+.1f})")
-    where = COMMA.join(_("{} {:+.1f} s").format(*phase) for phase in result.phase_time_differences)
-    amount = by.format(word, abs(outages.estimated_difference_s), min(outages.differences), max(outages.differences))
-    return COLON.join(filter(None, (amount, where)))
-
-
-def _problems_during_apply_or_rollback(action_name: str, pair: BeforeAfterRuns | None) -> Iterator[str]:
-    """Yield a message if applying or rolling back the change caused a problem for the clients.
-
-    A problem is a check that fails only on the changed replica, or a client that waits longer than the
-    RTO only there, for example on a table lock. `action_name` names the action in the message.
-    """
-    if not pair or abort_reason(pair.before):
-        return
-    before, after = map(longest_client_wait_s, pair)
-    if regression := pair.describe_regression(shown_s=longest_outages_or_waits_s(pair)):
-        yield CAUSE_AND_PLACE.format(regression, action_name)
-    elif before is not None and after is not None and after > (limit := pair.after.verdict.limits["rto_s"]) >= before:
-        message = _("a client waited {:.1f} s for `{}`, limit {:g} s")
-        wait = message.format(*longest_client_wait_and_operation(pair.after), limit)
-        yield CAUSE_AND_PLACE.format(pair.prefix_with_new_oracle_error(wait), action_name)
+    def _list_objections(self) -> Iterator[str]:
+        yield from self.objections
+        no_rollback = _("the change's {0} has no rollback: add `back: {{{0}: …}}`")
+        yield from map(no_rollback.format, self.change.script_kinds_without_rollback)
+        for name, how in list(self.left.items())[:MAX_LEFTOVERS_SHOWN]:
+            yield _("rolling it back leaves {} ({})").format(name, how)
+        if len(self.left) > MAX_LEFTOVERS_SHOWN:
+            yield _("and {} more").format(len(self.left) - MAX_LEFTOVERS_SHOWN)
 
 
-def _inconclusive_reason_without_fault(pair: BeforeAfterRuns) -> str:
-    if reason := pair.missing_measurement or pair.limit_missed_on_both_replicas:
-        return reason
-    before, after = map(longest_client_wait_s, pair)
-    if before is None or after is None:
-        return _("The ledger is empty")
-    if min(before, after) > (limit := pair.after.verdict.limits["rto_s"]):
-        message = _("clients of both replicas waited too long: {:.1f} s before, {:.1f} s after, limit {:g} s")
-        return message.format(before, after, limit)
-    outage = pair.after.verdict.finding_of_checker("outage")
-    return outage.summary if outage and outage.prevents_pass else ""
+def _fails_only_as_before(step: StepComparison) -> bool:
+    return step.after[0].failures.keys() <= {check for run in step.before for check in run.failures}
 
 
-def _inconclusive_reason(result: RehearsalComparisonResults) -> str:
-    if result.no_verdict_reason or not result.needs_more_outages:
-        return result.no_verdict_reason
-    differences = result.outage_comparison.differences
-    if len(differences) < MIN_PAIRS:
-        few = _("too few outages to compare: {} of {} pairs (--runs)")
-        return SEMICOLON.join((few.format(len(differences), MIN_PAIRS), *_describe_failed_runs(result)))
-    wide = _("the pairs disagree, from {:+.1f} to {:+.1f} s{}")
-    return SEMICOLON.join(
-        (
-            wide.format(min(differences), max(differences), describe_cpu_pressure(result.pairs)),
-            *_describe_failed_runs(result),
-        )
-    )
-
-
-def _describe_failed_runs(result: RehearsalComparisonResults) -> Iterator[str]:
-    message = _("{} did not pass {} of {} runs{}: {}")
-    for side, runs in zip((WITHOUT_CHANGE, WITH_CHANGE), zip(*result.pairs, strict=True), strict=True):
-        if failed := [run for run in runs if run.verdict.verdict is not Outcome.PASS]:
-            yield message.format(
-                side, len(failed), len(runs), describe_cpu_pressure(result.pairs), failure_reason(failed[0])
-            )
+def _describe_odd_runs(step: StepComparison) -> Iterator[str]:
+    for side, runs in ((WITHOUT_CHANGE, step.baseline), (WITH_CHANGE, step.after)):
+        if failed := [run for run in runs if run.failures]:
+            yield _("{} did not pass {} of {} runs: {}").format(side, len(failed), len(runs), failed[0].reason)
+    if overloaded := sum(run.overloaded for run in (*step.baseline, *step.after)):
+        yield _("runs whose times were not compared because the machine was overloaded: {}").format(overloaded)

@@ -18,7 +18,7 @@ emergency:
   - [3.2.1-nightly-copy, cut-lan, emergency-server]
 bmcs:
   - [3.1-one-node, power-loss, active]
-# Also for a db_standby_* variable of any group. Both replicas then get the second site.
+# Also for a db_standby_* variable of any group. The replica then gets the second site.
 standby: &second_site
   - [dr-switchover, switchover and back]
   - [dr-failover, power-loss, main-room]

@@ -2,34 +2,18 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterable
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 from statistics import median
 from typing import Any
 
-from lab.core.errors import RunDataIncomplete
-from lab.core.text import Say, _
-from lab.rehearsal.runner import RunResult
-from lab.replica.site.site import Site
-from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger, pair_attempts_with_first_send_time
-from lab.results.history import ClientRequestState
-from lab.results.run_data import load_run_data
-from lab.verify.comparison import estimate_shift_with_interval
-from lab.verify.pairs import BeforeAfterRuns
-from lab.verify.sides import (
-    LOAD,
-    WITHOUT_FAULT,
-    ComparedReplica,
-    is_machine_busy,
-    make_scenario_without_fault,
-    run_scenario_in_sync_on_replicas,
-)
+from lab.core.text import _
+from lab.verify.comparison import MIN_ANSWERS, estimate_shift
+from lab.verify.measurement import Measurement
+from lab.verify.series import Series, StepComparison, describe_overload, select_reliable
 
 # Each is a share of the median before, and milliseconds. The larger of the two applies.
-NOISE = (0.1, 10.0)  # two equal replicas may differ by this much
+NOISE = (0.1, 10.0)  # two runs of one replica may differ by this much
 LIMIT = (0.5, 100.0)  # a user notices a larger slowdown
 MIN_NEW_ERRORS = 3  # fewer may be time-outs on a busy machine
 MAX_RUNS = 3
@@ -37,20 +21,17 @@ MAX_RUNS = 3
 
 @dataclass(frozen=True)
 class OperationLatency:
-    """The response times and errors of one operation. Each pair of values is (without the change, with it).
-
-    Attributes:
-        plan_limit_ms: The slowdown that the plan's limit `added_latency_s` allows.
-    """
+    """The response times and errors of one operation. Each pair of values is (without the change, with it)."""
 
     name: str
-    attempts: tuple[list[ClientRequestAttempt], list[ClientRequestAttempt]]
-    plan_limit_ms: float
+    before: list[Measurement]
+    after: list[Measurement]
+    again: list[Measurement]
 
     @cached_property
     def times_ms(self) -> list[list[float]]:
         """The response times of the successful requests on each side."""
-        return [[1000 * item.seconds for item in side if item.phase is ClientRequestState.OK] for side in self.attempts]
+        return [self._list_times_ms(runs) for runs in (self.before + self.again, self.after)]
 
     @property
     def medians_ms(self) -> list[float | None]:
@@ -60,17 +41,20 @@ class OperationLatency:
     @property
     def errors(self) -> list[int | None]:
         """The number of failed requests on each side, or None for a side without a request."""
-        return [sum(item.is_service_failure for item in side) if side else None for side in self.attempts]
+        sides = (self.before + self.again, self.after)
+        counts = ([run.errors[self.name] for run in runs if self.name in run.errors] for runs in sides)
+        return [sum(side) if side else None for side in counts]
 
     @cached_property
     def shift_ms(self) -> tuple[float, float, float] | None:
         """The time that the change adds, with the bounds of its 95 % interval, or None with too few answers."""
-        return estimate_shift_with_interval(*self.times_ms)
+        before, after = self.times_ms
+        return estimate_shift(before, after) if min(len(before), len(after)) >= MIN_ANSWERS else None
 
     @property
     def slowdown(self) -> str:
         """A message with the figures if the operation is certainly slower with the change, or else ""."""
-        if self.shift_ms and self.shift_ms[1] > min(self._threshold_ms(*NOISE), self._limit_ms):
+        if self.shift_ms and self._certain_shift_ms > min(self._threshold_ms(*NOISE), self._limit_ms):
             return _("`{}` is slower: {}").format(self.name, self._describe_times(self.shift_ms))
         return ""
 
@@ -80,7 +64,7 @@ class OperationLatency:
         before, after = self.errors
         if before is not None and after is not None and after >= 2 * before + MIN_NEW_ERRORS:
             return self._describe_errors()
-        return self.slowdown if self.shift_ms and self.shift_ms[1] > self._limit_ms else ""
+        return self.slowdown if self.shift_ms and self._certain_shift_ms > self._limit_ms else ""
 
     @property
     def inconclusive_reason(self) -> str:
@@ -103,9 +87,19 @@ class OperationLatency:
             "errors": self.errors,
         }
 
+    def _list_times_ms(self, runs: list[Measurement]) -> list[float]:
+        return [time for run in runs for time in run.times_ms.get(self.name, ())]
+
+    @cached_property
+    def _certain_shift_ms(self) -> float:
+        """The least that the change adds. A slowdown that stays after the rollback may be the machine's."""
+        assert self.shift_ms
+        series = filter(None, map(self._list_times_ms, (self.before, self.again)))
+        return min(self.shift_ms[1], *(estimate_shift(times, self.times_ms[1])[0] for times in series))
+
     @property
     def _limit_ms(self) -> float:
-        return min(self._threshold_ms(*LIMIT), self.plan_limit_ms)
+        return min(self._threshold_ms(*LIMIT), 1000 * self.after[0].added_latency_limit_s)
 
     def _threshold_ms(self, share: float, minimum_ms: float) -> float:
         return max(share * median(self.times_ms[0]), minimum_ms)
@@ -118,84 +112,47 @@ class OperationLatency:
         return _("`{}` fails without a fault: {} errors before, {} after").format(self.name, *self.errors)
 
 
-@dataclass(frozen=True)
-class LatencyComparison:
-    """The runs in which both replicas served clients without a fault, and the response times in them.
-
-    Attributes:
-        load_was_lowered: Whether there were fewer patients than usual, because the machine was busy.
-    """
-
-    pairs: tuple[BeforeAfterRuns, ...] = ()
-    load_was_lowered: bool = False
+class LatencyComparison(StepComparison):
+    """The runs in which the replica served clients without a fault, and the response times in them."""
 
     @property
     def added_or_removed_operations(self) -> list[str]:
         """The operations that the workload has on only one side, and that therefore cannot be compared."""
-        if not self.pairs:
-            return []
-        old, new = (set(run.verdict.limits["operations"]) for run in self.pairs[0])
-        return sorted(old ^ new)
+        old, new = ({name for run in runs for name in run.times_ms} for runs in (self.baseline, self.after))
+        return sorted(old ^ new) if old and new else []
 
-    @cached_property
+    @property
     def operations(self) -> list[OperationLatency]:
-        """Each operation that ran or should have run. The largest certain slowdown comes first."""
-        if not self.pairs:
-            return []
-        before, after = map(_group_measured_attempts_by_operation, zip(*self.pairs, strict=True))
-        new = self.pairs[0].after.verdict.limits
+        """Each operation in the runs that were not overloaded. The largest certain slowdown comes first."""
+        before, after, again = map(select_reliable, self.series.values())
+        names = dict.fromkeys(name for run in before + again for name in run.times_ms) if after else {}
         operations = [
-            OperationLatency(name, (before[name], after[name]), 1000 * new["added_latency_s"])
-            for name in dict.fromkeys([*new["operations"], *before])
+            OperationLatency(name, before, after, again)
+            for name in names
             if name not in self.added_or_removed_operations
         ]
         return sorted(operations, key=lambda item: -item.shift_ms[0] if item.shift_ms and item.slowdown else 0)
 
+    @property
+    def reason_to_reject(self) -> str:
+        """A failed check, or else an operation that fails or is too slow, or else ""."""
+        reasons = (item.reason_to_reject for item in self.operations if self.times_decide)
+        return super().reason_to_reject or next(map(self.prefix_with_new_oracle_error, filter(None, reasons)), "")
 
-def measure_latency(before: ComparedReplica, after: ComparedReplica, site: Site, say: Say) -> LatencyComparison:
-    """Measure response times on both replicas at once, without a fault. Raise LabError if a run is not possible.
+    @property
+    def doubt(self) -> str:
+        """Why these runs cannot support a GO, or "" if they can."""
+        spoiled = (describe_overload(runs) for runs in (self.baseline, self.after) if not select_reliable(runs))
+        reasons = (*spoiled, super().doubt, *(item.inconclusive_reason for item in self.operations))
+        return next(filter(None, reasons), "")
 
-    The measurement is extended, up to MAX_RUNS runs, while the result for some operation is unclear.
-    """
-    result = LatencyComparison(load_was_lowered=is_machine_busy())
-    for seed in range(1, MAX_RUNS + 1):
-        say(_("{}: pair {}").format(WITHOUT_FAULT, seed))
-        scenario = make_scenario_without_fault(site, WITHOUT_FAULT, seed, LOAD if result.load_was_lowered else 1)
-        runs = run_scenario_in_sync_on_replicas(scenario, before.serve_without_fault, after.serve_without_fault)
-        result = LatencyComparison((*result.pairs, pair := BeforeAfterRuns(*runs)), result.load_was_lowered)
-        if (
-            pair.missing_measurement
-            or pair.describe_regression()
-            or any(operation.reason_to_reject for operation in result.operations)
-            or not any(operation.inconclusive_reason for operation in result.operations)
-        ):
-            break
-    return result
-
-
-def longest_client_wait_and_operation(run: RunResult) -> tuple[float, str]:
-    """Return the longest time that a client waited, including retries, as (seconds, operation name).
-
-    Raise RunDataIncomplete if the run's records cannot be read or have no request.
-    """
-    run_data = load_run_data(run.path)
-    if not run_data.history:
-        raise RunDataIncomplete(_("The ledger is empty"))
-    end = run_data.end
-    return max(
-        (min(attempt.ended, end) - begun, attempt.operation)
-        for begun, attempt in pair_attempts_with_first_send_time(run_data.history)
-    )
-
-
-def _group_measured_attempts_by_operation(runs: Iterable[RunResult]) -> defaultdict[str, list[ClientRequestAttempt]]:
-    """Return the requests that were sent in the period that `wait_for_enough_answers` marked in each run."""
-    attempts = defaultdict(list)
-    for run in runs:
-        with suppress(RunDataIncomplete):  # its operations then have too few answers
-            run_data = load_run_data(run.path)
-            period = run_data.faults[0]
-            for attempt in attempts_from_ledger([*run_data.history, *run_data.reads]):
-                if period.time <= attempt.invoked <= period.end:
-                    attempts[attempt.operation].append(attempt)
-    return attempts
+    def needs_run(self, series: Series, max_runs: int) -> bool:
+        """Extend the measurement while an operation is unclear, and check any slowdown after the rollback."""
+        runs, operations = self.series[series], self.operations if self.times_decide else []
+        if super().needs_run(series, MAX_RUNS):
+            return True
+        if series == "before" or len(runs) >= MAX_RUNS or self.breakage or super().doubt:
+            return False
+        if not select_reliable(runs) and any(item.slowdown or item.reason_to_reject for item in operations):
+            return True
+        return not self.reason_to_reject and any(item.inconclusive_reason for item in operations)

@@ -4,18 +4,19 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Iterator, Mapping
 from itertools import groupby
 from typing import NamedTuple
 
 import oracledb
 
+from lab.core.errors import StepFailed
 from lab.core.text import Text, _
-from lab.rehearsal.final_reads import connect_as_schema_owner, connect_as_system
-from lab.replica.docker.dictionary import read_data_dictionary
-from lab.replica.docker.facts import read_pacemaker_config
+from lab.rehearsal.final_reads import connect_as_schema_owner
+from lab.rehearsal.states import list_compared_parts, read_servers_and_dictionary
 from lab.replica.provision import Lab
+from lab.replica.site.application import INSTALL_FOLDER
+from lab.results.state_diff import DELETED, Facts, diff_replica_snapshots
 from lab.services.emergency.tables import list_transaction_tables
 
 ROWS = "ROWS"
@@ -41,15 +42,10 @@ class DbObjectOrSettingId(NamedTuple):
 
 ConfigSnapshot = Mapping[DbObjectOrSettingId, str]  # its content, or a checksum
 
-# One line for each thing, `what<tab>content`: files, packages, units that start.
-# Units by their links: `systemctl list-unit-files` takes a server two seconds.
-SETTINGS_SCRIPT = r"""
-find /etc /usr/local/bin /usr/local/sbin -type f \
-  ! -name hosts ! -name resolv.conf ! -name hostname ! -name '*.cache' ! -name machine-id \
-  -exec sha256sum {} + | sed -E 's/^([^ ]+) +(.*)/\2\t\1/'
-dpkg-query -W -f 'package ${Package}\t${Version}\n'
-find /etc/systemd/system -type l -printf 'unit %P\t%l\n'
-"""
+# A rollback need not restore the package manager's records, or the copies that `useradd` keeps.
+BOOKKEEPING = re.compile(r"/var/lib/(dpkg|apt|ucf|python)/|/etc/(ld\.so\.cache|(passwd|group|g?shadow|sub[ug]id)-)$")
+RELEASE_FILE = re.compile(rf"(?:/opt/his/releases|{INSTALL_FOLDER})/([^/]+)/")
+PACKAGE_RECORD = re.compile(r"^/var/lib/dpkg/info/([^:]+)(:\w+)?\.(list|md5sums)$")
 STRUCTURE_QUERIES = {
     "COLUMN": """SELECT table_name || '.' || column_name,
                         data_type || ' ' || data_length || ' ' || data_precision || ' ' || data_scale || nullable
@@ -63,7 +59,7 @@ STRUCTURE_QUERIES = {
     "SEQUENCE": "SELECT sequence_name, increment_by, cache_size FROM user_sequences",
     "TABLE": "SELECT table_name, temporary FROM user_tables",
 }
-# What is taken from the rehearsals' own reading of the data dictionary.
+# The entries of the data dictionary that are not part of a schema.
 DATABASE_SETTINGS = (
     "PARAMETER",
     "SPFILE",
@@ -82,52 +78,60 @@ PACKAGE_END = re.compile(r'\bEND\b[\s\w$#"]*;\s*\Z', re.IGNORECASE)
 GONE, NEW, CHANGED = _("gone"), _("new"), _("changed")
 
 
-def snapshot_settings_and_schema(lab: Lab, ignored_tables: Sequence[str] = ()) -> ConfigSnapshot:
-    """Return a snapshot of a replica's server settings, database settings, schema and reference data.
+class ReplicaSnapshot(NamedTuple):
+    """The servers and the data dictionary as every rehearsal reads them, and the schema's texts and reference data."""
 
-    `ignored_tables` are left out, with their columns, indexes, constraints, rows and synonyms of the same name.
-    The caller must ensure that the replica is idle. Raise LabError or oracledb.Error if reading fails.
+    servers: Facts
+    schema: ConfigSnapshot
+
+
+def snapshot_replica(lab: Lab, expected: Facts) -> ReplicaSnapshot:
+    """Read an idle replica, waiting for whatever was up in `expected`. Raise StepFailed if a part cannot be read."""
+    servers = read_servers_and_dictionary(lab, expected)
+    if unread := sorted(set(list_compared_parts(lab)) - servers.keys()):
+        raise StepFailed(_("These parts did not report their state: {}").format(", ".join(unread)))
+    return ReplicaSnapshot(servers, read_schema(lab))
+
+
+def read_schema(lab: Lab) -> ConfigSnapshot:
+    """Return a snapshot of the application's schema. Raise StepFailed if it cannot be read."""
+    try:
+        with connect_as_schema_owner(lab) as connection:
+            return snapshot_database_schema(connection)
+    except oracledb.Error as error:
+        raise StepFailed(str(error).splitlines()[0]) from None
+
+
+def diff_servers(before: Facts, after: Facts, *, has_release: bool = False) -> dict[DbObjectOrSettingId, Text]:
+    """Map each file, package, setting and database object that differs to GONE, NEW or CHANGED. Packages come first.
+
+    With `has_release`, the files of a release that is installed but not in use do not count.
     """
-    with ThreadPoolExecutor(4) as pool:
-        servers = list(
-            pool.map(lambda host: _read_server_settings(lab, host.name), lab.topology.hosts_without_cold_spares)
-        )
-    with connect_as_system(lab) as connection:
-        database = {
-            name: value
-            for name, value in read_data_dictionary(connection).items()
-            if name.startswith(DATABASE_SETTINGS)
-        }
-    for kind, facts in (("database", database), ("cluster", read_pacemaker_config(lab.topology))):
-        servers.append({DbObjectOrSettingId(kind, name): value for name, value in facts.items()})
-    with connect_as_schema_owner(lab) as connection:
-        schema = snapshot_database_schema(connection)
-    ignored = {table.upper() for table in ignored_tables}  # Flyway adds a synonym in upper case
-    schema = {key: value for key, value in schema.items() if key.name.partition(".")[0].upper() not in ignored}
-    return {key: value for part in (*servers, schema) for key, value in part.items()}
+    differences = {}
+    for item in diff_replica_snapshots(before, after):
+        name = PACKAGE_RECORD.sub(r"package \1", item.name)
+        in_use = after[item.part].get("release")
+        is_unused_release = has_release and (release := RELEASE_FILE.match(name)) and release[1] != in_use
+        if not (item.harmless or BOOKKEEPING.match(name) or is_unused_release):
+            is_new = item.before is None and not item.name.startswith("/")  # a file is listed once it differs
+            how = GONE if item.after in (None, DELETED) else NEW if is_new else CHANGED
+            differences[DbObjectOrSettingId(item.part, name)] = how
+    return dict(sorted(differences.items(), key=lambda entry: not entry[0].name.startswith("package ")))
 
 
-def changes_only_on_second_replica(
-    earlier: Sequence[ConfigSnapshot], later: Sequence[ConfigSnapshot]
-) -> dict[DbObjectOrSettingId, Text]:
-    """Return the settings and database objects that changed on the second replica but not on the first.
-
-    `earlier` and `later` each hold one snapshot per replica. Each item is mapped to GONE, NEW or CHANGED.
-    Items that changed on both replicas are ignored, because the workload changed them.
-    """
-    baseline, changes = map(_diff_configurations, earlier, later)
-    return {thing: how for thing, how in changes.items() if thing not in baseline}
-
-
-def _diff_configurations(before: ConfigSnapshot, after: ConfigSnapshot) -> dict[DbObjectOrSettingId, Text]:
+def diff_schemas(before: ConfigSnapshot, after: ConfigSnapshot) -> dict[DbObjectOrSettingId, Text]:
+    """Map each object and each table's rows that differ to GONE, NEW or CHANGED."""
     unequal = (thing for thing in {**before, **after} if before.get(thing) != after.get(thing))
     return {thing: GONE if thing not in after else CHANGED if thing in before else NEW for thing in unequal}
 
 
-def _read_server_settings(lab: Lab, host: str) -> ConfigSnapshot:
-    text = lab.exec(host, ["sh", "-c", SETTINGS_SCRIPT], timeout=60).stdout
-    pairs = (line.split("\t", 1) for line in text.splitlines() if "\t" in line)
-    return {DbObjectOrSettingId(host, name): value for name, value in pairs}
+def find_tables_that_lost_rows(*snapshots: ConfigSnapshot) -> list[DbObjectOrSettingId]:
+    """Find the tables that are smaller than at first, although the workload alone did not shrink them.
+
+    The snapshots are those of the new replica, of the replica after some work, and of the present.
+    """
+    built, used, now = ({k: int(v.split()[0]) for k, v in each.items() if k.kind == ROWS} for each in snapshots)
+    return [table for table, rows in built.items() if now.get(table, 0) < rows <= used.get(table, 0)]
 
 
 def snapshot_database_schema(connection: oracledb.Connection) -> ConfigSnapshot:

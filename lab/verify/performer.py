@@ -1,9 +1,7 @@
 """The worker process that `checkouts.py` starts in each of the two commits.
 
 It reads a JSON line for each rehearsal, and answers with JSON lines: `say`, `ready`, `run` (a stored run's
-folder), `error`, or `wait_for_other_replica`, after which it waits for a line. Older commits use the same protocol, so
-these
-keys must not change. A commit without `wait_for_other_replica` runs first, and the other one after it.
+folder) or `error`. Older commits use the same protocol, so these keys must not change.
 """
 
 from __future__ import annotations
@@ -25,8 +23,8 @@ from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica.provision import Lab
+from lab.verify.measurement import WITHOUT_FAULT
 from lab.verify.sides import (
-    WITHOUT_FAULT,
     make_scenario_without_fault,
     reduce_scenario_load_for_comparison,
     wait_for_enough_answers,
@@ -46,23 +44,17 @@ def send_progress(text: str) -> None:
     send_to_parent_process(say=text, zh=local(text, Language.ZH))
 
 
-def wait_for_other_replica() -> None:
-    """Block until the parent process reports that the other compared replica has reached the same step."""
-    send_to_parent_process(cue=True)
-    sys.stdin.readline()
-
-
 def _read_request(lab: Lab, request: dict[str, Any]) -> tuple[Scenario, RehearsalBody]:
     """Return the settings and the test function of the run that the parent process asks for."""
     if "rate" in request:
         scenario = make_scenario_without_fault(lab.hospital.site, WITHOUT_FAULT, request["seed"], request["rate"])
-        return replace(scenario, cue=wait_for_other_replica), wait_for_enough_answers
+        return scenario, wait_for_enough_answers
     rehearsal = first_rehearsal_of_procedure(request["procedure"], request["trigger"], request["target"])
     rehearsal = rehearsal.copy_skipping_optional_runbook()
     if request.get("timing"):
         rehearsal = replace(rehearsal, timing=TimingProfile(request["timing"]))
     if "seed" in request:
-        rehearsal = replace(reduce_scenario_load_for_comparison(rehearsal, request["seed"]), cue=wait_for_other_replica)
+        rehearsal = reduce_scenario_load_for_comparison(rehearsal, request["seed"])
     return rehearsal, rehearsal.call_test_function
 
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from dataclasses import dataclass, field
 from functools import partial
 from itertools import zip_longest
 from pathlib import Path
 
 from lab.core.errors import LabError, TimedOut
+from lab.core.problems import Code, Problem
 from lab.core.text import COMMA, Say, _
 from lab.core.topology import Topology
 from lab.core.wait import wait_until
@@ -25,7 +25,6 @@ from lab.replica.images.engines.registry import get_engine
 from lab.replica.provision import Lab
 from lab.results.state_diff import NOTE, UP
 from lab.services.bmc import firmware
-from lab.verify.pairs import CAUSE_AND_PLACE
 from lab.verify.sides import run_in_parallel
 
 ServerState = dict[str, str]  # files, units and running settings, by name
@@ -36,27 +35,29 @@ REBOOTING = _("rebooting {}")
 NOT_STARTED = _("{} does not start after a reboot of {}")
 
 
-@dataclass
-class RebootResult:
-    """What the reboots showed.
+class ServerStateTracker:
+    """The state of a replica's servers before a change and after it. Create it before the change.
 
     Attributes:
-        servers: The servers that were rebooted, in order.
-        objections: The problems that only the replica with the change had.
-        shared_problems: The problems that both replicas had, which ended the reboots.
+        rebooted: The servers that it has rebooted, in order.
+        awaiting_boot: The servers with a unit that starts or stops only at the next boot.
     """
 
-    servers: list[str] = field(default_factory=list)
-    objections: list[str] = field(default_factory=list)
-    shared_problems: list[str] = field(default_factory=list)
-
-
-class ServerStateTracker:
-    """The state of one replica's servers before a change and after it. Create it before the change."""
-
     def __init__(self, lab: Lab) -> None:
-        self.lab = lab
+        self.lab, self.rebooted, self.awaiting_boot = lab, list[str](), set[str]()
         self._original = self._changed = self._read_all_servers()
+
+    def is_due_at_next_boot(self, problem: Problem) -> bool:
+        """Tell whether a health problem is only a new unit that is enabled but not started, or the reverse."""
+        is_new = UNIT + problem.subject not in self._original.get(problem.host, ())
+        if problem.code in (Code.UNIT_STOPPED, Code.UNIT_DISABLED) and is_new and problem.host not in self.rebooted:
+            self.awaiting_boot.add(problem.host)
+            return True
+        return False
+
+    def forget_change(self) -> None:
+        """Expect the original state at the next reboots, because the change is being rolled back."""
+        self._changed, self.rebooted, self.awaiting_boot = self._original, [], set()
 
     def read_differences(self) -> set[tuple[str, str]]:
         """Read the servers again, and return (server, name) for each file, unit or setting that has changed."""
@@ -82,6 +83,15 @@ class ServerStateTracker:
                     if self._read_boot_id(host) != original[BOOT_ID]:
                         yield from self._wait_for_state(host, partial(describe_units_not_started, host, original))
 
+    def reboot_in_rounds(self, hosts: set[str], say: Say) -> tuple[str, list[str]]:
+        """Reboot these servers, redundant ones in turn, until a round has problems. Return its name and those."""
+        for together in plan_reboot_rounds(self.lab.topology, hosts, self.lab.find_active_node()):
+            say(step := REBOOTING.format(COMMA.join(together)))
+            self.rebooted += together
+            if problems := self.reboot_and_find_problems(together):
+                return step, problems
+        return "", []
+
     def reboot_and_find_problems(self, hosts: Sequence[str]) -> list[str]:
         """Reboot these servers together, wait until the replica is healthy, and describe what went wrong."""
         results = run_in_parallel(*(partial(self._reboot_and_check_units, host) for host in hosts))
@@ -91,7 +101,9 @@ class ServerStateTracker:
         if "bmc" in classes:  # the cluster may have checked a fence device meanwhile
             clear_cluster_failures(self.lab)
         # The array drops a disk that was away, and `power_on` rebuilds it.
-        return wait_for_steady_state(self.lab, self._timeout_s, power_on="disk" in classes) or [
+        return wait_for_steady_state(
+            self.lab, self._timeout_s, power_on="disk" in classes, ignore=self.is_due_at_next_boot
+        ) or [
             problem
             for host in hosts
             for problem in self._wait_for_state(
@@ -137,25 +149,6 @@ class ServerStateTracker:
         script = f"({RUNNING_SETTINGS.read_text()})\n{BOOT_STATE.read_text()}"
         settings = run_script_and_parse_settings(self.lab.topology.host(host), script)
         return settings | find_files_differing_from_image(self.lab.container(host))
-
-
-def reboot_touched_servers(before: ServerStateTracker, after: ServerStateTracker, say: Say) -> RebootResult:
-    """Reboot each server whose files, units or running settings the change has altered, until a problem shows.
-
-    The replica without the change gets the same reboots, so that both have equally cold caches afterwards.
-    """
-    unrelated, differences = run_in_parallel(before.read_differences, after.read_differences)
-    touched, result = {host for host, _name in differences - unrelated}, RebootResult()
-    for hosts in plan_reboot_rounds(after.lab.topology, touched, after.lab.find_active_node()):
-        say(step := REBOOTING.format(COMMA.join(hosts)))
-        usual, problems = run_in_parallel(*(partial(side.reboot_and_find_problems, hosts) for side in (before, after)))
-        result.servers += hosts
-        for problem in problems:
-            is_shared = problem.replace(after.lab.settings.name, before.lab.settings.name) in usual
-            (result.shared_problems if is_shared else result.objections).append(CAUSE_AND_PLACE.format(problem, step))
-        if problems:
-            break
-    return result
 
 
 def plan_reboot_rounds(topology: Topology, hosts: set[str], active_node: str | None) -> list[list[str]]:

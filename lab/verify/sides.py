@@ -1,10 +1,9 @@
-"""The two sides of a comparison, and their synchronisation."""
+"""The replica on which `lab verify` measures, and the workload of its runs."""
 
 from __future__ import annotations
 
 import os
-import random
-import threading
+import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import FIRST_EXCEPTION, ThreadPoolExecutor, wait
@@ -12,12 +11,14 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import Protocol, TypeVar
+from typing import Any, Protocol, TypeVar
+
+from docker.errors import DockerException
 
 from lab.core.errors import TimedOut
 from lab.core.interruption import cancel_other_threads
 from lab.core.settings import LabSettings
-from lab.core.text import COLON, Say, _
+from lab.core.text import Say, _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.context import MIN_ACKNOWLEDGED
@@ -26,23 +27,19 @@ from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
 from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.workload_session import SimulatedClientsManager
-from lab.replica.docker.pressure import CpuWaitTimeMeter
+from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.provision import Lab
 from lab.replica.site.site import Site
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.checkers.checker import CHANGE
+from lab.results.run_data import load_run_data
 from lab.verify.comparison import MIN_ANSWERS
+from lab.verify.measurement import WITHOUT_FAULT
 
 T = TypeVar("T")
 S = TypeVar("S", bound=Scenario)
-SIDES = (_("before", context="verify"), _("after", context="verify"))
-# Production's cluster probes the database this often (role db_cluster, probe_interval). Without a random delay, faults
-# could hit one side just before a probe and the other side just after, pair after pair.
-PROBE_S = 1.0
 NICENESS = 10
-LOAD = 0.4  # of the usual patients: with all of them, two replicas on two cores fall behind and never catch up
-BUSY_CPU_PRESSURE = 0.5  # the share of time in which some process waits for a CPU
-WITHOUT_FAULT = _("serving without a fault")
+LOAD = 0.4  # of the usual patients, during a failover and while the change is made
 MIN_MEASURING_S, MAX_MEASURING_S = 10, 45  # of one run without a fault
 
 
@@ -58,17 +55,19 @@ class ComparedReplica(Protocol):
 
 @dataclass
 class LocallyBuiltReplica:
-    """One of the two compared replicas, built with the code of the current Git checkout.
+    """A replica that is built with the code of the current Git checkout.
 
     Attributes:
         settings: The settings with which the replica is built.
         runs: The folder in which the replica's runs are stored.
-        may_start_unhealthy: Whether its runs begin although a health check fails.
+        is_unchanged: Whether the change is still to be made.
+        may_start_unhealthy: Whether its runs begin although a health check fails, because it failed as built.
     """
 
     settings: LabSettings
     runs: Path
     say: Say
+    is_unchanged: bool = True
     may_start_unhealthy: bool = False
     lab: Lab = field(init=False)
     workload: SimulatedClientsManager = field(default_factory=partial(SimulatedClientsManager, reuse_clients=True))
@@ -90,7 +89,13 @@ class LocallyBuiltReplica:
 
     def serve_without_fault(self, scenario: Scenario) -> RunResult:
         """Serve the scenario's clients long enough to measure response times. Raise LabBusy if it is in use."""
-        return self.run_rehearsal_function(wait_for_enough_answers, replace(scenario, quick_final_check=True))
+        scenario = replace(scenario, quick_final_check=True)
+        run = self.run_rehearsal_function(wait_for_enough_answers, scenario)
+        start = load_run_data(run.path).timeline_entries("steady")
+        if self.is_unchanged and not self.may_start_unhealthy and start and not start[0].detail["healthy"]:
+            self.may_start_unhealthy = True  # the change may be the repair
+            return self.serve_without_fault(scenario)
+        return run
 
     def run_rehearsal_function(self, body: RehearsalBody, scenario: Scenario) -> RunResult:
         """Run the test function `body` once on this replica, with the scenario's workload and limits.
@@ -102,27 +107,15 @@ class LocallyBuiltReplica:
 
 
 @contextmanager
-def temporary_replica_pair(
-    settings: LabSettings, folder: Path, say: Say, *, keep_replicas: bool = False
-) -> Iterator[list[LocallyBuiltReplica]]:
-    """Yield the two replicas of a comparison ("before" and "after"), which the caller must still build.
-
-    Their runs are stored under `folder`. The replicas are removed afterwards, unless `keep_replicas` is true.
-    """
-    sides = [
-        LocallyBuiltReplica(
-            settings.settings_for_second_lab(name.en), folder / name.en, make_prefixed_progress_callback(name, say)
-        )
-        for name in SIDES
-    ]
+def temporary_replica(
+    settings: LabSettings, runs: Path, say: Say, *, keep: bool = False
+) -> Iterator[LocallyBuiltReplica]:
+    """Build a replica whose runs are stored in `runs`, and yield it. Remove it afterwards, unless `keep` is true."""
+    replica = LocallyBuiltReplica(settings, runs, say)
     with ExitStack() as stack:
-        stack.callback(run_in_parallel, *(side.workload.close if keep_replicas else side.remove for side in sides))
-        yield sides
-
-
-def make_prefixed_progress_callback(replica_name: str, say: Say) -> Say:
-    """Return a function that passes progress messages to `say`, prefixed with the replica's name `replica_name`."""
-    return lambda text: say(COLON.join((replica_name, text)))
+        stack.callback(replica.workload.close if keep else replica.remove)
+        replica.build()
+        yield replica
 
 
 def run_in_parallel(*functions: Callable[[], T]) -> list[T]:
@@ -154,24 +147,19 @@ def run_at_low_priority(action: Callable[[], None]) -> None:
 
 
 def reduce_scenario_load_for_comparison(scenario: S, seed: int) -> S:
-    """Return a copy of the scenario with less load, so that two replicas can run it on one machine.
+    """Return a copy of the scenario with less load, so that its failover does not overload two cores.
 
     Each type of operation has to succeed only once. A scenario that forbids failover keeps its full
-    load, because otherwise too few requests would be affected by an application fault. Its repetitions
+    load, because otherwise too few requests would be affected by an application fault. Repetitions
     (`seed` above 1) are there to measure the outage, and end with the quick health checks only.
     """
-    scenario = replace(scenario, seed=seed, limits=replace(scenario.limits, min_operations=1))
+    scenario = replace(
+        scenario, seed=seed, limits=replace(scenario.limits, min_operations=1), quick_final_check=seed > 1
+    )
     if scenario.limits.takeover is FailoverExpectation.FORBIDDEN:
-        return replace(scenario, served=MIN_ACKNOWLEDGED, quick_final_check=seed > 1)
+        return replace(scenario, served=MIN_ACKNOWLEDGED)
     fewer = replace(scenario.pace, visits_per_second=LOAD * scenario.pace.visits_per_second)
     return replace(scenario, pace=fewer, served=1)
-
-
-def is_machine_busy() -> bool:
-    """Measure the CPU pressure for two seconds, and return whether it is high or cannot be measured."""
-    meter = CpuWaitTimeMeter()
-    deliberate_sleep(2)
-    return (pressure := meter.cpu_wait_fraction) is None or pressure >= BUSY_CPU_PRESSURE
 
 
 def make_scenario_without_fault(site: Site, name: str, seed: int = 0, rate: float = LOAD) -> Scenario:
@@ -191,41 +179,23 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
 
     with hospital.disturbance(WITHOUT_FAULT):
         begin = context.record.now() + 1  # an earlier answer may belong to a request from before this period
-        deliberate_sleep(MIN_MEASURING_S)
+        context.record.folder.update_run_json(replica_cores=_measure_cores_in_use(hospital.lab, MIN_MEASURING_S))
         with suppress(TimedOut):  # the comparison names the operations that lack answers
             wait_until(has_enough, MAX_MEASURING_S - MIN_MEASURING_S, _("every kind of operation"), interval=0.5)
-        context.scenario.cue()
     context.disturbed = False
 
 
-def run_scenario_in_sync_on_replicas(scenario: S, *runners: Callable[[S], RunResult]) -> list[RunResult]:
-    """Run a scenario on several replicas in parallel, and return their results.
+def _measure_cores_in_use(lab: Lab, seconds: float) -> float | None:
+    """Wait so long, and return how many processors the replica's servers used; None if Docker does not say."""
+    servers = list_lab_containers(lab.client, lab.settings, "server")
 
-    Each function in `runners` runs it on one replica. The runs wait for each other at fixed points,
-    such as just before the fault. After one run has ended, the others no longer wait.
+    def read_cpu_seconds() -> float | None:
+        with suppress(DockerException, KeyError):
+            stats: list[Any] = [server.stats(stream=False, one_shot=True) for server in servers]
+            return float(sum(item["cpu_stats"]["cpu_usage"]["total_usage"] for item in stats)) / 1e9
+        return None
 
-    Two failovers at once would compete for the CPUs, so they happen in turns: the second replica gets its
-    fault when the first one serves again. The seed decides which replica is first.
-    """
-    delays = iter([0.0, random.SystemRandom().uniform(0, PROBE_S)])  # the clients start; the first fault
-    barrier = threading.Barrier(len(runners), lambda: deliberate_sleep(next(delays, 0.0)))
-    first, first_has_recovered = scenario.seed % len(runners), threading.Event()
-    in_turns = scenario.limits.takeover is FailoverExpectation.REQUIRED
-
-    def cue(side: int, points: Iterator[str]) -> None:
-        point = next(points, "repair")
-        if point == "repair" and side == first:
-            first_has_recovered.set()
-        with suppress(threading.BrokenBarrierError):
-            barrier.wait()
-        if point == "fault" and in_turns and side != first:
-            first_has_recovered.wait()
-
-    def perform(side: int) -> RunResult:
-        try:
-            return runners[side](replace(scenario, cue=partial(cue, side, iter(("clients", "fault")))))
-        finally:
-            barrier.abort()
-            first_has_recovered.set()
-
-    return run_in_parallel(*(partial(perform, side) for side in range(len(runners))))
+    first, begin = read_cpu_seconds(), time.monotonic()
+    deliberate_sleep(seconds)
+    last = read_cpu_seconds()
+    return round((last - first) / (time.monotonic() - begin), 2) if first and last else None

@@ -17,27 +17,20 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.runner import RunResult
 from lab.replica.site.operation import read_sql_statements
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
 from lab.results.store import write_atomically
 from lab.verify.change import PlannedProductionChange
-from lab.verify.comparison import SpeedComparisonOutcome
-from lab.verify.decision import (
-    APPLYING,
-    ROLLING_BACK,
-    ChangeVerificationReport,
-    describe_outage_time_difference,
-    longest_outages_or_waits_s,
-)
-from lab.verify.pairs import RehearsalComparisonResults
-from lab.verify.sides import SIDES
+from lab.verify.comparison import SpeedComparisonOutcome, estimate_shift
+from lab.verify.decision import ROLLING_BACK, ChangeVerificationReport
+from lab.verify.measurement import Measurement
+from lab.verify.series import SERIES_NAMES, StepComparison
 
-HEAD = (_("longest outage or wait"), *SIDES, _("pairs"), "")
+HEAD = (_("longest outage or wait"), *SERIES_NAMES.values(), _("runs", context="verify"), "")
 LATENCY_HEAD = (
     _("median without a fault"),
-    *SIDES,
+    *HEAD[1:3],
     _("difference (95 % interval)"),
     _("answers", context="verify"),
     _("errors", context="verify"),
@@ -70,10 +63,9 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
     The page is in the user's language and needs no other files.
     """
     pages = jinja2.Environment(loader=jinja2.PackageLoader("lab.verify", "."), autoescape=True, finalize=local)
-    shown = max(
-        report.compared, key=lambda result: (bool(result.failure_caused_by_change), len(result.pairs)), default=None
-    )
-    span = math.ceil(max([*shown.outage_comparison.before, *shown.outage_comparison.after, 4]) + 2) if shown else 0
+    tried = (step for step in report.compared if step.after)
+    shown = max(tried, key=lambda step: (bool(step.reason_to_reject), len(step.after)), default=None)
+    span = math.ceil(max([*shown.outages.baseline_s, *shown.outages.after_s, 4]) + 2) if shown else 0
     page = pages.get_template("decision.html.j2").render(
         _=_,
         report=report,
@@ -90,7 +82,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
         shown=shown,
         lead=LEAD_S,
         span=span,
-        curves=[_mean_cumulative_successes_curve(runs, span) for runs in zip(*shown.pairs, strict=True)]
+        curves=[_mean_cumulative_successes_curve(runs, span) for runs in (shown.baseline, shown.after)]
         if shown
         else [],
     )
@@ -136,49 +128,45 @@ def _latency_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str,
 
 
 def _comparison_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str, ...]]:
-    for result in report.compared:
-        medians = (_format_figure(SECONDS, seconds) for seconds in result.median_outages_s)
-        yield result.scenario.name, *medians, str(len(result.pairs)), _describe_comparison_outcome(result)
-    for what, pair in ((APPLYING, report.applied), (ROLLING_BACK, report.taken_back)):
-        if pair:
-            restored = what is ROLLING_BACK and report.looked_at and not report.left
-            note = _("{} settings and objects as before").format(report.looked_at)
-            yield (
-                what,
-                *(_format_figure(SECONDS, seconds) for seconds in longest_outages_or_waits_s(pair)),
-                "1",
-                SEMICOLON.join([*_describe_redundancy_and_reboots(report, what), *([note] if restored else [])]),
-            )
+    rows = [(step, _describe_comparison_outcome(step)) for step in report.compared if step.after]
+    rows += [(step, SEMICOLON.join(_describe_modification(report, step.name))) for step in report.modifications]
+    for step, outcome in rows:
+        counts = " / ".join(str(len(runs)) for runs in step.series.values())
+        yield step.name, *(_format_figure(SECONDS, seconds) for seconds in step.medians_s), counts, outcome
 
 
-def _describe_redundancy_and_reboots(report: ChangeVerificationReport, step: str) -> Iterator[str]:
+def _describe_modification(report: ChangeVerificationReport, step: str) -> Iterator[str]:
     if measured := report.seconds_without_redundancy.get(step):
         groups = [_("{} {:.0f} s").format(group, seconds) for group, seconds in measured.items() if seconds]
         yield _("no redundancy: {}").format(COMMA.join(groups)) if groups else _("redundancy kept")
-    if step is APPLYING and report.reboots.servers:
-        yield _("then rebooted: {}").format(COMMA.join(sorted(report.reboots.servers)))
+    if servers := report.rebooted.get(step):
+        yield _("then rebooted: {}").format(COMMA.join(sorted(servers)))
+    if step == ROLLING_BACK and report.looked_at and not report.left:
+        yield _("{} settings and objects as before").format(report.looked_at)
 
 
-def _describe_comparison_outcome(result: RehearsalComparisonResults) -> str:
-    if result.failure_caused_by_change:
+def _describe_comparison_outcome(step: StepComparison) -> str:
+    if step.breakage or step.missed_limit:
         return _("BROKEN")
-    if result.repaired_failure:
+    if step.repaired_failure:
         return _("repaired", context="verify")
-    if result.outage_comparison.slower_or_faster_conclusion in (
-        SpeedComparisonOutcome.SLOWER,
-        SpeedComparisonOutcome.FASTER,
-    ):
-        return describe_outage_time_difference(result)
-    if result.no_verdict_reason or result.needs_more_outages:
+    if step.times_decide and step.outages.conclusion in (SpeedComparisonOutcome.SLOWER, SpeedComparisonOutcome.FASTER):
+        shift, *bounds = estimate_shift(step.outages.baseline_s, step.outages.after_s)
+        amount = _("{} by {:.1f} s ({:+.1f} to {:+.1f})").format(
+            _("SLOWER") if shift > 0 else _("faster"), abs(shift), *bounds
+        )
+        phases = COMMA.join(_("{} {:+.1f} s").format(*phase) for phase in step.phase_time_differences)
+        return COLON.join(filter(None, (amount, phases)))
+    if step.doubt or not step.times_decide:
         return _("cannot tell")
-    return _("same") if result.timed else _("works")
+    return _("same") if step.is_timed else _("works")
 
 
 def _list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
     if report.skipped_steps:
         yield _("; ").join(report.skipped_steps)
     yield from report.untested_parts
-    rehearsed = {item.scenario.procedure for item in report.compared}
+    rehearsed = {item.procedure for item in report.programme.rehearsals}
     if others := [
         name for name, item in read_emergency_plan().procedures.items() if item.steps and name not in rehearsed
     ]:
@@ -190,11 +178,12 @@ def _describe_test_conditions(report: ChangeVerificationReport) -> str:
     timings = [
         f"{name} = {value}" for name, value in settings.variables.get("dbservers", {}).items() if "timing" in name
     ]
-    load = [_("fewer patients because the machine was busy")] if report.latency.load_was_lowered else []
+    runs = report.latency.before
+    load = [_("CPU pressure not measured")] if runs and all(run.cpu_pressure is None for run in runs) else []
     return COMMA.join((_("engine {}, size {}").format(settings.engine, settings.size), *timings, *load))
 
 
-def _mean_cumulative_successes_curve(runs: Sequence[RunResult], duration_s: float) -> list[float]:
+def _mean_cumulative_successes_curve(runs: Sequence[Measurement], duration_s: float) -> list[float]:
     """Return the points of a chart: the cumulative number of successful operations, averaged over the runs.
 
     The points are evenly spaced from LEAD_S seconds before the fault to `duration_s` seconds after it.
@@ -203,7 +192,7 @@ def _mean_cumulative_successes_curve(runs: Sequence[RunResult], duration_s: floa
     served = []
     for run in runs:
         with suppress(RunDataIncomplete):
-            run_data = load_run_data(run.path)
+            run_data = load_run_data(Path(run.folder))
             begin = run_data.faults[0].time - LEAD_S
             served.append(
                 sorted(r.time - begin for r in run_data.history if r.phase is ClientRequestState.OK and r.time >= begin)

@@ -1,10 +1,13 @@
-"""The steps of `lab verify`: apply the change, compare, roll back, decide."""
+"""The steps of `lab verify`: measure, apply the change, measure, roll it back, and measure again.
+
+Only one replica works at a time, because two overload a machine with two cores.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
@@ -13,20 +16,22 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
-from lab.core.settings import LabSettings
-from lab.core.text import Say, _
+from lab.core.settings import PROJECT, LabSettings, state_root_folder
+from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.final_reads import connect_as_schema_owner, fail_permanently_if_logon_denied
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.states import without_changes_by_application
 from lab.replica.docker.cleanup import list_running_labs
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
+from lab.replica.docker.pressure import is_machine_busy
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
 from lab.verify.change import PlannedProductionChange
-from lab.verify.checkouts import start_replicas_of_two_checkouts, start_replicas_of_two_sites
+from lab.verify.checkouts import ComparedGitCheckout
 from lab.verify.coverage import describe_untested_parts
-from lab.verify.decision import APPLYING, ROLLING_BACK, ChangeVerificationReport
+from lab.verify.decision import APPLYING, ROLLING_BACK, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.deployment import (
     apply_change_to_replica,
     check_change_and_fetch_packages,
@@ -35,19 +40,31 @@ from lab.verify.deployment import (
 )
 from lab.verify.engine_differences import describe_engine_differences
 from lab.verify.foreign_keys import query_unindexed_foreign_keys
-from lab.verify.latency import measure_latency
-from lab.verify.leftovers import changes_only_on_second_replica, snapshot_settings_and_schema
+from lab.verify.git import temporary_checkout
+from lab.verify.leftovers import (
+    DATABASE_SETTINGS,
+    GONE,
+    ROWS,
+    ConfigSnapshot,
+    DbObjectOrSettingId,
+    ReplicaSnapshot,
+    diff_schemas,
+    diff_servers,
+    find_tables_that_lost_rows,
+    read_schema,
+    snapshot_replica,
+)
 from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff_who_move_clients
-from lab.verify.pairs import BeforeAfterRehearsalPlan, BeforeAfterRuns, abort_reason, list_health_problems
-from lab.verify.reboots import ServerStateTracker, reboot_touched_servers
+from lab.verify.measurement import WITHOUT_FAULT, FailureKind, Measurement, measure
+from lab.verify.reboots import ServerStateTracker
+from lab.verify.series import ALSO_WITHOUT_CHANGE, CAUSE_AND_PLACE, OVERLOADED, SERIES_NAMES, Series, StepComparison
 from lab.verify.sides import (
-    SIDES,
+    ComparedReplica,
     LocallyBuiltReplica,
     make_scenario_without_fault,
+    reduce_scenario_load_for_comparison,
     run_at_low_priority,
-    run_in_parallel,
-    run_scenario_in_sync_on_replicas,
-    temporary_replica_pair,
+    temporary_replica,
 )
 from lab.verify.timeouts import describe_site_timeouts_above_rto, describe_timeouts_above_rto
 
@@ -64,10 +81,7 @@ def verify_change_and_rollback(
     *,
     keep_replicas: bool = False,
 ) -> ChangeVerificationReport:
-    """Test a change and its rollback by comparing a replica with the change to a replica without it.
-
-    Both replicas are built with `settings`. Raise LabError if a replica does not start.
-    """
+    """Test a change and its rollback on a new replica with these settings. Raise LabError if it does not start."""
     report = ChangeVerificationReport(change, settings, rehearsal_plan, create_comparison_folder())
     if refused := _run_and_return_error_message(partial(check_change_and_fetch_packages, change, settings, say)):
         return replace(report, refused=refused)
@@ -76,13 +90,12 @@ def verify_change_and_rollback(
     if report.objections:
         return report
     _announce_start(report, say)
+    own = settings.settings_for_second_lab("after")
     with (
         lab_lock(settings.settings_for_second_lab("verify")),
-        temporary_replica_pair(settings, report.folder, say, keep_replicas=keep_replicas) as (before, after),
+        temporary_replica(own, report.folder / "before", say, keep=keep_replicas) as replica,
     ):
-        run_in_parallel(before.build, after.build)
-        offer_packages_of_change(after.lab, change, say)
-        _apply_compare_and_roll_back_change(report, before, after, say)
+        ChangeTrial(report, replica, say, keep_replicas).run()
     return report
 
 
@@ -102,15 +115,11 @@ def compare_working_tree_with_commit(
     report = ChangeVerificationReport(
         PlannedProductionChange(title), settings, rehearsal_plan, create_comparison_folder()
     )
-    _announce_start(report, say)
     with (
         lab_lock(settings.settings_for_second_lab("verify")),
-        start_replicas_of_two_checkouts(commit, settings, report.folder, say, keep_replicas=keep_replicas) as sides,
+        temporary_checkout(PROJECT, commit, state_root_folder() / f"{settings.name}-commit") as old_code,
     ):
-        if all(side.can_serve_without_fault for side in sides):
-            report.latency = measure_latency(sides[0], sides[1], read_site(settings.site), say)
-        if not report.must_stop:
-            report.compared += rehearsal_plan.run_comparisons(sides[0], sides[1], say)
+        _compare_versions(report, old_code, settings, say, keep=keep_replicas)
     return report
 
 
@@ -121,23 +130,33 @@ def compare_site_versions(
 
     Each version's replica has that version's settings, schema, application and clients. Raise LabError on failure.
     """
-    site, versions = read_site(report.settings.site), (old_settings, report.settings)
-    old_site = read_site(old_settings.site)
+    site, old_site = read_site(report.settings.site), read_site(old_settings.site)
     report.engine_differences = describe_engine_differences(report.change, old_site, report.settings.engine)
     report.objections += describe_site_timeouts_above_rto(report.change, old_site, site)
-    if report.objections:
-        return
-    _announce_start(report, say)
-    with start_replicas_of_two_sites(versions, report.folder, say, keep_replicas=keep_replicas) as (before, after):
-        old_keys, new_keys = (
-            query_unindexed_foreign_keys(Lab(settings.settings_for_second_lab(name)))
-            for name, settings in zip(SIDES, versions, strict=True)
-        )
-        report.objections += map(UNINDEXED_KEY.format, sorted(new_keys - old_keys))
-        if not report.must_stop:
-            report.latency = measure_latency(before, after, site, say)
-        if not report.must_stop:
-            report.compared += report.programme.run_comparisons(before, after, say)
+    if not report.objections:
+        _compare_versions(report, PROJECT, old_settings, say, keep=keep_replicas)
+
+
+def measure_response_times(
+    report: ChangeVerificationReport, replica: ComparedReplica, series: Series, say: Say
+) -> None:
+    """Add this series' runs without a fault to the report. Raise LabError if a run is not possible."""
+    scenario = make_scenario_without_fault(read_site(report.settings.site), WITHOUT_FAULT, rate=1)
+    for seed in _count_needed_runs(report, report.latency, series, say):
+        run = partial(replica.serve_without_fault, replace(scenario, seed=seed))
+        report.add_run(report.latency, series, measure(run))
+
+
+def measure_rehearsals(report: ChangeVerificationReport, replica: ComparedReplica, series: Series, say: Say) -> None:
+    """Add this series' runs of each rehearsal to the report, until one shows harm. Raise LabError."""
+    for rehearsal, step in zip(report.programme.rehearsals, report.compared, strict=True):
+        if report.must_stop or report.latency.reason_to_reject:
+            return
+        for seed in _count_needed_runs(report, step, series, say):
+            run = partial(replica.rehearse, reduce_scenario_load_for_comparison(rehearsal, seed))
+            report.add_run(step, series, measure(run))
+        if series == "after" and (step.missed_limit or (step.is_first and step.outages.is_far_longer)):
+            return
 
 
 def create_comparison_folder() -> Path:
@@ -149,59 +168,213 @@ def create_comparison_folder() -> Path:
 
 
 def _announce_start(report: ChangeVerificationReport, say: Say) -> None:
-    own = {report.settings.settings_for_second_lab(side).name for side in SIDES}
+    own = {report.settings.settings_for_second_lab(side).name for side in ("before", "after")}
     for name in sorted(list_running_labs(connect(say)) - own):
         say(_("warning: {}").format(OTHER_LAB.format(name)))
     say(DURATION_NOTE.format(report.programme.estimated_minutes))
 
 
-def _apply_compare_and_roll_back_change(
-    report: ChangeVerificationReport, before: LocallyBuiltReplica, after: LocallyBuiltReplica, say: Say
-) -> None:
-    change, site = report.change, after.lab.hospital.site
-    history_tables = change.migration.history_tables if change.migration else ()
-    snapshots = partial(
-        run_in_parallel,
-        partial(snapshot_settings_and_schema, before.lab, history_tables),
-        partial(snapshot_settings_and_schema, after.lab, history_tables),
-    )
-    first, keys = snapshots(), query_unindexed_foreign_keys(after.lab)
-    trackers = run_in_parallel(partial(ServerStateTracker, before.lab), partial(ServerStateTracker, after.lab))
-    apply = partial(_apply_change_and_find_servers_left_down, report, trackers[1])
-    report.applied, report.refused = _modify_replica_under_load(report, before, after, APPLYING, apply)
-    if report.must_stop:
-        return
-    report.objections += map(UNINDEXED_KEY.format, sorted(query_unindexed_foreign_keys(after.lab) - keys))
-    changed = snapshots()
-    report.unexercised += describe_untested_parts(
-        change, site, changes_only_on_second_replica(first, changed), changed[1]
-    )
-    if not report.must_stop:
-        report.reboots = reboot_touched_servers(trackers[0], trackers[1], say)
-        for side in (before, after) if report.reboots.servers else ():
-            side.workload.close()  # the next run needs new connections and a new snapshot
-    if not report.must_stop:
-        report.latency = measure_latency(before, after, site, say)
-    if not report.must_stop:
-        report.compared += report.programme.run_comparisons(before, after, say)
-    if report.must_stop:
-        return
-    rollback = partial(_roll_back_and_require_servers_on, report, trackers[1])
-    report.taken_back, report.rollback_error = _modify_replica_under_load(report, before, after, ROLLING_BACK, rollback)
-    if not report.rollback_error and not any(map(abort_reason, report.taken_back)):
-        report.left, report.looked_at = changes_only_on_second_replica(first, snapshots()), len(first[1])
+def _count_needed_runs(
+    report: ChangeVerificationReport, step: StepComparison, series: Series, say: Say
+) -> Iterator[int]:
+    """Yield the number of each further run that a series needs. It is also the seed of the run's patients."""
+    while step.needs_run(series, report.programme.max_repetitions):
+        number = len(step.after if series == "after" else step.baseline) + 1
+        say(_("== {}: {}, run {}").format(SERIES_NAMES[series], step.name, len(step.series[series]) + 1))
+        yield number
 
 
-def _apply_change_and_find_servers_left_down(
-    report: ChangeVerificationReport, tracker: ServerStateTracker, playbook_variables: Mapping[str, str]
+def _compare_versions(
+    report: ChangeVerificationReport, old_code: Path, old_settings: LabSettings, say: Say, *, keep: bool
 ) -> None:
-    """Apply the change. Report a server that did not come back now, because the end of the run repairs it."""
-    try:
-        report.unexercised += apply_change_to_replica(tracker.lab, report.change, playbook_variables)
-    except StepFailed:
-        report.servers_left_down += tracker.describe_servers_left_down(check_units=True)
-        raise
-    report.servers_left_down += tracker.describe_servers_left_down(check_units=False)
+    """Build and measure the old version, the new one, and the old one again. With `keep`, the new one stays."""
+    _announce_start(report, say)
+    have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
+    keys = {}
+    for series, name in SERIES_NAMES.items():
+        steps = (report.latency, *report.compared)
+        if report.must_stop or not any(step.needs_run(series, report.programme.max_repetitions) for step in steps):
+            return
+        code, settings = (PROJECT, report.settings) if (is_new := series == "after") else (old_code, old_settings)
+        settings, runs = settings.settings_for_second_lab("after" if is_new else "before"), report.folder / series
+        version = ComparedGitCheckout(name, code, say, runs.with_suffix(".log"), runs, settings.site)
+        version.is_told_timing = bool(settings.site) and have_same_timing
+        with version.running_replica(settings, keep=keep and is_new):
+            if settings.site:
+                keys[series] = query_unindexed_foreign_keys(Lab(settings))
+                report.objections += map(UNINDEXED_KEY.format, sorted(keys[series] - keys["before"]))
+            if version.can_serve_without_fault and not report.must_stop:
+                measure_response_times(report, version, series, say)
+            measure_rehearsals(report, version, series, say)
+
+
+@dataclass
+class ChangeTrial:
+    """The steps for a change's file, on a new replica. The results go into `report`; `keep` preserves the replica."""
+
+    report: ChangeVerificationReport
+    replica: LocallyBuiltReplica
+    say: Say
+    keep: bool = False
+    _tracker: ServerStateTracker = field(init=False)
+    _schema_as_built: ConfigSnapshot = field(init=False)
+    _original: ReplicaSnapshot = field(init=False)
+    _changed_by_workload: set[tuple[str, str]] = field(default_factory=set)
+    _schema_after_work: ConfigSnapshot = field(default_factory=dict)
+    _changed_at_once: set[DbObjectOrSettingId] = field(default_factory=set)
+
+    def run(self) -> None:
+        """Perform the steps until the answer is certain. Raise LabError if a run is not possible."""
+        if not self._measure_baseline():
+            return
+        self._apply()
+        after, again = partial(self._measure, "after"), partial(self._measure, "again")
+        for step in (self._reboot, after, self._roll_back, self._find_leftovers, again):
+            if not self.report.must_stop:
+                step()
+
+    def _measure(self, series: Series) -> None:
+        self.replica.runs = self.report.folder / series
+        measure_response_times(self.report, self.replica, series, self.say)
+        measure_rehearsals(self.report, self.replica, series, self.say)
+
+    def _measure_baseline(self) -> bool:
+        """Measure the unchanged replica, and learn what its workload alters. Return whether it served any clients."""
+        report, lab = self.report, self.replica.lab
+        self._tracker, self._schema_as_built = ServerStateTracker(lab), read_schema(lab)
+        measure_response_times(report, self.replica, "before", self.say)
+        if not report.latency.before[-1].has_begun:
+            return False
+        self._changed_by_workload |= self._tracker.read_differences()
+        self._note_tables_that_workload_writes()
+        measure_rehearsals(report, self.replica, "before", self.say)
+        runs = [run for step in report.compared for run in step.before]
+        if any(not run.is_complete or run.list_failed_checks(FailureKind.DATA, FailureKind.STATE) for run in runs):
+            self.replica.build()  # what these runs have damaged would be blamed on the change
+        else:
+            self._note_tables_that_workload_writes()
+        return True
+
+    def _note_tables_that_workload_writes(self) -> None:
+        self._schema_after_work = read_schema(self.replica.lab)
+        self._changed_by_workload.update(diff_schemas(self._schema_as_built, self._schema_after_work))
+
+    def _apply(self) -> None:
+        report, lab = self.report, self.replica.lab
+        offer_packages_of_change(lab, report.change, self.say)
+        self._tracker, self._original = ServerStateTracker(lab), snapshot_replica(lab, {})
+        self.replica.is_unchanged, self.replica.runs = False, report.folder / "after"
+        keys, down = query_unindexed_foreign_keys(lab), list[str]()
+
+        def apply(variables: Mapping[str, str]) -> None:
+            """Look for servers that did not come back now, because the end of the run repairs them."""
+            try:
+                report.unexercised += apply_change_to_replica(lab, report.change, variables)
+            except StepFailed:
+                down.extend(self._tracker.describe_servers_left_down(check_units=True))
+                raise
+            down.extend(self._tracker.describe_servers_left_down(check_units=False))
+
+        report.applied, report.refused = self._modify_under_load(APPLYING, apply)
+        report.servers_left_down += self._excuse_if_machine_is_busy(down, APPLYING)
+        if not report.must_stop:
+            report.objections += map(UNINDEXED_KEY.format, sorted(query_unindexed_foreign_keys(lab) - keys))
+            now = snapshot_replica(lab, {})
+            changed = self._compare_with_original(now)
+            self._changed_at_once = set(changed)
+            parts = {
+                i: how for i, how in changed.items() if i.kind != "database" or i.name.startswith(DATABASE_SETTINGS)
+            }
+            report.unexercised += describe_untested_parts(report.change, lab.hospital.site, parts, now.schema)
+
+    def _reboot(self) -> None:
+        """Reboot each touched server. If that fails, try the same reboots on a replica without the change."""
+        report, tracker = self.report, self._tracker
+        touched = {host for host, _name in tracker.read_differences() - self._changed_by_workload}
+        step, problems = self._reboot_after(APPLYING, touched | tracker.awaiting_boot)
+        if not problems:
+            return
+        self.say(_("{}; trying that without the change").format(problems[0]))
+        settings = report.settings.settings_for_second_lab("before" if self.keep else "after")
+        with temporary_replica(settings, report.folder, self.say) as unchanged:
+            usual = ServerStateTracker(unchanged.lab).reboot_in_rounds(set(tracker.rebooted), self.say)[1]
+        is_busy = is_machine_busy()  # a load that the change caused has ended with its replica
+        for problem in problems:
+            if problem.replace(self.replica.settings.name, settings.name) in usual:
+                report.doubts.append(CAUSE_AND_PLACE.format(ALSO_WITHOUT_CHANGE.format(problem), step))
+            elif is_busy:
+                report.doubts.append(CAUSE_AND_PLACE.format(COLON.join((OVERLOADED, problem)), step))
+            else:
+                report.objections.append(CAUSE_AND_PLACE.format(problem, step))
+
+    def _reboot_after(self, action_name: str, hosts: set[str]) -> tuple[str, list[str]]:
+        if hosts:
+            self.replica.workload.close()  # the next run needs new connections and a new snapshot
+        self.report.rebooted[action_name] = self._tracker.rebooted
+        return self._tracker.reboot_in_rounds(hosts, self.say)
+
+    def _roll_back(self) -> None:
+        report = self.report
+        self._tracker.forget_change()
+        rollback = partial(_roll_back_and_require_servers_on, report, self._tracker)
+        report.taken_back, report.rollback_error = self._modify_under_load(ROLLING_BACK, rollback)
+        self._excuse_if_machine_is_busy([report.rollback_error] if report.rollback_error else [], ROLLING_BACK)
+
+    def _find_leftovers(self) -> None:
+        """Compare the replica with its original state. What came only with a reboot may also go only with one."""
+        report, lab = self.report, self.replica.lab
+        left = self._compare_with_original(snapshot_replica(lab, self._original.servers))
+        late = {item.kind for item in left.keys() - self._changed_at_once} & set(report.rebooted[APPLYING])
+        if hosts := late | self._tracker.awaiting_boot:
+            step, problems = self._reboot_after(ROLLING_BACK, hosts)
+            step = COLON.join((ROLLING_BACK, step))
+            report.objections += (
+                CAUSE_AND_PLACE.format(p, step) for p in self._excuse_if_machine_is_busy(problems, step)
+            )
+            if problems:
+                return
+            left = self._compare_with_original(snapshot_replica(lab, self._original.servers))
+        report.left = {item.display_name: how for item, how in left.items() if item.kind == ROWS or item.kind.islower()}
+        report.looked_at = sum(map(len, self._original.servers.values()))
+
+    def _compare_with_original(self, now: ReplicaSnapshot) -> dict[DbObjectOrSettingId, Text]:
+        """Return what differs, except a migration tool's history and the rows that the workload writes."""
+        change, schema = self.report.change, diff_schemas(self._original.schema, now.schema)
+        servers = without_changes_by_application(self.replica.lab, self._original.servers, now.servers)
+        differences = diff_servers(*servers, has_release=bool(change.programs))
+        differences |= {item: how for item, how in schema.items() if item not in self._changed_by_workload}
+        shrunk = find_tables_that_lost_rows(self._schema_as_built, self._schema_after_work, now.schema)
+        differences = dict.fromkeys(shrunk, GONE) | differences
+        history = [table.upper() for table in change.migration.history_tables] if change.migration else []
+        return {item: how for item, how in differences.items() if not any(t in item.name.upper() for t in history)}
+
+    def _excuse_if_machine_is_busy(self, problems: list[str], step: str) -> list[str]:
+        """Return the problems that count against the change. On a busy machine they only become doubts."""
+        if problems and not self.report.added_load and is_machine_busy():
+            self.report.doubts += (CAUSE_AND_PLACE.format(COLON.join((OVERLOADED, text)), step) for text in problems)
+            return []
+        return problems
+
+    def _modify_under_load(self, name: str, action: Callable[[Mapping[str, str]], None]) -> tuple[Measurement, str]:
+        """Call `action` with its playbook's variables while clients work. Return the run, and its error or ""."""
+        error, report, lab = "", self.report, self.replica.lab
+
+        def body(hospital: Hospital) -> None:
+            nonlocal error
+            seconds = report.seconds_without_redundancy.setdefault(name, {})
+            # Until the run ends, because a playbook may end before its servers have rejoined.
+            hospital.context.cleanups.enter_context(measure_time_without_redundancy(lab, seconds))
+            with (
+                simulate_staff_who_move_clients(hospital.context, report.change.hosts) as variables,
+                hospital.disturbance(name),
+            ):
+                error = _run_and_return_error_message(partial(run_at_low_priority, partial(action, variables)))
+            _abort_run_if_waiting_is_useless(hospital, error)
+
+        self.say("== " + name)
+        scenario = make_scenario_without_fault(lab.hospital.site, name)
+        scenario = replace(scenario, is_expected=self._tracker.is_due_at_next_boot)
+        return measure(partial(self.replica.run_rehearsal_function, body, scenario)), error
 
 
 def _roll_back_and_require_servers_on(
@@ -211,45 +384,6 @@ def _roll_back_and_require_servers_on(
     report.unexercised += roll_back(tracker.lab, report.change, report.settings.variables, playbook_variables)
     for problem in tracker.describe_servers_left_down(check_units=False):
         raise StepFailed(problem)
-
-
-def _modify_replica_under_load(
-    report: ChangeVerificationReport,
-    before: LocallyBuiltReplica,
-    after: LocallyBuiltReplica,
-    action_name: str,
-    action: Callable[[Mapping[str, str]], None],
-) -> tuple[BeforeAfterRuns, str]:
-    """Call `action`, which changes the replica `after`, while both replicas serve the same workload.
-
-    `action` receives variables for its playbook. The time without redundancy is added to `report`.
-    Return the two runs and the error message from `action`. The message is empty if `action` succeeded.
-    """
-    errors: list[str] = []
-
-    def body(hospital: Hospital) -> None:
-        is_changed = hospital.lab is after.lab
-        seconds = report.seconds_without_redundancy.setdefault(action_name, {})
-        if is_changed:  # until the run ends, because a playbook may end before its servers have rejoined
-            hospital.context.cleanups.enter_context(measure_time_without_redundancy(after.lab, seconds))
-        with (
-            simulate_staff_who_move_clients(hospital.context, report.change.hosts) as variables,
-            hospital.disturbance(action_name),
-        ):
-            work = partial(run_at_low_priority, partial(action, variables))
-            errors.append(_run_and_return_error_message(work) if is_changed else "")
-            hospital.context.scenario.cue()
-        _abort_run_if_waiting_is_useless(hospital, max(errors) if is_changed else "")
-
-    after.say(action_name)
-    scenario = make_scenario_without_fault(after.lab.hospital.site, action_name)
-    sides = [partial(side.run_rehearsal_function, body) for side in (before, after)]
-    runs = run_scenario_in_sync_on_replicas(scenario, *sides)
-    if not errors and action_name is APPLYING and all(map(list_health_problems, runs)):
-        # Neither run began, because both replicas are unhealthy as built. The change may be the repair.
-        before.may_start_unhealthy = after.may_start_unhealthy = True
-        runs = run_scenario_in_sync_on_replicas(scenario, *sides)
-    return BeforeAfterRuns(*runs), max(errors, default="")
 
 
 def _abort_run_if_waiting_is_useless(hospital: Hospital, action_error: str) -> None:

@@ -335,7 +335,7 @@ def alarms(options: Options, minutes: float, busy: int, production: bool, record
 def verify(options: Options, comparisons: int, record: bool) -> int:
     """Measure how far `lab verify` can be trusted on this machine.
 
-    Compares the power losses of two equal replicas again and again, five pairs and about three minutes each time; then
+    Compares the power losses of an unchanged replica again and again, six runs or more each time; then
     makes one takeover 1.2 times as long. The cluster has production's time-outs.
 
     Exit status: 0 no false alarm, at most a tenth undecided, and the slower takeover was found; 1 otherwise."""

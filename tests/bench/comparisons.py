@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from dataclasses import dataclass
-from itertools import islice
+from math import nan
 from statistics import median
 from typing import Any
 
@@ -14,41 +14,39 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 from lab.verify.change import PlannedProductionChange
-from lab.verify.comparison import MIN_PAIRS, PairedDurationComparison, SpeedComparisonOutcome
-from lab.verify.deployment import apply_change_to_replica
-from lab.verify.pairs import RehearsalComparisonResults, repeat_rehearsal_on_both_replicas
-from lab.verify.sides import run_in_parallel, temporary_replica_pair
-from lab.verify.verification import create_comparison_folder
+from lab.verify.comparison import MIN_RUNS, DurationComparison, SpeedComparisonOutcome
+from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.deployment import apply_change_to_replica, roll_back
+from lab.verify.sides import temporary_replica
+from lab.verify.verification import create_comparison_folder, measure_rehearsals
 
 SLOWER = 1.2  # times as long as usual, which must be found
-UNDECIDED = 0.1  # the share of comparisons of equal builds that may need more than PAIRS pairs
+UNDECIDED = 0.1  # the share of comparisons of equal builds that may stay open
 
 
 @dataclass(frozen=True)
 class Trust:
     """Comparisons of failovers. alike: of equal builds. slower: of one that is made to last SLOWER times as long."""
 
-    alike: tuple[PairedDurationComparison, ...]
-    slower: PairedDurationComparison
+    alike: tuple[DurationComparison, ...]
+    slower: DurationComparison
 
     @property
     def false_alarms(self) -> int:
         """Equal builds that were taken for different ones."""
         return sum(
-            comparison.slower_or_faster_conclusion in (SpeedComparisonOutcome.SLOWER, SpeedComparisonOutcome.FASTER)
+            comparison.conclusion in (SpeedComparisonOutcome.SLOWER, SpeedComparisonOutcome.FASTER)
             for comparison in self.alike
         )
 
     @property
     def sound(self) -> bool:
         """No false alarm, few undecided, and the slower failover was found."""
-        undecided = sum(
-            comparison.slower_or_faster_conclusion is SpeedComparisonOutcome.OPEN for comparison in self.alike
-        )
+        undecided = sum(comparison.conclusion is SpeedComparisonOutcome.OPEN for comparison in self.alike)
         return (
             not self.false_alarms
             and undecided <= UNDECIDED * len(self.alike)
-            and self.slower.slower_or_faster_conclusion is SpeedComparisonOutcome.SLOWER
+            and self.slower.conclusion is SpeedComparisonOutcome.SLOWER
         )
 
     def as_dict(self) -> dict[str, Any]:
@@ -61,28 +59,28 @@ class Trust:
 
 
 def measure(settings: LabSettings, takeover: Rehearsal, comparisons: int, say: Say) -> Trust:
-    """Compare two equal replicas repeatedly, then once with a failover SLOWER times as long. Raises LabError."""
+    """Compare an unchanged replica with itself repeatedly, then with a failover SLOWER times as long."""
+    plan, own = BeforeAfterRehearsalPlan([takeover], 2 * MIN_RUNS), settings.settings_for_second_lab("after")
     with (
         lab_lock(settings.settings_for_second_lab("verify")),
-        temporary_replica_pair(settings, create_comparison_folder(), say) as (before, after),
+        temporary_replica(own, create_comparison_folder(), say) as replica,
     ):
-        run_in_parallel(before.build, after.build)
-        pairs = repeat_rehearsal_on_both_replicas(before, after, takeover)
 
-        def compared(name: str) -> PairedDurationComparison:
-            comparison = RehearsalComparisonResults(takeover, tuple(islice(pairs, MIN_PAIRS))).outage_comparison
-            say(
-                f"{name}: {comparison.slower_or_faster_conclusion} "
-                f"({' '.join(f'{more:+.2f}' for more in comparison.differences)} s)"
-            )
-            return comparison
+        def compared(change: PlannedProductionChange) -> DurationComparison:
+            report = ChangeVerificationReport(change, settings, plan, replica.runs)
+            measure_rehearsals(report, replica, "before", say)
+            apply_change_to_replica(replica.lab, change)
+            replica.workload.close()
+            measure_rehearsals(report, replica, "after", say)
+            roll_back(replica.lab, change, settings.variables)
+            replica.workload.close()
+            measure_rehearsals(report, replica, "again", say)
+            say(f"{change.title}: {report.compared[0].outages.as_dict()}")
+            return report.compared[0].outages
 
-        alike = tuple(compared(f"equal builds, {number + 1} of {comparisons}") for number in range(comparisons))
-        apply_change_to_replica(
-            after.lab, _later(after.lab, (SLOWER - 1) * median(s for comparison in alike for s in comparison.before))
-        )
-        after.workload.close()
-        return Trust(alike, compared("a slower takeover"))
+        alike = tuple(compared(PlannedProductionChange("no change")) for _number in range(comparisons))
+        usual_s = median([seconds for comparison in alike for seconds in comparison.baseline_s] or [0.0])
+        return Trust(alike, compared(_later(replica.lab, (SLOWER - 1) * usual_s)))
 
 
 def _later(lab: Lab, seconds: float) -> PlannedProductionChange:
@@ -95,11 +93,11 @@ def _later(lab: Lab, seconds: float) -> PlannedProductionChange:
 
 def lines(trust: Trust) -> list[str]:
     """Format the results as lines of text."""
-    answers = Counter(str(comparison.slower_or_faster_conclusion) for comparison in trust.alike)
+    answers = Counter(str(comparison.conclusion) for comparison in trust.alike)
     summary = ", ".join(f"{count} {answer}" for answer, count in answers.most_common())
     comparison = trust.slower
     return [
         f"{len(trust.alike)} comparisons of equal builds: {trust.false_alarms} false alarms ({summary})",
-        f"{median(comparison.after):.1f} s instead of {median(comparison.before):.1f} s: "
-        f"{comparison.slower_or_faster_conclusion}, {len(comparison.after)} pairs",
+        f"{median(comparison.after_s or [nan]):.1f} s instead of {median(comparison.baseline_s or [nan]):.1f} s: "
+        f"{comparison.conclusion}, {len(comparison.after_s)} runs",
     ]

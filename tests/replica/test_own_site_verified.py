@@ -1,4 +1,4 @@
-"""`lab verify` with a custom site: two replicas with its schema and clients, one of which gets a migration."""
+"""`lab verify` with a custom site: a replica with its schema and clients gets a migration."""
 
 from __future__ import annotations
 
@@ -12,10 +12,8 @@ from lab.core.settings import make_settings
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
-from lab.results.checkers.judge import is_timing_only_failure
 from lab.verify.change import read_planned_change_file
-from lab.verify.decision import NO_GO, UNDECIDED, ChangeVerificationReport
-from lab.verify.pairs import BeforeAfterRehearsalPlan
+from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.verification import verify_change_and_rollback
 from tests.conftest import say
 from tests.replica.test_own_site import WORKLOAD
@@ -55,9 +53,8 @@ def test_a_harmless_migration_is_not_refused(folder: Path, runs: Path) -> None:
     report = verified(folder, "CREATE INDEX by_name ON employees (name);", "DROP INDEX by_name;", runs)
     assert report.reasons_to_reject_change == [] and report.looked_at > 100
     assert report.decision == UNDECIDED and "too few outages to compare" in report.inconclusive_reasons[0]
-    assert all(
-        run.verdict.finding_of_checker("own-checks") for comparison in report.compared for run in comparison.pairs[0]
-    )
+    made = (run for series in report.compared[0].series.values() for run in series)
+    assert all('"own-checks"' in Path(run.folder, "verdict.json").read_text() for run in made)
 
 
 def test_a_migration_that_breaks_a_site_rule_is_refused_by_rule_name(folder: Path, runs: Path) -> None:
@@ -66,8 +63,7 @@ def test_a_migration_that_breaks_a_site_rule_is_refused_by_rule_name(folder: Pat
     assert report.decision == NO_GO and "half-done.sql" in report.reasons_to_reject_change[0], (
         report.reasons_to_reject_change
     )
-    assert report.applied and is_timing_only_failure(report.applied.before.verdict), "it fails without the change too"
-    assert not any(comparison.failure_on_unchanged_replica for comparison in report.compared)
+    assert not any("own-checks" in run.failures for step in (report.latency, *report.compared) for run in step.before)
 
 
 def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, runs: Path) -> None:
@@ -91,7 +87,7 @@ def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, ru
 
 
 def test_a_pull_request_that_slows_the_failover_is_refused(tmp_path: Path, monkeypatch, capfd) -> None:
-    """Its time-out is just below the RTO, so only the two replicas can show the harm."""
+    """Its time-out is just below the RTO, so only a rehearsal can show the harm."""
     site = tmp_path / "clinic"
     create_site_folder_from_example(site, default_settings_for_new_site(site))
     shutil.copytree(OWN_APPLICATION, site, dirs_exist_ok=True)

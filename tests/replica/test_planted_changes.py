@@ -14,13 +14,13 @@ from lab.core.settings import PROJECT, make_settings
 from lab.replica.site.production import production_timeout_variables
 from lab.verify.change import PlannedProductionChange, read_planned_change_file
 from lab.verify.coverage import NO_TRACE
-from lab.verify.decision import NO_GO, UNDECIDED, ChangeVerificationReport
+from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.impact import select_rehearsals_for_change
-from lab.verify.pairs import BeforeAfterRehearsalPlan
 from lab.verify.verification import verify_change_and_rollback
 from tests.conftest import say
 from tests.docs.examples import save_examples
 from tests.machine.test_migrations import copy_changes_with_tools
+from tests.unit.verify.test_recorded import FIRST_LINES, verify_and_record
 
 pytestmark = [
     pytest.mark.lab,
@@ -50,43 +50,10 @@ def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: 
     )
 
 
-@pytest.mark.parametrize(
-    ("name", "procedure", "trigger", "why"),
-    [
-        ("call-timeout", "3.1-one-node", "freeze", "may hang for 60 s|longest outage"),
-        ("slow-checks", "3.1.2-appservers", "hang-ce00", "attempts failed|waited|longest outage|outage is too long"),
-        ("locked-table", "3.1-one-node", "power-loss", "(waited|before,) 1[0-9.]+ s.*applying it"),
-        ("no-fencing", "3.1-one-node", "freeze", "fencing is switched off"),
-        ("late-cluster", "3.1-one-node", "power-loss", "outage is too long"),
-        ("dropped-index", "3.1-one-node", "power-loss", "CHARGES.* has no index"),
-    ],
-)
-def test_a_harmful_change_is_refused(name: str, procedure: str, trigger: str, why: str) -> None:
-    refused(read_planned_change_file(CHANGES / f"{name}.yml"), procedure, trigger, why)
-
-
-@pytest.mark.parametrize(
-    ("name", "first_line"),
-    [
-        ("log-format", "GO  no problems found"),
-        ("online-column", "GO  no problems found"),
-        ("slow-trigger", "GO  `register` is slower"),
-        ("fencing-delay", "NO-GO  the outage is too long"),
-        ("narrow-names", "NO-GO  ORA-01441.*too narrow"),
-        ("no-create-session", "NO-GO  ORA-01045"),
-        ("new-package", "GO  no problems found"),
-        ("forgotten-maintenance", "NO-GO  .*maintenance mode"),
-        ("pinned-database", "NO-GO  .*is banned from"),
-        ("strict-firewall", "NO-GO  .*quorum device"),
-        ("../../../changes/rolling-patch", "GO  no problems found"),
-        ("both-rebooted", "NO-GO  the outage is too long"),
-        ("pacemaker-disabled", "NO-GO  pacemaker.service does not start after a reboot"),
-        ("unsaved-sysctl", "NO-GO  the change of sysctl net.ipv4.tcp_keepalive_time does not survive"),
-    ],
-)
-def test_the_commands_first_line_begins_with_the_cause(name: str, first_line: str, capfd) -> None:
-    main(["verify", "--lab", NAME, str(CHANGES / f"{name}.yml")])
-    assert re.match(first_line, capfd.readouterr().out)
+@pytest.mark.parametrize("name", FIRST_LINES)
+def test_the_commands_first_line_begins_with_the_cause(name: str, capfd) -> None:
+    verify_and_record(name, "--lab", NAME)
+    assert re.match(FIRST_LINES[name], capfd.readouterr().out)
 
 
 @pytest.mark.parametrize("tool", ["flyway", "liquibase"])
@@ -138,4 +105,6 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
 def test_a_change_that_cannot_be_made_is_blamed_for_nothing(key: str, text: str, first: str, tmp_path: Path) -> None:
     (tmp_path / "it").write_text(text)
     report = verified(PlannedProductionChange("a mistake", **{key: tmp_path / "it"}), "3.1-one-node", "power-loss")
-    assert report.decision == UNDECIDED and report.reasons[0].startswith(first) and not report.compared, report.reasons
+    assert report.decision == UNDECIDED and report.reasons[0].startswith(first) and not report.latency.after, (
+        report.reasons
+    )

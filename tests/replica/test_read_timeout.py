@@ -49,10 +49,11 @@ def test_the_read_timeout_that_the_report_names_gets_a_go(site: Path) -> None:
     environment = {**os.environ, "LAB_NAME": f"{NAME[:10]}-pool", "LAB_RUNS": str(site / "runs")}
     answer = json.loads(subprocess.run(command, env=environment, stdout=subprocess.PIPE, check=False).stdout)
     assert answer["decision"] == "GO" and "the change repairs a failure" in answer["reasons"][0], answer["reasons"]
-    before, after = (
+    before, after, again = (
         {Path(run): json.loads(Path(run, "verdict.json").read_text()) for run in runs}
         for runs in answer["compared"][0]["runs"].values()
     )
+    before |= again
     red_reports = [(run / "report.html").read_text() for run in before if before[run]["verdict"] == "fail"]
     assert len(red_reports) >= 2
     assert all(f"HikariCP: {SETTING}); no such setting was found" in report for report in red_reports)

@@ -27,15 +27,14 @@ from lab.replica.site.loader import read_site
 from lab.replica.site.production import apply_production_inventory, production_timeout_variables
 from lab.results.store import write_atomically
 from lab.verify.change import PlannedProductionChange, read_planned_change_file
-from lab.verify.comparison import MIN_PAIRS
-from lab.verify.decision import GO, NO_GO, ChangeVerificationReport
+from lab.verify.comparison import MIN_RUNS
+from lab.verify.decision import GO, NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.impact import (
     add_second_site_if_needed,
     describe_untested_settings,
     rehearsals_for_untested_procedures,
     select_rehearsals_for_change,
 )
-from lab.verify.pairs import BeforeAfterRehearsalPlan
 from lab.verify.pull_request import select_for_pull_request
 from lab.verify.site_versions import (
     describe_site_difference,
@@ -53,8 +52,8 @@ from lab.verify.verification import (
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.
 
-    CHANGE is a file that says what changes (docs/how-to/verify.md). Two replicas, one with the change and one without,
-    get the same patients and the same faults at the same moment. The change is applied and rolled back under load.
+    CHANGE is a file that says what changes (docs/how-to/verify.md). A new replica gets the same faults before the
+    change, with it, and after its rollback. The change is applied and rolled back under load.
 
     Exit status: 0 go, 1 no-go, 2 cannot tell or bad input.""")
 
@@ -71,12 +70,12 @@ HELP = _("""Tell whether a change is safe, and whether it slows failover.
 @option(
     "--runs",
     type=click.IntRange(1, 100),
-    default=2 * MIN_PAIRS,
+    default=2 * MIN_RUNS,
     show_default=True,
-    help=_("Maximum number of paired runs per rehearsal."),
+    help=_("The most runs of a rehearsal in each series."),
 )
 @option("--quick-timeouts", is_flag=True, help=_("Use the lab's cluster time-outs, not production's."))
-@option("--keep", is_flag=True, help=_("Leave both replicas up until the next comparison or `lab down`."))
+@option("--keep", is_flag=True, help=_("Leave the replica up until the next comparison or `lab down`."))
 @option(
     "--undecided",
     type=click.IntRange(0, 125),
@@ -88,7 +87,7 @@ HELP = _("""Tell whether a change is safe, and whether it slows failover.
 def command(
     options: Options, change: Path | None, against: str | None, changed_since: str | None, **choices: Any
 ) -> int:
-    """Test whether a planned change is safe, by rehearsing on one replica with it and one without it.
+    """Test whether a planned change is safe, by rehearsing with it and without it.
 
     Print the decision and write a report. Return the exit status: 0 for safe, 1 for unsafe, 2 if the
     change cannot be applied, and that of `--undecided` if the result is unclear.
@@ -148,7 +147,7 @@ class Verifier:
         return next((status for status in (1, 2, self.undecided) if status in statuses), 0)
 
     def verify_change(self, path: Path) -> int:
-        """Apply the change in this file to one of two replicas, compare them, and roll it back."""
+        """Apply the change in this file to a new replica, measure its effect, and roll it back."""
         change = read_planned_change_file(path, read_site(selected_site_folder()))
         plan, settings = self._plan_rehearsals(change, self._make_settings(selected_site_folder()))
         with progress_without_silence(quiet=self.options.json) as say:
@@ -175,7 +174,7 @@ class Verifier:
                 return self.undecided
             difference = describe_site_difference(commit, old, new)
             plan, new = self._plan_rehearsals(difference, new)
-            old = add_second_site_if_needed(old, difference, [*plan.scenarios, *plan.once])
+            old = add_second_site_if_needed(old, difference, plan.rehearsals)
             report = ChangeVerificationReport(difference, new, plan, create_comparison_folder())
             report.unexercised += describe_untested_site_files(Path(new.site), commit)
             report.unexercised += describe_untested_settings(difference)

@@ -3,10 +3,16 @@
 from __future__ import annotations
 
 import re
+import threading
 import time
 from pathlib import Path
+from typing import Self
+
+from lab.core.wait import deliberate_sleep
 
 CPU = Path("/proc/pressure/cpu")
+SAMPLE_PERIOD_S = 0.25
+BUSY_CPU_PRESSURE = 0.7  # of a machine on which no rehearsal runs
 
 
 class CpuWaitTimeMeter:
@@ -34,3 +40,39 @@ class CpuWaitTimeMeter:
         except OSError:
             return None
         return int(total[1]) / 1e6 if total else None
+
+
+class CpuPressureHistory:
+    """A context manager that samples the CPU pressure, so that any part of its block can be examined afterwards."""
+
+    def __init__(self) -> None:
+        self._samples: list[tuple[float, float, float]] = []  # from, until, pressure
+        self._stop, self._thread = threading.Event(), threading.Thread(target=self._sample)
+
+    def __enter__(self) -> Self:
+        self._thread.start()
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self._stop.set()
+        self._thread.join()
+
+    def mean_between(self, begin: float, end: float) -> float | None:
+        """Return the CPU pressure (0 to 1) between two Unix times, or None if it was not measured."""
+        parts = [(until - since, share) for since, until, share in self._samples if since < end and until > begin]
+        total_s = sum(seconds for seconds, _share in parts)
+        return round(sum(seconds * share for seconds, share in parts) / total_s, 2) if parts else None
+
+    def _sample(self) -> None:
+        while not self._stop.is_set():
+            since, meter = time.time(), CpuWaitTimeMeter()
+            self._stop.wait(SAMPLE_PERIOD_S)
+            if (share := meter.cpu_wait_fraction) is not None:
+                self._samples.append((since, time.time(), share))
+
+
+def is_machine_busy() -> bool:
+    """Measure the CPU pressure for three seconds, and tell whether other work leaves too little for a rehearsal."""
+    meter = CpuWaitTimeMeter()
+    deliberate_sleep(3)
+    return (meter.cpu_wait_fraction or 0) >= BUSY_CPU_PRESSURE

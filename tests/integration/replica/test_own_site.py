@@ -34,7 +34,7 @@ from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_le
 from lab.results.checkers.data.operations import check_data_kept
 from lab.results.history import ClientRequestState, first_success_per_operation, load_write_request_records
 from lab.results.run_data import RunData
-from lab.verify.leftovers import changes_only_on_second_replica, snapshot_database_schema
+from lab.verify.leftovers import diff_schemas, snapshot_database_schema
 from standin.tests.wire.server_thread import ServerThread
 
 LONG = 60  # seconds
@@ -321,7 +321,7 @@ def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDat
         for parts in ("PROCEDURE a;", "PROCEDURE a; PROCEDURE b;"):
             connection.cursor().execute(f"CREATE OR REPLACE PACKAGE p IS {parts} END p;")
             looks.append(snapshot_database_schema(connection))
-    assert changes_only_on_second_replica([{}, looks[0]], [{}, looks[1]]) == {("PROCEDURE", "P.B"): "new"}
+    assert diff_schemas(*looks) == {("PROCEDURE", "P.B"): "new"}
 
 
 def test_the_holder_of_a_lock_and_an_expiring_password_are_reported(

@@ -1,4 +1,4 @@
-"""Service is awaited only from the servers that desks use, and a repair waits for its cue."""
+"""Service is awaited only from the servers that desks use."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ import pytest
 from lab.core.errors import TimedOut
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.scenario import Scenario
-from lab.replica.faults import registry
 
 ONE, OTHER = "appserver-1", "appserver-2"
 
@@ -44,12 +43,3 @@ def test_service_is_awaited_only_on_servers_in_use() -> None:
 def test_too_few_responses_or_no_clients_mean_no_service(used: dict[str, int], lacking: str) -> None:
     with pytest.raises(TimedOut, match=lacking):
         awaited(used, ONE, OTHER)
-
-
-def test_a_repair_waits_for_the_other_replica(monkeypatch: pytest.MonkeyPatch) -> None:
-    done: list[str] = []
-    monkeypatch.setattr(registry, "heal", lambda lab, fault, host: done.append(host))
-    context = RunContext(None, Scenario("", "", cue=lambda: done.append("cue")), Mock(now=lambda: 0.0))
-    context.active_faults += [("power-loss", ONE), ("power-loss", OTHER)]
-    context.heal_faults()
-    assert done == ["cue", ONE, OTHER]

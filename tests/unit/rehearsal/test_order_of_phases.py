@@ -60,9 +60,7 @@ def stage(done: list[str]) -> Any:
         ),
         **{"after_test_actions": [], "disturbed": False, "service_timed_out": False, "begin_disturbance": nothing},
         record=SimpleNamespace(now=lambda: 0.0, add_timeline_entry=nothing, say=nothing, folder=folder),
-        scenario=SimpleNamespace(
-            procedure="3.1-one-node", warm_up=0.0, opening=0.0, cue=nothing, timing=TimingProfile.DEFAULT
-        ),
+        scenario=SimpleNamespace(procedure="3.1-one-node", warm_up=0.0, opening=0.0, timing=TimingProfile.DEFAULT),
         emergency_server=SimpleNamespace(pause_nightly_copies=nothing, resume_nightly_copies=nothing),
         power_on_and_wait_steady=lambda when: done.append(f"steady {when}"),
         heal_faults=lambda: done.append("repaired"),

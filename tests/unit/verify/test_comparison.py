@@ -1,33 +1,32 @@
-"""Paired runs reveal a small difference despite varying machine speed, and ignore noise."""
+"""Three series reveal a small difference, and take neither noise nor the machine's drift for one."""
+
+from math import inf
 
 import pytest
 
-from lab.verify.comparison import SpeedComparisonOutcome, compare_paired_durations
-
-WANDERING = (4.8, 9.0, 5.1, 12.5, 5.0)
+from lab.verify.comparison import DurationComparison, estimate_shift
 
 
 @pytest.mark.parametrize(
-    ("more", "shift"),
+    ("before", "after", "again", "answer"),
     [
-        ((0.1, -0.3, 0.2, 0.4, -0.1), SpeedComparisonOutcome.SAME),
-        ((0.2, 0.3, 0.1, 0.25, 0.15), SpeedComparisonOutcome.SAME),  # always longer, but not by anything that matters
-        ((1.0, 1.8, 0.9, 2.5, 1.1), SpeedComparisonOutcome.SLOWER),
-        ((-1.0, -1.8, -0.9, -2.5, -1.1), SpeedComparisonOutcome.FASTER),
-        ((3.0, 2.8, 0.1, 0.2, 1.7), SpeedComparisonOutcome.OPEN),  # always longer, but twice by next to nothing
-        ((0.1, -0.2, 0.0, 6.0, 0.2), SpeedComparisonOutcome.OPEN),
-        ((2.0, -1.5, 1.8, -1.0, 0.3), SpeedComparisonOutcome.OPEN),
-        ((9.0, 9.0, 9.0, 9.0), SpeedComparisonOutcome.OPEN),
+        ((5, 5.3), (5.1, 4.8, 5.4), (5.2,), "same"),
+        ((5, 5), (5.2, 5.3, 5.1, 5.2), (5, 5), "same"),  # always longer, but not by anything that matters
+        ((5, 5.3), (6, 6.8, 5.9, 7.5), (5.1, 4.9), "slower"),
+        ((5, 5.3), (6, 6.8, 5.9, 7.5), (5.1,), "cannot tell"),  # chance does that once in 35 times
+        ((5, 5, 5, 5), (9, 9, 9, 9), (), "cannot tell"),
+        ((5,) * 9, (7,) * 9, (7,), "cannot tell"),  # the machine has become slower
+        ((7, 7, 7, 7), (7, 7, 7, 7), (5,), "cannot tell"),  # it was slow before, which may hide the change
+        ((7, 7.3), (5, 5.8, 4.9, 5.5), (7.1, 6.9), "faster"),
+        ((5, 5), (3, 9, 3, 9), (5, 5), "cannot tell"),
+        ((5, 5), (5, 5), (5, 5), "cannot tell"),
     ],
 )
-def test_the_differences_within_pairs_decide(more: tuple[float, ...], shift: SpeedComparisonOutcome) -> None:
-    assert (
-        compare_paired_durations(
-            (baseline, baseline + by) for baseline, by in zip(WANDERING, more, strict=False)
-        ).slower_or_faster_conclusion
-        is shift
-    )
+def test_the_conclusion(before, after, again, answer: str) -> None:
+    assert DurationComparison(before, after, again).conclusion == answer
 
 
-def test_half_a_pair_does_not_count() -> None:
-    assert compare_paired_durations([(5.0, None), (None, 9.0), (4.0, 4.5)]).differences == [0.5]
+@pytest.mark.parametrize(("m", "n", "critical_u"), [(3, 4, None), (4, 4, 0), (5, 5, 2), (6, 8, 8), (10, 10, 23)])
+def test_the_bounds_agree_with_the_published_table_for_five_percent(m: int, n: int, critical_u: int | None) -> None:
+    lower = estimate_shift([-old for old in range(m)], [m * new for new in range(n)])[1]  # the differences: 0, 1, 2, …
+    assert lower == (-inf if critical_u is None else critical_u)

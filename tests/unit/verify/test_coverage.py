@@ -1,7 +1,7 @@
 """What a change touches and the application does not reach."""
 
 from lab.verify.coverage import find_changed_but_unused_db_objects
-from lab.verify.leftovers import CHANGED, NEW, DbObjectOrSettingId, changes_only_on_second_replica
+from lab.verify.leftovers import NEW, DbObjectOrSettingId
 
 APPLICATION = "insert into invoices (total) values (billing.price(:x)); select name from open_visits"
 USED = {
@@ -30,10 +30,3 @@ def test_use_is_followed_through_views_triggers_and_programs() -> None:
         DbObjectOrSettingId("dbserver-a", "/etc/motd"): "",
     }
     assert find_changed_but_unused_db_objects(dict.fromkeys(schema, NEW), schema, APPLICATION) == list(IDLE)
-
-
-def test_workload_changes_on_both_sides_are_not_blamed() -> None:
-    patients, prices = DbObjectOrSettingId("ROWS", "PATIENTS"), DbObjectOrSettingId("ROWS", "PRICES")
-    earlier = {patients: "1", prices: "1"}
-    later = [{patients: "2", prices: "1"}, {patients: "3", prices: "2"}]
-    assert changes_only_on_second_replica([earlier, earlier], later) == {prices: CHANGED}

@@ -3,25 +3,24 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from pathlib import Path
-from types import SimpleNamespace
-from typing import Any
 
 import pytest
 
+from lab.plan.limits import Limits
 from lab.rehearsal.runner import RunResult
-from lab.replica.site.loader import read_site
 from lab.results.verdict import Outcome, Verdict
-from lab.verify import latency
-from lab.verify.decision import longest_client_wait_s
-from lab.verify.latency import LatencyComparison, longest_client_wait_and_operation
-from lab.verify.pairs import BeforeAfterRuns
+from lab.verify.latency import LatencyComparison
+from lab.verify.measurement import WITHOUT_FAULT, Measurement, read_measurement
 
 
 def stored(folder: Path, charge_s: float, *, errors: int = 0, charges: int = 40) -> RunResult:
     """Return a run with registrations and charges. Those after the measured period are very slow."""
     folder.mkdir(parents=True)
-    (folder / "run.json").write_text("{}")
+    limits = Limits(operations=("register", "charge"), added_latency_s=1.0, rto_s=10).as_dict()
+    (folder / "run.json").write_text(json.dumps({"limits": limits, "purpose": "change"}))
+    (folder / "state.json").write_text(json.dumps({"time": 200, "unix": 1200}))
     (folder / "timeline.json").write_text(json.dumps([{"time": 0.0, "until": 90.0, "kind": "fault", "name": "none"}]))
     lines = []
     for operation, usual, count in (("register", 0.02, 40), ("charge", charge_s, charges)):
@@ -33,15 +32,20 @@ def stored(folder: Path, charge_s: float, *, errors: int = 0, charges: int = 40)
             answer = {"time": begin + took, "phase": phase, "error": "500 (ORA-04098)" if phase == "fail" else None}
             lines += [{"time": begin, "phase": "invoke", **record}, record | answer]
     (folder / "history.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
-    limits = {"operations": ["register", "charge"], "added_latency_s": 1.0, "rto_s": 10}
-    return RunResult(folder, Verdict("", "", "", "standin", Outcome.PASS, (), {"outage_s": 0}, limits), folder)
+    return RunResult(
+        folder, Verdict("", WITHOUT_FAULT, "", "standin", Outcome.PASS, (), {"outage_s": 0}, limits), folder
+    )
+
+
+def read(run: RunResult, pressure: float = 0.3) -> Measurement:
+    """Return the figures of a run on a machine with this CPU pressure."""
+    return read_measurement(run, lambda begin, end: pressure)
 
 
 def measured(folder: Path, charge_s: float = 0.03, **after: int) -> LatencyComparison:
     """Compare a replica whose charges take 30 ms with one whose charges take `charge_s`."""
-    return LatencyComparison(
-        (BeforeAfterRuns(stored(folder / "before", 0.03), stored(folder / "after", charge_s, **after)),)
-    )
+    runs = stored(folder / "before", 0.03), stored(folder / "after", charge_s, **after)
+    return LatencyComparison(WITHOUT_FAULT, *([read(run)] for run in runs))
 
 
 def test_the_interval_holds_the_true_difference(tmp_path: Path) -> None:
@@ -54,29 +58,29 @@ def test_what_was_not_measured_is_not_zero(tmp_path: Path) -> None:
     comparison = measured(tmp_path, charges=0)
     charge = comparison.operations[1].as_dict()
     assert charge["median_ms"][1] is charge["errors"][1] is charge["difference_ms"] is None
-    (tmp_path / "after" / "history.jsonl").write_text("")
-    assert longest_client_wait_s(comparison.pairs[0].after) is None
 
 
 @pytest.mark.parametrize(
-    ("busy", "charges", "expected_rates"), [(False, 40, [1]), (True, 2, [0.4, 0.4]), (False, 0, [1, 1, 1])]
+    ("after", "needed"), [({}, []), ({"charges": 2}, ["after", "again"]), ({"charge_s": 0.3}, ["again"])]
 )
-def test_load_and_duration_follow_the_machine_and_the_answers(
-    tmp_path: Path, monkeypatch, busy, charges, expected_rates
-) -> None:
-    rates = {}
+def test_only_an_unclear_or_slower_operation_is_measured_again(tmp_path: Path, after: dict, needed: list) -> None:
+    comparison = measured(tmp_path, **after)
+    assert [series for series in comparison.series if comparison.needs_run(series, 6)] == needed
 
-    def side(run: RunResult) -> Any:
-        return SimpleNamespace(
-            serve_without_fault=lambda scenario: (
-                rates.setdefault(scenario.seed, scenario.pace.visits_per_second) and run
-            )
-        )
 
-    monkeypatch.setattr(latency, "is_machine_busy", lambda: busy)
-    before, after = measured(tmp_path, charges=charges).pairs[0]
-    latency.measure_latency(side(before), side(after), read_site(None), print)
-    assert list(rates.values()) == expected_rates
+def test_a_slowdown_that_stays_after_the_rollback_decides_nothing(tmp_path: Path) -> None:
+    comparison = measured(tmp_path, 0.3)
+    comparison.before *= 9
+    comparison.again += comparison.after
+    assert not comparison.reason_to_reject and "may be too slow" in comparison.doubt
+
+
+@pytest.mark.parametrize(
+    ("pressure", "starved", "overloaded"), [(0.8, False, False), (0.81, False, True), (0, True, True)]
+)
+def test_a_run_above_80_percent_or_a_starved_one_is_overloaded(tmp_path: Path, pressure, starved, overloaded) -> None:
+    run = stored(tmp_path / "run", 0.03)
+    assert read(replace(run, verdict=replace(run.verdict, starved=starved)), pressure).overloaded is overloaded
 
 
 def test_the_longest_wait_is_counted_from_the_first_attempt(tmp_path: Path) -> None:
@@ -87,11 +91,18 @@ def test_the_longest_wait_is_counted_from_the_first_attempt(tmp_path: Path) -> N
         for attempt, (begin, phase, end) in enumerate(((110.0, "info", 112.0), (112.1, "ok", 125.0)), 1):
             for time, what in ((begin, "invoke"), (end, phase)):
                 ledger.write(json.dumps({"time": time, "phase": what, "attempt": attempt, **record}) + "\n")
-    assert longest_client_wait_and_operation(run) == (15.0, "dispense")
+    result = read_measurement(run, lambda *period: 0.9 if period == (1110, 1125) else 0.1)
+    assert result.outage_s == 15 and result.reason.startswith("a client waited 15.0 s for `dispense`")
+    assert result.overloaded, "the load during that wait counts"
 
 
 def test_an_operation_that_the_change_removes_is_named(tmp_path: Path) -> None:
     comparison = measured(tmp_path)
-    comparison.pairs[0].after.verdict.limits["operations"].remove("charge")
+    del comparison.after[0].times_ms["charge"]
     assert comparison.added_or_removed_operations == ["charge"]
     assert [operation.name for operation in comparison.operations] == ["register"]
+
+
+def test_a_single_error_is_only_a_doubt(tmp_path: Path) -> None:
+    comparison = measured(tmp_path, errors=1)
+    assert not comparison.reason_to_reject and "`charge` fails without a fault" in comparison.doubt

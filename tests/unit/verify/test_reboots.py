@@ -7,6 +7,7 @@ from unittest.mock import MagicMock
 import pytest
 
 from lab.core.errors import StepFailed
+from lab.core.problems import Code
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.verify import verification
@@ -64,3 +65,20 @@ def test_a_rollback_that_leaves_a_server_off_has_failed(monkeypatch: pytest.Monk
     state["Running"] = False
     with pytest.raises(StepFailed, match="dbserver-b is powered off"):
         verification._roll_back_and_require_servers_on(MagicMock(), ServerStateTracker(lab), {})
+
+
+@pytest.mark.parametrize(
+    ("problem", "is_due"),
+    [
+        (Code.UNIT_STOPPED("hardening.service"), True),
+        (Code.UNIT_STOPPED("audit.timer"), True),
+        (Code.UNIT_STOPPED("corosync.service"), False),
+        (Code.UNIT_FAILED("hardening.service"), False),
+    ],
+)
+def test_only_a_new_unit_may_wait_for_the_next_boot(monkeypatch: pytest.MonkeyPatch, problem, is_due: bool) -> None:
+    monkeypatch.setattr(ServerStateTracker, "_read_all_servers", lambda _: {"": {"unit corosync.service": "active"}})
+    tracker = ServerStateTracker(MagicMock())
+    assert tracker.is_due_at_next_boot(problem) is bool(tracker.awaiting_boot) is is_due
+    tracker.rebooted.append(problem.host)
+    assert not tracker.is_due_at_next_boot(problem)

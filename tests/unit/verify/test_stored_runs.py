@@ -1,4 +1,4 @@
-"""The whole of `lab verify`, on replicas that answer with variants of a recorded run."""
+"""The whole of `lab verify`, on a replica that answers with variants of a recorded run."""
 
 from __future__ import annotations
 
@@ -18,10 +18,11 @@ from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
 from lab.results.verdict import Finding, Outcome
-from lab.verify import latency, sides, verification
+from lab.verify import measurement, sides, verification
 from lab.verify.decision import APPLYING, ROLLING_BACK
+from lab.verify.leftovers import ReplicaSnapshot
 from tests.unit.results.checkers.recorded import unpack
-from tests.unit.verify.test_latency import measured
+from tests.unit.verify.test_latency import stored
 
 pytestmark = pytest.mark.thorough
 DENIED = "ORA-01045: user HIS lacks CREATE SESSION privilege; logon denied"
@@ -46,16 +47,21 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
     monkeypatch.setattr(sides, "Lab", lambda settings: MagicMock(hospital=MagicMock(site=read_site(None))))
     monkeypatch.setattr(verification, "connect", MagicMock())
-    monkeypatch.setattr(latency, "is_machine_busy", lambda: False)
-    monkeypatch.setattr(verification, "snapshot_settings_and_schema", lambda lab, *others: {})
+    monkeypatch.setattr(measurement, "is_machine_busy", lambda: False)
+    monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
+    monkeypatch.setattr(verification, "read_schema", lambda lab: {})
+    monkeypatch.setattr("lab.replica.docker.pressure.CpuPressureHistory.mean_between", lambda *period: 0.3)
     monkeypatch.setattr(verification, "query_unindexed_foreign_keys", lambda lab: set())
     (tmp_path / "it.sql").write_text("COMMIT;")
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: {sql: it.sql}}")
-    without_fault = measured(tmp_path).pairs[0].before
+    without_fault = stored(tmp_path / "served", 0.03)
 
     def run_command(choose: Callable[[str, Scenario], RunResult]) -> tuple[int, str]:
         def run(lab: object, scenario: Any, *others: object) -> RunResult:
-            return without_fault if scenario.trigger == sides.WITHOUT_FAULT else choose(scenario.runs.name, scenario)
+            chosen = choose(scenario.runs.name.replace("again", "before"), scenario)
+            if scenario.trigger != measurement.WITHOUT_FAULT or chosen.verdict.finding_of_checker("completed"):
+                return chosen
+            return replace(without_fault, verdict=replace(without_fault.verdict, findings=chosen.verdict.findings))
 
         monkeypatch.setattr(sides, "run_and_store_rehearsal", run)
         return main(["verify", str(tmp_path / "change.yml"), "--trigger", "power-loss"]), capfd.readouterr().out
@@ -99,11 +105,11 @@ def test_an_unhealthy_baseline_is_a_go_only_if_repaired(verify, tmp_path: Path, 
 
 
 @pytest.mark.parametrize("step", [APPLYING, ROLLING_BACK])
-def test_data_that_both_replicas_lose_without_a_fault_prevent_a_go(verify, tmp_path: Path, step: str) -> None:
+def test_data_that_are_lost_while_the_replica_is_changed_are_a_no_go(verify, tmp_path: Path, step: str) -> None:
     green, lost = store_run(tmp_path / "green"), Finding("lost-operations", Outcome.FAIL, "13 lost")
     red = replace(green, verdict=replace(green.verdict, verdict=Outcome.FAIL, findings=(lost,)))
     answer = verify(lambda side, scenario: red if scenario.trigger == step else green)[1]
-    assert answer.startswith(f"CANNOT TELL  lost-operations: 13 lost; this happens without the change [{step}]"), answer
+    assert answer.startswith(f"NO-GO  lost-operations: 13 lost [{step}]"), answer
 
 
 def test_the_answer_names_a_difference_of_the_standin(verify, tmp_path: Path) -> None:

@@ -1,34 +1,33 @@
-"""Blame for a failed run, the report's first line, and synchronization of the two sides."""
+"""Blame for a failed run, the report's first line, and the number of runs."""
 
 from __future__ import annotations
 
 import os
+import random
 import subprocess
+from collections import Counter
 from dataclasses import replace
 from functools import partial
 from itertools import cycle
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
 from lab.cli import main
 from lab.cli.progress import progress_without_silence
-from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
-from lab.core.wait import deliberate_sleep, wait_until
+from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
-from lab.rehearsal.runner import RunResult
 from lab.rehearsal.scenario import Scenario
 from lab.results.store import stored_runs
-from lab.results.verdict import Finding, Outcome, Verdict
-from lab.verify import sides
+from lab.verify import sides, verification
 from lab.verify.change import PlannedProductionChange
-from lab.verify.decision import ChangeVerificationReport
+from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.deployment import ansible_task_error_message
-from lab.verify.latency import LatencyComparison
-from lab.verify.pairs import BeforeAfterRehearsalPlan
+from lab.verify.measurement import FailureKind, Measurement
 from lab.verify.sides import NICENESS, run_at_low_priority
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from tests.unit.verify.test_latency import measured
@@ -36,90 +35,150 @@ from tests.unit.verify.test_latency import measured
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
 LOST = -1  # in place of an outage: the run lost an operation
 ABORTED, NEVER = -2, -3  # the run broke off; the clients were never served again
+UNHEALTHY = -4
 
 
-def compared(folder: Path, before: list[float], after: list[float], **latency: Any) -> ChangeVerificationReport:
-    """Compare two sides whose runs cycle through these outages."""
-    (folder / "run.json").write_text("{}")
+def make_run(outage: float | str) -> Measurement:
+    """Return a run with this outage. If the number is given as a text, the machine was overloaded."""
+    seconds, overloaded = float(outage), isinstance(outage, str)
+    failures = {
+        "steady-state": seconds == UNHEALTHY and (FailureKind.STATE, "a ring is down"),
+        "completed": seconds in (ABORTED, NEVER) and (FailureKind.TIME, "Waited 60 s"),
+        "lost-operations": seconds == LOST and (FailureKind.DATA, "lost-operations: 13 lost"),
+        "outage": (seconds > 10 or seconds == NEVER) and (FailureKind.TIME, "outage: too long"),
+    }
+    outage_s = {LOST: 5, UNHEALTHY: 5, ABORTED: 0, NEVER: None}.get(int(seconds), seconds)
+    failures = {check: failure for check, failure in failures.items() if failure}
+    return Measurement("nowhere", failures, outage_s, 10, 0.9 if overloaded else 0.5, overloaded)
 
-    def run(outage: float) -> RunResult:
-        red = [Finding("outage", Outcome.FAIL, "too long")] * (outage > 10)
-        red += [Finding("lost-operations", Outcome.FAIL, "13 lost")] * (outage == LOST)
-        red += [Finding("outage", Outcome.FAIL, "never recovered")] * (outage == NEVER)
-        red += [Finding("completed", Outcome.UNKNOWN, "Not completed: Waited 60 s")] * (outage in (ABORTED, NEVER))
-        figures = {
-            "outage_s": {LOST: 5, ABORTED: 0, NEVER: None}.get(int(outage), outage),
-            "outage_limit_s": 10,
-            "cpu_pressure": 0.9,
-        }
-        outcome = Outcome.FAIL if red else Outcome.PASS
-        return RunResult(folder, Verdict("", "", "", "standin", outcome, tuple(red), figures, {}), folder)
 
-    def side(outages: list[float]) -> Any:
-        runs = map(run, cycle(outages))
-        return SimpleNamespace(rehearse=lambda _: next(runs))
-
-    programme = BeforeAfterRehearsalPlan([POWER, FREEZE], 10)
-    results = list(programme.run_comparisons(side(before), side(after), print))
-    return ChangeVerificationReport(
-        PlannedProductionChange("加一列 <b>"),
-        make_settings("verified"),
-        programme,
-        folder,
-        compared=results,
-        latency=measured(folder, **latency),
+def compared(
+    folder: Path, before: list, after: list, again: list | None = None, *, without_fault: Any = None, **latency: Any
+) -> ChangeVerificationReport:
+    """Verify a change whose runs cycle through these outages. The third series goes on like the first by default."""
+    programme = BeforeAfterRehearsalPlan([POWER, FREEZE], 6)
+    report = ChangeVerificationReport(
+        PlannedProductionChange("加一列 <b>"), make_settings("verified"), programme, folder
     )
+    served = without_fault or measured(folder, **latency)
+    baseline = cycle(before)
+    for series, outages in (("before", baseline), ("after", cycle(after)), ("again", cycle(again or baseline))):
+        replica = SimpleNamespace(
+            rehearse=partial(next, map(make_run, outages)),
+            serve_without_fault=partial(next, cycle(served.series[series] or served.before)),
+        )
+        with patch.object(verification, "measure", lambda run: run()):
+            verification.measure_response_times(report, replica, series, print)
+            verification.measure_rehearsals(report, replica, series, print)
+    return report
 
 
 @pytest.mark.parametrize(
-    ("before", "after", "first", "pairs"),
+    ("before", "after", "first"),
     [
-        ([5], [5.1], "GO  no problems found", [5, 1]),
-        (
-            [11, 5, 12, 5, 14],
-            [9.9, 5.1, 12.2, 5, 13],
-            "CANNOT TELL  both replicas miss the plan's limit on a busy",
-            [5, 2],
-        ),
-        ([12] + [5] * 9, [12] + [5] * 9, "GO  no problems found", [6, 1]),
-        ([9.9], [10.1], "CANNOT TELL  outage: too long", [5, 5]),
-        ([9.9, 9, 9, 9, 9], [10.1, 9, 9, 9, 9], "GO  no problems found", [5, 3]),
-        ([9.2], [9.2] * 5 + [12.1, 12.5, 8, 9, 9.1, 9], "GO  no problems found", [5, 5]),
-        ([12], [9, 9.2, 11.2, 11.6, 10.3], "CANNOT TELL  both replicas miss", [4, 3]),
-        ([12], [5], "GO  the change repairs a failure: outage: too long", [5, 5]),
-        ([LOST], [5], "GO  the change repairs a failure: lost-operations", [5, 2]),
-        ([NEVER], [5], "GO  the change repairs a failure: Waited 60 s", [2, 2]),
-        ([5, NEVER], [5], "GO  the change repairs a failure: Waited 60 s", [4, 1]),
-        ([NEVER] + [5] * 20, [5], "CANNOT TELL  Waited 60 s", [10, 1]),
-        ([NEVER], [5, NEVER], "CANNOT TELL  Waited 60 s", [2, 2]),
-        ([LOST], [8], "NO-GO  the outage is longer", [5]),
-        ([5], [NEVER], "NO-GO  Waited 60 s", [2]),
-        ([ABORTED], [5], "CANNOT TELL  Waited 60 s; so the replica without the change was not measured", [1, 1]),
-        ([ABORTED], [63], "CANNOT TELL  Waited 60 s", [1, 1]),
-        ([5], [5, 5, NEVER], "CANNOT TELL  Waited 60 s; so the replica with the change", [3, 1]),
-        ([5] * 5 + [ABORTED], [5], "CANNOT TELL  Waited 60 s", [5, 1]),
-        ([5], [6], "NO-GO  the outage is longer: 5.0 s before, 6.0 s after [3.1-one-node: power-loss]", [5]),
-        (
-            [5],
-            [5] * 5 + [8] * 5,
-            "NO-GO  the outage is longer: 5.0 s before, 8.0 s after [3.1-one-node: freeze]",
-            [5, 5],
-        ),
-        ([5], [15], "NO-GO  the outage is too long: 5.0 s before, 15.0 s after, limit 10 s", [2]),
-        ([12], [12, LOST], "NO-GO  lost-operations: 13 lost", [2]),
-        ([LOST], [LOST], "CANNOT TELL  lost-operations: 13 lost; this happens without the change", [1, 1]),
-        (
-            [5, 5],
-            [3, 9],
-            "CANNOT TELL  the pairs disagree, from -2.0 to +4.0 s on a",
-            [10, 1],
-        ),
+        ([5], [5.1], "GO  no problems found"),
+        ([12], [12.2], "CANNOT TELL  outage: too long; this happens without the change"),
+        ([12] + [5] * 19, [12] + [5] * 19, "GO  no problems found"),
+        ([9.9], [10.1], "CANNOT TELL  outage: too long"),
+        ([9.9, 9, 9, 9, 9], [10.1, 9, 9, 9, 9], "GO  no problems found"),
+        ([12], [9, 11.2, 11.6, 10.3], "CANNOT TELL  outage: too long; this happens without"),
+        ([12], [5], "GO  the change repairs a failure: outage: too long"),
+        ([LOST], [5], "GO  the change repairs a failure: lost-operations"),
+        ([NEVER], [5], "GO  the change repairs a failure: Waited 60 s"),
+        ([5, NEVER], [5], "GO  the change repairs a failure: Waited 60 s"),
+        ([NEVER] + [5] * 20, [5], "CANNOT TELL  Waited 60 s"),
+        ([NEVER], [5, NEVER], "CANNOT TELL  Waited 60 s"),
+        ([LOST], [8], "NO-GO  the outage is longer"),
+        ([5], [NEVER], "NO-GO  Waited 60 s"),
+        ([ABORTED], [5], "CANNOT TELL  Waited 60 s; so the replica without the change was not measured"),
+        ([ABORTED], [63], "CANNOT TELL  Waited 60 s"),
+        ([5], [5, 5, NEVER], "CANNOT TELL  Waited 60 s; so the replica with the change"),
+        ([5, 5, ABORTED], [5], "CANNOT TELL  Waited 60 s"),
+        ([5], [6], "NO-GO  the outage is longer: 5.0 s before, 6.0 s after [3.1-one-node: power-loss]"),
+        ([5], [5] * 3 + [8] * 9, "NO-GO  the outage is longer: 5.0 s before, 8.0 s after [3.1-one-node: freeze]"),
+        ([5], [15], "NO-GO  the outage is too long: 5.0 s before, 15.0 s after, limit 10 s"),
+        ([5], [UNHEALTHY], "NO-GO  a ring is down"),
+        ([12], [12, LOST], "NO-GO  lost-operations: 13 lost"),
+        ([LOST], [LOST], "CANNOT TELL  lost-operations: 13 lost; this happens without the change"),
+        ([5], [3, 9], "CANNOT TELL  the outages vary too much: 5.0 to 5.0 s without the change, 3.0 to 9.0 s"),
+        # A bad measurement decides nothing, except about data.
+        ([5], ["15"], "CANNOT TELL  the machine was overloaded"),
+        ([5], ["8"], "CANNOT TELL  the machine was overloaded"),
+        (["5"], [15], "CANNOT TELL  "),
+        (["12"], [5], "CANNOT TELL  the machine was overloaded"),
+        ([5], [str(NEVER)], "CANNOT TELL  the machine was overloaded"),
+        ([5], [str(UNHEALTHY)] + [5] * 9, "CANNOT TELL  the machine was overloaded"),
+        ([5], ["15"] + [5] * 9, "GO  no problems found"),
+        (["5"], [str(LOST)], "NO-GO  lost-operations"),
+        ([ABORTED], [LOST], "NO-GO  lost-operations"),
     ],
 )
-def test_the_first_line_has_the_true_reason(tmp_path: Path, before, after, first: str, pairs: list[int]) -> None:
-    report = compared(tmp_path, before, after)
-    assert next(format_report_for_terminal(report)).startswith(first)
-    assert [len(comparison.pairs) for comparison in report.compared] == pairs
+def test_the_first_line_has_the_true_reason(tmp_path: Path, before: list, after: list, first: str) -> None:
+    assert next(format_report_for_terminal(compared(tmp_path, before, after))).startswith(first)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "runs"),
+    [(5, 5, "231 110"), (5, 8, "242 100"), (5, 15, "221 100"), (5, LOST, "210 100"), ("5", "5", "210 210")],
+)
+def test_no_run_is_made_that_cannot_change_the_answer(tmp_path: Path, before, after, runs: str) -> None:
+    steps = compared(tmp_path, [before], [after]).compared
+    assert ["".join(str(len(series)) for series in step.series.values()) for step in steps] == runs.split()
+
+
+@pytest.mark.parametrize("outage", [8, 15, NEVER])
+def test_what_stays_after_the_rollback_is_not_blamed_on_the_change(tmp_path: Path, outage: float) -> None:
+    assert compared(tmp_path, [5], [outage], [outage]).decision == "CANNOT TELL"
+
+
+@pytest.mark.parametrize(
+    ("is_repaired", "after", "first"),
+    [
+        (False, 15, "CANNOT TELL  the replica has an outage without a fault"),
+        (False, 5, "CANNOT TELL  the replica has an outage without a fault"),
+        (False, LOST, "NO-GO  lost-operations"),
+        (True, 5, "GO  the change repairs a failure"),
+    ],
+)
+def test_after_an_outage_without_a_fault_no_time_decides(tmp_path: Path, is_repaired, after, first: str) -> None:
+    served = measured(tmp_path)
+    served.again = [] if is_repaired else served.before
+    served.before = [replace(served.before[0], failures=make_run(122).failures, outage_s=122)]
+    assert next(format_report_for_terminal(compared(tmp_path, [5], [after], without_fault=served))).startswith(first)
+
+
+@pytest.mark.parametrize(("cores", "decision"), [(0.7, "CANNOT TELL"), (1.8, "NO-GO"), (None, "CANNOT TELL")])
+def test_an_overload_counts_only_if_the_change_causes_it(tmp_path: Path, cores: float, decision: str) -> None:
+    served = measured(tmp_path)
+    served.before = [replace(served.before[0], replica_cores=0.6)]
+    served.after = [replace(served.after[0], replica_cores=cores, overloaded=True)]
+    assert compared(tmp_path, [5], ["15"], without_fault=served).decision == decision
+
+
+@pytest.mark.parametrize("step", ["applied", "taken_back"])
+@pytest.mark.parametrize(
+    ("outage", "decision"), [(15.2, "NO-GO"), ("15.2", "CANNOT TELL"), ("4", "GO"), (str(LOST), "NO-GO")]
+)
+def test_the_same_rules_hold_while_the_change_is_made(tmp_path: Path, step: str, outage, decision: str) -> None:
+    report = compared(tmp_path, [5], [5])
+    vars(report).update({"applied": make_run(1), "taken_back": make_run(1), step: make_run(outage)})
+    assert report.decision == decision
+
+
+def test_a_change_that_loses_data_and_then_fails_is_a_no_go(tmp_path: Path) -> None:
+    report = compared(tmp_path, [5], [5])
+    report.applied, report.refused = make_run(LOST), "ORA-00942"
+    assert report.reasons_to_reject_change == ["lost-operations: 13 lost [applying it]", "ORA-00942"]
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize(("added_s", "wrong", "right"), [(0, "NO-GO", "GO"), (2, "GO", "NO-GO")])
+def test_stopping_early_keeps_wrong_answers_rare(tmp_path: Path, added_s: float, wrong: str, right: str) -> None:
+    chance, served = random.Random(1), measured(tmp_path)
+    draws = ([[chance.gauss(mean, 0.5) for _ in range(30)] for mean in (6, 6 + added_s)] for _ in range(400))
+    answers = Counter(compared(tmp_path, *sides, without_fault=served).decision for sides in draws)
+    print(answers)
+    assert answers[wrong] <= 4 and answers[right] >= 360, answers
 
 
 @pytest.mark.parametrize(
@@ -129,8 +188,8 @@ def test_the_first_line_has_the_true_reason(tmp_path: Path, before, after, first
         ({"charge_s": 0.08}, "GO  `charge` is slower: "),
         ({"charge_s": 0.13}, "CANNOT TELL  `charge` may be too slow"),
         ({"charge_s": 0.3}, "NO-GO  `charge` is slower: "),
-        ({"charges": 3}, "CANNOT TELL  `charge` has too few answers"),
-        ({"errors": 1}, "CANNOT TELL  `charge` fails without a fault"),
+        ({"charges": 1}, "CANNOT TELL  `charge` has too few answers"),
+        ({"errors": 1}, "NO-GO  `charge` fails without a fault: 0 errors before, 3 after"),
         ({"errors": 5}, "NO-GO  ORA-04098; `charge` fails without a fault: 0 errors before, 5 after"),
     ],
 )
@@ -138,9 +197,10 @@ def test_the_first_line_names_a_slower_or_failing_operation(tmp_path: Path, late
     assert next(format_report_for_terminal(compared(tmp_path, [5], [5], **latency))).startswith(first)
 
 
-@pytest.mark.parametrize("omitted", [{"compared": []}, {"latency": LatencyComparison()}])
-def test_a_skipped_step_prevents_a_go(tmp_path: Path, omitted: dict) -> None:
-    report = replace(compared(tmp_path, [5], [5]), **omitted)
+@pytest.mark.parametrize("omitted", [0, 2])
+def test_a_skipped_step_prevents_a_go(tmp_path: Path, omitted: int) -> None:
+    report = compared(tmp_path, [5], [5])
+    [report.latency, *report.compared][omitted].after.clear()
     assert next(format_report_for_terminal(report)).startswith("CANNOT TELL  a measurement is missing")
 
 
@@ -150,23 +210,6 @@ def test_the_page_shows_the_changes_text_without_passwords(tmp_path: Path) -> No
     report = replace(compared(tmp_path, [5], [5]), change=PlannedProductionChange(sql=sql, playbook=playbook))
     page = write_decision_html(report, "").read_text()
     assert "WHERE n &lt; 3" in page and "hosts: all" in page and "95 % interval" in page and "tiger" not in page
-
-
-@pytest.mark.parametrize(("seed", "order"), [(1, "bbaa"), (2, "aabb")])
-def test_failovers_happen_in_turns(seed: int, order: str) -> None:
-    seen = []
-
-    def side(name: str, scenario: Scenario) -> Any:
-        scenario.cue()
-        scenario.cue()
-        seen.append(name)
-        deliberate_sleep(0.05)
-        seen.append(name)
-        scenario.cue()
-
-    failover = replace(POWER, seed=seed, limits=replace(POWER.limits, takeover=FailoverExpectation.REQUIRED))
-    sides.run_scenario_in_sync_on_replicas(failover, partial(side, "a"), partial(side, "b"))
-    assert "".join(seen) == order
 
 
 def test_the_first_line_and_the_table_show_the_same_figures(tmp_path: Path) -> None:
@@ -191,11 +234,9 @@ def test_no_output_has_the_password_of_a_failed_statement(tmp_path: Path, monkey
     assert len(outputs) == 3 and all("IDENTIFIED BY ***" in text and "tiger" not in text for text in outputs)
 
 
-def test_a_slow_side_and_the_busy_machine_are_reported(tmp_path: Path) -> None:
-    report = compared(tmp_path, [10.2, 9, 10.1, 9, 10.3], [9.8, 9.1])
-    assert (
-        "the replica without the change did not pass 3 of 5 runs on a busy machine" in report.unrelated_failure_notes[0]
-    )
+def test_a_go_names_the_runs_that_failed_or_were_left_out(tmp_path: Path) -> None:
+    failed, left_out = compared(tmp_path, [10.2] + [9.5] * 9, ["9"] + [9.5] * 9).unrelated_failure_notes
+    assert "the replica without the change did not pass 1 of 3 runs" in failed and "overloaded: 1" in left_out
 
 
 @pytest.mark.parametrize(
@@ -253,20 +294,3 @@ def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
     usual, seen = os.nice(0), []
     run_at_low_priority(lambda: seen.append(int(subprocess.check_output(["nice"]))))
     assert seen == [min(usual + NICENESS, 19)] and os.nice(0) == usual
-
-
-def test_sides_synchronize_at_cues_unless_one_has_failed() -> None:
-    seen = []
-
-    def side(scenario: Scenario) -> None:
-        seen.append("ready")
-        scenario.cue()
-        seen.append("struck")
-
-    def failing(scenario: Scenario) -> None:
-        raise StepFailed("no replica")
-
-    sides.run_scenario_in_sync_on_replicas(POWER, side, side)
-    assert seen == ["ready", "ready", "struck", "struck"]
-    with pytest.raises(StepFailed, match="no replica"):
-        sides.run_scenario_in_sync_on_replicas(POWER, side, failing)

@@ -13,8 +13,7 @@ from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT, LabSettings
 from lab.replica.statements import run_sql_file_and_commit
 from lab.verify.change import read_planned_change_file
-from lab.verify.decision import NO_GO, UNDECIDED, ChangeVerificationReport
-from lab.verify.pairs import BeforeAfterRehearsalPlan
+from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 
 from .hospital import hospital_of_its_own
 

@@ -1,0 +1,184 @@
+"""What one run shows, and whether the machine's load spoiled it. Every decision is made from these values."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from enum import StrEnum
+
+from lab.core.errors import RunDataIncomplete
+from lab.core.privacy import mask_data_in_error
+from lab.core.text import Language, Text, _, local
+from lab.rehearsal.runner import RunResult
+from lab.replica.docker.pressure import CpuPressureHistory, is_machine_busy
+from lab.results.checkers.attempts import attempts_from_ledger, pair_attempts_with_first_send_time
+from lab.results.checkers.checker import CHANGE, CheckerCategory, get_run_purpose
+from lab.results.checkers.judge import CHECKERS
+from lab.results.history import ClientRequestState
+from lab.results.report.phases import seconds_from_fault_to_each_event
+from lab.results.report.table import failure_reasons
+from lab.results.run_data import OVERLOAD_CPU_PRESSURE, RunData, load_run_data
+from lab.results.verdict import Finding, Outcome, Verdict
+
+ABORT, HEALTH, OUTAGE, WAIT = "completed", "steady-state", "outage", "wait"  # keys of `Measurement.failures`
+SPLIT_BRAIN = ("one-node-open", "one-primary", "storage-lock")
+MIN_PERIOD_S = 5.0  # over which the CPU pressure is taken
+WITHOUT_FAULT = _("serving without a fault")
+# An Oracle error with its text, except those that only say that the database cannot be reached.
+ORACLE_ERROR = re.compile(r"ORA-(?!125|121[57]|031|0103[34]|01089|01109|01013)\d{5}(?:[^();\n]|; logon|\([^()]*\))*")
+
+
+class FailureKind(StrEnum):
+    """What failed. DATA counts under any load, STATE in one reliable run, TIME in most of them, and UNKNOWN never."""
+
+    DATA = "data"
+    STATE = "state"
+    TIME = "time"
+    UNKNOWN = "unknown"
+
+
+@dataclass(frozen=True)
+class Measurement:
+    """The figures of one run. A figure that was not measured is None.
+
+    Attributes:
+        folder: Where the run is stored.
+        failures: The kind and the message of each check that did not pass, by checker. The cause comes first.
+        outage_s: The longest outage; without a fault, the longest outage or wait of a client, with its retries.
+            It is also None if some clients were never served again.
+        cpu_pressure: The machine's CPU pressure (0 to 1) during a wait above the RTO, or else during the fault.
+        overloaded: Whether the machine's load may explain the run's times and failures.
+        has_begun: Whether the run reached its fault, or the change that it was to make.
+        oracle_errors: How often the clients got each error, the most frequent first.
+        phases_s: The seconds from the fault to each event of the recovery.
+        times_ms: Without a fault, each operation's response times. `errors` counts its failed requests.
+        replica_cores: Without a fault, the processors that the replica's servers used.
+    """
+
+    folder: str = ""
+    failures: dict[str, tuple[FailureKind, str]] = field(default_factory=dict)
+    outage_s: float | None = None
+    outage_limit_s: float | None = None
+    cpu_pressure: float | None = None
+    overloaded: bool = False
+    has_begun: bool = True
+    diagnosis: str = ""
+    oracle_errors: dict[str, int] = field(default_factory=dict)
+    phases_s: dict[str, float] = field(default_factory=dict)
+    times_ms: dict[str, list[float]] = field(default_factory=dict)
+    errors: dict[str, int] = field(default_factory=dict)
+    added_latency_limit_s: float = 0.0
+    replica_cores: float | None = None
+
+    def list_failed_checks(self, *kinds: FailureKind) -> list[str]:
+        """List the checkers whose failure is of one of these kinds."""
+        return [checker for checker, (kind, _text) in self.failures.items() if kind in kinds]
+
+    @property
+    def reason(self) -> str:
+        """Why the run did not pass."""
+        return next((text for _kind, text in self.failures.values()), _("the run has no outage figure"))
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the run came to its end, has an outage figure, and could be checked."""
+        return not (self.outage_s is None or ABORT in self.failures or self.list_failed_checks(FailureKind.UNKNOWN))
+
+    @property
+    def never_recovered(self) -> bool:
+        """Whether some clients were never served again after the fault."""
+        return self.outage_s is None and OUTAGE in self.list_failed_checks(FailureKind.TIME)
+
+
+def measure(perform_run: Callable[[], RunResult]) -> Measurement:
+    """Perform a run while the machine's load is recorded, and return its figures. Raise LabError if it cannot run.
+
+    The lab's own checks and a server's boot load the machine too, so only the period that is timed counts.
+    """
+    with CpuPressureHistory() as history:
+        run = perform_run()
+    result = read_measurement(run, history.mean_between)
+    return replace(result, overloaded=True) if result.failures and is_machine_busy() else result
+
+
+def read_measurement(run: RunResult, pressure_between: Callable[[float, float], float | None]) -> Measurement:
+    """Read the figures of a stored run. `pressure_between` returns the CPU pressure between two Unix times."""
+    data, verdict = load_run_data(run.path), run.verdict
+    failures, outage_s = dict(_list_failures(verdict, data)), verdict.figures.get("outage_s")
+    attempts = pair_attempts_with_first_send_time(data.history)
+    waits = [(min(attempt.ended, data.end) - begun, begun, attempt.operation) for begun, attempt in attempts]
+    wait_s, wait_begin, operation = max(waits, default=(0.0, 0.0, ""))
+    if (is_late := wait_s > data.limits.rto_s) and get_run_purpose(data) == CHANGE:
+        message = _("a client waited {:.1f} s for `{}`, limit {:g} s")
+        failures[WAIT] = FailureKind.TIME, message.format(wait_s, operation, data.limits.rto_s)
+    if outage_s is not None and get_run_purpose(data) == CHANGE:
+        outage_s = round(max(outage_s, wait_s), 2)
+    pressure, phases = data.cpu_pressure, {}
+    with suppress(RunDataIncomplete):
+        fault, phases = data.faults[0], seconds_from_fault_to_each_event(data)
+        period = (fault.time, max(fault.end, fault.time + max(outage_s or 0, MIN_PERIOD_S)))
+        begin, end = (wait_begin, wait_begin + wait_s) if is_late else period
+        epoch = data.states_before_and_after["unix"] - data.states_before_and_after["time"]
+        pressure = pressure_between(epoch + begin, epoch + end)
+    is_about_time = is_late or not {ABORT, HEALTH} & failures.keys()  # Ansible's load switches no fencing off
+    errors = (ORACLE_ERROR.search(record.error or "") for record in data.history)
+    result = Measurement(
+        folder=str(run.path),
+        failures=failures,
+        outage_s=outage_s,
+        outage_limit_s=verdict.figures.get("outage_limit_s"),
+        cpu_pressure=pressure,
+        overloaded=verdict.starved or (is_about_time and (pressure or 0) > OVERLOAD_CPU_PRESSURE),
+        has_begun=bool(data.timeline_entries("fault")),
+        diagnosis=next(iter(verdict.diagnosis), "") if failures else "",
+        oracle_errors=dict(Counter(mask_data_in_error(error[0].strip()) for error in errors if error).most_common()),
+        phases_s=phases,
+    )
+    return _add_response_times(result, data) if verdict.trigger == WITHOUT_FAULT and result.has_begun else result
+
+
+def _add_response_times(result: Measurement, data: RunData) -> Measurement:
+    period, errors = data.faults[0], dict[str, int]()
+    times: dict[str, list[float]] = {name: [] for name in data.limits.operations}
+    for attempt in attempts_from_ledger([*data.history, *data.reads]):
+        if period.time <= attempt.invoked <= period.end:
+            errors[attempt.operation] = errors.get(attempt.operation, 0) + attempt.is_service_failure
+            answers = times.setdefault(attempt.operation, [])
+            if attempt.phase is ClientRequestState.OK:
+                answers.append(round(1000 * attempt.seconds, 1))
+    cores, limit_s = data.run.get("replica_cores"), data.limits.added_latency_s
+    return replace(result, times_ms=times, errors=errors, replica_cores=cores, added_latency_limit_s=limit_s)
+
+
+def _list_failures(verdict: Verdict, data: RunData) -> Iterator[tuple[str, tuple[FailureKind, str]]]:
+    """Yield the failed health check and the abort first, with any Oracle error in them, then the rest by severity."""
+    failed = {finding.checker: finding for finding in verdict.findings if finding.prevents_pass}
+    kinds = {name: _classify(finding, data) for name, finding in failed.items()}
+    causes = {name: failed[name].details or (failed[name].summary,) for name in (HEALTH, ABORT) if name in failed}
+    if kinds.get(HEALTH) is FailureKind.UNKNOWN:
+        del causes[HEALTH]
+    error = ORACLE_ERROR.search("\n".join(text for texts in reversed(causes.values()) for text in texts))
+    for name, texts in causes.items():
+        yield name, (kinds[name], mask_data_in_error(error[0].strip() if error else _remove_label(texts[0])))
+    for kind in FailureKind:
+        for name in (name for name in failed if kinds[name] is kind and name not in causes):
+            yield name, (kind, failure_reasons(replace(verdict, findings=(failed[name],)))[0])
+
+
+def _classify(finding: Finding, data: RunData) -> FailureKind:
+    name, checker = finding.checker, CHECKERS.get(finding.checker)
+    if data.run.get("crash") or (finding.verdict is Outcome.UNKNOWN and name != ABORT):
+        return FailureKind.UNKNOWN
+    if name in SPLIT_BRAIN or (checker and checker.heading is CheckerCategory.DATA):
+        return FailureKind.DATA
+    follows_abort = name in (ABORT, "steps-in-order") and data.run.get("problem")
+    is_timed = checker and (checker.timed or checker.heading is CheckerCategory.OUTAGE)
+    return FailureKind.TIME if follows_abort or is_timed else FailureKind.STATE
+
+
+def _remove_label(text: str) -> str:
+    """Remove everything up to the first colon, in both languages."""
+    return Text(*(re.sub(r"^.*?(: |：)", "", local(text, language), count=1) for language in Language))

@@ -1,0 +1,4 @@
+- hosts: dbservers
+  gather_facts: false
+  tasks:
+    - ansible.builtin.ping:

@@ -1,0 +1,3 @@
+title: the rollback forgets an edited resource agent
+playbook: edit-agent.yml
+back: {playbook: do-nothing.yml}

@@ -1,0 +1,3 @@
+title: from the next boot, the nodes send no ICMP redirects
+playbook: enable-harmless-unit.yml
+back: {playbook: remove-unit.yml}

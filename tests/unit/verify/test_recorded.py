@@ -1,0 +1,101 @@
+"""The decisions of the live cases in tests/replica/test_planted_changes.py, made again from their measurements.
+
+Each live case writes its recording. To make one without the test: `python -m tests.unit.verify.test_recorded NAME`.
+"""
+
+from __future__ import annotations
+
+import json
+import lzma
+import re
+import sys
+from dataclasses import replace
+from pathlib import Path
+from typing import Any, get_type_hints
+from unittest.mock import patch
+
+import pytest
+from pydantic import TypeAdapter
+
+from lab.cli import main
+from lab.cli.commands import verify
+from lab.core.settings import PROJECT, LabSettings
+from lab.rehearsal.scenario import Scenario
+from lab.verify.change import read_planned_change_file
+from lab.verify.decision import NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.text_report import format_report_for_terminal, write_decision_html
+
+RECORDINGS = Path(__file__).with_name("recorded")
+RECORDED = sorted(path.name.partition(".")[0] for path in RECORDINGS.glob("*.json.xz"))
+FIRST_LINES = {
+    "slow-trigger": "GO  `register` is slower",
+    "rolling-patch": "GO  no problems found",
+    "token-6s": "NO-GO  the outage is (longer|too long)",
+    "harmless-unit": "GO  no problems found",
+    "harmful-unit": "NO-GO  .*quorum device.*rebooting",
+    "edited-agent": "NO-GO  rolling it back leaves .*IPaddr2",
+    "log-format": "GO  no problems found",
+    "online-column": "GO  no problems found",
+    "fencing-delay": "NO-GO  the outage is too long",
+    "narrow-names": "NO-GO  ORA-01441.*too narrow",
+    "no-create-session": "NO-GO  ORA-01045",
+    "new-package": "GO  no problems found",
+    "forgotten-maintenance": "NO-GO  .*maintenance mode",
+    "pinned-database": "NO-GO  .*is banned from",
+    "strict-firewall": "NO-GO  .*quorum device",
+    "both-rebooted": "NO-GO  the outage is too long",
+    "pacemaker-disabled": "NO-GO  pacemaker.service does not start after a reboot",
+    "unsaved-sysctl": "NO-GO  the change of sysctl net.ipv4.tcp_keepalive_time does not survive",
+    "call-timeout": "NO-GO  .*may hang for 60 s",
+    "slow-checks": "NO-GO  .*(attempts failed|waited|longest outage|outage is too long)",
+    "locked-table": "NO-GO  .*(waited|before,) 1[0-9.]+ s.*applying it",
+    "no-fencing": "NO-GO  .*fencing is switched off",
+    "late-cluster": "NO-GO  the outage is too long",
+    "dropped-index": "NO-GO  .*CHARGES.* has no index",
+}
+FIELDS: dict[str, TypeAdapter[Any]] = {
+    name: TypeAdapter(kind)
+    for name, kind in get_type_hints(ChangeVerificationReport).items()
+    if name not in ("change", "settings", "programme", "folder")
+}
+
+
+def find_change(name: str) -> Path:
+    """Return the file of an example, or of a planted change."""
+    return next(path for home in ("changes", "tests/replica/changes") for path in (PROJECT / home).glob(f"{name}.yml"))
+
+
+def verify_and_record(name: str, *options: str) -> None:
+    """Run `lab verify` on a replica, and store what it measured, without the paths of this machine."""
+    with patch.object(verify, "write_decision_html", wraps=write_decision_html) as write:
+        main(["verify", str(find_change(name)), *options])
+    report = write.call_args.args[0]
+    text = json.dumps({key: kind.dump_python(getattr(report, key), mode="json") for key, kind in FIELDS.items()})
+    text = text.replace(str(report.folder), "runs").replace(str(PROJECT), ".")
+    (RECORDINGS / f"{name}.json.xz").write_bytes(lzma.compress(text.encode()))
+
+
+def read_recording(name: str) -> ChangeVerificationReport:
+    """Return the report of a live case, which has measurements but no decision."""
+    values = json.loads(lzma.decompress((RECORDINGS / f"{name}.json.xz").read_bytes()))
+    plan = BeforeAfterRehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["compared"]], 1)
+    report = ChangeVerificationReport(read_planned_change_file(find_change(name)), LabSettings(), plan, RECORDINGS)
+    vars(report).update({key: FIELDS[key].validate_python(value) for key, value in values.items()})
+    return report
+
+
+@pytest.mark.parametrize("name", RECORDED)
+def test_the_first_line_begins_with_the_cause(name: str) -> None:
+    assert re.match(FIRST_LINES[name], next(format_report_for_terminal(read_recording(name))))
+
+
+@pytest.mark.parametrize("name", [name for name in RECORDED if FIRST_LINES[name].startswith("GO")])
+def test_a_machine_that_becomes_slower_with_the_change_gives_no_no_go(name: str) -> None:
+    report = read_recording(name)
+    for runs in (runs for step in (report.latency, *report.compared) for runs in (step.after, step.again)):
+        runs[:] = [replace(run, outage_s=(run.outage_s or 0) + 2) for run in runs]
+    assert report.decision != NO_GO, report.reasons
+
+
+if __name__ == "__main__":
+    verify_and_record(*sys.argv[1:])
