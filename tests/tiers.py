@@ -24,9 +24,11 @@ from lab.results.store import write_atomically
 # What installing a Debian package cannot change.
 ALLOWED_SKIPS = (NO_ENCRYPTION.en, "needs actionlint, which conda-forge has")
 ROTATION = defaultdict(lambda: 12, rehearsal=8)  # so many runs of `make test-all` try every case of a kind
+# The default suite leaves out this procedure, and several mutants need a run of it.
+ALWAYS_REHEARSED = ("test_emergency_server_serves_outpatients_when_the_main_system_is_lost",)
 LIVE = ("tests/hosts/", "tests/machine/", "tests/rehearsals/", "tests/replica/")
 PASSES = "tests/passes.json"
-WITHOUT_RECORDS = (".", f":!{PASSES}", ":!*/durations.json")
+WITHOUT_RECORDS = (".", f":!{PASSES}", ":!*/durations.json", ":!tests/unit/verify/recorded")
 CACHE_KEY, RESUMED_KEY = "tiers/outcomes", "tiers/resumed"
 Report = pytest.TestReport | pytest.CollectReport
 
@@ -70,7 +72,7 @@ def identify_code(root: Path) -> str:
 def find_kind(item: pytest.Item) -> str:
     """Return the kind of promise that a case of the catalogue tests, or "" for a test that always runs."""
     if item.get_closest_marker("rehearses"):
-        return "" if item.get_closest_marker("daily") else "rehearsal"
+        return "" if item.get_closest_marker("daily") or item.name in ALWAYS_REHEARSED else "rehearsal"
     mark = item.get_closest_marker("catalogue")
     return (mark.args[0] if mark.args else item.nodeid.partition("[")[0]) if mark else ""
 

@@ -14,7 +14,7 @@ TOLERANCE_S = 0.3
 def recount(run: Path) -> tuple[float, float]:
     """Return the longest unplanned outage and the planned time of the main system, in seconds.
 
-    Fallbacks are ignored: the wards have none, so the longest outage is theirs.
+    If outpatients were served by a fallback, only the wards' outage is counted: they have none.
     """
     ledger = [line for line in map(json.loads, (run / "history.jsonl").read_text().splitlines()) if "key" in line]
     ledger = [line for line in ledger if line["operation"] != "(read)"]  # no proof of service
@@ -25,7 +25,9 @@ def recount(run: Path) -> tuple[float, float]:
     good = [line for line in ledger if line["phase"] == "ok" or (line["error"] or "").startswith("4")]
     answered = {(line["key"], line["attempt"]): line["time"] for line in good}
     outages, planned = [0.0], []
+    has_fallback = any(line["server"].startswith(("PC", "paper", "emergency")) for line in good)
     for group in ("appserver-1", "appserver-2"):
+        outages = [0.0] if has_fallback else outages  # the wards come last
         times, failures, failing = [], [], False
         for line in (line for line in ledger if line["desk"].startswith(group)):
             answer, probe = answered.get((line["key"], line["attempt"]), 1e9), line["operation"] == "(probe)"
