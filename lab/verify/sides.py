@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import FIRST_EXCEPTION, ThreadPoolExecutor, wait
@@ -11,9 +10,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import Any, Protocol, TypeVar
-
-from docker.errors import DockerException
+from typing import Protocol, TypeVar
 
 from lab.core.errors import TimedOut
 from lab.core.interruption import cancel_other_threads
@@ -28,6 +25,7 @@ from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica.docker.cleanup import list_lab_containers
+from lab.replica.docker.pressure import read_cpu_seconds_of_containers
 from lab.replica.provision import Lab
 from lab.replica.site.site import Site
 from lab.replica.workload.config import RateAndTimeouts
@@ -177,6 +175,7 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
         counts = Counter(name for _server, name in context.clients.count_acknowledged(begin).elements())
         return all(counts[name] >= MIN_ANSWERS for name in (*context.scenario.limits.operations, *counts))
 
+    context.record.say(WITHOUT_FAULT)
     with hospital.disturbance(WITHOUT_FAULT):
         begin = context.record.now() + 1  # an earlier answer may belong to a request from before this period
         context.record.folder.update_run_json(replica_cores=_measure_cores_in_use(hospital.lab, MIN_MEASURING_S))
@@ -185,17 +184,9 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
     context.disturbed = False
 
 
-def _measure_cores_in_use(lab: Lab, seconds: float) -> float | None:
-    """Wait so long, and return how many processors the replica's servers used; None if Docker does not say."""
-    servers = list_lab_containers(lab.client, lab.settings, "server")
-
-    def read_cpu_seconds() -> float | None:
-        with suppress(DockerException, KeyError):
-            stats: list[Any] = [server.stats(stream=False, one_shot=True) for server in servers]
-            return float(sum(item["cpu_stats"]["cpu_usage"]["total_usage"] for item in stats)) / 1e9
-        return None
-
-    first, begin = read_cpu_seconds(), time.monotonic()
+def _measure_cores_in_use(lab: Lab, seconds: float) -> float:
+    """Wait so long, and return how many processors the replica's servers used meanwhile."""
+    servers = [str(server.id) for server in list_lab_containers(lab.client, lab.settings, "server")]
+    first = read_cpu_seconds_of_containers(servers)
     deliberate_sleep(seconds)
-    last = read_cpu_seconds()
-    return round((last - first) / (time.monotonic() - begin), 2) if first and last else None
+    return round((read_cpu_seconds_of_containers(servers) - first) / seconds, 2)

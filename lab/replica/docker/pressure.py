@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import os
 import re
 import threading
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Self
 
@@ -76,3 +78,16 @@ def is_machine_busy() -> bool:
     meter = CpuWaitTimeMeter()
     deliberate_sleep(3)
     return (meter.cpu_wait_fraction or 0) >= BUSY_CPU_PRESSURE
+
+
+def read_cpu_seconds_of_containers(ids: list[str]) -> float:
+    """Return the CPU time of these containers' processes and their ended children; 0 if /proc does not show them.
+
+    Docker's own statistics are empty on some machines. The fields are those of proc_pid_stat(5).
+    """
+    ticks = 0
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):  # it has ended
+            if any(map((process / "cgroup").read_text().__contains__, ids)):
+                ticks += sum(map(int, (process / "stat").read_bytes().rpartition(b")")[2].split()[11:15]))
+    return ticks / os.sysconf("SC_CLK_TCK")
