@@ -60,13 +60,15 @@ class DurationComparison:
     @property
     def is_far_longer(self) -> bool:
         """Whether enough durations with the change are so long that more of them would add nothing."""
-        return len(self.after_s) > MIN_RUNS and min(self.after_s) > max(self.baseline_s, default=inf) + self.margin_s
+        threshold_s = max(self.baseline_s, default=inf) + 2 * self.margin_s
+        return len(self.after_s) > MIN_RUNS and min(self.after_s) > threshold_s
 
     @property
     def conclusion(self) -> SpeedComparisonOutcome:
         """Whether the change makes the system slower, faster or neither.
 
-        The machine's speed may drift, so the answer must hold for the first series and for the third on their own.
+        The machine's speed may drift, so a difference must show against the first series and against the third.
+        For "same", neither of them may lie wholly below the second by twice the margin.
         """
         if len(self.after_s) < MIN_RUNS or not self.baseline_s:
             return SpeedComparisonOutcome.OPEN
@@ -77,7 +79,8 @@ class DurationComparison:
         if max(shifts) < -margin and upper < -margin / 2:
             return SpeedComparisonOutcome.FASTER
         at_most = estimate_shift(self.baseline_s, self.after_s, EQUIVALENCE_SIGNIFICANCE)[2]
-        is_same = typical <= margin and max(at_most, *shifts) < 2 * margin
+        gaps = [median(self.after_s) - max(series) for series in (self.before_s, self.again_s) if series]
+        is_same = typical <= margin and max(at_most, *gaps) < 2 * margin
         return SpeedComparisonOutcome.SAME if is_same else SpeedComparisonOutcome.OPEN
 
     def as_dict(self) -> dict[str, Any]:

@@ -26,7 +26,7 @@ from lab.verify.series import (
 GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
 COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
-RUN_S, OVERHEAD_S = 30, 200  # on two cores: one run; building, changing and removing the replica
+RUN_S, OVERHEAD_S = 40, 300  # on two cores: one run; building, changing and removing the replica
 MIN_ADDED_CORES = 0.5  # that a change must use to be the cause of an overload
 MAX_LEFTOVERS_SHOWN = 10
 

@@ -18,6 +18,7 @@ from lab.verify.comparison import DurationComparison, estimate_shift
         ((5,) * 9, (7,) * 9, (7,), "cannot tell"),  # the machine has become slower
         ((7, 7, 7, 7), (7, 7, 7, 7), (5,), "cannot tell"),  # it was slow before, which may hide the change
         ((7, 7.3), (5, 5.8, 4.9, 5.5), (7.1, 6.9), "faster"),
+        ((5.5, 7.3), (8.3, 8.7, 8.2, 8.1), (8.6, 8.2, 8.5, 8.0), "same"),  # one quick run is no drift
         ((5, 5), (3, 9, 3, 9), (5, 5), "cannot tell"),
         ((5, 5), (5, 5), (5, 5), "cannot tell"),
     ],
