@@ -17,10 +17,12 @@ from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 from lab.verify.series import (
     CAUSE_AND_PLACE,
+    SERIES_NAMES,
     WITH_CHANGE,
     WITHOUT_CHANGE,
     Series,
     StepComparison,
+    is_spoiled,
 )
 
 GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
@@ -110,7 +112,7 @@ class ChangeVerificationReport:
         if series == "after" and self.added_load:
             step.after[-1] = replace(run, overloaded=False)
         for each in (self.latency, *self.compared):
-            each.times_decide = not self._outage_without_fault
+            each.times_decide = not (self._outage_without_fault or is_spoiled(self.latency.before))
 
     @property
     def added_load(self) -> str:
@@ -169,7 +171,7 @@ class ChangeVerificationReport:
         was_run = {
             APPLYING: not has_steps or (self.applied and self.applied.has_begun),
             **{step.name: step.before and step.after for step in (self.latency, *self.compared)},
-            ROLLING_BACK: not has_steps or self.taken_back,
+            ROLLING_BACK: not has_steps or (self.taken_back and self.taken_back.has_begun),
         }
         return [name for name, done in was_run.items() if not done]
 
@@ -188,6 +190,9 @@ class ChangeVerificationReport:
             return []
         failed_actions: dict[str, str] = {APPLYING: self.refused, ROLLING_BACK: self.rollback_error}
         places = [(s.lost_data if failed_actions.get(s.name) else s.reason_to_reject, s.name) for s in self._steps]
+        for step in (self.latency, *self.compared) if self.taken_back else ():
+            harm = StepComparison(step.name, step.before, step.again).breakage
+            places.append((harm, COLON.join((SERIES_NAMES["again"], step.name))))
         places.append(("" if self.doubts else self.rollback_error, ROLLING_BACK))
         reasons: list[str] = [CAUSE_AND_PLACE.format(text, place) for text, place in places if text]
         return reasons and [*reasons, self.refused] if self.refused else [*reasons, *self._list_objections()]
@@ -203,7 +208,12 @@ class ChangeVerificationReport:
             if not (is_modification and self.latency.repaired_failure and _fails_only_as_before(step)):
                 places.append((step.doubt if step.after or step is self.latency else "", step.name))
         reasons = [*self.doubts, *(CAUSE_AND_PLACE.format(text, place) for text, place in places if text)]
-        return reasons or [_("a measurement is missing: {}").format(name) for name in self.skipped_steps]
+        missing = [_("a measurement is missing: {}").format(name) for name in self.skipped_steps]
+        unconfirmed = _("the change looked harmful, but the third series did not confirm that")
+        stoppers = [
+            step.name for step in (self.latency, *self.compared) if missing and replace(step, again=[]).looks_harmful
+        ]
+        return reasons or [*(CAUSE_AND_PLACE.format(unconfirmed, name) for name in stoppers), *missing]
 
     @property
     def unrelated_failure_notes(self) -> list[str]:

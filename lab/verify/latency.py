@@ -62,7 +62,7 @@ class OperationLatency:
     def reason_to_reject(self) -> str:
         """A message if the operation clearly fails more often, or is certainly slower than the limit, or else ""."""
         before, after = self.errors
-        if before is not None and after is not None and after >= 2 * before + MIN_NEW_ERRORS:
+        if before is not None and after is not None and after >= 2 * before * self._ratio_of_runs + MIN_NEW_ERRORS:
             return self._describe_errors()
         return self.slowdown if self.shift_ms and self._certain_shift_ms > self._limit_ms else ""
 
@@ -75,7 +75,7 @@ class OperationLatency:
             return message.format(self.name, *map(len, self.times_ms))
         if self.shift_ms[2] > self._limit_ms:
             return _("`{}` may be too slow: {}").format(self.name, self._describe_times(self.shift_ms))
-        return self._describe_errors() if after > before else ""
+        return self._describe_errors() if after > before * self._ratio_of_runs else ""
 
     def as_dict(self) -> dict[str, Any]:
         """Return the figures as a dict for JSON. A figure that was not measured is None."""
@@ -86,6 +86,10 @@ class OperationLatency:
             "answers": [len(times) for times in self.times_ms],
             "errors": self.errors,
         }
+
+    @property
+    def _ratio_of_runs(self) -> float:
+        return len(self.after) / len(self.before + self.again)
 
     def _list_times_ms(self, runs: list[Measurement]) -> list[float]:
         return [time for run in runs for time in run.times_ms.get(self.name, ())]

@@ -44,7 +44,7 @@ ConfigSnapshot = Mapping[DbObjectOrSettingId, str]  # its content, or a checksum
 
 # A rollback need not restore the package manager's records, or the copies that `useradd` keeps.
 BOOKKEEPING = re.compile(r"/var/lib/(dpkg|apt|ucf|python)/|/etc/(ld\.so\.cache|(passwd|group|g?shadow|sub[ug]id)-)$")
-RELEASE_FILE = re.compile(rf"(?:/opt/his/releases|{INSTALL_FOLDER})/([^/]+)/")
+RELEASE_FILE = re.compile(rf"(?:/opt/his/releases|{INSTALL_FOLDER})/([^/.]+)(/|\.unpacked$)")
 PACKAGE_RECORD = re.compile(r"^/var/lib/dpkg/info/([^:]+)(:\w+)?\.(list|md5sums)$")
 STRUCTURE_QUERIES = {
     "COLUMN": """SELECT table_name || '.' || column_name,
@@ -102,16 +102,16 @@ def read_schema(lab: Lab) -> ConfigSnapshot:
         raise StepFailed(str(error).splitlines()[0]) from None
 
 
-def diff_servers(before: Facts, after: Facts, *, has_release: bool = False) -> dict[DbObjectOrSettingId, Text]:
+def diff_servers(before: Facts, after: Facts, site_version: str = "") -> dict[DbObjectOrSettingId, Text]:
     """Map each file, package, setting and database object that differs to GONE, NEW or CHANGED. Packages come first.
 
-    With `has_release`, the files of a release that is installed but not in use do not count.
+    A release that is installed but not in use does not count. `site_version` is that of a site's own application.
     """
     differences = {}
     for item in diff_replica_snapshots(before, after):
         name = PACKAGE_RECORD.sub(r"package \1", item.name)
-        in_use = after[item.part].get("release")
-        is_unused_release = has_release and (release := RELEASE_FILE.match(name)) and release[1] != in_use
+        in_use = (after[item.part].get("release"), site_version)
+        is_unused_release = (release := RELEASE_FILE.match(name)) and release[1] not in in_use
         if not (item.harmless or BOOKKEEPING.match(name) or is_unused_release):
             is_new = item.before is None and not item.name.startswith("/")  # a file is listed once it differs
             how = GONE if item.after in (None, DELETED) else NEW if is_new else CHANGED

@@ -50,6 +50,7 @@ class Measurement:
         outage_s: The longest outage; without a fault, the longest outage or wait of a client, with its retries.
             It is also None if some clients were never served again.
         cpu_pressure: The machine's CPU pressure (0 to 1) during a wait above the RTO, or else during the fault.
+            Of a starved run, it is that of the whole run.
         overloaded: Whether the machine's load may explain the run's times and failures.
         has_begun: Whether the run reached its fault, or the change that it was to make.
         oracle_errors: How often the clients got each error, the most frequent first.
@@ -130,7 +131,7 @@ def read_measurement(run: RunResult, pressure_between: Callable[[float, float], 
         failures=failures,
         outage_s=outage_s,
         outage_limit_s=verdict.figures.get("outage_limit_s"),
-        cpu_pressure=pressure,
+        cpu_pressure=data.cpu_pressure if verdict.starved else pressure,
         overloaded=verdict.starved or (is_about_time and (pressure or 0) > OVERLOAD_CPU_PRESSURE),
         has_begun=bool(data.timeline_entries("fault")),
         diagnosis=next(iter(verdict.diagnosis), "") if failures else "",

@@ -26,6 +26,7 @@ from lab.replica.provision import Lab
 from lab.verify.measurement import WITHOUT_FAULT
 from lab.verify.sides import (
     make_scenario_without_fault,
+    raise_cpu_priority,
     reduce_scenario_load_for_comparison,
     wait_for_enough_answers,
 )
@@ -73,6 +74,7 @@ def main() -> None:
     lab = Lab(settings)
     try:
         lab.up(send_progress, new_data=True)
+        raise_cpu_priority(lab)
         send_to_parent_process(ready=True, without_fault=True)
         with closing(SimulatedClientsManager(reuse_clients=True)) as workload:
             for line in sys.stdin:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from math import inf
 from statistics import median
 from typing import Any, Literal
 
@@ -34,7 +35,7 @@ class StepComparison:
     Attributes:
         is_first: Whether it is the most telling rehearsal, whose outages are always compared.
         may_be_timed: Whether its outages are compared if they look longer. Otherwise it only has to pass.
-        times_decide: False if the replica has outages without a fault and without the change.
+        times_decide: False if the unchanged replica has outages, or overloads the machine, even without a fault.
     """
 
     name: str
@@ -69,7 +70,8 @@ class StepComparison:
     @property
     def is_timed(self) -> bool:
         """Whether the outages must be compared."""
-        return self.is_first or (self.may_be_timed and (self.outages.difference_s or 0) > 2 * self.outages.margin_s)
+        outages = replace(self.outages, again_s=())  # a slow third series must not end the suspicion
+        return self.is_first or (self.may_be_timed and (outages.difference_s or 0) > 2 * outages.margin_s)
 
     @property
     def lost_data(self) -> str:
@@ -86,7 +88,7 @@ class StepComparison:
     def missed_limit(self) -> str:
         """A message if most runs with the change miss a time limit that both other series keep, or else ""."""
         late = self._describe_new_failures(select_reliable(self.after), FailureKind.TIME)
-        can_tell = self.times_decide and self.outages.baseline_s and not _is_spoiled(self.after)
+        can_tell = self.times_decide and self.outages.baseline_s and not is_spoiled(self.after)
         return late[0] if can_tell and 2 * len(late) > len(select_reliable(self.after)) else ""
 
     @property
@@ -95,6 +97,11 @@ class StepComparison:
         is_slower = self.times_decide and self.may_be_timed and self.outages.conclusion is SpeedComparisonOutcome.SLOWER
         longer = _("the outage is longer: {:.1f} s before, {:.1f} s after")
         return self.breakage or self.missed_limit or (longer.format(*self.medians_s) if is_slower else "")
+
+    @property
+    def looks_harmful(self) -> bool:
+        """Whether only the third series is needed for a NO-GO, so that further rehearsals are skipped."""
+        return bool(self.reason_to_reject) or (self.is_first and self.outages.is_far_longer)
 
     @property
     def repaired_failure(self) -> str:
@@ -135,15 +142,15 @@ class StepComparison:
         """Tell whether one more run in this series can change the answer. No series gets more than `max_runs`."""
         runs = self.series[series]
         reliable = len(select_reliable(runs))
-        if len(runs) >= max_runs or self.breakage or any(map(_is_spoiled, (runs, self.after))):
+        if len(runs) >= max_runs or self.breakage or any(map(is_spoiled, (runs, self.after))):
             return False
         if series == "before":
-            return reliable < (max(2, max_runs // 3) if self.is_first and self.times_decide else 1)
+            return reliable < (max(2, max_runs // 3) if self.is_first else 1) if self.times_decide else not runs
         if not self.after:
             return series == "after"
         if self.may_be_repaired and not self.repaired_failure:
             return series == "again" or len(runs) < MIN_RUNS
-        if not self.times_decide or _is_spoiled(self.baseline):
+        if not self.times_decide or is_spoiled(self.baseline):
             return False
         return self._needs_run_with_change(max_runs) if series == "after" else self._needs_run_again()
 
@@ -181,7 +188,9 @@ class StepComparison:
     def _needs_run_with_change(self, max_runs: int) -> bool:
         reliable = select_reliable(self.after)
         if not reliable or self.missed_limit:
-            return len(reliable) < 2
+            # If the third series is slower than the first, only enough outages can still show the difference.
+            is_close = self.is_timed and min(self.outages.after_s, default=inf) < 2 * (self.medians_s[0] or 0)
+            return len(reliable) < (MIN_RUNS + 1 if is_close else 2)
         if self._describe_final_doubt() or self.outages.is_far_longer:
             return False
         is_open = self._needs_more_outages or _mostly_fail(reliable)
@@ -190,9 +199,10 @@ class StepComparison:
     def _needs_run_again(self) -> bool:
         if self.missed_limit:
             return not select_reliable(self.again)
-        if self._describe_final_doubt() or _is_spoiled(self.before):
+        if self._describe_final_doubt() or is_spoiled(self.before):
             return False
-        return self._needs_more_outages or (self.is_first and not self.again)
+        can_conclude = len(self.outages.after_s) >= MIN_RUNS
+        return (self._needs_more_outages and can_conclude) or (self.is_first and not self.again)
 
     @property
     def _needs_more_outages(self) -> bool:
@@ -214,7 +224,9 @@ class StepComparison:
         runs = select_reliable(self.after) or self.after
         failed = [run for run in self.after if _has_breakage(run) or run.never_recovered]
         failed += [run for run in runs if run.failures and _mostly_fail(runs)]
-        return SEMICOLON.join(filter(None, (describe_overload(failed[:1]), failed[0].reason))) if failed else ""
+        if failed and failed[0].overloaded:
+            return SEMICOLON.join((describe_overload(self.after) or OVERLOADED, failed[0].reason))
+        return failed[0].reason if failed else ""
 
     def _describe_final_doubt(self) -> str:
         """Describe a failure that is not the change's, and that more runs would not remove."""
@@ -270,8 +282,9 @@ def _select_evidence(runs: Runs) -> list[Measurement]:
     return [run for run in runs if not run.overloaded or run.list_failed_checks(FailureKind.DATA)]
 
 
-def _is_spoiled(runs: Runs) -> bool:
-    return sum(run.overloaded for run in runs) >= len(select_reliable(runs)) + 2
+def is_spoiled(runs: Runs) -> bool:
+    """Tell whether so many runs were overloaded that more of them are useless."""
+    return sum(run.overloaded for run in runs) >= len(select_reliable(runs)) + MIN_RUNS
 
 
 def _has_breakage(run: Measurement) -> bool:

@@ -12,6 +12,8 @@ from functools import partial
 from pathlib import Path
 from typing import Protocol, TypeVar
 
+from docker.errors import DockerException
+
 from lab.core.errors import TimedOut
 from lab.core.interruption import cancel_other_threads
 from lab.core.settings import LabSettings
@@ -37,6 +39,7 @@ from lab.verify.measurement import WITHOUT_FAULT
 T = TypeVar("T")
 S = TypeVar("S", bound=Scenario)
 NICENESS = 10
+CPU_SHARES = 4096  # four times Docker's default
 LOAD = 0.4  # of the usual patients, during a failover and while the change is made
 MIN_MEASURING_S, MAX_MEASURING_S = 10, 45  # of one run without a fault
 
@@ -75,6 +78,7 @@ class LocallyBuiltReplica:
         self.remove()
         self.lab = Lab(self.settings)
         self.lab.up(self.say, new_data=True)
+        raise_cpu_priority(self.lab)
 
     def remove(self) -> None:
         """Stop the simulated clients and delete the replica, whether or not the replica is running."""
@@ -114,6 +118,13 @@ def temporary_replica(
         stack.callback(replica.workload.close if keep else replica.remove)
         replica.build()
         yield replica
+
+
+def raise_cpu_priority(lab: Lab) -> None:
+    """Let the replica's servers run before other containers, such as an idle lab's, if the machine supports that."""
+    with suppress(DockerException):
+        for server in list_lab_containers(lab.client, lab.settings, "server"):
+            server.update(cpu_shares=CPU_SHARES)
 
 
 def run_in_parallel(*functions: Callable[[], T]) -> list[T]:

@@ -26,7 +26,7 @@ from lab.replica.provision import Lab, convert_docker_errors, ignore_progress_me
 WORK_FOLDER = "/srv"
 TOOL_USER = "65534"  # has no right to change the firewall
 TIMEOUT_S = 1800  # for one command of a tool
-CPU_SHARES = 256  # a quarter of a server's, so that the tool's own load is not blamed on the change
+CPU_SHARES = 256  # far below a server's, so that the tool's own load is not blamed on the change
 INSTALL_JAVA = (
     "mkdir -p /usr/share/man/man1; apt-get update -qq --error-on=any; "
     "DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends default-jre-headless; "

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import oracledb
 
-from lab.core.errors import StepFailed
+from lab.core.errors import StepFailed, TimedOut
 from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import COLON, Say, Text, _
@@ -55,7 +55,7 @@ from lab.verify.leftovers import (
     snapshot_replica,
 )
 from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff_who_move_clients
-from lab.verify.measurement import WITHOUT_FAULT, FailureKind, Measurement, measure
+from lab.verify.measurement import ORACLE_ERROR, WITHOUT_FAULT, FailureKind, Measurement, measure
 from lab.verify.reboots import ServerStateTracker
 from lab.verify.series import ALSO_WITHOUT_CHANGE, CAUSE_AND_PLACE, OVERLOADED, SERIES_NAMES, Series, StepComparison
 from lab.verify.sides import (
@@ -89,13 +89,11 @@ def verify_change_and_rollback(
     report.objections += describe_timeouts_above_rto(change, read_site(settings.site))
     if report.objections:
         return report
-    _announce_start(report, say)
-    own = settings.settings_for_second_lab("after")
-    with (
-        lab_lock(settings.settings_for_second_lab("verify")),
-        temporary_replica(own, report.folder / "before", say, keep=keep_replicas) as replica,
-    ):
-        ChangeTrial(report, replica, say, keep_replicas).run()
+    with lab_lock(settings.settings_for_second_lab("verify")):
+        _prepare_machine(report, say)
+        own = settings.settings_for_second_lab("after")
+        with temporary_replica(own, report.folder / "before", say, keep=keep_replicas) as replica:
+            ChangeTrial(report, replica, say, keep_replicas).run()
     return report
 
 
@@ -155,7 +153,7 @@ def measure_rehearsals(report: ChangeVerificationReport, replica: ComparedReplic
         for seed in _count_needed_runs(report, step, series, say):
             run = partial(replica.rehearse, reduce_scenario_load_for_comparison(rehearsal, seed))
             report.add_run(step, series, measure(run))
-        if series == "after" and (step.missed_limit or (step.is_first and step.outages.is_far_longer)):
+        if series == "after" and step.looks_harmful:
             return
 
 
@@ -167,9 +165,14 @@ def create_comparison_folder() -> Path:
     return create_dated_folder(ensure_private_runs_folder() / "verify", datetime.now(UTC))
 
 
-def _announce_start(report: ChangeVerificationReport, say: Say) -> None:
-    own = {report.settings.settings_for_second_lab(side).name for side in ("before", "after")}
-    for name in sorted(list_running_labs(connect(say)) - own):
+def _prepare_machine(report: ChangeVerificationReport, say: Say) -> None:
+    others = list_running_labs(connect(say))
+    for kept in map(report.settings.settings_for_second_lab, ("before", "after")):
+        if kept.name in others:
+            say(_("removing {}, which an earlier comparison left").format(kept.name))
+            others.remove(kept.name)
+            Lab(kept).down()
+    for name in sorted(others):
         say(_("warning: {}").format(OTHER_LAB.format(name)))
     say(DURATION_NOTE.format(report.programme.estimated_minutes))
 
@@ -188,7 +191,7 @@ def _compare_versions(
     report: ChangeVerificationReport, old_code: Path, old_settings: LabSettings, say: Say, *, keep: bool
 ) -> None:
     """Build and measure the old version, the new one, and the old one again. With `keep`, the new one stays."""
-    _announce_start(report, say)
+    _prepare_machine(report, say)
     have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
     keys = {}
     for series, name in SERIES_NAMES.items():
@@ -230,8 +233,11 @@ class ChangeTrial:
         self._apply()
         after, again = partial(self._measure, "after"), partial(self._measure, "again")
         for step in (self._reboot, after, self._roll_back, self._find_leftovers, again):
-            if not self.report.must_stop:
-                step()
+            try:
+                if not self.report.must_stop:
+                    step()
+            except (StepFailed, TimedOut) as error:  # what was found so far still gets its answer
+                self.report.doubts.append(mask_data_in_error(error.format_one_line()))
 
     def _measure(self, series: Series) -> None:
         self.replica.runs = self.report.folder / series
@@ -318,7 +324,8 @@ class ChangeTrial:
         self._tracker.forget_change()
         rollback = partial(_roll_back_and_require_servers_on, report, self._tracker)
         report.taken_back, report.rollback_error = self._modify_under_load(ROLLING_BACK, rollback)
-        self._excuse_if_machine_is_busy([report.rollback_error] if report.rollback_error else [], ROLLING_BACK)
+        may_be_late = report.rollback_error and not ORACLE_ERROR.search(report.rollback_error)
+        self._excuse_if_machine_is_busy([report.rollback_error] if may_be_late else [], ROLLING_BACK)
 
     def _find_leftovers(self) -> None:
         """Compare the replica with its original state. What came only with a reboot may also go only with one."""
@@ -334,14 +341,19 @@ class ChangeTrial:
             if problems:
                 return
             left = self._compare_with_original(snapshot_replica(lab, self._original.servers))
-        report.left = {item.display_name: how for item, how in left.items() if item.kind == ROWS or item.kind.islower()}
+        # The dictionary has every object, but excuses new ones if the application creates its own schema.
+        application = lab.hospital.site.application_settings
+        objects = self._changed_at_once if application and application.creates_schema else set()
+        listed = (item for item in left if item.kind == ROWS or item.kind.islower() or item in objects)
+        report.left = {item.display_name: left[item] for item in listed}
         report.looked_at = sum(map(len, self._original.servers.values()))
 
     def _compare_with_original(self, now: ReplicaSnapshot) -> dict[DbObjectOrSettingId, Text]:
         """Return what differs, except a migration tool's history and the rows that the workload writes."""
         change, schema = self.report.change, diff_schemas(self._original.schema, now.schema)
         servers = without_changes_by_application(self.replica.lab, self._original.servers, now.servers)
-        differences = diff_servers(*servers, has_release=bool(change.programs))
+        application = self.replica.lab.settings.variables.get("appservers", {}).get("app_server_own", {})
+        differences = diff_servers(*servers, application.get("version", ""))
         differences |= {item: how for item, how in schema.items() if item not in self._changed_by_workload}
         shrunk = find_tables_that_lost_rows(self._schema_as_built, self._schema_after_work, now.schema)
         differences = dict.fromkeys(shrunk, GONE) | differences

@@ -106,3 +106,9 @@ def test_an_operation_that_the_change_removes_is_named(tmp_path: Path) -> None:
 def test_a_single_error_is_only_a_doubt(tmp_path: Path) -> None:
     comparison = measured(tmp_path, errors=1)
     assert not comparison.reason_to_reject and "`charge` fails without a fault" in comparison.doubt
+
+
+def test_the_usual_errors_of_more_runs_are_not_more_errors(tmp_path: Path) -> None:
+    runs = measured(tmp_path, errors=3).after
+    comparison = LatencyComparison(WITHOUT_FAULT, runs, runs * 3)
+    assert not (comparison.reason_to_reject or comparison.doubt)

@@ -17,6 +17,8 @@ from lab.verify.verification import ChangeTrial
         ("/var/lib/dpkg/info/libjq1:amd64.md5sums", "package libjq1"),
         ("/opt/his/releases/used/app.py", "/opt/his/releases/used/app.py"),
         ("/opt/his/releases/next/app.py", None),
+        ("/srv/application/v2.unpacked", None),
+        ("/srv/application/v1/pool.xml", "/srv/application/v1/pool.xml"),
         ("/var/lib/dpkg/status-old", None),
         ("/etc/passwd-", None),
         ("/etc/passwd", "/etc/passwd"),
@@ -24,7 +26,7 @@ from lab.verify.verification import ChangeTrial
     ],
 )
 def test_a_difference_is_a_leftover_unless_no_program_uses_it(name: str, left: str | None) -> None:
-    differences = diff_servers({"a": {"release": "used"}}, {"a": {"release": "used", name: "x"}}, has_release=True)
+    differences = diff_servers({"a": {"release": "used"}}, {"a": {"release": "used", name: "x"}}, "v1")
     assert list(differences) == ([("a", left)] if left else [])
 
 

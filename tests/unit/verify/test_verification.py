@@ -119,7 +119,7 @@ def test_the_first_line_has_the_true_reason(tmp_path: Path, before: list, after:
 
 @pytest.mark.parametrize(
     ("before", "after", "runs"),
-    [(5, 5, "231 110"), (5, 8, "242 100"), (5, 15, "221 100"), (5, LOST, "210 100"), ("5", "5", "210 210")],
+    [(5, 5, "231 110"), (5, 8, "242 100"), (5, 15, "221 100"), (5, LOST, "210 100"), ("5", "5", "310 310")],
 )
 def test_no_run_is_made_that_cannot_change_the_answer(tmp_path: Path, before, after, runs: str) -> None:
     steps = compared(tmp_path, [before], [after]).compared
@@ -294,3 +294,27 @@ def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
     usual, seen = os.nice(0), []
     run_at_low_priority(lambda: seen.append(int(subprocess.check_output(["nice"]))))
     assert seen == [min(usual + NICENESS, 19)] and os.nice(0) == usual
+
+
+def test_a_slow_third_series_does_not_clear_a_later_rehearsal(tmp_path: Path) -> None:
+    assert compared(tmp_path, [5], [5] * 3 + [7] * 9, [5] + [7] * 9).decision == "CANNOT TELL"
+
+
+def test_data_that_are_lost_only_after_the_rollback_are_a_no_go(tmp_path: Path) -> None:
+    report = compared(tmp_path, [5], [5], [LOST])
+    report.applied = report.taken_back = make_run(1)
+    assert report.reasons_to_reject_change == ["lost-operations: 13 lost [without it again: 3.1-one-node: power-loss]"]
+
+
+def test_other_labs_are_named_and_a_kept_replica_is_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(verification, "connect", print)
+    monkeypatch.setattr(verification, "list_running_labs", lambda client: {"drills", "verified-after"})
+    with patch.object(verification, "Lab") as lab:
+        verification._prepare_machine(compared(tmp_path, [5], [5]), (said := list[str]()).append)
+    assert [call.args[0].name for call in lab.call_args_list] == ["verified-after"]
+    assert "removing verified-after" in said[0] and "the lab drills is running too" in said[1]
+
+
+def test_a_missed_limit_is_still_a_no_go_if_the_machine_slows_down_a_little(tmp_path: Path) -> None:
+    report = compared(tmp_path, [7.2, 8.9], [13.1, 13.5], [9.98, "10.6", "10.7", 9.5])
+    assert report.reasons_to_reject_change[0].startswith("the outage is longer")
