@@ -23,7 +23,7 @@ from lab.results.store import write_atomically
 
 # What installing a Debian package cannot change.
 ALLOWED_SKIPS = (NO_ENCRYPTION.en, "needs actionlint, which conda-forge has")
-ROTATION = defaultdict(lambda: 12, rehearsal=8)  # so many runs of `make test-all` try every case of a kind
+ROTATION = defaultdict(lambda: 12, rehearsal=8, change=14)  # so many runs of `make test-all` try every case of a kind
 # The default suite leaves out this procedure, and several mutants need a run of it.
 ALWAYS_REHEARSED = ("test_emergency_server_serves_outpatients_when_the_main_system_is_lost",)
 LIVE = ("tests/hosts/", "tests/machine/", "tests/rehearsals/", "tests/replica/")
