@@ -318,3 +318,29 @@ def test_other_labs_are_named_and_a_kept_replica_is_removed(tmp_path: Path, monk
 def test_a_missed_limit_is_still_a_no_go_if_the_machine_slows_down_a_little(tmp_path: Path) -> None:
     report = compared(tmp_path, [7.2, 8.9], [13.1, 13.5], [9.98, "10.6", "10.7", 9.5])
     assert report.reasons_to_reject_change[0].startswith("the outage is longer")
+
+
+WORKER = """
+import json, os, sys
+name = json.loads(input())["name"]
+def note(event): print(event, name, file=open(os.environ["EVENTS"], "a"), flush=True)
+note("up")
+print('{"cue": true}', flush=True)
+input()
+print('{"ready": true}', flush=True)
+sys.stdin.read()
+note("down")
+"""
+
+
+def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (worker := tmp_path / "worker.py").write_text(WORKER)
+    monkeypatch.setenv("EVENTS", str(events := tmp_path / "events"))
+    monkeypatch.setattr("lab.verify.checkouts.PERFORMER", str(worker))
+    monkeypatch.setattr(verification, "_prepare_machine", print)
+    monkeypatch.setattr(verification, "measure", lambda run: make_run(5))
+    settings, plan = make_settings("v"), BeforeAfterRehearsalPlan([POWER], 6)
+    report = ChangeVerificationReport(PlannedProductionChange(), settings, plan, tmp_path)
+    verification.compare_site_versions(report, settings, print)
+    expected = [f"{event} v-{side}" for side in ("before", "after", "before") for event in ("up", "down")]
+    assert events.read_text().splitlines() == expected and report.compared[0].outages.conclusion == "same"
