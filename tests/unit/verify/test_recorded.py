@@ -97,5 +97,10 @@ def test_a_machine_that_becomes_slower_with_the_change_gives_no_no_go(name: str)
     assert report.decision != NO_GO, report.reasons
 
 
+def test_the_guide_shows_the_recorded_answer() -> None:
+    lines = list(format_report_for_terminal(read_recording("token-6s")))[:6]
+    assert "\n".join(lines) in (PROJECT / "docs/how-to/verify.md").read_text()
+
+
 if __name__ == "__main__":
     verify_and_record(*sys.argv[1:])
