@@ -123,7 +123,8 @@ def read_measurement(run: RunResult, pressure_between: Callable[[float, float], 
         period = (fault.time, max(fault.end, fault.time + max(outage_s or 0, MIN_PERIOD_S)))
         begin, end = (wait_begin, wait_begin + wait_s) if is_late else period
         epoch = data.states_before_and_after["unix"] - data.states_before_and_after["time"]
-        pressure = pressure_between(epoch + begin, epoch + end)
+        if (measured := pressure_between(epoch + begin, epoch + end)) is not None:
+            pressure = measured
     is_about_time = is_late or not {ABORT, HEALTH} & failures.keys()  # Ansible's load switches no fencing off
     errors = (ORACLE_ERROR.search(record.error or "") for record in data.history)
     result = Measurement(

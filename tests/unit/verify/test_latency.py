@@ -112,3 +112,8 @@ def test_the_usual_errors_of_more_runs_are_not_more_errors(tmp_path: Path) -> No
     runs = measured(tmp_path, errors=3).after
     comparison = LatencyComparison(WITHOUT_FAULT, runs, runs * 3)
     assert not (comparison.reason_to_reject or comparison.doubt)
+
+
+def test_without_samples_for_the_period_the_whole_runs_pressure_counts(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("lab.results.run_data.RunData.cpu_pressure", 0.9)
+    assert read_measurement(stored(tmp_path / "run", 0.03), lambda *period: None).overloaded
