@@ -45,7 +45,8 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     """Return a function that runs the command. Its argument chooses the run, from the side and the scenario."""
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
-    monkeypatch.setattr(sides, "Lab", lambda settings: MagicMock(hospital=MagicMock(site=read_site(None))))
+    hospital = MagicMock(site=read_site(None))
+    monkeypatch.setattr(sides, "Lab", lambda settings: MagicMock(settings=settings, hospital=hospital))
     monkeypatch.setattr(verification, "connect", MagicMock())
     monkeypatch.setattr(measurement, "is_machine_busy", lambda: False)
     monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
