@@ -108,6 +108,10 @@ def test_pool_replaces_dead_connections(hospital: Hospital, server: Server, faul
 @pytest.mark.parametrize("fault, target", [case("vip-not-returned", "passive")])
 def test_node_without_its_vip_serves_no_client(hospital: Hospital, active: Server, server: Server, fault: str):
     inject_and_wait_until_reported(hospital, server, fault, "change")
+    # A client with both VIPs in its string still tries the moved one. Its refusal is no reason for a failover.
+    be_refused = f"for _ in {{1..50}}; do ! (: </dev/tcp/{server.vip}/1521) || exit; sleep 0.2; done"
+    hospital.server("appserver-1").check_output("bash -c %s", be_refused)
+    assert_active(active)
     active.inject("switchover")
     wait_until(lambda: hospital.find_active() == server, 60, "the database to move")
     hospital.wait_for_outage()
