@@ -37,7 +37,7 @@ def recount(run: Path) -> tuple[float, float]:
                 failures += [line["time"]] if not probe and answer == 1e9 else []
             elif answer == line["time"] and not (failing := failing and probe) and begin < answer < end:
                 times.append(answer)
-        failures += [(a + b) / 2 for a, b in pairwise(times) if b - a > 1.08]  # a hang counts as one
+        failures += [(a + b) / 2 for a, b in pairwise([begin, *times, end]) if b - a > 1.08]  # hangs
         for a, b in pairwise(sorted(failures)):  # less than a second of answers between two failures is not service
             between = [time for time in times if a < time < b]
             if between and between[-1] + 0.08 - between[0] < 1:
