@@ -16,6 +16,7 @@ from lab.results.checkers.checker import (
     get_run_purpose,
     should_have_before_after_snapshots,
 )
+from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.run_data import RunData, TimelineEntry
 from lab.results.verdict import Finding, Outcome
@@ -184,7 +185,7 @@ def check_own_evidence(run_data: RunData) -> Finding:
     problems += (
         [] if states["run"] == run["parameters"]["run"] else [_("state.json is of the run {}").format(states["run"])]
     )
-    problems += [*_find_workload_timeline_mismatches(run_data, states["time"]), *_find_node_sample_problems(run_data)]
+    problems += [*_find_workload_timeline_mismatches(run_data, states["time"]), *_find_sample_problems(run_data)]
     lasted = states["unix"] - datetime.fromisoformat(run["started"]).timestamp()
     if (
         not problems
@@ -213,14 +214,18 @@ def _find_workload_timeline_mismatches(run_data: RunData, end: float) -> Iterato
         yield _("the ledger ends at {:.0f} s, the run at {:.0f} s").format(last, end)
 
 
-def _find_node_sample_problems(run_data: RunData) -> Iterator[Text]:
-    """Yield messages if observations of the database nodes are out of order or name unknown servers.
+def _find_sample_problems(run_data: RunData) -> Iterator[Text]:
+    """Yield messages if the samples of the nodes, the sites or the lag are out of order or name unknown servers.
 
     Tests of the storage lock may be out of order, because a separate thread records them.
     """
-    times = [sample.time for sample in run_data.samples if sample.lock_refused is None]
-    if any(later <= earlier for earlier, later in pairwise(times)):
+    sites, lags = ((run_data.final or {}).get(name, ()) for name in (SITE_SAMPLES, LAG_SAMPLES))
+    series = [[sample.time for sample in run_data.samples if sample.lock_refused is None]]
+    series += [[row["time"] for row in rows] for rows in (sites, lags)]
+    if any(later <= earlier for times in series for earlier, later in pairwise(times)):
         yield _("the samples do not follow each other in time")
-    servers = run_data.states_before_and_after["servers"]["before"]
-    if servers and (unknown_hosts := {host for sample in run_data.samples for host in sample.open} - servers.keys()):
-        yield _("the samples are of other servers: {}").format(", ".join(sorted(unknown_hosts)))
+    unknown = {site for row in sites for site in (*row["writable"], *row["closed"])} - {"main", "dr"}
+    if servers := run_data.states_before_and_after["servers"]["before"]:
+        unknown |= {host for sample in run_data.samples for host in sample.open} - servers.keys()
+    if unknown:
+        yield _("the samples are of other servers: {}").format(", ".join(sorted(unknown)))

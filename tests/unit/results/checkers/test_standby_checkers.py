@@ -13,6 +13,7 @@ from lab.results.checkers.availability import AvailabilityState, compute_availab
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
 from lab.results.failovers import (
     FAILOVER,
+    LAG_SAMPLES,
     NEW_PRIMARY,
     OLD_PRIMARY,
     RAISED_SEQUENCES,
@@ -61,6 +62,10 @@ def never_see_the_standby_open(run: RunData) -> RunData:
     return with_rows(run, SITE_SAMPLES, samples)
 
 
+def sample_another_site(run: RunData) -> RunData:
+    return with_rows(run, SITE_SAMPLES, ({**row, "closed": ["elsewhere"]} for row in run.final_rows(SITE_SAMPLES)))
+
+
 def without_prices(run: RunData) -> RunData:
     """Remove the prices, which state.json lacks if every row that refers to them is lost."""
     state, empty = run.states_before_and_after, {"before": [], "after": [], "unchanged": 0}
@@ -90,6 +95,9 @@ CASES: list[tuple[str, Outcome, str, Plant]] = [
     ("one-primary", FAIL, "two primaries", mutants.two_primaries.plant),
     ("one-primary", UNKNOWN, "no samples", lambda run: with_rows(run, SITE_SAMPLES, ())),
     ("one-primary", UNKNOWN, "blind for one site", never_see_the_standby_open),
+    ("own-evidence", FAIL, "another site", sample_another_site),
+    ("own-evidence", FAIL, "sites twice", lambda run: with_rows(run, SITE_SAMPLES, run.final_rows(SITE_SAMPLES) * 2)),
+    ("own-evidence", FAIL, "lags reversed", lambda run: with_rows(run, LAG_SAMPLES, run.final_rows(LAG_SAMPLES)[::-1])),
 ]
 
 
