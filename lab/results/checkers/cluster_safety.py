@@ -79,7 +79,7 @@ def check_storage_lock(run_data: RunData) -> Finding:
     The result is "unknown" if the run never tried to take the storage.
     """
     tried = [sample for sample in run_data.samples if sample.lock_refused is not None]
-    granted = [sample for sample in tried if not sample.lock_refused]
+    granted = [sample for sample in tried if sample.lock_refused is not True]
     if not tried:
         raise RunDataIncomplete(_("The run never tried to take the storage from the open node"))
     return Finding(

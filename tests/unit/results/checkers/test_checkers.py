@@ -187,6 +187,7 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("one-node-open", UNKNOWN, "stopped too early", samples(lambda s: None if s.time > 40 else s)),
     ("one-node-open", UNKNOWN, "no samples", no_samples),
     ("storage-lock", FAIL, "granted once", samples(lambda s: replace(s, lock_refused=False) if s.time == 2.0 else s)),
+    ("storage-lock", FAIL, "no refusal", samples(lambda s: replace(s, lock_refused="no") if s.time == 2.0 else s)),
     ("storage-lock", UNKNOWN, "never tried", samples(lambda s: replace(s, lock_refused=None))),
     ("steps-in-order", FAIL, "a step left out", without("step", "3.1-one-D")),
     (
