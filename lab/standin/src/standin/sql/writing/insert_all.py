@@ -20,6 +20,7 @@ def insert_all(w: Writer, node: tree.InsertAll) -> Written:
     numbers: dict[Path, str] = {}
     texts: list[str] = []
     earlier: list[str] = []
+    w.scope.sources = {_ROWS: tree.Derived(node.query)}
     for condition, intos in node.branches:
         guards = [f"({text}) IS NOT TRUE" for text in (earlier if node.first else [])]
         if condition is not None:
@@ -27,6 +28,7 @@ def insert_all(w: Writer, node: tree.InsertAll) -> Written:
             guards.append(f"({earlier[-1]})")
         texts += [_into(w, into, guards, numbers) for into in intos]
     texts += [_into(w, into, [f"({text}) IS NOT TRUE" for text in earlier], numbers) for into in node.otherwise]
+    w.scope.sources = {}
     query = w.text(node.query)
     if numbers:
         if any(into.rows is None for _, intos in (*node.branches, (None, node.otherwise)) for into in intos):
@@ -40,7 +42,9 @@ def insert_all(w: Writer, node: tree.InsertAll) -> Written:
 
 def _into(w: Writer, into: tree.Insert, guards: list[str], numbers: dict[Path, str]) -> str:
     assert isinstance(into.target, tree.Table)
+    rows = w.scope.sources
     name, _ = target(w, into.target)
+    w.scope.sources = rows  # the values name the query's columns, not the table's
     values = "*"
     if isinstance(into.rows, tree.Group):
         values = ", ".join(stored(w, _numbered(item, numbers)) for item in into.rows.items)

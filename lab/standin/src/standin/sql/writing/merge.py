@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from standin.interface import OraError
 from standin.sql import tree
-from standin.sql.checking.sources import alias_of
+from standin.sql.checking.sources import alias_of, by_alias
 from standin.sql.names import fold, unfold
 from standin.sql.tree import Node
 from standin.sql.writing.changes import Written, assignments, fitted, listed, stored, target, visible
@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 def merge(w: Writer, node: tree.Merge) -> Written:
     name, aliased = target(w, node.target)
     source = w.text(node.source)
+    w.scope.sources |= by_alias([node.source])
     text = f"MERGE INTO {aliased} USING {source} ON {w.text(node.on)}"
     changed = (item for one in node.branches if isinstance(one, tree.MergeUpdate) for item in one.assignments)
     renumbered = tuple(fold(column) for item in changed for column in item.columns)

@@ -23,6 +23,7 @@ _BOUNDS = {"MAXVALUE", "MINVALUE", "NOMAXVALUE", "NOMINVALUE"}
 
 def index(w: Writer, node: Index) -> list[str]:
     table, name, items = dotted(node.table), fold(node.path[-1]), list[str]()
+    w.scope.in_definition = True
     values = [key.value for key in node.keys]
     columns = [fold(v.path[0]) if isinstance(v, tree.Name) and len(v.path) == 1 else "" for v in values]
     for key, column in zip(node.keys, columns, strict=True):

@@ -67,7 +67,7 @@ def _function(w: Writer, node: tree.Name, names: list[str]) -> str:
     """The call of a stored function without parentheses, "" for what is none. A column wins, as in Oracle."""
     if len(names) > 2 or not w.catalog.bare or w.catalog.resolve(w.schema, names) not in w.catalog.bare:
         return ""
-    if len(names) == 1 and is_column(w, names[0]):
+    if len(names) == 1 and (w.scope.in_definition or is_column(w, names[0])):
         return ""
     return standalone(w, node)
 

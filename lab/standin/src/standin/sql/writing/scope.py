@@ -14,7 +14,7 @@ class Scope:
     """outer: the query round it. sources: by alias. hierarchy: of CONNECT BY. titles: in ORDER BY, what the aliases of
     the select list mean. clause: where ROWNUM is no number of a row. tables, unqualified: what columns were seen
     of. depth: of aggregates within aggregates; inner: the inner ones, as columns of a subquery. advanced: sequences
-    whose NEXTVAL was written."""
+    whose NEXTVAL was written. in_definition: of a table or an index, where every single name is a column."""
 
     outer: Scope | None = None
     sources: dict[str, Source] = field(default_factory=dict)
@@ -26,6 +26,7 @@ class Scope:
     depth: int = 0
     inner: list[str] = field(default_factory=list)
     advanced: set[str] = field(default_factory=set)
+    in_definition: bool = False
 
     def inner_column(self, text: str) -> str:
         """The name of a further column of the inner subquery."""

@@ -95,7 +95,7 @@ def _default(w: Writer, node: Node, written: str) -> str:
 
 def _value(w: Writer, node: Node) -> str:
     """An expression that has nothing to do with what was written before."""
-    w.scope = Scope()
+    w.scope = Scope(in_definition=True)
     return w.text(node)
 
 

@@ -65,6 +65,46 @@ def test_a_name_that_is_no_column_calls_the_function(session: oracledb.Connectio
     assert row is not None and row[0] == expected
 
 
+@pytest.mark.parametrize(
+    "script",
+    [
+        "create table zz_new (zz_bare number check (zz_bare < 5))",
+        "create table zz_new (zz_bare number); alter table zz_new add constraint zz_small check (zz_bare < 5)",
+        "create table zz_new (zz_bare number, twice number generated always as (zz_bare * 2) virtual unique)",
+        "create table zz_new (zz_bare number); create unique index zz_twice on zz_new (zz_bare * 2)",
+    ],
+)
+def test_in_a_tables_definition_the_name_is_the_column(session: oracledb.Connection, script: str) -> None:
+    cursor = session.cursor()
+    try:
+        for statement in script.split(";"):
+            cursor.execute(statement)
+        cursor.executemany("insert into zz_new (zz_bare) values (:1)", [(1,), (2,)])
+        with pytest.raises(oracledb.IntegrityError):
+            cursor.execute("update zz_new set zz_bare = 9")
+    finally:
+        cursor.execute("drop table zz_new")
+
+
+@pytest.mark.parametrize(
+    "sql",
+    [
+        "update zz_has set other = zz_bare",
+        "merge into zz_has using dual on (zz_bare = 1) when matched then update set other = zz_bare",
+        "merge into zz_lacks using zz_has on (1 = 1) when matched then update set zz_lacks.other = zz_bare",
+        "merge into zz_lacks using zz_has on (1 = 0) when not matched then insert values (zz_bare)",
+        "merge into zz_lacks using dual on (other = zz_bare + 1) when not matched then insert values (zz_bare - 6)",
+        "insert all when zz_bare = 1 then into zz_lacks values (zz_bare) select zz_bare from zz_has",
+        "insert all into zz_has values (0, zz_bare - 6) select zz_bare from dual",
+    ],
+)
+def test_in_a_change_a_column_wins(session: oracledb.Connection, sql: str) -> None:
+    cursor = session.cursor()
+    cursor.execute(sql)
+    cursor.execute("select min(other) from (select other from zz_has union all select other from zz_lacks)")
+    assert cursor.fetchall() == [(1,)]
+
+
 def test_in_changes_and_blocks(session: oracledb.Connection) -> None:
     cursor = session.cursor()
     cursor.execute("insert into zz_lacks values (zz_bare)")

@@ -37,7 +37,7 @@ def run(checks: Sequence[Callable[[], None]]) -> int:
         except Exception as error:
             failed += 1
             print(f"FAILED  {check.__name__}: {error!r}")
-            traceback.print_exc(limit=-6)
+            traceback.print_exc()
     return int(failed > 0)
 
 
