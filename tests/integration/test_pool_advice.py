@@ -16,9 +16,9 @@ TCP_REPAIR = 19  # linux/tcp.h; such a socket closes without a packet. It needs 
 
 
 @contextmanager
-def pool_with_lost_logon(*more_settings: str) -> Iterator[socket.socket]:
+def pool_with_lost_logon(*overrides: str) -> Iterator[socket.socket]:
     """Run a pool whose first logon is accepted and then forgotten, as by a fenced node. Yield its listener."""
-    settings = [*list_recommended_settings("python-oracledb"), *more_settings]
+    settings = [*list_recommended_settings("python-oracledb"), *overrides]
     command = [sys.executable, pool_client.__file__, "python-oracledb", *settings]
     with (
         socket.create_server(("127.0.0.1", 0)) as listener,
@@ -38,5 +38,5 @@ def pool_with_lost_logon(*more_settings: str) -> Iterator[socket.socket]:
 @pytest.mark.thorough
 @pytest.mark.timeout(600)
 def test_only_keepalive_makes_the_pool_try_again_after_a_lost_logon() -> None:
-    with pool_with_lost_logon() as without_keepalive, pool_with_lost_logon("expire_time=1") as with_keepalive:
+    with pool_with_lost_logon("expire_time=0") as without_keepalive, pool_with_lost_logon() as with_keepalive:
         assert select.select([without_keepalive, with_keepalive], [], [], 300)[0] == [with_keepalive]

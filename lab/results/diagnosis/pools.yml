@@ -16,7 +16,7 @@ UCP:
   borrow: {connectionWaitTimeout: 2}
   validate: {validateConnectionOnBorrow: "true", connectionValidationTimeout: 1}
 python-oracledb:
-  read: {call_timeout: 3000}
+  read: {call_timeout: 3000, expire_time: 1}  # only keepalive ends the wait for a logon's answer
   connect: {tcp_connect_timeout: 1}
   borrow: {getmode: POOL_GETMODE_TIMEDWAIT, wait_timeout: 2000}
   validate: {ping_interval: 0, ping_timeout: 1000}
