@@ -110,11 +110,13 @@ def insert(w: Writer, node: tree.Insert) -> Written:
     text = f"INSERT INTO {aliased}{listed(columns)}"
     if isinstance(node.rows, tree.Query):
         many = f"/*rows for {w.relation(table.path)[-1].encode().hex()}*/"  # see sys.refuse_changing
-        return Written(f"{text} {many} {w.query_text(_fitted_rows(w, table, columns, node.rows))}")
+        with w.scope.without_sources():
+            return Written(f"{text} {many} {w.query_text(_fitted_rows(w, table, columns, node.rows))}")
     w.mutating = ""  # a single row
     if not isinstance(node.rows, tree.Group):
         return Written(f"{text} SELECT ({_record(w, node.rows)}).*")
-    items = [stored(w, item) for item in fitted(w, table, columns, node.rows.items)]
+    with w.scope.without_sources():
+        items = [stored(w, item) for item in fitted(w, table, columns, node.rows.items)]
     if not columns and len(items) < len(_known_columns(w, table)):
         raise OraError(947, "not enough values", node.rows.start)
     names = [fold(column) for column in columns] or [""] * len(items)
@@ -128,7 +130,8 @@ def logged(w: Writer, node: tree.Logged) -> Written:
         refuse("LOG ERRORS with VALUES of a record", node.start)
     columns = node.change.columns or tuple(map(fold, _known_columns(w, table)))
     name, source = target(w, table)[0], f"q{listed(columns)}"
-    query = w.query_text(rows) if isinstance(rows, tree.Query) else f"VALUES {w.text(rows)}"
+    with w.scope.without_sources():
+        query = w.query_text(rows) if isinstance(rows, tree.Query) else f"VALUES {w.text(rows)}"
     values = ", ".join(map(w.text, fitted(w, table, columns, tuple(tree.Name(("Q", one)) for one in columns))))
     template = f"INSERT INTO {name}{listed(columns)} SELECT {values} FROM (SELECT %s) AS {source}"
     fields = [f"q.{quote(fold(column))}" for column in columns]

@@ -17,7 +17,8 @@ if TYPE_CHECKING:
 
 def merge(w: Writer, node: tree.Merge) -> Written:
     name, aliased = target(w, node.target)
-    source = w.text(node.source)
+    with w.scope.without_sources():
+        source = w.text(node.source)
     w.scope.sources |= by_alias([node.source])
     text = f"MERGE INTO {aliased} USING {source} ON {w.text(node.on)}"
     changed = (item for one in node.branches if isinstance(one, tree.MergeUpdate) for item in one.assignments)

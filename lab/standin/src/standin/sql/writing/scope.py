@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 
 from standin.sql.names import quote
@@ -27,6 +29,15 @@ class Scope:
     inner: list[str] = field(default_factory=list)
     advanced: set[str] = field(default_factory=set)
     in_definition: bool = False
+
+    @contextmanager
+    def without_sources(self) -> Iterator[None]:
+        """Hide the changed table while the rows for it are written, because they cannot name its columns."""
+        sources, self.sources = self.sources, {}
+        try:
+            yield
+        finally:
+            self.sources = sources
 
     def inner_column(self, text: str) -> str:
         """The name of a further column of the inner subquery."""

@@ -105,6 +105,21 @@ def test_in_a_change_a_column_wins(session: oracledb.Connection, sql: str) -> No
     assert cursor.fetchall() == [(1,)]
 
 
+@pytest.mark.parametrize(
+    "sql",
+    [
+        "insert into zz_has (zz_bare) values (zz_bare)",
+        "insert into zz_has (zz_bare) select zz_bare from dual",
+        "merge into zz_has using (select zz_bare n from dual) on (1 = 0) when not matched then insert values (n, 0)",
+        "declare n number; begin insert into zz_has values (zz_bare, 0) returning other into n; end;",
+    ],
+)
+def test_an_inserted_value_is_no_column_of_the_target(session: oracledb.Connection, sql: str) -> None:
+    cursor = session.cursor()
+    cursor.execute(sql)
+    assert cursor.execute("select max(zz_bare) from zz_has").fetchall() == [(7,)]
+
+
 def test_in_changes_and_blocks(session: oracledb.Connection) -> None:
     cursor = session.cursor()
     cursor.execute("insert into zz_lacks values (zz_bare)")
