@@ -15,6 +15,7 @@ import pytest
 
 from lab.core.wait import wait_until
 from lab.replica.provision import Lab
+from tests.unit.results.checkers.recorded import unpack
 
 pytestmark = [pytest.mark.lab, pytest.mark.timeout(3600)]
 Run = Callable[[str], None]
@@ -85,7 +86,7 @@ rm lab.pyz
 """
 STORED_RUN = "lab rehearse 3.1-one-node --trigger kill-database\n"
 BENCHMARKS = {
-    "stored runs": STORED_RUN + "lab bench rehearsals\nlab bench mutants\nlab bench changes --count 3",
+    "stored runs": STORED_RUN + "lab bench rehearsals\nlab bench mutants",
     "takeover": "lab bench takeover --trigger freeze --runs 1",
     "nightly": "lab bench nightly --gigabytes 0.05",
     "emergency": "lab bench emergency --runs 1",
@@ -156,3 +157,10 @@ def test_a_bundle_is_written_and_read(run: Run) -> None:
 @pytest.mark.parametrize("name", BENCHMARKS)
 def test_a_benchmark_runs(run: Run, name: str) -> None:
     run(BENCHMARKS[name])
+
+
+@pytest.mark.thorough
+def test_random_changes_of_a_recorded_run_are_noticed(run: Run, tmp_path: Path) -> None:
+    """In a new run, the same seed would draw other changes each time, and some changes are harmless."""
+    unpack("takeover", tmp_path / "recorded")
+    run("lab bench changes recorded --count 3")
