@@ -38,7 +38,7 @@ def test_every_benchmark_has_a_section_that_states_its_conditions() -> None:
     for name, text in sections:
         assert "record" in [option.name for option in commands.command.commands[name].params]
         conditions = re.findall(r"(?m)^- (Date|Version|Engine|Machine): ", text)
-        assert len(conditions) == 4 or text.strip() == "Not recorded yet.", name
+        assert len(conditions) == 4, name
 
 
 def test_a_benchmark_replaces_its_own_section_only_when_asked(page: Path, monkeypatch: pytest.MonkeyPatch) -> None:
