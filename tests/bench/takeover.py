@@ -12,6 +12,7 @@ from typing import Any
 
 from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.text import Say
+from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital
@@ -64,11 +65,16 @@ class Takeovers:
 
 
 def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
-    """Return the rehearsals in which the database must move, without their steps. Raises BadInput."""
+    """Return the rehearsals in which the database must move, without their steps. Raises BadInput.
+
+    Those with RAC's timing are left out: they wait for its misscount on purpose, and have a limit of their own.
+    """
     moving = (
         scenario
         for scenario in collect_rehearsals()
-        if scenario.limits.takeover is FailoverExpectation.REQUIRED and " then " not in scenario.trigger
+        if scenario.limits.takeover is FailoverExpectation.REQUIRED
+        and scenario.timing != TimingProfile.RAC
+        and " then " not in scenario.trigger
     )
     if chosen := [
         scenario.copy_skipping_optional_runbook()

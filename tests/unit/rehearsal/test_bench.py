@@ -29,7 +29,7 @@ from tests.unit.results.checkers.sound_run import sound_run
 
 def test_only_triggers_after_which_the_database_must_move_are_measured() -> None:
     assert {scenario.trigger for scenario in takeover_scenarios(None)} >= {"power-loss", "freeze", "kill-database"}
-    assert all(scenario.skip_runbook for scenario in takeover_scenarios(None))
+    assert all(scenario.skip_runbook and scenario.timing == "default" for scenario in takeover_scenarios(None))
 
 
 def test_a_run_that_never_came_back_has_no_median_and_is_over_the_budget() -> None:
