@@ -141,7 +141,7 @@ FAULTS = (
     _build_fault_from_sql(
         name="text-too-long",
         description=_("the main database uses GBK, so that some of its texts are too long for the copy's columns"),
-        symptom="nightly-copy:import",
+        symptom="nightly-copy:verify",  # impdp skips such rows and goes on
         clauses=("3.2.1-C",),
         inject_sql=GBK,
         heal_sql=GBK_BACK,
