@@ -89,6 +89,8 @@ async def _handle_control_messages(
             case ResumeClientsMessage() as page:
                 for place, pool in enumerate(pools):
                     pool.run = page.run
+                    if isinstance(pool, ClientPool):
+                        pool.spread_over_programs()
                     if page.seed != seed:
                         pool.reseed_and_clear_visit_queues(f"{page.seed} {place}")
                 seed = page.seed

@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
+from itertools import cycle
 from typing import Any, Protocol
 
 from lab.core.plugins import Plugin
@@ -98,6 +99,7 @@ class ClientPool:
         visit_steps: The steps of a visit. New patients begin with the first step.
         lookups: The object that reads back the data which the clients wrote.
         lost_keys: The keys of the acknowledged operations that a failover has lost.
+        sticky_cookies: For each program of the server, the `NAME=value` that keeps a client with it.
     """
 
     name: str
@@ -109,6 +111,7 @@ class ClientPool:
     waiting: dict[str, asyncio.Queue[Visit]] = field(default_factory=dict)
     lookups: ReadRequestSender | None = None
     lost_keys: set[str] = field(default_factory=set)
+    sticky_cookies: Sequence[str] = ()
 
     @property
     def pending_requests(self) -> int:
@@ -120,9 +123,18 @@ class ClientPool:
         for executor in self.executors if message.desks_of == self.name else ():
             executor.switch_server(message.server, message.url)
 
+    def spread_over_programs(self) -> None:
+        """Give each program its share of the clients.
+
+        Clients that have left a failed program never return by themselves, so its next fault would hit nobody.
+        """
+        for executor, cookie in zip(self.executors, cycle(self.sticky_cookies)):
+            executor.set_cookie(cookie)
+
     @asynccontextmanager
     async def open(self) -> AsyncIterator[None]:
         """Start the simulated clients in the background, and stop them when the `async with` block ends."""
+        self.spread_over_programs()
         self.waiting = {station.line: asyncio.Queue() for station in self.visit_steps}
         async with AsyncExitStack() as stack:
             group = await stack.enter_async_context(asyncio.TaskGroup())

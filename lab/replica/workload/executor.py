@@ -39,6 +39,11 @@ class RequestExecutor:
         """Send all further requests, including retries, to another application server."""
         self.server, self.client.base_url = server, httpx.URL(url)
 
+    def set_cookie(self, cookie: str) -> None:
+        """Store `NAME=value` as if the server had sent it, so that the server can replace it."""
+        request = self.client.build_request("GET", "/")
+        self.client.cookies.extract_cookies(httpx.Response(200, headers={"Set-Cookie": cookie}, request=request))
+
     async def execute(
         self,
         client_name: str,

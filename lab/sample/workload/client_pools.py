@@ -21,6 +21,7 @@ from lab.sample.workload.lookups import LookupClient
 from lab.sample.workload.outpatients import OutpatientClientPool
 from lab.sample.workload.patients import RandomRequestBodyBuilder
 
+STICKY_COOKIES = ("HIS_CE=ce00", "HIS_CE=ce01")  # as in haproxy.cfg of the role app_server
 REQUIRED_LISTS = {
     HospitalArea.OUTPATIENT: (
         "schedules",
@@ -67,8 +68,9 @@ async def _create_pool(
     assert lists is not None
     patients = RandomRequestBodyBuilder(lists, Random(f"{config.seed} {server_name}"), pace.known_patients)
     counters = [RequestExecutor(server_name, client, ledger, pace) for client in clients]
+    lookups = LookupClient(server_name) if config.probed else None
     return POOL_CLASSES[area](
-        server_name, config.run, patients, pace, counters, lookups=LookupClient(server_name) if config.probed else None
+        server_name, config.run, patients, pace, counters, lookups=lookups, sticky_cookies=STICKY_COOKIES
     )
 
 

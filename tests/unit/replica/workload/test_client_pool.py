@@ -32,6 +32,23 @@ def test_a_restart_clears_the_queues() -> None:
     assert [line.qsize() for line in pool.waiting.values()] == [0, 0]
 
 
+@pytest.mark.parametrize("url", ["http://app", "http://10.0.0.1:80"])
+def test_clients_that_left_a_failed_program_are_spread_again(url: str) -> None:
+    def move_to_b(request: httpx.Request) -> httpx.Response:
+        return httpx.Response(200, headers={"Set-Cookie": "CE=b; path=/; HttpOnly"}, text=request.headers["Cookie"])
+
+    def list_sent_cookies() -> list[str]:
+        return [asyncio.run(client.get("/api/desks")).text for client in clients]
+
+    clients = [httpx.AsyncClient(transport=httpx.MockTransport(move_to_b), base_url=url) for _ in range(3)]
+    executors = [RequestExecutor("app", client, Mock(), RateAndTimeouts()) for client in clients]
+    pool = ClientPool("app", "run", Mock(), RateAndTimeouts(), executors, sticky_cookies=("CE=a", "CE=b"))
+    for _run in range(2):
+        pool.spread_over_programs()
+        assert list_sent_cookies() == ["CE=a", "CE=b", "CE=a"]
+        assert list_sent_cookies() == ["CE=b"] * 3
+
+
 @pytest.mark.parametrize(("lost_key", "attempts"), [("run-app-1-register", 1), ("run-app-11-register", 2)])
 def test_only_a_visit_with_a_lost_operation_stops_retrying(tmp_path: Path, lost_key: str, attempts: int) -> None:
     statuses, ended = [200, 503, 200], asyncio.Event()
