@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import platform
 import shlex
+import textwrap
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any
@@ -17,6 +18,7 @@ from lab.rehearsal.versions import describe_cpu_count_and_memory, package_versio
 from lab.results.store import write_atomically
 
 PAGE = PROJECT / "docs/measurements.md"
+PAGE_WIDTH = 160
 END_MARKER = "\n<!-- end -->"
 UNRECORDED_OPTIONS = ("--record", "--json", "--lab", "--subnet", "--inventory", "--lang")
 RECORD_OPTION = click.option("--record", is_flag=True, help="Replace this benchmark's section of docs/measurements.md.")
@@ -24,7 +26,8 @@ RECORD_OPTION = click.option("--record", is_flag=True, help="Replace this benchm
 
 def record_output(lines: Iterable[str], engine: str) -> None:
     """Record the running benchmark's text output as a code block."""
-    record_markdown("\n".join(["```text", *(line.rstrip() for line in lines), "```"]), engine)
+    wrapped = (textwrap.fill(line, PAGE_WIDTH, subsequent_indent="    ") for line in "\n".join(lines).splitlines())
+    record_markdown("\n".join(["```text", *wrapped, "```"]), engine)
 
 
 def record_markdown(figures: str, engine: str) -> None:
