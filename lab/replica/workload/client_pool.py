@@ -126,7 +126,7 @@ class ClientPool:
     def spread_over_programs(self) -> None:
         """Give each program its share of the clients.
 
-        Clients that have left a failed program never return by themselves, so its next fault would hit nobody.
+        Clients that have left a failed program never return by themselves, so its next fault would affect no client.
         """
         for executor, cookie in zip(self.executors, cycle(self.sticky_cookies)):
             executor.set_cookie(cookie)
