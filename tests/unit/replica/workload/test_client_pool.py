@@ -5,13 +5,14 @@ from __future__ import annotations
 import asyncio
 from contextlib import closing
 from pathlib import Path
-from unittest.mock import Mock
+from unittest.mock import AsyncMock, Mock
 
 import httpx
 import pytest
 
+from lab.replica.workload import __main__ as workload
 from lab.replica.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
-from lab.replica.workload.config import RateAndTimeouts
+from lab.replica.workload.config import RateAndTimeouts, ResumeClientsMessage
 from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.history import read_ledger
@@ -47,6 +48,14 @@ def test_clients_that_left_a_failed_program_are_spread_again(url: str) -> None:
         pool.spread_over_programs()
         assert list_sent_cookies() == ["CE=a", "CE=b", "CE=a"]
         assert list_sent_cookies() == ["CE=b"] * 3
+
+
+def test_the_next_run_spreads_the_clients_even_with_the_same_seed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(workload, "parse_message", lambda _: ResumeClientsMessage("ledger", 0.0, "next", 1))
+    pool, messages = Mock(ClientPool), Mock(get=AsyncMock(side_effect=["resume", EOFError]))
+    with pytest.raises(EOFError):
+        asyncio.run(workload._handle_control_messages([pool], Mock(), messages, seed=1))
+    pool.spread_over_programs.assert_called_once()
 
 
 @pytest.mark.parametrize(("lost_key", "attempts"), [("run-app-1-register", 1), ("run-app-11-register", 2)])
