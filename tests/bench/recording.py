@@ -57,13 +57,15 @@ def format_version(versions: Mapping[str, str], git: Mapping[str, Any]) -> str:
 
 
 def replace_section(name: str, markdown: str) -> None:
-    """Replace the text between a benchmark's two markers. Raises BadInput if one of them is missing."""
-    start_marker = f"<!-- lab bench {name} -->"
-    before, _, rest = PAGE.read_text(encoding="utf-8").partition(start_marker)
+    """Replace the text between a benchmark's two markers, or add its section. Raises BadInput if it has no end."""
+    start_marker, text = f"<!-- lab bench {name} -->", PAGE.read_text(encoding="utf-8")
+    if start_marker not in text:
+        text += f"\n## `lab bench {name}`\n\n{start_marker}{END_MARKER}\n"
+    before, _, rest = text.partition(start_marker)
     old_section, end_marker, after = rest.partition(END_MARKER)
     if not end_marker or "<!-- lab bench " in old_section:
-        todo = f"Add the lines {start_marker} and {END_MARKER.strip()}"
-        raise BadInput("The page has no section for this benchmark", where=str(PAGE), todo=todo)
+        todo = f"Add the line {END_MARKER.strip()} after {start_marker}"
+        raise BadInput("This benchmark's section has no end", where=str(PAGE), todo=todo)
     write_atomically(PAGE, f"{before}{start_marker}\n\n{markdown}\n{END_MARKER}{after}")
     click.echo(f"recorded: {PAGE}", err=True)
 

@@ -1,4 +1,4 @@
-"""docs/measurements.md has a section for each benchmark, and `--record` replaces only that section."""
+"""docs/measurements.md states the conditions of its figures, and `--record` writes only one section."""
 
 import re
 from contextlib import nullcontext
@@ -32,11 +32,16 @@ def make_run(date: str, outcome: str, trigger: str = "freeze", **metadata: Any) 
     return StoredRun(Path(), {**names, "started": date, "wanted": [trigger], **metadata}, verdict)
 
 
-def test_every_benchmark_has_a_section_that_states_its_conditions() -> None:
+def test_every_benchmark_can_record() -> None:
+    for name, benchmark in commands.command.commands.items():
+        assert "record" in [option.name for option in benchmark.params], name
+
+
+def test_every_section_is_of_a_benchmark_and_states_its_conditions() -> None:
     sections = re.findall(r"(?s)<!-- lab bench (\w+) -->(.*?)<!-- end -->", recording.PAGE.read_text("utf-8"))
-    assert sorted(name for name, _ in sections) == sorted(commands.command.commands)
+    assert sections and len(dict(sections)) == len(sections)
     for name, text in sections:
-        assert "record" in [option.name for option in commands.command.commands[name].params]
+        assert name in commands.command.commands
         conditions = re.findall(r"(?m)^- (Date|Version|Engine|Machine): ", text)
         assert len(conditions) == 4, name
 
@@ -57,9 +62,16 @@ def test_a_benchmark_replaces_its_own_section_only_when_asked(page: Path, monkey
     assert "44.00  over" in text
 
 
-@pytest.mark.parametrize("text", [OTHER_SECTION, f"<!-- lab bench takeover -->\n{OTHER_SECTION}"], ids=["start", "end"])
-def test_a_missing_marker_leaves_the_page_unchanged(page: Path, text: str) -> None:
-    page.write_text(text)
+def test_a_missing_section_is_added_once(page: Path) -> None:
+    before = page.read_text()
+    recording.replace_section("alarms", "first")
+    recording.replace_section("alarms", "second")
+    added = "\n## `lab bench alarms`\n\n<!-- lab bench alarms -->\n\nsecond\n\n<!-- end -->\n"
+    assert page.read_text() == before + added
+
+
+def test_a_section_without_an_end_leaves_the_page_unchanged(page: Path) -> None:
+    page.write_text(text := f"<!-- lab bench takeover -->\n{OTHER_SECTION}")
     with pytest.raises(BadInput):
         recording.replace_section("takeover", "new")
     assert page.read_text() == text
