@@ -15,6 +15,7 @@ from lab.results.verdict import verdict_from_dict
 from tests.bench import commands, recording, takeover
 from tests.bench.rehearsals import format_newest_runs
 
+NOT_MEASURED = ("alarms", "verify")  # for this release; every other benchmark must have a section
 OTHER_SECTION = "<!-- lab bench soak -->\nkept\n<!-- end -->\n"
 
 
@@ -39,9 +40,9 @@ def test_every_benchmark_can_record() -> None:
 
 def test_every_section_is_of_a_benchmark_and_states_its_conditions() -> None:
     sections = re.findall(r"(?s)<!-- lab bench (\w+) -->(.*?)<!-- end -->", recording.PAGE.read_text("utf-8"))
-    assert sections and len(dict(sections)) == len(sections)
+    assert len(dict(sections)) == len(sections)
+    assert {*dict(sections), *NOT_MEASURED} == {*commands.command.commands}
     for name, text in sections:
-        assert name in commands.command.commands
         conditions = re.findall(r"(?m)^- (Date|Version|Engine|Machine): ", text)
         assert len(conditions) == 4, name
 
