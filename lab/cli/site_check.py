@@ -9,9 +9,11 @@ from pathlib import Path
 
 from lab.core.errors import BadInput
 from lab.core.text import _, labelled
-from lab.plan.catalogue import read_emergency_plan
+from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
+from lab.plan.production import read_production_inventory
+from lab.plan.servers import list_replica_servers, select_servers
 from lab.replica.site.operation import read_client_operation_file
 from lab.results.checkers.judge import CHECKERS
 from lab.training.drills.drill import SITE_DRILLS_FOLDER, load_drills_from_folder
@@ -21,13 +23,14 @@ def find_plan_drill_and_form_errors(folder: Path) -> Iterator[str]:
     """Validate a hospital's emergency plan and related files, and yield a message for each error.
 
     `folder` is the hospital's configuration folder. The check covers the plan's procedures, the runbook
-    letterhead, the training drills and the staff roles that are named for paper forms.
+    letterhead, the production inventory, the training drills and the staff roles that are named for paper forms.
     """
     try:
         plan = read_emergency_plan(site_plan=folder / "plan")
         for procedure in plan.procedures.values():
             for problem in _find_procedure_problems(procedure):
                 yield _("plan/procedures/{}.yml: {}").format(procedure.id, problem)
+        yield from _find_unknown_servers(plan, folder / "production")
         read_letterhead(folder)
         deque(load_drills_from_folder(folder / SITE_DRILLS_FOLDER, plan), maxlen=0)
         for name, role in _read_paper_form_role_per_operation(folder / "operations"):
@@ -38,6 +41,16 @@ def find_plan_drill_and_form_errors(folder: Path) -> Iterator[str]:
     except BadInput as error:
         file, line = error.where.removeprefix(f"{folder}/"), BadInput(error.what, todo=error.todo).format_one_line()
         yield labelled(file, line) if file else line
+
+
+def _find_unknown_servers(plan: EmergencyPlan, inventory: Path) -> Iterator[str]:
+    """Yield a message for each `at` that selects no server, in the replica or in production. Raises BadInput."""
+    production = read_production_inventory(inventory) if inventory.is_dir() else []
+    for clause in plan.clauses.values():
+        for entry in clause.hand:
+            for pattern in entry.at:
+                if not select_servers(pattern, list_replica_servers()) and not select_servers(pattern, production):
+                    yield _("plan/clauses: {}: `at` has {!r}, which is no group or server").format(clause.id, pattern)
 
 
 def _read_paper_form_role_per_operation(operations_folder: Path) -> Iterator[tuple[str, str]]:

@@ -129,7 +129,12 @@ def _read_plan_files(source: Path, site_plan: Path | None, has_standby: bool) ->
     for folder in sources:
         for name, clause in _read_clauses(folder, roles).items():
             original = clauses.get(name, clause)  # a reworded clause keeps its commands
-            clauses[name] = replace(clause, hand=clause.hand or original.hand, person=clause.person or original.person)
+            clauses[name] = replace(
+                clause,
+                hand=clause.hand or original.hand,
+                has_own_hand=bool(clause.hand) and folder == site_plan,
+                person=clause.person or original.person,
+            )
     exclusions = _read_clause_exclusion_reasons(site_plan, clauses) if site_plan else {}
     if not has_standby:
         exclusions |= {name: NO_STANDBY for name, clause in clauses.items() if clause.section == STANDBY_SECTION}

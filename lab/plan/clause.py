@@ -31,15 +31,31 @@ class ClauseKind(StrEnum):
     LIMIT = "limit"
 
 
+class Condition(StrEnum):
+    """When a command applies. `runbook_words.CONDITIONS` has the sentence that a runbook prints for each."""
+
+    FAILED = "failed"
+    SURVIVOR = "survivor"
+    ACTIVE = "active"
+    PASSIVE = "passive"
+    REACHABLE = "reachable"
+    TO_DR = "to-dr"
+    TO_MAIN = "to-main"
+
+
 @dataclass(frozen=True)
 class ManualCommand:
     """A command that a person types to perform a step of the emergency plan without Ansible.
 
     Attributes:
-        at: The inventory names of the servers on which the command runs.
-        run: The command line, which is run under the account `user`.
+        at: The servers on which the command runs, as patterns for `lab.plan.servers.select_servers`.
+        run: The command line, which is run under the account `user`. `{host}` stands for the server's name.
         power: `On` or `Off`, to switch the server's power through its BMC instead of running a command.
         where: Where to type the command if `at` is empty, such as `pc`. See `runbook_words.WHERE`.
+        only: The condition under which it is typed.
+        expect: `success`; `retry` if it is repeated until it succeeds; `any` if staff only read its answer.
+        added: Whether the lab adds this action to the hospital's plan.
+        page: `replica` or `servers`, if only that runbook has it. A drill uses the replica's.
     """
 
     at: tuple[str, ...]
@@ -47,6 +63,26 @@ class ManualCommand:
     power: str = ""
     where: str = "pc"
     user: str = "root"
+    only: Condition | None = None
+    expect: str = "success"
+    added: bool = False
+    page: str = ""
+
+
+@dataclass(frozen=True)
+class Instruction:
+    """A sentence among the commands of a step.
+
+    Attributes:
+        kind: `check` (a condition for going on), `by_hand` (an action without a command), `note` or `planned_stop`.
+        at: The servers that `{servers}` in the text stands for.
+        page: As in `ManualCommand`.
+    """
+
+    kind: str
+    text: Text
+    at: tuple[str, ...] = ()
+    page: str = ""
 
 
 class ManualStepSimulation(StrEnum):
@@ -68,7 +104,8 @@ class Clause:
         level: The severity of the emergency, from 3 (mildest) to 1 (worst).
         order: The clause's position in its procedure, counted from 1.
         who: The responsible staff role, as named in roles.yml.
-        hand: The commands that perform the step manually.
+        hand: The commands and instructions that perform the step manually, in order.
+        has_own_hand: Whether a site has written `hand`. The lab's tests have then never typed it.
         person: What simulated staff do for this step. It is None if the rehearsal defines the action,
             or if no person is needed.
         struck: The reason why the hospital excludes the clause. It is empty if the clause applies.
@@ -83,9 +120,14 @@ class Clause:
     order: int
     who: str
     text: Text
-    hand: tuple[ManualCommand, ...] = ()
+    hand: tuple[ManualCommand | Instruction, ...] = ()
     person: ManualStepSimulation | None = None
     struck: str = ""
+    has_own_hand: bool = False
+
+    def list_commands(self, page: str) -> list[ManualCommand]:
+        """List the step's commands in the runbook for the `replica`, or in that for the real `servers`."""
+        return [entry for entry in self.hand if isinstance(entry, ManualCommand) and entry.page in ("", page)]
 
     def as_dict(self) -> dict[str, object]:
         """Return the clause as a dictionary that can be written as JSON."""

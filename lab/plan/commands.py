@@ -3,117 +3,176 @@
 from __future__ import annotations
 
 import re
+import shlex
+from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from lab.core.installation import adapt_playbook_command
 from lab.core.settings import DEFAULT_NAME, LabSettings
-from lab.core.topology import read_topology
-from lab.core.yamlfile import LOADER
+from lab.core.topology import LAN, read_topology
+from lab.plan import runbook_words as words
 from lab.plan.clause import Clause, ManualCommand
 from lab.plan.procedure import Procedure, display_path
 from lab.plan.production import ProductionServerSettings, read_production_inventory
 
 HEADER = re.compile(r"^#   (ansible-playbook .*)$", re.MULTILINE)
 RESET = {"On": "On", "Off": "ForceOff"}
+SHELL_SYNTAX = re.compile(r"[|&;<>$`*?~#(){}\[\]]|^\w+=")
+# Programs, units and resources that real servers do not have, and those that only a Pacemaker cluster has.
+REPLICA_ONLY = re.compile(r"(?<!\S)(lab-\w|/opt/his/programs|ce@0|emergency-nightly|g-db)")
+PACEMAKER_ONLY = re.compile(r"(?<!\S)(crm_\w|pacemaker)")
 
 
 @dataclass(frozen=True)
-class ReplicaCommandFormatter:
-    """A formatter that writes runbook steps as docker or curl commands for one server of the replica.
+class CommandLine:
+    """What a person types, and the remarks that follow as a comment. Without `text`, they say what to do instead."""
+
+    text: str
+    remarks: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class CommandFormatter(ABC):
+    """A formatter that writes the commands of a runbook for one server."""
+
+    name: str
+    groups: tuple[str, ...]
+
+    @property
+    def name_for_clients(self) -> str:
+        """How a runbook names the server when clients are sent to it."""
+        return self.name
+
+    @abstractmethod
+    def command_line(self, manual_command: ManualCommand) -> CommandLine:
+        """Return the line that performs a manual command on this server."""
+
+    def _quote_for_exec(self, run: str) -> str:
+        """Return a command as arguments, so that its pipes and variables take effect on the server, and not here."""
+        run = run.replace("{host}", self.name)
+        return f"bash -c {_double_quote(run)}" if SHELL_SYNTAX.search(run) else run
+
+
+@dataclass(frozen=True)
+class ReplicaCommandFormatter(CommandFormatter):
+    """A formatter that writes docker or curl commands for one server of the replica.
 
     Attributes:
+        address: The server's address on the LAN, if it has one.
         bmc: The server's Redfish URL on its BMC. It is empty if the server has no BMC.
         authority: The path of the CA certificate that is used to verify the BMC.
     """
 
-    name: str
+    container: str
+    address: str
     bmc: str
     authority: str
 
-    def command_line(self, manual_command: ManualCommand) -> str:
+    @property
+    def name_for_clients(self) -> str:
+        """The server's name and the URL of its application."""
+        return f"{self.name} (`http://{self.address}/`)" if self.address else self.name
+
+    def command_line(self, manual_command: ManualCommand) -> CommandLine:
         """Return the docker or curl command line that runs a manual command on this container."""
         if not manual_command.power:
-            user_option = "" if manual_command.user == "root" else f"-u {manual_command.user} "
-            return f"docker exec {user_option}{self.name} {manual_command.run}"
+            user_option = "" if manual_command.user == "root" else f"-u {shlex.quote(manual_command.user)} "
+            return CommandLine(f"docker exec {user_option}{self.container} {self._quote_for_exec(manual_command.run)}")
         if not self.bmc:
-            return f"docker {'start' if manual_command.power == 'On' else 'stop'} {self.name}"
-        return _format_bmc_power_command(self.bmc, "admin", self.authority, manual_command.power)
+            return CommandLine(f"docker {'start' if manual_command.power == 'On' else 'stop'} {self.container}")
+        return CommandLine(_format_bmc_power_command(self.bmc, "admin", self.authority, manual_command.power))
 
 
 @dataclass(frozen=True)
-class ProductionCommandFormatter:
-    """A formatter that writes runbook steps as ssh or curl commands for one production server."""
+class ProductionCommandFormatter(CommandFormatter):
+    """A formatter that writes ssh or curl commands for one production server."""
 
     described: ProductionServerSettings
 
-    def command_line(self, manual_command: ManualCommand) -> str:
-        """Return the ssh or curl command line that performs a manual step on this production server.
-
-        Return an empty string if the server has no equivalent command, or has no BMC for a power command.
-        """
-        server, command = self.described, self.described.adapt_manual_command(manual_command)
+    def command_line(self, manual_command: ManualCommand) -> CommandLine:
+        """Return the ssh or curl command line for this server, or only remarks if it has no such command."""
         if manual_command.power:
-            authority = str(display_path(server.bmc_authority)) if server.bmc_authority else ""
-            return server.bmc and _format_bmc_power_command(
-                server.bmc, server.bmc_user, authority, manual_command.power
-            )
+            return self._format_power(manual_command.power)
+        command = self.described.adapt_manual_command(manual_command)
+        start = self.described.find_substituted_start(manual_command.run)
+        is_substituted = bool(start)
+        # The hospital's one command cannot be right for both directions of a switchover.
+        loses_direction = manual_command.only and " --to " in manual_command.run and " --to " not in start
+        if not command.run or (loses_direction if is_substituted else self._lacks(manual_command.run)):
+            original = manual_command.run.replace("{host}", self.name)
+            return CommandLine("", (self.name, words.NO_COMMAND.format(original), words.NOT_REHEARSED))
+        if not self.described.ssh:
+            return CommandLine(command.run, (self.name, words.AT_CONSOLE, words.NOT_REHEARSED))
+        line = self._format_ssh(command, login_shell=manual_command.user != "root")
+        return CommandLine(line, (self.name, words.NOT_REHEARSED) if is_substituted else (self.name,))
+
+    def _lacks(self, run: str) -> bool:
+        return bool(REPLICA_ONLY.search(run) or (PACEMAKER_ONLY.search(run) and not self.described.cluster_resources))
+
+    def _format_power(self, power: str) -> CommandLine:
+        server = self.described
+        if not server.bmc:
+            return CommandLine("", (self.name, words.POWER[power]))
+        authority = display_path(server.bmc_authority) if server.bmc_authority else ""
+        return CommandLine(_format_bmc_power_command(server.bmc, server.bmc_user, authority, power), (self.name,))
+
+    def _format_ssh(self, command: ManualCommand, *, login_shell: bool) -> str:
+        server = self.described
         port = f"-p {server.ansible_port} " if server.ansible_port else ""
         ssh = f"ssh {'-t ' if command.run.startswith('sudo ') else ''}{port}{command.user}@{server.ansible_host}"
-        if manual_command.user != "root":  # only a login shell sets ORACLE_HOME and ORACLE_SID
-            return command.run and f"{ssh} bash -l <<'END'\n{command.run}\nEND"
-        escaped = re.sub(r'(["$`\\])', r"\\\1", command.run)  # for the shell on this side of SSH
-        return command.run and f'{ssh} "{escaped}"'
+        if login_shell:  # only that sets ORACLE_HOME and ORACLE_SID
+            return f"{ssh} bash -l <<'END'\n{command.run}\nEND"
+        return f"{ssh} {_double_quote(command.run)}"
 
 
 @dataclass(frozen=True)
-class DrillCommandFormatter:
-    """A formatter that writes runbook steps for one server as the `lab` commands that a trainee types.
+class DrillCommandFormatter(CommandFormatter):
+    """A formatter that writes the `lab` commands that a trainee types for one server.
 
     Attributes:
         option: The text ` --lab NAME` to add to each command. It is empty for the default lab.
     """
 
-    name: str
     option: str
 
-    def command_line(self, manual_command: ManualCommand) -> str:
+    def command_line(self, manual_command: ManualCommand) -> CommandLine:
         """Return the `lab` command line that runs a manual command in a drill."""
         if manual_command.power:
-            return f"lab drill power{self.option} {self.name} {manual_command.power.lower()}"
-        account = "" if manual_command.user == "root" else f"-- runuser -u {manual_command.user} -- "
-        return f"lab shell{self.option} {self.name} {account}{manual_command.run}"
+            return CommandLine(f"lab drill power{self.option} {self.name} {manual_command.power.lower()}")
+        account = "" if manual_command.user == "root" else f"-- runuser -u {shlex.quote(manual_command.user)} -- "
+        return CommandLine(f"lab shell{self.option} {self.name} {account}{self._quote_for_exec(manual_command.run)}")
 
 
-Servers = Mapping[str, ReplicaCommandFormatter | ProductionCommandFormatter | DrillCommandFormatter]
-
-
-def drill_command_formatters(settings: LabSettings) -> Servers:
+def drill_command_formatters(settings: LabSettings) -> Mapping[str, CommandFormatter]:
     """Map each server name to a formatter that writes runbook steps as `lab` commands for a trainee."""
     option = "" if settings.name == DEFAULT_NAME else f" --lab {settings.name}"
-    return {name: DrillCommandFormatter(name, option) for name in read_topology(settings).all_hosts}
+    hosts = read_topology(settings).all_hosts
+    return {name: DrillCommandFormatter(name, host.groups, option) for name, host in hosts.items()}
 
 
 def replica_command_formatters(settings: LabSettings) -> Mapping[str, ReplicaCommandFormatter]:
     """Map each replica server's name to a formatter that writes runbook steps as docker or curl commands."""
-    topology, servers, authority = read_topology(settings), {}, f".lab/{settings.name}/{settings.bmc_ca_file.name}"
-    for host in topology.all_hosts.values():
-        bmc = topology.all_hosts.get(str(host.vars.get("bmc")))
-        system = f"https://{bmc.addresses['management']}/redfish/v1/Systems/{host.name}" if bmc else ""
-        servers[host.name] = ReplicaCommandFormatter(host.container, system, authority)
+    hosts = read_topology(settings).all_hosts
+    authority = display_path(settings.bmc_ca_file)
+    servers = {}
+    for name, host in hosts.items():
+        bmc = hosts.get(str(host.vars.get("bmc")))
+        system = f"https://{bmc.addresses['management']}/redfish/v1/Systems/{name}" if bmc else ""
+        address = host.addresses.get(LAN, "")
+        servers[name] = ReplicaCommandFormatter(name, host.groups, host.container, address, system, authority)
     return servers
 
 
-def production_command_formatters(inventory: Path) -> Servers:
+def production_command_formatters(inventory: Path) -> Mapping[str, CommandFormatter]:
     """Map each production server's name to a formatter that writes runbook steps as ssh or curl commands.
 
     Raises BadInput if the inventory is invalid.
     """
-    return {server.name: ProductionCommandFormatter(server) for server in read_production_inventory(inventory)}
+    servers = read_production_inventory(inventory)
+    return {server.name: ProductionCommandFormatter(server.name, server.groups, server) for server in servers}
 
 
 def playbook_command(procedure: Procedure, lab_name: str) -> str:
@@ -131,17 +190,13 @@ def playbook_command(procedure: Procedure, lab_name: str) -> str:
     return adapt_playbook_command(command.replace(".lab/hospital/", f".lab/{lab_name}/"))
 
 
-def playbook_tag_for_step(procedure: Procedure, clause: Clause) -> str:
-    """Return the Ansible tag that runs only the step `clause` of the procedure's playbook.
+def list_playbook_tags_of_step(procedure: Procedure, clause: Clause) -> list[str]:
+    """Return the Ansible tags that run the step `clause`: its play, and the lab's own plays that follow it.
 
-    Return an empty string if a person must perform the step, or if the playbook does not contain it.
+    The list is empty if a person must perform the step, or if the playbook has no tag for it.
     """
-    if not procedure.playbook.is_file():
-        return ""
-    for play in yaml.load(procedure.playbook.read_text(encoding="utf-8"), LOADER):
-        if play["name"].startswith(f"{clause.id} ") and not _is_manual_step(play):
-            return str(play["tags"][0])
-    return ""
+    plays = [play for play in procedure.list_plays_of_step(clause) if not is_manual_play(play)]
+    return list(dict.fromkeys(filter(None, map(_get_first_tag, plays))))
 
 
 def playbook_tags_of_non_excluded_steps(procedure: Procedure) -> tuple[str, ...]:
@@ -151,17 +206,34 @@ def playbook_tags_of_non_excluded_steps(procedure: Procedure) -> tuple[str, ...]
     a task of an excluded step, that task still runs, because it also has the later step's tag.
     """
     excluded = tuple(f"{clause.id} " for clause in procedure.clauses if clause.struck)
-    if not excluded or not procedure.playbook.is_file():
+    if not excluded:
         return ()
-    plays = yaml.load(procedure.playbook.read_text(encoding="utf-8"), LOADER)
-    return tuple(str(play["tags"][0]) for play in plays if "tags" in play and not play["name"].startswith(excluded))
+    plays = [play for play in procedure.plays if not str(play.get("name")).startswith(excluded)]
+    return tuple(filter(None, map(_get_first_tag, plays)))
 
 
-def _is_manual_step(play: Mapping[str, Any]) -> bool:
-    return {role["role"] for role in play.get("roles", [])} == {"human_step"}
+def is_manual_play(play: Mapping[str, Any]) -> bool:
+    """Tell whether a play does nothing but ask a person."""
+    roles = list(play.get("roles") or ())
+    for section in ("pre_tasks", "tasks", "post_tasks"):
+        for task in play.get(section) or ():
+            included = [value for key, value in task.items() if key.endswith(("import_role", "include_role"))]
+            if not included and not any(key.endswith("set_fact") for key in task):
+                return False
+            roles += included
+    return {role if isinstance(role, str) else role.get("role", role.get("name")) for role in roles} == {"human_step"}
+
+
+def _get_first_tag(play: Mapping[str, Any]) -> str:
+    tags = play.get("tags") or ""
+    return str(tags[0] if isinstance(tags, list) else tags).partition(",")[0]
+
+
+def _double_quote(text: str) -> str:
+    return '"' + re.sub(r'(["$`\\])', r"\\\1", text) + '"'
 
 
 def _format_bmc_power_command(redfish_url: str, user: str, ca_file: str, power: str) -> str:
-    trusted = f"--cacert {ca_file} " if ca_file else ""
+    trusted = f"--cacert {shlex.quote(ca_file)} " if ca_file else ""
     body = f"""-H 'Content-Type: application/json' -d '{{"ResetType": "{RESET[power]}"}}'"""
-    return f"curl {trusted}-u {user} {body} {redfish_url}/Actions/ComputerSystem.Reset"
+    return f"curl -f -m 30 {trusted}-u {shlex.quote(user)} {body} {redfish_url}/Actions/ComputerSystem.Reset"

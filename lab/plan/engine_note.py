@@ -29,7 +29,7 @@ NOTES = {
     "standin": _(
         "The database was the lab's stand-in: PostgreSQL behind a server that speaks Oracle's network protocol. "
         "Oracle's own driver, the connect descriptors, the SQL, the cluster, the storage, the application and the "
-        "runbook's steps were really exercised. Oracle's own crash recovery, its speed and its Data Pump were not."
+        "playbook's steps were really exercised. Oracle's own crash recovery, its speed and its Data Pump were not."
     ),
     "oracle-xe": _("The database was Oracle Database XE 21c. {}").format(EDITION_LIMITS),
     "oracle-free": _("The database was Oracle Database Free 23. {}").format(EDITION_LIMITS),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import fields
 from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field, StrictInt, ValidationInfo, field_validator, model_validator
@@ -10,27 +11,52 @@ from pydantic import Field, StrictInt, ValidationInfo, field_validator, model_va
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.text import _
 from lab.core.yamlfile import BilingualTextEntry, NonBlankText, StrictYamlModel
-from lab.plan.clause import Clause, ClauseKind, ManualCommand, ManualStepSimulation
+from lab.plan.clause import Clause, ClauseKind, Condition, Instruction, ManualCommand, ManualStepSimulation
 from lab.plan.limits import LimitValues
-from lab.plan.runbook_words import WHERE
+from lab.plan.runbook_words import PLANNED_STOP, WHERE
 
 RolesFile = dict[str, BilingualTextEntry]
 ExclusionsFile = dict[str, NonBlankText]
+SENTENCES = ("check", "by_hand", "note")
+ACTIONS = ("run", "power", *SENTENCES, "planned_stop")
 
 
 class ManualCommandEntry(StrictYamlModel):
-    """A command that performs the step by hand."""
+    """A command that performs the step by hand, or a sentence among such commands."""
 
-    at: tuple[str, ...] = Field((), description="The servers on which it is typed.")
-    run: NonBlankText = Field("", description="The command line.")
+    at: tuple[str, ...] = Field((), description="The servers: groups, parts such as dbservers[0], or names.")
+    run: NonBlankText = Field("", description="The command line. {host} is the server's name.")
     power: Literal["", "On", "Off"] = Field("", description="Or a BMC power action.", examples=['power: "On"'])
+    check: BilingualTextEntry | None = Field(None, description="Or what must be true before staff go on.")
+    by_hand: BilingualTextEntry | None = Field(None, description="Or an action that has no command.")
+    note: BilingualTextEntry | None = Field(None, description="Or an explanation.")
+    planned_stop: Literal["", "begin", "end"] = Field("", description="Or the beginning or end of a planned stop.")
     where: str = Field("pc", description="The place, if not a server.", json_schema_extra={"enum": [*WHERE]})
     user: NonBlankText = Field("root", description="The account that types it.")
+    only: Condition | None = Field(None, description="The condition under which it is typed.")
+    expect: Literal["success", "retry", "any"] = Field(
+        "success", description="retry: repeat it until it succeeds. any: only read its answer."
+    )
+    added: bool = Field(False, description="Marks the command as the lab's own, not the hospital plan's.")
+    page: Literal["", "replica", "servers"] = Field("", description="The only runbook that has it.")
+
+    def as_command_or_instruction(self) -> ManualCommand | Instruction:
+        """Convert the entry to what a clause holds."""
+        if self.planned_stop:
+            return Instruction("planned_stop", PLANNED_STOP[self.planned_stop], page=self.page)
+        for kind in SENTENCES:
+            if sentence := getattr(self, kind):
+                return Instruction(kind, sentence.text, self.at, self.page)
+        return ManualCommand(**{field.name: getattr(self, field.name) for field in fields(ManualCommand)})
 
     @model_validator(mode="after")
     def _validate_action_and_location(self) -> Self:
-        if bool(self.run) == bool(self.power):
-            raise ValueError(_("write either `run` or `power`"))
+        if sum(bool(getattr(self, key)) for key in ACTIONS) != 1:
+            raise ValueError(_("write exactly one of {}").format(", ".join(ACTIONS)))
+        if (self.power or self.only) and not self.at:
+            raise ValueError(_("`power` and `only` need the servers in `at`"))
+        if not (self.run or self.power) and (unused := self.model_fields_set - {*ACTIONS, "at", "page"}):
+            raise ValueError(_("`{}` belongs to `run` or `power`").format(min(unused)))
         if self.where not in WHERE:
             what = _("unknown place {!r}").format(self.where)
             raise ValueError(BadInput(what, todo=format_valid_choices_hint(WHERE)))
@@ -86,10 +112,8 @@ class ClausesFile(StrictYamlModel):
 
     def _entry_to_clause(self, entry: ClauseEntry, order: int) -> Clause:
         letter = entry.id[-1] if entry.kind is ClauseKind.STEP else entry.letter
-        commands, head = (
-            tuple(ManualCommand(**dict(command)) for command in entry.hand),
-            (self.section, self.level, self.procedure),
-        )
+        commands = tuple(item.as_command_or_instruction() for item in entry.hand)
+        head = (self.section, self.level, self.procedure)
         text = _("{} [added by the lab]").format(entry.text) if self.added_by_lab else entry.text
         return Clause(entry.id, *head, entry.kind, letter, order, entry.who, text, commands, entry.person)
 

@@ -68,15 +68,33 @@ class Procedure:
         return all(clause.struck for clause in self.clauses)
 
     @cached_property
+    def plays(self) -> list[dict[str, Any]]:
+        """The plays of the procedure's playbook, as written; none if it has none. Raises BadInput."""
+        plays = (load_yaml_unvalidated(self.playbook) or []) if self.playbook.is_file() else []
+        return validate_as_type(list[dict[str, Any]], plays, str(self.playbook))
+
+    def list_plays_of_step(self, step: Clause) -> list[dict[str, Any]]:
+        """List the plays that are named after a step, and those without a clause that follow them directly.
+
+        A preflight belongs to no step.
+        """
+        plays = []
+        current = ""
+        for play in self.plays:
+            name = str(play.get("name", ""))
+            if match := CLAUSE_ID.match(name):
+                current = match.group()
+            if current == step.id and not name.startswith("Preflight"):
+                plays.append(play)
+        return plays
+
+    @cached_property
     def playbook_clause_ids(self) -> frozenset[str]:
         """The ids of the emergency plan's clauses that this procedure's Ansible playbook implements.
 
         Each id is read from the start of a play's name. Raises BadInput if the playbook is invalid.
         """
-        plays = (load_yaml_unvalidated(self.playbook) or []) if self.playbook.is_file() else []
-        names = [
-            str(play.get("name", "")) for play in validate_as_type(list[dict[str, Any]], plays, str(self.playbook))
-        ]
+        names = [str(play.get("name", "")) for play in self.plays]
         return frozenset(match.group() for name in names if (match := CLAUSE_ID.match(name)))
 
     def runbook_path(self, language: Language) -> Path:

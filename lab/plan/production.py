@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Collection
 from dataclasses import replace
+from difflib import get_close_matches
 from functools import cache
 from pathlib import Path
 from typing import Annotated, Any
@@ -12,15 +14,25 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, Field, SecretStr, ValidationInfo
 
 from lab.core.errors import BadInput
-from lab.core.settings import ANSIBLE, WORKING_FOLDER, LabSettings, selected_site_folder
-from lab.core.text import COLON, _
-from lab.core.topology import read_topology
-from lab.core.yamlfile import StrictYamlModel, load_yaml_unvalidated, read_and_validate_yaml, validate_as_type
+from lab.core.settings import ANSIBLE, WORKING_FOLDER, selected_site_folder
+from lab.core.text import COLON, SEMICOLON, Text, _
+from lab.core.yamlfile import StrictYamlModel, load_yaml_unvalidated, validate_as_type
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import ManualCommand
+from lab.plan.inventory import InventoryHost, find_inventory_file, read_inventory_hosts
+from lab.plan.servers import name_replica_servers
 
 EXAMPLE = ANSIBLE / "inventory" / "production.example"
 TIMEOUT_SUFFIXES = ("_timing", "_timing_overrides", "_timeout", "_interval", "_every", "_looks")
+GROUPS = ("dbservers", "appservers", "spares", "emergency", "standby", "standby_appservers")
+# Ansible's other names for the variables of a connection.
+ALIASES = {
+    "ansible_ssh_host": "ansible_host",
+    "ansible_ssh_port": "ansible_port",
+    "ansible_ssh_user": "ansible_user",
+    "ansible_private_key_file": "ansible_ssh_private_key_file",
+}
+TYPO_SIMILARITY = 0.82
 SEE_EXAMPLE = _("See ansible/inventory/production.example/hosts.yml")
 
 
@@ -106,12 +118,15 @@ class ProductionServerSettings(StrictYamlModel):
     """The settings of one server in the inventory of the hospital's production servers.
 
     Attributes:
+        group: The part that it plays in the plan: one of `GROUPS`. A server with two parts is described twice.
+        groups: All groups that contain it, the hospital's own too.
         timeouts: The variables of Ansible roles that set time-outs and intervals.
         passwords: Passwords, set only for servers of the replica. Production servers use password files.
     """
 
     name: str
     group: str
+    groups: tuple[str, ...] = Field(default_factory=lambda values: (values["group"],))
     timeouts: dict[str, int | float | str | dict[str, int | float]] = {}
     passwords: dict[str, SecretStr] = {}
     ansible_host: str = Field(pattern=r"^\w[\w.:-]*$")
@@ -144,21 +159,21 @@ class ProductionServerSettings(StrictYamlModel):
     nightly_copy: NightlyJobCheckSettings | None = None
     base_data: NightlyJobCheckSettings | None = None
 
+    def find_substituted_start(self, run: str) -> str:
+        """Return the longest key of `commands` with which a command of the plan begins, or "" if there is none."""
+        return max((start for start in self.commands if _command_starts_with_words(run, start)), key=len, default="")
+
     def adapt_manual_command(self, manual_command: ManualCommand) -> ManualCommand:
         """Return a runbook command with the command line and the account that this server uses for it.
 
         The result's `run` is empty if the inventory says that the server has no equivalent command.
         """
-        start = max(
-            (start for start in self.commands if _command_starts_with_words(manual_command.run, start)),
-            key=len,
-            default="",
+        start = self.find_substituted_start(manual_command.run)
+        run = self.commands.get(start, manual_command.run).replace("{host}", self.name)
+        user = self.accounts.get(manual_command.user, manual_command.user)
+        needs_sudo = (
+            run and self.ssh and manual_command.user == "root" != user and not _command_starts_with_words(run, "sudo")
         )
-        run, user = (
-            self.commands.get(start, manual_command.run),
-            self.accounts.get(manual_command.user, manual_command.user),
-        )
-        needs_sudo = run and manual_command.user == "root" != user and not _command_starts_with_words(run, "sudo")
         return replace(manual_command, run=f"sudo {run}" if needs_sudo else run, user=user)
 
     def read_password(self, service: str, file: Path | None) -> str:
@@ -176,13 +191,15 @@ class ProductionServerSettings(StrictYamlModel):
         return file.read_text(encoding="utf-8").rstrip("\r\n")
 
 
+SERVER_KEYS = ProductionServerSettings.model_fields.keys() - {"name", "group", "groups", "timeouts", "passwords"}
+
+
 def _add_server_keys_to_schema(schema: dict[str, Any]) -> None:
     """Add the names of a server's settings to the inventory's JSON schema, as optional properties.
 
     They are optional because each can be set for all servers, for a group or for a single host.
     """
-    derived = {"name", "group", "timeouts", "passwords"}
-    schema["properties"] = {name: {} for name in ProductionServerSettings.model_fields if name not in derived}
+    schema["properties"] = {name: {} for name in sorted(SERVER_KEYS)}
 
 
 ServerValues = Annotated[dict[str, Any], Field(json_schema_extra=_add_server_keys_to_schema)] | None
@@ -191,21 +208,12 @@ ServerValues = Annotated[dict[str, Any], Field(json_schema_extra=_add_server_key
 class ServerGroup(StrictYamlModel):
     """Servers of one kind, and the values that they share."""
 
-    hosts: dict[str, ServerValues]
+    hosts: dict[str, ServerValues] | None = None
+    children: dict[str, ServerGroup | None] | None = None
     vars: ServerValues = None
 
 
-class InventoryRootGroup(StrictYamlModel):
-    """The group `all` of an Ansible inventory: the server groups and the variables for all servers."""
-
-    children: dict[str, ServerGroup]
-    vars: ServerValues = None
-
-
-class InventoryFile(StrictYamlModel):
-    """Your real servers, as an Ansible inventory."""
-
-    all: InventoryRootGroup
+InventoryFile = dict[str, ServerGroup]  # the schema for editors; Ansible reads the file
 
 
 def default_production_inventory() -> Path | None:
@@ -215,57 +223,108 @@ def default_production_inventory() -> Path | None:
 
 
 def read_production_inventory(inventory: Path) -> list[ProductionServerSettings]:
-    """Read the servers from a YAML inventory, or from a folder's hosts.yml. Raises BadInput."""
-    path = inventory / "hosts.yml" if inventory.is_dir() else inventory
-    hosts = list(_merge_host_variables(read_and_validate_yaml(path, InventoryFile).all))
-    if not hosts:
-        raise BadInput(_("The inventory has no servers"), where=str(path), todo=SEE_EXAMPLE)
-    return [_require_known_server_and_commands(_parse_server(values, path), path) for values in hosts]
+    """Read the servers of the plan's groups from an Ansible inventory, or from its folder. Raises BadInput."""
+    path = find_inventory_file(inventory)
+    servers = []
+    for host in read_inventory_hosts(path):
+        try:
+            servers += _parse_host(host, path.parent)
+        except BadInput as error:
+            raise BadInput(COLON.join([host.name, error.what]), where=str(path), todo=SEE_EXAMPLE) from None
+    if not servers:
+        what = _("The inventory has no servers in the groups {}").format(", ".join(GROUPS))
+        raise BadInput(what, where=str(path), todo=_("Make your own groups their `children`"))
+    return servers
 
 
-def _merge_host_variables(root: InventoryRootGroup) -> Iterator[dict[str, Any]]:
-    for group, node in root.children.items():
-        for name, host_vars in node.hosts.items():
-            values = {"ansible_host": name, **(root.vars or {}), **(node.vars or {}), **(host_vars or {})}
-            timeouts = {key: values.pop(key) for key in list(values) if key in _read_timeout_variable_names()}
-            yield {**values, "name": name, "group": group, "timeouts": timeouts, "passwords": {}}
+def list_notes_on_inventory(inventory: Path | None) -> list[Text]:
+    """Return sentences on what the lab and its replica do not take from an inventory, if there is one."""
+    if not inventory or not inventory.exists():
+        return []
+    return [*_describe_unused_parts(inventory), *describe_replica_shape(inventory)]
 
 
-def _parse_server(values: dict[str, Any], path: Path) -> ProductionServerSettings:
-    try:
-        if values.get("rac") and values["group"] == "dbservers":
+def _describe_unused_parts(inventory: Path) -> list[Text]:
+    """Return sentences that name the servers and variables of an inventory that the lab ignores. Raises BadInput."""
+    hosts = []
+    variables: set[str] = set()
+    for host in read_inventory_hosts(find_inventory_file(inventory)):
+        if set(GROUPS).isdisjoint(host.groups):
+            hosts.append(host.name)
+        else:
+            variables |= host.variables.keys() - SERVER_KEYS - ALIASES.keys() - _read_timeout_variable_names()
+    sentences = {
+        _("These servers are in no group of the plan, and get neither checks nor commands: {}."): hosts,
+        _("These variables of the inventory are not settings of the lab: {}."): sorted(variables),
+    }
+    return [sentence.format(", ".join(names)) for sentence, names in sentences.items() if names]
+
+
+def describe_replica_shape(inventory: Path) -> list[Text]:
+    """Return a sentence if a described group has more or fewer servers than the replica's. Raises BadInput."""
+    differences = []
+    for group, count in Counter(server.group for server in read_production_inventory(inventory)).items():
+        in_replica = len(name_replica_servers([group]))
+        if count != in_replica:
+            differences.append(_("{} in {}, where you have {}").format(in_replica, group, count))
+    sentence = _("The replica keeps its own names and numbers of servers: {}.")
+    return [sentence.format(SEMICOLON.join(differences))] if differences else []
+
+
+def _parse_host(host: InventoryHost, folder: Path) -> list[ProductionServerSettings]:
+    """Describe a host once for each of the plan's groups that contains it. Raises BadInput."""
+    # A spare is off, even where the hospital lists it among its application servers.
+    groups = [group for group in host.groups if group != "appservers" or "spares" not in host.groups]
+    parts = [group for group in GROUPS if group in groups]
+    if not parts:
+        for group in groups:
+            _refuse_typo(group, GROUPS)
+    servers = []
+    for group in parts:
+        values = _pick_settings(host) | {"name": host.name, "group": group, "groups": groups}
+        if values.get("rac") and group == "dbservers":
             if not values.get("database"):
                 raise BadInput(_("`rac` needs the logon under `database`"))
             values = {"cluster_resources": [], "units": [], **values}  # the defaults are Pacemaker's
-        return validate_as_type(ProductionServerSettings, values, context=path.parent)
-    except BadInput as error:
-        raise BadInput(COLON.join([values["name"], error.what]), where=str(path), todo=SEE_EXAMPLE) from None
+        server = validate_as_type(ProductionServerSettings, values, context=folder)
+        _validate_substituted_commands(server, folder)
+        servers.append(server)
+    return servers
 
 
-def _require_known_server_and_commands(server: ProductionServerSettings, path: Path) -> ProductionServerSettings:
-    if inventory_group_by_server().get(server.name) != server.group:
-        raise BadInput(
-            _("The plan has no server {} in {}").format(server.name, server.group), where=str(path), todo=SEE_EXAMPLE
-        )
-    commands = [manual.run for clause in read_emergency_plan().clauses.values() for manual in clause.hand]
+def _pick_settings(host: InventoryHost) -> dict[str, Any]:
+    """Return those of a host's variables that the lab uses. Raises BadInput."""
+    values: dict[str, Any] = {"ansible_host": host.name, "timeouts": {}}
+    for name, value in host.variables.items():
+        if name in _read_timeout_variable_names():
+            values["timeouts"][name] = host.fill_templates(value)
+        elif name in SERVER_KEYS or name in ALIASES:
+            values[ALIASES.get(name, name)] = host.fill_templates(value)
+        elif not name.startswith("ansible_"):
+            _refuse_typo(name, (SERVER_KEYS | _read_timeout_variable_names()))
+    return values
+
+
+def _refuse_typo(name: str, known_names: Collection[str]) -> None:
+    """Raise BadInput if one of the hospital's own names is so like one of the lab's that it was probably meant."""
+    if similar := get_close_matches(name, known_names, 1, TYPO_SIMILARITY):
+        raise BadInput(_("unknown key {!r}; write {}, or a name that is less like it").format(name, similar[0]))
+
+
+def _validate_substituted_commands(server: ProductionServerSettings, folder: Path) -> None:
+    """Raise BadInput if one of a server's own commands replaces nothing."""
+    commands = []
+    site = folder.absolute().parent  # `lab site check FOLDER` reads a site that is not the selected one
+    plan = read_emergency_plan(site_plan=site / "plan" if (site / "site.yml").is_file() else None)
+    for clause in plan.clauses.values():
+        commands += [entry for entry in clause.hand if isinstance(entry, ManualCommand)]
     for start in server.commands:
-        if not any(_command_starts_with_words(command, start) for command in commands):
-            raise BadInput(
-                _("No command of the plan begins with {!r}").format(start),
-                where=str(path),
-                todo=_("See docs/runbooks/"),
-            )
-    return server
+        if not any(_command_starts_with_words(command.run, start) for command in commands):
+            raise BadInput(_("No command of the plan begins with {!r}").format(start))
 
 
 def _command_starts_with_words(command: str, prefix: str) -> bool:
     return f"{command} ".startswith(f"{prefix} ")
-
-
-@cache
-def inventory_group_by_server() -> dict[str, str]:
-    """Map the name of each server in the lab's default Ansible inventory to its host group."""
-    return {name: host.groups[0] for name, host in read_topology(LabSettings()).all_hosts.items()}
 
 
 @cache

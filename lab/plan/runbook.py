@@ -8,22 +8,27 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from lab.core.settings import LabSettings
-from lab.core.text import COMMA
+from lab.core.text import COMMA, local
+from lab.core.timing import TimingProfile
 from lab.plan import runbook_words as words
 from lab.plan.catalogue import EmergencyPlan
-from lab.plan.clause import Clause, ClauseKind, Language, ManualCommand, ManualStepSimulation, Text
+from lab.plan.clause import Clause, ClauseKind, Language, ManualStepSimulation, Text
 from lab.plan.commands import (
-    Servers,
+    CommandFormatter,
     drill_command_formatters,
+    is_manual_play,
+    list_playbook_tags_of_step,
     playbook_command,
-    playbook_tag_for_step,
     production_command_formatters,
     replica_command_formatters,
 )
 from lab.plan.letterhead import read_letterhead
+from lab.plan.limits import Limits
 from lab.plan.oracle_notes import HEADING, NOT_RUN, read_oracle_notes
+from lab.plan.paper.sheet import markdown_to_pdf
 from lab.plan.procedure import Procedure, display_path
-from lab.plan.production import EXAMPLE
+from lab.plan.production import EXAMPLE, describe_replica_shape
+from lab.plan.runbook_step import RunbookStep, format_code_block
 
 
 @dataclass(frozen=True)
@@ -34,6 +39,8 @@ class Runbook:
         on: Where the commands will be run. `servers` means the production servers in `inventory`.
             `replica` means the containers of `lab`, and `drill` means a training drill in `lab`.
         fault_titles: The Chinese title of each fault, by fault name.
+        failover_limits: The site's limits for the failure of one database node.
+        schema: The owner of the site's tables.
     """
 
     catalogue: EmergencyPlan
@@ -43,6 +50,8 @@ class Runbook:
     inventory: Path = EXAMPLE
     on: str = "servers"
     fault_titles: Mapping[str, str] = field(default_factory=dict)
+    failover_limits: Limits = field(default_factory=Limits)
+    schema: str = "HIS"
 
     def render_markdown(self, measured_times: str = "") -> str:
         """Return the whole runbook as Markdown text.
@@ -64,14 +73,22 @@ class Runbook:
         parts[-1:-1] = self._render_oracle_notes()  # the measured times are read back from the end of the file
         return "\n\n".join(parts) + "\n"
 
+    def render_pdf(self, measured_times: str = "") -> bytes:
+        """Return the sheet for the server room. It has the replica's times only if they are given here."""
+        text = self.render_markdown(measured_times)
+        return markdown_to_pdf(text if measured_times else text.rpartition("\n## ")[0], self.language)
+
     def _render_oracle_notes(self) -> list[str]:
         notes = [note.format_markdown() for note in read_oracle_notes().values() if self.procedure.id in note.runbooks]
         if not notes or self.on != "servers":  # the replica does not have these commands
             return []
         return [self._translate(block) for block in ("## " + HEADING, NOT_RUN, *notes)]
 
-    def _translate(self, text: Text) -> str:
-        return text.in_(self.language)
+    def _translate(self, text: str) -> str:
+        """Return a text in the runbook's language, with the site's values for `{failover_s}` and `{schema}`."""
+        # RAC's timing, whatever the replica uses: staff must not give up on a cluster that is still waiting.
+        failover_s = self.failover_limits.for_timing(TimingProfile.RAC).rto_s
+        return local(text, self.language).replace("{failover_s}", f"{failover_s:g}").replace("{schema}", self.schema)
 
     def _render_letterhead(self) -> str:
         values = {name: value or "\\_" * 16 for name, value in read_letterhead()}
@@ -93,51 +110,53 @@ class Runbook:
     def _render_steps_section(self) -> str:
         playbook = playbook_command(self.procedure, self.lab.name) if self.on == "replica" else ""
         clauses = [clause for clause in self.procedure.clauses if clause.kind in (ClauseKind.STEP, ClauseKind.DUTY)]
-        servers, commands = (
-            self._command_formatters_by_server(),
-            [command for clause in clauses for command in clause.hand if command.at],
-        )
-        notes = [
-            self.procedure.first,
-            *(
-                [words.TARGET_NOTES[self.on].format(lab=self.lab.name, inventory=display_path(self.inventory))]
-                if commands
-                else []
-            ),
-        ]
-        notes += [words.EXAMPLES] if "failed_server" in playbook_command(self.procedure, self.lab.name) else []
-        notes += [words.BMC] if self.on != "drill" and any(command.power for command in commands) else []
-        playbook_section = [self._translate(words.RUN_PLAYBOOK_NOTE), _code_block([playbook])] if playbook else []
-        return "\n\n".join(
-            [
-                *map(self._translate, filter(None, notes)),
-                *playbook_section,
-                *(self._render_step(clause, playbook, servers) for clause in clauses),
+        blocks: list[str] = [self.procedure.first, self._explain_commands()]
+        if playbook:
+            blocks += [
+                words.RUN_PLAYBOOK_NOTE,
+                words.EXAMPLES if " -e " in playbook else "",
+                format_code_block([playbook]),
             ]
-        )
+        servers = list(self._command_formatters_by_server().values())
+        for clause in clauses:
+            blocks.append(words.STEP.format(clause.id, clause.text, self.catalogue.roles[clause.who]))
+            blocks += self._list_blocks_of_step(clause, playbook, servers)
+        return "\n\n".join(self._translate(block) for block in blocks if block)
 
-    def _command_formatters_by_server(self) -> Servers:
+    def _explain_commands(self) -> str:
+        """Return the paragraph that says where the commands are typed, and what their marks mean."""
+        commands = []
+        for clause in self.procedure.steps:
+            commands += clause.list_commands(self._page)
+        notes = [words.LEGEND] if any(clause.hand for clause in self.procedure.steps) else []
+        if any(command.at for command in commands):
+            notes.append(words.TARGET_NOTES[self.on].format(lab=self.lab.name, inventory=display_path(self.inventory)))
+            if self.on == "servers":
+                notes += [words.REHEARSED, *describe_replica_shape(self.inventory)]
+        if self.on != "drill" and any(command.power for command in commands):
+            notes.append(words.BMC)
+        return Text(" ", "").join(notes)
+
+    @property
+    def _page(self) -> str:
+        return "servers" if self.on == "servers" else "replica"
+
+    def _command_formatters_by_server(self) -> Mapping[str, CommandFormatter]:
         if self.on == "servers":
             return production_command_formatters(self.inventory)
         return replica_command_formatters(self.lab) if self.on == "replica" else drill_command_formatters(self.lab)
 
-    def _render_step(self, clause: Clause, playbook: str, formatters: Servers) -> str:
-        heading = self._translate(words.STEP.format(clause.id, clause.text, self.catalogue.roles[clause.who]))
+    def _list_blocks_of_step(self, clause: Clause, playbook: str, servers: list[CommandFormatter]) -> list[str]:
         if clause.struck:
-            return f"{heading}\n\n{self._translate(words.EXCLUDED_NOTE).format(why=clause.struck)}"
-        lines = [line for command in clause.hand for line in self._command_lines(command, formatters) if line]
+            return [words.EXCLUDED_NOTE.format(why=clause.struck)]
+        blocks = list(RunbookStep(clause, self._page, servers).format_blocks())
         if self.on == "drill" and clause.person is ManualStepSimulation.REPAIR:
-            lines.append(self._translate(words.CALL))
-        if playbook and (tag := playbook_tag_for_step(self.procedure, clause)):
-            lines += [f"# {self._translate(words.OR_PLAYBOOK)}", f"{playbook} --tags {tag}"]
-        if self.on == "servers" and any(command.run.startswith("expdp ") for command in clause.hand):
-            heading += f"\n\n{self._translate(words.EXPORT)}"
-        return f"{heading}\n\n{_code_block(lines)}" if lines else heading
-
-    def _command_lines(self, command: ManualCommand, formatters: Servers) -> list[str]:
-        if not command.at:
-            return [f"# {self._translate(words.WHERE[command.where])}", command.run]
-        return [formatters[name].command_line(command) for name in command.at if name in formatters]
+            blocks.append(format_code_block([words.CALL]))
+        if not clause.hand and not all(map(is_manual_play, self.procedure.list_plays_of_step(clause))):
+            blocks.append(words.NO_HAND)
+        if playbook and (tags := list_playbook_tags_of_step(self.procedure, clause)):
+            blocks += [words.OR_PLAYBOOK, format_code_block([f"{playbook} --tags {','.join(tags)}"])]
+        return blocks
 
     def _render_verification_section(self) -> str:
         return "\n".join([*self._render_clause_bullets((ClauseKind.AUTOMATIC,)), f"- {self._translate(words.CONFIRM)}"])
@@ -156,10 +175,6 @@ class Runbook:
             if times
             else self._translate(words.NOT_MEASURED)
         )
-
-
-def _code_block(lines: Iterable[str]) -> str:
-    return "\n".join(["```sh", *lines, "```"])
 
 
 def _read_stored_measured_times(runbook_file: Path) -> str:

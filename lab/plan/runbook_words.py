@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from lab.core.text import _
-from lab.plan.clause import Language
+from lab.plan.clause import Condition, Language
 from lab.plan.engine_note import NO_RAC, NOTES, SIMULATED
 
 HEADINGS = (_("Trigger"), _("Who"), _("Steps"), _("Check"), _("Back-out"), _("Measured times"))
@@ -30,17 +30,40 @@ TARGET_NOTES = {
     ),
 }
 CALL = _("lab drill call SERVER PART")
-EXAMPLES = _("The commands assume that dbserver-a or appserver-1 has failed; swap the servers if it is the other one.")
+EXAMPLES = _("The values after `-e` are examples: write those of your case.")
+ADDED = _("[lab]")
+LEGEND = _(
+    "{} means: added by the lab, not in the hospital's plan. If a check or a command fails, stop and read Back-out."
+).format(ADDED)
+NOT_REHEARSED = _("not rehearsed")
+REHEARSED = _('Commands without the mark "not rehearsed" were rehearsed only on the replica of the sample hospital.')
+EXPECTED = {"retry": _("repeat until it succeeds"), "any": _("only read the answer")}
+INSTRUCTIONS = {"check": _("Check first: {}"), "by_hand": _("By hand: {}")}
+PLANNED_STOP = {
+    "begin": _("Tell the departments that the planned stop begins."),
+    "end": _("When the application works again, tell the departments that the planned stop is over."),
+}
+# With {host}, each server gets a block of its own, so that pasting a block never reaches the wrong server.
+CONDITIONS = {
+    Condition.FAILED: _("Only if {host} failed:"),
+    Condition.SURVIVOR: _("Only if {host} did not fail:"),
+    Condition.ACTIVE: _("Only if the database is open on {host}:"),
+    Condition.PASSIVE: _("Only if the database is not open on {host}:"),
+    Condition.REACHABLE: _("On each server that answers:"),
+    Condition.TO_DR: _("Only on the way to the disaster-recovery centre:"),
+    Condition.TO_MAIN: _("Only on the way back to the main site:"),
+}
+IN_EVERY_CASE = _("In every case:")
+NO_SERVER = _("no server is described for {}; if you have one, do this there: {}")
+NO_COMMAND = _("use your own means in place of the replica's `{}`")
+NO_HAND = _("The playbook performs this step, but the plan has no command for it. Write one under `hand`.")
+POWER = {"On": _("switch it on by hand"), "Off": _("switch it off by hand")}
+AT_CONSOLE = _("at the server's own console")
 BMC = _(
     "Each BMC asks for its own password. If curl does not trust its certificate, name your hospital's authority with "
     "`--cacert`; never switch the check off, or an impostor could get the password."
 )
-EXPORT = _(
-    "On the real servers, the account's profile must select the database (`ORACLE_SID`, and `ORACLE_PDB_SID` for a "
-    "pluggable one). The database administrator proves the dump by importing it into a spare schema on the emergency "
-    "server, never into the database in use."
-)
-OR_PLAYBOOK = _("or, with Ansible")
+OR_PLAYBOOK = _("Or the whole step, with Ansible:")
 WHERE = {
     "pc": _("on the PC concerned"),
     "centre": _("at the information centre, where the secret stays"),

@@ -429,13 +429,7 @@ class RunContext:
             AssertionError: An assertion in a manual step failed.
         """
         definition = read_emergency_plan().procedure(procedure)
-        simulated: dict[ManualStepSimulation, Step] = {
-            ManualStepSimulation.REPAIR: self.heal_faults,
-            ManualStepSimulation.CONFIRM: lambda: "done",
-        }
-        actions = {clause.id: simulated[clause.person] for clause in definition.clauses if clause.person} | dict(
-            steps or {}
-        )
+        actions = self.list_staff_actions(definition, steps)
         folder = self.record.folder.path
         request_folder = Path(tempfile.mkdtemp(prefix=f"desk-{definition.id}-", dir=folder))
 
@@ -459,6 +453,15 @@ class RunContext:
             play_tags, name = tags or playbook_tags_of_non_excluded_steps(definition), f"{folder.name}-{definition.id}"
             run_playbook(self.lab, definition.playbook, variables, watch, tags=play_tags, log_name=name)
         self.disturbed = True
+
+    def list_staff_actions(self, procedure: Procedure, steps: Steps | None) -> Steps:
+        """Return what simulated staff do for each manual step: the test's `steps`, or else the clause's `person`."""
+        simulated: dict[ManualStepSimulation, Step] = {
+            ManualStepSimulation.REPAIR: self.heal_faults,
+            ManualStepSimulation.CONFIRM: lambda: "done",
+        }
+        of_plan = {clause.id: simulated[clause.person] for clause in procedure.clauses if clause.person}
+        return {**of_plan, **(steps or {})}
 
     def _prepare_backup_audit(self, procedure: Procedure) -> Callable[[str], None] | None:
         """Read the main database now, so that the backup that a procedure takes can be compared with it.

@@ -129,12 +129,16 @@ class SimulatedCashierPc:
         self.copies[record["invoice_no"]] = invoice_check_code(record)
         return record
 
-    def close_shift_and_export_offline_sales(self) -> bytes:
-        """End the cashier's shift and the offline charging, and return the signed file of the offline sales."""
+    def close_shift_and_batch(self) -> None:
+        """End the cashier's shift and the offline charging, and keep the code of the shift's report."""
         report = self._fetch_shift_report()
         closed = self._post_to_program("shift/close", {"counted": report["cash"]})
         self.reports.append(closed["trail"])
         self._post_to_program("batch/close")
+
+    def close_shift_and_export_offline_sales(self) -> bytes:
+        """End the cashier's shift and the offline charging, and return the signed file of the offline sales."""
+        self.close_shift_and_batch()
         self._log_on_and_get_data_version(CENTRE)
         content = self._post_to_program("collect")
         assert isinstance(content, bytes)

@@ -49,7 +49,7 @@ printf '#!/bin/sh\\ncat >/dev/null; echo "<resource-agent/>"' >/usr/sbin/fence_d
 install -D -o oracle -m 750 /bin/true {EXPDP}
 for name in test-commit empty-business-tables raise-sequences merge-charges; do cp /bin/true /usr/local/sbin/$name; done
 cp /bin/true /usr/local/sbin/test-fencing
-for name in nginx his emergency-nightly; do
+for name in nginx his nightly-copy; do
   printf '[Service]\\nExecStart=/bin/true\\n' >/lib/systemd/system/$name.service
 done
 echo Job successfully completed | tee /backup/his.dmp /backup/his.log /backup/desktop/a.data /var/log/nightly-copy.log
@@ -153,13 +153,15 @@ def _bmc(folder: Path) -> Iterator[str]:
 
 
 def _describe(folder: Path, addresses: list[str], bmc: str) -> None:
-    """The example, without a database and its standby. The third server stands for all but the pair."""
+    """The example with own names, four application servers and no database. The third server is all but the pair."""
     example = yaml.safe_load((EXAMPLE / "hosts.yml").read_text())["all"]
     groups, known = example["children"], f"-o UserKnownHostsFile={folder}/known"
     example["vars"] |= {"ansible_ssh_private_key_file": "key", "ansible_ssh_common_args": known}
     del groups["standby"]
     own = {"cluster_resources": ["hisdb"], "database": None, "db_cluster_timing_overrides": {"token": 10000}}
-    groups["dbservers"]["vars"] |= own
+    groups["dbservers"]["vars"] |= own | {"ansible_python_interpreter": "/usr/bin/python3"}
+    groups["dbservers"]["hosts"] = {name: {} for name in NAMES[:2]}
+    groups["appservers"]["hosts"] = {f"web{number}": {} for number in range(1, 5)}
     groups["appservers"]["vars"]["accounts"] = {"root": "admin"}
     for number, host in enumerate(host for group in groups.values() for host in group["hosts"].values()):
         host |= {"ansible_host": addresses[min(number, 2)], "bmc": bmc}

@@ -1,6 +1,7 @@
 # A description of your own servers: it is read, never applied (docs/how-to/real-servers.md). Copy this folder to ansible/inventory/production,
-# or to production/ in your site's folder. Keep the plan's names for groups and hosts, and leave out what you do not have. A value may
-# stand under `all`, a group or a host. Files on this machine are relative to this folder; password files have mode 0600.
+# or to production/ in your site's folder. Keep the names of the groups; your own groups can be their `children`. Hosts have your names,
+# and a group has as many as you have. Ansible reads this, so a value may stand under `all`, a group or a host, or in group_vars/ and
+# host_vars/. Files on this machine are relative to this folder; password files have mode 0600.
 all:
   vars:
     ansible_user: readiness # the SSH account of `lab ready`; also ansible_port, ansible_ssh_private_key_file, ansible_ssh_common_args
@@ -10,16 +11,31 @@ all:
     bmc_user: admin
     bmc_password_file: bmc.password
     bmc_authority: bmc-authority.pem # leave it out to trust this machine's authorities
-    commands: # how a command of the replica begins: your whole command instead, or "" for none
+    commands: # how a command of the replica begins: your whole command instead, or "" for none. {host} is the server's name
       systemctl stop haproxy: systemctl stop nginx his
       systemctl start ce@00: systemctl start his nginx
       systemctl restart ce@00: systemctl restart his nginx
+      systemctl start --no-block emergency-nightly: systemctl start --no-block nightly-copy
+      crm_resource --ban: crm_resource --ban -r database -N {host}
+      crm_resource --clear: crm_resource --clear -r database -N {host}
       lab-engine probe: /usr/local/sbin/test-commit
       lab-emergency: ""
       lab-emergency status: tail /var/log/nightly-copy.log
       lab-emergency empty: /usr/local/sbin/empty-business-tables
       lab-emergency raise-sequences: /usr/local/sbin/raise-sequences
       lab-emergency merge: /usr/local/sbin/merge-charges
+      /opt/his/programs check: systemctl cat his nginx
+      /opt/his/programs restart: systemctl restart his nginx
+      /opt/his/programs stand-by: systemctl stop nginx his
+      lab-standby status: /usr/local/sbin/standby-status # your scripts around dgmgrl; see the runbooks' "On RAC / Data Guard"
+      lab-standby validate: /usr/local/sbin/standby-validate
+      lab-standby switchover --to dr: /usr/local/sbin/switch-over HISDR
+      lab-standby switchover --to main: /usr/local/sbin/switch-over HIS
+      lab-standby failover: /usr/local/sbin/fail-over HISDR
+      lab-standby open: /usr/local/sbin/admit-clients
+      lab-standby reinstate: /usr/local/sbin/reinstate HIS
+      lab-failover: ""
+      lab-failover raise-sequences: /usr/local/sbin/raise-sequences
   children:
     dbservers:
       vars:

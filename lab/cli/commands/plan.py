@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
@@ -14,9 +14,9 @@ from lab.cli.commands import paper
 from lab.cli.options import Options, add_common_options
 from lab.cli.output import FORCE, write_new_file
 from lab.core.installation import require_checkout
+from lab.core.settings import selected_site_folder
 from lab.core.text import NEWLINE, Language, _
 from lab.plan.catalogue import read_emergency_plan
-from lab.plan.paper.sheet import markdown_to_pdf
 from lab.plan.production import EXAMPLE, default_production_inventory
 from lab.plan.runbook import Runbook
 from lab.plan.runbook_words import TARGET_NOTES
@@ -24,6 +24,8 @@ from lab.plan.words import format_clause_details, format_procedure_details, form
 from lab.rehearsal.suites.coverage import coverage_claimed_by_tests, coverage_proved_by_runs, format_coverage_lines
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults.catalogue import chinese_fault_titles_by_name
+from lab.replica.health.check import ONE_NODE
+from lab.replica.site.loader import read_site
 from lab.results.report.measurements import format_measured_times
 from lab.results.store import stored_runs
 from lab.training.drills.state import DrillState
@@ -126,24 +128,31 @@ def print_or_write_runbook(
     catalogue = read_emergency_plan()
     procedure = catalogue.procedure(name)
     times = format_measured_times(catalogue, procedure, stored_runs(procedure.id)) if measured else ""
+    site = read_site(selected_site_folder())
+    runbook = Runbook(
+        catalogue,
+        procedure,
+        fault_titles=chinese_fault_titles_by_name(),
+        failover_limits=site.limits_with_site_overrides(catalogue.limits(ONE_NODE, ())),
+        schema=site.owner,
+    )
+    if not write or procedure.own:  # the project's own pages are for the example's servers
+        runbook = replace(runbook, inventory=options.inventory or default_production_inventory() or EXAMPLE)
     if not write:
-        inventory = options.inventory or default_production_inventory() or EXAMPLE
         settings = options.load_saved_lab_settings()
         on = on or ("drill" if DrillState.for_lab(settings).is_process_active() else "servers")
-        text = Runbook(
-            catalogue, procedure, options.language, settings, inventory, on, chinese_fault_titles_by_name()
-        ).render_markdown(times)
-        echo(write_new_file(out, markdown_to_pdf(text, options.language), force=force) if out else text.rstrip())
+        runbook = replace(runbook, language=options.language, lab=settings, on=on)
+        if out:
+            echo(write_new_file(out, runbook.render_pdf(times), force=force))
+        else:
+            echo(runbook.render_markdown(times).rstrip())
         return
     if not procedure.own:
         require_checkout("--write")
     for language in Language:
         path = procedure.runbook_path(language)
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(
-            Runbook(catalogue, procedure, language, fault_titles=chinese_fault_titles_by_name()).render_markdown(times),
-            encoding="utf-8",
-        )
+        path.write_text(replace(runbook, language=language).render_markdown(times), encoding="utf-8")
         echo(_("wrote {}").format(path))
 
 

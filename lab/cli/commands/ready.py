@@ -11,6 +11,7 @@ from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
 from lab.core.errors import BadInput, LabNotRunning
 from lab.core.text import _
+from lab.plan.production import default_production_inventory, list_notes_on_inventory
 from lab.replica.docker import programs
 from lab.replica.health import targets
 from lab.replica.health.checks.data_guard import read_data_guard_status
@@ -47,6 +48,9 @@ def command(options: Options, replica: bool, metrics: bool, oracle_client: bool)
         if replica or options.lab
         else targets.connect_production_servers(options.inventory) as servers
     ):
+        if not servers[0].lab:
+            for sentence in list_notes_on_inventory(options.inventory or default_production_inventory()):
+                echo(sentence, err=True)
         if any(server.described.ssh and not server.lab for server in servers):
             programs.require_installed("ssh")
         rac = next(filter(None, map(read_rac_status, servers)), None)

@@ -12,6 +12,7 @@ from lab.cli.site_check import find_plan_drill_and_form_errors
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
 from lab.core.text import COMMA, NEWLINE, _, escaped, local
+from lab.plan.production import list_notes_on_inventory
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.export_reader import PASSED_OVER, format_notes
 from lab.replica.site.loader import find_site_problems, read_site
@@ -113,6 +114,8 @@ def validate_site_folder(folder: Path | None) -> int:
         return 2
     site = read_site(place)
     site.validate_playbooks()
+    for sentence in list_notes_on_inventory(place / "production"):
+        echo(sentence)
     has_unused_files = _print_what_is_not_used(site)
     counted = {
         _("scripts"): site.schema,

@@ -11,6 +11,7 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.text import _
+from lab.plan.production import default_production_inventory, describe_replica_shape
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
 
@@ -28,6 +29,9 @@ def command(options: Options, standby: bool | None) -> None:
         raise BadInput(_("Your site has a standby"), todo=_("Write `standby: false` in site.yml first"))
     lab = Lab(replace(settings, standby=True, keep_standby=True) if standby else settings)
     with progress(quiet=options.json, language=options.language) as say:
+        if inventory := options.inventory or default_production_inventory():
+            for sentence in describe_replica_shape(inventory):
+                say(sentence)
         report = lab.up(say)
         if standby is False and lab.settings.standby:
             lab.remove_second_site(say)

@@ -13,55 +13,86 @@ clauses:
     en: Stop the application servers.
     zh: 停掉各应用服务器。
     hand:
-      - {at: [appserver-1, appserver-2], run: systemctl stop haproxy ce@00 ce@01}
+      - {at: [dbservers], run: lab-engine probe, only: reachable, expect: any, added: true}
+      - check:
+          en: >-
+            The fault began more than {failover_s} seconds ago, and neither server commits, even at its own console. If one does, do
+            not use this runbook: use 3.1-one-node, or look at the network.
+          zh: 故障已超过 {failover_s} 秒，且两台服务器即使在本机控制台上也都不能提交事务。只要有一台能提交，就不要使用本手册：改用 3.1-one-node，或检查网络。
+      - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01}
   - id: 3.1-both-B
     kind: step
     who: system-administrator
     en: Power off both failed database servers.
     zh: 将两台故障数据库服务器都断电关机。
     hand:
-      - {at: [dbserver-a, dbserver-b], power: "Off"}
+      - check:
+          en: >-
+            The database administrator confirms that no instance is open, starting or recovering (alert logs, consoles). A restart
+            does not cure a full archive area or a blocking lock.
+          zh: 数据库管理员根据告警日志和控制台，确认没有实例处于打开、启动或恢复状态。归档空间已满或锁阻塞不能靠重启解决。
+      - {at: [dbservers], power: "Off"}
   - id: 3.1-both-C
     kind: step
     who: system-administrator
     en: Restart the disk array.
     zh: 重启磁盘阵列。
+    hand:
+      - check:
+          en: Both servers are off, no other system uses the array, and it is not rebuilding a disk.
+          zh: 两台服务器都已断电，没有其他系统使用该阵列，且阵列没有在重建硬盘。
+      - by_hand:
+          en: Repair what failed. Restart the array by its vendor's procedure, and wait until it is healthy.
+          zh: 排除故障，按厂商规程重启阵列，等待其状态正常。
   - id: 3.1-both-D
     kind: step
     who: system-administrator
     en: Start DBServerA.
     zh: 先开 DBServerA。
     hand:
-      - {at: [dbserver-a], power: "On"}
+      - check:
+          en: No standby has become the primary meanwhile. If one has, use dr-reinstate.
+          zh: 期间没有备库成为主库，否则应执行 dr-reinstate。
+      - {at: ["dbservers[0]"], power: "On"}
   - id: 3.1-both-E
     kind: step
     who: system-administrator
     en: Start DBServerB.
     zh: 再开 DBServerB。
     hand:
-      - {at: [dbserver-b], power: "On"}
+      - {at: ["dbservers[1:]"], power: "On"}
   - id: 3.1-both-F
     kind: step
     who: database-administrator
     en: Give the databases five minutes to synchronise.
     zh: 留出五分钟，让两边数据库完成同步。
     hand:
-      - {at: [dbserver-a], run: crm_resource --cleanup}
-      - {at: [dbserver-a], run: crm_mon -1}
+      - at: ["dbservers[0]"]
+        run: "crm_mon -1 | grep -E 'Online: . .+ .+ ]'"
+        expect: retry
+        added: true
+      - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
+      - {at: ["dbservers[0]"], run: crm_resource --wait, added: true}
+      - note:
+          en: Go on as soon as the database is open, even with one server. Never interrupt a recovery that makes progress.
+          zh: 数据库一旦打开即可继续，即使只有一台服务器。恢复仍有进展时，切勿中断。
   - id: 3.1-both-G
     kind: step
     who: database-administrator
     en: Try to connect to the database.
     zh: 尝试连接数据库。
     hand:
-      - {at: [dbserver-a, dbserver-b], run: lab-engine probe}
+      - {at: [dbservers], run: lab-engine probe, expect: any}
+      - note:
+          en: If one server commits, go on with step H; otherwise with step I.
+          zh: 只要有一台能提交事务，就执行步骤H；否则执行步骤I。
   - id: 3.1-both-H
     kind: step
     who: system-administrator
     en: If the connection works, restart the application servers.
     zh: 能连上，就重启各应用服务器。
     hand:
-      - {at: [appserver-1, appserver-2], run: systemctl start ce@00 ce@01 haproxy}
+      - {at: [appservers], run: systemctl start ce@00 ce@01 haproxy}
   - id: 3.1-both-I
     kind: step
     who: information-centre

@@ -38,32 +38,91 @@ clauses:
     en: Take a logical backup of the whole database.
     zh: 对整库做一次逻辑备份。
     hand:
-      - at: [dbserver-b]
+      - note:
+          en: >-
+            One export is enough. It needs free space, and a profile that sets `ORACLE_SID` (and `ORACLE_PDB_SID` for a pluggable
+            database).
+          zh: 导出一次即可。须有足够空间，且账户的 profile 已设置 `ORACLE_SID`（可插拔数据库还需 `ORACLE_PDB_SID`）。
+        page: servers
+      - at: [dbservers]
+        run: expdp 'userid="/ as sysdba"' full=y dumpfile=full-$(date +%y%m%d%H%M).dmp flashback_time=systimestamp
         user: oracle
+        only: survivor
+        page: servers
+      - by_hand:
+          en: >-
+            Copy the dump to {servers}. Prove it there: import the application's schema into a spare one, compare the rows, and drop
+            that. Never import into a schema in use.
+          zh: 把导出文件复制到 {servers}，在那里验证：将应用模式导入一个临时模式，核对数据行后删除该临时模式。严禁导入正在使用的模式。
+        at: [emergency]
+        page: servers
+      - at: [dbservers]
         run: >-
-          expdp 'userid="/ as sysdba"' schemas=HIS directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
-          flashback_time=systimestamp
+          expdp 'userid="/ as sysdba"' schemas={schema} directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
+          flashback_time=systimestamp parfile=/etc/lab-dump-source.par
+        user: oracle
+        only: survivor
+        page: replica
+      - at: [dbservers]
+        run: >-
+          grep PASSWORD= /etc/lab-dump-source.par | impdp 'userid="/ as sysdba"' directory=DATA_PUMP_DIR dumpfile=his-backup.dmp
+          table_exists_action=replace remap_schema={schema}:HIS_PROOF parfile=-
+        user: oracle
+        only: survivor
+        added: true
+        page: replica
+      - at: [dbservers]
+        run: >-
+          grep PASSWORD= /etc/lab-dump-source.par | lab-dumpcheck 'userid="/ as sysdba"' directory=DATA_PUMP_DIR
+          dumpfile=his-backup.dmp remap_schema={schema}:HIS_PROOF parfile=-
+        user: oracle
+        only: survivor
+        added: true
+        page: replica
+      - at: [dbservers]
+        run: echo 'DROP USER HIS_PROOF CASCADE;' | sqlplus -s / as sysdba
+        user: oracle
+        only: survivor
+        added: true
+        page: replica
+      - at: [dbservers]
+        run: stat -c %s /opt/oracle/admin/dpdump/his-backup.dmp
+        user: oracle
+        only: survivor
+        added: true
+        page: replica
+      - note:
+          en: Keep a second copy. For `BYTES`, write the size that `stat` has shown.
+          zh: 另存一份副本。`BYTES` 处填写 `stat` 显示的大小。
+        page: replica
+      - {at: [emergency], run: lab-emergency keep his-backup.dmp --size BYTES, added: true, page: replica}
   - id: 3.1-one-B
     kind: step
     who: system-administrator
     en: Stop the application servers.
     zh: 停掉各应用服务器。
     hand:
-      - {at: [appserver-1, appserver-2], run: systemctl stop haproxy ce@00 ce@01}
+      - planned_stop: begin
+      - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01}
   - id: 3.1-one-C
     kind: step
     who: system-administrator
     en: Power off the server that failed.
     zh: 将出故障的服务器断电关机。
     hand:
-      - {at: [dbserver-a], power: "Off"}
+      - {at: [dbservers], run: lab-engine probe, only: survivor, added: true}
+      - check:
+          en: The other server commits, and a second person confirms which one failed.
+          zh: 另一台能提交事务，并由第二人确认哪一台是故障机。
+      - {at: [dbservers], power: "Off", only: failed}
   - id: 3.1-one-D
     kind: step
     who: system-administrator
     en: Start the application servers again.
     zh: 重新开启各应用服务器。
     hand:
-      - {at: [appserver-1, appserver-2], run: systemctl start ce@00 ce@01 haproxy}
+      - {at: [appservers], run: systemctl start ce@00 ce@01 haproxy}
+      - planned_stop: end
   - id: 3.1-one-E
     kind: step
     who: vendor-engineer
@@ -77,23 +136,43 @@ clauses:
     en: At night, switch the repaired server on.
     zh: 待夜间再将修好的服务器开机。
     hand:
-      - {at: [dbserver-a], power: "On"}
+      - by_hand:
+          en: Wait until night, and until the repair is confirmed.
+          zh: 等到夜间，并确认维修已完成。
+      - {at: [dbservers], power: "On", only: failed}
   - id: 3.1-one-G
     kind: step
     who: system-administrator
     en: Restart the application servers.
     zh: 把各应用服务器重启一遍。
     hand:
-      - {at: [appserver-1, appserver-2], run: systemctl restart ce@00 ce@01 haproxy}
+      - planned_stop: begin
+      - {at: [appservers], run: systemctl restart ce@00 ce@01 haproxy}
+      - planned_stop: end
   - id: 3.1-one-H
     kind: step
     who: information-centre
-    en: Confirm that the fault is cleared and both nodes are in service, by handing the service to the repaired server once.
-    zh: 确认故障已排除，两个节点都恢复在役：把业务切换到修复的服务器一次。
+    en: Confirm that the fault is cleared and both nodes are in service.
+    zh: 确认故障已排除，两个节点都恢复在役。
     hand:
-      - {at: [dbserver-b], run: crm_resource --cleanup}
-      - {at: [dbserver-b], run: crm_mon -1}
-      - {at: [dbserver-b], run: crm_resource --ban -r g-db -N dbserver-b}
-      - {at: [dbserver-b], run: crm_resource --wait}
-      - {at: [dbserver-b], run: crm_resource --locate -r g-db}
-      - {at: [dbserver-b], run: crm_resource --clear -r g-db -N dbserver-b}
+      - at: ["dbservers[0]"]
+        run: "crm_mon -1 | grep -E 'Online: . .+ .+ ]'"
+        expect: retry
+        added: true
+      - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
+      - {at: ["dbservers[0]"], run: crm_resource --wait, added: true}
+      - check:
+          en: Both nodes are online and show no failure. The next commands move the service to the repaired one, as a proof.
+          zh: 两个节点都在线且没有故障记录。下面的命令把业务切换到修复的服务器一次，作为验证。
+      - planned_stop: begin
+      - at: [dbservers]
+        run: crm_resource --ban -r g-db -N {host}
+        only: survivor
+        added: true
+      - {at: [dbservers], run: crm_resource --wait, only: survivor, added: true}
+      - at: [dbservers]
+        run: crm_resource --clear -r g-db -N {host}
+        only: survivor
+        added: true
+      - {at: ["dbservers[0]"], run: crm_mon -1}
+      - planned_stop: end

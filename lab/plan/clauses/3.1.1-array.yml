@@ -38,65 +38,156 @@ clauses:
     en: Take a full database backup.
     zh: 做一次数据库全备份。
     hand:
-      - at: [dbserver-a]
+      - note:
+          en: >-
+            One export is enough. It needs free space, and a profile that sets `ORACLE_SID` (and `ORACLE_PDB_SID` for a pluggable
+            database).
+          zh: 导出一次即可。须有足够空间，且账户的 profile 已设置 `ORACLE_SID`（可插拔数据库还需 `ORACLE_PDB_SID`）。
+        page: servers
+      - at: [dbservers]
+        run: expdp 'userid="/ as sysdba"' full=y dumpfile=full-$(date +%y%m%d%H%M).dmp flashback_time=systimestamp
         user: oracle
+        only: active
+        page: servers
+      - by_hand:
+          en: >-
+            Copy the dump to {servers}. Prove it there: import the application's schema into a spare one, compare the rows, and drop
+            that. Never import into a schema in use.
+          zh: 把导出文件复制到 {servers}，在那里验证：将应用模式导入一个临时模式，核对数据行后删除该临时模式。严禁导入正在使用的模式。
+        at: [emergency]
+        page: servers
+      - at: [dbservers]
         run: >-
-          expdp 'userid="/ as sysdba"' schemas=HIS directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
-          flashback_time=systimestamp
+          expdp 'userid="/ as sysdba"' schemas={schema} directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
+          flashback_time=systimestamp parfile=/etc/lab-dump-source.par
+        user: oracle
+        only: active
+        page: replica
+      - at: [dbservers]
+        run: >-
+          grep PASSWORD= /etc/lab-dump-source.par | impdp 'userid="/ as sysdba"' directory=DATA_PUMP_DIR dumpfile=his-backup.dmp
+          table_exists_action=replace remap_schema={schema}:HIS_PROOF parfile=-
+        user: oracle
+        only: active
+        added: true
+        page: replica
+      - at: [dbservers]
+        run: >-
+          grep PASSWORD= /etc/lab-dump-source.par | lab-dumpcheck 'userid="/ as sysdba"' directory=DATA_PUMP_DIR
+          dumpfile=his-backup.dmp remap_schema={schema}:HIS_PROOF parfile=-
+        user: oracle
+        only: active
+        added: true
+        page: replica
+      - at: [dbservers]
+        run: echo 'DROP USER HIS_PROOF CASCADE;' | sqlplus -s / as sysdba
+        user: oracle
+        only: active
+        added: true
+        page: replica
+      - {at: [dbservers], run: stat -c %s /opt/oracle/admin/dpdump/his-backup.dmp, user: oracle, only: active, added: true, page: replica}
+      - note:
+          en: Keep a second copy. For `BYTES`, write the size that `stat` has shown.
+          zh: 另存一份副本。`BYTES` 处填写 `stat` 显示的大小。
+        page: replica
+      - {at: [emergency], run: lab-emergency keep his-backup.dmp --size BYTES, added: true, page: replica}
   - id: 3.1.1-D
     kind: step
     who: system-administrator
     en: Stop the application programs on the application servers.
     zh: 停止应用服务器上的应用程序。
     hand:
-      - {at: [appserver-1, appserver-2], run: systemctl stop haproxy ce@00 ce@01}
+      - planned_stop: begin
+      - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01}
   - id: 3.1.1-E
     kind: step
     who: system-administrator
     en: Shut down DBServerA and DBServerB.
     zh: 将 DBServerA、DBServerB 关机。
     hand:
-      - {at: [dbserver-a, dbserver-b], run: systemctl stop pacemaker}
-      - {at: [dbserver-a, dbserver-b], power: "Off"}
+      - check:
+          en: The backup is proved, and has a copy outside the array. No user is writing.
+          zh: 备份已验证，并在阵列之外存有副本；已没有用户在写入。
+      - note:
+          en: >-
+            On RAC (not rehearsed): disable fast-start failover if you use it, run `srvctl stop database -d <db>`, and then `crsctl
+            stop crs` as root on each node. After step I, run `srvctl start database -d <db>`.
+          zh: 在 RAC 上（未经演练）：若启用了快速启动故障切换，先将其禁用；执行 `srvctl stop database -d <db>`，再以 root 在各节点执行 `crsctl stop crs`。步骤I之后执行 `srvctl start database -d <db>`。
+        page: servers
+      - {at: [dbservers], run: systemctl stop pacemaker, only: passive}
+      - {at: [dbservers], run: systemctl stop pacemaker, only: active}
+      - check:
+          en: The database and the cluster software have stopped on both servers. The next commands cut the power.
+          zh: 两台服务器上的数据库和集群软件都已停止。下面的命令会直接断电。
+      - {at: [dbservers], power: "Off"}
   - id: 3.1.1-F
     kind: step
     who: system-administrator
     en: Shut down the disk array and the fibre switches.
     zh: 关闭磁盘阵列和光纤交换机。
     hand:
-      - {at: [array-controller-1, array-controller-2, array-disk-1, array-disk-2], power: "Off"}
+      - check:
+          en: Both servers are off, and no other system uses the array or the switches.
+          zh: 两台服务器都已断电，且没有其他系统使用该阵列或交换机。
+      - {at: [controllers, disks], power: "Off", page: replica}
+      - by_hand:
+          en: "Use the vendor's shutdown, which writes out the cache: first the array, then the switches."
+          zh: 按厂商的关机规程操作（会写回缓存）：先关阵列，再关交换机。
+        page: servers
   - id: 3.1.1-G
     kind: step
     who: vendor-engineer
     en: Replace the failed part.
     zh: 换下损坏的部件。
+    hand:
+      - check:
+          en: The part's slot and serial number are those in the array's alarm.
+          zh: 部件的槽位和序列号与阵列告警中的一致。
   - id: 3.1.1-H
     kind: step
     who: system-administrator
     en: Start the disk array and the fibre switches.
     zh: 开启磁盘阵列和光纤交换机。
     hand:
-      - {at: [array-disk-1, array-disk-2, array-controller-1, array-controller-2], power: "On"}
+      - {at: [disks, controllers], power: "On", page: replica}
+      - note:
+          en: The switches come first. Wait until the array is ready.
+          zh: 先开交换机，再开阵列，并等待阵列就绪。
+        page: servers
   - id: 3.1.1-I
     kind: step
     who: system-administrator
     en: Start DBServerA and DBServerB.
     zh: 将 DBServerA、DBServerB 开机。
     hand:
-      - {at: [dbserver-a, dbserver-b], power: "On"}
-      - {at: [dbserver-a], run: crm_mon -1}
+      - {at: [dbservers], power: "On"}
+      - at: ["dbservers[0]"]
+        run: "crm_mon -1 | grep -E 'Online: . .+ .+ ]'"
+        expect: retry
+        added: true
+      - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
+      - {at: ["dbservers[0]"], run: crm_resource --wait, added: true}
+      - {at: [dbservers], run: lab-engine probe, expect: any, added: true}
   - id: 3.1.1-J
     kind: step
     who: system-administrator
     en: Start the application servers.
     zh: 开启各应用服务器。
     hand:
-      - {at: [appserver-1, appserver-2], run: systemctl start ce@00 ce@01 haproxy}
+      - check:
+          en: One server commits. Otherwise go on with step L.
+          zh: 有一台服务器能提交事务，否则执行步骤L。
+      - {at: [appservers], run: systemctl start ce@00 ce@01 haproxy}
+      - planned_stop: end
   - id: 3.1.1-K
     kind: step
     who: information-centre
     en: Confirm that everything works as usual.
     zh: 确认一切恢复正常。
+    hand:
+      - by_hand:
+          en: Have the array rebuild a new disk, and wait until it reports no fault.
+          zh: 让阵列重建新硬盘，等待其不再报告故障。
   - id: 3.1.1-L
     kind: step
     who: information-centre

@@ -23,17 +23,52 @@ clauses:
     en: Shut down the failed application server.
     zh: 关闭失效的应用服务器。
     hand:
-      - {at: [appserver-1], power: "Off"}
+      - note:
+          en: On the replica, look with `systemctl status ce@00 ce@01 haproxy`, and start them with `systemctl start ce@00 ce@01 haproxy`.
+          zh: 在演练环境中，用 `systemctl status ce@00 ce@01 haproxy` 查看，用 `systemctl start ce@00 ce@01 haproxy` 启动。
+        page: replica
+      - check:
+          en: The database commits, and this server still does not serve. If all servers fail at once, suspect the database or the network.
+          zh: 数据库能提交事务，而这台服务器仍不能提供服务。所有应用服务器同时失效时，应先怀疑数据库或网络。
+      - {at: [appservers], power: "Off", only: failed}
+      - check:
+          en: The server is off. Its database sessions still hold row locks, so end them. `SERVER` is its host name.
+          zh: 该服务器已断电。它的数据库会话仍持有行锁，需要终止。`SERVER` 为其主机名。
+      - at: [dbservers]
+        run: >-
+          echo "SELECT 'ALTER SYSTEM KILL SESSION ''' || sid || ',' || serial# || ''' IMMEDIATE;' AS command FROM v\$session WHERE
+          machine = 'SERVER';" | sqlplus -s / as sysdba | grep ^ALTER | sqlplus -s / as sysdba
+        only: active
+        added: true
+        page: replica
+      - by_hand:
+          en: >-
+            List them with `SELECT sid, serial#, inst_id FROM gv$session WHERE type = 'USER' AND machine = 'SERVER';` (`MACHINE` may
+            include the domain). End each with `ALTER SYSTEM KILL SESSION 'sid,serial#,@inst_id' IMMEDIATE;`. This form for RAC is not
+            rehearsed.
+          zh: >-
+            用 `SELECT sid, serial#, inst_id FROM gv$session WHERE type = 'USER' AND machine = 'SERVER';` 列出会话（`MACHINE` 可能带域名），再逐个用
+            `ALTER SYSTEM KILL SESSION 'sid,serial#,@inst_id' IMMEDIATE;` 终止。这种 RAC 写法未经演练。
+        page: servers
   - id: 3.1.2-B
     kind: step
     who: departments
     en: Tell every unit that uses the failed server to change its address to the other one's (outpatient or inpatient).
     zh: 通知原先使用它的所有科室改用另一台服务器的地址（门诊改住院，住院改门诊）。
+    hand:
+      - by_hand:
+          en: "Give them one of these that works: {servers}. Send them back after the repair."
+          zh: 从以下服务器中选一台正常的通知各科室：{servers}。修复后再通知改回。
+        at: [appservers]
   - id: 3.1.2-C
     kind: step
     who: information-centre
     en: If both failed, bring up the spare AppServer3 and tell every department to use address .103.
     zh: 两台都坏时，启用备用的 AppServer3，并通知各科室改用 .103 地址。
     hand:
-      - {at: [appserver-3], power: "On"}
-      - {at: [appserver-3], run: systemctl start ce@00 ce@01 haproxy}
+      - {at: [spares], power: "On"}
+      - {at: [spares], run: systemctl start ce@00 ce@01 haproxy, expect: retry}
+      - by_hand:
+          en: When the application works on {servers}, give that address to every department. Send them back after the repair.
+          zh: "{servers} 上的应用可用后，把该地址通知各科室。修复后再通知改回。"
+        at: [spares]

@@ -11,7 +11,12 @@ clauses:
       views, indexes, procedures, functions and sequences), or the whole database, into a dump file.
     zh: 主库夜间作业完成后，不停机地用逻辑备份导出门诊所需的全部数据（患者主索引、科室、职工、排班、药品字典、库存、价表、医保、财务与发票，含表、视图、索引、存储过程、函数和序列），也可导出整库，生成 DMP 文件。
     hand:
-      - {at: [emergency-server], run: systemctl start --no-block emergency-nightly}
+      - check:
+          en: >-
+            You need a copy now, after a night that failed. The emergency system is not in use, and holds no work that is still to be
+            merged.
+          zh: 夜间同步失败，需要立即补做；应急系统未在使用，且没有尚未并库的业务。
+      - {at: [emergency], run: systemctl start --no-block emergency-nightly}
   - id: 3.2.1-A-time
     kind: limit
     who: automatic
@@ -23,7 +28,7 @@ clauses:
     en: Copy the dump file to the emergency server, or export straight onto it; the platforms may differ.
     zh: 把 DMP 文件拷到应急服务器，或直接导出到该机；两边平台可以不同。
     hand:
-      - {at: [emergency-server], run: lab-emergency status}
+      - {at: [emergency], run: lab-emergency status, expect: any}
   - id: 3.2.1-B-time
     kind: limit
     who: automatic
@@ -35,7 +40,11 @@ clauses:
     en: Import the dump file into the emergency server's database.
     zh: 将 DMP 文件导入应急服务器的数据库。
     hand:
-      - {at: [emergency-server], run: lab-emergency status}
+      - {at: [emergency], run: systemctl is-active emergency-nightly | grep -v activating, expect: retry, added: true, page: replica}
+      - {at: [emergency], run: lab-emergency status}
+      - note:
+          en: The copy is finished when this shows the new copy, verified and without an alarm.
+          zh: 显示出新副本、已通过验证且没有告警，即为完成。
   - id: 3.2.1-C-time
     kind: limit
     who: automatic

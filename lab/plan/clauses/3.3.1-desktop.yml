@@ -38,7 +38,16 @@ clauses:
     en: Confirm with the cashiers that the price list is the newest version, and allow its use.
     zh: 信息中心与收费处核对价表为最新版本后，批准启用。
     hand:
-      - {where: centre, run: python -m lab.sample.cashier code --approval-file secret --pc 7 --version 20261123}
+      - by_hand:
+          en: Announce what has failed, since when, and why the repair will take long.
+          zh: 宣布故障内容、发生时间，以及短时间内无法修复的原因。
+      - note:
+          en: >-
+            Each cashier starts the program, unless it runs, and reads out the PC's `NUMBER` and the price list's `VERSION`. If that
+            is the newest, read out the code.
+          zh: 各收费员启动程序（已运行则不必），报出本机编号 `NUMBER` 和价表版本 `VERSION`。确为最新版本后，告知批准码。
+      - {run: python -m lab.sample.cashier serve --port 0}
+      - {run: python -m lab.sample.cashier code --approval-file secret --pc NUMBER --version VERSION, where: centre}
   - id: 3.3.1-B
     kind: step
     who: registration
@@ -59,8 +68,6 @@ clauses:
     who: cashier
     en: With the pharmacy's guidance price and charge prescriptions and print invoices; note the card number of insured patients.
     zh: 在药房指导下划价收费，用应急系统打印发票；医保患者登记医保卡号。
-    hand:
-      - {run: python -m lab.sample.cashier serve}
   - id: 3.3.1-F
     kind: step
     who: pharmacy
@@ -77,8 +84,19 @@ clauses:
     en: After recovery collect the charges and import them.
     zh: 恢复后由信息中心收集各机收费数据并导入。
     hand:
-      - {run: python -m lab.sample.cashier collect --user centre --out PC007.transactions}
-      - where: main
-        run: >-
-          python -m lab.sample.cashier import PC007.transactions --keys pcs.pub --centre-key centre.key.pub
-          --prices base-20261123.data --report PROOF --dsn db:1521/XEPDB1
+      - by_hand:
+          en: Repair what failed. Start the storage, the database and the application, in this order, and see that they are stable.
+          zh: 排除故障，依次启动存储、数据库和应用，确认运行稳定。
+      - by_hand:
+          en: >-
+            Enter the paper registrations and prescriptions. On each PC, close the shift and the batch, and stop the program. After
+            the imports, enter what was dispensed by hand.
+          zh: 补录纸质挂号单和处方。在每台电脑上结班、关闭批次并退出程序。导入完成后，再补录手工发药。
+      - note:
+          en: >-
+            Each PC has its own `FILE`. `PRICES` is the file approved in step A, `PROOF` the code on the shift report, and `DSN` the
+            main database. Its password is read from `HIS_PASSWORD`.
+          zh: 每台电脑各用一个文件 `FILE`。`PRICES` 为步骤A批准的价表文件，`PROOF` 为结班报表上的校验码，`DSN` 为主库连接串，其密码取自 `HIS_PASSWORD`。
+      - {run: python -m lab.sample.cashier collect --user centre --out FILE}
+      - run: python -m lab.sample.cashier import FILE --keys pcs.pub --centre-key centre.key.pub --prices PRICES --report PROOF --dsn DSN
+        where: main

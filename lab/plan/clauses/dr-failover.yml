@@ -14,48 +14,88 @@ clauses:
     en: Read the standby's lag, and decide on the failover. What the standby has not received is lost.
     zh: 查看备库延迟，决定是否故障切换。备库未收到的业务将丢失。
     hand:
-      - {at: [standby-server], run: lab-standby status}
+      - {at: [standby], run: lab-standby status, expect: any}
+      - note:
+          en: >-
+            To undo a wrong change that a delayed standby has not applied, run `lab-standby edit --apply off` at once, and add
+            `--until TIME` in step C.
+          zh: 若要撤销延迟备库尚未应用的误操作，立即执行 `lab-standby edit --apply off`，并在步骤C加上 `--until TIME`。
+        page: replica
+      - by_hand:
+          en: The head of the information centre decides, and records the time and the lag.
+          zh: 由信息中心负责人作出决定，并记录时间和延迟。
   - id: dr-failover-B
     kind: step
     who: system-administrator
     en: Power off both database servers. If a BMC does not answer, pull the power cables and confirm it.
     zh: 将两台数据库服务器断电。BMC 无应答时，拔掉电源线并人工确认。
     hand:
-      - {at: [dbserver-a, dbserver-b], power: "Off"}
+      - check:
+          en: >-
+            The standby can be activated, and the departments cannot work on the main site. A cut link between the sites is no reason.
+            If both databases work, use dr-switchover.
+          zh: 备库可以激活，且各科室确实无法在主站点办理业务。仅站点间链路中断不是切换的理由。两个数据库都正常时，应执行 dr-switchover。
+      - {at: [dbservers], power: "Off", expect: any}
+      - by_hand:
+          en: See that both servers are off, and cannot start when the power returns.
+          zh: 确认两台服务器都已断电，且来电后不会自行启动。
   - id: dr-failover-C
     kind: step
     who: database-administrator
-    en: Activate the standby. Only administrators can connect.
-    zh: 激活备库，此时只有管理员能连接。
+    en: Activate the standby, for administrators only.
+    zh: 激活备库，只允许管理员连接。
     hand:
-      - {at: [standby-server], run: lab-standby failover --to dr --fenced}
+      - check:
+          en: Both servers of the pair are off. This step cannot be undone.
+          zh: 双机都已断电。本步骤无法撤销。
+      - check:
+          en: >-
+            Clients cannot log on to the standby. Data Guard opens it for all users at once, so keep them out beforehand, as "The
+            primary is lost" shows below.
+          zh: 客户端无法登录备库。Data Guard 切换后会立即向所有用户开放，须按下文“主库不可用”事先阻止客户端接入。
+        page: servers
+      - {at: [standby], run: lab-standby failover --to dr --fenced}
   - id: dr-failover-D
     kind: step
     who: database-administrator
     en: Raise every sequence, so that no card number is issued twice.
     zh: 调高所有序列，避免卡号重复发放。
     hand:
-      - {at: [standby-server], run: lab-failover raise-sequences}
+      - {at: [standby], run: lab-failover raise-sequences}
+      - note:
+          en: Each must be above the highest number on paper. Raise by hand those that the command leaves out.
+          zh: 每个序列都须高于纸面上出现过的最大号码。命令未处理的序列要手工调高。
   - id: dr-failover-E
     kind: step
     who: cashier
     en: Set each cashier's next invoice number from the paper in hand.
     zh: 按手中纸质发票重设每位收费员的下一个发票号。
     hand:
-      - {at: [standby-server], run: lab-failover invoice-numbers --next 12 10002001}
+      - note:
+          en: "Once for each cashier: `CASHIER` is the employee id, and `NUMBER` the number on the next blank invoice."
+          zh: 每位收费员执行一次：`CASHIER` 为工号，`NUMBER` 为下一张空白发票的号码。
+      - {at: [standby], run: lab-failover invoice-numbers --next CASHIER NUMBER}
   - id: dr-failover-F
     kind: step
     who: database-administrator
     en: Open the database for clients, and start the application.
     zh: 向客户端开放数据库，并启动应用。
     hand:
-      - {at: [standby-server], run: lab-standby open}
-      - {at: [standby-appserver], run: /opt/his/programs restart}
+      - check:
+          en: The sequences and the invoice numbers are set.
+          zh: 序列和发票号都已设置完毕。
+      - {at: [standby], run: lab-standby open}
+      - {at: [standby_appservers], run: /opt/his/programs restart}
   - id: dr-failover-G
     kind: step
     who: information-centre
     en: Redirect all clients to the disaster-recovery centre.
     zh: 将所有客户端改连到容灾中心。
+    hand:
+      - by_hand:
+          en: Give them the address of {servers}.
+          zh: 通知各客户端改用 {servers} 的地址。
+        at: [standby_appservers]
   - id: dr-failover-H
     kind: step
     who: departments

@@ -9,17 +9,31 @@ clauses:
     en: Repair and switch on the main computer room, with its network first. Check that the old primary does not open.
     zh: 修复主机房，先恢复网络再开机，确认原主库没有打开。
     hand:
-      - {at: [dbserver-a, dbserver-b], power: "On"}
-      - {at: [standby-server], run: lab-standby status}
-      - {at: [appserver-1, appserver-2], run: /opt/his/programs stand-by}
+      - check:
+          en: >-
+            A firewall keeps all clients, and the main application servers, away from the old primary. It may open by itself when its
+            servers start. No observer reinstates it automatically.
+          zh: 已用防火墙阻止所有客户端和主站点应用服务器访问原主库，因为开机后它可能自行打开；观察器也不会自动将其恢复为备库。
+        page: servers
+      - by_hand:
+          en: Repair the room. Switch on its network, the disk array and the application servers.
+          zh: 修复机房，开启网络、磁盘阵列和应用服务器。
+      - {at: [dbservers], power: "On", expect: retry}
+      - {at: [standby], run: lab-standby status | grep ^main | grep -vE 'unreachable|primary', expect: retry, page: replica}
+      - {at: [standby], run: lab-standby status, expect: any}
+      - {at: [appservers], run: /opt/his/programs stand-by, expect: retry}
   - id: dr-reinstate-B
     kind: step
     who: database-administrator
     en: Open the old primary read-only, and save the rows that only it has.
     zh: 以只读方式打开原主库，保存仅存于其中的数据行。
     hand:
-      - {at: [standby-server], run: lab-standby edit --read-only on}
-      - {at: [standby-server], run: lab-failover save-extra-rows}
+      - note:
+          en: On Data Guard, do not open the old primary itself. Open a copy of it, as shown below.
+          zh: 在 Data Guard 上不要打开原主库本身，应按下文打开它的副本。
+        page: servers
+      - {at: [standby], run: lab-standby edit --read-only on, page: replica}
+      - {at: [standby], run: lab-failover save-extra-rows}
   - id: dr-reinstate-C
     kind: step
     who: information-centre
@@ -31,5 +45,8 @@ clauses:
     en: Replace the old primary with a copy of the new one, and check that it follows.
     zh: 用新主库的完整拷贝替换原主库，并确认其保持同步。
     hand:
-      - {at: [standby-server], run: lab-standby reinstate --discard}
-      - {at: [standby-server], run: lab-standby status --prove}
+      - check:
+          en: The rows are saved outside the old primary, and compared. The database that is replaced is not the one that clients use.
+          zh: 数据行已保存到原主库之外并已核对；将被替换的数据库不是客户端正在使用的那个。
+      - {at: [standby], run: lab-standby reinstate --discard}
+      - {at: [standby], run: lab-standby status --prove, expect: retry}

@@ -9,35 +9,55 @@ clauses:
     en: Check that the standby follows this primary, and that its site could serve.
     zh: 确认备库跟随的是本主库，且该站点具备服务条件。
     hand:
-      - {at: [standby-server], run: lab-standby validate}
-      - {at: [standby-appserver], run: /opt/his/programs check}
+      - {at: [standby], run: lab-standby validate}
+      - {at: [standby_appservers], run: /opt/his/programs check, only: to-dr}
+      - {at: [appservers], run: /opt/his/programs check, only: to-main}
   - id: dr-switchover-B
     kind: step
     who: database-administrator
     en: >-
       Close the primary, apply its last redo on the standby, open that as the new primary, and start its application.
-      If this fails, switch over to the old primary's site.
-    zh: 关闭主库，在备库应用完最后的重做日志，再将其打开为新主库，并启动该站点的应用。如果失败，切回原主库所在站点。
+      If this fails, read both roles before you do anything else.
+    zh: 关闭主库，在备库应用完最后的重做日志，再将其打开为新主库，并启动该站点的应用。如果失败，先查看两边的角色。
     hand:
-      - {at: [standby-server], run: lab-standby switchover --to dr --no-follow}
-      - {at: [standby-appserver], run: /opt/his/programs restart}
+      - check:
+          en: >-
+            Step A found no lag, gap or other problem. Clients can reach the other site's application servers, which have the current
+            database password.
+          zh: 步骤A未发现延迟、日志缺口或其他问题；客户端能访问另一站点的应用服务器，且其上的数据库密码是最新的。
+      - planned_stop: begin
+      - {at: [standby], run: lab-standby switchover --to dr --no-follow, only: to-dr}
+      - {at: [standby_appservers], run: /opt/his/programs restart, only: to-dr}
+      - {at: [standby], run: lab-standby switchover --to main --no-follow, only: to-main}
+      - {at: [appservers], run: /opt/his/programs restart, only: to-main}
   - id: dr-switchover-C
     kind: step
     who: information-centre
     en: Redirect all clients to the new primary's site.
     zh: 将所有客户端改连到新主库所在站点。
+    hand:
+      - by_hand:
+          en: Give them that site's address, and see that they can work.
+          zh: 通知各客户端改用该站点的地址，并确认可以办理业务。
+      - planned_stop: end
   - id: dr-switchover-D
     kind: step
     who: database-administrator
     en: Make the old primary the standby.
     zh: 将原主库转为备库。
     hand:
-      - {at: [standby-server], run: lab-standby switchover --to dr}
-      - {at: [appserver-1, appserver-2], run: /opt/his/programs stand-by}
+      - note:
+          en: Data Guard's broker has done this in step B. Do not switch over again; only stop the old site's application.
+          zh: Data Guard Broker 已在步骤B完成转换。不要再次切换，只需停止原站点的应用。
+        page: servers
+      - {at: [standby], run: lab-standby switchover --to dr, only: to-dr, page: replica}
+      - {at: [appservers], run: /opt/his/programs stand-by, only: to-dr}
+      - {at: [standby], run: lab-standby switchover --to main, only: to-main, page: replica}
+      - {at: [standby_appservers], run: /opt/his/programs stand-by, only: to-main}
   - id: dr-switchover-E
     kind: step
     who: database-administrator
     en: Check that one site is the primary, and that the other follows it.
     zh: 确认只有一个主库，且另一站点与之同步。
     hand:
-      - {at: [standby-server], run: lab-standby status --prove}
+      - {at: [standby], run: lab-standby status --prove, expect: retry}

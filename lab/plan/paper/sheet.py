@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import io
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from itertools import pairwise
 from xml.sax.saxutils import escape
 
 from reportlab import platypus
@@ -47,9 +49,10 @@ class PdfBuilder:
         self._story.append(self._build_paragraph(text, size, **style))
 
     def command(self, text: str) -> None:
-        """Add a command line to the document."""
-        face = "Courier" if text.isascii() else register_chinese_pdf_font()
-        self._story.append(self._build_paragraph(text, 8, fontName=face, leftIndent=24, firstLineIndent=-12))
+        """Add a command line. Only its Chinese words get another font, and it breaks only at spaces."""
+        style = ParagraphStyle("", fontName="Courier", fontSize=8, leading=10, leftIndent=24, firstLineIndent=-12)
+        markup = re.sub(r"[^ -~]+", rf'<font name="{register_chinese_pdf_font()}">\g<0></font>', escape(text))
+        self._story.append(Paragraph(markup, style))
 
     def add_table(
         self,
@@ -149,7 +152,7 @@ class PdfBuilder:
 def markdown_to_pdf(text: str, language: Language) -> bytes:
     """Render a runbook's Markdown as a PDF. Blocks must be separated by empty lines."""
     sheet = PdfBuilder(text.partition("\n")[0].lstrip("# "), language)
-    for block in text.strip().split("\n\n"):
+    for block, following in pairwise([*text.strip().split("\n\n"), ""]):
         lines, marks = block.splitlines(), block.partition(" ")[0]
         if block.startswith("```"):
             for line in lines[1:-1]:
@@ -157,7 +160,12 @@ def markdown_to_pdf(text: str, language: Language) -> bytes:
         elif marks == "|":
             sheet.add_table([line.strip("|").split("|") for line in lines if not line.startswith("|-")])
         else:
+            content = block.lstrip("# ").replace("`", "").replace("\\_", "_").replace("\\*", "*")
             sheet.add_paragraph(
-                block.lstrip("# ").replace("`", "").replace("\\_", "_"), {"#": 16, "##": 10.9, "###": 9.5}.get(marks, 9)
+                content,
+                {"#": 16, "##": 10.9, "###": 9.5}.get(marks, 9),
+                backColor=GREY if marks == "###" else None,
+                # A page must not begin with a command whose condition is on the page before.
+                keepWithNext=marks.startswith("##") or following.startswith("```"),
             )
     return sheet.render_pdf()

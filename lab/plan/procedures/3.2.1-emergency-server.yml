@@ -4,9 +4,9 @@ order: 6
 title: {en: "The outpatient emergency server", zh: 启用门诊应急服务器}
 back_out:
   en: >-
-    Until step I nothing has been done on the emergency system: stop, and go on with the main one. From the first registration
+    Until step I nothing has been done on the emergency system: stop, and start the main application again. From the first registration
     on, finish with the merge (steps P and Q), however short the day was.
-  zh: 步骤I之前应急系统尚未办理任何业务，可直接放弃并继续使用主系统；一旦已挂号，无论时间多短，都必须完成并库（步骤P、Q）。
+  zh: 步骤I之前应急系统尚未办理任何业务，可直接放弃，重新启动主系统的应用；一旦已挂号，无论时间多短，都必须完成并库（步骤P、Q）。
 limits:
   rto_s: 900
 proofs:

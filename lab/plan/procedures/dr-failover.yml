@@ -6,18 +6,14 @@ title:
   zh: 故障切换到容灾中心（本工具补充）
 first:
   en: >-
-    The hospital's plan has no such steps; approve them before use. To undo a wrong change that a delayed standby has not
-    yet applied, run `lab-standby edit --apply off` at once, and add `--until TIME` in step C. No design prevents one case:
-    you confirm in step B that the pair is off, it is not, and it reaches neither the standby nor the emergency server. Then
-    two primaries are open, until it reaches one of them and closes.
-  zh: >-
-    医院预案中没有这些步骤，使用前须经审批。若要撤销延迟备库尚未应用的误操作，立即执行 `lab-standby edit --apply off`，并在步骤C加上
-    `--until TIME`。有一种情况任何设计都无法防止：步骤B中人工确认双机已断电而实际没有，且双机既连不上备库也连不上应急服务器。此时两个主库同时打开，直到双机连上其中之一并自行关闭。
+    The hospital's plan has no such steps; approve them before use. If you confirm in step B that the pair is off, and it is not, two
+    primaries can take work at the same time.
+  zh: 医院预案中没有这些步骤，使用前须经审批。若在步骤B中确认双机已断电而实际没有，两个主库可能同时办理业务。
 back_out:
   en: >-
-    Repeat a step that was interrupted. Before step C, switch the pair on again. After it, the way back is dr-reinstate and
-    dr-switchover. If the standby does not open, use 3.2.1 or 3.3.1.
-  zh: 步骤中断后可重新执行。步骤C之前，重新开启双机即可；之后只能经 dr-reinstate 和 dr-switchover 回切。备库无法打开时，执行 3.2.1 或 3.3.1。
+    Read the standby's role before you repeat a step that was interrupted. Switch the pair on again only if step C has not begun.
+    After that, the way back is dr-reinstate and dr-switchover. If the standby does not open, use 3.2.1 or 3.3.1.
+  zh: 步骤中断后，先查看备库的角色，再重新执行。只有步骤C尚未开始，才可重新开启双机；之后只能经 dr-reinstate 和 dr-switchover 回切。备库无法打开时，执行 3.2.1 或 3.3.1。
 limits:
   rto_s: 300
   rpo_s: 60

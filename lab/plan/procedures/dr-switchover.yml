@@ -11,14 +11,14 @@ occasion:
   zh: 主机房计划内施工、检验容灾中心，或从容灾中心回切。两个站点都须正常运行，不丢失数据。
 first:
   en: >-
-    The hospital's plan has no such steps; approve them before use. To switch back, write `main` in place of `dr`, and
-    run each application server's command in the other site. The emergency server gets no nightly copy while the pair is not the primary.
-  zh: 医院预案中没有这些步骤，使用前须经审批。回切时把 `dr` 换成 `main`，应用服务器上的命令改在另一站点执行。双机不是主库期间，应急服务器得不到夜间拷贝。
+    The hospital's plan has no such steps; approve them before use. The emergency server gets no nightly copy while the pair is not
+    the primary.
+  zh: 医院预案中没有这些步骤，使用前须经审批。双机不是主库期间，应急服务器得不到夜间拷贝。
 back_out:
   en: >-
-    Repeat a step that was interrupted. If step B fails, do steps B to E towards the old primary's site. `lab-standby`
-    opens that site again only if no write can be lost.
-  zh: 步骤中断后可重新执行。步骤 B 失败时，朝原主库所在站点执行步骤 B 至 E。只有确定不会丢失写入，`lab-standby` 才会重新打开该站点。
+    Read the roles of both databases before you repeat a step. If the other site has become the primary, go on with its application.
+    If not, do steps B to E towards the old primary's site. Never force a database open, and do not fail over to finish a switchover.
+  zh: 重新执行任何步骤之前，先查看两个数据库的角色。另一站点已成为主库，就继续启动其应用；否则朝原主库所在站点执行步骤 B 至 E。严禁强行打开数据库，也不要用故障切换来完成计划切换。
 checks:
   dr-switchover-A: [steps-in-order, lost-operations]
   dr-switchover-B: [steps-in-order, lost-operations, one-primary, copy-contents]

@@ -99,7 +99,7 @@ def list_checks_for_server(server: HealthCheckTarget) -> Iterator[RunnableHealth
     has_standby = any(peer.described.group in STANDBY for peer in server.site)
     traits = read_emergency_plan().traits
     plan = [item for item in list_applicable_procedures() if has_standby or not traits(item.id).needs_standby]
-    performed_here = [procedure.id for procedure in plan if server.list_runbook_commands(procedure)]
+    performed_here = [procedure.id for procedure in plan if server.is_needed_by(procedure)]
     for function, check in CHECKS.items():
         parameters = _list_parameters(function)
         dependants = tuple(procedure for procedure in plan if procedure.id in (check.needed_by or performed_here))

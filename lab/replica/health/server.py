@@ -16,7 +16,8 @@ from lab.core.problems import Code, Problem
 from lab.core.text import _
 from lab.plan.clause import ManualCommand
 from lab.plan.procedure import Procedure
-from lab.plan.production import ProductionServerSettings, inventory_group_by_server
+from lab.plan.production import ProductionServerSettings
+from lab.plan.servers import select_servers
 from lab.replica.health.check import STANDBY, HealthCheckAborted, T, require_inventory_value
 from lab.replica.provision import Lab
 
@@ -95,12 +96,23 @@ class HealthCheckTarget:
 
     def list_runbook_commands(self, procedure: Procedure) -> list[ManualCommand]:
         """List the commands that the procedure's runbook runs on this server or on any server of its group."""
-        hands = [manual for clause in procedure.clauses if not clause.struck for manual in clause.hand]
-        return [
-            self.described.adapt_manual_command(manual)
-            for manual in hands
-            if self.described.group in map(inventory_group_by_server().get, manual.at)
-        ]
+        site = [peer.described for peer in self.site] or [self.described]
+        commands = []
+        for clause in procedure.clauses:
+            if not clause.struck:
+                commands += clause.list_commands("replica" if self.lab else "servers")
+
+        def is_for_this_group(pattern: str) -> bool:
+            return any(server.group == self.described.group for server in select_servers(pattern, site))
+
+        return [self.described.adapt_manual_command(item) for item in commands if any(map(is_for_this_group, item.at))]
+
+    def is_needed_by(self, procedure: Procedure) -> bool:
+        """Tell whether the plan's own steps need this server.
+
+        The lab's additions do not count: the emergency server is ready although a main application server is down.
+        """
+        return any(not command.added for command in self.list_runbook_commands(procedure))
 
     @property
     def logs_on_as_root(self) -> bool:

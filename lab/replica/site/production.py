@@ -12,6 +12,7 @@ from lab.core.errors import BadInput
 from lab.core.settings import LabSettings, Variables, merge_ansible_group_variables, override_settings
 from lab.core.topology import read_topology
 from lab.plan.production import default_production_inventory, read_production_inventory
+from lab.plan.servers import list_replica_servers, select_servers
 
 DEFAULTS: Variables = {"dbservers": {"db_cluster_timing": "production"}}
 
@@ -43,10 +44,13 @@ def apply_production_inventory(settings: LabSettings, inventory: Path | None) ->
     if not (path := inventory or default_production_inventory()):
         return settings
     servers = read_production_inventory(path)
-    lan = {server.name: server.ansible_host for server in servers} | {
-        "db_vip": max(server.db_vip for server in servers)
-    }
-    for addresses in (lan, {f"bmc-{server.name}": urlsplit(server.bmc).hostname or "" for server in servers}):
+    lan = {"db_vip": max(server.db_vip for server in servers)}
+    bmcs = {}
+    for host in list_replica_servers():
+        for server in select_servers(host.name, servers):
+            lan[host.name] = server.ansible_host
+            bmcs[f"bmc-{host.name}"] = urlsplit(server.bmc).hostname or ""
+    for addresses in (lan, bmcs):
         numbers = {name: int(ip[1]) for name, text in addresses.items() if (ip := re.fullmatch(r"[\d.]+\.(\d+)", text))}
         with suppress(BadInput):  # numbers from several subnets may collide; the replica then keeps its own
             settings = read_topology(replace(settings, addresses={**settings.addresses, **numbers})).settings

@@ -11,9 +11,11 @@ from typing import get_args
 from lab.core.text import COLON, SEMICOLON, _, labelled
 from lab.core.timing import get_timing_of_run
 from lab.plan.catalogue import read_emergency_plan
-from lab.plan.clause import ClauseKind, ManualCommand
+from lab.plan.clause import Clause, ClauseKind, Condition, ManualCommand
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, NOTES, TIMING_NOTES
 from lab.plan.limits import limits_from_dict
+from lab.plan.runbook_words import CONDITIONS
+from lab.plan.servers import name_replica_servers
 from lab.results.failovers import is_site_failover_run
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.verdict import Outcome
@@ -400,7 +402,7 @@ def _build_step_row(summary: RunSummary, step_id: str) -> list[str]:
         if step_id in summary.required_steps
         else "unaided"
     )
-    commands = LINES.join(_format_commands_by_host(clause.hand if clause else ()))
+    commands = LINES.join(_format_commands_by_host(_list_commands_of_run(summary, clause) if clause else ()))
     return [
         format_clause_id(step_id),
         summary.responsible_role(step_id),
@@ -410,7 +412,26 @@ def _build_step_row(summary: RunSummary, step_id: str) -> list[str]:
     ]
 
 
+def _list_commands_of_run(summary: RunSummary, clause: Clause) -> list[ManualCommand]:
+    """List a step's commands, without those for a direction in which the run did not switch over."""
+    directions = set()
+    for step in summary.run_data.timeline_entries("step"):
+        for change in summary.run_data.timeline_entries("address_change"):
+            if step.clause.startswith(clause.procedure) and step.time <= change.time <= step.end:
+                is_home = change.detail.get("to") == change.detail.get("desks_of")
+                directions.add(Condition.TO_MAIN if is_home else Condition.TO_DR)
+    not_taken = {Condition.TO_DR, Condition.TO_MAIN} - directions if directions else set()
+    return [command for command in clause.list_commands("replica") if command.only not in not_taken]
+
+
 def _format_commands_by_host(commands: Sequence[ManualCommand]) -> Iterator[str]:
-    for hosts, group in groupby(commands, lambda command: command.at):
-        yield from [join_server_names(hosts) + COLON] if hosts else []
-        yield from (command.run or format_message(f"power.{command.power}") for command in group)
+    for (patterns, condition), group in groupby(commands, lambda command: (command.at, command.only)):
+        if condition:
+            yield CONDITIONS[condition].format(host="HOST")
+        if patterns:
+            servers = join_server_names(name_replica_servers(patterns))
+            is_one_of_them = condition and "{host}" in CONDITIONS[condition]
+            yield (_("HOST is one of {}").format(servers) if is_one_of_them else servers) + COLON
+        for command in group:
+            run = command.run.replace("{host}", "HOST").replace("{schema}", "SCHEMA")
+            yield run or format_message(f"power.{command.power}")

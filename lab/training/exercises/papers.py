@@ -265,10 +265,10 @@ def _join_department_names(names: Sequence[str], config: ExerciseConfig) -> str:
 
 
 def _instruction_text_with_commands(instruction_id: str) -> str:
-    commands = read_emergency_plan().clause(instruction_id).hand if instruction_id in role_cards.OPENING else ()
+    commands = role_cards.list_opening_commands(instruction_id) if instruction_id in role_cards.OPENING else ()
     return LINES.join(
         [
             role_card_instruction_text(instruction_id),
-            *(f"{command.at[0]}# {command.run}" for command in commands if command.run),
+            *(f"emergency-server# {command}" for command in commands),
         ]
     )

@@ -47,3 +47,9 @@ def _staff_instruction_ids_by_phase(department: str, paper_forms: Forms, *, on_p
         PAPER: [clause for clause in paper if clause not in RECOVERY_CLAUSES],
         BACK: ["enter", "feedback"] if on_paper and paper_forms[department] else ["feedback"],
     }
+
+
+def list_opening_commands(step: str) -> list[str]:
+    """List the commands that change the emergency server in one of the steps of `OPENING`."""
+    commands = read_emergency_plan().clause(step).list_commands("replica")
+    return [item.run for item in commands if item.run and "emergency" in item.at and item.expect == "success"]

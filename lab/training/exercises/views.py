@@ -10,7 +10,6 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.core.plugins import load_plugin
 from lab.core.text import _, local
-from lab.plan.catalogue import read_emergency_plan
 from lab.training.dossier import exercise_results
 from lab.training.dossier.words import department_display_name, role_card_instruction_text, split_row_into_cells
 from lab.training.drills.words import format_minutes_seconds
@@ -46,7 +45,6 @@ class PageRenderer:
             "programme": self.coordinator.programme,
         }
         context |= {
-            "plan": read_emergency_plan(),
             "results": exercise_results.build_result_tables,
             "feedback": exercise_results.build_feedback_table,
         }

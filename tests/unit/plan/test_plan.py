@@ -15,7 +15,6 @@ from lab.core.errors import BadInput
 from lab.core.text import Language
 from lab.plan.catalogue import PLAN_FOLDER, read_emergency_plan
 from lab.plan.oracle_notes import HEADING, read_oracle_notes
-from lab.plan.paper.sheet import markdown_to_pdf
 from lab.plan.procedure import Procedure
 from lab.plan.runbook import Runbook
 from lab.plan.runbook_words import HEADINGS
@@ -81,23 +80,23 @@ def test_a_runbook_uses_only_one_language(procedure: Procedure) -> None:
 def test_a_runbook_begins_with_its_approval_and_fits_on_two_pages(procedure: Procedure, language: Language) -> None:
     text = procedure.runbook_path(language).read_text(encoding="utf-8")
     assert re.search(r"1\.0 .*\d{4}-\d\d-\d\d .*(Approved by|批准人).*\n.*8000", text.partition("## ")[0])
-    assert len(pypdfium2.PdfDocument(markdown_to_pdf(text, language))) <= 2
+    assert len(pypdfium2.PdfDocument(Runbook(CATALOGUE, procedure, language).render_pdf())) <= 2
 
 
 @pytest.mark.parametrize(
     ("on", "typed"),
     [
-        ("servers", r"curl --cacert \S+ -u admin .*ForceOff.* https://203.0.113.211/redfish/.*"),
+        ("servers", r"curl -f -m 30 --cacert \S+ -u admin .*ForceOff.* https://203.0.113.211/redfish/.*"),
         (
             "replica",
-            r"curl .* https://10.213.5.211/redfish/.*\n#.*\nansible-playbook -i .lab/hospital/inventory .*--tags C",
+            r"curl .* https://10.213.5.211/redfish/[^#]*\nansible-playbook -i .lab/hospital/inventory .*--tags C",
         ),
         ("drill", "lab drill power dbserver-a off"),
     ],
 )
 def test_a_step_has_the_commands_of_one_place_only(on: str, typed: str) -> None:
     text = Runbook(CATALOGUE, CATALOGUE.procedures["3.1-one-node"], on=on).render_markdown()
-    assert re.search(rf"### 3.1-one-C.*\n\n```sh\n{typed}\n```", text)
+    assert re.search(rf"### 3.1-one-C(?s:.*?)Only if dbserver-a failed:\n\n```sh\n{typed}\n```", text)
     assert ("srvctl" in text) == (on == "servers")
 
 
@@ -146,7 +145,7 @@ def test_a_step_that_no_play_is_named_by_is_not_covered(tmp_path: Path) -> None:
         ("clauses/3.1-one-node.yml", "level: 3", "level: 9", "`level` must be one of 1, 2, 3, not 9"),
         ("procedures/3.1.1-array.yml", "takeover: forbidden", "takeover: maybe", "allowed, not 'maybe'"),
         ("procedures/3.1-one-node.yml", "back_out:", "backout:", "unknown key 'backout'"),
-        ("clauses/3.3.1-desktop.yml", "where: centre", "where: moon", "[3.3.1-A].hand[1]: unknown place 'moon'"),
+        ("clauses/3.3.1-desktop.yml", "where: centre", "where: moon", "[3.3.1-A].hand[4]: unknown place 'moon'"),
         ("clauses/3.1-one-node.yml", "person: repair", "person: nap", "[3.1-one-E].person` must be"),
         ("roles.yml", "cashier:", "cashier: [", "Invalid YAML in line"),
     ],

@@ -47,7 +47,7 @@ def test_numbers_that_collide_are_not_copied(tmp_path: Path) -> None:
 def test_a_runbook_has_the_hospitals_own_commands_and_accounts(tmp_path: Path) -> None:
     server = production_command_formatters(edited(tmp_path, {"root: root": "root: admin"}))["appserver-1"]
     typed = server.command_line(ManualCommand((), "systemctl stop haproxy ce@00"))
-    assert typed == 'ssh -t admin@192.0.2.101 "sudo systemctl stop nginx his"'
+    assert typed.text == 'ssh -t admin@192.0.2.101 "sudo systemctl stop nginx his"'
 
 
 def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_path: Path) -> None:
@@ -56,17 +56,20 @@ def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_pat
         ManualCommand((), """expdp userid='"/ as sysdba"' full=y""", user="oracle")
     )
     ssh = 'ssh() { echo "$1"; shift; sh -c "$*"; }'
-    output = subprocess.check_output(["bash", "-c", f"export HOME={tmp_path}; {ssh}; {typed}"], text=True).splitlines()
+    output = subprocess.check_output(
+        ["bash", "-c", f"export HOME={tmp_path}; {ssh}; {typed.text}"], text=True
+    ).splitlines()
     assert [output[0], *output[-2:]] == ["oracle@192.0.2.11", 'userid="/ as sysdba"', "full=y"]
 
 
 @pytest.mark.parametrize(
     ("old", "new", "expected_text"),
     [
-        ("all:", "[dbservers]", "Invalid YAML"),
+        ("all:", "[dbservers]", "Ansible cannot read the inventory: YAML"),
         ("bmc_user:", "bmc_password:", "unknown key 'bmc_password'"),
         ("hours: 30", "hours: soon", "backup.hours"),
-        ("dbserver-b:", "ora02:", "no server ora02 in dbservers"),
+        ("dbserver-b:", "dbserver-a:", "duplicate"),
+        ("      hosts:", "      host:", "unexpected key"),
         ("lab-engine probe:", "lab-engine prob:", "No command of the plan begins"),
         ("https://", "http://", "dbserver-a: `bmc`"),
         ("192.0.2.11,", "-oProxyCommand=x,", "ansible_host"),

@@ -22,3 +22,5 @@ clauses:
     kind: step
     who: system-administrator
     en: Switch it on again.
+    hand: # what the runbook prints
+      - {at: [dbservers], power: "On", only: failed}

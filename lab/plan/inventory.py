@@ -1,0 +1,120 @@
+"""A hospital's own Ansible inventory, as Ansible reads it. No server is contacted."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from jinja2 import StrictUndefined, TemplateError
+from jinja2.sandbox import SandboxedEnvironment
+
+from lab.core.errors import BadInput
+from lab.core.text import _
+
+# Only one file of a folder is the inventory: Ansible would take the line of a password file for a host.
+FILE_NAMES = ("hosts.yml", "hosts.yaml", "hosts.ini", "hosts", "inventory.yml", "inventory.yaml", "inventory.ini")
+SETTINGS = {
+    "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true",
+    "ANSIBLE_DUPLICATE_YAML_DICT_KEY": "error",
+    "ANSIBLE_TRANSFORM_INVALID_GROUP_CHARS": "ignore",
+    "ANSIBLE_NOCOLOR": "true",
+    "LC_ALL": "C.UTF-8",
+}
+MAX_TEMPLATE_DEPTH = 10
+
+
+@dataclass(frozen=True)
+class InventoryHost:
+    """A host, with all groups that contain it (also through their children) and with its variables as written."""
+
+    name: str
+    groups: tuple[str, ...]
+    variables: Mapping[str, Any]
+
+    def fill_templates(self, value: Any, depth: int = 0) -> Any:
+        """Return a value with its `{{ … }}` filled from the host's variables. Raises BadInput.
+
+        Ansible's own templating is not used, because its lookups run programs and open URLs.
+        """
+        if isinstance(value, dict):
+            return {key: self.fill_templates(item) for key, item in value.items()}
+        if isinstance(value, list):
+            return [self.fill_templates(item) for item in value]
+        if not isinstance(value, str) or "{{" not in value:
+            return value
+        names = {"inventory_hostname": self.name, "inventory_hostname_short": self.name.partition(".")[0]}
+        try:
+            if depth > MAX_TEMPLATE_DEPTH:
+                raise TemplateError("recursive loop")
+            text = SandboxedEnvironment(undefined=StrictUndefined).from_string(value).render(self.variables, **names)
+        except (TemplateError, TypeError, ArithmeticError) as error:
+            raise BadInput(_("{!r} cannot be filled in ({}), so write the value itself").format(value, error)) from None
+        return self.fill_templates(text, depth + 1)
+
+
+def find_inventory_file(inventory: Path) -> Path:
+    """Return the inventory file of a folder, or the given file. Raises BadInput unless there is exactly one."""
+    candidates = [inventory / name for name in FILE_NAMES] if inventory.is_dir() else [inventory]
+    files = [path for path in candidates if path.is_file()]
+    if len(files) != 1:
+        todo = _("Use one file, named {}").format(", ".join(FILE_NAMES))
+        raise BadInput(_("There are {} inventory files").format(len(files)), where=str(inventory), todo=todo)
+    return files[0]
+
+
+def read_inventory_hosts(path: Path) -> list[InventoryHost]:
+    """Read a YAML or INI inventory with its group_vars/ and host_vars/, and list the hosts in the file's order.
+
+    Raises:
+        BadInput: Ansible cannot read it, or would skip a part of it.
+    """
+    files = [path, *path.parent.glob("*_vars/**/*")]
+    contents = tuple((file, file.read_bytes()) for file in files if file.is_file() and os.access(file, os.R_OK))
+    listing = _run_ansible_inventory(path.absolute(), contents)
+    groups_by_host: dict[str, list[str]] = {}
+    for name, groups in _walk_groups(listing, ("all",)):
+        groups_by_host.setdefault(name, []).extend(groups)
+    variables = listing["_meta"]["hostvars"]
+    return [InventoryHost(name, tuple(groups), variables.get(name, {})) for name, groups in groups_by_host.items()]
+
+
+def _walk_groups(listing: Mapping[str, Any], groups: tuple[str, ...]) -> Iterator[tuple[str, tuple[str, ...]]]:
+    """Yield each host below the last of `groups`, with the chain of groups that leads to it."""
+    group = listing.get(groups[-1], {})
+    for name in group.get("hosts", ()):
+        yield name, groups
+    for child in group.get("children", ()):
+        yield from _walk_groups(listing, (*groups, child))
+
+
+@cache
+def _run_ansible_inventory(path: Path, _contents_for_cache: object) -> dict[str, Any]:
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")} | SETTINGS
+    # Scripts and dynamic inventories stay off: they would run programs and contact other machines.
+    environment["ANSIBLE_INVENTORY_ENABLED"] = "yaml" if path.suffix in (".yml", ".yaml", ".json") else "ini"
+    command = [sys.executable, "-m", "ansible.cli.inventory", "--list", "--inventory", str(path)]
+    with tempfile.TemporaryDirectory(prefix="lab-inventory-") as folder:
+        empty_configuration = Path(folder, "ansible.cfg")
+        empty_configuration.touch()
+        environment |= {"ANSIBLE_CONFIG": str(empty_configuration), "ANSIBLE_HOME": folder}
+        result = subprocess.run(command, env=environment, cwd=folder, input="", capture_output=True, encoding="utf-8")
+    if result.returncode or "Skipping" in result.stderr:
+        # The other lines quote the file, which may hold secrets.
+        reason = re.sub(r"^\[\w+\]: (Failed to parse inventory.*?: )?", "", result.stderr.strip().partition("\n")[0])
+        place = re.search(r"^Origin: (/.*:\d+)$", result.stderr, re.MULTILINE)
+        raise BadInput(
+            _("Ansible cannot read the inventory: {}").format(reason.rstrip(".")),
+            where=place[1] if place else str(path),
+            todo=_("Correct it, or use a plain copy without vault files and plugins"),
+        )
+    listing: dict[str, Any] = json.loads(result.stdout, object_hook=lambda item: item.get("__ansible_unsafe", item))
+    return listing
