@@ -1,0 +1,1 @@
+"""Rehearsals in which staff type the printed runbook, and no playbook runs."""

@@ -1,0 +1,126 @@
+"""The ordinary rehearsals, with `lab plan runbook --on replica` typed in place of each playbook."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+from collections.abc import Mapping
+from dataclasses import replace
+
+import pytest
+
+from lab.core.settings import PROJECT
+from lab.plan.catalogue import read_emergency_plan
+from lab.rehearsal.context import RunContext, Steps
+from lab.rehearsal.runner import RunResult
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.replica.provision import Lab
+from lab.results.verdict import Outcome
+from tests.replica.conftest import perform
+from tests.replica.printed.desks import give_staff_the_page
+from tests.replica.printed.typist import Typist
+
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(1800)]
+# Rehearsals, and the procedures whose pages each needs.
+REHEARSALS = {
+    "3.1-one-node: power-loss, active": ["3.1-one-node"],
+    "3.1-both-nodes: power-loss, pair": ["3.1-both-nodes"],
+    "3.1.1-array: power-loss, array-disk": ["3.1.1-array"],
+    "3.1.2-appservers: freeze, appserver-2": ["3.1.2-appservers"],
+    "3.1.2-appservers: power-loss, appservers": ["3.1.2-appservers"],
+    "3.2.1-nightly-copy: cut-lan, emergency-server": ["3.2.1-nightly-copy"],
+    "3.2.1-emergency-server: power-loss, everything": ["3.2.1-emergency-server"],
+    "3.1-both-nodes: storage-lost, pair": ["3.1-both-nodes", "3.2.1-emergency-server"],
+    "3.3.1-desktop: power-loss, everything": ["3.3.1-desktop"],
+    "dr-switchover: switchover and back": ["dr-switchover"],
+    "dr-failover: power-loss, main-room": ["dr-failover", "dr-reinstate", "dr-switchover"],
+}
+# The page; a text in its commands; what is printed instead, or None to omit these lines; and the expected complaint.
+MISPRINTS = [
+    ("3.1-one-node", "schemas=HIS", "schemas=HIS content=metadata_only", "backup"),
+    ("3.1-one-node", "crm_resource --clear", None, "bans|banned"),
+    ("3.1-both-nodes", "start ce@00", "start ce00", "ce00.service not found"),
+    ("3.1-both-nodes", "appserver-2 systemctl start", None, "at appserver-2"),
+    ("3.1.1-array", "stop pacemaker", "stop crs", "crs.service not loaded"),
+    ("3.1.1-array", "lab-emergency keep", None, "copy-contents"),
+    ("3.1.2-appservers", "Systems/appserver-2", "Systems/appserver-1", "401"),
+    ("3.1.2-appservers", "ForceOff", None, "is_on"),
+    ("3.2.1-nightly-copy", "lab-emergency status", "lab-emergency state", "No such command"),
+    ("3.2.1-nightly-copy", "--no-block", None, "lab-emergency status|progress.json|nightly-copy"),
+    ("3.2.1-emergency-server", "lab-emergency empty", "lab-emergency facts", "lab-emergency .* ended with 2"),
+    ("3.2.1-emergency-server", "Systems/appserver-2", None, "appserver-2 systemctl start"),
+    ("3.3.1-desktop", "--pc NUMBER", "--pc 777", "refuses approve"),
+    ("3.3.1-desktop", "cashier import", None, "no command for this"),
+    ("dr-switchover", "--to dr --no-follow", "--to main --no-follow", "standby-appserver"),
+    ("dr-switchover", "--no-follow", None, "standby-appserver"),
+    ("dr-failover", "--to dr --fenced", "--to main --nonsense", "unrecognized arguments"),
+    ("dr-failover", "raise-sequences", None, "numbers-unique"),
+    ("dr-reinstate", "--read-only on", "--read-only off", "save-extra-rows"),
+    ("dr-reinstate", "reinstate --discard", None, "status --prove"),
+]
+
+
+def print_pages(lab: Lab, rehearsal: str) -> dict[str, str]:
+    command = [sys.executable, "-m", "lab.cli", "plan", "runbook", "--on", "replica", "--lab", lab.settings.name]
+    return {name: subprocess.check_output([*command, name], cwd=PROJECT, text=True) for name in REHEARSALS[rehearsal]}
+
+
+def use_pages_for_playbooks(monkeypatch: pytest.MonkeyPatch, pages: Mapping[str, str]) -> set[str]:
+    """Have every procedure typed from its page. The returned set collects those that were followed to their end."""
+    finished = set()
+
+    def follow_page(context: RunContext, name: str, steps: Steps | None = None, repetition: int = 0) -> None:
+        procedure = read_emergency_plan().procedure(name)
+        staff = context.list_staff_actions(procedure, steps)
+        on_backup = context._prepare_backup_audit(procedure)
+        context.begin_disturbance()
+        facts = {"failed_server": context._failed_server(), **context.variables}
+        typist = Typist(context, procedure, pages[name], staff, facts, on_backup)
+        with monkeypatch.context() as patch:
+            give_staff_the_page(typist, patch)
+            typist.follow_page(repetition)
+        context.disturbed = True
+        finished.add(name)
+
+    monkeypatch.setattr(RunContext, "run_procedure_playbook", follow_page)
+    return finished
+
+
+def keep_limits(rehearsal: Rehearsal) -> Rehearsal:
+    return rehearsal
+
+
+def list_complaints(run: RunResult) -> str:
+    failed = [finding for finding in run.verdict.findings if finding.verdict is Outcome.FAIL]
+    return "\n".join(map(str, [run.error, *failed]))
+
+
+@pytest.mark.catalogue("printed runbook")
+@pytest.mark.parametrize("rehearsal", REHEARSALS)
+def test_a_procedure_passes_from_its_page(steady_lab: Lab, monkeypatch: pytest.MonkeyPatch, rehearsal: str) -> None:
+    pages = print_pages(steady_lab, rehearsal)
+    finished = use_pages_for_playbooks(monkeypatch, pages)
+    (run,) = perform(steady_lab, rehearsal, adjust=keep_limits)
+    assert run.verdict.verdict is Outcome.PASS, list_complaints(run)
+    assert finished == set(pages)
+
+
+@pytest.mark.catalogue("misprinted runbook")
+@pytest.mark.parametrize(
+    "procedure, right, wrong, complaint",
+    [pytest.param(*case, id=f"{case[0]}-{'wrong' if case[2] else 'omitted'}") for case in MISPRINTS],
+)
+def test_a_misprint_fails_the_rehearsal(
+    lab: Lab, monkeypatch: pytest.MonkeyPatch, procedure: str, right: str, wrong: str | None, complaint: str
+) -> None:
+    rehearsal = next(name for name, procedures in REHEARSALS.items() if procedure in procedures)
+    pages = print_pages(lab, rehearsal)
+    page = pages[procedure]
+    pages[procedure] = page.replace(right, wrong) if wrong else re.sub(rf".*{re.escape(right)}.*\n", "", page)
+    assert pages[procedure] != page
+    use_pages_for_playbooks(monkeypatch, pages)
+    # A wrong page often leaves the replica unhealthy. It is reset afterwards, so do not wait long for it.
+    (run,) = perform(lab, rehearsal, adjust=lambda scenario: replace(scenario, steady=30))
+    assert run.verdict.verdict is Outcome.FAIL
+    assert re.search(complaint, list_complaints(run)), list_complaints(run)
