@@ -50,7 +50,9 @@ def _find_unknown_servers(plan: EmergencyPlan, inventory: Path) -> Iterator[str]
         for entry in clause.hand:
             for pattern in entry.at:
                 if not select_servers(pattern, list_replica_servers()) and not select_servers(pattern, production):
-                    yield _("plan/clauses: {}: `at` has {!r}, which is no group or server").format(clause.id, pattern)
+                    yield _("plan/clauses: {}: `at` has {!r}, which is in none of the plan's groups").format(
+                        clause.id, pattern
+                    )
 
 
 def _read_paper_form_role_per_operation(operations_folder: Path) -> Iterator[tuple[str, str]]:

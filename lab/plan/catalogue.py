@@ -127,14 +127,8 @@ def _read_plan_files(source: Path, site_plan: Path | None, has_standby: bool) ->
     }
     clauses: dict[str, Clause] = {}
     for folder in sources:
-        for name, clause in _read_clauses(folder, roles).items():
-            original = clauses.get(name, clause)  # a reworded clause keeps its commands
-            clauses[name] = replace(
-                clause,
-                hand=clause.hand or original.hand,
-                has_own_hand=bool(clause.hand) and folder == site_plan,
-                person=clause.person or original.person,
-            )
+        for name, clause in _read_clauses(folder, roles, is_of_site=folder == site_plan).items():
+            clauses[name] = _keep_behaviour(clause, clauses[name]) if name in clauses else clause
     exclusions = _read_clause_exclusion_reasons(site_plan, clauses) if site_plan else {}
     if not has_standby:
         exclusions |= {name: NO_STANDBY for name, clause in clauses.items() if clause.section == STANDBY_SECTION}
@@ -155,6 +149,14 @@ def _read_plan_files(source: Path, site_plan: Path | None, has_standby: bool) ->
     return EmergencyPlan(ordered, procedures, roles, short_hash(*texts), [pair for pairs in traits for pair in pairs])
 
 
+def _keep_behaviour(reworded: Clause, original: Clause) -> Clause:
+    """Give a site's clause the original's commands, checks and simulated person, where it has none of its own."""
+    hand = reworded.hand if reworded.has_own_hand else original.hand
+    if reworded.has_own_hand and not reworded.checks:
+        hand = (*original.checks[:1], *hand)  # a later check is about the result of the original's commands
+    return replace(reworded, hand=hand, person=reworded.person or original.person)
+
+
 def _find_plan_files(sources: Sequence[Path], pattern: str) -> list[Path]:
     """List the files that match `pattern` in all folders of `sources`.
 
@@ -166,10 +168,10 @@ def _find_plan_files(sources: Sequence[Path], pattern: str) -> list[Path]:
     return [path for paths in files for path in paths]
 
 
-def _read_clauses(source: Path, roles: dict[str, Text]) -> dict[str, Clause]:
+def _read_clauses(source: Path, roles: dict[str, Text], *, is_of_site: bool) -> dict[str, Clause]:
     clauses: dict[str, Clause] = {}
     for path in sorted((source / "clauses").glob("*.yml")):
-        for clause in read_and_validate_yaml(path, ClausesFile, roles).as_clauses():
+        for clause in read_and_validate_yaml(path, ClausesFile, roles).as_clauses(is_of_site=is_of_site):
             if clause.id in clauses:
                 raise BadInput(_("Clause {} occurs twice").format(clause.id), where=str(path))
             clauses[clause.id] = clause

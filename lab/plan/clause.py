@@ -125,6 +125,11 @@ class Clause:
     struck: str = ""
     has_own_hand: bool = False
 
+    @property
+    def checks(self) -> list[Instruction]:
+        """The conditions that staff confirm in this step."""
+        return [entry for entry in self.hand if isinstance(entry, Instruction) and entry.kind == "check"]
+
     def list_commands(self, page: str) -> list[ManualCommand]:
         """List the step's commands in the runbook for the `replica`, or in that for the real `servers`."""
         return [entry for entry in self.hand if isinstance(entry, ManualCommand) and entry.page in ("", page)]

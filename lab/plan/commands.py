@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 import shlex
 from abc import ABC, abstractmethod
-from collections.abc import Mapping
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -14,16 +15,17 @@ from lab.core.installation import adapt_playbook_command
 from lab.core.settings import DEFAULT_NAME, LabSettings
 from lab.core.topology import LAN, read_topology
 from lab.plan import runbook_words as words
+from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import Clause, ManualCommand
 from lab.plan.procedure import Procedure, display_path
 from lab.plan.production import ProductionServerSettings, read_production_inventory
+from lab.plan.servers import GroupMember, select_servers
 
 HEADER = re.compile(r"^#   (ansible-playbook .*)$", re.MULTILINE)
 RESET = {"On": "On", "Off": "ForceOff"}
 SHELL_SYNTAX = re.compile(r"[|&;<>$`*?~#(){}\[\]]|^\w+=")
-# Programs, units and resources that real servers do not have, and those that only a Pacemaker cluster has.
+# Programs, units and resources that real servers do not have.
 REPLICA_ONLY = re.compile(r"(?<!\S)(lab-\w|/opt/his/programs|ce@0|emergency-nightly|g-db)")
-PACEMAKER_ONLY = re.compile(r"(?<!\S)(crm_\w|pacemaker)")
 
 
 @dataclass(frozen=True)
@@ -45,6 +47,10 @@ class CommandFormatter(ABC):
     def name_for_clients(self) -> str:
         """How a runbook names the server when clients are sent to it."""
         return self.name
+
+    def needs(self, manual_command: ManualCommand) -> bool:
+        """Tell whether the server needs a command of its group."""
+        return True
 
     @abstractmethod
     def command_line(self, manual_command: ManualCommand) -> CommandLine:
@@ -97,11 +103,8 @@ class ProductionCommandFormatter(CommandFormatter):
         if manual_command.power:
             return self._format_power(manual_command.power)
         command = self.described.adapt_manual_command(manual_command)
-        start = self.described.find_substituted_start(manual_command.run)
-        is_substituted = bool(start)
-        # The hospital's one command cannot be right for both directions of a switchover.
-        loses_direction = manual_command.only and " --to " in manual_command.run and " --to " not in start
-        if not command.run or (loses_direction if is_substituted else self._lacks(manual_command.run)):
+        is_substituted = bool(self.described.find_substituted_start(manual_command.run))
+        if not command.run or (not is_substituted and REPLICA_ONLY.search(manual_command.run)):
             original = manual_command.run.replace("{host}", self.name)
             return CommandLine("", (self.name, words.NO_COMMAND.format(original), words.NOT_REHEARSED))
         if not self.described.ssh:
@@ -109,8 +112,17 @@ class ProductionCommandFormatter(CommandFormatter):
         line = self._format_ssh(command, login_shell=manual_command.user != "root")
         return CommandLine(line, (self.name, words.NOT_REHEARSED) if is_substituted else (self.name,))
 
-    def _lacks(self, run: str) -> bool:
-        return bool(REPLICA_ONLY.search(run) or (PACEMAKER_ONLY.search(run) and not self.described.cluster_resources))
+    def needs(self, manual_command: ManualCommand) -> bool:
+        """Tell whether the server needs a command. Without Pacemaker, it does not need what the lab adds for that."""
+        run = manual_command.run
+        is_needless = manual_command.added and self.described.lacks_pacemaker_for(run)
+        return not is_needless or bool(self.described.find_substituted_start(run))
+
+    @property
+    def name_for_clients(self) -> str:
+        """The server's name, and its address if the inventory has one."""
+        address = self.described.ansible_host
+        return self.name if address == self.name else f"{self.name} ({address})"
 
     def _format_power(self, power: str) -> CommandLine:
         server = self.described
@@ -121,8 +133,10 @@ class ProductionCommandFormatter(CommandFormatter):
 
     def _format_ssh(self, command: ManualCommand, *, login_shell: bool) -> str:
         server = self.described
-        port = f"-p {server.ansible_port} " if server.ansible_port else ""
-        ssh = f"ssh {'-t ' if command.run.startswith('sudo ') else ''}{port}{command.user}@{server.ansible_host}"
+        terminal = "-t" if command.run.startswith("sudo ") else ""
+        port = f"-p {server.ansible_port}" if server.ansible_port else ""
+        target = f"{command.user}@{server.ansible_host}"
+        ssh = " ".join(filter(None, ["ssh", terminal, port, server.ansible_ssh_common_args, target]))
         if login_shell:  # only that sets ORACLE_HOME and ORACLE_SID
             return f"{ssh} bash -l <<'END'\n{command.run}\nEND"
         return f"{ssh} {_double_quote(command.run)}"
@@ -166,13 +180,42 @@ def replica_command_formatters(settings: LabSettings) -> Mapping[str, ReplicaCom
     return servers
 
 
-def production_command_formatters(inventory: Path) -> Mapping[str, CommandFormatter]:
+def production_command_formatters(inventory: Path, plan: EmergencyPlan | None = None) -> Mapping[str, CommandFormatter]:
     """Map each production server's name to a formatter that writes runbook steps as ssh or curl commands.
 
     Raises BadInput if the inventory is invalid.
     """
     servers = read_production_inventory(inventory)
-    return {server.name: ProductionCommandFormatter(server.name, server.groups, server) for server in servers}
+    formatters = {}
+    for server in servers:
+        # One command cannot stand for two, such as both directions of a switchover. The page shows a gap instead.
+        replaced = defaultdict(set)
+        for command in _list_commands_for(server.name, servers, plan or read_emergency_plan()):
+            replaced[server.find_substituted_start(command.run)].add(command.run.partition(" | ")[0])
+        commands = {start: own if len(replaced[start]) < 2 else "" for start, own in server.commands.items()}
+        described = server.model_copy(update={"commands": commands})
+        formatters[server.name] = ProductionCommandFormatter(server.name, server.groups, described)
+    return formatters
+
+
+def list_commands_without_equivalent(inventory: Path, plan: EmergencyPlan) -> list[str]:
+    """List the replica's commands for which a runbook can print nothing on some production server. Raises BadInput."""
+    servers = list(production_command_formatters(inventory, plan).values())
+    gaps = set()
+    for server in servers:
+        for command in _list_commands_for(server.name, servers, plan):
+            if command.run and server.needs(command) and not server.command_line(command).text:
+                gaps.add(command.run)
+    return sorted(gaps)
+
+
+def _list_commands_for(name: str, servers: Sequence[GroupMember], plan: EmergencyPlan) -> Iterator[ManualCommand]:
+    """Yield the commands that the runbooks have for one of the production servers."""
+    for clause in plan.clauses.values():
+        for command in () if clause.struck else clause.list_commands("servers"):
+            for pattern in command.at:
+                if any(server.name == name for server in select_servers(pattern, servers)):
+                    yield command
 
 
 def playbook_command(procedure: Procedure, lab_name: str) -> str:

@@ -40,6 +40,13 @@ class ManualCommandEntry(StrictYamlModel):
     added: bool = Field(False, description="Marks the command as the lab's own, not the hospital plan's.")
     page: Literal["", "replica", "servers"] = Field("", description="The only runbook that has it.")
 
+    @field_validator("run", mode="before")
+    @classmethod
+    def _require_one_line(cls, run: object) -> object:
+        if "\n" in str(run).strip():
+            raise ValueError(_("write one entry for each line"))
+        return run
+
     def as_command_or_instruction(self) -> ManualCommand | Instruction:
         """Convert the entry to what a clause holds."""
         if self.planned_stop:
@@ -106,16 +113,27 @@ class ClausesFile(StrictYamlModel):
                 raise ValueError(message.format(clause.id, self.section))
         return self
 
-    def as_clauses(self) -> list[Clause]:
+    def as_clauses(self, *, is_of_site: bool = False) -> list[Clause]:
         """Convert the file's entries to clauses, in order."""
-        return [self._entry_to_clause(entry, order) for order, entry in enumerate(self.clauses, 1)]
+        return [self._entry_to_clause(entry, order, is_of_site) for order, entry in enumerate(self.clauses, 1)]
 
-    def _entry_to_clause(self, entry: ClauseEntry, order: int) -> Clause:
+    def _entry_to_clause(self, entry: ClauseEntry, order: int, is_of_site: bool) -> Clause:
         letter = entry.id[-1] if entry.kind is ClauseKind.STEP else entry.letter
         commands = tuple(item.as_command_or_instruction() for item in entry.hand)
         head = (self.section, self.level, self.procedure)
         text = _("{} [added by the lab]").format(entry.text) if self.added_by_lab else entry.text
-        return Clause(entry.id, *head, entry.kind, letter, order, entry.who, text, commands, entry.person)
+        return Clause(
+            entry.id,
+            *head,
+            entry.kind,
+            letter,
+            order,
+            entry.who,
+            text,
+            commands,
+            entry.person,
+            has_own_hand=is_of_site and "hand" in entry.model_fields_set,
+        )
 
 
 class ClauseCoverageRequirements(StrictYamlModel):

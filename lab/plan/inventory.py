@@ -8,7 +8,7 @@ import re
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -46,15 +46,17 @@ class InventoryHost:
         Ansible's own templating is not used, because its lookups run programs and open URLs.
         """
         if isinstance(value, dict):
-            return {key: self.fill_templates(item) for key, item in value.items()}
+            return {key: self.fill_templates(item, depth) for key, item in value.items()}
         if isinstance(value, list):
-            return [self.fill_templates(item) for item in value]
+            return [self.fill_templates(item, depth) for item in value]
         if not isinstance(value, str) or "{{" not in value:
             return value
         names = {"inventory_hostname": self.name, "inventory_hostname_short": self.name.partition(".")[0]}
         try:
             if depth > MAX_TEMPLATE_DEPTH:
                 raise TemplateError("recursive loop")
+            if (name := value.strip("{ }")) in self.variables:  # which may be a list
+                return self.fill_templates(self.variables[name], depth + 1)
             text = SandboxedEnvironment(undefined=StrictUndefined).from_string(value).render(self.variables, **names)
         except (TemplateError, TypeError, ArithmeticError) as error:
             raise BadInput(_("{!r} cannot be filled in ({}), so write the value itself").format(value, error)) from None
@@ -71,8 +73,10 @@ def find_inventory_file(inventory: Path) -> Path:
     return files[0]
 
 
-def read_inventory_hosts(path: Path) -> list[InventoryHost]:
-    """Read a YAML or INI inventory with its group_vars/ and host_vars/, and list the hosts in the file's order.
+def read_inventory_hosts(path: Path, leading_groups: Iterable[str] = ()) -> list[InventoryHost]:
+    """Read a YAML or INI inventory with its group_vars/ and host_vars/, and list the hosts.
+
+    Those of `leading_groups` come first, in the order that they have there.
 
     Raises:
         BadInput: Ansible cannot read it, or would skip a part of it.
@@ -81,8 +85,9 @@ def read_inventory_hosts(path: Path) -> list[InventoryHost]:
     contents = tuple((file, file.read_bytes()) for file in files if file.is_file() and os.access(file, os.R_OK))
     listing = _run_ansible_inventory(path.absolute(), contents)
     groups_by_host: dict[str, list[str]] = {}
-    for name, groups in _walk_groups(listing, ("all",)):
-        groups_by_host.setdefault(name, []).extend(groups)
+    for root in (*leading_groups, "all"):
+        for name, groups in _walk_groups(listing, (root,)):
+            groups_by_host.setdefault(name, []).extend(groups)
     variables = listing["_meta"]["hostvars"]
     return [InventoryHost(name, tuple(groups), variables.get(name, {})) for name, groups in groups_by_host.items()]
 

@@ -11,7 +11,10 @@ from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, _, labelled
 from lab.core.yamlfile import BilingualText, StrictYamlModel, read_and_validate_yaml
 
 HEADING = _("On RAC / Data Guard")
-NOT_RUN = _("Based on Oracle's manuals, and not run here. Check each command against the manual of your release.")
+NOT_RUN = _(
+    "Based on Oracle's manuals, and not run here. Check each command against the manual of your release: "
+    "11g has short options such as `-d`, and no `VALIDATE DATABASE`."
+)
 
 
 class OracleNote(StrictYamlModel):

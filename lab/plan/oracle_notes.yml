@@ -172,18 +172,18 @@ storage-full:
     - "SQL> SELECT space_limit, space_used, space_reclaimable FROM v$recovery_file_dest;"
     - "RMAN> SHOW RETENTION POLICY;"
     - "RMAN> REPORT OBSOLETE;"
-    - "RMAN> RESTORE DATABASE VALIDATE;"
     - "DGMGRL> SHOW DATABASE <standby>;"
   repair:
     en: >-
-      Add space, and only then raise `DB_RECOVERY_FILE_DEST_SIZE`. Before you delete anything, read the retention policy: the default
+      If the disks have or get free space, raise `DB_RECOVERY_FILE_DEST_SIZE`. Before you delete anything, read the retention policy: the default
       keeps only the newest backup. `DELETE OBSOLETE` also deletes archived logs, and does not consider their deletion policy. Use it
       only if the retention policy is the hospital's, the remaining backup validates, and the standby has applied every listed log of
       every thread. Never delete logs with `rm`.
     zh: >-
-      先扩容，再调大 `DB_RECOVERY_FILE_DEST_SIZE`。删除之前必须查看保留策略：默认只保留最新一份备份。`DELETE OBSOLETE` 还会删除归档日志，且不考虑归档删除策略。只有保留策略符合本院要求、余下的备份通过校验、备库已应用所列各线程的全部日志，才可执行。严禁用
+      磁盘尚有空间或扩容之后，调大 `DB_RECOVERY_FILE_DEST_SIZE`。删除之前必须查看保留策略：默认只保留最新一份备份。`DELETE OBSOLETE` 还会删除归档日志，且不考虑归档删除策略。只有保留策略符合本院要求、余下的备份通过校验、备库已应用所列各线程的全部日志，才可执行。严禁用
       `rm` 删除日志。
   commands:
+    - "RMAN> RESTORE DATABASE VALIDATE;"
     - "RMAN> DELETE OBSOLETE;"
   differs:
     en: The replica has a file system; for ASM, use `asmcmd` in place of `df`. The recovery area has its own limit, and can be full on a disk with free space.
@@ -203,7 +203,7 @@ switchover:
   find:
     - "DGMGRL> SHOW CONFIGURATION;"
     - "DGMGRL> VALIDATE DATABASE <standby>;"
-    - "SQL> SELECT database_role, open_mode FROM v$database;"
+    - "SQL> SELECT database_role, open_mode, switchover_status FROM v$database;"
   repair:
     en: >-
       Switch over only if the standby is reported as ready for it. Connect with a password, not with `/`, so that the broker can
@@ -245,15 +245,15 @@ failover:
   find: ["SQL> SELECT name, value, datum_time FROM v$dataguard_stats;", "DGMGRL> VALIDATE DATABASE <standby>;"]
   repair:
     en: >-
-      If the primary can still be mounted, `ALTER SYSTEM FLUSH REDO TO <standby>` there may avoid the loss. Then make sure that it is
+      If the primary can still be mounted (11.2 or later), `ALTER SYSTEM FLUSH REDO TO <standby>` there may avoid the loss. Then make sure that it is
       off. Keep clients out before the failover: stop the application servers of both sites, and close the standby's listener port in
-      the firewall to all but administrators. With Clusterware or Oracle Restart, also disable the application's services, which the
+      the firewall to all but administrators. With Clusterware or Oracle Restart, also stop and disable the application's services, which the
       broker would start. On the standby, end users' sessions, note `JOB_QUEUE_PROCESSES` and set it to 0. See that a client's logon
       fails. Then fail over, without `IMMEDIATE`, which skips unapplied redo. Undo these measures only when sequences and invoice
       numbers are set, and take a backup.
     zh: >-
-      主库若还能 MOUNT，在其上执行 `ALTER SYSTEM FLUSH REDO TO <standby>` 或可避免丢失。然后确认主库已关闭。切换之前先阻止客户端接入：停止两个站点的应用服务器，并在防火墙上只向管理员开放备库的监听端口。
-      若有 Clusterware 或 Oracle Restart，还要禁用应用的服务，否则 Broker 会启动它们。在备库上终止用户会话，记下 `JOB_QUEUE_PROCESSES` 的值并设为 0。
+      主库若还能 MOUNT（11.2 及以上），在其上执行 `ALTER SYSTEM FLUSH REDO TO <standby>` 或可避免丢失。然后确认主库已关闭。切换之前先阻止客户端接入：停止两个站点的应用服务器，并在防火墙上只向管理员开放备库的监听端口。
+      若有 Clusterware 或 Oracle Restart，还要停止并禁用应用的服务，否则 Broker 会启动它们。在备库上终止用户会话，记下 `JOB_QUEUE_PROCESSES` 的值并设为 0。
       确认客户端登录失败后再切换，不要加 `IMMEDIATE`，它会跳过尚未应用的重做数据。序列和发票号设置完毕后，才撤销上述措施，并做一次备份。
   commands:
     - srvctl disable service -db <standby> -service <service>

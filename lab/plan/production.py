@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections import Counter
-from collections.abc import Collection
 from dataclasses import replace
-from difflib import get_close_matches
 from functools import cache
 from pathlib import Path
 from typing import Annotated, Any
@@ -32,7 +31,7 @@ ALIASES = {
     "ansible_ssh_user": "ansible_user",
     "ansible_private_key_file": "ansible_ssh_private_key_file",
 }
-TYPO_SIMILARITY = 0.82
+PACEMAKER_COMMAND = re.compile(r"(?<!\S)(crm_\w|pacemaker)")
 SEE_EXAMPLE = _("See ansible/inventory/production.example/hosts.yml")
 
 
@@ -163,6 +162,10 @@ class ProductionServerSettings(StrictYamlModel):
         """Return the longest key of `commands` with which a command of the plan begins, or "" if there is none."""
         return max((start for start in self.commands if _command_starts_with_words(run, start)), key=len, default="")
 
+    def lacks_pacemaker_for(self, run: str) -> bool:
+        """Tell whether a command is Pacemaker's, and this server is described without it, as a RAC node is."""
+        return not self.cluster_resources and bool(PACEMAKER_COMMAND.search(run))
+
     def adapt_manual_command(self, manual_command: ManualCommand) -> ManualCommand:
         """Return a runbook command with the command line and the account that this server uses for it.
 
@@ -171,10 +174,11 @@ class ProductionServerSettings(StrictYamlModel):
         start = self.find_substituted_start(manual_command.run)
         run = self.commands.get(start, manual_command.run).replace("{host}", self.name)
         user = self.accounts.get(manual_command.user, manual_command.user)
-        needs_sudo = (
-            run and self.ssh and manual_command.user == "root" != user and not _command_starts_with_words(run, "sudo")
-        )
-        return replace(manual_command, run=f"sudo {run}" if needs_sudo else run, user=user)
+        if not start and self.lacks_pacemaker_for(run):
+            run = ""
+        if run and self.ssh and manual_command.user == "root" != user and not _command_starts_with_words(run, "sudo"):
+            run = f"sudo sh -c {shlex.quote(run)}" if re.search(r"&&|\|\||;", run) else f"sudo {run}"
+        return replace(manual_command, run=run, user=user)
 
     def read_password(self, service: str, file: Path | None) -> str:
         """Return the password for this server's BMC or database; `service` is "bmc" or "database".
@@ -226,7 +230,7 @@ def read_production_inventory(inventory: Path) -> list[ProductionServerSettings]
     """Read the servers of the plan's groups from an Ansible inventory, or from its folder. Raises BadInput."""
     path = find_inventory_file(inventory)
     servers = []
-    for host in read_inventory_hosts(path):
+    for host in read_inventory_hosts(path, GROUPS):
         try:
             servers += _parse_host(host, path.parent)
         except BadInput as error:
@@ -239,7 +243,7 @@ def read_production_inventory(inventory: Path) -> list[ProductionServerSettings]
 
 def list_notes_on_inventory(inventory: Path | None) -> list[Text]:
     """Return sentences on what the lab and its replica do not take from an inventory, if there is one."""
-    if not inventory or not inventory.exists():
+    if not inventory:
         return []
     return [*_describe_unused_parts(inventory), *describe_replica_shape(inventory)]
 
@@ -276,9 +280,6 @@ def _parse_host(host: InventoryHost, folder: Path) -> list[ProductionServerSetti
     # A spare is off, even where the hospital lists it among its application servers.
     groups = [group for group in host.groups if group != "appservers" or "spares" not in host.groups]
     parts = [group for group in GROUPS if group in groups]
-    if not parts:
-        for group in groups:
-            _refuse_typo(group, GROUPS)
     servers = []
     for group in parts:
         values = _pick_settings(host) | {"name": host.name, "group": group, "groups": groups}
@@ -300,15 +301,9 @@ def _pick_settings(host: InventoryHost) -> dict[str, Any]:
             values["timeouts"][name] = host.fill_templates(value)
         elif name in SERVER_KEYS or name in ALIASES:
             values[ALIASES.get(name, name)] = host.fill_templates(value)
-        elif not name.startswith("ansible_"):
-            _refuse_typo(name, (SERVER_KEYS | _read_timeout_variable_names()))
+        elif name == "bmc_password":  # a secret must not be left in a file for Git
+            raise BadInput(_("unknown key {!r}").format(name))
     return values
-
-
-def _refuse_typo(name: str, known_names: Collection[str]) -> None:
-    """Raise BadInput if one of the hospital's own names is so like one of the lab's that it was probably meant."""
-    if similar := get_close_matches(name, known_names, 1, TYPO_SIMILARITY):
-        raise BadInput(_("unknown key {!r}; write {}, or a name that is less like it").format(name, similar[0]))
 
 
 def _validate_substituted_commands(server: ProductionServerSettings, folder: Path) -> None:

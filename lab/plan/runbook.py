@@ -143,7 +143,7 @@ class Runbook:
 
     def _command_formatters_by_server(self) -> Mapping[str, CommandFormatter]:
         if self.on == "servers":
-            return production_command_formatters(self.inventory)
+            return production_command_formatters(self.inventory, self.catalogue)
         return replica_command_formatters(self.lab) if self.on == "replica" else drill_command_formatters(self.lab)
 
     def _list_blocks_of_step(self, clause: Clause, playbook: str, servers: list[CommandFormatter]) -> list[str]:

@@ -50,17 +50,17 @@ class RunbookStep:
 
     def _format_commands(self, commands: Sequence[ManualCommand]) -> Iterator[str]:
         """Yield a code block for each run of commands with the same condition, after that condition."""
-        for position, (condition, neighbours) in enumerate(groupby(commands, lambda command: command.only)):
-            if position and not condition:
-                yield words.IN_EVERY_CASE
+        previous_heading = ""
+        for condition, neighbours in groupby(commands, lambda command: command.only):
             lines_by_heading: dict[str, list[str]] = {}
             for command in neighbours:
                 for host, line in self._list_lines(command):
                     heading = words.CONDITIONS[condition].format(host=host) if condition else ""
                     lines_by_heading.setdefault(heading, []).append(self._add_comment(line, command))
             for heading, lines in lines_by_heading.items():
-                if heading:
-                    yield heading
+                if heading or previous_heading:
+                    yield heading or words.IN_EVERY_CASE
+                previous_heading = heading
                 yield format_code_block(lines)
 
     def _list_lines(self, command: ManualCommand) -> Iterator[tuple[str, CommandLine]]:
@@ -70,7 +70,8 @@ class RunbookStep:
         for pattern in command.at:
             servers = select_servers(pattern, self.servers)
             for server in servers:
-                yield server.name, server.command_line(command)
+                if server.needs(command):
+                    yield server.name, server.command_line(command)
             if not servers:
                 action = words.POWER[command.power] if command.power else words.NO_COMMAND.format(command.run)
                 yield pattern, CommandLine("", (words.NO_SERVER.format(pattern, action),))

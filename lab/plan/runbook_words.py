@@ -61,7 +61,8 @@ POWER = {"On": _("switch it on by hand"), "Off": _("switch it off by hand")}
 AT_CONSOLE = _("at the server's own console")
 BMC = _(
     "Each BMC asks for its own password. If curl does not trust its certificate, name your hospital's authority with "
-    "`--cacert`; never switch the check off, or an impostor could get the password."
+    "`--cacert`; never switch the check off, or an impostor could get the password. A BMC may refuse the "
+    "state that a server already has (400 or 409): see the power state on its web page, and go on."
 )
 OR_PLAYBOOK = _("Or the whole step, with Ansible:")
 WHERE = {

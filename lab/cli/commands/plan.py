@@ -17,7 +17,7 @@ from lab.core.installation import require_checkout
 from lab.core.settings import selected_site_folder
 from lab.core.text import NEWLINE, Language, _
 from lab.plan.catalogue import read_emergency_plan
-from lab.plan.production import EXAMPLE, default_production_inventory
+from lab.plan.production import EXAMPLE, default_production_inventory, list_notes_on_inventory
 from lab.plan.runbook import Runbook
 from lab.plan.runbook_words import TARGET_NOTES
 from lab.plan.words import format_clause_details, format_procedure_details, format_procedure_list
@@ -142,6 +142,8 @@ def print_or_write_runbook(
         settings = options.load_saved_lab_settings()
         on = on or ("drill" if DrillState.for_lab(settings).is_process_active() else "servers")
         runbook = replace(runbook, language=options.language, lab=settings, on=on)
+        for sentence in list_notes_on_inventory(runbook.inventory if on == "servers" else None):
+            echo(sentence, err=True)
         if out:
             echo(write_new_file(out, runbook.render_pdf(times), force=force))
         else:

@@ -12,6 +12,8 @@ from lab.cli.site_check import find_plan_drill_and_form_errors
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
 from lab.core.text import COMMA, NEWLINE, _, escaped, local
+from lab.plan.catalogue import read_emergency_plan
+from lab.plan.commands import list_commands_without_equivalent
 from lab.plan.production import list_notes_on_inventory
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.export_reader import PASSED_OVER, format_notes
@@ -114,8 +116,7 @@ def validate_site_folder(folder: Path | None) -> int:
         return 2
     site = read_site(place)
     site.validate_playbooks()
-    for sentence in list_notes_on_inventory(place / "production"):
-        echo(sentence)
+    has_gaps = _print_warnings_about_production(place.resolve())
     has_unused_files = _print_what_is_not_used(site)
     counted = {
         _("scripts"): site.schema,
@@ -127,13 +128,28 @@ def validate_site_folder(folder: Path | None) -> int:
     summary = COMMA.join(_("{} {}").format(len(things), what) for what, things in counted.items())
     if site.connection:
         echo(NEWLINE.join(site.connection.describe()))
-    if has_unused_files or (
-        site.connection and (site.connection.list_weaknesses() or site.connection.malformed_entries)
+    if (
+        has_gaps
+        or has_unused_files
+        or (site.connection and (site.connection.list_weaknesses() or site.connection.malformed_entries))
     ):
         echo(_("{}: {}; it can be rehearsed, but see the warnings").format(site.name, summary))
     else:
         echo(_("{}: {}; no problems found (checked without a database)").format(site.name, summary))
     return 0
+
+
+def _print_warnings_about_production(site: Path) -> bool:
+    """Print what the lab ignores in the description of the servers, and what the runbooks lack. Return if any."""
+    inventory = site / "production"
+    if not inventory.is_dir():
+        return False
+    warnings = list_notes_on_inventory(inventory)
+    for run in list_commands_without_equivalent(inventory, read_emergency_plan(site_plan=site / "plan")):
+        warnings.append(_("The runbooks lack your command for `{}`. Give it its own key in `commands`.").format(run))
+    for warning in warnings:
+        echo(_("warning: {}").format(warning))
+    return bool(warnings)
 
 
 def _print_what_is_not_used(site: Site) -> bool:

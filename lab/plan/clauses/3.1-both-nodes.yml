@@ -19,6 +19,9 @@ clauses:
             The fault began more than {failover_s} seconds ago, and neither server commits, even at its own console. If one does, do
             not use this runbook: use 3.1-one-node, or look at the network.
           zh: 故障已超过 {failover_s} 秒，且两台服务器即使在本机控制台上也都不能提交事务。只要有一台能提交，就不要使用本手册：改用 3.1-one-node，或检查网络。
+      - check:
+          en: The alert logs show no other cause, such as a full archive area or a blocking lock. A restart does not cure these.
+          zh: 告警日志中没有其他原因，如归档空间已满或锁阻塞；这些不能靠重启解决。
       - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01}
   - id: 3.1-both-B
     kind: step
@@ -28,9 +31,9 @@ clauses:
     hand:
       - check:
           en: >-
-            The database administrator confirms that no instance is open, starting or recovering (alert logs, consoles). A restart
-            does not cure a full archive area or a blocking lock.
-          zh: 数据库管理员根据告警日志和控制台，确认没有实例处于打开、启动或恢复状态。归档空间已满或锁阻塞不能靠重启解决。
+            The database administrator confirms, from alert logs and consoles, that no instance is open, starting or recovering.
+            Otherwise wait, and go to step G.
+          zh: 数据库管理员根据告警日志和控制台，确认没有实例处于打开、启动或恢复状态；否则等待，然后转到步骤G。
       - {at: [dbservers], power: "Off"}
   - id: 3.1-both-C
     kind: step
@@ -39,8 +42,8 @@ clauses:
     zh: 重启磁盘阵列。
     hand:
       - check:
-          en: Both servers are off, no other system uses the array, and it is not rebuilding a disk.
-          zh: 两台服务器都已断电，没有其他系统使用该阵列，且阵列没有在重建硬盘。
+          en: "Both servers are off. If other systems use the array, or it is rebuilding a disk, do not restart it: go to step D."
+          zh: 两台服务器都已断电。若有其他系统使用该阵列，或它正在重建硬盘，不要重启，直接转到步骤D。
       - by_hand:
           en: Repair what failed. Restart the array by its vendor's procedure, and wait until it is healthy.
           zh: 排除故障，按厂商规程重启阵列，等待其状态正常。
@@ -67,15 +70,17 @@ clauses:
     en: Give the databases five minutes to synchronise.
     zh: 留出五分钟，让两边数据库完成同步。
     hand:
+      - note:
+          en: >-
+            Go on as soon as the database is open. If one server does not start, stop repeating, and type the rest on the other. Never
+            interrupt a recovery that makes progress.
+          zh: 数据库一旦打开即可继续。若有一台服务器起不来，不必再重复，其余命令在另一台上执行。恢复仍有进展时，切勿中断。
       - at: ["dbservers[0]"]
         run: "crm_mon -1 | grep -E 'Online: . .+ .+ ]'"
         expect: retry
         added: true
       - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
       - {at: ["dbservers[0]"], run: crm_resource --wait, added: true}
-      - note:
-          en: Go on as soon as the database is open, even with one server. Never interrupt a recovery that makes progress.
-          zh: 数据库一旦打开即可继续，即使只有一台服务器。恢复仍有进展时，切勿中断。
   - id: 3.1-both-G
     kind: step
     who: database-administrator

@@ -40,9 +40,9 @@ clauses:
     hand:
       - note:
           en: >-
-            One export is enough. It needs free space, and a profile that sets `ORACLE_SID` (and `ORACLE_PDB_SID` for a pluggable
-            database).
-          zh: 导出一次即可。须有足够空间，且账户的 profile 已设置 `ORACLE_SID`（可插拔数据库还需 `ORACLE_PDB_SID`）。
+            One export is enough; it needs free space. For a pluggable database, log on as `system@<pdb>` instead, and name a
+            `directory`.
+          zh: 导出一次即可，须有足够空间。可插拔数据库请改用 `system@<pdb>` 登录，并指定 `directory`。
         page: servers
       - at: [dbservers]
         run: expdp 'userid="/ as sysdba"' full=y dumpfile=full-$(date +%y%m%d%H%M).dmp flashback_time=systimestamp
@@ -102,6 +102,9 @@ clauses:
     en: Stop the application servers.
     zh: 停掉各应用服务器。
     hand:
+      - check:
+          en: The failed server still does not serve. A RAC node often rejoins by itself; then go to step H.
+          zh: 故障机仍不能提供服务。RAC 节点常会自行重新加入，此时直接转到步骤H。
       - planned_stop: begin
       - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01}
   - id: 3.1-one-C
@@ -112,8 +115,8 @@ clauses:
     hand:
       - {at: [dbservers], run: lab-engine probe, only: survivor, added: true}
       - check:
-          en: The other server commits, and a second person confirms which one failed.
-          zh: 另一台能提交事务，并由第二人确认哪一台是故障机。
+          en: The other server commits, and the failed one does not. A second person confirms which is which.
+          zh: 另一台能提交事务，而故障机不能；由第二人确认哪一台是故障机。
       - {at: [dbservers], power: "Off", only: failed}
   - id: 3.1-one-D
     kind: step
@@ -155,6 +158,10 @@ clauses:
     en: Confirm that the fault is cleared and both nodes are in service.
     zh: 确认故障已排除，两个节点都恢复在役。
     hand:
+      - note:
+          en: "On RAC, nothing is stopped: see that both instances are open, and move the services back as shown below."
+          zh: 在 RAC 上无需停机：确认两个实例都已打开，再按下文迁回服务。
+        page: servers
       - at: ["dbservers[0]"]
         run: "crm_mon -1 | grep -E 'Online: . .+ .+ ]'"
         expect: retry

@@ -40,9 +40,9 @@ clauses:
     hand:
       - note:
           en: >-
-            One export is enough. It needs free space, and a profile that sets `ORACLE_SID` (and `ORACLE_PDB_SID` for a pluggable
-            database).
-          zh: 导出一次即可。须有足够空间，且账户的 profile 已设置 `ORACLE_SID`（可插拔数据库还需 `ORACLE_PDB_SID`）。
+            One export is enough; it needs free space. For a pluggable database, log on as `system@<pdb>` instead, and name a
+            `directory`.
+          zh: 导出一次即可，须有足够空间。可插拔数据库请改用 `system@<pdb>` 登录，并指定 `directory`。
         page: servers
       - at: [dbservers]
         run: expdp 'userid="/ as sysdba"' full=y dumpfile=full-$(date +%y%m%d%H%M).dmp flashback_time=systimestamp
@@ -111,8 +111,8 @@ clauses:
       - note:
           en: >-
             On RAC (not rehearsed): disable fast-start failover if you use it, run `srvctl stop database -d <db>`, and then `crsctl
-            stop crs` as root on each node. After step I, run `srvctl start database -d <db>`.
-          zh: 在 RAC 上（未经演练）：若启用了快速启动故障切换，先将其禁用；执行 `srvctl stop database -d <db>`，再以 root 在各节点执行 `crsctl stop crs`。步骤I之后执行 `srvctl start database -d <db>`。
+            stop crs` as root on each node.
+          zh: 在 RAC 上（未经演练）：若启用了快速启动故障切换，先将其禁用；执行 `srvctl stop database -d <db>`，再以 root 在各节点执行 `crsctl stop crs`。
         page: servers
       - {at: [dbservers], run: systemctl stop pacemaker, only: passive}
       - {at: [dbservers], run: systemctl stop pacemaker, only: active}
@@ -161,12 +161,21 @@ clauses:
     zh: 将 DBServerA、DBServerB 开机。
     hand:
       - {at: [dbservers], power: "On"}
+      - note:
+          en: >-
+            Go on as soon as the database is open. If one server does not start, stop repeating, and type the rest on the other. Never
+            interrupt a recovery that makes progress.
+          zh: 数据库一旦打开即可继续。若有一台服务器起不来，不必再重复，其余命令在另一台上执行。恢复仍有进展时，切勿中断。
       - at: ["dbservers[0]"]
         run: "crm_mon -1 | grep -E 'Online: . .+ .+ ]'"
         expect: retry
         added: true
       - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
       - {at: ["dbservers[0]"], run: crm_resource --wait, added: true}
+      - note:
+          en: "On RAC (not rehearsed): run `srvctl start database -d <db>`, and enable fast-start failover if step E disabled it."
+          zh: 在 RAC 上（未经演练）：执行 `srvctl start database -d <db>`；若步骤E禁用了快速启动故障切换，将其重新启用。
+        page: servers
       - {at: [dbservers], run: lab-engine probe, expect: any, added: true}
   - id: 3.1.1-J
     kind: step

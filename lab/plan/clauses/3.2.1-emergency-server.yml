@@ -116,6 +116,12 @@ clauses:
             reopen`, and start the application as in step I.
           zh: 有冲突时手工处理，再加 `--settled` 重新并库。若主系统在此之前再次故障，执行 `lab-emergency reopen`，并按步骤I启动应用。
         page: replica
+      - note:
+          en: >-
+            Settle conflicts by hand. Repeat the script only if it enters nothing twice. If the main system fails again first, go back
+            to step I, never to G.
+          zh: 有冲突时手工处理。只有脚本不会重复录入，才可再次执行。若主系统在此之前再次故障，回到步骤I，切勿回到步骤G。
+        page: servers
       - check:
           en: The merge is complete, and every conflict is settled.
           zh: 并库已完成，所有冲突都已处理。

@@ -14,13 +14,19 @@ clauses:
     en: Read the standby's lag, and decide on the failover. What the standby has not received is lost.
     zh: 查看备库延迟，决定是否故障切换。备库未收到的业务将丢失。
     hand:
-      - {at: [standby], run: lab-standby status, expect: any}
+      - {at: ["standby[0]"], run: lab-standby status, expect: any}
       - note:
           en: >-
             To undo a wrong change that a delayed standby has not applied, run `lab-standby edit --apply off` at once, and add
             `--until TIME` in step C.
           zh: 若要撤销延迟备库尚未应用的误操作，立即执行 `lab-standby edit --apply off`，并在步骤C加上 `--until TIME`。
         page: replica
+      - note:
+          en: >-
+            Read "The primary is lost" below now: a primary that can be mounted may still send its last redo. To undo a wrong change,
+            stop a delayed standby's apply at once; that needs a recovery to an earlier time, and not these commands.
+          zh: 现在就请阅读下文“主库不可用”：主库若还能 MOUNT，或许仍可发出最后的重做数据。若要撤销误操作，应立即停止延迟备库的日志应用；那需要做时间点恢复，不能使用这里的命令。
+        page: servers
       - by_hand:
           en: The head of the information centre decides, and records the time and the lag.
           zh: 由信息中心负责人作出决定，并记录时间和延迟。
@@ -54,14 +60,14 @@ clauses:
             primary is lost" shows below.
           zh: 客户端无法登录备库。Data Guard 切换后会立即向所有用户开放，须按下文“主库不可用”事先阻止客户端接入。
         page: servers
-      - {at: [standby], run: lab-standby failover --to dr --fenced}
+      - {at: ["standby[0]"], run: lab-standby failover --to dr --fenced}
   - id: dr-failover-D
     kind: step
     who: database-administrator
     en: Raise every sequence, so that no card number is issued twice.
     zh: 调高所有序列，避免卡号重复发放。
     hand:
-      - {at: [standby], run: lab-failover raise-sequences}
+      - {at: ["standby[0]"], run: lab-failover raise-sequences}
       - note:
           en: Each must be above the highest number on paper. Raise by hand those that the command leaves out.
           zh: 每个序列都须高于纸面上出现过的最大号码。命令未处理的序列要手工调高。
@@ -74,7 +80,7 @@ clauses:
       - note:
           en: "Once for each cashier: `CASHIER` is the employee id, and `NUMBER` the number on the next blank invoice."
           zh: 每位收费员执行一次：`CASHIER` 为工号，`NUMBER` 为下一张空白发票的号码。
-      - {at: [standby], run: lab-failover invoice-numbers --next CASHIER NUMBER}
+      - {at: ["standby[0]"], run: lab-failover invoice-numbers --next CASHIER NUMBER}
   - id: dr-failover-F
     kind: step
     who: database-administrator
@@ -84,7 +90,13 @@ clauses:
       - check:
           en: The sequences and the invoice numbers are set.
           zh: 序列和发票号都已设置完毕。
-      - {at: [standby], run: lab-standby open}
+      - note:
+          en: >-
+            On Data Guard, undo what keeps clients out: open the firewall, set `JOB_QUEUE_PROCESSES` back, and run `srvctl enable
+            service` and `srvctl start service`.
+          zh: 在 Data Guard 上，撤销阻止接入的措施：放通防火墙，恢复 `JOB_QUEUE_PROCESSES`，并执行 `srvctl enable service` 和 `srvctl start service`。
+        page: servers
+      - {at: ["standby[0]"], run: lab-standby open}
       - {at: [standby_appservers], run: /opt/his/programs restart}
   - id: dr-failover-G
     kind: step

@@ -18,9 +18,15 @@ clauses:
       - by_hand:
           en: Repair the room. Switch on its network, the disk array and the application servers.
           zh: 修复机房，开启网络、磁盘阵列和应用服务器。
+      - by_hand:
+          en: >-
+            Take the snapshot for step B now, before the database servers start. If the old primary then opens, stop it at once with
+            `srvctl stop database`.
+          zh: 现在就为步骤B做存储快照，然后再开数据库服务器。原主库若随后打开，立即用 `srvctl stop database` 将其停止。
+        page: servers
       - {at: [dbservers], power: "On", expect: retry}
-      - {at: [standby], run: lab-standby status | grep ^main | grep -vE 'unreachable|primary', expect: retry, page: replica}
-      - {at: [standby], run: lab-standby status, expect: any}
+      - {at: ["standby[0]"], run: lab-standby status | grep ^main | grep -vE 'unreachable|primary', expect: retry, page: replica}
+      - {at: ["standby[0]"], run: lab-standby status, expect: any}
       - {at: [appservers], run: /opt/his/programs stand-by, expect: retry}
   - id: dr-reinstate-B
     kind: step
@@ -32,8 +38,8 @@ clauses:
           en: On Data Guard, do not open the old primary itself. Open a copy of it, as shown below.
           zh: 在 Data Guard 上不要打开原主库本身，应按下文打开它的副本。
         page: servers
-      - {at: [standby], run: lab-standby edit --read-only on, page: replica}
-      - {at: [standby], run: lab-failover save-extra-rows}
+      - {at: ["standby[0]"], run: lab-standby edit --read-only on, page: replica}
+      - {at: ["standby[0]"], run: lab-failover save-extra-rows}
   - id: dr-reinstate-C
     kind: step
     who: information-centre
@@ -48,5 +54,9 @@ clauses:
       - check:
           en: The rows are saved outside the old primary, and compared. The database that is replaced is not the one that clients use.
           zh: 数据行已保存到原主库之外并已核对；将被替换的数据库不是客户端正在使用的那个。
-      - {at: [standby], run: lab-standby reinstate --discard}
-      - {at: [standby], run: lab-standby status --prove, expect: retry}
+      - {at: ["standby[0]"], run: lab-standby reinstate --discard}
+      - {at: ["standby[0]"], run: lab-standby status --prove, expect: retry}
+      - by_hand:
+          en: Remove the firewall rule of step A.
+          zh: 撤销步骤A的防火墙规则。
+        page: servers

@@ -9,7 +9,7 @@ clauses:
     en: Check that the standby follows this primary, and that its site could serve.
     zh: 确认备库跟随的是本主库，且该站点具备服务条件。
     hand:
-      - {at: [standby], run: lab-standby validate}
+      - {at: ["standby[0]"], run: lab-standby validate}
       - {at: [standby_appservers], run: /opt/his/programs check, only: to-dr}
       - {at: [appservers], run: /opt/his/programs check, only: to-main}
   - id: dr-switchover-B
@@ -26,9 +26,9 @@ clauses:
             database password.
           zh: 步骤A未发现延迟、日志缺口或其他问题；客户端能访问另一站点的应用服务器，且其上的数据库密码是最新的。
       - planned_stop: begin
-      - {at: [standby], run: lab-standby switchover --to dr --no-follow, only: to-dr}
+      - {at: ["standby[0]"], run: lab-standby switchover --to dr --no-follow, only: to-dr}
       - {at: [standby_appservers], run: /opt/his/programs restart, only: to-dr}
-      - {at: [standby], run: lab-standby switchover --to main --no-follow, only: to-main}
+      - {at: ["standby[0]"], run: lab-standby switchover --to main --no-follow, only: to-main}
       - {at: [appservers], run: /opt/his/programs restart, only: to-main}
   - id: dr-switchover-C
     kind: step
@@ -50,9 +50,9 @@ clauses:
           en: Data Guard's broker has done this in step B. Do not switch over again; only stop the old site's application.
           zh: Data Guard Broker 已在步骤B完成转换。不要再次切换，只需停止原站点的应用。
         page: servers
-      - {at: [standby], run: lab-standby switchover --to dr, only: to-dr, page: replica}
+      - {at: ["standby[0]"], run: lab-standby switchover --to dr, only: to-dr, page: replica}
       - {at: [appservers], run: /opt/his/programs stand-by, only: to-dr}
-      - {at: [standby], run: lab-standby switchover --to main, only: to-main, page: replica}
+      - {at: ["standby[0]"], run: lab-standby switchover --to main, only: to-main, page: replica}
       - {at: [standby_appservers], run: /opt/his/programs stand-by, only: to-main}
   - id: dr-switchover-E
     kind: step
@@ -60,4 +60,4 @@ clauses:
     en: Check that one site is the primary, and that the other follows it.
     zh: 确认只有一个主库，且另一站点与之同步。
     hand:
-      - {at: [standby], run: lab-standby status --prove, expect: retry}
+      - {at: ["standby[0]"], run: lab-standby status --prove, expect: retry}

@@ -12,7 +12,7 @@ back_out:
     Never switch off a node that commits or is still recovering; start the application again if you have stopped it. Go on with
     3.1-both-nodes only if the database administrator confirms that no instance is open, starting or recovering. If the move in step H
     fails, lift its ban.
-  zh: 严禁关闭仍能提交事务或正在恢复的节点；若已停止应用，请重新启动。只有数据库管理员确认没有实例处于打开、启动或恢复状态，才转入 3.1-both-nodes。步骤H迁移失败时，须解除其禁止约束。
+  zh: 严禁关闭仍能提交事务或正在恢复的节点；若已停止应用，请重新启动应用。只有数据库管理员确认没有实例处于打开、启动或恢复状态，才转入 3.1-both-nodes。步骤H迁移失败时，须解除其禁止约束。
 limits:
   rto_s: 10
   rac_rto_s: 40 # under the timing profile `rac`: 30 seconds of misscount, and the same ten

@@ -24,6 +24,8 @@ from lab.replica.site.scaffold import EXAMPLE
 PLAN = read_emergency_plan()
 FILES = {
     "hosts": """
+[backed_up]
+ora1
 [rac]
 ora2 ansible_ssh_host=192.0.2.42
 ora1 ansible_host=192.0.2.41
@@ -33,7 +35,8 @@ web[1:5]
 web5
 [standby]
 dg1
-[monitoring]
+dg2
+[webservers]
 zabbix
 [dbservers:children]
 rac
@@ -110,7 +113,7 @@ def test_the_replica_keeps_its_shape_and_the_rest_is_named(inventory: Path) -> N
     hosts, variables, shape = list_notes_on_inventory(inventory)
     assert hosts.endswith(": zabbix.")
     assert variables.endswith(": ansible_python_interpreter, ntp_server.")
-    assert shape.endswith(": 2 in appservers, where you have 4.")
+    assert shape.endswith(": 2 in appservers, where you have 4; 1 in standby, where you have 2.")
     assert apply_production_inventory(LabSettings(), inventory).addresses == {"dbserver-a": 42, "dbserver-b": 41}
 
 
@@ -163,4 +166,29 @@ def test_site_check_reads_the_inventory_and_the_servers_of_commands(site: Path, 
     assert "5.1-standby-C: `at` has 'db_servers'" in capsys.readouterr().out
     write_files(site, {"production/hosts.yml": "appserver: {hosts: {web1: }}"})
     assert main(["site", "check", str(site)]) == 2
-    assert "production/hosts.yml: web1: unknown key 'appserver'; write appservers" in capsys.readouterr().out
+    assert "production/hosts.yml: The inventory has no servers in the groups" in capsys.readouterr().out
+
+
+def test_a_standby_with_two_nodes_fails_over_once(inventory: Path) -> None:
+    assert re.findall(r"dg\d", print_step(inventory, "dr-failover-C")) == ["dg1"]
+
+
+def test_site_check_names_the_gaps_of_the_runbooks(site: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    write_files(site / "production", FILES)
+    assert main(["site", "check", str(site)]) == 0
+    output = capsys.readouterr().out
+    assert "lack your command for `lab-engine probe`" in output
+    assert "crm_resource" not in output
+    assert "no problems found" not in output
+
+
+def test_a_sites_own_command_keeps_the_check_and_runs_whole_under_sudo(site: Path, capsys) -> None:
+    clauses = """
+{section: "3.1", procedure: 3.1-both-nodes, level: 3, clauses: [
+  {id: 3.1-both-B, kind: step, who: system-administrator, en: Halt., hand: [{at: [dbservers], run: sync; halt}]}]}"""
+    hosts = "dbservers: {hosts: {ora1: {accounts: {root: ops}, ansible_ssh_common_args: -J gate}}}"
+    write_files(site, {"plan/clauses/own.yml": clauses, "production/hosts.yml": hosts})
+    assert main(["plan", "runbook", "3.1-both-nodes"]) == 0
+    _heading, check, commands, *_rest = capsys.readouterr().out.partition("### 3.1-both-B")[2].split("\n\n")
+    assert check.startswith("Check first: ")
+    assert """ssh -t -J gate ops@ora1 "sudo sh -c 'sync; halt'"  # ora1; not rehearsed""" in commands

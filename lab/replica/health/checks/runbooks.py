@@ -55,6 +55,9 @@ def _find_reasons_command_cannot_run(server: HealthCheckTarget, account: str, ar
             yield Code.PROGRAM_FORBIDDEN(shlex.join(argv), account)
         elif arguments and not arguments[0].startswith("-"):
             yield from _find_reasons_command_cannot_run(server, "root", arguments)
+    elif argv[:-1] == ["sh", "-c"]:
+        for words in _split_shell_commands(ManualCommand((), argv[-1])):
+            yield from _find_reasons_command_cannot_run(server, account, words)
     elif program == "systemctl":
         for unit in [word for word in arguments if not word.startswith("-")][1:]:
             state = server.read_command_output("systemctl show -p LoadState %s", unit).partition("=")[2]

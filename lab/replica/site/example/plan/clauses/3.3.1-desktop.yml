@@ -5,4 +5,4 @@ procedure: 3.3.1-desktop
 level: 1
 clauses:
   - {id: 3.3.1-B, kind: step, who: registration, en: Write new employees down on the forms.}
-  - {id: 3.3.1-H, kind: step, who: registration, en: "When the system is back, enter what is on the forms."}
+  - {id: 3.3.1-H, kind: step, who: registration, en: "When the system is back, enter what is on the forms.", hand: []} # no commands
