@@ -39,6 +39,7 @@ CERTIFY = (
     "openssl req -x509 -newkey ed25519 -nodes -keyout /root/his.key -subj /CN=his -out /etc/ssl/certs/his.pem -days"
 )
 EXPDP = "/u01/app/oracle/product/19/bin/expdp"
+SCRIPTS = " ".join(re.findall(r"/usr/local/sbin/\S+", (EXAMPLE / "hosts.yml").read_text()))
 SET_UP = f"""
 systemctl stop pacemaker corosync '*.timer'
 for name in readiness oracle admin; do useradd -m -s /bin/bash $name; done
@@ -47,8 +48,7 @@ echo '{SUDOERS}, /usr/bin/chage -l admin, /usr/bin/sudo -l -U admin *' >/etc/sud
 echo 'admin ALL=(root) /usr/bin/systemctl' >/etc/sudoers.d/admin
 printf '#!/bin/sh\\ncat >/dev/null; echo "<resource-agent/>"' >/usr/sbin/fence_dummy; chmod +x /usr/sbin/fence_dummy
 install -D -o oracle -m 750 /bin/true {EXPDP}
-for name in test-commit empty-business-tables raise-sequences merge-charges; do cp /bin/true /usr/local/sbin/$name; done
-cp /bin/true /usr/local/sbin/test-fencing
+for name in {SCRIPTS}; do cp /bin/true $name; done
 for name in nginx his nightly-copy; do
   printf '[Service]\\nExecStart=/bin/true\\n' >/lib/systemd/system/$name.service
 done

@@ -19,23 +19,29 @@ all:
       crm_resource --ban: crm_resource --ban -r database -N {host}
       crm_resource --clear: crm_resource --clear -r database -N {host}
       lab-engine probe: /usr/local/sbin/test-commit
-      lab-emergency: ""
       lab-emergency status: tail /var/log/nightly-copy.log
+      lab-emergency declare: logger -t emergency declared by NAME
       lab-emergency empty: /usr/local/sbin/empty-business-tables
       lab-emergency raise-sequences: /usr/local/sbin/raise-sequences
+      lab-emergency open: /usr/local/sbin/admit-clients
+      lab-emergency invoice-number: /usr/local/sbin/set-invoice-number CASHIER NUMBER
+      lab-emergency close: /usr/local/sbin/refuse-clients
       lab-emergency merge: /usr/local/sbin/merge-charges
+      lab-emergency takings: /usr/local/sbin/print-takings
       /opt/his/programs check: systemctl cat his nginx
       /opt/his/programs restart: systemctl restart his nginx
       /opt/his/programs stand-by: systemctl stop nginx his
       lab-standby status: /usr/local/sbin/standby-status # your scripts around dgmgrl; see the runbooks' "On RAC / Data Guard"
+      lab-standby status --prove: /usr/local/sbin/standby-validate
       lab-standby validate: /usr/local/sbin/standby-validate
       lab-standby switchover --to dr: /usr/local/sbin/switch-over HISDR
       lab-standby switchover --to main: /usr/local/sbin/switch-over HIS
       lab-standby failover: /usr/local/sbin/fail-over HISDR
       lab-standby open: /usr/local/sbin/admit-clients
       lab-standby reinstate: /usr/local/sbin/reinstate HIS
-      lab-failover: ""
       lab-failover raise-sequences: /usr/local/sbin/raise-sequences
+      lab-failover invoice-numbers: /usr/local/sbin/set-invoice-number CASHIER NUMBER
+      lab-failover save-extra-rows: /usr/local/sbin/save-lost-rows
   children:
     dbservers:
       vars:

@@ -8,9 +8,11 @@ import pytest
 from lab.cli.options import Options
 from lab.core.errors import BadInput
 from lab.core.topology import read_topology
+from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import ManualCommand
 from lab.plan.commands import production_command_formatters
 from lab.plan.production import EXAMPLE, read_production_inventory
+from lab.plan.runbook import Runbook
 from lab.replica.site.production import production_timeout_variables
 
 
@@ -48,6 +50,15 @@ def test_a_runbook_has_the_hospitals_own_commands_and_accounts(tmp_path: Path) -
     server = production_command_formatters(edited(tmp_path, {"root: root": "root: admin"}))["appserver-1"]
     typed = server.command_line(ManualCommand((), "systemctl stop haproxy ce@00"))
     assert typed.text == 'ssh -t admin@192.0.2.101 "sudo systemctl stop nginx his"'
+
+
+def test_the_example_has_every_command_also_for_more_servers_with_own_names(tmp_path: Path) -> None:
+    inventory = edited(tmp_path, {"dbserver-": "ora-", "appserver-1:": "web[1:3]:", "appserver-2:": "web4:"})
+    plan = read_emergency_plan()
+    for procedure in plan.procedures.values():
+        page = Runbook(plan, procedure, inventory=inventory).render_markdown()
+        assert "\n# " not in page  # a comment without a command
+        assert len({page.count(f"# web{number}") for number in range(1, 5)}) == 1
 
 
 def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_path: Path) -> None:
