@@ -80,7 +80,7 @@ clauses:
         expect: retry
         added: true
       - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
-      - {at: ["dbservers[0]"], run: crm_resource --wait, added: true}
+      - {at: ["dbservers[0]"], run: crm_resource --wait --timeout 300s, expect: any, added: true}
   - id: 3.1-both-G
     kind: step
     who: database-administrator

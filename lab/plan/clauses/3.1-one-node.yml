@@ -167,7 +167,7 @@ clauses:
         expect: retry
         added: true
       - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
-      - {at: ["dbservers[0]"], run: crm_resource --wait, added: true}
+      - {at: ["dbservers[0]"], run: crm_resource --wait --timeout 300s, added: true}
       - check:
           en: Both nodes are online and show no failure. The next commands move the service to the repaired one, as a proof.
           zh: 两个节点都在线且没有故障记录。下面的命令把业务切换到修复的服务器一次，作为验证。
@@ -176,7 +176,7 @@ clauses:
         run: crm_resource --ban -r g-db -N {host}
         only: survivor
         added: true
-      - {at: [dbservers], run: crm_resource --wait, only: survivor, added: true}
+      - {at: [dbservers], run: crm_resource --wait --timeout 300s, only: survivor, added: true}
       - at: [dbservers]
         run: crm_resource --clear -r g-db -N {host}
         only: survivor

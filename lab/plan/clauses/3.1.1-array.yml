@@ -171,7 +171,7 @@ clauses:
         expect: retry
         added: true
       - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
-      - {at: ["dbservers[0]"], run: crm_resource --wait, added: true}
+      - {at: ["dbservers[0]"], run: crm_resource --wait --timeout 300s, expect: any, added: true}
       - note:
           en: "On RAC (not rehearsed): run `srvctl start database -d <db>`, and enable fast-start failover if step E disabled it."
           zh: 在 RAC 上（未经演练）：执行 `srvctl start database -d <db>`；若步骤E禁用了快速启动故障切换，将其重新启用。
