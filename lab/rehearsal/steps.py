@@ -16,6 +16,7 @@ from lab.rehearsal.record import RunTimelineWriter
 BACKUP = "logical_backup_figures"
 STOPPED = "lab_planned_stop"
 ARGUMENTS = "validate_argument_spec"
+TASK_RAN = ("runner_on_ok", "runner_on_failed", "runner_on_unreachable", "runner_retry")
 
 
 @dataclass
@@ -23,7 +24,8 @@ class PlaybookStepRecorder:
     """An ansible-runner event handler that records a playbook's steps and planned stops on the timeline.
 
     Each play is one step. The step begins with its first task; argument validation does not count.
-    If all its tasks were skipped, the step is recorded as skipped.
+    If all its tasks were skipped, the step is recorded as skipped. So the log announces a step only when
+    one of its tasks has run.
 
     A task reports a verified backup by setting the Ansible fact `logical_backup_figures`. Then
     `on_backup` is called with the server's name. A task reports a server's planned downtime by setting
@@ -40,6 +42,7 @@ class PlaybookStepRecorder:
     _play: str = ""
     _clause: str = ""
     _name: str = ""
+    _announcement: str = ""
     _begin: float = 0.0
     _status: str = "ok"
     _done_something: bool = False
@@ -53,6 +56,9 @@ class PlaybookStepRecorder:
         data = event.get("event_data") or {}
         kind = event.get("event", "")
         time = self._event_time_in_run_seconds(event)
+        if kind in TASK_RAN and self._announcement:
+            self.record.say(self._announcement)
+            self._announcement = ""
         if kind == "playbook_on_play_start":
             self._record_finished_step(time)
             self._play = str(data.get("play", ""))
@@ -69,6 +75,7 @@ class PlaybookStepRecorder:
             )
         elif kind == "playbook_on_stats":
             self._record_finished_step(time)
+            self.record.add_timeline_entry("runbook_end", time, name=self.procedure.id)
 
     def close(self) -> None:
         """Record the end time of the unfinished playbook step, and of any planned downtime, on the timeline.
@@ -86,7 +93,7 @@ class PlaybookStepRecorder:
         self._clause, self._name, self._begin, self._status = match.group(), play[match.end() :].strip(), time, "ok"
         self._detail, self._done_something = {}, False
         chinese = (f"{clause.id} {clause.text.zh}" for clause in self.procedure.clauses if clause.id == self._clause)
-        self.record.say(_("step {}").format(Text(play, next(chinese, play))))
+        self._announcement = _("step {}").format(Text(play, next(chinese, play)))
 
     def _record_finished_step(self, time: float) -> None:
         if not self._clause:
@@ -99,7 +106,10 @@ class PlaybookStepRecorder:
             detail |= {"answered_by": answer["answered_by"], "said": answer["said"]}
         detail |= self._detail | ({"repetition": self.repetition} if self.repetition else {})
         self.record.add_timeline_entry("step", self._begin, name=self._name, clause=self._clause, until=time, **detail)
+        if status == "skipped":
+            self.record.say(_("skipped {}: none of its tasks ran").format(self._clause))
         self._clause = ""
+        self._announcement = ""
 
     def _record_backup_and_downtime_facts(self, facts: dict[str, Any], host: str, time: float) -> None:
         if BACKUP in facts:

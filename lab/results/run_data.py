@@ -121,6 +121,11 @@ class RunData:
         """Return the timeline's entries of these kinds, in order of time."""
         return sorted((mark for mark in self.timeline if mark.kind in kinds), key=lambda mark: mark.time)
 
+    @property
+    def performed_steps(self) -> list[TimelineEntry]:
+        """The runbook steps that were not skipped, in order of time. Failed steps are included."""
+        return [step for step in self.timeline_entries("step") if step.detail.get("status") != "skipped"]
+
     @cached_property
     def faults(self) -> list[TimelineEntry]:
         """The timeline events of all injected faults, in order of time.

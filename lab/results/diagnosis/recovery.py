@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from math import inf
 
 from lab.core.text import COMMA, SEMICOLON, _, labelled
 from lab.core.timing import get_timing_of_run
-from lab.results.checkers.availability import AvailabilityState, compute_availability
+from lab.results.checkers.availability import AvailabilityState, TimeInterval, compute_availability
 from lab.results.checkers.windows import PeriodAfterFault, list_periods_after_faults
 from lab.results.diagnosis.pools import (
     DEFAULTS,
@@ -102,17 +103,38 @@ def _diagnose_fault(run_data: RunData, period: PeriodAfterFault, database: Timel
     not_back = _("the database was back after {:.1f} s, your application was still not back {:.1f} s later")
     split = (back if is_back else not_back).format(database.end - period.start, delay_s)
     yield SEMICOLON.join((split, _("the lab then restarted it"))) if restarts else split
-    steps = run_data.timeline_entries("step")
-    if is_back and steps and steps[0].time < database.end and end < max(step.end for step in steps) + LARGE_DELAY_S:
+    runbook_end = _find_end_of_runbook(run_data, period, min(end, database.end + LARGE_DELAY_S))
+    if end < runbook_end + LARGE_DELAY_S:
         yield _("the runbook's steps ran meanwhile, so this delay says nothing about the pool")
         return
+    if runbook_end > database.end:
+        sentence = _("the runbook ran for the first {:.1f} s of this delay; only the rest can be due to the pool")
+        yield sentence.format(runbook_end - database.end)
+    yield from _diagnose_pool(run_data, period, database, TimeInterval(max(database.end, runbook_end), end), is_back)
+
+
+def _find_end_of_runbook(run_data: RunData, period: PeriodAfterFault, begun_before: float) -> float:
+    """Return when the runbook for this fault ended, or minus infinity if none had begun before that time."""
+    steps = [step for step in run_data.performed_steps if period.start < step.end and step.time < period.end]
+    if not steps or steps[0].time >= begun_before:
+        return -inf
+    last_step_end = max(step.end for step in steps)
+    ends = [entry.time for entry in run_data.timeline_entries("runbook_end") if entry.time >= last_step_end]
+    return min(ends, default=last_step_end)
+
+
+def _diagnose_pool(
+    run_data: RunData, period: PeriodAfterFault, database: TimelineEntry, delay: TimeInterval, is_back: bool
+) -> Iterator[str]:
+    """Yield evidence and advice for the `delay` that neither the database nor a runbook explains."""
     stored = run_data.run.get("pool") or {}
     pool = ApplicationPool(stored.get("names", ()), [PoolSetting(*values) for values in stored.get("settings", ())])
-    counts = [entry for entry in run_data.timeline_entries("connections") if database.end < entry.time < period.end]
-    if delay_s >= LARGE_DELAY_S:
-        evidence = list(_find_connection_evidence([entry for entry in counts if entry.time < end], database.end))
+    counts = [entry for entry in run_data.timeline_entries("connections") if delay.start < entry.time < period.end]
+    if delay.seconds >= LARGE_DELAY_S:
+        evidence = list(_find_connection_evidence([entry for entry in counts if entry.time < delay.end], database.end))
         equal = _("the outage is about as long as a time-out of {:g} s, which may be chance: {}")
-        timeouts = pool.find_timeouts_equal_to(end - period.start) if is_back else []
+        came_back_unaided = is_back and delay.start == database.end
+        timeouts = pool.find_timeouts_equal_to(delay.end - period.start) if came_back_unaided else []
         if "read" in dict(evidence):  # no connect time-out ends that wait, but a user's own time-out may
             timeouts = [timeout for timeout in timeouts if timeout.purpose != "connect"]
         evidence += [(timeout.purpose, equal.format(timeout.seconds, timeout.text)) for timeout in timeouts]

@@ -251,7 +251,7 @@ def _find_database_open_periods(samples: Sequence[NodeStateSample], host: str) -
 def _build_step_bars(
     run_data: RunData, axis: ChartTimeAxis, top_y: float
 ) -> tuple[list[ChartBar], list[tuple[float, str]], float]:
-    steps = [mark for mark in run_data.timeline_entries("step") if mark.end >= axis.start and mark.time <= axis.end]
+    steps = [mark for mark in run_data.performed_steps if mark.end >= axis.start and mark.time <= axis.end]
     if not steps:
         return [], [], top_y
     blocks = [_build_step_bar(mark, axis, top_y) for mark in steps]

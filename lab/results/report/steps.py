@@ -31,16 +31,17 @@ class RunbookStepReportRow:
 def build_runbook_step_report_rows(run_data: RunData, plan: EmergencyPlan) -> list[RunbookStepReportRow]:
     """Build the rows of the report's table of runbook steps.
 
-    Required steps come first, in the order of the emergency plan. Other performed steps follow.
+    Required steps come first, in the order of the emergency plan. Their repetitions and the other performed steps
+    follow in order of time.
     """
-    required = list(run_data.required_steps.procedure)
-    steps = run_data.timeline_entries("step")
-    marks = {mark.clause: mark for mark in steps if mark.clause in required or mark.detail.get("status") != "skipped"}
     zero = min([mark.time for mark in run_data.timeline_entries("fault")], default=0.0)
-    return [
-        _build_step_row(name, marks.get(name), plan, zero)
-        for name in [*required, *(m for m in marks if m not in required)]
-    ]
+    first_entries = {step.clause: step for step in reversed(run_data.timeline_entries("step"))}
+    required = {clause: first_entries.get(clause) for clause in run_data.required_steps.procedure}
+    rows = [_build_step_row(clause, step, plan, zero) for clause, step in required.items()]
+    for step in run_data.performed_steps:
+        if step is not required.get(step.clause):
+            rows.append(_build_step_row(step.clause, step, plan, zero))
+    return rows
 
 
 def _build_step_row(

@@ -163,7 +163,7 @@ def _read_timeline_events(run_folder: Path) -> list[tuple[float, str]]:
     return [
         (mark["time"], _describe_timeline_entry(mark))
         for mark in marks
-        if mark["kind"] in ("step", "fault", "loss", "heal")
+        if mark["kind"] in ("step", "fault", "loss", "heal") and mark["detail"].get("status") != "skipped"
     ]
 
 

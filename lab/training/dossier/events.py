@@ -16,7 +16,7 @@ MAX_COMMAND_CHARS = 300  # of a typed command; shell.txt has all of it
 NOT_LOGGED = {
     # The lab's readings, which the checkers judge.
     *("steady", "workload", "sweep", "started", "array", "rebuild", "scrub", "copy", "comparison", "connections"),
-    *("old_primary", "raised_sequences", "spoiled_invoices"),
+    *("old_primary", "raised_sequences", "spoiled_invoices", "runbook_end"),
     # What the tables of an exercise show.
     *("joined", "signed", "outage", "confirmed", "served", "written", "entering", "entered"),
     *("tick", "noted", "inject", "handled", "feedback"),

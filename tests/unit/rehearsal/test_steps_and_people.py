@@ -126,3 +126,21 @@ def test_rehearsal_performs_the_manual_steps_of_a_playbook() -> None:
     places = ("lab/rehearsal", "lab/sample", "tests/rehearsals")
     sources = "".join(path.read_text() for place in places for path in (PROJECT / place).rglob("*.py"))
     assert asked and [clause for clause in sorted(asked) if f'"{clause}": ' not in sources] == []
+
+
+def test_the_log_tells_skipped_steps_from_performed_ones(watch: PlaybookStepRecorder) -> None:
+    log: list[str] = []
+    watch.record.say = log.append
+    for letter, result in {"A": "ok", "B": "skipped", "C": "failed"}.items():
+        play(watch, f"3.1-one-{letter} do it")
+        watch(event("runner_on_skipped"))
+        watch(event(f"runner_on_{result}"))
+        watch(event(f"runner_on_{result}"))
+    watch.close()
+    assert log == ["step 3.1-one-A do it", "skipped 3.1-one-B: none of its tasks ran", "step 3.1-one-C do it"]
+
+
+def test_the_end_of_a_runbook_is_recorded_after_a_play_that_is_no_step(watch: PlaybookStepRecorder) -> None:
+    play(watch, "Open the main system again")
+    watch(event("playbook_on_stats"))
+    assert [entry.kind for entry in watch.record.folder.timeline] == ["runbook_end"]

@@ -64,7 +64,27 @@ def test_only_settings_with_evidence_are_named(outage_s, connections, expected, 
 def test_the_pool_is_not_blamed_while_a_runbook_holds_the_application_back() -> None:
     steps = TimelineEntry(12, "step", until=13), TimelineEntry(30, "step", until=39)
     assert "look at" not in "".join(diagnose_recovery(make_run(30, {}, *steps)))
-    assert "look at" in "".join(diagnose_recovery(make_run(60, {}, *steps)))
+    assert "look at" not in "".join(diagnose_recovery(make_run(60, {}, *steps)))
+    still_empty = TimelineEntry(50, "connections", detail={"servers": {"app": {}}})
+    assert "look at" in "".join(diagnose_recovery(make_run(60, {}, *steps, still_empty)))
+
+
+@pytest.mark.parametrize(
+    "entries",
+    [
+        [TimelineEntry(12, "step", until=18), TimelineEntry(39, "runbook_end")],
+        [TimelineEntry(16, "step", until=39)],
+        [TimelineEntry(12, "step", until=39), TimelineEntry(30, "planned_stop", until=39)],
+    ],
+    ids=["the last play is no step", "it begins when the database is back", "a planned stop follows"],
+)
+def test_a_delay_that_ends_with_the_runbook_gets_no_advice(entries: list[TimelineEntry]) -> None:
+    assert "nothing about the pool" in list(diagnose_recovery(make_run(30, {}, *entries)))[-1]
+
+
+def test_steps_before_the_fault_and_after_the_recovery_do_not_excuse_the_pool() -> None:
+    steps = TimelineEntry(2, "step", until=3), TimelineEntry(80, "step", until=81)
+    assert "look at" in "".join(diagnose_recovery(make_run(30, {}, *steps)))
 
 
 def test_a_restart_by_the_lab_is_no_recovery() -> None:
