@@ -20,6 +20,7 @@ class Traits(StrictYamlModel):
     drill_needs: Literal["", "application", "departments"] = Field("", description="What a site needs for its drills.")
     engine_steps: tuple[EngineStep, ...] = Field((), description="It is not rehearsed if one of these has failed.")
     site_script: Literal["", "opening", "merge"] = Field("", description="The site's script that performs the clause.")
+    inpatients_wait: Literal["", "emergency", "offline"] = Field("", description="The fallback that they may not use.")
 
 
 TraitsFile = dict[str, Traits]

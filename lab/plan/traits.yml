@@ -9,8 +9,10 @@
 3.2.1-emergency-server: {starts_in_planned_stop: 0, drill_needs: departments}
 3.2.1-G: {site_script: opening}
 3.2.1-P: {site_script: merge}
+3.2.1-R: {inpatients_wait: emergency}
 3.3.1-desktop: {starts_in_planned_stop: 0, drill_needs: departments}
 4.2-departments: {drill_needs: departments}
+4.2.10-2: {inpatients_wait: offline}
 # A switchover mounts the standby with the primary's control files, and then starts it. A failover ends with a switchover.
 dr-*: {engine_steps: [standby switchover]}
 dr-failover*: {engine_steps: [standby switchover, standby failover]}

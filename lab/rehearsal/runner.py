@@ -14,7 +14,9 @@ import pytest
 
 from lab.core.errors import LabError
 from lab.core.text import Say, _
-from lab.plan.catalogue import read_emergency_plan
+from lab.core.topology import Topology
+from lab.plan.areas import HospitalArea
+from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
 from lab.rehearsal.context import RunContext
@@ -150,6 +152,13 @@ def _explain_unproved_clauses(lab: Lab, folder: RunFolderWriter) -> list[tuple[s
     return [(why, [name for name in reasons if reasons[name] == why]) for why in dict.fromkeys(reasons.values())]
 
 
+def list_waiting_servers_by_fallback(plan: EmergencyPlan, topology: Topology) -> dict[str, list[str]]:
+    """Return, for the fallbacks `emergency` and `offline`, the application servers whose clients may not use them."""
+    servers = [host.name for host in topology.group("appservers") if host.vars.get("serves") == HospitalArea.INPATIENT]
+    fallbacks = [plan.traits(clause.id).inpatients_wait for clause in plan.clauses.values() if not clause.struck]
+    return {fallback: servers for fallback in fallbacks if fallback}
+
+
 def _create_run_folder(lab: Lab, scenario: Scenario) -> RunFolderWriter:
     database, limits = get_engine(lab.settings.engine), scenario.limits.for_timing(scenario.timing)
     optional: dict[str, Any] = {"site": lab.settings.site, "purpose": scenario.purpose, "wanted": scenario.wanted}
@@ -159,6 +168,7 @@ def _create_run_folder(lab: Lab, scenario: Scenario) -> RunFolderWriter:
     if lab.settings.site and scenario.plan_limits:
         optional["site_limits"] = lab.hospital.site.limits_with_site_overrides(scenario.plan_limits).as_dict()
     optional["standby"] = lab.settings.standby
+    optional["must_wait"] = list_waiting_servers_by_fallback(read_emergency_plan(), lab.topology)
     optional["control"] = scenario.control and scenario.control.as_dict()
     restart_s = scenario.control.restart_allowance_s if scenario.control else 0
     return create_run_folder(

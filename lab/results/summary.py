@@ -11,6 +11,7 @@ from lab.results.checkers.availability import (
     AvailabilityState,
     allowed_outage_seconds,
     compute_availability,
+    has_waited_for_repair,
     successful_planned_stops,
 )
 from lab.results.failovers import idempotency_key_for_reentry, list_operations_lost_in_failovers
@@ -38,6 +39,7 @@ class GroupOutage(NamedTuple):
         limit_s: The limit of that outage.
         planned_s: The longest time without service in a planned stop.
         fallback_s: How long they were without service before they first worked on a fallback; None if they never did.
+        waited_for_repair: Whether the longest outage lasted until the test removed a fault.
     """
 
     name: Text
@@ -45,6 +47,7 @@ class GroupOutage(NamedTuple):
     limit_s: float
     planned_s: float
     fallback_s: float | None
+    waited_for_repair: bool = False
 
 
 def list_group_outages(run_data: RunData) -> list[GroupOutage]:
@@ -60,6 +63,7 @@ def list_group_outages(run_data: RunData) -> list[GroupOutage]:
                 allowed_outage_seconds(run_data, groups, group, group.longest_outage),
                 round(group.longest_planned_stop_s, 3),
                 None if fallback is None else round(fallback - max(served, default=0.0), 3),
+                has_waited_for_repair(run_data, group),
             )
         )
     return outages
@@ -82,6 +86,14 @@ def describe_fault(entry: TimelineEntry) -> Text:
     listed = COMMA.join(hosts[:MAX_LISTED])
     listed = _("{} and {} more").format(listed, len(hosts) - MAX_LISTED) if hosts[MAX_LISTED:] else listed
     return _("{} ({})").format(entry.detail.get("title", entry.name), PLACES.get(entry.detail.get("role", ""), listed))
+
+
+def describe_wait_for_repair(groups: Sequence[GroupOutage]) -> Iterator[Text]:
+    """Yield a sentence that names the groups whose outage lasted until the test's repair, if there are any."""
+    if names := [group.name for group in groups if group.waited_for_repair]:
+        yield _(
+            "The outage of the {} clients ended only after the test removed the fault; a real repair can take hours."
+        ).format(_(" and ").join(names))
 
 
 def _describe_what_broke(run_data: RunData) -> Iterator[Text]:
@@ -109,6 +121,7 @@ def _describe_what_users_noticed(run_data: RunData, findings: Mapping[str, Findi
             yield _("There was no unplanned outage.")
         else:
             yield from map(_describe_group_outage, groups)
+            yield from describe_wait_for_repair(groups)
         if len(run_data.timeline_entries("planned_stop")) > len(successful_planned_stops(run_data)):
             yield _("Something failed during a planned stop, so all of that stop counts as an outage.")
         if stops := [_("{0:.2f} s for the {1} clients").format(g.planned_s, g.name) for g in groups if g.planned_s]:

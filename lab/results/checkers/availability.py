@@ -102,14 +102,28 @@ def compute_availability(run_data: RunData) -> list[ClientGroupAvailability]:
         (by_home[home] if home else fallbacks[attempt.server]).append(attempt)
     groups = []
     for home in homes:
-        # A fallback serves the groups whose kind of business it does.
+        # A fallback serves the groups whose kind of business it does, unless the plan tells them to wait.
         usable = {
             server: tries
             for server, tries in fallbacks.items()
             if _successful_operation_names(tries) & _successful_operation_names(by_home[home])
+            and not _must_wait(run_data, home, server)
         }
         groups.append(_compute_group_availability(names.get(home, home), by_home[home], usable, run_data))
     return groups
+
+
+def _must_wait(run_data: RunData, home: str, fallback_server: str) -> bool:
+    """Return whether the plan keeps the clients of the application server `home` off this fallback."""
+    fallback = "emergency" if fallback_server == EMERGENCY_SERVER else "offline"
+    return home in run_data.run.get("must_wait", {}).get(fallback, ())
+
+
+def has_waited_for_repair(run_data: RunData, group: ClientGroupAvailability) -> bool:
+    """Return whether the main system ended the group's longest outage after the test had removed a fault in it."""
+    outage = group.longest_outage
+    is_served = any(period.start == outage.end for period in group.periods[AvailabilityState.SERVED])
+    return is_served and any(outage.start < heal.time < outage.end for heal in run_data.timeline_entries("heal"))
 
 
 def successful_planned_stops(run_data: RunData) -> list[TimeInterval]:

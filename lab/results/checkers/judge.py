@@ -34,7 +34,7 @@ CHECKERS = collect_checkers(lab.results.checkers) | {
     name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
 }
 OVERLOAD_FACTOR = 2.0  # multiplies the time limits on an overloaded machine
-OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "outage_group", "simulated", "fallback_used")
+OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "outage_group", "simulated", "fallback_used", "waited_for_repair")
 PLANNED_FIGURES = ("planned_s", "planned_longest_s", "planned_limit_s")
 RELAXED_LIMITS = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
 

@@ -22,6 +22,7 @@ from lab.results.checkers.availability import (
     TimeInterval,
     allowed_outage_seconds,
     compute_availability,
+    has_waited_for_repair,
     successful_planned_stops,
 )
 from lab.results.checkers.checker import (
@@ -34,7 +35,7 @@ from lab.results.checkers.checker import (
 )
 from lab.results.checkers.exercise_timeline import DepartmentOutageDuration, ExerciseTimeline
 from lab.results.checkers.user_outages import HANGING_S, find_user_outages
-from lab.results.checkers.windows import list_periods_after_faults
+from lab.results.checkers.windows import list_periods_after_faults, workload_end_time
 from lab.results.history import ClientRequestState
 from lab.results.run_data import Row, RunData, TimelineEntry
 from lab.results.verdict import Finding, Outcome
@@ -56,13 +57,14 @@ def check_outage_within_limits(run_data: RunData) -> Finding:
     - `planned_s`, `planned_longest_s`, `planned_limit_s`: The seconds of all planned stops, the longest, its limit.
     - `simulated`: Whether runbook steps were performed during that outage.
     - `fallback_used`: Whether any clients worked on a fallback.
+    - `waited_for_repair`: Whether any group's longest outage lasted until the test removed a fault.
     - `site_failover_s`, `site_switchover_s`: The longest time from such a decision to service at the other site.
     """
     first_fault, groups = run_data.faults[0], compute_availability(run_data)
     problems = [*_find_outage_limit_violations(run_data, groups), *_find_overlong_planned_stops(run_data)]
     group = max(groups, key=lambda each: (not each.recovered, each.longest_outage.seconds, each.longest_planned_stop_s))
     longest = group.longest_outage if group.longest_outage.seconds else TimeInterval(first_fault.time, first_fault.time)
-    steps = [step for step in run_data.timeline_entries("step") if step.detail.get("status") != "skipped"]
+    steps = run_data.performed_steps
     figures: dict[str, Any] = {
         "outage_s": round(longest.seconds, 3) if all(group.recovered for group in groups) else None,
         "outage_limit_s": allowed_outage_seconds(run_data, groups, group, longest),
@@ -71,6 +73,7 @@ def check_outage_within_limits(run_data: RunData) -> Finding:
         "planned_longest_s": round(max(group.longest_planned_stop_s for group in groups), 3),
         "planned_limit_s": run_data.limits.planned_stop_s,
         "fallback_used": any(group.periods[AvailabilityState.FALLBACK] for group in groups),
+        "waited_for_repair": any(has_waited_for_repair(run_data, group) for group in groups),
         "simulated": any(longest.start < edge < longest.end for step in steps for edge in (step.time, step.end)),
         **_measure_site_switch_times(run_data, groups),
     }
@@ -151,30 +154,30 @@ def _describe_availability_totals(group: ClientGroupAvailability) -> Text:
 def check_no_failures(run_data: RunData) -> Finding:
     """Check that the number of failed client requests does not exceed the limit `failed_attempts`.
 
-    Requests count from each fault until the next planned downtime or the end of the workload. The result
-    is "not checked" if no limit is set.
+    The limit applies from each fault until the next planned downtime or the end of the workload. Later failures
+    are reported too, as `later_failed_attempts`. The result is "not checked" if no limit is set.
     """
     limit, failures = run_data.limits.failed_attempts, _list_requests_failed_after_faults(run_data)
-    figures = {"failed_attempts": len(failures)}
+    total = _count_requests_failed_since_first_fault(run_data)
+    figures = {"failed_attempts": len(failures), "later_failed_attempts": total - len(failures)}
     details = tuple(
         f"{a.invoked:.3f} s {a.server} {a.operation} {a.key}: {extract_error_codes(a.error) or 'no answer'}"
         for a in failures[:20]
     )
+    summary = _("{} attempts failed after the fault").format(total)
+    if total > len(failures):
+        summary = _("{}; {} of them before a planned stop").format(summary, len(failures))
     if limit is None:
-        return Finding(
-            "no-failures",
-            Outcome.NOT_CHECKED,
-            _("{} attempts failed after the fault, no limit is set").format(len(failures)),
-            figures,
-        )
+        return Finding("no-failures", Outcome.NOT_CHECKED, _("{}, no limit is set").format(summary), figures)
     outcome = Outcome.PASS if len(failures) <= limit else Outcome.FAIL
-    return Finding(
-        "no-failures",
-        outcome,
-        _("{} attempts failed after the fault, limit {}").format(len(failures), limit),
-        figures,
-        details,
-    )
+    return Finding("no-failures", outcome, _("{}, limit {}").format(summary, limit), figures, details)
+
+
+def _count_requests_failed_since_first_fault(run_data: RunData) -> int:
+    periods = list_periods_after_faults(run_data)
+    end = max(periods[-1].end, workload_end_time(run_data))
+    failures = (attempt for attempt in attempts_from_ledger(run_data.history) if attempt.is_service_failure)
+    return sum(periods[0].start <= attempt.ended and attempt.invoked < end for attempt in failures)
 
 
 def count_timeouts_served_on_retry(run_data: RunData, factor: float) -> int:

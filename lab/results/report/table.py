@@ -65,7 +65,11 @@ def list_notes(verdict: Verdict) -> list[str]:
 
 
 def _explain_figures(verdict: Verdict) -> list[str]:
-    needs_words = {"noticed": verdict.figures.get("fallback_used"), "lost": verdict.figures.get("lost")}
+    figures = verdict.figures
+    needs_words = {
+        "noticed": figures.get("fallback_used") or figures.get("waited_for_repair"),
+        "lost": figures.get("lost"),
+    }
     return [text for key, text in verdict.summary.items() if needs_words.get(key)]
 
 

@@ -10,6 +10,7 @@ from lab.core.terms import translate_status_word
 from lab.core.text import COLON, Text, _, labelled
 from lab.plan.catalogue import read_emergency_plan
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.summary import describe_wait_for_repair
 from lab.results.verdict import Outcome
 from lab.training.dossier import exercise_results
 from lab.training.dossier.details import CorrectiveAction
@@ -90,6 +91,8 @@ def build_summary_report(form_data: ExerciseAuditFormData) -> Iterator[Block]:
     )
     yield form_data.performed_by_text
     for summary in form_data.summaries:
+        for sentence in describe_wait_for_repair(summary.outages):
+            yield _("Run {}. {}").format(summary.number, sentence)
         if summary.verdict.figures["lost"]:
             yield _("Run {}. {}").format(summary.number, summary.verdict.summary.get("lost", NONE))
         if summary.exercise_timeline:

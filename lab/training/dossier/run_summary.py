@@ -108,7 +108,7 @@ class RunSummary:
     @property
     def steps(self) -> list[TimelineEntry]:
         """The run's timeline entries that record a runbook step. Skipped steps are excluded."""
-        return [mark for mark in self.run_data.timeline_entries("step") if mark.detail.get("status") != "skipped"]
+        return self.run_data.performed_steps
 
     @property
     def required_steps(self) -> list[str]:

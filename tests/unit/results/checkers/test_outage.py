@@ -10,9 +10,11 @@ import pytest
 from lab.plan.limits import Limits
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.availability import AvailabilityState, compute_availability
-from lab.results.checkers.outage import check_outage_within_limits
+from lab.results.checkers.judge import compute_run_verdict
+from lab.results.checkers.outage import check_no_failures, check_outage_within_limits
 from lab.results.history import PROBE, ClientRequestState, LedgerRecord, filter_write_request_records
 from lab.results.report.phases import list_recovery_milestones
+from lab.results.report.table import list_notes
 from lab.results.run_data import RunData, TimelineEntry
 from lab.results.verdict import Outcome
 
@@ -167,3 +169,26 @@ def test_two_stops_in_a_row_are_both_planned() -> None:
     stops = TimelineEntry(20, "planned_stop", until=30), TimelineEntry(31, "planned_stop", until=45)
     figures = check_outage_within_limits(run(down(OUT, 20, 45) + served(WARDS), *stops)).figures
     assert (figures["outage_s"], figures["planned_s"]) == about((1, 24))
+
+
+@pytest.mark.parametrize("limits, outcome", [({}, Outcome.NOT_CHECKED), ({"failed_attempts": 0}, Outcome.PASS)])
+def test_attempts_that_fail_after_a_planned_stop_began_are_reported(limits, outcome) -> None:
+    entries = TimelineEntry(20, "planned_stop", until=50), TimelineEntry(30, "loss")
+    finding = check_no_failures(run(down(OUT, 30, 32.4) + served(WARDS), *entries, **limits))
+    assert finding.summary.startswith("12 attempts failed")
+    assert finding.verdict is outcome
+
+
+@pytest.mark.parametrize("healed_at, is_said", [(16, True), (30, False)])
+def test_an_outage_that_ends_with_the_tests_repair_says_so(healed_at: float, is_said: bool) -> None:
+    run_data = run(down(OUT, 10, 18) + served(WARDS), TimelineEntry(healed_at, "heal"))
+    notes = " ".join(list_notes(compute_run_verdict(run_data, checkers=["outage"])))
+    assert ("the test removed the fault" in notes) == is_said
+
+
+@pytest.mark.parametrize("server, fallback", [(EMERGENCY, "emergency"), ("paper", "offline")])
+def test_wards_that_must_wait_get_no_credit_for_a_fallback_with_the_same_operations(server, fallback) -> None:
+    records = down(OUT, 10, 50) + down(WARDS, 10, 50) + served(server, 18, 50)
+    run_data = run([replace(r, operation="register") if r.operation == "admit" else r for r in records])
+    outpatients, wards = compute_availability(replace(run_data, run={"must_wait": {fallback: [WARDS]}}))
+    assert (outpatients.longest_outage.seconds, wards.longest_outage.seconds) == about((8, 40))
