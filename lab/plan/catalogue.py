@@ -1,4 +1,4 @@
-"""The whole emergency plan as data, read from clauses/, procedures/, roles.yml and traits.yml, and checked.
+"""The whole emergency plan as data, read from the YAML files in and below this folder, and checked.
 
 A site overrides the plan in a folder with the same layout, and excludes clauses in `struck.yml`. The clauses for the
 disaster-recovery centre are excluded unless its `site.yml` has `standby: true`.
@@ -18,6 +18,7 @@ from lab.core.settings import selected_site_folder
 from lab.core.text import Text, _
 from lab.core.yamlfile import load_yaml_unvalidated, read_and_validate_yaml, validate_as_type
 from lab.plan.clause import STANDBY_SECTION, Clause
+from lab.plan.departures import DeparturesFile, read_departures
 from lab.plan.files import ClausesFile, ExclusionsFile, ProcedureFile, RolesFile
 from lab.plan.limits import Limits, limits_from_dict
 from lab.plan.procedure import EMPTY_TEXT, Procedure
@@ -32,7 +33,9 @@ class EmergencyPlan:
     """The whole emergency plan: all its clauses, procedures and staff roles.
 
     Attributes:
-        hash: A hash of the plan's YAML files, except the lab's own traits.yml, which changes no rule of the plan.
+        hash: A hash of the plan's YAML files, except departures.yml and the lab's traits.yml, which change no rule.
+        departures: Where the lab's rehearsals leave the plan's text, by the id of a step or procedure.
+        own_departures: The site's entries, which replace those for the same id.
     """
 
     clauses: dict[str, Clause]
@@ -40,6 +43,8 @@ class EmergencyPlan:
     roles: dict[str, Text]
     hash: str
     traits_by_pattern: Sequence[tuple[str, Traits]]
+    departures: DeparturesFile
+    own_departures: DeparturesFile
 
     def traits(self, name: str) -> Traits:
         """Return the traits of the procedure or clause with this id. For each trait, the last match wins."""
@@ -101,6 +106,11 @@ def read_emergency_plan(source: Path = PLAN_FOLDER, site_plan: Path | None = Non
     )
 
 
+def read_base_plan() -> EmergencyPlan:
+    """Read the plan that comes with the lab, without any site's changes."""
+    return _read_plan_files(PLAN_FOLDER, None, True)
+
+
 def _has_standby(site_file: Path) -> bool:
     """Return whether the hospital's configuration file (site.yml) enables the standby database.
 
@@ -143,10 +153,18 @@ def _read_plan_files(source: Path, site_plan: Path | None, has_standby: bool) ->
                 _("Clause {} names the missing procedure {!r}").format(clause.id, clause.procedure), where=where
             )
     ordered = {clause.id: clause for procedure in procedures.values() for clause in procedure.clauses}
-    paths = [path for folder in sources for path in sorted(folder.rglob("*.yml")) if path != source / "traits.yml"]
-    texts = [path.read_bytes() for path in paths if has_standby or not path.name.startswith(f"{STANDBY_SECTION}-")]
     traits = [read_and_validate_yaml(path, TraitsFile).items() for path in _find_plan_files(sources, "traits.yml")]
-    return EmergencyPlan(ordered, procedures, roles, short_hash(*texts), [pair for pairs in traits for pair in pairs])
+    patterns = [pair for pairs in traits for pair in pairs]
+    departures = read_departures(source, {*clauses, *procedures})
+    own = read_departures(site_plan, {*clauses, *procedures}) if site_plan else {}
+    return EmergencyPlan(ordered, procedures, roles, _hash_plan_files(sources, has_standby), patterns, departures, own)
+
+
+def _hash_plan_files(sources: Sequence[Path], has_standby: bool) -> str:
+    ignored = {sources[0] / "traits.yml", *(folder / "departures.yml" for folder in sources)}
+    paths = [path for folder in sources for path in sorted(folder.rglob("*.yml")) if path not in ignored]
+    texts = [path.read_bytes() for path in paths if has_standby or not path.name.startswith(f"{STANDBY_SECTION}-")]
+    return short_hash(*texts)
 
 
 def _keep_behaviour(reworded: Clause, original: Clause) -> Clause:

@@ -7,6 +7,7 @@ from pydantic import Field
 from lab.core.yamlfile import Count, StrictYamlModel
 
 EngineStep = Literal["export", "import", "standby switchover", "standby failover", "standby reinstate"]
+StatedLimit = Literal["", "night_s", "export_s", "copy_s", "import_s"]
 
 
 class Traits(StrictYamlModel):
@@ -21,6 +22,7 @@ class Traits(StrictYamlModel):
     engine_steps: tuple[EngineStep, ...] = Field((), description="It is not rehearsed if one of these has failed.")
     site_script: Literal["", "opening", "merge"] = Field("", description="The site's script that performs the clause.")
     inpatients_wait: Literal["", "emergency", "offline"] = Field("", description="The fallback that they may not use.")
+    states_limit: StatedLimit = Field("", description="The limit whose default value is in the clause's text.")
 
 
 TraitsFile = dict[str, Traits]

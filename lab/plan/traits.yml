@@ -7,6 +7,10 @@
 3.2.1-*: {engine_steps: [export, import]}
 3.2.1-nightly-copy: {starts_in_outage: 0, starts_in_planned_stop: 0}
 3.2.1-emergency-server: {starts_in_planned_stop: 0, drill_needs: departments}
+3.2.1-A-time: {states_limit: export_s}
+3.2.1-B-time: {states_limit: copy_s}
+3.2.1-C-time: {states_limit: import_s}
+3.2.1-E: {states_limit: night_s}
 3.2.1-G: {site_script: opening}
 3.2.1-P: {site_script: merge}
 3.2.1-R: {inpatients_wait: emergency}

@@ -18,6 +18,7 @@ from lab.core.problems import Problem, format_problem_lines, parse_problem_patte
 from lab.core.text import SEMICOLON, _
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.plan.departures import NO_INVOICES
 from lab.rehearsal.cluster_log import record_cluster_events
 from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.disk_array import DiskArray
@@ -55,7 +56,7 @@ class StaffSimulationPlugin(Plugin):
     module = "rehearsal"
     emergency_day: type[EmergencyServerPeriod] = EmergencyServerPeriod
     offline_day: type[OfflineWorkSimulation] = PaperFormsSimulation
-    set_invoice_numbers: Callable[[RunContext], str] = lambda _context: _("no invoice numbers are simulated")
+    set_invoice_numbers: Callable[[RunContext], str] = lambda _context: NO_INVOICES
     scripted_days: Mapping[str, Callable[[RunContext], AbstractContextManager[Steps]]] = field(default_factory=dict)
 
 

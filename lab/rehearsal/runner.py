@@ -21,6 +21,7 @@ from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.control import ensure_control_experiment, read_control_result
+from lab.rehearsal.departures import build_plan_record
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.lifecycle import run_all_rehearsal_phases
 from lab.rehearsal.proof import find_unproved_clauses_with_reasons
@@ -90,8 +91,10 @@ def run_and_evaluate_rehearsal(
             mark.clause for mark in folder.timeline if mark.kind == "step" and mark.detail["status"] != "skipped"
         ]
         folder.update_run_json(owed=required_runbook_steps(scenario, *performed)._asdict())
+    run_data = RunData(folder.run, limits_from_dict(folder.run["limits"]), timeline=tuple(folder.timeline))
+    folder.update_run_json(**build_plan_record(read_emergency_plan(), run_data, scenario, lab.hospital.site.limits))
     # also adds the Chinese of the whole timeline
-    folder.update_run_json(unproved=_explain_unproved_clauses(lab, folder))
+    folder.update_run_json(unproved=_explain_unproved_clauses(lab, run_data))
     folder.ledger_path.touch()
     verdict = compute_run_verdict(load_run_data(folder.path))
     folder.save_verdict_and_sign(verdict)
@@ -140,15 +143,14 @@ def required_runbook_steps(scenario: Scenario, *extra_clauses: str) -> RequiredS
     return RequiredSteps(own_steps, [clause.id for clause in steps if clause.id not in own_steps], next(backups, ""))
 
 
-def _explain_unproved_clauses(lab: Lab, folder: RunFolderWriter) -> list[tuple[str, list[str]]]:
+def _explain_unproved_clauses(lab: Lab, run_data: RunData) -> list[tuple[str, list[str]]]:
     """Explain why the run does not prove some plan clauses that its test claims to cover.
 
     Return pairs of a reason and the ids of the clauses to which that reason applies. Steps that the test
     performs without claiming them, such as the switchover that ends a failover, are left out.
     """
-    run_data = RunData(folder.run, limits_from_dict(folder.run["limits"]), timeline=tuple(folder.timeline))
     reasons = find_unproved_clauses_with_reasons(read_emergency_plan(), lab.hospital.site, run_data)
-    reasons = {clause: reason for clause, reason in reasons.items() if clause in folder.run["clauses"]}
+    reasons = {clause: reason for clause, reason in reasons.items() if clause in run_data.run["clauses"]}
     return [(why, [name for name in reasons if reasons[name] == why]) for why in dict.fromkeys(reasons.values())]
 
 

@@ -77,6 +77,7 @@ class FullEscalation:
         """Stop the clients before the backup, which would miss any later operation."""
         self._backup_on = self.context.sampler.active_node or ""
         self.context.clients.close()
+        self.context.record.add_timeline_entry("clients_stopped", self.context.record.now())
         return "tonight; every client is stopped before the backup begins"
 
     def find_the_disks_blank(self) -> str:

@@ -21,6 +21,7 @@ SCHEMAS = {
     "exercise": ("lab.training.exercises.programme:ExerciseConfig", "tests/unit/training/exercises/exercise.yml"),
     "roles": ("lab.plan.files:RolesFile", "lab/plan/roles.yml"),
     "traits": ("lab.plan.traits:TraitsFile", "lab/plan/traits.yml"),
+    "departures": ("lab.plan.departures:DeparturesFile", "lab/plan/departures.yml"),
     "struck": ("lab.plan.files:ExclusionsFile", "lab/replica/site/example/plan/struck.yml"),
 }
 

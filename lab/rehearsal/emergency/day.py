@@ -12,6 +12,7 @@ import oracledb
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
+from lab.plan.departures import NO_DEPARTMENTS
 from lab.rehearsal.context import RunContext, Step, Steps
 from lab.rehearsal.emergency.opened_copy import (
     ActivatedCopySummary,
@@ -109,7 +110,7 @@ class EmergencyServerPeriod:
     def staff_actions_by_clause(self) -> Steps:
         """Map the id of each manual step of the emergency server's procedure to a function that simulates it."""
         return {
-            **dict.fromkeys(DEPARTMENT_STEPS, lambda: _("not simulated: the lab does not know your departments")),
+            **dict.fromkeys(DEPARTMENT_STEPS, lambda: NO_DEPARTMENTS),
             "3.2.1-F": self._record_activation_decision,
             "3.2.1-I": self._check_copy_before_application_starts,
             "3.2.1-M": self._run_emergency_workload,

@@ -10,6 +10,7 @@ from functools import cache, partial
 
 from lab.core.errors import LabError
 from lab.core.text import SEMICOLON, _
+from lab.plan.departures import SEQUENCES_NOT_RAISED
 from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.targets import Target
 from lab.replica.docker.standby import find_primary_site, make_broker_client
@@ -74,7 +75,7 @@ class StandbySite:
         staff: Steps = {
             "dr-failover-A": self._record_failover_decision,
             "dr-failover-B": self._power_off_main_db_nodes,
-            "dr-failover-D": lambda: _("the listed sequences were not raised"),
+            "dr-failover-D": lambda: SEQUENCES_NOT_RAISED,
             "dr-failover-E": set_invoice_numbers,
             "dr-failover-G": redirect_clients,
             "dr-failover-H": lambda: losses.enter_lost_operations(self._first_host_name_in_group("standby_appservers")),

@@ -17,6 +17,7 @@ from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, describe_engine_limitations
 from lab.rehearsal.suites.coverage import find_plan_clauses_proved_by_run
 from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
+from lab.results.departures import PlanComparison, compare_run_with_plan, merge_findings
 from lab.results.report.page import make_jinja_environment
 from lab.results.report.span import ChartTimeAxis
 from lab.results.report.table import (
@@ -62,6 +63,7 @@ class OverviewRow:
         groups: The periods of service and outage of each group of clients. They are drawn as the timeline.
         proved_clauses: The ids of the plan clauses that the run performed and checked.
         comparison: Text that compares the outage with that of the previous comparable run.
+        plan_comparison: Where the run left the plan; None if its data were not read.
     """
 
     name: str
@@ -76,6 +78,7 @@ class OverviewRow:
     proved_clauses: Sequence[str] = ()
     trend: TrendChart | None = None
     comparison: str = ""
+    plan_comparison: PlanComparison | None = None
 
     @property
     def title(self) -> str:
@@ -119,6 +122,7 @@ def write_overview(
     other_runs = [group[-1] for group in stored.values() if shown.isdisjoint(run.path for run in group)]
     others = [_build_row(name_of_rehearsal(run), run.path) for run in other_runs]
     outcome = worst_outcome([*(row.outcome for row in rows), Outcome.UNKNOWN if errors or not rows else Outcome.PASS])
+    comparisons = [row.plan_comparison for row in rows if row.plan_comparison]
     template = make_jinja_environment().get_template("overview.html.j2")
     page = template.render(
         title=title,
@@ -127,6 +131,8 @@ def write_overview(
         rows=rows,
         others=sorted(others, key=lambda row: row.name),
         plan=plan,
+        comparisons=comparisons,
+        plan_findings=merge_findings(comparisons),
         proved={clause: row for row in reversed(rows) for clause in row.proved_clauses},
         format_outage_times=format_outage_times,
         name_group=name_worst_affected_group,
@@ -216,6 +222,7 @@ def _build_row_with_charts(
     with suppress(*DAMAGED_RUN_ERRORS):
         run_data = load_run_data(row.run.path)
         row.faults, row.duration_s = run_data.timeline_entries("fault", "loss", "change"), run_data.end
+        row.plan_comparison = compare_run_with_plan(run_data, row.run.verdict)
         row.proved_clauses = list(dict(find_plan_clauses_proved_by_run(plan, row.run, run_data)))
         row.groups = compute_availability(run_data) if row.figures.get("outage_s") is not None else ()
     return row

@@ -16,7 +16,7 @@ NOT_INPUT = re.compile(r"\..*|.*\.(md|rst|pdf|docx)|(README|LICENSE)(\.txt)?|__p
 USED = re.compile(
     r"(site|letterhead)\.yml|[^/]+\.ora|Jenkinsfile|key\.env|application|changes|production|forms|runs|parts|part-\d+"
     r"|(operations|emergency)/[^/]+\.(?i:sql)|faults/[^_/][^/]*\.py|rehearsals/(.+/)?(test_[^/]*|[^/]*_test|conftest)\.py"
-    r"|(drills|plan/clauses|plan/procedures)/[^/]+\.yml|plan/(roles|struck|traits)\.yml"
+    r"|(drills|plan/clauses|plan/procedures)/[^/]+\.yml|plan/(departures|roles|struck|traits)\.yml"
     r"|plan/playbooks/(roles|tasks|handlers|templates|files|vars|group_vars|host_vars)"
 )
 FOLDERS = ("schema", "operations", "checks", "emergency", "faults", "rehearsals", "drills", "plan", "workload")

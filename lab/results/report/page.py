@@ -20,6 +20,7 @@ from lab.results.checkers.availability import compute_availability
 from lab.results.checkers.checker import has_second_site
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category
 from lab.results.checkers.outage import SECONDS_TEXT
+from lab.results.departures import FINDINGS_NOTE, compare_run_with_plan, summarise_comparisons
 from lab.results.measurement import SCOPE, TITLE, is_measurement
 from lab.results.report.chart import Chart, build_chart
 from lab.results.report.losses import build_lost_operation_rows
@@ -118,6 +119,7 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
             footnotes=footnotes_for_simulated_times([verdict.figures]),
             charts=_build_charts(run_data, milestones),
             phases=milestones,
+            comparison=compare_run_with_plan(run_data, verdict),
             summary={HEADINGS[key]: text for key, text in summary.items()},
             steps=build_runbook_step_report_rows(run_data, plan),
             note=describe_engine_limitations(verdict.engine),
@@ -150,6 +152,7 @@ def _render_measurement(run_data: RunData, verdict: Verdict, trend: OutageTrendA
             footnotes=[f"{key} {name}" for key, name in run_data.run["names"].items()],
             charts=build_measurement_charts(run_data),
             note=SCOPE,
+            comparison=None,
             history=trend,
         )
     )
@@ -167,6 +170,7 @@ def make_jinja_environment() -> Environment:
     )
     environment.globals["sign"] = lambda outcome: SIGNS[Outcome(outcome)]
     environment.globals.update(_=_, term=translate_status_word, language=reader_language())
+    environment.globals.update(summarise_comparisons=summarise_comparisons, findings_note=FINDINGS_NOTE)
     return environment
 
 

@@ -10,9 +10,11 @@ from lab.core.terms import translate_status_word
 from lab.core.text import COLON, Text, _, labelled
 from lab.plan.catalogue import read_emergency_plan
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.departures import summarise_comparisons
 from lab.results.summary import describe_wait_for_repair
 from lab.results.verdict import Outcome
 from lab.training.dossier import exercise_results
+from lab.training.dossier.departures import build_departures_section, build_plan_findings_section, summarise_departures
 from lab.training.dossier.details import CorrectiveAction
 from lab.training.dossier.exercise import ExerciseAuditFormData
 from lab.training.dossier.figures import recovery_phase_timings
@@ -103,10 +105,15 @@ def build_summary_report(form_data: ExerciseAuditFormData) -> Iterator[Block]:
                 stored,
             )
             yield from exercise_results.build_feedback_table(summary.exercise_timeline)
+    yield from build_departures_section(form_data.summaries)
+    yield from _build_conclusion(form_data)
+
+
+def _build_conclusion(form_data: ExerciseAuditFormData) -> Iterator[Block]:
     yield Heading(_("Conclusion and improvements"))
     team = join_unique(person.name for person in form_data.participants if person.group == "evaluation")
     count = sum(len(summary.findings) for summary in form_data.summaries)
-    problems = _("Findings: {}; see form 11.").format(count) if count else _("The automatic checks found no problem.")
+    problems = _("Findings: {}; see form 11.").format(count) if count else ""
     yield build_label_value_table(
         _(
             "Time of evaluation|Place of evaluation|Evaluators|Conclusion (proposed)|What went "
@@ -117,7 +124,7 @@ def build_summary_report(form_data: ExerciseAuditFormData) -> Iterator[Block]:
         team,
         form_data.result_summary,
         LINES.join(_describe_what_went_well(form_data)),
-        problems,
+        join_unique([problems, summarise_departures(form_data.summaries)], LINES),
     )
     yield build_signature_table(_("Prepared by|Reviewed by|Approved by"))
 
@@ -138,6 +145,7 @@ def build_corrective_actions_form(form_data: ExerciseAuditFormData) -> Iterator[
             yield _("Run {} passed a scenario that had not passed on {}.").format(
                 summary.number, format_datetime(form_data.local_start_time(last))
             )
+    yield from build_plan_findings_section(form_data)
     yield build_signature_table(_("Prepared by|Approved by"))
 
 
@@ -194,13 +202,7 @@ def _evaluation_items_from_measurements(form_data: ExerciseAuditFormData) -> Ite
             any(m.clause == clause and m.detail.get("status") == "ok" for m in summary.steps)
             for summary, clause in owed
         )
-        yield (
-            1,
-            (
-                _("The lab completed {} of {} steps automatically").format(completed, len(owed)),
-                completed == len(owed),
-            ),
-        )
+        yield 1, _evaluate_feasibility(summaries, completed, len(owed))
     if noticed := [
         phase
         for summary in summaries
@@ -243,6 +245,15 @@ def _evaluation_items_from_measurements(form_data: ExerciseAuditFormData) -> Ite
         ),
     )
     yield (9, (_("{} minutes in all").format(f"{sum(summary.run_data.end for summary in summaries) / 60:.1f}"), None))
+
+
+def _evaluate_feasibility(summaries: Sequence[RunSummary], completed: int, required: int) -> Measured:
+    """Evaluate "it works and follows the plan". Whether departures are acceptable is for the evaluators to decide."""
+    text = _("The lab completed {} of {} steps automatically").format(completed, required)
+    comparisons = [summary.plan_comparison for summary in summaries]
+    if any(comparison.departures for comparison in comparisons):
+        return LINES.join([text, summarise_comparisons(comparisons)]), None if completed == required else False
+    return text, completed == required
 
 
 def _participant_rating_form_items(form_data: ExerciseAuditFormData) -> Iterator[tuple[int, Measured]]:

@@ -7,6 +7,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from lab.core.plugins import load_plugin
+from lab.core.terms import translate_status_word
 from lab.core.text import Text, _, labelled
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.data.operations import table_name_by_operation
@@ -105,6 +106,9 @@ def _list_rto_rpo_limits_and_results(
         if group.planned_s:
             name = labelled(_("longest planned stop"), group.name)
             yield _("{} ({})").format(name, SIMULATED), limits.planned_stop_s, group.planned_s, "s"
+    for time in summary.plan_comparison.times:
+        name = _("{} as written, calculated with the plan's full waits").format(translate_status_word(time.state))
+        yield labelled(name, translate_status_word(time.group)), time.limit_s, time.seconds, "s"
     for timing in recovery_phase_timings(summary):
         name = _("RTO: {}").format(format_message(f"phase.{timing.phase}"))
         name = _("{} ({})").format(name, format_level_change(timing.change)) if timing.change else name

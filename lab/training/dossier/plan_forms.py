@@ -19,6 +19,7 @@ from lab.plan.servers import name_replica_servers
 from lab.results.failovers import is_site_failover_run
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.verdict import Outcome
+from lab.training.dossier.departures import build_limit_sources_table, summarise_departures
 from lab.training.dossier.details import Group
 from lab.training.dossier.due import group_by_procedure, next_rehearsal_due_date
 from lab.training.dossier.exercise import ExerciseAuditFormData
@@ -73,6 +74,7 @@ def build_cover_page(form_data: ExerciseAuditFormData) -> Iterator[Block]:
     result = join_unique(
         [
             form_data.result_summary,
+            summarise_departures(form_data.summaries),
             missing,
             _(
                 "Other runs on the same date that are not in this dossier: {}, of which {} did not pass or finish."
@@ -278,6 +280,7 @@ def build_evaluation_criteria_form(form_data: ExerciseAuditFormData) -> Iterator
         for summary in form_data.summaries
     ]
     yield build_table(_("Run|Scenario|Longest outage|Lost operations|Further limits"), (6, 36, 20, 14, 24), rows)
+    yield build_limit_sources_table(form_data.summaries)
     criteria = defaultdict(list)
     for summary in form_data.summaries:
         for finding in summary.verdict.findings:

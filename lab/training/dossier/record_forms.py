@@ -8,6 +8,7 @@ from datetime import datetime
 from lab.core.text import SEMICOLON, _, labelled
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.training.dossier import exercise_results
+from lab.training.dossier.departures import list_departures_briefly
 from lab.training.dossier.events import MAX_COMMAND_CHARS, describe_timeline_entry
 from lab.training.dossier.exercise import ExerciseAuditFormData
 from lab.training.dossier.figures import sum_money_of_lost_operations
@@ -194,7 +195,7 @@ def _build_exercise_phase_table_rows(summary: RunSummary) -> Iterator[Sequence[s
         _format_time_range(summary, begin, end),
         LINES.join(_format_event_log(summary, include_steps=True)),
         mark,
-        LINES.join(text for text, _ in summary.findings),
+        LINES.join([*(text for text, _ in summary.findings), *list_departures_briefly(summary)]),
     )
     yield names[2], f"{summary.to_server_time(end):%H:%M:%S}", format_message(ending)
     yield (

@@ -15,6 +15,7 @@ from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
 from lab.replica.faults.catalogue import fault_title
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.departures import PlanComparison, compare_run_with_plan
 from lab.results.run_data import RunData, TimelineEntry
 from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import DRILL
@@ -172,6 +173,11 @@ class RunSummary:
     def had_planned_stop(self) -> bool:
         """Whether a planned stop left any clients without service."""
         return any(group.planned_s for group in self.outages)
+
+    @cached_property
+    def plan_comparison(self) -> PlanComparison:
+        """Where the run left the plan, who chose its limits, and the findings about the plan that apply."""
+        return compare_run_with_plan(self.run_data, self.verdict)
 
     @cached_property
     def plan_clauses_at_run_time(self) -> dict[str, Any]:

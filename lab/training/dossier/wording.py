@@ -131,6 +131,7 @@ WORDING = {
     "mark.phase": _("{change}, simulated: {name} ({took})"),
     "mark.site_failover": _("failover to the {site}; confirmed operations missing there: {lost}"),
     "mark.new_primary": _("the lab examined the new primary in the {site}"),
+    "mark.clients_stopped": _("the test stopped all clients"),
     "mark.restore": _("restoring the main database from its backup"),
     "mark.attempt": _("the test tried: {name} (exit status {status})"),
     "mark.typed": _("typed on {host}: {said}"),
@@ -148,7 +149,7 @@ WORDING = {
     "actions.note": _(
         "A finding is closed by a later sealed run of the same scenario that passes under limits that are no wider."
     ),
-    "actions.none": _("The automatic checks found no problem."),
+    "actions.none": _("No automatic check failed. The findings about the plan follow below."),
     "revision.note": _("Changes from the version rehearsed before to this exercise's, and on to today's:"),
     "revision.none": _("The sealed runs show no change in the wording of any clause."),
     "unit.s": _("s"),

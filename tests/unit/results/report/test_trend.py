@@ -27,7 +27,7 @@ def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def test_a_report_says_how_the_run_compares_with_the_last() -> None:
     rehearsed("2026-12-01T04:00:00+00:00", 5.0)
-    assert "Compared with" not in write_report(rehearsed("2025-01-01T04:00:00+00:00", 9.0).path).read_text()
+    assert "Compared with earlier" not in write_report(rehearsed("2025-01-01T04:00:00+00:00", 9.0).path).read_text()
     page = write_report(rehearsed("2026-12-02T04:00:00+00:00", 5.4).path).read_text()
     assert "0.4 s longer than in the last run, of 2026-12-01 04:00 (commit 67ba61a4)" in page
     assert page.count("<circle") == 3

@@ -1,0 +1,138 @@
+"""What a run stores about its departures from the plan, and about who chose its limits.
+
+Both are sealed with the run, so a later change of the plan or of a playbook does not change its report.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import asdict
+from typing import Any
+
+from lab.core.text import Text, _
+from lab.core.timing import TimingProfile
+from lab.core.yamlfile import read_and_validate_yaml
+from lab.plan.catalogue import EmergencyPlan, read_base_plan
+from lab.plan.departures import NOT_PERFORMED_REPLIES, DepartureEntry, DepartureKind
+from lab.plan.files import ProcedureFile
+from lab.plan.limits import Limits
+from lab.plan.procedure import Procedure
+from lab.rehearsal.scenario import Scenario
+from lab.results.checkers.checker import WITH_PEOPLE, get_run_purpose
+from lab.results.departures import NOT_COMPARED, Departure, LimitSource
+from lab.results.run_data import RunData
+
+REWORDED = _("Your plan has its own wording, so a difference or a wait in it is not known.")
+OWN_PLAYBOOK = _("Your own playbook ran. The lab does not know where it differs from your plan.")
+BY_PEOPLE = _("People chose the steps and the waits. The lab has not compared them with the plan's text.")
+ONLY_CONFIRMED = _("The simulated staff confirmed their part of this step without performing it.")
+
+
+def build_plan_record(
+    plan: EmergencyPlan, run_data: RunData, scenario: Scenario, site_limits: Mapping[str, Any]
+) -> dict[str, Any]:
+    """Return the values `departures`, `reworded`, `excluded` and `limit_sources` for run.json.
+
+    `run_data` needs only run.json and the timeline. `site_limits` are the limits in site.yml.
+    """
+    return {
+        "departures": [asdict(departure) for departure in dict.fromkeys(_find_departures(plan, run_data))],
+        "reworded": [name for name in plan.clauses if _is_reworded(plan, name)],
+        "excluded": [clause.id for clause in plan.clauses.values() if clause.struck],
+        "limit_sources": _find_limit_sources(plan, scenario, run_data.limits, site_limits),
+    }
+
+
+def _find_departures(plan: EmergencyPlan, run_data: RunData) -> Iterator[Departure]:
+    rehearsed = run_data.run["procedure"]
+    if get_run_purpose(run_data) in WITH_PEOPLE:
+        yield _make_departure(rehearsed, NOT_COMPARED, BY_PEOPLE)
+        return
+    steps = [step for step in run_data.performed_steps if step.clause in plan.clauses]
+    if not steps and rehearsed in plan.procedures:
+        for entry in _select_entries(plan, run_data, rehearsed):
+            if entry.kind is DepartureKind.OMITTED or entry.if_recorded:
+                yield _make_departure(rehearsed, entry.kind, entry.text)
+    for step in steps:
+        procedure = plan.procedures[plan.clauses[step.clause].procedure]
+        if _has_own_playbook(procedure) and procedure.id not in plan.own_departures:
+            yield _make_departure(procedure.id, NOT_COMPARED, OWN_PLAYBOOK)
+        yield from _list_known_departures(plan, run_data, procedure, procedure.id)
+        if step.detail.get("status") == "ok":
+            yield from _list_known_departures(plan, run_data, procedure, step.clause)
+        if step.detail.get("said") in NOT_PERFORMED_REPLIES:
+            yield _make_departure(step.clause, DepartureKind.OMITTED, ONLY_CONFIRMED)
+
+
+def _list_known_departures(
+    plan: EmergencyPlan, run_data: RunData, procedure: Procedure, subject: str
+) -> Iterator[Departure]:
+    """Yield the entries for a performed step or procedure. The lab's entries describe its own wording and playbook."""
+    is_own = subject in plan.own_departures
+    is_reworded = not is_own and _is_reworded(plan, subject)
+    if is_reworded:
+        yield _make_departure(subject, NOT_COMPARED, REWORDED)
+    for entry in _select_entries(plan, run_data, subject):
+        describes_playbook = is_own or entry.kind is DepartureKind.WAIT or not _has_own_playbook(procedure)
+        if entry.kind is DepartureKind.OMITTED or not describes_playbook:
+            continue
+        if is_reworded:
+            yield _make_departure(subject, NOT_COMPARED, entry.text)
+        else:
+            yield _make_departure(subject, entry.kind, entry.text, entry.wait_s)
+
+
+def _select_entries(plan: EmergencyPlan, run_data: RunData, subject: str) -> Iterator[DepartureEntry]:
+    replies = " ".join(str(step.detail.get("said", "")) for step in run_data.performed_steps if step.clause == subject)
+    for entry in plan.own_departures.get(subject, plan.departures.get(subject, ())):
+        is_recorded = not entry.if_recorded or run_data.timeline_entries(entry.if_recorded)
+        if is_recorded and entry.if_reply in replies and not (entry.sample_only and run_data.run.get("site")):
+            yield entry
+
+
+def _make_departure(subject: str, kind: str, text: Text, wait_s: float = 0) -> Departure:
+    return Departure(subject, kind, text.en, text.zh, wait_s)
+
+
+def _has_own_playbook(procedure: Procedure) -> bool:
+    return procedure.own is not None and procedure.playbook.is_relative_to(procedure.own)
+
+
+def _is_reworded(plan: EmergencyPlan, clause: str) -> bool:
+    """Return whether a site has changed the clause's text in either language. Leaving one out is no change."""
+    original = read_base_plan().clauses.get(clause)
+    if original is None:
+        return False
+    text = plan.clauses[clause].text
+    return not {text.en, text.zh} <= {original.text.en, original.text.zh}
+
+
+def _find_limit_sources(
+    plan: EmergencyPlan, scenario: Scenario, used: Limits, site_limits: Mapping[str, Any]
+) -> dict[str, str]:
+    """Return the source of each limit that is not the lab's choice, by the limit's name."""
+    sources: dict[str, str] = {}
+    for clause in plan.clauses.values():
+        if clause.struck or _is_reworded(plan, clause.id):
+            continue
+        if (name := plan.traits(clause.id).states_limit) and getattr(used, name) == getattr(Limits(), name):
+            sources[name] = LimitSource.PLAN
+    for values in (site_limits, *_read_limits_of_own_procedures(plan, scenario)):
+        for name, value in values.items():
+            if getattr(used, name) == value:
+                sources[name] = LimitSource.SITE
+    if scenario.timing is TimingProfile.RAC and used.rto_s == used.rac_rto_s and "rac_rto_s" in sources:
+        sources["rto_s"] = sources["rac_rto_s"]
+    return sources
+
+
+def _read_limits_of_own_procedures(plan: EmergencyPlan, scenario: Scenario) -> Iterator[dict[str, Any]]:
+    """Yield the limits that a site's files in plan/procedures/ set for this rehearsal."""
+    folder = next(iter(plan.procedures.values())).own
+    for path in folder.glob("procedures/*.yml") if folder else ():
+        file = read_and_validate_yaml(path, ProcedureFile)
+        if file.id == scenario.procedure and file.limits:
+            yield file.limits.model_dump(exclude_unset=True)
+        for clause, proof in file.proofs.items():
+            if clause in scenario.clauses and proof.limits:
+                yield proof.limits.model_dump(exclude_unset=True)
