@@ -24,7 +24,7 @@ def shut_down_array(lab: Lab) -> str:
             container.stop(timeout=STOP_SECONDS)
         elif container.status == "paused":
             container.kill()
-    return _("controllers, disks and switches are off")
+    return _("the controllers and disks are off")
 
 
 def start_disk_array_and_wait(lab: Lab) -> str:

@@ -50,6 +50,7 @@ LIMIT_NAMES = {
     "rto_s": _("outage"),
     "wait_s": _("wait without a fallback"),
     "planned_stop_s": _("planned stop"),
+    "undisturbed_s": _("outage after a planned stop"),
     "rpo_s": _("lost work"),
     "move_s": _("move to another server"),
     "added_latency_s": _("added response time"),
@@ -131,8 +132,8 @@ class TimeAsWritten:
         """The calculation and its result in words."""
         result = _("over the limit of {:g} s") if self.is_over_limit else _("within the limit of {:g} s")
         return _(
-            "As written, with the full wait of {clauses}, the {state} of the {group} clients would last about "
-            "{seconds:.0f} s instead of {measured:.0f} s: {result}."
+            "By the plan as written, with the full wait of step {clauses}, the {state} of the {group} clients "
+            "would last about {seconds:.0f} s instead of {measured:.0f} s: {result}."
         ).format(
             clauses=COMMA.join(self.clauses),
             state=translate_status_word(self.state),
@@ -235,7 +236,7 @@ def _describe_limits(run_data: RunData, verdict: Verdict) -> list[str]:
     if verdict.figures.get("fallback_used"):
         applied.add("wait_s")
     if run_data.timeline_entries("planned_stop"):
-        applied.add("planned_stop_s")
+        applied.update(("planned_stop_s", "undisturbed_s"))
     sources = run_data.run.get("limit_sources")
     by_source = defaultdict[Text, list[Text]](list)
     for name in filter(applied.__contains__, LIMIT_NAMES):
