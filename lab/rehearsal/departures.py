@@ -115,7 +115,8 @@ def _find_limit_sources(
     for clause in plan.clauses.values():
         if clause.struck or _is_reworded(plan, clause.id):
             continue
-        if (name := plan.traits(clause.id).states_limit) and getattr(used, name) == getattr(Limits(), name):
+        name: str = plan.traits(clause.id).states_limit
+        if name and getattr(used, name) == getattr(Limits(), name):
             sources[name] = LimitSource.PLAN
     for values in (site_limits, *_read_limits_of_own_procedures(plan, scenario)):
         for name, value in values.items():
