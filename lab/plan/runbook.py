@@ -109,7 +109,8 @@ class Runbook:
 
     def _render_steps_section(self) -> str:
         playbook = playbook_command(self.procedure, self.lab.name) if self.on == "replica" else ""
-        clauses = [clause for clause in self.procedure.clauses if clause.kind in (ClauseKind.STEP, ClauseKind.DUTY)]
+        kinds = (ClauseKind.STEP, ClauseKind.DUTY)
+        clauses = [clause for clause in self.procedure.clauses if clause.kind in kinds or clause.hand]
         blocks: list[str] = [self.procedure.first, self._explain_commands()]
         if playbook:
             blocks += [

@@ -22,6 +22,10 @@ clauses:
     who: information-centre
     en: It is clear that the failure will not be mended soon.
     zh: 且判断短时间内无法修复。
+    hand:
+      - by_hand:
+          en: Announce what has failed, since when, and why the repair will take long.
+          zh: 宣布故障内容、发生时间，以及短时间内无法修复的原因。
   - id: 3.3.1-before-export
     kind: automatic
     who: automatic
@@ -38,9 +42,6 @@ clauses:
     en: Confirm with the cashiers that the price list is the newest version, and allow its use.
     zh: 信息中心与收费处核对价表为最新版本后，批准启用。
     hand:
-      - by_hand:
-          en: Announce what has failed, since when, and why the repair will take long.
-          zh: 宣布故障内容、发生时间，以及短时间内无法修复的原因。
       - note:
           en: >-
             Each cashier starts the program, unless it runs, and reads out the PC's `NUMBER` and the price list's `VERSION`. If that
@@ -96,7 +97,9 @@ clauses:
           en: >-
             Each PC has its own `FILE`. `PRICES` is the file approved in step A, `PROOF` the code on the shift report, and `DSN` the
             main database. Its password is read from `HIS_PASSWORD`.
-          zh: 每台电脑各用一个文件 `FILE`。`PRICES` 为步骤A批准的价表文件，`PROOF` 为结班报表上的校验码，`DSN` 为主库连接串，其密码取自 `HIS_PASSWORD`。
+            Repeat `--invoice` with the number and check code of each invoice copy that the import asks for.
+          zh: 每台电脑各用一个文件 `FILE`。`PRICES` 为步骤A批准的价表文件，`PROOF` 为结班报表上的校验码，`DSN` 为主库连接串，其密码取自 `HIS_PASSWORD`。导入程序要求核对的每张发票存根，各用一个 `--invoice` 给出号码和校验码。
       - {run: python -m lab.sample.cashier collect --user centre --out FILE}
       - run: python -m lab.sample.cashier import FILE --keys pcs.pub --centre-key centre.key.pub --prices PRICES --report PROOF --dsn DSN
+          --invoice NUMBER CODE
         where: main

@@ -94,5 +94,7 @@ def _collect(typist: Typist, patch: pytest.MonkeyPatch, pc: SimulatedCashierPc) 
 def _import(typist: Typist, pc: SimulatedCashierPc, file: Path, *_unused: object) -> SimpleNamespace:
     lab = typist.context.lab
     line = typist.take_line("import", FILE=file, PRICES="base.data", PROOF=pc.reports[-1], DSN=lab.hospital.dsn)
+    copies = " ".join(f"--invoice {number} {code}" for number, code in pc.copies.items())
+    line = line.replace("--invoice NUMBER CODE", copies)
     result = json.loads(typist.type(line, folder=file.parent, HIS_PASSWORD=lab.secrets["his_password"]))
     return SimpleNamespace(**result, totals_match_without_conflicts=result["clean"])

@@ -30,7 +30,7 @@ USAGE_ERRORS = (2, 64, 126, 127)
 # Lines that need a value from a desk, or that are typed on a PC. They wait until the simulated staff get there.
 FOR_STAFF = re.compile(r"\b(NUMBER|FILE)\b|^python ")
 # The simulated staff's work for each "By hand" of a step, where that is more than the step's own.
-STAFF_ACTIONS = {"3.2.1-P": ["repair"], "3.3.1-A": ["3.3.1-not-soon", "3.3.1-A"], "3.3.1-H": ["repair", "3.3.1-H"]}
+STAFF_ACTIONS = {"3.2.1-P": ["repair"], "3.3.1-H": ["repair", "3.3.1-H"]}
 ENVIRONMENT = {"PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "no_proxy": "*"}
 
 
@@ -71,7 +71,7 @@ class Typist:
     def follow_page(self, repetition: int) -> None:
         """Perform the steps that the incident calls for, and record them as a playbook's are. Raises LabError."""
         record = self.context.record
-        claimed = [step for step in self.procedure.steps if step.id in self.context.scenario.clauses]
+        claimed = [step for step in self.procedure.clauses if step.id in self.context.scenario.clauses]
         wanted = {step.id: step for step in claimed or self.procedure.steps}
         for name, blocks in split_into_steps(self.page).items():
             if name not in wanted:

@@ -145,7 +145,7 @@ def test_a_step_that_no_play_is_named_by_is_not_covered(tmp_path: Path) -> None:
         ("clauses/3.1-one-node.yml", "level: 3", "level: 9", "`level` must be one of 1, 2, 3, not 9"),
         ("procedures/3.1.1-array.yml", "takeover: forbidden", "takeover: maybe", "allowed, not 'maybe'"),
         ("procedures/3.1-one-node.yml", "back_out:", "backout:", "unknown key 'backout'"),
-        ("clauses/3.3.1-desktop.yml", "where: centre", "where: moon", "[3.3.1-A].hand[4]: unknown place 'moon'"),
+        ("clauses/3.3.1-desktop.yml", "where: centre", "where: moon", "[3.3.1-A].hand[3]: unknown place 'moon'"),
         ("clauses/3.1-one-node.yml", "person: repair", "person: nap", "[3.1-one-E].person` must be"),
         ("roles.yml", "cashier:", "cashier: [", "Invalid YAML in line"),
     ],
