@@ -221,27 +221,23 @@ LATENCY_WINDOW_S = 10.0  # after the fault
 def check_added_latency(run_data: RunData) -> Finding:
     """Check that the 99th percentile of response times grew little in the 10 seconds after each fault.
 
-    The allowed increase is the limit `added_latency_s`. Response times include retries. The result is
-    "unknown" if there are too few responses before or after the fault.
+    The allowed increase is the limit `added_latency_s`. Response times include retries, and waits that end in an error.
+    The result is "unknown" if there are too few responses before or after the fault.
     """
     limit = run_data.limits.added_latency_s
-    latencies = [
-        (begun, attempt.ended - begun)
-        for begun, attempt in pair_attempts_with_first_send_time(run_data.history)
-        if not attempt.is_service_failure
-    ]
     spans = list_periods_after_faults(run_data)
-    before = _compute_99th_percentile([seconds for begun, seconds in latencies if begun + seconds < spans[0].start])
-    after = [
-        _compute_99th_percentile(
-            [
-                s
-                for begun, s in latencies
-                if _time_intervals_overlap(begun, begun + s, w.start, w.start + LATENCY_WINDOW_S)
-            ]
-        )
-        for w in spans
-    ]
+    answers = []
+    unanswered = {}
+    for begun, attempt in pair_attempts_with_first_send_time(run_data.history):
+        if attempt.is_service_failure:
+            unanswered[attempt.key] = TimeInterval(begun, min(attempt.ended, run_data.end))
+        else:
+            answers.append(TimeInterval(begun, attempt.ended))
+            unanswered.pop(attempt.key, None)
+    before = _compute_99th_percentile([wait.seconds for wait in answers if wait.end < spans[0].start])
+    after = []
+    for waits in (answers, [*answers, *unanswered.values()]):  # both, because quick errors would lower the percentile
+        after += [_compute_99th_percentile(_list_seconds_after_fault(waits, span.start)) for span in spans]
     added = round(max(after) - before, 3)
     summary = _("99 % of answers within {:.2f} s after the fault, {:.2f} s before, limit {:g} s more").format(
         max(after), before, limit
@@ -255,8 +251,8 @@ def check_added_latency(run_data: RunData) -> Finding:
     return Finding("added-latency", Outcome.FAIL if added > limit else Outcome.PASS, summary, figures, details)
 
 
-def _time_intervals_overlap(begun: float, ended: float, start: float, end: float) -> bool:
-    return ended >= start and begun < end
+def _list_seconds_after_fault(waits: Sequence[TimeInterval], fault_time: float) -> list[float]:
+    return [wait.seconds for wait in waits if wait.end >= fault_time and wait.start < fault_time + LATENCY_WINDOW_S]
 
 
 def _compute_99th_percentile(values: list[float]) -> float:

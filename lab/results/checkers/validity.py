@@ -101,7 +101,8 @@ def check_whole_ledger(run_data: RunData) -> Finding:
 
     The check fails if the database holds an operation of this run that is not in the ledger. The result
     is "unknown" if the ledger lost records or contradicts itself. It is also "unknown" if the tables were
-    not read at the end, or if the prefix of the run's operation keys was not recorded.
+    not read at the end, or if the prefix of the run's operation keys was not recorded or matches nothing.
+    A locustfile makes its own keys, which cannot be told from older rows: alone, it gives "not checked".
     """
     run = str((run_data.run.get("parameters") or {}).get("run", ""))
     if not run:
@@ -120,6 +121,10 @@ def check_whole_ledger(run_data: RunData) -> Finding:
         raise RunDataIncomplete(
             _("The ledger's record of {} at {:.3f} s does not fit those before it").format(damaged.key, damaged.time)
         )
+    if not stored:
+        outcome = Outcome.NOT_CHECKED if "locustfile" in run_data.run else Outcome.UNKNOWN
+        summary = _("no key in the database has this run's prefix, so requests that the ledger lacks cannot be found")
+        return Finding("whole-ledger", outcome, summary)
     return Finding(
         "whole-ledger",
         Outcome.FAIL if unrequested else Outcome.PASS,

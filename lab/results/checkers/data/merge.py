@@ -18,6 +18,7 @@ from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome
 
 NAME = "emergency-merged"
+SECOND_MERGE_FAILED = _("The second merge failed, so it has not shown that it adds nothing")
 
 
 @checker(
@@ -30,7 +31,8 @@ def check_emergency_merged(run_data: RunData) -> Finding:
     """Check that each operation that the emergency server acknowledged is in the main database after the merge.
 
     The merge is then repeated, and must add no row. The result is "not checked" if the site has no script for the
-    merge: the finding then lists what staff would have to enter again. It is "unknown" if the merge did not end.
+    merge: the finding then lists what staff would have to enter again. It is "unknown" if the merge did not end,
+    or if its repetition failed.
     """
     day = {str(row["record"]): row for row in run_data.final_rows("emergency")}
     if "merged again" not in day:
@@ -54,6 +56,8 @@ def check_emergency_merged(run_data: RunData) -> Finding:
     ]
     if added := day["merged again"]["new"]:
         problems.append(_("a second merge added {} rows").format(added))
+    if not problems and (conflicts := day["merged again"].get("conflicts")):
+        raise RunDataIncomplete(SECOND_MERGE_FAILED, where=conflicts[0]["why"], todo=_("Make it skip merged rows"))
     if not problems and has_locustfile_without_keys(run_data):
         return Finding(NAME, Outcome.NOT_CHECKED, NO_KEYS)
     if not problems and (unseen := day["merged again"].get("not_compared")):

@@ -305,3 +305,19 @@ def test_an_operation_of_unknown_outcome_is_neither_lost_nor_kept() -> None:
     run = records(lambda f: [*f, *failed(900, 30.0, "appserver-1", phase=ClientRequestState.INFO)])(sound_run())
     assert run_checker("lost-operations", CHECKERS["lost-operations"], run).figures["lost"] == 0
     assert run_checker("refused-stayed-out", CHECKERS["refused-stayed-out"], run).verdict is PASS
+
+
+@pytest.mark.parametrize(("workload", "expected"), [({}, UNKNOWN), ({"locustfile": {}}, Outcome.NOT_CHECKED)])
+def test_a_ledger_that_was_compared_with_no_row_is_no_pass(workload: dict, expected: Outcome) -> None:
+    run = replace(sound_run(), run={**sound_run().run, "parameters": {"run": "other"}, **workload})
+    assert CHECKERS["whole-ledger"](run).verdict is expected
+
+
+@pytest.mark.parametrize(("wait_s", "expected"), [(0.01, PASS), (6.3, FAIL)])
+def test_a_wait_that_ends_in_an_error_counts_as_latency(wait_s: float, expected: Outcome) -> None:
+    errors = []
+    for number in range(900, 910):
+        request, error = failed(number, 11.0, "appserver-1")
+        errors += [request, replace(error, time=11.0 + wait_s)]
+    run = records(lambda others: [*others, *errors])(sound_run())
+    assert CHECKERS["added-latency"](run).verdict is expected
