@@ -17,6 +17,7 @@ from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 from lab.verify.series import (
     CAUSE_AND_PLACE,
+    FAILED_RUNS,
     SERIES_NAMES,
     WITH_CHANGE,
     WITHOUT_CHANGE,
@@ -137,7 +138,7 @@ class ChangeVerificationReport:
         if problems := self.reasons_to_reject_change or self.inconclusive_reasons:
             return [*map(mask_secrets, problems + load)]
         slowdowns = load + [operation.slowdown for operation in self.latency.operations if operation.slowdown]
-        first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or fine
+        first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or next(self._describe_failed_runs(), fine)
         one_sided = _("`{}` was not compared, because the workload has it on only one side")
         remarks = [*repairs[1:], *slowdowns[1:], *map(one_sided.format, self.latency.added_or_removed_operations)]
         return [*map(mask_secrets, (first, *remarks))]
@@ -264,6 +265,10 @@ class ChangeVerificationReport:
         message = _("the replica has an outage without a fault and without the change, so no time decides: {}")
         return message.format(late[0].reason) if late and not is_repaired else ""
 
+    def _describe_failed_runs(self) -> Iterator[str]:
+        for step in (*self.compared, self.latency):
+            yield from (CAUSE_AND_PLACE.format(text, step.name) for text in _describe_failures(step))
+
     def _list_objections(self) -> Iterator[str]:
         yield from self.objections
         no_rollback = _("the change's {0} has no rollback: add `back: {{{0}: …}}`")
@@ -278,9 +283,13 @@ def _fails_only_as_before(step: StepComparison) -> bool:
     return step.after[0].failures.keys() <= {check for run in step.before for check in run.failures}
 
 
-def _describe_odd_runs(step: StepComparison) -> Iterator[str]:
-    for side, runs in ((WITHOUT_CHANGE, step.baseline), (WITH_CHANGE, step.after)):
+def _describe_failures(step: StepComparison) -> Iterator[str]:
+    for side, runs in ((WITH_CHANGE, step.after), (WITHOUT_CHANGE, step.baseline)):
         if failed := [run for run in runs if run.failures]:
-            yield _("{} did not pass {} of {} runs: {}").format(side, len(failed), len(runs), failed[0].reason)
+            yield FAILED_RUNS.format(side, len(failed), len(runs), failed[0].reason)
+
+
+def _describe_odd_runs(step: StepComparison) -> Iterator[str]:
+    yield from _describe_failures(step)
     if overloaded := sum(run.overloaded for run in (*step.baseline, *step.after)):
         yield _("runs whose times were not compared because the machine was overloaded: {}").format(overloaded)

@@ -23,6 +23,7 @@ MIN_PHASE_DIFFERENCE_S = 0.3
 NOISE_FACTOR = 1.5  # of two equal builds on a busy machine, one outage may be up to so many times the other
 WITHOUT_CHANGE, WITH_CHANGE = _("the replica without the change"), _("the replica with the change")
 ALSO_WITHOUT_CHANGE = _("{}; this happens without the change")
+FAILED_RUNS = _("{} did not pass {} of {} runs: {}")
 OVERLOADED = _("the machine was overloaded")
 CAUSE_AND_PLACE = _("{} [{}]")
 CERTAIN = (FailureKind.DATA, FailureKind.STATE, FailureKind.TIME)
@@ -226,7 +227,16 @@ class StepComparison:
         failed += [run for run in runs if run.failures and _mostly_fail(runs)]
         if failed and failed[0].overloaded:
             return SEMICOLON.join((describe_overload(self.after) or OVERLOADED, failed[0].reason))
-        return failed[0].reason if failed else ""
+        return failed[0].reason if failed else self._describe_occasional_failure()
+
+    def _describe_occasional_failure(self) -> str:
+        """Describe a limit that only some runs with the change miss, by more than noise, and no run without it."""
+        runs = select_reliable(self.after)
+        usual = {check for run in select_reliable(self.baseline) for check in run.failures}
+        failed = [run for run in runs if run.failures.keys() - usual]
+        if not self._describe_new_failures(failed, FailureKind.TIME):
+            return ""
+        return FAILED_RUNS.format(WITH_CHANGE, len(failed), len(runs), failed[0].reason)
 
     def _describe_final_doubt(self) -> str:
         """Describe a failure that is not the change's, and that more runs would not remove."""
