@@ -138,6 +138,7 @@ class ChangeVerificationReport:
         if problems := self.reasons_to_reject_change or self.inconclusive_reasons:
             return [*map(mask_secrets, problems + load)]
         slowdowns = load + [operation.slowdown for operation in self.latency.operations if operation.slowdown]
+        slowdowns += [item.possible_slowdown for item in self.latency.operations if item.possible_slowdown][:1]
         first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or next(self._describe_failed_runs(), fine)
         one_sided = _("`{}` was not compared, because the workload has it on only one side")
         remarks = [*repairs[1:], *slowdowns[1:], *map(one_sided.format, self.latency.added_or_removed_operations)]

@@ -14,6 +14,7 @@ from lab.verify.series import Series, StepComparison, describe_overload, select_
 
 # Each is a share of the median before, and milliseconds. The larger of the two applies.
 NOISE = (0.1, 10.0)  # two runs of one replica may differ by this much
+DRIFT = (0.2, 20.0)  # a slowdown against only one of the series without the change is named above this
 LIMIT = (0.5, 100.0)  # a user notices a larger slowdown
 MIN_NEW_ERRORS = 3  # fewer may be time-outs on a busy machine
 MAX_RUNS = 3
@@ -59,6 +60,19 @@ class OperationLatency:
         return ""
 
     @property
+    def possible_slowdown(self) -> str:
+        """A message if the operation is slower than in only one of the series without the change, or else ""."""
+        if self.slowdown or len(self._shifts_by_series_ms) < 2:
+            return ""
+        lower_bound_ms = max(lower for _estimate, lower, _upper in self._shifts_by_series_ms)
+        return self._describe_drift() if lower_bound_ms > self._threshold_ms(*DRIFT) else ""
+
+    @property
+    def largest_shift_ms(self) -> float:
+        """The time that the change adds, compared with the faster series without it. 0 with too few answers."""
+        return max((estimate for estimate, _lower, _upper in self._shifts_by_series_ms), default=0.0)
+
+    @property
     def reason_to_reject(self) -> str:
         """A message if the operation clearly fails more often, or is certainly slower than the limit, or else ""."""
         before, after = self.errors
@@ -75,6 +89,8 @@ class OperationLatency:
             return message.format(self.name, *map(len, self.times_ms))
         if self.shift_ms[2] > self._limit_ms:
             return _("`{}` may be too slow: {}").format(self.name, self._describe_times(self.shift_ms))
+        if self.largest_shift_ms > self._limit_ms:
+            return self._describe_drift()
         return self._describe_errors() if after > before * self._ratio_of_runs else ""
 
     def as_dict(self) -> dict[str, Any]:
@@ -98,8 +114,13 @@ class OperationLatency:
     def _certain_shift_ms(self) -> float:
         """The least that the change adds. A slowdown that stays after the rollback may be the machine's."""
         assert self.shift_ms
+        return min(self.shift_ms[1], *(estimate for estimate, _lower, _upper in self._shifts_by_series_ms))
+
+    @cached_property
+    def _shifts_by_series_ms(self) -> list[tuple[float, float, float]]:
+        """Like `shift_ms`, against the first and the third series separately. The machine may be slow in either."""
         series = filter(None, map(self._list_times_ms, (self.before, self.again)))
-        return min(self.shift_ms[1], *(estimate_shift(times, self.times_ms[1])[0] for times in series))
+        return [estimate_shift(times, self.times_ms[1]) for times in series] if self.shift_ms else []
 
     @property
     def _limit_ms(self) -> float:
@@ -111,6 +132,11 @@ class OperationLatency:
     def _describe_times(self, shift_ms: tuple[float, float, float]) -> str:
         message = _("{:.0f} ms before, {:.0f} ms after, {:+.0f} ms ({:+.0f} to {:+.0f}), limit {:+.0f} ms")
         return message.format(*self.medians_ms, *shift_ms, self._limit_ms)
+
+    def _describe_drift(self) -> str:
+        medians = [median(self._list_times_ms(runs)) for runs in (self.before, self.after, self.again)]
+        message = _("`{}` may be slower: {:.0f} ms before, {:.0f} ms after, {:.0f} ms without it again")
+        return message.format(self.name, *medians)
 
     def _describe_errors(self) -> str:
         return _("`{}` fails without a fault: {} errors before, {} after").format(self.name, *self.errors)
@@ -127,7 +153,7 @@ class LatencyComparison(StepComparison):
 
     @property
     def operations(self) -> list[OperationLatency]:
-        """Each operation in the runs that were not overloaded. The largest certain slowdown comes first."""
+        """Each operation in the runs that were not overloaded. The largest slowdown comes first."""
         before, after, again = map(select_reliable, self.series.values())
         names = dict.fromkeys(name for run in before + again for name in run.times_ms) if after else {}
         operations = [
@@ -135,7 +161,9 @@ class LatencyComparison(StepComparison):
             for name in names
             if name not in self.added_or_removed_operations
         ]
-        return sorted(operations, key=lambda item: -item.shift_ms[0] if item.shift_ms and item.slowdown else 0)
+        return sorted(
+            operations, key=lambda item: -item.largest_shift_ms if item.slowdown or item.possible_slowdown else 0
+        )
 
     @property
     def reason_to_reject(self) -> str:
@@ -146,17 +174,17 @@ class LatencyComparison(StepComparison):
     @property
     def doubt(self) -> str:
         """Why these runs cannot support a GO, or "" if they can."""
-        spoiled = (describe_overload(runs) for runs in (self.baseline, self.after) if not select_reliable(runs))
+        spoiled = (describe_overload(runs) for runs in self.series.values() if not select_reliable(runs))
         reasons = (*spoiled, super().doubt, *(item.inconclusive_reason for item in self.operations))
         return next(filter(None, reasons), "")
 
     def needs_run(self, series: Series, max_runs: int) -> bool:
-        """Extend the measurement while an operation is unclear, and check any slowdown after the rollback."""
+        """Measure every series, because drift can hide a slowdown, and go on while an operation is unclear."""
         runs, operations = self.series[series], self.operations if self.times_decide else []
         if super().needs_run(series, MAX_RUNS):
             return True
         if series == "before" or len(runs) >= MAX_RUNS or self.breakage or super().doubt:
             return False
-        if not select_reliable(runs) and any(item.slowdown or item.reason_to_reject for item in operations):
+        if not select_reliable(runs) and operations:
             return True
         return not self.reason_to_reject and any(item.inconclusive_reason for item in operations)

@@ -61,9 +61,11 @@ def test_what_was_not_measured_is_not_zero(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("after", "needed"), [({}, []), ({"charges": 2}, ["after", "again"]), ({"charge_s": 0.3}, ["again"])]
+    ("after", "needed"), [({}, ["again"]), ({"charges": 2}, ["after", "again"]), ({"charge_s": 0.3}, ["again"])]
 )
-def test_only_an_unclear_or_slower_operation_is_measured_again(tmp_path: Path, after: dict, needed: list) -> None:
+def test_the_third_series_is_always_measured_and_the_second_while_unclear(
+    tmp_path: Path, after: dict, needed: list
+) -> None:
     comparison = measured(tmp_path, **after)
     assert [series for series in comparison.series if comparison.needs_run(series, 6)] == needed
 

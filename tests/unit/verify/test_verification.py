@@ -27,10 +27,11 @@ from lab.verify import sides, verification
 from lab.verify.change import PlannedProductionChange
 from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.deployment import ansible_task_error_message
-from lab.verify.measurement import FailureKind, Measurement
+from lab.verify.latency import LatencyComparison
+from lab.verify.measurement import WITHOUT_FAULT, FailureKind, Measurement
 from lab.verify.sides import NICENESS, run_at_low_priority
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
-from tests.unit.verify.test_latency import measured
+from tests.unit.verify.test_latency import measured, read, stored
 
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
 LOST = -1  # in place of an outage: the run lost an operation
@@ -196,6 +197,22 @@ def test_stopping_early_keeps_wrong_answers_rare(tmp_path: Path, added_s: float,
 )
 def test_the_first_line_names_a_slower_or_failing_operation(tmp_path: Path, latency: dict, first: str) -> None:
     assert next(format_report_for_terminal(compared(tmp_path, [5], [5], **latency))).startswith(first)
+
+
+@pytest.mark.parametrize(
+    ("seconds", "first"),
+    [
+        ((0.1, 0.1, 0.05), "GO  `charge` may be slower: 100 ms before, 100 ms after, 50 ms without it again"),
+        ((0.05, 0.1, 0.1), "GO  `charge` may be slower"),
+        ((0.9, 0.4, 0.05), "CANNOT TELL  `charge` may be"),
+        ((0.1, 0.05, 0.05), "GO  no problems found"),
+        ((0.1, 0.05, 0.1), "GO  no problems found"),
+    ],
+)
+def test_drift_in_either_direction_hides_no_slowdown(tmp_path: Path, seconds: tuple, first: str) -> None:
+    series = [[read(stored(tmp_path / str(number), charge_s))] for number, charge_s in enumerate(seconds)]
+    report = compared(tmp_path, [5], [5], without_fault=LatencyComparison(WITHOUT_FAULT, *series))
+    assert next(format_report_for_terminal(report)).startswith(first)
 
 
 @pytest.mark.parametrize("omitted", [0, 2])
