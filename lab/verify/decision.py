@@ -113,7 +113,7 @@ class ChangeVerificationReport:
         if series == "after" and self.added_load:
             step.after[-1] = replace(run, overloaded=False)
         for each in (self.latency, *self.compared):
-            each.times_decide = not (self._outage_without_fault or is_spoiled(self.latency.before))
+            each.times_decide = not (self.outage_without_fault or is_spoiled(self.latency.before))
 
     @property
     def added_load(self) -> str:
@@ -159,8 +159,16 @@ class ChangeVerificationReport:
         ]
 
     @property
+    def is_machine_too_busy(self) -> bool:
+        """Whether overload has spoiled the runs without a fault and without the change, so that no GO is possible."""
+        runs = self.latency.before
+        return is_spoiled(runs) or any(run.overloaded and _has_outage(run) for run in runs)
+
+    @property
     def must_stop(self) -> bool:
         """Whether further steps are useless. A longer time is not enough, because the third series must confirm it."""
+        if self.is_machine_too_busy:
+            return True
         broke_off = any(run and ABORT in run.failures for run in (self.applied, self.taken_back))
         is_broken = any(step.breakage for step in (self.latency, *self.compared))
         problems = (self.refused, self.rollback_error, self.servers_left_down, self.doubts, broke_off, is_broken)
@@ -204,12 +212,14 @@ class ChangeVerificationReport:
         """The reasons why the verification is inconclusive."""
         if self.refused:
             return [_("{}: the change cannot be made").format(self.refused)]
-        places = [(self._outage_without_fault, self.latency.name)]
+        places = [(self.outage_without_fault, self.latency.name)]
         for step in self._steps:
             is_modification = step.name in (APPLYING, ROLLING_BACK)  # these run partly without a repair
             if not (is_modification and self.latency.repaired_failure and _fails_only_as_before(step)):
                 places.append((step.doubt if step.after or step is self.latency else "", step.name))
         reasons = [*self.doubts, *(CAUSE_AND_PLACE.format(text, place) for text, place in places if text)]
+        if self.is_machine_too_busy:
+            reasons.append(_("stop other work on this machine, and run the command again"))
         missing = [_("a measurement is missing: {}").format(name) for name in self.skipped_steps]
         unconfirmed = _("the change looked harmful, but the third series did not confirm that")
         stoppers = [
@@ -259,9 +269,9 @@ class ChangeVerificationReport:
         return [CAUSE_AND_PLACE.format(message.format(failure), name) for failure, name in repairs if failure]
 
     @property
-    def _outage_without_fault(self) -> str:
+    def outage_without_fault(self) -> str:
         """A message if the unchanged replica had an outage without a fault that the change does not repair."""
-        late = [run for run in self.latency.baseline if {OUTAGE, WAIT} & {*run.list_failed_checks(FailureKind.TIME)}]
+        late = [run for run in self.latency.baseline if _has_outage(run)]
         is_repaired = self.latency.after and self.latency.may_be_repaired and late == self.latency.baseline
         message = _("the replica has an outage without a fault and without the change, so no time decides: {}")
         return message.format(late[0].reason) if late and not is_repaired else ""
@@ -278,6 +288,10 @@ class ChangeVerificationReport:
             yield _("rolling it back leaves {} ({})").format(name, how)
         if len(self.left) > MAX_LEFTOVERS_SHOWN:
             yield _("and {} more").format(len(self.left) - MAX_LEFTOVERS_SHOWN)
+
+
+def _has_outage(run: Measurement) -> bool:
+    return not {OUTAGE, WAIT}.isdisjoint(run.list_failed_checks(FailureKind.TIME))
 
 
 def _fails_only_as_before(step: StepComparison) -> bool:

@@ -72,6 +72,7 @@ from lab.verify.timeouts import describe_site_timeouts_above_rto, describe_timeo
 
 UNINDEXED_KEY = _("the foreign key {} has no index: Oracle locks the whole table")
 OTHER_LAB = _("the lab {0} is running too, and its load can spoil the times. `lab down --lab {0}` removes it")
+ONLY_A_REPAIR = _("{}. A GO is possible only if the change repairs that. Otherwise press Ctrl-C")
 DURATION_NOTE = _("this usually takes {} minutes on two cores, and some more if the images have to be built")
 
 
@@ -145,6 +146,8 @@ def measure_response_times(
     for seed in _count_needed_runs(report, report.latency, series, say):
         run = partial(replica.serve_without_fault, replace(scenario, seed=seed))
         report.add_run(report.latency, series, measure(run))
+    if series == "before" and report.outage_without_fault and not report.must_stop:
+        say(_("warning: {}").format(ONLY_A_REPAIR.format(report.outage_without_fault)))
 
 
 def measure_rehearsals(report: ChangeVerificationReport, replica: ComparedReplica, series: Series, say: Say) -> None:
@@ -247,11 +250,11 @@ class ChangeTrial:
         measure_rehearsals(self.report, self.replica, series, self.say)
 
     def _measure_baseline(self) -> bool:
-        """Measure the unchanged replica, and learn what its workload alters. Return whether it served any clients."""
+        """Measure the unchanged replica, and learn what its workload alters. Return whether the trial can go on."""
         report, lab = self.report, self.replica.lab
         self._tracker, self._schema_as_built = ServerStateTracker(lab), read_schema(lab)
         measure_response_times(report, self.replica, "before", self.say)
-        if not report.latency.before[-1].has_begun:
+        if not report.latency.before[-1].has_begun or report.is_machine_too_busy:
             return False
         self._changed_by_workload |= self._tracker.read_differences()
         self._note_tables_that_workload_writes()

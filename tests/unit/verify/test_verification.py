@@ -12,7 +12,7 @@ from itertools import cycle
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import pytest
 
@@ -147,6 +147,23 @@ def test_after_an_outage_without_a_fault_no_time_decides(tmp_path: Path, is_repa
     served.again = [] if is_repaired else served.before
     served.before = [replace(served.before[0], failures=make_run(122).failures, outage_s=122)]
     assert next(format_report_for_terminal(compared(tmp_path, [5], [after], without_fault=served))).startswith(first)
+
+
+@pytest.mark.parametrize("outage", ["74", "0"])
+def test_an_overloaded_baseline_ends_the_trial_at_once(tmp_path: Path, outage: str) -> None:
+    plan = BeforeAfterRehearsalPlan([POWER], 6)
+    report = ChangeVerificationReport(PlannedProductionChange(), make_settings("v"), plan, tmp_path)
+    with patch.multiple(
+        verification, ServerStateTracker=Mock(), read_schema=Mock(), measure=lambda _: make_run(outage)
+    ):
+        verification.ChangeTrial(report, Mock(), print).run()
+    assert report.decision == "CANNOT TELL" and "stop other work" in report.reasons[-1]
+    assert not report.compared[0].before and not report.applied
+
+
+def test_an_outage_that_the_change_may_repair_is_named_at_once(tmp_path: Path, capsys) -> None:
+    compared(tmp_path, [5], [5], without_fault=LatencyComparison(WITHOUT_FAULT, [make_run(74)]))
+    assert capsys.readouterr().out.splitlines()[1].startswith("warning: the replica has an outage without a fault")
 
 
 @pytest.mark.parametrize(("cores", "decision"), [(0.7, "CANNOT TELL"), (1.8, "NO-GO"), (None, "CANNOT TELL")])
