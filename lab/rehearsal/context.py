@@ -43,6 +43,7 @@ from lab.rehearsal.steady_state import (
     clear_cluster_failures,
     restart_application_booted_before_database,
     wait_for_steady_state,
+    wait_unless_repair_is_needed,
 )
 from lab.rehearsal.steps import PlaybookStepRecorder
 from lab.rehearsal.targets import Target, resolve_target_to_host_names
@@ -174,16 +175,12 @@ class RunContext:
                 self.emergency_server.reset_failed_units()
         deadline = self.scenario.steady if phase == "after" else STEADY_SECONDS
         quick = phase == "after" and self.scenario.quick_final_check and not self.scenario.may_start_unhealthy
-        settling_s, is_expected = SETTLING_SECONDS if healed or started else 0.0, self.scenario.is_expected
-        reasons = wait_for_steady_state(
-            self.lab,
-            deadline,
-            settling_s,
-            power_on=True,
-            quick=quick,
-            ignore=is_expected,
-            on_status=self._record_rejected_checks,
-        )
+        settling_s = SETTLING_SECONDS if healed or started else 0.0
+        hooks: dict[str, Any] = {"ignore": self.scenario.is_expected, "on_status": self._record_rejected_checks}
+        if phase == "before" and not settling_s:
+            reasons = wait_unless_repair_is_needed(self.lab, self.record.say, **hooks)
+        else:
+            reasons = wait_for_steady_state(self.lab, deadline, settling_s, power_on=True, quick=quick, **hooks)
         self._finish_steady_phase(phase, reasons, started)
 
     def _finish_steady_phase(self, phase: str, reasons: list[str], started: list[str]) -> None:
@@ -196,7 +193,8 @@ class RunContext:
         self._record_replica_health(phase, reasons)
         self.workload.settled = phase == "after" and not reasons
         if phase == "before" and reasons and not self.scenario.may_start_unhealthy:
-            raise StepFailed(_("The replica does not reach its steady state"), where=SEMICOLON.join(reasons[:3]))
+            what = _("The replica does not reach its steady state")
+            raise StepFailed(what, where=SEMICOLON.join(reasons[:3]), todo=_("Repair that, or run `lab reset`"))
         if phase == "before":
             self.states.take_snapshot_before_rehearsal()
         self.workload.states = self.states

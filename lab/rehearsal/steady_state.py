@@ -6,11 +6,12 @@ import time
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import filterfalse
 
 from lab.core.errors import LabError, StepFailed
 from lab.core.problems import Code, Problem, format_problem_lines
-from lab.core.text import _
+from lab.core.text import SEMICOLON, Say, _
 from lab.core.wait import wait_until
 from lab.replica.docker.array import rebuild_failed_disks
 from lab.replica.docker.standby import find_primary_site
@@ -30,6 +31,9 @@ PERMANENT_ERRORS = {  # waiting does not help
     *(Code.STANDBY_NEEDS_REINSTATEMENT, Code.STANDBY_RESTRICTED, Code.NAME_RESOLVES_WRONGLY),
     *(Code.MAINTENANCE_MODE, Code.RESOURCE_UNMANAGED, Code.OLD_PASSWORD, Code.WRONG_DATABASE),
 }
+DIAGNOSIS_AFTER_S = 10.0
+# Nor does it help with these, on a server that has booted and is not recovering from a fault.
+NEED_REPAIR = {Code.UNIT_FAILED, Code.UNIT_STOPPED, Code.UNIT_HANGS, Code.DISK_FULL, Code.EXPIRED}
 
 
 def _run_quick_health_checks(lab: Lab) -> list[Problem]:
@@ -110,6 +114,26 @@ def wait_for_steady_state(
             probe.errors = [*filterfalse(ignore, run_replica_health_checks(lab).errors)] or probe.errors
         return format_problem_lines(probe.errors) or [error.format_one_line()]
     return format_problem_lines(probe.errors)
+
+
+def wait_unless_repair_is_needed(
+    lab: Lab, say: Say, ignore: Callable[[Problem], bool], on_status: Callable[[LabStatus], None]
+) -> list[str]:
+    """Wait like `wait_for_steady_state`, for a replica that should be healthy already.
+
+    After DIAGNOSIS_AFTER_S, return the errors if a person must repair one. Otherwise `say` them, and wait on.
+    """
+    wait = partial(wait_for_steady_state, lab, power_on=True, ignore=ignore, on_status=on_status)
+    if not (reasons := wait(DIAGNOSIS_AFTER_S)):
+        return []
+    say(_("not healthy yet: {}").format(SEMICOLON.join(reasons[:3])))
+    with suppress(LabError):
+        for host in lab.topology.hosts_without_cold_spares:
+            lab.wait_for_boot(host.name)
+        errors = [*filterfalse(ignore, run_replica_health_checks(lab).errors)]
+        if any(error.code in NEED_REPAIR for error in errors):
+            return format_problem_lines(sorted(errors, key=lambda error: error.code not in NEED_REPAIR))
+    return wait(STEADY_SECONDS - DIAGNOSIS_AFTER_S)
 
 
 def restart_application_booted_before_database(lab: Lab, started: Collection[str]) -> list[str]:

@@ -93,6 +93,8 @@ def _find_cause(category: CheckerCategory, finding: Finding, result: RunResult) 
     if finding.verdict is Outcome.UNKNOWN and REJECTED.search(" ".join((finding.summary, *finding.details))):
         return Cause.OWN_SQL
     if finding.checker == "completed":
+        if result.verdict.finding_of_checker("steady-state") and not result.verdict.figures["operations"]:
+            return Cause.CONFIGURATION
         return Cause.TIME if isinstance(result.error, TimedOut) else Cause.OWN_SQL
     if category is CheckerCategory.OUTAGE or (finding.checker in CHECKERS and CHECKERS[finding.checker].timed):
         return Cause.TIME

@@ -61,6 +61,8 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
     run, names = run_data.run, _select_checkers(run_data, checkers)
     findings = tuple(_with_failed_queries(run_checker(name, CHECKERS[name], run_data), run) for name in names)
     figures = _collect_verdict_metrics(run_data, findings)
+    if has_no_fault := _has_stopped_before_fault(run_data):
+        findings = tuple(finding for finding in findings if _may_explain_early_stop(finding, run_data))
     findings = (*_findings_for_failed_assertion(run), *findings, *_findings_for_incomplete_run(run))
     outcome = Outcome.FAIL if not figures["operations"] else worst_outcome(finding.verdict for finding in findings)
     starved = not run.get("crash") and _is_caused_by_cpu_overload(run_data, findings)
@@ -76,10 +78,22 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
         limits=run_data.limits.as_dict(),
         starved=starved,
         timing=get_timing_of_run(run).value,
-        caveats=tuple(_list_verdict_warnings(run_data, findings)),
+        caveats=() if has_no_fault else tuple(_list_verdict_warnings(run_data, findings)),
         diagnosis=_diagnose_without_raising(run_data),
         summary=_summarise_without_raising(run_data, findings),
     )
+
+
+def _has_stopped_before_fault(run_data: RunData) -> bool:
+    """Return whether an error ended the run before it had injected a fault or performed a step."""
+    return bool(run_data.run.get("problem")) and not run_data.timeline_entries("fault", "loss", "change", "step")
+
+
+def _may_explain_early_stop(finding: Finding, run_data: RunData) -> bool:
+    """Return False for a finding that only misses what the run never reached: its clients, fault or steps."""
+    if not run_data.history:
+        return finding.checker == "steady-state" and finding.verdict is Outcome.FAIL
+    return finding.verdict is not Outcome.UNKNOWN and finding.checker != "steps-in-order"
 
 
 def list_failed_queries(run_json: Mapping[str, Any]) -> list[str]:

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from itertools import chain, repeat
-from unittest.mock import Mock
+from unittest.mock import MagicMock, Mock
 
 import pytest
 
 from lab.core.problems import Code, Problem, format_problem_lines
 from lab.rehearsal import steady_state
+from lab.results.checkers.judge import compute_run_verdict
+from lab.results.report.table import list_notes
+from lab.results.run_data import RunData, TimelineEntry
+from tests.unit.results.checkers.sound_run import sound_run
 
 OFF, NO_FENCING, FAILED = [Code.SERVER_STATE("exited")], [Code.FENCING_OFF()], [Code.UNIT_FAILED("chrony")]
 
@@ -35,3 +40,30 @@ def test_waiting_for_steady_state_checks_health_and_times_out(
     monkeypatch.setattr(steady_state, "run_replica_health_checks", check)
     assert steady_state.wait_for_steady_state(Mock(), 9, hold) == format_problem_lines(full)
     assert (now[0], check.call_count) == (seconds, full_checks)
+
+
+@pytest.mark.parametrize(("errors", "timeouts_s"), [(FAILED, [10]), (OFF + FAILED, [10]), (OFF, [10, 110])])
+def test_a_failed_unit_ends_the_first_wait_and_no_wait_is_silent(monkeypatch, errors: list, timeouts_s: list) -> None:
+    wait = Mock(return_value=format_problem_lines(errors))
+    monkeypatch.setattr(steady_state, "wait_for_steady_state", wait)
+    monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda lab: Mock(errors=errors))
+    messages: list[str] = []
+    reasons = steady_state.wait_unless_repair_is_needed(MagicMock(), messages.append, lambda error: False, print)
+    assert [call.args[1] for call in wait.call_args_list] == timeouts_s
+    assert errors[-1].text in reasons[0] and errors[-1].text in messages[0]
+
+
+def test_a_run_on_an_unhealthy_replica_reports_only_that() -> None:
+    health = TimelineEntry(1, "steady", detail={"when": "before", "healthy": False, "reasons": ["chrony has failed"]})
+    run = RunData({**sound_run().run, "problem": "no steady state"}, sound_run().limits, timeline=(health,))
+    cause, advice = list_notes(compute_run_verdict(run))
+    assert "chrony has failed" in cause and "no steady state" in advice
+
+
+def test_a_fault_that_could_not_be_injected_is_the_only_complaint() -> None:
+    run = sound_run()
+    timeline = tuple(run.timeline_entries("steady", "workload", "sweep"))
+    run = replace(run, run={**run.run, "problem": "no effect"}, timeline=timeline, samples=run.samples[:5])
+    verdict = compute_run_verdict(run)
+    assert list_notes(verdict) == ["completed: The rehearsal did not complete: no effect"]
+    assert verdict.verdict == "unknown"
