@@ -32,6 +32,9 @@ BOOT_STATE = Path(__file__).with_name("boot_state.sh")
 BOOT_ID, UNIT = "boot id", "unit "
 LATE_START_S = 15  # for a unit or a setting to appear after systemd has finished the boot
 REBOOTING = _("rebooting {}")
+# Prints a line if a unit's conditions exclude a container, as those of time services and of auditd do.
+FAILED_CONDITIONS = """systemctl cat -- "$1" | grep -E '^Condition(Capability|Virtualization)=[^|]' |
+  xargs -r systemd-analyze condition 2>&1 | grep 'Conditions failed'"""
 NOT_STARTED = _("{} does not start after a reboot of {}")
 
 
@@ -45,6 +48,7 @@ class ServerStateTracker:
 
     def __init__(self, lab: Lab) -> None:
         self.lab, self.rebooted, self.awaiting_boot = lab, list[str](), set[str]()
+        self._waiting_units: set[tuple[str, str]] = set()
         self._original = self._changed = self._read_all_servers()
 
     def is_due_at_next_boot(self, problem: Problem) -> bool:
@@ -52,8 +56,16 @@ class ServerStateTracker:
         is_new = UNIT + problem.subject not in self._original.get(problem.host, ())
         if problem.code in (Code.UNIT_STOPPED, Code.UNIT_DISABLED) and is_new and problem.host not in self.rebooted:
             self.awaiting_boot.add(problem.host)
+            self._waiting_units.add((problem.host, problem.subject))
             return True
         return False
+
+    def describe_units_that_systemd_skips(self) -> Iterator[str]:
+        """Describe each new unit that no reboot would start, because its server is a container."""
+        message = _("{} cannot be tried on {}: systemd does not start it in a container. Use a virtual machine")
+        for host, unit in sorted(self._waiting_units):
+            if self.lab.exec(host, ["sh", "-c", FAILED_CONDITIONS, "sh", unit], check=False).stdout:
+                yield message.format(unit, host)
 
     def forget_change(self) -> None:
         """Expect the original state at the next reboots, because the change is being rolled back."""

@@ -28,6 +28,10 @@ KERNEL = (
     _("`{}` changes the kernel, but the replica's servers share this machine's kernel"),
     _("Try that on a virtual machine, and verify the rest here, with ansible.builtin.reboot"),
 )
+CLOCK = (
+    _("`{}` is a time service, which cannot be tried here: the replica's servers share this machine's clock"),
+    _("Try that on a virtual machine, and verify the rest here"),
+)
 DOWNLOAD = (
     _("`{}` needs a server outside the replica, which has no route out"),
     _("Download the file first. Name a .deb file under `packages`; copy others with ansible.builtin.copy"),
@@ -47,6 +51,7 @@ KERNEL_COMMAND = re.compile(
     r"|sysctl .*--system|sysctl (.* )?(?!net[./])\w+[./]\S+="  # each server has its own net.* settings
 )
 KERNEL_PACKAGE = re.compile(r"linux-(image|modules|generic).*|kernel(-(core|uek|modules|\d).*)?(=.*)?|.*-dkms(=.*)?")
+TIME_SERVICE = re.compile(r"(ntpd?|ntpsec|openntpd|chronyd?|systemd-timesyncd)(\.service|=.*)?")
 REPOSITORY_MODULES = ("apt_repository", "deb822_repository", "snap")
 OUTSIDE_URL = re.compile(r"(https?|ftp|git|ssh)://([^/@]*@)?[\w.-]+\.[a-zA-Z]{2,}([:/]|$)")
 BEFORE_PROGRAM = re.compile(
@@ -59,7 +64,7 @@ ALL_PACKAGES = "*"
 
 
 def require_tasks_can_work(tasks: Iterable[PlannedTask]) -> None:
-    """Raise StepFailed for the first task that needs another OS, its own kernel, Oracle's tools or the internet."""
+    """Raise StepFailed for the first task that needs another OS, kernel or clock, Oracle's tools or the internet."""
     for task in tasks:
         for name, (what, todo) in _find_obstacles(task):
             raise StepFailed(what.format(name), where=task.place, todo=todo)
@@ -98,10 +103,18 @@ def _find_obstacles(task: PlannedTask) -> Iterator[tuple[str, tuple[str, str]]]:
         yield module, KERNEL
     yield from ((words[0], KERNEL) for words in commands if KERNEL_COMMAND.match(" ".join(words)))
     yield from ((name, KERNEL) for name in dict(_list_requested_packages(task)) if KERNEL_PACKAGE.fullmatch(name))
+    wanted = [*dict(_list_requested_packages(task)), _get_started_service(task)]
+    yield from ((name, CLOCK) for name in wanted if TIME_SERVICE.fullmatch(name))
     urls = [str(task.arguments.get(name)) for name in ("url", "deb", "src", "repo") if module != "set_fact"]
     urls += [word for words in commands if words[0] in ("curl", "wget", "git") for word in words]
     if module in REPOSITORY_MODULES or any(map(OUTSIDE_URL.match, urls)):
         yield module, DOWNLOAD
+
+
+def _get_started_service(task: PlannedTask) -> str:
+    """Return the name of the service that a task starts, or ""."""
+    is_service = task.module in ("service", "systemd", "systemd_service")
+    return str(task.arguments.get("name")) if is_service and task.arguments.get("state") == "started" else ""
 
 
 def _list_requested_packages(task: PlannedTask) -> Iterator[tuple[str, bool]]:

@@ -301,6 +301,9 @@ class ChangeTrial:
     def _reboot(self) -> None:
         """Reboot each touched server. If that fails, try the same reboots on a replica without the change."""
         report, tracker = self.report, self._tracker
+        report.doubts += tracker.describe_units_that_systemd_skips()
+        if report.doubts:
+            return
         touched = {host for host, _name in tracker.read_differences() - self._changed_by_workload}
         step, problems = self._reboot_after(APPLYING, touched | tracker.awaiting_boot)
         if not problems:

@@ -7,18 +7,21 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.playbook import Playbook
 from ansible.playbook.block import Block
 from ansible.playbook.helpers import load_list_of_blocks
 from ansible.plugins.loader import init_plugin_loader
+from ansible.utils.collection_loader import AnsibleCollectionConfig
 from ansible.vars.manager import VariableManager
 
 from lab.core.settings import ANSIBLE
 from lab.replica.guard import rules
 
 LOOKUP = re.compile(r"""(?<![\w.>])(?:lookup|query|q)\s*\(\s*\\?["']([\w.]+)\\?["']\s*[,)]""")
+MISSING_ROLE = re.compile(r"the role '.*' was not found", re.IGNORECASE)
 EXPRESSION = re.compile(r"{#.*?#}|({[{%].*?[%}]})", re.DOTALL)  # outside comments
 
 
@@ -27,21 +30,32 @@ class PlaybookSafetyChecker:
 
     def __init__(self, path: Path, inventory: Path = ANSIBLE / "inventory" / "lab" / "hosts.yml") -> None:
         init_plugin_loader()
-        self._path, self._loader, self._included = path, DataLoader(), set[str]()
+        self._path, self._loader, self._included = path.absolute(), DataLoader(), set[str]()
         self._inventory = InventoryManager(self._loader, [str(inventory)])
         self._context = {"variable_manager": VariableManager(self._loader, self._inventory), "loader": self._loader}
 
     def check(self) -> None:
         """Raise AnsibleError if the playbook has a syntax error or could act outside the replica."""
         self._validate_plugins_and_load_vars(self._path.parent)
-        for play in Playbook.load(str(self._path), **self._context).get_plays():
+        AnsibleCollectionConfig.playbook_paths = [str(self._path.parent)]  # only now that its collections are checked
+        for play in self._load_plays():
             for name in play.get_vars_files():
-                if file := self._find_file_in_folders(name, self._path.parent):
-                    self._loader.load_from_file(str(file))
+                if file := self._find_file_in_folders(name, Path(self._loader.get_basedir())):
+                    self._load_file(file)
             for task in self._flatten_tasks(play, [*play.compile(), *play.compile_roles_handlers(), *play.handlers]):
                 self._require_task_stays_inside_lab(play, task)
             _require_safe_ansible_lookups(str(play.get_ds()))
         _require_safe_ansible_lookups(str(self._loader._FILE_CACHE))
+
+    def _load_plays(self) -> Iterator[Any]:
+        """Yield each play. Meanwhile, roles and files are found from that play's folder, as when it runs."""
+        for play in Playbook.load(str(self._path), **self._context).get_plays():
+            self._loader.set_basedir(play._included_path or str(self._path.parent))
+            yield play
+
+    def _load_file(self, file: Path) -> Any:
+        """Load YAML as Ansible does. The loader caches it, and never evaluates a template that was not trusted."""
+        return self._loader.load_from_file(str(file), trusted_as_template=True)
 
     def _require_task_stays_inside_lab(self, play: Any, task: Any) -> None:
         delegate, action = task.delegate_to, rules.strip_collection_prefix(task.action)
@@ -63,13 +77,15 @@ class PlaybookSafetyChecker:
             _require_safe_ansible_lookups("".join(EXPRESSION.findall(template.read_text(errors="replace"))))
 
     def _validate_plugins_and_load_vars(self, folder: Path) -> None:
-        for plugin in (*folder.glob("*_plugins/*.py"), *folder.glob("collections/ansible_collections/*/*")):
+        for collection in folder.glob("collections/ansible_collections/*/*"):
+            rules.require_collection_without_plugins(collection)
+        for plugin in folder.glob("*_plugins/*.py"):
             if plugin.parent.name != "inventory_plugins":  # the lab brings its own inventory
                 rules.require_trusted_plugin(plugin)
         for file in folder.glob("*_vars/**/*.y*ml"):
             owner = Path(file.relative_to(folder).parts[1]).stem
             if owner in (*self._inventory.groups, *self._inventory.hosts):
-                self._loader.load_from_file(str(file))
+                self._load_file(file)
 
     def _flatten_tasks(self, play: Any, entries: Iterable[Any]) -> Iterator[Any]:
         for entry in entries:
@@ -90,12 +106,21 @@ class PlaybookSafetyChecker:
             return []
         self._included.add(place)
         if action == "include_role" and "{{" not in str(task.args):
-            blocks, handlers = task.get_block_list(play, **self._context)
-            return [*blocks, *handlers]
+            return self._load_included_role(play, task)
         if action == "include_tasks" and (file := self._find_file_used_by_task(task, "file")):
-            entries = self._loader.load_from_file(str(file))
+            entries = self._load_file(file)
             return list(load_list_of_blocks(entries, play, task.build_parent_block(), task._role, **self._context))
         return []
+
+    def _load_included_role(self, play: Any, task: Any) -> list[Any]:
+        """Return a role's blocks and handlers. A role may be missing if it is included only under a condition."""
+        try:
+            blocks, handlers = task.get_block_list(play, **self._context)
+        except AnsibleError as error:
+            if MISSING_ROLE.match(str(error)) and _is_conditional(task):
+                return []
+            raise
+        return [*blocks, *handlers]
 
     def _find_file_used_by_task(self, task: Any, argument: str) -> Path | None:
         name = task.args.get(argument) or task.args.get("_raw_params")
@@ -104,6 +129,11 @@ class PlaybookSafetyChecker:
     def _find_file_in_folders(self, name: object, *folders: Path) -> Path | None:
         places = (folder / below / str(name) for folder in folders for below in ("", "tasks", "templates", "vars"))
         return next(filter(Path.is_file, places), None)
+
+
+def _is_conditional(task: Any) -> bool:
+    """Tell whether a task, or a block or include around it, has a `when`."""
+    return task is not None and (bool(task.when) or _is_conditional(task._parent))
 
 
 def _require_safe_ansible_lookups(text: str) -> None:

@@ -7,6 +7,7 @@ from typing import Any
 
 import ansible.release
 from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import action_loader, module_loader
 
 from lab.core.settings import ANSIBLE
@@ -24,6 +25,10 @@ LOOKUPS = {
     *("config", "csvfile", "dict", "env", "file", "fileglob", "first_found", "indexed_items", "ini"),
     *("inventory_hostnames", "items", "list", "nested", "random_choice", "sequence", "subelements", "template"),
     *("together", "unvault", "varnames", "vars"),
+    *("cartesian", "filetree", "flattened"),  # Ansible redirects these to community.general
+    *(f"community.general.{name}" for name in ("binary_file", "cartesian", "dependent", "filetree", "flattened")),
+    *(f"community.general.{name}" for name in ("merge_variables", "random_string")),
+    *(f"ansible.utils.{name}" for name in ("get_path", "index_of", "to_paths")),
 }
 # So do filters and tests. Those of other collections may start programs, as community.sops.decrypt does.
 FILTERS = ("ansible/plugins", "ansible/utils/plugins", "community/general/plugins")
@@ -83,6 +88,34 @@ def require_trusted_plugin(plugin: Path) -> None:
     Filter and test plugins must also come from an approved collection, because others may start programs.
     """
     other_filter = plugin.parent.name in ("filter", "test") and not any(map(plugin.parents[1].match, FILTERS))
-    if other_filter or not any(plugin.resolve().is_relative_to(folder) for folder in (CORE.parent, ANSIBLE)):
+    if other_filter or not _is_installed_with_lab(plugin):
         advice = "" if other_filter else f" (remove the folder {plugin.parent} if no task needs it)"
         raise make_forbidden_action_error(f"the plugin {plugin.name}{advice} would run on the control machine")
+
+
+def require_trusted_import(source: str | None) -> None:
+    """Raise AnsibleError if Ansible would import a Python file of a collection that was not installed with the lab.
+
+    It imports every folder on the way to a role or a plugin. `source` is None for a folder without `__init__.py`.
+    """
+    if source and not _is_installed_with_lab(Path(source)):
+        raise make_forbidden_action_error(f"{source} would run on the control machine")
+
+
+def require_collection_without_plugins(folder: Path) -> None:
+    """Raise AnsibleError if a playbook's own collection has plugins, or gives other plugins new names.
+
+    The rules know actions and lookups by their names, so a new name would bypass them.
+    """
+    if _is_installed_with_lab(folder):
+        return
+    for plugin in folder.glob("plugins/*/[!.]*"):
+        raise make_forbidden_action_error(f"the plugin {plugin} could run on the control machine")
+    runtime = folder / "meta" / "runtime.yml"
+    settings = (runtime.exists() and DataLoader().load_from_file(str(runtime))) or {}
+    if not isinstance(settings, dict) or settings.get("plugin_routing") or settings.get("import_redirection"):
+        raise make_forbidden_action_error(f"{runtime} redirects plugins that could run on the control machine")
+
+
+def _is_installed_with_lab(path: Path) -> bool:
+    return any(path.resolve().is_relative_to(folder) for folder in (CORE.parent, ANSIBLE))

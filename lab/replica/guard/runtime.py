@@ -14,6 +14,7 @@ from ansible.executor.task_executor import TaskExecutor
 from ansible.plugins.loader import PluginLoader, lookup_loader
 from ansible.plugins.strategy import StrategyBase
 from ansible.template import Templar
+from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionPkgLoaderBase as CollectionLoader
 
 from lab.replica.guard import rules
 
@@ -35,6 +36,9 @@ def restrict_ansible_to_lab_containers() -> None:
     _patch_method_to_run_check_first(lookup_loader, "get", lambda name, *_, **__: rules.require_allowed_lookup(name))
     _patch_method_to_run_check_first(
         PluginLoader, "_load_module_source", lambda *_, path, **__: rules.require_trusted_plugin(Path(path))
+    )
+    _patch_method_to_run_check_first(
+        CollectionLoader, "get_code", lambda loader, *_: rules.require_trusted_import(loader._source_code_path)
     )
 
 

@@ -11,7 +11,6 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import split_host_pattern
-from ansible.playbook import Playbook
 from ansible.playbook.block import Block
 from ansible.playbook.helpers import load_list_of_blocks
 from ansible.template import Templar, trust_as_template
@@ -25,6 +24,7 @@ FACTS = {
     "os_family": "Debian",
     "distribution": "Debian",
     "distribution_major_version": "12",
+    "distribution_version": "12",
     "distribution_release": "bookworm",
     "pkg_mgr": "apt",
     "service_mgr": "systemd",
@@ -53,8 +53,7 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         `{{ }}`. Raises AnsibleError if the playbook cannot be read.
         """
         facts_by_host: dict[Any, Variables] = {}
-        for play in Playbook.load(str(self._path), **self._context).get_plays():
-            self._loader.set_basedir(play._included_path or str(self._path.parent))
+        for play in self._load_plays():
             blocks = [*play.compile(), *play.compile_roles_handlers(), *play.handlers]
             for host in self._list_hosts(play):
                 facts = {"ansible_facts": FACTS, **{f"ansible_{name}": value for name, value in FACTS.items()}}
@@ -129,10 +128,10 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
             include = task.copy()
             include._role_name = arguments.get("name") or arguments.get("role")
             include._from_files = {name: arguments[f"{name}_from"] for name in task._from_files}
-            return [block for blocks in include.get_block_list(self._play, **self._context) for block in blocks]
+            return self._load_included_role(self._play, include)
         elif module in ("include_tasks", "include_vars"):
             file = self._find_file_in_folders(arguments.get("file") or arguments.get("_raw_params"), *folders)
-            content = file and self._loader.load_from_file(str(file), trusted_as_template=True)
+            content = file and self._load_file(file)
             if module == "include_tasks":
                 parent = task.build_parent_block()
                 return list(load_list_of_blocks(content, self._play, parent, task._role, **self._context))
