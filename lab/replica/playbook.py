@@ -141,11 +141,15 @@ def find_playbook_problem(path: Path) -> str:
 
 @dataclass(frozen=True)
 class PlannedTask:
-    """A task that a playbook may run. `place` has its file, line and name; known variables are filled in."""
+    """A task that a playbook may run. `place` has its file, line and name; known variables are filled in.
+
+    `host` is where it runs, after `delegate_to`. It is empty or a template if that is known only when it runs.
+    """
 
     module: str
     arguments: Mapping[str, Any]
     place: str
+    host: str = ""
 
 
 def list_tasks_and_find_problem(path: Path, inventory: Path) -> tuple[list[PlannedTask], list[str], str]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -11,14 +10,18 @@ from lab.core.errors import BadInput
 from lab.core.settings import LabSettings
 from lab.core.text import _
 from lab.core.timing import TimingProfile
+from lab.core.topology import read_topology
 from lab.core.yamlfile import read_and_validate_yaml
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals, first_rehearsal_of_procedure
+from lab.replica.playbook import list_tasks_and_find_problem
 from lab.verify.change import PlannedProductionChange
+from lab.verify.inventory import temporary_inventory
 
 TABLE = Path(__file__).with_name("impact.yml")
 DATABASE, STANDBY = "dbservers", "standby"
+USUAL_GROUPS = (DATABASE, "appservers")  # if it is not known which servers a change reaches
 
 
 def rehearsals_for_untested_procedures(rehearsals: Sequence[Rehearsal]) -> list[Rehearsal]:
@@ -33,18 +36,22 @@ def rehearsals_for_untested_procedures(rehearsals: Sequence[Rehearsal]) -> list[
 
 
 def select_rehearsals_for_change(
-    change: PlannedProductionChange, procedures: Sequence[str] = (), trigger: str | None = None
+    change: PlannedProductionChange,
+    procedures: Sequence[str] = (),
+    trigger: str | None = None,
+    *,
+    standby: bool = False,
 ) -> list[Rehearsal]:
     """Select the rehearsals that test a change, using the table in impact.yml.
 
-    The selection depends on the changed settings and server groups. A playbook is assumed to affect the
-    database and application servers, unless it runs on the application servers only.
+    The selection depends on the changed settings, and on the servers that the change reaches.
+    `standby` says that the replica has the second site anyway, so that `hosts: all` reaches it.
     `procedures` and `trigger` filter the selection. If a requested
     procedure is not in the selection, its first rehearsal is added. Raise BadInput if nothing matches.
     """
     possible = collect_rehearsals()
     table = _read_rehearsals_by_changed_item()
-    groups = _list_changed_groups(change)
+    groups = _list_changed_groups(change, standby)
     keys = [*(name for name in _changed_setting_names(change) if name in table), *groups]
     if change_affects_standby(change):
         keys.insert(0, STANDBY)
@@ -73,23 +80,34 @@ def select_rehearsals_for_change(
     return _drop_timing_profile_if_it_hides_change(change, chosen)
 
 
-def _list_changed_groups(change: PlannedProductionChange) -> list[str]:
+def _list_changed_groups(change: PlannedProductionChange, standby: bool) -> list[str]:
     groups = [
         *change.variables,
         *([DATABASE] if change.sql or change.migration else []),
         *(["appservers"] if change.release else []),
+        *_list_groups_that_playbooks_reach(change, standby),
     ]
-    if change.playbook and _runs_only_on_application_servers(change.playbook):
-        return [*groups, "appservers"]
-    return [DATABASE, "appservers", *groups] if change.playbook or not groups else groups
+    return groups or list(USUAL_GROUPS)
 
 
-def _runs_only_on_application_servers(playbook: Path) -> bool:
-    """Return whether every play names application servers, and nothing in the text can lead to another server."""
-    text = playbook.read_text("utf-8", "replace")
-    hosts = re.findall(r"\bhosts:(.*)", text)
-    indirect = re.search(r"delegate_to|import_|include|roles:|sqlplus", text)
-    return bool(hosts) and not indirect and all(re.fullmatch(r"appserver(s|-\d+)", name.strip()) for name in hosts)
+def _list_groups_that_playbooks_reach(change: PlannedProductionChange, standby: bool) -> list[str]:
+    """Ask Ansible on which servers the playbook and its rollback may run, and return their groups.
+
+    If a playbook names servers that the main site lacks, ask again with the second site. Its errors are reported later.
+    """
+    topology = read_topology(LabSettings(standby=standby))
+    names: set[str] = set()
+    for playbook in filter(None, (change.playbook, change.back_playbook)):
+        with temporary_inventory(topology, change) as inventory:
+            tasks, unmatched, _problem = list_tasks_and_find_problem(playbook, inventory)
+        names.update(change.hosts.get(task.host, task.host) for task in tasks)
+        is_elsewhere = unmatched or names & (topology.all_hosts.keys() - topology.hosts.keys())
+        if is_elsewhere and not standby:
+            return _list_groups_that_playbooks_reach(change, standby=True)
+    groups = [host.groups[0] for host in topology.hosts.values() if host.name in names]
+    if any(not name or "{" in name for name in names):
+        groups += USUAL_GROUPS
+    return groups
 
 
 def _drop_timing_profile_if_it_hides_change(
@@ -103,12 +121,10 @@ def _drop_timing_profile_if_it_hides_change(
 
 
 def change_affects_standby(change: PlannedProductionChange) -> bool:
-    """Return whether a change sets a `db_standby_*` variable, or names servers of the second site."""
+    """Return whether a change's file sets a `db_standby_*` variable, or names servers of the second site."""
     names = [name for group, values in change.variables.items() for name in (group, *values)]
     names += [*change.hosts.values(), *(name for members in change.groups.values() for name in members)]
-    playbook = change.playbook.read_bytes() if change.playbook else b""
-    names_its_hosts = re.search(rb"\bhosts:[^#:]*\bstandby", playbook)
-    return bool(names_its_hosts) or any(name.startswith((STANDBY, "db_standby_")) for name in names)
+    return any(name.startswith((STANDBY, "db_standby_")) for name in names)
 
 
 def add_second_site_if_needed(
@@ -119,6 +135,8 @@ def add_second_site_if_needed(
     The site must exist before the change is applied, because servers that are added later would not get the change.
     """
     needed = change_affects_standby(change) or any(scenario.standby for scenario in rehearsals)
+    if not needed:  # the options may have left out the standby's rehearsals
+        needed = any(group.startswith(STANDBY) for group in _list_groups_that_playbooks_reach(change, standby=False))
     return replace(settings, standby=True, keep_standby=True) if needed else settings
 
 

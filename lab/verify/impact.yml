@@ -16,6 +16,7 @@ appservers: &application
 spares: *application
 emergency:
   - [3.2.1-nightly-copy, cut-lan, emergency-server]
+  - [3.1-one-node, power-loss, active]  # it has the quorum device
 bmcs:
   - [3.1-one-node, power-loss, active]
 # Also for a db_standby_* variable of any group. The replica then gets the second site.

@@ -197,7 +197,7 @@ class Verifier:
         self, change: PlannedProductionChange, settings: LabSettings
     ) -> tuple[BeforeAfterRehearsalPlan, LabSettings]:
         """Return the rehearsals for a change, and the settings with the second site if they need it."""
-        scenarios = select_rehearsals_for_change(change, self.procedures, self.trigger)
+        scenarios = select_rehearsals_for_change(change, self.procedures, self.trigger, standby=settings.keep_standby)
         others = rehearsals_for_untested_procedures(scenarios) if self.everything else []
         settings = add_second_site_if_needed(settings, change, [*scenarios, *others])
         return BeforeAfterRehearsalPlan(scenarios, self.runs, others), settings

@@ -47,7 +47,7 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         self._filled_when_running: list[str] = []  # both lists have shell patterns for the names of groups
 
     def list_tasks(self) -> Iterator[dict[str, Any]]:
-        """Yield the module, the arguments and the place of each task, for each of its hosts and loop items.
+        """Yield the module, arguments, place and target of each task, for each of its hosts and loop items.
 
         A task is left out only if its `when` is certainly false. A value that depends on a task's result keeps its
         `{{ }}`. Raises AnsibleError if the playbook cannot be read.
@@ -105,8 +105,11 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
                         module = rules.strip_collection_prefix(self._fill_in(task.action, known | item))
                         arguments = self._fill_in(task.args, known | item)
                         place = f"{Path(task.get_path()).name}: {task.get_name()}"
-                        included = self._load_what_task_names(task, module, arguments)
-                        yield {"module": module, "arguments": arguments, "place": place}
+                        host = self._fill_in(task.delegate_to, known | item) or (self._host and self._host.name)
+                        yield {"module": module, "arguments": arguments, "place": place, "host": str(host or "")}
+                        included = []
+                        with suppress(AnsibleError):  # it can only be read when it runs; later tasks still count
+                            included = self._load_what_task_names(task, module, arguments)
                         yield from self._follow(included, outer_items | item, (*parents, task.get_path()))
 
     def _list_loop_items(self, task: Any, variables: Variables) -> list[Variables]:

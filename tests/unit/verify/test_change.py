@@ -127,15 +127,48 @@ def test_a_setting_brings_the_rehearsal_that_depends_on_it_or_is_reported() -> N
     [
         ("variables: {standby: {db_standby_max_lag: 20}}", True),
         ("variables: {dbservers: {db_standby_max_lag: 20}}", True),
-        ("playbook: standby.yml", True),
-        ("playbook: dbservers.yml", False),
         ("variables: {dbservers: {db_cluster_standby_check: 5}}", False),
     ],
 )
 def test_only_a_change_of_the_standby_gets_the_second_site(tmp_path: Path, text: str, needed: bool) -> None:
-    for group in ("standby", "dbservers"):
-        (tmp_path / f"{group}.yml").write_text(f"- hosts: {group}\n  name: not the standby\n")
     change = read_planned_change_file(written(tmp_path, text))
     scenarios = select_rehearsals_for_change(change)
     assert [item.procedure for item in scenarios if item.standby] == ["dr-switchover", "dr-failover"] * needed
     assert add_second_site_if_needed(STORED, change, scenarios).keep_standby == needed
+
+
+def list_selected_procedures(folder: Path, plays: str, **options: bool) -> str:
+    (folder / "play.yml").write_text(f"[{plays}]")
+    (folder / "other.yml").write_text("[{hosts: emergency, tasks: [ping: {}]}]")
+    change = PlannedProductionChange(playbook=folder / "play.yml", hosts={"san1": "array-controller-1"})
+    rehearsals = select_rehearsals_for_change(change, **options)
+    return " ".join(dict.fromkeys(rehearsal.procedure.partition("-")[0] for rehearsal in rehearsals))
+
+
+def test_a_playbook_for_the_emergency_server_gets_its_rehearsal(tmp_path: Path) -> None:
+    assert list_selected_procedures(tmp_path, "import_playbook: other.yml") == "3.2.1 3.1"
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize(
+    ("hosts", "keywords", "procedures"),
+    [
+        ("dbservers:standby", "", "3.1 dr"),
+        ("dbservers", "name: not the standby", "3.1"),
+        ("san1", "", "3.1.1 3.1"),
+        ("all", "", "3.1 3.1.1 3.1.2 3.2.1"),
+        ("all", "when: inventory_hostname in groups.appservers", "3.1.2 3.1"),
+        ("appservers", "delegate_to: standby-server", "dr"),
+        ("emergency", "delegate_to: '{{ result.stdout }}'", "3.1 3.1.2"),
+    ],
+)
+def test_the_reached_servers_select_the_rehearsals(tmp_path: Path, hosts: str, keywords: str, procedures: str) -> None:
+    play = f"{{hosts: '{hosts}', tasks: [{{raw: id, {keywords}}}]}}"
+    assert list_selected_procedures(tmp_path, play) == procedures
+    change = PlannedProductionChange(playbook=tmp_path / "play.yml")
+    assert add_second_site_if_needed(STORED, change, []).keep_standby == ("dr" in procedures)
+
+
+@pytest.mark.thorough
+def test_all_hosts_include_the_standby_of_a_site_that_has_one(tmp_path: Path) -> None:
+    assert "dr" in list_selected_procedures(tmp_path, "{hosts: all, tasks: [raw: id]}", standby=True)
