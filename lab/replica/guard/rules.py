@@ -109,7 +109,7 @@ def require_collection_without_plugins(folder: Path) -> None:
     """
     if _is_installed_with_lab(folder):
         return
-    for plugin in folder.glob("plugins/*/[!.]*"):
+    for plugin in (*folder.glob("plugins/*.py"), *folder.glob("plugins/*/[!.]*")):
         raise make_forbidden_action_error(f"the plugin {plugin} could run on the control machine")
     runtime = folder / "meta" / "runtime.yml"
     settings = (runtime.exists() and DataLoader().load_from_file(str(runtime))) or {}

@@ -117,6 +117,9 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         items = self._fill_in(task.loop, variables)
         if task.loop_with:
             lookup = {"lab_lookup": task.loop_with, "lab_terms": items if isinstance(items, list) else [items]}
+            if rules.strip_collection_prefix(task.action) == "include_vars":  # `with_first_found` then looks in vars/
+                folders = task.get_search_path()
+                lookup["ansible_search_path"] = [f"{folder}/vars" for folder in folders] + folders
             items = self._fill_in(trust_as_template("{{ query(lab_lookup, *lab_terms) }}"), variables | lookup)
         return [{task.loop_control.loop_var: item} for item in items] if isinstance(items, list) else [{}]
 

@@ -40,7 +40,11 @@ FILES = {
 """,
     "more.yml": """is_red_hat: '{{ ansible_facts.os_family == "RedHat" }}'""",
     "optional.yml": "[include_role: {name: not.installed.firewall}]",
-    "roles/banner/tasks/main.yml": "[apt: {name: included}]",
+    "roles/banner/tasks/main.yml": """
+- {include_vars: "{{ item }}", with_first_found: ["{{ ansible_facts.distribution_version }}.yml", Debian.yml]}
+- apt: {name: "{{ package }}"}
+""",
+    "roles/banner/vars/Debian.yml": "package: included",
     f"{ROLE}/tasks/main.yml": "[apt: {name: collected}]",
     f"{ROLE}/files/script.py": "PYTHON",
     f"{COLLECTION}/meta/runtime.yml": "requires_ansible: '>=2.15'",
