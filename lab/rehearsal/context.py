@@ -24,6 +24,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import ManualStepSimulation
 from lab.plan.commands import playbook_tags_of_non_excluded_steps
 from lab.plan.procedure import Procedure
+from lab.rehearsal.broken_part import BrokenPart
 from lab.rehearsal.copies.audit import DatabaseCopyVerifier
 from lab.rehearsal.copies.backup import BackupRestoreVerifier
 from lab.rehearsal.emergency.server import EmergencyServer
@@ -46,7 +47,7 @@ from lab.rehearsal.steady_state import (
     wait_unless_repair_is_needed,
 )
 from lab.rehearsal.steps import PlaybookStepRecorder
-from lab.rehearsal.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.targets import IDLE_TARGETS, Target, resolve_target_to_host_names
 from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica.cluster_timing import restore_default_timing
 from lab.replica.docker.status import LabStatus
@@ -352,6 +353,9 @@ class RunContext:
         targets = hosts or self.resolve_target_hosts(target)
         definition = registry.get_fault_by_name(fault, self.lab.settings.site)
         detail = {"fault": fault, "title": definition.description, "host": ", ".join(targets), "role": str(target)}
+        work: dict[str, Any] = {"idle": self.scenario.idle or target in IDLE_TARGETS}
+        if kind == "fault" and not work["idle"] and self.scenario.purpose not in WITH_PEOPLE:
+            work["used_by"] = BrokenPart(self.lab, self.clients, self.sampler, definition, targets).put_to_work()
         self.record.say(_("{} on {}").format(Text(fault, definition.description), detail["host"]))
         self.injected_at, proof = self.record.now(), {}
         registry.prepare_fault_on_hosts(self.lab, fault, targets)
@@ -359,7 +363,7 @@ class RunContext:
             self.active_faults.append((definition.name, host))
             proof[host] = registry.inject(self.lab, fault, host, clients_running=True)
         self.record.add_timeline_entry(
-            kind, self.injected_at, name=fault, until=self.record.now(), proof=proof, **detail
+            kind, self.injected_at, name=fault, until=self.record.now(), proof=proof, **detail, **work
         )
         return self.injected_at
 

@@ -26,6 +26,7 @@ class Scenario:
         clauses: The ids of the plan clauses that the test covers. Every listed step must be performed.
         skip_runbook: Whether the test ends before it runs the runbook.
         standby: Whether it needs the second site. That site is added before the run begins.
+        idle: Whether its faults are meant for parts that carry no work.
         timing: The timing profile that the cluster has during the test.
         purpose: The kind of run, which selects the checkers; see `lab.results.checkers.checker`.
         home_servers: The application servers whose clients are started. None means all servers.
@@ -52,6 +53,7 @@ class Scenario:
     clauses: tuple[str, ...] = ()
     skip_runbook: bool = False
     standby: bool = False
+    idle: bool = False
     timing: TimingProfile = TimingProfile.DEFAULT
     purpose: str = ""
     home_servers: tuple[str, ...] | None = None

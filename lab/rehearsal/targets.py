@@ -55,6 +55,8 @@ class FaultAndTarget(NamedTuple):
     target: str
 
 
+# A test that names one of these declares that its fault is meant for a part without clients.
+IDLE_TARGETS = (Target.PASSIVE, Target.OTHER_CONTROLLER, Target.STANDBY, Target.EMERGENCY)
 SWITCHES = ("fabric1", "fabric2")
 CLASSES = {
     Target.PAIR: ("dbserver",),

@@ -19,7 +19,8 @@ from lab.results.seal.runs import RunSignatureCheckResult, sign_run_files, verif
 from lab.results.seal.signature import fingerprint, signing_key
 from lab.results.verdict import Verdict, verdict_from_dict
 
-SCHEMA = 5  # 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries
+# 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries; 6: used_by
+SCHEMA = 6
 FINISHED = "finished"
 RUNNING = "running"
 REAL = "real"  # the folder in runs/ for `lab measure`, where nothing looks for a rehearsal

@@ -119,7 +119,8 @@ def shrunk(
 
 def _one(lab: Lab, injections: Sequence[FaultAndTarget], delay: float, say: Say) -> Endured:
     limits = lab.hospital.site.limits_with_site_overrides(Limits(rto_s=600.0, undisturbed_s=600.0, min_operations=1))
-    scenario = Scenario("3.1-one-node", named(injections), limits=limits, served=1)
+    # The second incident comes after its delay, whether or not the first one has stopped the work.
+    scenario = Scenario("3.1-one-node", named(injections), limits=limits, served=1, idle=True)
     needed: list[str] = []
 
     def body(hospital: Hospital) -> None:

@@ -15,11 +15,12 @@ from textwrap import dedent, indent
 import pytest
 
 from lab.core.errors import BadInput
-from lab.core.wait import deliberate_sleep, wait_until_async
+from lab.core.wait import deliberate_sleep, wait_until, wait_until_async
 from lab.replica.docker.engine import connect
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.payload import ensure_python_libraries_folder
 from lab.replica.site.locustfile import require_locustfile_works
+from lab.replica.workload.config import UseProgramMessage
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.replica.workload.locust_users import RUNNER, LocustConfig, LocustUsers
 from lab.results.history import read_ledger
@@ -41,7 +42,7 @@ class Application(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         self.rfile.read(int(self.headers["Content-Length"] or 0))
-        RECEIVED.append(self.path)
+        RECEIVED.append(self.headers.get("Cookie", "") if self.path == "/cookies" else self.path)
         if self.path in ("/drop", "/hang"):
             deliberate_sleep(5 * (self.path == "/hang"))
             return
@@ -121,6 +122,25 @@ def test_each_request_is_sent_once_and_recorded_without_secrets(config: LocustCo
     RECEIVED.remove("/private")  # the login leads there, too
     assert len(RECEIVED) == len(set(RECEIVED)) and "/other" not in RECEIVED
     assert "secret" not in ledger.read_text()
+
+
+@pytest.mark.parametrize("user_class", ["HttpUser", "FastHttpUser"])
+def test_a_user_who_is_moved_to_a_program_begins_a_new_session(config: LocustConfig, user_class: str) -> None:
+    write_task(config, 'self.client.get("/cookies")', user_class)
+    users = LocustUsers(config, ClientRequestLogWriter(f"{config.folder}/ledger", time.monotonic()), "run", print)
+
+    async def wait_for(cookies: str) -> None:
+        await asyncio.to_thread(wait_until, lambda: cookies in RECEIVED, 30, cookies)
+
+    async def move() -> None:
+        async with users.open():
+            await wait_for("session=secret")
+            users.use_program(UseProgramMessage("one", "HIS_CE=ce00"))
+            await wait_for("session=secret; HIS_CE=ce00")
+
+    asyncio.run(move())
+    users.ledger.close()
+    assert RECEIVED.count("HIS_CE=ce00") == 1 and not users.task_errors
 
 
 def read_stored_keys() -> list[str]:

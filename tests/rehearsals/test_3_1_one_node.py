@@ -78,13 +78,21 @@ def test_passive_node_failure_does_not_affect_clients(hospital: Hospital, active
     "fault, target",
     [
         case("bmc-dead", "active", failed_attempts=0),
-        case("split-brain", "active"),  # each believes the other one dead: the passive node has to lose
         case("address-conflict", "emergency-server"),  # another machine has taken the service address
     ],
 )
 def test_no_failover_while_the_database_is_healthy(hospital: Hospital, active: Server, server: Server, fault: str):
     server.inject(fault)
     hospital.hold_fault()
+    assert_active(active)
+
+
+@rehearses(label="split-brain, active", takeover="forbidden")
+def test_passive_node_is_fenced_when_the_nodes_lose_contact(hospital: Hospital, active: Server, passive: Server):
+    active.inject("split-brain")
+    hospital.hold_fault()
+    assert not passive.is_on
+    assert hospital.time_of("fenced") > hospital.time_of("fault")
     assert_active(active)
 
 

@@ -87,7 +87,7 @@ def test_the_database_comes_back_after_crashing_again_and_again(hospital: Hospit
     hospital.wait_for_service()
 
 
-@rehearses(label="storage-full, active", rto=90)
+@rehearses(label="storage-full, active", rto=90, idle=True)  # the full disk may stop all work before the crash
 def test_the_database_comes_back_once_the_shared_disk_has_room(hospital: Hospital, active: Server):
     active.inject("storage-full", kind="change")
     hospital.wait_for_status("disk-full")

@@ -23,7 +23,7 @@ from lab.rehearsal.scenario import Scenario
 from lab.replica.site.site import FEATURES, Site
 
 SUITES = RESOURCES / "tests" / "rehearsals"
-OPTIONS = ("rto", "daily", "label", "needs", "recovers", "purpose", "timing")
+OPTIONS = ("rto", "daily", "label", "needs", "recovers", "idle", "purpose", "timing")
 STEP_RANGE = re.compile(r"(.+-)([A-Z])\.\.([A-Z])")
 
 
@@ -48,6 +48,8 @@ def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
             servers), `paper` (operations that can be written on forms), `departments` (the sample's departments)
             or `standby` (a standby database).
         recovers: Whether the service returns without the runbook. Comparisons can then skip the runbook.
+        idle: Whether the faults are meant for parts that carry no work. Otherwise such a run is "unknown".
+            The targets `passive`, `array-standby`, `standby` and `emergency-server` already say so.
         timing: The timing profile, `default` or `rac` (docs/design/rac.md). Without it, the site's profile is used.
         purpose: The kind of run, which selects the checkers: `soak` (a long test) or `mishaps` (simulated
             operator mistakes). Omit it for an ordinary rehearsal.
@@ -145,6 +147,7 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
         parameters=parameters,
         daily="departments" not in site.features if daily == "fallback" else bool(daily),
         recovers=options.pop("recovers", False),
+        idle=options.pop("idle", False),
         standby="standby" in needs,
         purpose=options.pop("purpose", ""),
         why_not_offered=_explain_why_not_offered(site, plan.procedures.get(name), needs, fault),

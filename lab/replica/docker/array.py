@@ -22,6 +22,7 @@ HEALTHY = "healthy"
 REBUILDING = "rebuilding"
 FAILED = "failed"
 PATHS = "/run/array/paths.json"
+PATH_NAME = _("{} over {}")  # a controller and a switch
 
 
 @dataclass(frozen=True)
@@ -185,7 +186,7 @@ def _read_lun_path_states(topology: Topology, container: str) -> dict[str, str]:
     Each key has the form `<controller name> over <switch name>`. The dict is empty if reading fails.
     """
     by_address = {
-        address: _("{} over {}").format(host.name, network)
+        address: PATH_NAME.format(host.name, network)
         for host in topology.group("controllers")
         for network, address in host.addresses.items()
     }

@@ -22,6 +22,7 @@ from lab.replica.workload.config import (
     PauseClientsMessage,
     RedirectClientsMessage,
     ResumeClientsMessage,
+    UseProgramMessage,
     WorkloadConfig,
     parse_message,
     parse_workload_config_json,
@@ -79,6 +80,9 @@ async def _handle_control_messages(
             case RedirectClientsMessage() as notice:
                 for pool in pools:
                     pool.redirect(notice)
+            case UseProgramMessage() as move:
+                for pool in pools:
+                    pool.use_program(move)
             case AbandonVisitsMessage(lost_keys):
                 for pool in pools:
                     pool.abandon_visits(lost_keys)

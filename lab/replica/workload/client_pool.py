@@ -12,7 +12,7 @@ from typing import Any, Protocol
 from lab.core.plugins import Plugin
 from lab.core.wait import deliberate_sleep_async
 from lab.replica.workload.arrivals import PatientArrivalGenerator
-from lab.replica.workload.config import RateAndTimeouts, RedirectClientsMessage, WorkloadConfig
+from lab.replica.workload.config import RateAndTimeouts, RedirectClientsMessage, UseProgramMessage, WorkloadConfig
 from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import ClientRequestLogWriter
 
@@ -79,6 +79,9 @@ class ClientGroup(Protocol):
     def redirect(self, message: RedirectClientsMessage) -> None:
         """Send the clients that the message names to another server."""
 
+    def use_program(self, message: UseProgramMessage) -> None:
+        """Move half of the clients of the message's server to its program."""
+
     def abandon_visits(self, lost_keys: list[str]) -> None:
         """Stop each visit that has lost one of these operations in a failover."""
 
@@ -122,6 +125,11 @@ class ClientPool:
         """Send all further requests to another server, if the message is for these clients."""
         for executor in self.executors if message.desks_of == self.name else ():
             executor.switch_server(message.server, message.url)
+
+    def use_program(self, message: UseProgramMessage) -> None:
+        """Give the message's program its share of the clients again, if they use its server."""
+        if any(executor.server == message.server for executor in self.executors):
+            self.spread_over_programs()
 
     def spread_over_programs(self) -> None:
         """Give each program its share of the clients.

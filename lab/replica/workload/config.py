@@ -109,6 +109,17 @@ class RedirectClientsMessage(WorkloadControlMessage):
 
 
 @dataclass(frozen=True)
+class UseProgramMessage(WorkloadControlMessage):
+    """A message that moves half of a server's clients to one of its programs.
+
+    `cookie` is the `NAME=value` with which HAProxy keeps a client with that program.
+    """
+
+    server: str
+    cookie: str
+
+
+@dataclass(frozen=True)
 class PauseClientsMessage(WorkloadControlMessage):
     """A message that tells the simulated clients to stop sending requests until they are resumed.
 
@@ -141,14 +152,13 @@ class AbandonVisitsMessage(WorkloadControlMessage):
     lost_keys: list[str]
 
 
+MESSAGES = (RedirectClientsMessage, UseProgramMessage, PauseClientsMessage, ResumeClientsMessage, AbandonVisitsMessage)
+
+
 def parse_message(text: str) -> WorkloadControlMessage:
     """Parse a control message from its JSON line."""
     values = json.loads(text)
-    return next(
-        kind(**values)
-        for kind in (RedirectClientsMessage, PauseClientsMessage, ResumeClientsMessage, AbandonVisitsMessage)
-        if values.keys() == {attribute.name for attribute in fields(kind)}
-    )
+    return next(kind(**values) for kind in MESSAGES if values.keys() == {attribute.name for attribute in fields(kind)})
 
 
 def parse_workload_config_json(text: str) -> WorkloadConfig:

@@ -22,7 +22,7 @@ from urllib.parse import urlsplit
 
 from lab.core.settings import PROJECT
 from lab.core.temporary import temporary_locked_folder
-from lab.replica.workload.config import RedirectClientsMessage
+from lab.replica.workload.config import RedirectClientsMessage, UseProgramMessage
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.history import LOCUST_USER, UNKEYED, ClientRequestState, LedgerRecord
 
@@ -119,6 +119,7 @@ class LocustUsers:
     unknown_hosts: set[str] = field(default_factory=set)
     _attempts: Counter[str] = field(default_factory=Counter)
     _redirects: dict[str, tuple[str, str]] = field(default_factory=dict)
+    _next_cookies: dict[int, str] = field(default_factory=dict)
     _relays: dict[StreamWriter, str] = field(default_factory=dict)
 
     @asynccontextmanager
@@ -145,6 +146,12 @@ class LocustUsers:
         for connection, home in self._relays.items():
             if home == message.desks_of:
                 connection.close()
+
+    def use_program(self, message: UseProgramMessage) -> None:
+        """Replace half of a server's users, after their present task, by new ones who log in at this program."""
+        users = [user for user in self.finished_tasks if self._find_servers_of_user(user)[1] == message.server]
+        for user in users[: (len(users) + 1) // 2]:
+            self._next_cookies[user] = message.cookie
 
     def abandon_visits(self, lost_keys: list[str]) -> None:
         """Do nothing, because only the locustfile knows which requests belong together."""
@@ -181,6 +188,7 @@ class LocustUsers:
                     self.finished_tasks = dict.fromkeys(range(count), 0)
                 case {"kind": "task", "user": int(user)}:
                     self.finished_tasks[user] += 1
+                    return writer.write(AGREED + self._next_cookies.pop(user, "").encode())
                 case {"kind": "error", "user": int(user), "error": str(error)}:
                     self.task_errors.setdefault(user, Counter())[error] += 1
             writer.write(AGREED)

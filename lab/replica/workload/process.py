@@ -21,6 +21,7 @@ from lab.replica.workload.config import (
     PauseClientsMessage,
     RedirectClientsMessage,
     ResumeClientsMessage,
+    UseProgramMessage,
     WorkloadConfig,
     WorkloadControlMessage,
 )
@@ -93,6 +94,10 @@ class WorkloadProcess:
         """Redirect clients to another server. Raises StepFailed if the workload has stopped."""
         self._send_control_message(message)
         self.used[message.desks_of] = message.server
+
+    def use_program(self, message: UseProgramMessage) -> None:
+        """Move half of a server's clients to one of its programs. Raises StepFailed if the workload has stopped."""
+        self._send_control_message(message)
 
     def abandon_visits(self, lost_keys: list[str]) -> None:
         """Tell the clients to stop each simulated patient visit that has lost an operation in a failover.

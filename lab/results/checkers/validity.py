@@ -45,6 +45,34 @@ def check_faults_proved(run_data: RunData) -> Finding:
     )
 
 
+SCHEMA_WITH_USED_BY = 6  # run.json's `schema` since which a fault says whose clients used the broken part
+RECENT_S = 10.0  # before a fault, in which those clients must have been answered
+
+
+@checker(
+    CheckerCategory.VALIDITY,
+    _("Did every fault break a part that carried work?"),
+    when=lambda run: run.run.get("schema", 0) >= SCHEMA_WITH_USED_BY,
+)
+def check_faults_hit_work(run_data: RunData) -> Finding:
+    """Check that clients depended on the broken part at each fault, and were answered in the 10 seconds before.
+
+    Otherwise the result is "unknown". It is "not checked" if the test declares all its parts as idle.
+    """
+    faults = [mark for mark in run_data.faults if _list_hosts_targeted_by_fault(mark) and not mark.detail.get("idle")]
+    if not faults:
+        return Finding("faults-hit-work", Outcome.NOT_CHECKED, _("no fault was meant for a part that carries work"))
+    answers = [record for record in (*run_data.history, *run_data.probes) if record.phase is ClientRequestState.OK]
+    message = _("{} on {} broke a part that carried no work. If that is intended, add `idle=True` to @rehearses")
+    idle = []
+    for fault in faults:
+        answering = {answer.server for answer in answers if fault.time - RECENT_S <= answer.time <= fault.time}
+        if answering.isdisjoint(fault.detail.get("used_by", ())):
+            idle.append(message.format(fault.name, fault.detail.get("host")))
+    summary = _("{} of {} faults broke a part that carried work").format(len(faults) - len(idle), len(faults))
+    return Finding("faults-hit-work", Outcome.UNKNOWN if idle else Outcome.PASS, summary, {}, tuple(idle))
+
+
 def _list_hosts_targeted_by_fault(entry: TimelineEntry) -> list[str]:
     """List the servers on which a fault was injected.
 

@@ -1,6 +1,6 @@
 """The disk array's command line: `python -m lab.services.array COMMAND`.
 
-disk|controller|host SETTINGS            run a service
+disk|controller|host SETTINGS            run a service; SIGUSR1 moves a host's I/O to another path
 ask ADDRESS,… OPERATION [NAME=VALUE…]    send a management request
 format IMAGE FOLDER…                     create disks with the image's content
 
@@ -71,6 +71,7 @@ async def _run_multipath_service(path: Path) -> None:
     settings = parse_multipath_settings(read_settings_json(path))
     multipath, unmounted = Multipath(settings), asyncio.Event()
     monitor = asyncio.ensure_future(multipath.run())
+    asyncio.get_running_loop().add_signal_handler(signal.SIGUSR1, multipath.switch_path)
     try:
         await asyncio.wait_for(multipath.ready.wait(), FIRST_PATH_TIMEOUT_S)
     except asyncio.TimeoutError:  # noqa: UP041  the same from 3.11 on

@@ -192,6 +192,12 @@ class Multipath:
         """
         await asyncio.gather(*(self._monitor_path(path) for path in self.paths))
 
+    def switch_path(self) -> None:
+        """Move the I/O to another working path, as `multipathd switch` does. Do nothing if there is none."""
+        others = [path for path in self.paths if path is not self.used and path.reaches_owning_controller]
+        if self.used is not None and others:
+            self._close_path_and_fail_over(self.used, "another path was requested")
+
     async def _monitor_path(self, path: ControllerNetworkPath) -> None:
         timing = self.settings.timing
         while True:

@@ -19,12 +19,14 @@ import gevent
 from gevent.monkey import get_original
 from locust.argument_parser import get_parser
 from locust.env import Environment
+from locust.exception import StopUser
 from locust.util.load_locustfile import load_locustfile
 
 from .recording import record_all_requests, send_to_lab
 
 # Between two tasks. A longer pause would hide an outage; without a pause, the users would take all CPUs.
 MIN_WAIT_S, MAX_WAIT_S = 0.2, 1.0
+_next_cookies: dict[int, str] = {}  # by user number: HAProxy's cookie with which the next such user begins
 
 
 def main(server_count: int, users_per_server: int) -> None:
@@ -69,14 +71,21 @@ def _run_user(environment: Any, number: int, user_class: Any) -> None:
     while True:
         user = user_class(environment)
         user.lab_number = number
+        user.lab_cookie = _next_cookies.pop(number, "")
         with suppress(Exception):  # the event `user_error` has reported it
             user.run()
-        _finish_task(number, MIN_WAIT_S)
+        with suppress(StopUser):
+            _finish_task(number, MIN_WAIT_S)
 
 
 def _finish_task(user: int, wait_s: float) -> None:
-    send_to_lab(kind="task", user=user).close()
+    """Report the task, and wait. Raises StopUser if the lab wants a new user, at another program."""
+    with send_to_lab(kind="task", user=user) as channel:
+        cookie = channel.recv(1024).decode()
     gevent.sleep(min(max(wait_s, MIN_WAIT_S), MAX_WAIT_S))
+    if cookie:
+        _next_cookies[user] = cookie
+        raise StopUser
 
 
 def _report_task_error(user_instance: Any, exception: Exception, **_others: Any) -> None:

@@ -52,12 +52,14 @@ class AnnouncedRequest:
     Attributes:
         channel: The connection on which the outcome is reported.
         user: The number of the user who sends the request.
+        cookie: The `NAME=value` that leads to the program which the lab chose for this user, if any.
         connections: How many connections were made. There is one more for each HTTP redirect.
         next_host: The host for which one connection may be made now. This prevents the libraries' own retries.
     """
 
     channel: Any
     user: int
+    cookie: str = ""
     connections: int = 0
     next_host: str = ""
 
@@ -100,7 +102,7 @@ def _announce_and_send(session: Any, send: Any, *args: Any, **options: Any) -> A
     name = given.get("name") or session.request_name or _path_without_values(session._build_url(given["url"]))
     key = "" if context.get("key") is None else str(context["key"])
     channel = send_to_lab(kind="request", user=user, name=f"{given['method'].upper()} {name}", key=key)
-    request = _sending.request = AnnouncedRequest(channel, user)
+    request = _sending.request = AnnouncedRequest(channel, user, getattr(session.user, "lab_cookie", ""))
     given["context"] = {**context, CONTEXT_NAME: request}
     try:
         return send(*call.args, **call.kwargs)
@@ -130,15 +132,19 @@ def _send_on_new_connection(client: Any, send: Any, message: Any, **options: Any
 
 
 def _replace_recorded_cookies(client: Any, message: Any) -> None:
-    """Send the cookies that the replica has set. Both libraries would omit them if a recording has a Cookie header."""
-    if not (recorded := message.headers.get("Cookie")):
+    """Send the cookies that the replica has set. Both libraries would omit them if a recording has a Cookie header.
+
+    The lab's choice of a program is treated like a recorded cookie, so that HAProxy can replace it after a failure.
+    """
+    recorded = "; ".join(filter(None, (_get_current_request().cookie, message.headers.get("Cookie"))))
+    if not recorded:
         return
     plain_request = Request(str(message.url))
     (client.cookies if isinstance(client, clients.HttpSession) else client.cookiejar).add_cookie_header(plain_request)
     current = [cookie for cookie in plain_request.get_header("Cookie", "").split("; ") if cookie]
     names = {cookie.partition("=")[0] for cookie in current}
     others = (cookie for cookie in map(str.strip, recorded.split(";")) if cookie.partition("=")[0] not in names)
-    message.headers["Cookie"] = "; ".join([*current, *others])
+    message.headers["Cookie"] = "; ".join([*current, *dict.fromkeys(others)])
 
 
 class RequestWithoutLocustClient(Exception):

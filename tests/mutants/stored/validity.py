@@ -22,6 +22,12 @@ def fault_without_proof(run: RunData) -> RunData:
     return changed_mark(run, last(run.timeline_entries("fault")), proof={})
 
 
+@mutant("faults-hit-work", says=Outcome.UNKNOWN)
+def fault_on_an_idle_part(run: RunData) -> RunData:
+    """No client used the part that the fault broke."""
+    return changed_mark(run, last(mark for mark in run.faults if mark.detail.get("used_by")), used_by=[])
+
+
 @mutant("workload-ran")
 def idle_desks(run: RunData) -> RunData:
     """The clients sent no request."""

@@ -173,6 +173,7 @@ def timeline() -> tuple[TimelineEntry, ...]:
                 "host": "dbserver-a",
                 "role": "active",
                 "proof": {"dbserver-a": "power off"},
+                "used_by": list(SERVERS),
             },
         ),
         TimelineEntry(11.2, "detected"),

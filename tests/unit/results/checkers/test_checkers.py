@@ -250,6 +250,11 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
         "left behind",
         marks(lambda m: replace(m, detail={"left": ["x"]}) if m.kind == "sweep" else m),
     ),
+    ("faults-hit-work", UNKNOWN, "an idle part", fault(used_by=[])),
+    ("faults-hit-work", UNKNOWN, "its clients got no answer", fault(used_by=["appserver-3"])),
+    ("faults-hit-work", UNKNOWN, "no recent answer", marks(lambda m: replace(m, time=m.time + 1000))),
+    ("faults-hit-work", PASS, "one of its servers answered", fault(used_by=["appserver-1", "appserver-3"])),
+    ("faults-hit-work", Outcome.NOT_CHECKED, "meant to be idle", fault(idle=True, used_by=[])),
     ("faults-proved", UNKNOWN, "no fault", without("fault")),
     ("faults-proved", UNKNOWN, "no proof", fault(proof=None)),
     ("faults-proved", UNKNOWN, "a blank proof", fault(proof={"dbserver-a": " "})),
@@ -297,7 +302,7 @@ def test_every_checker_has_a_fail_and_an_unknown_case(checker: str) -> None:
         if name == checker
     }
     assert outcomes >= (
-        {UNKNOWN} if checker == "faults-proved" else {FAIL, UNKNOWN}
+        {UNKNOWN} if checker in ("faults-proved", "faults-hit-work") else {FAIL, UNKNOWN}
     )  # a missed strike fails no hospital
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict
+from lab.results.checkers.validity import SCHEMA_WITH_USED_BY
 from lab.results.run_data import RunData, load_run_data
 from tests.mutants.catalogue import read_mutants
 from tests.mutants.stored_runner import Result, judge_mutants, only_killers, passed_runs
@@ -33,6 +34,11 @@ def stories() -> Sequence[RunData]:
     emergency = ("emergency-opened", "emergency-day", "emergency-marks", "main-untouched", "takings", "mishaps")
     two_nights = nights(night(), bad_night(5.0))(sound_emergency_run())
     return (
+        of(
+            "3.1-one-node",
+            replace(sound_run(), run={**sound_run().run, "schema": SCHEMA_WITH_USED_BY}),
+            "faults-hit-work",
+        ),
         sound_run(),
         sound_own_run(),
         of(
