@@ -51,9 +51,11 @@ def select_servers(pattern: str, servers: Sequence[Server]) -> list[Server]:
     if part := PART_OF_GROUP.fullmatch(pattern):
         first = int(part[2])
         return select_servers(part[1], servers)[first : None if part[3] else first + 1]
+    group_by_name = {host.name: host.groups[0] for host in list_replica_servers()}
+    if pattern in group_by_name.values():  # a node that the hospital calls `standby` is not that group
+        return [server for server in servers if pattern in server.groups]
     if selected := [server for server in servers if pattern in (server.name, *server.groups)]:
         return selected
-    group_by_name = {host.name: host.groups[0] for host in list_replica_servers()}
     if group := group_by_name.get(pattern):
         position = name_replica_servers([group]).index(pattern)
         counterparts = select_servers(f"{group}[{position}]", servers)

@@ -87,8 +87,8 @@ clauses:
         page: replica
       - {at: [dbservers], run: stat -c %s /opt/oracle/admin/dpdump/his-backup.dmp, user: oracle, only: active, added: true, page: replica}
       - note:
-          en: Keep a second copy. For `BYTES`, write the size that `stat` has shown.
-          zh: 另存一份副本。`BYTES` 处填写 `stat` 显示的大小。
+          en: Drop `HIS_PROOF` even after an error. Then keep a second copy. For `BYTES`, write the size that `stat` has shown.
+          zh: 即使出错，也要删除 `HIS_PROOF`。然后另存一份副本。`BYTES` 处填写 `stat` 显示的大小。
         page: replica
       - {at: [emergency], run: lab-emergency keep his-backup.dmp --size BYTES, added: true, page: replica}
   - id: 3.1.1-D

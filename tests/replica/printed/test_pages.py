@@ -38,7 +38,7 @@ REHEARSALS = {
 }
 # The page; a text in its commands; what is printed instead, or None to omit these lines; and the expected complaint.
 MISPRINTS = [
-    ("3.1-one-node", "schemas=HIS", "schemas=HIS content=metadata_only", "backup"),
+    ("3.1-one-node", "schemas=HIS", "schemas=HIS content=metadata_only", "lab-dumpcheck.* ended with 1"),
     ("3.1-one-node", "crm_resource --clear", None, "bans|banned"),
     ("3.1-both-nodes", "start ce@00", "start ce00", "ce00.service not found"),
     ("3.1-both-nodes", "appserver-2 systemctl start", None, "at appserver-2"),

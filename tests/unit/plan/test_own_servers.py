@@ -173,6 +173,11 @@ def test_a_standby_with_two_nodes_fails_over_once(inventory: Path) -> None:
     assert re.findall(r"dg\d", print_step(inventory, "dr-failover-C")) == ["dg1"]
 
 
+def test_a_host_with_the_name_of_a_group_does_not_get_its_commands(tmp_path: Path) -> None:
+    write_files(tmp_path, {"hosts": "[dbservers]\nactive\nstandby"})
+    assert "no server is described for standby" in print_step(tmp_path, "dr-failover-C")
+
+
 def test_site_check_names_the_gaps_of_the_runbooks(site: Path, capsys: pytest.CaptureFixture[str]) -> None:
     write_files(site / "production", FILES)
     assert main(["site", "check", str(site)]) == 0
