@@ -20,6 +20,7 @@ from lab.verify.verification import verify_change_and_rollback
 from tests.conftest import say
 from tests.docs.examples import save_examples
 from tests.machine.test_migrations import copy_changes_with_tools
+from tests.replica.test_login_application import write_site
 from tests.unit.verify.test_recorded import FIRST_LINES, verify_and_record
 
 pytestmark = [
@@ -54,6 +55,14 @@ def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: 
 def test_the_commands_first_line_begins_with_the_cause(name: str, capfd) -> None:
     verify_and_record(name, "--lab", NAME)
     assert re.match(FIRST_LINES[name], capfd.readouterr().out)
+
+
+def test_slow_checks_are_refused_with_users_who_stay_logged_in(tmp_path: Path, monkeypatch, capfd) -> None:
+    write_site(tmp_path / "clinic")
+    monkeypatch.setenv("LAB_SITE", str(tmp_path / "clinic"))
+    main(["verify", "--lab", NAME, str(CHANGES / "slow-checks.yml")])
+    output = capfd.readouterr().out
+    assert re.match(r"NO-GO .*hang-ce00", output), output
 
 
 @pytest.mark.parametrize("tool", ["flyway", "liquibase"])
