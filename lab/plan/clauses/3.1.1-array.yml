@@ -40,12 +40,12 @@ clauses:
     hand:
       - note:
           en: >-
-            One export is enough; it needs free space. For a pluggable database, log on as `system@<pdb>` instead, and name a
+            One export is enough; it needs free space, and today's `DATE`. For a pluggable database, log on as `system@<pdb>` instead, and name a
             `directory`.
-          zh: 导出一次即可，须有足够空间。可插拔数据库请改用 `system@<pdb>` 登录，并指定 `directory`。
+          zh: 导出一次即可，须有足够空间；`DATE` 处填写当天日期。可插拔数据库请改用 `system@<pdb>` 登录，并指定 `directory`。
         page: servers
       - at: [dbservers]
-        run: expdp 'userid="/ as sysdba"' full=y dumpfile=full-$(date +%y%m%d%H%M).dmp flashback_time=systimestamp
+        run: expdp 'userid="/ as sysdba"' full=y dumpfile=full-DATE.dmp flashback_time=systimestamp
         user: oracle
         only: active
         page: servers

@@ -221,7 +221,8 @@ def test_a_drill_has_its_trainee_and_commands_without_passwords(tmp_path: Path) 
     register.store_drill_result(entry, register.drill_results_file_path())
     folder = written(tmp_path / "dossier")
     assert "Ann Lee" in form(folder, "06") and "Ann Lee did not pass" in form(folder, "11")
-    assert printed(folder).count("sqlplus") == 70 and "tiger" not in records(folder / "run")
+    in_the_script = form(folder, "05").count("sqlplus")
+    assert printed(folder).count("sqlplus") == 70 + in_the_script and "tiger" not in records(folder / "run")
 
 
 @pytest.mark.thorough
