@@ -146,19 +146,24 @@ def test_the_page_has_every_change_of_the_playbook(name: str, switch_to: str) ->
     assert list_missing_actions(PLAN.procedure(name), switch_to) == []
 
 
+@pytest.mark.parametrize("is_omitted", [False, True])
 @pytest.mark.parametrize(
-    "step, text, change",
+    "step, text, wrong",
     [
-        ("dr-failover-C", "--fenced", {"run": "lab-standby failover --to main --nonsense"}),
-        ("dr-failover-C", "--fenced", {"run": "lab-standby failover --to main --fenced"}),
-        ("3.2.1-P", "systemctl start", {"page": "servers"}),
-        ("3.2.1-P", "Repair or restore", {"page": "servers"}),
         ("3.1-one-D", "systemctl start", {"at": ("appserver-1",)}),
-        ("3.1-one-F", "'On'", {"power": "Off"}),
+        ("3.1-both-E", "'On'", {"power": "Off"}),
+        ("3.1.1-E", "stop pacemaker", {"run": "systemctl stop corosync"}),
+        ("3.1.2-C", "systemctl start", {"run": "systemctl start haproxy"}),
+        ("3.2.1-A", "systemctl start", {"run": "systemctl start emergency-watch"}),
+        ("3.2.1-P", "systemctl start", {"at": ("emergency",)}),
+        ("3.3.1-H", "Repair what", {"text": "Wait."}),
         ("dr-switchover-D", "stand-by", {"at": ("standby_appservers",)}),
+        ("dr-failover-C", "--fenced", {"run": "lab-standby failover --to main --nonsense"}),
+        ("dr-reinstate-B", "--read-only", {"run": "lab-standby edit --read-only off"}),
     ],
 )
-def test_a_misprint_is_noticed(step: str, text: str, change: dict[str, Any]) -> None:
+def test_a_misprint_is_noticed(step: str, text: str, wrong: dict[str, Any], is_omitted: bool) -> None:
+    change = {"page": "servers"} if is_omitted else wrong
     clause = PLAN.clause(step)
     hand = tuple(replace(entry, **change) if text in repr(entry) else entry for entry in clause.hand)
     procedure = PLAN.procedure(clause.procedure)
