@@ -66,7 +66,7 @@ ROUNDS = [list(WARNING), [trouble for trouble in BLOCKING if not any(trouble in 
 def ready(hospital: Hospital, *options: str) -> tuple[int, str]:
     words, runs = ["--inventory", str(hospital.folder), *options], {"LAB_RUNS": str(hospital.folder / "runs")}
     done = CliRunner().invoke(command, words, env=runs, standalone_mode=False, catch_exceptions=False)
-    return done.return_value, done.output
+    return done.return_value, done.stdout
 
 
 @pytest.fixture(scope="module")
@@ -91,7 +91,7 @@ def test_all_is_ready_and_asking_changes_nothing(hospital: Hospital) -> None:
         status, output = ready(hospital)
     print(output)
     assert status == 0 and output.count(" ready ") == 7 and "the database is on: ora" in output
-    assert Bmc.methods == ["GET"] * 6
+    assert Bmc.methods == ["GET"] * 8  # one for each server
 
 
 def test_playbooks_are_refused_and_change_nothing(hospital: Hospital) -> None:
