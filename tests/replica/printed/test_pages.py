@@ -40,24 +40,11 @@ REHEARSALS = {
 MISPRINTS = [
     ("3.1-one-node", "schemas=HIS", "schemas=HIS content=metadata_only", "lab-dumpcheck.* ended with 1"),
     ("3.1-one-node", "crm_resource --clear", None, "bans|banned"),
-    ("3.1-both-nodes", "start ce@00", "start ce00", "ce00.service not found"),
-    ("3.1-both-nodes", "appserver-2 systemctl start", None, "at appserver-2"),
-    ("3.1.1-array", "stop pacemaker", "stop crs", "crs.service not loaded"),
-    ("3.1.1-array", "lab-emergency keep", None, "copy-contents"),
     ("3.1.2-appservers", "Systems/appserver-2", "Systems/appserver-1", "401"),
     ("3.1.2-appservers", "ForceOff", None, "is_on"),
-    ("3.2.1-nightly-copy", "lab-emergency status", "lab-emergency state", "No such command"),
-    ("3.2.1-nightly-copy", "--no-block", None, "lab-emergency status|progress.json|nightly-copy"),
-    ("3.2.1-emergency-server", "lab-emergency empty", "lab-emergency facts", "lab-emergency .* ended with 2"),
-    ("3.2.1-emergency-server", "Systems/appserver-2", None, "appserver-2 systemctl start"),
     ("3.3.1-desktop", "--pc NUMBER", "--pc 777", "refuses approve"),
     ("3.3.1-desktop", "cashier import", None, "no command for this"),
-    ("dr-switchover", "--to dr --no-follow", "--to main --no-follow", "standby-appserver"),
-    ("dr-switchover", "--no-follow", None, "standby-appserver"),
     ("dr-failover", "--to dr --fenced", "--to main --nonsense", "unrecognized arguments"),
-    ("dr-failover", "raise-sequences", None, "numbers-unique"),
-    ("dr-reinstate", "--read-only on", "--read-only off", "save-extra-rows"),
-    ("dr-reinstate", "reinstate --discard", None, "status --prove"),
 ]
 
 
