@@ -62,7 +62,7 @@ def test_slow_checks_are_refused_with_users_who_stay_logged_in(tmp_path: Path, m
     monkeypatch.setenv("LAB_SITE", str(tmp_path / "clinic"))
     main(["verify", "--lab", NAME, str(CHANGES / "slow-checks.yml")])
     output = capfd.readouterr().out
-    assert re.match(FIRST_LINES["slow-checks"], output), output
+    assert re.match(r"NO-GO  .*outage.*hang-ce00", output), output
 
 
 @pytest.mark.parametrize("tool", ["flyway", "liquibase"])
