@@ -10,6 +10,7 @@ import lzma
 import re
 import sys
 from dataclasses import replace
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, get_type_hints
 from unittest.mock import patch
@@ -67,11 +68,18 @@ def find_change(name: str) -> Path:
 
 def verify_and_record(name: str, *options: str) -> None:
     """Run `lab verify` on a replica, and store what it measured, without the paths of this machine."""
+    started = datetime.now(UTC)
     with patch.object(verify, "write_decision_html", wraps=write_decision_html) as write:
         main(["verify", str(find_change(name)), *options])
     report = write.call_args.args[0]
-    text = json.dumps({key: kind.dump_python(getattr(report, key), mode="json") for key, kind in FIELDS.items()})
-    text = text.replace(str(report.folder), "runs").replace(str(PROJECT), ".")
+    values = {key: kind.dump_python(getattr(report, key), mode="json") for key, kind in FIELDS.items()}
+    values["recorded"] = {
+        "date": f"{started:%Y-%m-%d}",
+        "seconds": round((datetime.now(UTC) - started).total_seconds()),
+        "first_line": next(format_report_for_terminal(report)),
+        "max_repetitions": report.programme.max_repetitions,
+    }
+    text = json.dumps(values).replace(str(report.folder), "runs").replace(str(PROJECT), ".")
     (RECORDINGS / f"{name}.json.xz").write_bytes(lzma.compress(text.encode()))
 
 
@@ -80,7 +88,7 @@ def read_recording(name: str) -> ChangeVerificationReport:
     values = json.loads(lzma.decompress((RECORDINGS / f"{name}.json.xz").read_bytes()))
     plan = BeforeAfterRehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["compared"]], 1)
     report = ChangeVerificationReport(read_planned_change_file(find_change(name)), LabSettings(), plan, RECORDINGS)
-    vars(report).update({key: FIELDS[key].validate_python(value) for key, value in values.items()})
+    vars(report).update({key: FIELDS[key].validate_python(value) for key, value in values.items() if key in FIELDS})
     return report
 
 
