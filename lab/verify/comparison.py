@@ -68,13 +68,15 @@ class DurationComparison:
         """Whether the change makes the system slower, faster or neither.
 
         The machine's speed may drift, so a difference must show against the first series and against the third.
+        One quick run in the third may be chance, so a difference of up to twice the margin needs MIN_RUNS there.
         For "same", neither of them may lie wholly below the second by twice the margin.
         """
         if len(self.after_s) < MIN_RUNS or not self.baseline_s:
             return SpeedComparisonOutcome.OPEN
         margin, (typical, lower, upper) = self.margin_s, estimate_shift(self.baseline_s, self.after_s)
         shifts = [estimate_shift(series, self.after_s)[0] for series in (self.before_s, self.again_s) if series]
-        if len(shifts) == 2 and min(shifts) > margin and lower > margin / 2:
+        is_confirmed = len(self.again_s) >= (1 if min(shifts) > 2 * margin else MIN_RUNS)
+        if len(shifts) == 2 and is_confirmed and min(shifts) > margin and lower > margin / 2:
             return SpeedComparisonOutcome.SLOWER
         if max(shifts) < -margin and upper < -margin / 2:
             return SpeedComparisonOutcome.FASTER

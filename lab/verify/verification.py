@@ -158,7 +158,7 @@ def measure_rehearsals(report: ChangeVerificationReport, replica: ComparedReplic
         for seed in _count_needed_runs(report, step, series, say):
             run = partial(replica.rehearse, reduce_scenario_load_for_comparison(rehearsal, seed))
             report.add_run(step, series, measure(run))
-        if series == "after" and step.looks_harmful:
+        if step.reason_to_reject or (series == "after" and step.looks_harmful):
             return
 
 

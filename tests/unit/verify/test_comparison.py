@@ -14,6 +14,8 @@ from lab.verify.comparison import DurationComparison, estimate_shift
         ((5, 5), (5.2, 5.3, 5.1, 5.2), (5, 5), "same"),  # always longer, but not by anything that matters
         ((5, 5.3), (6, 6.8, 5.9, 7.5), (5.1, 4.9), "slower"),
         ((5, 5.3), (6, 6.8, 5.9, 7.5), (5.1,), "cannot tell"),  # chance does that once in 35 times
+        ((6.22, 5.75), (6.6, 6.75, 6.56, 6.79, 7.03, 6.61), (5.88,), "cannot tell"),  # measured, with a harmless change
+        ((6.22, 5.75), (6.6, 6.75, 6.56, 6.79, 7.03, 6.61), (5.88, 5.9, 6.0), "slower"),
         ((5, 5, 5, 5), (9, 9, 9, 9), (), "cannot tell"),
         ((5,) * 9, (7,) * 9, (7,), "cannot tell"),  # the machine has become slower
         ((7, 7, 7, 7), (7, 7, 7, 7), (5,), "cannot tell"),  # it was slow before, which may hide the change
