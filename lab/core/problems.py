@@ -78,6 +78,8 @@ class Code(Enum):
     # The check itself
     NO_RIGHT = _("the account needs this right: {}"), "not checked"
     QUERY_REJECTED = _("a query of the lab failed: {}"), "not checked"
+    QUERY_TIMED_OUT = _("the logon worked, but the queries did not finish in {} s"), "not checked"
+    VIEW_TOO_SLOW = _("the query of {} did not finish in {} s"), "not checked"
     NOT_DESCRIBED = _("not described: {}"), "not checked"
     NO_SSH = _("everything that needs SSH (`ssh: false`)"), "not checked"
     NOT_REHEARSED = _("no rehearsal to compare with"), "not checked"
@@ -90,6 +92,7 @@ class Code(Enum):
     UNREACHABLE = _("no logon: {}")
     CLOCK_WRONG = _("its clock is {1:.0f} s {0}"), "warning"
     DISK_FULL = _("{} is {}% full")
+    INODES_USED_UP = _("{} has used {}% of its inodes: delete small files, such as old audit files")
     UNIT_FAILED = _("the unit {} has failed")
     UNIT_STOPPED = _("{} is stopped")
     UNIT_DISABLED = _("{} does not start at boot")
@@ -142,6 +145,7 @@ class Code(Enum):
     SERVICE_STOPPED = _("the database service {} is stopped (ORA-12514): run `lab-engine services start`")
     OLD_PASSWORD = _("{} does not have the database password that the application uses")
     ENGINE_MISSING = _("the program that starts the database is missing: {}")
+    ENGINE_FORBIDDEN = _("the database's account cannot start it here, because it cannot use {}")
     PORT_TAKEN = _("the database's port is taken by {}")
     ARCHIVE_FULL = _("the archive area is full, and the database has stopped (ORA-00257)")
     # The standby: one for each code of the broker's `find_problems`. The subject is the site, `main` or `dr`.
@@ -193,6 +197,8 @@ class Code(Enum):
     SLOW = _("{} is slow: it takes {:.1f} s or more"), "warning"
     OLD_RELEASE = _("runs release {} instead of {}")
     HTTP_CONFIGURATION = _("{} has a mistake: the HttpServer would not start again")
+    HTTP_RELOAD_FAILED = _("HAProxy does not run its saved configuration: its reload failed. Correct {}, and reload it")
+    HTTP_NOT_RELOADED = _("HAProxy does not run its saved configuration: {} has changed since"), "warning"
     # An application server's way to the database
     CONNECT_STRING_WEAK = _("check the application's connect string: {1}"), "warning"  # subject: the review's code
     NAME_RESOLVES_WRONGLY = _("the name {} resolves to [{}] instead of [{}]: check /etc/hosts")

@@ -30,10 +30,11 @@ PERMANENT_ERRORS = {  # waiting does not help
     *(Code.ENGINE_MISSING, Code.UNIT_DISABLED, Code.SERVERS_DIFFER, Code.HTTP_CONFIGURATION, Code.SEQUENCE_EXHAUSTED),
     *(Code.STANDBY_NEEDS_REINSTATEMENT, Code.STANDBY_RESTRICTED, Code.NAME_RESOLVES_WRONGLY),
     *(Code.MAINTENANCE_MODE, Code.RESOURCE_UNMANAGED, Code.OLD_PASSWORD, Code.WRONG_DATABASE),
+    *(Code.ENGINE_FORBIDDEN, Code.HTTP_RELOAD_FAILED),
 }
 DIAGNOSIS_AFTER_S = 10.0
 # Nor does it help with these, on a server that has booted and is not recovering from a fault.
-NEED_REPAIR = {Code.UNIT_FAILED, Code.UNIT_STOPPED, Code.UNIT_HANGS, Code.DISK_FULL, Code.EXPIRED}
+NEED_REPAIR = {Code.UNIT_FAILED, Code.UNIT_STOPPED, Code.UNIT_HANGS, Code.DISK_FULL, Code.INODES_USED_UP, Code.EXPIRED}
 
 
 def _run_quick_health_checks(lab: Lab) -> list[Problem]:

@@ -13,6 +13,7 @@ from lab.plan.production import NightlyJobCheckSettings
 from lab.rehearsal.steady_state import wait_for_steady_state
 from lab.replica.health.check import ONE_NODE
 from lab.replica.health.checks.expiry import check_bmc_access_and_certificate
+from lab.replica.health.checks.replica import HAPROXY
 from lab.replica.health.runner import list_checks_for_server, run_checks
 from lab.replica.health.targets import make_replica_health_check_targets
 from lab.replica.health.versions import read_versions_and_timeouts_by_group
@@ -24,6 +25,14 @@ KEY = f"openssl genpkey -algorithm ed25519 -out {FILE}.key"
 CERTIFY = f"{KEY}; openssl x509 -new -key {FILE}.key -subj /CN=his -out {FILE} -days"
 SQL = "printf '%s;\\n' {} | sqlplus -s / as sysdba"
 ROLE = "crm_resource -r database --meta"
+UNIT = "/run/systemd/system/planted.service"
+DISABLED_UNIT = (
+    f"printf '[Service]\\nExecStart=sleep 9\\n[Install]\\nWantedBy=multi-user.target\\n' >{UNIT}",
+    f"rm {UNIT}",
+)
+TAKEN_PORT = f"cp -p {HAPROXY} {FILE}; printf 'listen statistics\\n bind 127.0.0.1:8000\\n' >>{HAPROXY}"
+RESTORE = f"mv {FILE} {HAPROXY}"
+RELOAD = "systemctl reload haproxy; sleep 6"  # HAProxy tries a taken port for two seconds
 JOB = NightlyJobCheckSettings(files=FILE, log=FILE)
 
 
@@ -41,6 +50,15 @@ PLANTED = {
     "unreachable": Planted("chmod -x /usr/bin/id", "chmod +x /usr/bin/id", on="appserver-1"),
     "maintenance-mode": Planted("crm_attribute -n maintenance-mode -v true", "crm_attribute -n maintenance-mode -D"),
     "unit-disabled:pacemaker*": Planted("systemctl disable pacemaker", "systemctl enable pacemaker"),
+    "unit-stopped:planted.service": Planted(*DISABLED_UNIT, described={"units": ["planted"]}, on="appserver-1"),
+    "unit-disabled:planted.service": Planted(*DISABLED_UNIT, described={"units": ["plant*"]}, on="appserver-1"),
+    "unit-not-loaded:haprxy.service": Planted(described={"units": ["haprxy"]}, on="appserver-1"),
+    "inodes-used-up:/mnt": Planted(
+        "mount -t tmpfs -o size=16m,nr_inodes=200 audit /mnt; touch $(seq -f /mnt/%g.aud 199)", "umount /mnt"
+    ),
+    "engine-forbidden:*/postgres": Planted(*(f"chmod o{sign}rx /usr/lib/postgresql/*/bin" for sign in "-+")),
+    "http-reload-failed": Planted(f"{TAKEN_PORT}; {RELOAD}", f"{RESTORE}; {RELOAD}", on="appserver-2"),
+    "http-not-reloaded": Planted(TAKEN_PORT, RESTORE, on="appserver-2"),
     "account-closed:HIS": Planted(
         SQL.format("'ALTER USER his ACCOUNT LOCK'"), SQL.format("'ALTER USER his ACCOUNT UNLOCK'")
     ),

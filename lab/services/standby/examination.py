@@ -19,6 +19,7 @@ OBSTACLES = {
     "standby-diverged": "it does not follow this primary; if that is the right one, run `lab-standby create --replace`",
     "standby-not-examined": "it could not be examined: {}",
     "data-corrupt": "data files are damaged: {}; run `lab-standby create --replace`",
+    "engine-forbidden": "the database's account cannot start it here, because it cannot use {}",
     "engine-missing": "the program that starts the database is missing: {}",
     "port-blocked": "connections to port {} do not arrive; check its firewall",
     "port-taken": "the database's port is taken by {}",

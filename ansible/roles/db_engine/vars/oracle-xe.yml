@@ -4,6 +4,11 @@ db_engine_user: oracle
 db_engine_process_pattern: '^(db|ora|xe)_[a-z0-9]+_XE'
 # Seconds until a commit is on the standby, in normal operation.
 db_engine_shipping_seconds: 25
+# Programs that db_engine_user must be able to run, and folders that it must be able to enter.
+db_engine_software:
+  - /usr/local/lib/lab-oracle/chroot
+  - /oracle/opt/oracle/product/*/*/bin/oracle
+  - /oracle/opt/oracle/product/*/*/bin/tnslsnr
 db_engine_verbs:
   start: /usr/local/lib/lab-oracle/dbstart
   stop: /usr/local/lib/lab-oracle/dbstop

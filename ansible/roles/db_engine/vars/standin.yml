@@ -4,6 +4,14 @@ db_engine_user: oracle
 db_engine_process_pattern: '^(/usr/lib/postgresql/[0-9]+/bin/postgres |postgres: )'
 # Seconds until a commit is on the standby, in normal operation.
 db_engine_shipping_seconds: 0
+# Programs that db_engine_user must be able to run, and folders that it must be able to enter.
+db_engine_software:
+  - /usr/lib/postgresql/15/bin/postgres
+  - /usr/lib/postgresql/15/lib
+  - /usr/share/postgresql/15
+  - /usr/bin/python3
+  - /opt/oracle/standin/lib
+  - /opt/oracle/standin/etc
 db_engine_verbs:
   start: /opt/oracle/bin/dbstart
   stop: /opt/oracle/bin/dbstop

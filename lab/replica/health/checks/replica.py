@@ -13,6 +13,7 @@ from statistics import median
 from lab.core.capabilities import CAPABILITIES
 from lab.core.problems import CODES, Code, Problem
 from lab.core.topology import LAN
+from lab.replica.docker.changes import without_comments
 from lab.replica.docker.status import can_appserver_commit_transaction, http_get, read_emergency_server_status
 from lab.replica.faults.application_programs import PROGRAMS
 from lab.replica.faults.cables import list_unplugged_networks
@@ -22,6 +23,14 @@ from lab.replica.provision import Lab
 from lab.results.store import write_atomically
 
 HAPROXY = "/etc/haproxy/haproxy.cfg"
+HAPROXY_AS_LOADED = "/run/haproxy/loaded.cfg"
+# systemd only sends a signal for a reload. Whether it failed is in the master process's answer to `show proc`.
+ASK_HAPROXY = """import socket
+master = socket.socket(socket.AF_UNIX)
+master.settimeout(2)
+master.connect("/run/haproxy-master.sock")
+master.sendall(b"show proc; quit\\n")
+print(master.makefile().read())"""
 LISTENER_PORT = 1521
 SLOW_STORAGE = 3  # exit status of `lab-engine probe`
 SLOW_S, SLOW_FACTOR, COMMITS_KEPT = 0.4, 10, 100  # a commit is slow if it takes this long, and so many times the usual
@@ -116,6 +125,8 @@ def check_application_health(server: HealthCheckTarget, lab: Lab) -> Problems:
         yield Code.OLD_RELEASE(release, latest)
     if server.run("haproxy -c -f %s", HAPROXY).rc:
         yield Code.HTTP_CONFIGURATION(HAPROXY)
+    else:
+        yield from _compare_haproxy_with_its_file(server)
     if server.described.group in APPSERVERS and not server.in_primary_site:
         if not http_get(lab.topology, server.name, "/alive")[0]:
             yield Code.HTTP_SILENT()
@@ -133,6 +144,16 @@ def check_application_health(server: HealthCheckTarget, lab: Lab) -> Problems:
         with suppress(ValueError, LookupError, TypeError):  # a site's application does not have this page
             if status == HTTPStatus.SERVICE_UNAVAILABLE:
                 yield Code.LOGON_REFUSED(json.loads(body)["error"]["message"].split(": ", 1)[-1])
+
+
+def _compare_haproxy_with_its_file(server: HealthCheckTarget) -> Problems:
+    processes = server.run("python3 -IS -c %s", ASK_HAPROXY).stdout
+    if re.search(r"\[failed: [1-9]", processes):
+        yield Code.HTTP_RELOAD_FAILED(HAPROXY)
+    elif processes:  # the check of units reports a stopped one
+        contents = {without_comments(server.run("cat %s", path).stdout_bytes) for path in (HAPROXY, HAPROXY_AS_LOADED)}
+        if len(contents) > 1:
+            yield Code.HTTP_NOT_RELOADED(HAPROXY)
 
 
 @Check(APPSERVERS, measures=True, name="speed")

@@ -17,8 +17,8 @@ MAX_CLOCK_SKEW_S = 5.0
 WARNING_PERCENT, ERROR_PERCENT = 90, 98
 # A container's /etc/hosts is mounted from the machine's disk, which is not the server's own.
 DISKS = """foreign=$(mountpoint -q /etc/hosts && df --output=source /etc/hosts | tail -n 1)
-df -l --output=source,pcent,target -x overlay -x devtmpfs -x squashfs -x iso9660 -x efivarfs |
-  awk -v foreign="$foreign" 'NR > 1 && $1 != foreign { print $2 + 0, $3 }'"""
+df -l --output=source,pcent,ipcent,target -x overlay -x devtmpfs -x squashfs -x iso9660 -x efivarfs |
+  awk -v foreign="$foreign" 'NR > 1 && $1 != foreign { $1 = ""; $2 += 0; $3 += 0; print }'"""
 NIGHTLY_TIMER = "emergency-nightly.timer"  # stopped during every rehearsal, but never disabled
 UNITS = rf"""cd /etc/systemd/system
 systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID,NRestarts,InactiveExitTimestampMonotonic \
@@ -27,6 +27,8 @@ systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID,NRes
     awk '$3 == "failed" || $1 !~ /^(systemd-|dbus[.]|init[.])/ {{ print $1 }}'
   }} 2>/dev/null | sort -u) || exit
 echo; echo "Uptime=$(cut -d' ' -f1 /proc/uptime)"; echo Stopped=$(ps -eo s,pid | sed -n 's/^T//p')"""
+MATCHING_UNITS = "systemctl list-unit-files --no-legend -- %s; systemctl list-units --plain --no-legend -- %s"
+ONE_UNIT = "systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,LoadState -- %s"
 # systemd restarts these, so nothing else shows a crash. It is reported for a while, or until `systemctl reset-failed`.
 RESTARTED, CRASH_REPORTED_S = ("ce@", "haproxy."), 600
 CLUSTER_FILES = ("/etc/corosync/corosync.conf", "/etc/corosync/authkey")
@@ -56,11 +58,14 @@ def check_clock_offset(server: HealthCheckTarget) -> Problems:
 
 @Check(name="disk_space")
 def check_free_disk_space(server: HealthCheckTarget) -> Problems:
-    """Check that no local file system is nearly full."""
-    for percent, mount_point in map(str.split, server.read_command_output(DISKS).splitlines()):
-        if int(percent) >= WARNING_PERCENT:
-            severity = Severity.ERROR if int(percent) >= ERROR_PERCENT else Severity.WARNING
-            yield replace(Code.DISK_FULL(mount_point, percent), severity=severity)
+    """Check that no local file system is nearly out of space or of inodes."""
+    for line in server.read_command_output(DISKS).splitlines():
+        space, inodes, mount_point = line.split(maxsplit=2)
+        for code, percent in ((Code.DISK_FULL, int(space)), (Code.INODES_USED_UP, int(inodes))):
+            if percent >= WARNING_PERCENT:
+                severity = Severity.ERROR if percent >= ERROR_PERCENT else Severity.WARNING
+                yield replace(code(mount_point, percent), severity=severity)
+                break  # XFS makes inodes from free space, so a full disk has none either
 
 
 @Check((*RUNNING, *APPLIANCES), name="units")
@@ -74,7 +79,7 @@ def check_systemd_units_running(server: HealthCheckTarget) -> Problems:
             continue
         if active == "failed":
             yield Code.UNIT_FAILED(name)
-        if (unit.get("Type"), unit.get("RemainAfterExit")) == ("oneshot", "no"):
+        if _is_job(unit):
             continue
         if (enabled, active) == ("enabled", "inactive") and name != NIGHTLY_TIMER:
             yield Code.UNIT_STOPPED(name)
@@ -87,6 +92,34 @@ def check_systemd_units_running(server: HealthCheckTarget) -> Problems:
             age_s = float(system["Uptime"]) - int(unit["InactiveExitTimestampMonotonic"]) / 1e6
             if age_s < CRASH_REPORTED_S:
                 yield Code.UNIT_CRASHED(name, age_s, unit["NRestarts"])
+    if "units" in server.described.model_fields_set:  # the default names units that a server need not have
+        for pattern in server.described.units:
+            yield from _find_absent_units(server, pattern)
+
+
+def _find_absent_units(server: HealthCheckTarget, pattern: str) -> Problems:
+    """Report described units that do not run. UNITS does not list one that is also disabled, or is not installed."""
+    if pattern == "*":  # whatever is enabled or runs
+        return
+    names = [pattern]
+    if has_wildcard := bool(set(pattern) & set("*?[")):
+        listed = server.run(MATCHING_UNITS, pattern, pattern).stdout.splitlines()
+        names = sorted({line.split()[0] for line in listed if line.strip() and "@." not in line})
+    if not names:
+        yield Code.UNIT_NOT_LOADED(pattern, "not-found")
+    for name in names:
+        unit = dict(line.split("=", 1) for line in server.read_command_output(ONE_UNIT, name).splitlines())
+        enabled = unit.get("UnitFileState")
+        if unit["LoadState"] != "loaded":
+            yield Code.UNIT_NOT_LOADED(unit["Id"], unit["LoadState"])
+        elif unit["ActiveState"] == "inactive" and not _is_job(unit) and not (has_wildcard and enabled == "static"):
+            yield Code.UNIT_STOPPED(unit["Id"])
+            if enabled == "disabled":
+                yield Code.UNIT_DISABLED(unit["Id"])
+
+
+def _is_job(unit: dict[str, str]) -> bool:
+    return (unit.get("Type"), unit.get("RemainAfterExit")) == ("oneshot", "no")
 
 
 @Check((*PAIR, *APPSERVERS), name="same_files")
