@@ -6,6 +6,7 @@ import re
 import shlex
 import sys
 from collections.abc import Callable
+from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -14,6 +15,7 @@ from lab.core.settings import DISTRIBUTION, IS_INSTALLED, RESOURCES
 from lab.core.text import _
 
 PAPERS_MODULES = ("docx", "docxtpl", "icalendar")
+SAMPLE_MODULES = ("pypinyin", "sqlcipher3")
 RELATIVE_PATH = re.compile(r"(?<![\w./-])(?:docs|ansible)/[\w./-]*\w", re.ASCII)
 
 
@@ -24,6 +26,31 @@ def require_papers_extra() -> None:
             _("Word and calendar files need the extra {}").format(f"{DISTRIBUTION}[papers]"),
             todo=_("Install it as docs/how-to/install.md describes"),
         )
+
+
+def require_sample_extra() -> None:
+    """Raise MachineNotReady unless the optional packages of the sample hospital's cashier program are installed."""
+    if not all(map(find_spec, SAMPLE_MODULES)):
+        raise MachineNotReady(
+            _("The sample hospital's cashier PCs need the extra {}").format(f"{DISTRIBUTION}[sample]"),
+            todo=_("Install it as docs/how-to/install.md describes"),
+        )
+
+
+def is_unix() -> bool:
+    """Return whether Python has the Unix modules that Ansible and the replica's code import."""
+    try:
+        import_module("fcntl")
+    except ImportError:
+        return False
+    return True
+
+
+def require_linux(command: str) -> None:
+    """Raise MachineNotReady on Windows, where this command would fail at its first import."""
+    if not is_unix():
+        todo = _("Here, only `lab measure` and its `lab report` work")
+        raise MachineNotReady(_("`lab {}` needs Linux").format(command), todo=todo)
 
 
 def require_checkout(option: str) -> None:

@@ -12,6 +12,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import BadInput, StepFailed
+from lab.core.installation import require_sample_extra
 from lab.core.text import SEMICOLON, _, labelled
 from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import connect_as_schema_owner
@@ -45,6 +46,9 @@ class SimulatedItDepartment:
     rows: list[Row] = field(default_factory=list)
     pcs: list[SimulatedCashierPc] = field(default_factory=list)
     _approval: str = field(default_factory=lambda: secrets.token_urlsafe(24))
+
+    def __post_init__(self) -> None:
+        require_sample_extra()
 
     @property
     def newest_export_version(self) -> int:

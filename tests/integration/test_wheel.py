@@ -41,6 +41,7 @@ def environment(tmp_path_factory) -> Path:
     uv("build", "--python", sys.executable, "--no-build-isolation", "--all-packages", "--wheel")
     uv("venv", "--python", sys.executable, environment)
     uv("pip", "install", "--python", environment, "-c", "requirements.lock", *source.glob("dist/*.whl"))
+    shutil.move(source / "dist", environment)
     shutil.rmtree(source)
     return environment
 
@@ -72,6 +73,19 @@ def test_what_goes_into_images_and_sites_is_as_in_the_checkout(package) -> None:
         assert hash_directory(package / name) == hash_directory(PROJECT / "lab" / name), name
     for name in ("ansible/roles", "ansible/procedures", "ansible/inventory/lab", "docs/schemas"):
         assert hash_directory(package / "_resources" / name) == hash_directory(PROJECT / name), name
+
+
+@pytest.mark.parametrize("platform", ["x86_64-pc-windows-msvc", "x86_64-manylinux_2_17"])
+def test_the_core_resolves_from_wheels_alone(environment, platform: str) -> None:
+    command = [sys.executable, "-m", "uv", "-q", "pip", "compile", "-", "--only-binary=:all:", "--python-version=3.11"]
+    wheels = "\n".join(map(str, environment.glob("dist/*.whl")))
+    command.append(f"--python-platform={platform}")
+    subprocess.run(command, input=wheels, text=True, cwd=environment, env=make_pip_environment(), check=True)
+
+
+def test_only_the_samples_cashier_pcs_need_its_extra(run) -> None:
+    program = "import lab.sample.plugins.rehearsal, lab.sample.centre as c; c.SimulatedItDepartment(None, None)"
+    assert "failover-lab[sample]" in run("python", "-c", program, status=1)
 
 
 def test_private_files_are_left_out(package) -> None:

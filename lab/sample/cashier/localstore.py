@@ -8,8 +8,6 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from sqlcipher3 import dbapi2 as sqlcipher
-
 from lab.core.errors import BadInput, LabBusy
 from lab.core.text import _
 from lab.sample.cashier.refusal import BusinessRuleError
@@ -23,6 +21,8 @@ class EncryptedSqliteStore:
 
     def __init__(self, path: Path, key: bytes) -> None:
         """Open the store. Raises BadInput for a wrong key or damaged file, LabBusy if another process has it open."""
+        from sqlcipher3 import dbapi2 as sqlcipher  # an extra, and the lab imports this module without a cashier PC
+
         self.path = path
         self._lock = threading.RLock()
         self._connection = sqlcipher.connect(str(path), isolation_level=None, check_same_thread=False, timeout=1)
@@ -58,7 +58,7 @@ class EncryptedSqliteStore:
             try:
                 yield
                 self._connection.execute("COMMIT")
-            except sqlcipher.OperationalError as error:
+            except self._connection.OperationalError as error:
                 self._rollback()
                 raise _translate_disk_error(error) from error
             except BaseException:
